@@ -91,6 +91,7 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
   const wal = (dataDir: string): string => join(dataDir, 'member', 'wal', '0000000000000000-0000000000000000.wal');
   const database = (dataDir: string): string => join(dataDir, 'member', 'snap', 'db');
   const backedUp = { 'key-11': 'second-11', 'key-5': 'second-5', 'later-5': undefined };
+  const allWrites = { ...backedUp, 'later-5': 'x' };
 
   test('a running etcd is detected, and nothing is changed', (context) => {
     if (reason !== undefined) return context.skip(reason);
@@ -137,11 +138,11 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
     const result = await ensure(dataDir, '--yes');
     expect(result.exitCode, result.stderr).toBe(0);
     const report = JSON.parse(result.stdout) as { action: string; reason: string; movedTo: string[] };
-    expect(report).toMatchObject({ action: 'restored' });
+    expect(report).toMatchObject({ action: 'restored', salvaged: { isUsed: true, revision: 26, backupsRevision: 20 } });
     expect(report.reason).toContain('CRC');
     expect(report.movedTo[0]).toMatch(/\.broken-\d{8}T\d{6}Z$/);
     expect(readdirSync(report.movedTo[0]!)).toContain('member');
-    await bootsWith(dataDir, backedUp);
+    await bootsWith(dataDir, allWrites);
   });
 
   // Tests that do not depend on the release run with one of them.
@@ -170,6 +171,17 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
     const result = await ensure(dataDir, '--yes');
     expect(result.exitCode, result.stderr).toBe(0);
     expect(JSON.parse(result.stdout)).toMatchObject({ action: 'restored', found: { kind: 'broken' } });
+  });
+
+  test('a directory that proves less than the backups gives way to them, and both revisions are named', async (context) => {
+    if (reason !== undefined) return context.skip(reason);
+    const dataDir = copyData(scratch.file('old'), scratch.file('old-and-broken'));
+    truncateSync(database(dataDir), 0);
+    const result = await ensure(dataDir, '--yes');
+    expect(JSON.parse(result.stdout)).toMatchObject({
+      restored: { revision: 20 },
+      salvaged: { isUsed: false, revision: 8, backupsRevision: 20, source: 'log' },
+    });
   });
 
   test('a log that ends before the database is broken: etcd would silently lose writes', async (context) => {
@@ -212,7 +224,7 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
       expect(report).toMatchObject({ action: 'restored' });
       expect(report.movedTo[0]).toContain(join(dataDir, 'member.broken-'));
       expect(readdirSync(dataDir).toSorted()).toEqual(['member', basename(report.movedTo[0]!)]);
-      await bootsWith(dataDir, backedUp);
+      await bootsWith(dataDir, allWrites);
     } finally {
       spawnSync('umount', [dataDir]);
     }
@@ -317,6 +329,7 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
     expect(JSON.parse(allowed.stdout)).toMatchObject({ action: 'new' });
     const dataDir = freshCopy();
     overwrite(wal(dataDir), listWalOffsets(wal(dataDir))[4]! + 20, Buffer.from([0xff, 0x5a]));
+    truncateSync(database(dataDir), 0);
     const broken = await ensure(dataDir, ...nothing, '--yes');
     expect(broken.exitCode, broken.stderr).toBe(4);
     expect(broken.stderr).toContain('nothing was touched');

@@ -48,7 +48,8 @@ describe('members with other data', skipFor(missingServers()), () => {
     await etcd.kill();
     const made = await runCli([...printedCommand(running.stderr), '--yes', '-o', 'json']);
     expect(made.stderr).toMatch(/is not used: it differs from the backups/);
-    expect(JSON.parse(made.stdout)).toMatchObject({ revision: 2 });
+    // The log has checksums, and still holds the write that followed the backup.
+    expect(JSON.parse(made.stdout)).toMatchObject({ revision: 3 });
   });
 
   test('a single backup comes from the majority, and fails without one', async () => {

@@ -10,22 +10,23 @@ import {
   type MovedAside,
   type RestoreAroundReport,
 } from '@etcd-ops/core';
+import { planDirectoryRestore } from '../recover/restore-directory.ts';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';
 import { giveMembersTo, missingParents, type Owner } from '../restore/owner.ts';
 import { planClusterRestore } from '../restore/plan-restore.ts';
 import type { EnsureResult } from './ensure-result.ts';
 import { olderStateWarnings, wantedMoment } from './one-of-several.ts';
-import type { EnsureContext, EnsurePlan, EnsureRestore } from './plan-ensure.ts';
+import { inventoryOf, type EnsureContext, type EnsureRestore, type EnsureStep } from './plan-ensure.ts';
 
 /** The plan, and what a restore has done. */
-export type Ensured = EnsurePlan & { movedTo: string[]; report?: RestoreAroundReport };
+export type Ensured = EnsureStep & { movedTo: string[]; report?: RestoreAroundReport };
 
 /**
  * Restores the member into its data directory, if the plan says so. Previous data is moved aside, and moved back if the restore fails.
  * @throws EtcdOpsError of the restore.
  */
-export async function applyEnsure(plan: EnsurePlan, context: EnsureContext): Promise<Ensured> {
+export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Promise<Ensured> {
   if (plan.action !== 'restored') return { ...plan, movedTo: [] };
   const { dataDir, walDir } = plan.members.members[0]!;
   const owner = plan.owner ?? ownerOf(dataDir);
@@ -38,7 +39,12 @@ export async function applyEnsure(plan: EnsurePlan, context: EnsureContext): Pro
     const report = await restore(plan, context);
     await giveMembersTo(owner, plan.members.members, parents);
     const planned = plan.warnings.filter((warning) => warning instanceof Warning);
-    const warnings = [...olderStateWarnings(report, plan.newest), ...distinctWarnings(planned, report.warnings)];
+    const notes = plan.salvaged?.notes ?? [];
+    const warnings = [
+      ...notes,
+      ...olderStateWarnings(report, plan.newest),
+      ...distinctWarnings(planned, report.warnings),
+    ];
     return { ...plan, movedTo: moved.map(({ to }) => to), report, warnings };
   } catch (error) {
     // Moves the previous data back, however broken: a failed restore changes nothing.
@@ -48,10 +54,12 @@ export async function applyEnsure(plan: EnsurePlan, context: EnsureContext): Pro
   }
 }
 
-async function restore({ request, members, backups }: EnsureRestore, { signal, onProgress }: EnsureContext) {
+async function restore({ request, members, backups, salvaged }: EnsureRestore, { signal, onProgress }: EnsureContext) {
   const { target, allowOlder, changes } = request;
   const wish = { to: wantedMoment(request), target, allowOlder, ...changes };
-  await using planned = await planClusterRestore(wish, { backups, signal, onProgress });
+  await using planned = await (salvaged?.state === undefined
+    ? planClusterRestore(wish, { backups, signal, onProgress })
+    : planDirectoryRestore(salvaged.state, wish, { inventory: inventoryOf(backups), signal, onProgress }));
   const place = { dataDirs: members.members, initialCluster: members.initialCluster, token: members.token };
   return await applyClusterRestore(planned, place, { signal, onProgress });
 }
@@ -66,7 +74,7 @@ function ownerOf(dataDir: string): Owner | undefined {
 
 export function ensureResult(ensured: Ensured): EnsureResult {
   const { action, dataDir, state, movedTo, report, warnings } = ensured;
-  const { reason, origin } = ensured.action === 'restored' ? ensured : {};
+  const { reason, origin, salvaged, newest } = ensured.action === 'restored' ? ensured : {};
   return {
     action,
     dataDir,
@@ -74,6 +82,13 @@ export function ensureResult(ensured: Ensured): EnsureResult {
     reason: reason?.en,
     movedTo,
     restored: report && { ...describeRestore(report), origin },
+    salvaged: salvaged && {
+      isUsed: salvaged.state !== undefined,
+      revision: salvaged.salvage.state?.info.revision,
+      backupsRevision: newest?.revision,
+      source: salvaged.salvage.state?.source.kind,
+      missing: salvaged.salvage.missing,
+    },
     warnings: warnings.map((warning) => (warning instanceof Warning ? warning.text : warning.en)),
   };
 }

@@ -23,6 +23,8 @@ function healthy(facts: Partial<DataDirFacts> = {}): DataDirState {
       compactRevision: -1,
       consistentIndex: 105n,
       entriesAhead: 0,
+      authChangesAhead: 0,
+      lastTerm: 2,
       members: 1,
       databaseBytes: 1,
       walBytes: 1,
@@ -95,7 +97,12 @@ test.each<[string, DataDirState, NewestBackup | undefined, object]>([
     backup(5),
     { action: 'restore', moveAside: true },
   ],
-  ['broken, no backup', { kind: 'broken', reason: 'x', clusterId: OURS }, undefined, { code: 'DATA_DIR_BROKEN' }],
+  [
+    'broken, no backup',
+    { kind: 'broken', reason: 'x', clusterId: OURS },
+    undefined,
+    { action: 'restore', moveAside: true },
+  ],
   ['foreign', { kind: 'foreign', reason: 'x' }, backup(5), { code: 'DATA_DIR_FOREIGN' }],
   ['running', { kind: 'running', path: 'db', pid: 7 }, backup(5), { code: 'DATA_DIR_IN_USE' }],
 ])('%s', (_, state, newest, expected) => {

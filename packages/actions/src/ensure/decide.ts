@@ -16,7 +16,7 @@ export type Decision =
   | { action: 'restore'; reason: LocalizedText; moveAside: boolean }
   /** No data and no backup: etcd begins a new cluster, if the caller allows that. */
   | { action: 'begin' }
-  | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE' | 'DATA_DIR_BROKEN'; reason: string };
+  | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE'; reason: string };
 
 /** Decides what to do with a data directory. A pure function, so that tests can cover every case. */
 export function decide(state: DataDirState, backup: NewestBackup | undefined, known: KnownClusters): Decision {
@@ -32,7 +32,6 @@ export function decide(state: DataDirState, backup: NewestBackup | undefined, kn
       return { action: 'restore', reason: { en: 'there is no data', zh: '没有数据' }, moveAside: false };
     case 'broken':
       if (state.clusterId !== undefined && isForeign(state.clusterId, known)) return foreign(state.clusterId, known);
-      if (backup === undefined) return { action: 'refuse', code: 'DATA_DIR_BROKEN', reason: state.reason };
       return { action: 'restore', reason: { en: state.reason, zh: `数据已损坏（${state.reason}）` }, moveAside: true };
     case 'healthy':
       return decideHealthy(state, backup, known);

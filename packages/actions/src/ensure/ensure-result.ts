@@ -10,6 +10,26 @@ export const ensureResultSchema = z.object({
   reason: z.string().optional(),
   movedTo: z.array(z.string()),
   restored: restoreResultSchema.optional(),
+  salvaged: z
+    .object({
+      isUsed: z.boolean().describe('it was restored instead of the backups'),
+      revision: z.int().optional().describe('absent: nothing could be proved'),
+      backupsRevision: z.int().optional(),
+      source: z
+        .enum(['database', 'previous-commit', 'log', 'backup'])
+        .optional()
+        .describe('what the log was applied to: database, previous-commit, log (an empty database), backup'),
+      missing: z.object({
+        appliedIndex: z.int().describe('last raft entry in the state'),
+        lastIndex: z.int().describe('last raft entry of which the directory knows'),
+        unreadableEntries: z.int(),
+        unappliedWrites: z.int().describe('readable, but behind a gap'),
+        keys: z.array(z.string()).describe('the first 100 that those writes name'),
+        isEndKnown: z.boolean().describe('false: writes after lastIndex may be missing, too'),
+      }),
+    })
+    .optional()
+    .describe('what a damaged directory still held'),
   warnings: z.array(z.string()),
 });
 export type EnsureResult = z.infer<typeof ensureResultSchema>;

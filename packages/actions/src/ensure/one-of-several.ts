@@ -22,6 +22,10 @@ const FIRST_START = {
   en: 'If this member starts for the first time, give --initial-cluster-state=existing to ensure: its directory stays empty, and the other members send it their data; remove the flag once it has started. ',
   zh: '若该成员是首次启动，请为 ensure 加上 --initial-cluster-state=existing：其目录保持为空，数据由其他成员发送；启动之后请去掉该参数。',
 };
+export const RECOVER_FROM_DIRECTORIES = {
+  en: 'If most members cannot start, `etcd-ops recover quorum` with --from-data-dir takes the newest state that their directories still hold. ',
+  zh: '若多数成员都无法启动，可用 `etcd-ops recover quorum` 加 --from-data-dir，取得各数据目录中仍保留的最新状态。',
+};
 const REPLACE_OR_ALL = {
   en: 'If the others have their data, start them and replace this member: etcdctl member remove, member add, an empty directory and --initial-cluster-state=existing, here and for etcd. If all members are lost, give --all-members-lost to each.',
   zh: '若其他成员的数据还在，请启动它们并替换该成员：etcdctl member remove、member add，使用空目录，并在此处和 etcd 上都加 --initial-cluster-state=existing。若全部成员都已丢失，请为每个成员加上 --all-members-lost。',
@@ -36,7 +40,7 @@ const REPLACE_OR_ALL = {
  * @throws EtcdOpsError MEMBER_ALONE
  */
 export async function refuseAlone(
-  { reason, isMissing }: { reason: string; isMissing: boolean },
+  { reason, found }: { reason: string; found: DataDirState['kind'] },
   { options, members, newest }: { options: SeveralOptions; members: MemberPlan; newest: RestorePlan | undefined },
 ): Promise<void> {
   if (members.initialCluster.length === 1) return;
@@ -49,11 +53,10 @@ export async function refuseAlone(
       live.length === 0
         ? 'the other members do not answer, and their data may still exist'
         : `other members answer at ${live.join(', ')}`;
+    const first = found === 'missing' ? FIRST_START : RECOVER_FROM_DIRECTORIES;
     throw new EtcdOpsError('MEMBER_ALONE', {
       message: `${path}: ${reason}; but ${others}`,
-      remedy: isMissing
-        ? { en: FIRST_START.en + REPLACE_OR_ALL.en, zh: FIRST_START.zh + REPLACE_OR_ALL.zh }
-        : REPLACE_OR_ALL,
+      remedy: { en: first.en + REPLACE_OR_ALL.en, zh: first.zh + REPLACE_OR_ALL.zh },
       facts: { path },
     });
   }

@@ -17,8 +17,10 @@ import {
   type Inventory,
   type ObjectStore,
   type RestorePlan,
+  type Warning,
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { DirectoryStates } from '../recover/directory-states.ts';
 import { originOf, writersOf, type BackupOrigin } from '../restore/backup-origin.ts';
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
 import { parseOwner, type Owner } from '../restore/owner.ts';
@@ -28,7 +30,8 @@ import { decide, type Decision, type EnsureNote, type NewestBackup } from './dec
 import { ensureRequestSchema, type EnsureRequest, type SettledEnsureRequest } from './ensure-request.ts';
 import { refuseForeignBackups } from './foreign-backups.ts';
 import { knownClusters } from './known-cluster.ts';
-import { besideRestoredWarnings, refuseAlone, wantedMoment } from './one-of-several.ts';
+import { besideRestoredWarnings, RECOVER_FROM_DIRECTORIES, refuseAlone, wantedMoment } from './one-of-several.ts';
+import { salvageMember, scratchBeside, type SalvagedMember } from './salvage-member.ts';
 
 type Repository = Exclude<RestoreBackups, { kind: 'file' }>;
 
@@ -37,6 +40,8 @@ export interface EnsureContext {
   /** Opens the backups. Their keys are asked for only when objects must be read: an intact etcd starts without them. */
   openBackups: () => Promise<Repository>;
   identities?: (() => Promise<Extract<Repository, { kind: 'repository' }>['identities']>) | undefined;
+  /** Where the state of a damaged directory is rebuilt; by default beside the directory. */
+  tempDir?: string | undefined;
   signal: AbortSignal;
   onProgress?: OnRestoreProgress | undefined;
 }
@@ -59,21 +64,36 @@ export interface EnsureRestore extends Found {
   backups: Repository;
   newest: RestorePlan | undefined;
   origin: BackupOrigin | undefined;
+  /** What a damaged directory still holds. */
+  salvaged?: SalvagedMember;
 }
 
 /** What `applyEnsure` will do; only `restored` changes anything. */
-export type EnsurePlan = (Found & { action: 'left' | 'new' | 'joins' }) | EnsureRestore;
+export type EnsureStep = (Found & { action: 'left' | 'new' | 'joins' }) | EnsureRestore;
+
+/** Disposing of it removes the salvaged state. */
+export type EnsurePlan = EnsureStep & AsyncDisposable;
 
 /** Exit codes for an unreachable store and for damaged backups. */
 const BACKUP_EXIT_CODES: readonly number[] = [ERROR_CODES.STORE_FAILED.exit, ERROR_CODES.OBJECT_DAMAGED.exit];
 
 /**
- * Decides about a data directory before etcd starts: an intact one stays, a missing or broken one is restored, and that of another cluster is
- * refused. Only reads.
+ * Decides about a data directory before etcd starts: an intact one stays, a missing one is restored, and that of another cluster is refused. A
+ * broken one is replaced by the newer of what it still holds and the backups. The directory is only read.
  * @throws EtcdOpsError DATA_DIR_*, NO_BACKUP; MEMBER_ALONE, BACKUP_OF_OTHERS when a restore would be unsafe; those of the store.
  */
 export async function planEnsure(given: EnsureRequest, context: EnsureContext): Promise<EnsurePlan> {
-  const request = ensureRequestSchema.parse(given);
+  await using opened = new AsyncDisposableStack();
+  const step = await nextStep(ensureRequestSchema.parse(given), opened, context);
+  const kept = opened.move();
+  return { ...step, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+async function nextStep(
+  request: SettledEnsureRequest,
+  opened: AsyncDisposableStack,
+  context: EnsureContext,
+): Promise<EnsureStep> {
   const { signal } = context;
   const owner = request.owner === undefined ? undefined : parseOwner(request.owner);
   const members = planMemberDirectories(request);
@@ -115,7 +135,9 @@ export async function planEnsure(given: EnsureRequest, context: EnsureContext): 
       const { reason, moveAside } = decision;
       const keyed = backups.kind === 'repository' ? { ...backups, identities: await context.identities?.() } : backups;
       const restore = { reason, moveAside, request, members, owner, backups: keyed, newest: backup?.plan };
-      return await planRestoring({ ...found, ...restore, action: 'restored', origin: undefined }, signal);
+      const states = new DirectoryStates(keyed, { signal, tempDir: context.tempDir ?? scratchBeside(dataDir) });
+      const wanted = { ...found, ...restore, action: 'restored', origin: undefined } as const;
+      return await planRestoring(wanted, opened.use(states), signal);
     }
   }
 }
@@ -125,7 +147,7 @@ const BEGINS_EMPTY = {
   zh: '没有备份：etcd 将创建一个新的空集群',
 };
 
-function inventoryOf(backups: Repository): Inventory {
+export function inventoryOf(backups: Repository): Inventory {
   return backups.kind === 'foreign' ? backups.repository.inventory : backups.inventory;
 }
 
@@ -148,7 +170,7 @@ async function newestBackup(backups: Repository, signal: AbortSignal): Promise<N
 }
 
 /** An unreachable store or damaged backups must not keep an intact etcd from starting; every other case needs the backups. */
-function withoutBackups(error: unknown, state: DataDirState, dataDir: string): EnsurePlan {
+function withoutBackups(error: unknown, state: DataDirState, dataDir: string): EnsureStep {
   const isOfBackups = isEtcdOpsError(error) && BACKUP_EXIT_CODES.includes(error.exitCode);
   if (!isOfBackups || state.kind !== 'healthy') throw error;
   const why = describeError(error);
@@ -160,21 +182,26 @@ function withoutBackups(error: unknown, state: DataDirState, dataDir: string): E
 }
 
 function refusal({ code, reason }: Extract<Decision, { action: 'refuse' }>, dataDir: string): EtcdOpsError {
-  return new EtcdOpsError(code, {
-    message: `${dataDir} cannot be used: ${reason}`,
+  return new EtcdOpsError(code, { message: `${dataDir} cannot be used: ${reason}`, facts: { path: dataDir } });
+}
+
+/** Without a backup, only the state of a cluster's only member is restored here. */
+function nothingToRestore({ dataDir, reason, members }: EnsureRestore, notes: readonly LocalizedText[]): EtcdOpsError {
+  const others = members.initialCluster.length > 1 ? RECOVER_FROM_DIRECTORIES : { en: '', zh: '' };
+  return new EtcdOpsError('DATA_DIR_BROKEN', {
+    message: {
+      en: [`${dataDir} cannot be used: ${reason.en}`, ...notes.map(({ en }) => en)].join('; '),
+      zh: [`无法使用 ${dataDir}：${reason.zh}`, ...notes.map(({ zh }) => zh)].join('；'),
+    },
+    remedy: {
+      en: `${others.en}There is no backup to restore from: check --bucket and --cluster-name; nothing was touched.`,
+      zh: `${others.zh}没有可用于恢复的备份：请检查 --bucket 与 --cluster-name；未改动任何内容。`,
+    },
     facts: { path: dataDir },
-    ...(code === 'DATA_DIR_BROKEN'
-      ? {
-          remedy: {
-            en: 'There is no backup to restore from: check --bucket and --cluster-name; nothing was touched.',
-            zh: '没有可用于恢复的备份：请检查 --bucket 与 --cluster-name；未改动任何内容。',
-          },
-        }
-      : {}),
   });
 }
 
-async function planRestoring(wanted: EnsureRestore, signal: AbortSignal): Promise<EnsurePlan> {
+async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, signal: AbortSignal): Promise<EnsureStep> {
   const { dataDir, state, reason, request, members, backups, newest } = wanted;
   // An intact database is replaced only when it is an old copy of what was backed up. Backups of other tools are not read for this.
   if (state.kind === 'healthy' && newest !== undefined && backups.kind === 'repository') {
@@ -187,17 +214,36 @@ async function planRestoring(wanted: EnsureRestore, signal: AbortSignal): Promis
       return { action: 'left', dataDir, state, warnings: [warning] };
     }
   }
-  await refuseAlone({ reason: reason.en, isMissing: state.kind === 'missing' }, { options: request, members, newest });
+  const isOnlyMember = members.initialCluster.length === 1;
+  if (newest === undefined && !isOnlyMember) throw nothingToRestore(wanted, []);
+  await refuseAlone({ reason: reason.en, found: state.kind }, { options: request, members, newest });
   const inventory = inventoryOf(backups);
+  // A named revision is restored as it is named, also because several members must get the same one.
+  const isOpen = state.kind === 'broken' && request.revision === undefined && request.timeline === undefined;
+  const salvaged = isOpen ? await salvageMember(members.members[0]!, states, newest) : undefined;
+  const notes = salvaged?.notes ?? [];
+  if (salvaged?.state !== undefined) {
+    const { revision } = salvaged.state;
+    // The backups may show captured revisions that neither they nor the directory can give.
+    const beyond = newest?.warnings.filter((warning) => capturedTo(warning) > revision) ?? [];
+    if (beyond.length > 0) planRestore(inventory, { kind: 'latest' }, { allowOlder: request.allowOlder });
+    return { ...wanted, salvaged, warnings: [...notes, ...beyond] };
+  }
+  if (newest === undefined) throw nothingToRestore(wanted, notes);
   // Refuses to restore less than was captured, unless the request allows it.
   const plan = planRestore(inventory, wantedMoment(request), { allowOlder: request.allowOlder });
   const writers = await writersOf(backups.store, inventory, signal);
   if (!request.allowOtherCluster && request.timeline === undefined) refuseForeignBackups(plan, writers, members);
   return {
     ...wanted,
-    warnings: plan.warnings,
+    ...(salvaged && { salvaged }),
+    warnings: [...notes, ...plan.warnings],
     origin: backups.kind === 'repository' ? originOf(plan, writers) : undefined,
   };
+}
+
+function capturedTo({ facts }: Warning): number {
+  return 'capturedTo' in facts ? facts.capturedTo : 0;
 }
 
 /**

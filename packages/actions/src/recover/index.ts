@@ -20,3 +20,4 @@ export {
 } from './recover-result.ts';
 export { applySpaceRecovery, planSpaceRecovery, spaceResult } from './recover-space.ts';
 export { recoverySteps } from './recovery-order.ts';
+export { describeSalvage } from './directory-texts.ts';

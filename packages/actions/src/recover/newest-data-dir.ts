@@ -1,4 +1,4 @@
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import {
   BoltFile,
   describeError,
@@ -6,153 +6,186 @@ import {
   hashKV,
   inspectDataDir,
   isEtcdOpsError,
-  listWalSegments,
-  readStoreInfo,
-  scanWal,
+  type DataDirState,
 } from '@etcd-ops/core';
-import { shellLine, type LocalizedText } from '@etcd-ops/texts';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { manual } from '../health/advice.ts';
 import { Refusal } from '../health/way-out.ts';
-import type { RestoreBackups } from '../restore/restore-request.ts';
-import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
+import { isNewerThanBackups, type BackupsEnd, type DirectoryState, type DirectoryStates } from './directory-states.ts';
+import { describeSalvage, DIRECTORY_TEXTS as TEXTS } from './directory-texts.ts';
+import { describeChoice } from './restore-directory.ts';
 
 export interface DataDirSearch {
   /** Directories that the operator has named: one of them must be usable. */
   named: readonly string[];
   /** Where the members keep their data; used if it is there on this host. */
   usual: readonly string[];
-  backups: RestoreBackups;
+  states: DirectoryStates;
   /** The end of the backups; undefined without any. */
-  newest: { revision: number; clusterId: bigint | undefined } | undefined;
+  newest: (BackupsEnd & { clusterId: bigint | undefined }) | undefined;
 }
 
 export interface DataDirChoice {
-  /** The directory that holds more than the backups; undefined when none does. */
-  found?: { dataDir: string; database: string; revision: number };
-  /** At least one directory was compared with the backups. */
-  isCompared: boolean;
+  /** The state that is newer than the backups; undefined when there is none. */
+  found?: DirectoryState;
   notes: LocalizedText[];
-}
-
-interface Candidate {
-  dataDir: string;
-  clusterId: bigint;
-  revision: number;
-  lastTerm: number;
-  lastIndex: number;
 }
 
 /**
  * Chooses among the data directories of stopped members as raft chooses a leader: the last log entry with the highest term, then index, wins.
- * That log has every acknowledged write that any of them has; a longer one of an older term has not. Only reads.
+ * That log has every acknowledged write that any of them has; a longer one of an older term has not. A damaged directory takes part with the
+ * newest state that it proves. The directories are only read.
  * @throws EtcdOpsError DATA_DIR_BROKEN when directories were named and none is usable; PROOF_FAILED when they differ and nothing decides;
- * DATA_DIR_IN_USE, DATA_DIR_FOREIGN.
+ * DATA_DIR_IN_USE, DATA_DIR_FOREIGN, DISK_FAILED.
  */
-export async function newestDataDir(
-  { named, usual, backups, newest }: DataDirSearch,
-  context: Omit<BackupsContext, 'openBackups'>,
-): Promise<DataDirChoice> {
+export async function newestDataDir(search: DataDirSearch, signal: AbortSignal): Promise<DataDirChoice> {
+  const { states, newest } = search;
   const notes: LocalizedText[] = [];
-  const skip = (dataDir: string, { en, zh }: LocalizedText): void =>
-    void notes.push({ en: `${dataDir} is not used: ${en}`, zh: `未使用 ${dataDir}：${zh}` });
-  const wanted = new Set(named.map((path) => resolve(path).replace(/\/member(?:\/snap\/db)?$/, '')));
-  // Without a backup, nothing tells whose data an unnamed directory holds.
-  const unnamed = newest?.clusterId === undefined ? [] : usual.map((path) => resolve(path));
-  const candidates: Candidate[] = [];
-  for (const dataDir of new Set([...wanted, ...unnamed])) {
-    const found = await readCandidate(dataDir, wanted.has(dataDir), context.signal);
-    if (found === undefined) continue;
-    if ('en' in found) skip(dataDir, found);
-    else if (found.clusterId === (newest?.clusterId ?? candidates[0]?.clusterId ?? found.clusterId)) {
-      candidates.push(found);
-    } else if (wanted.has(dataDir)) throw foreign(found, newest?.clusterId ?? candidates[0]!.clusterId);
-  }
-  candidates.sort(
-    (left, right) =>
-      right.lastTerm - left.lastTerm || right.lastIndex - left.lastIndex || right.revision - left.revision,
-  );
-  const doubts = new Map<Candidate, LocalizedText | undefined>();
-  const doubtAbout = async (one: Candidate): Promise<LocalizedText | undefined> => {
-    if (!doubts.has(one)) doubts.set(one, await doubtOf(one, backups, context));
-    return doubts.get(one);
-  };
-  let doubted: Candidate | undefined;
-  const notesWith = (used = Infinity): LocalizedText[] =>
-    doubted !== undefined && doubted.revision > used ? [...notes, onlyThere(doubted, used)] : notes;
-  for (const candidate of candidates) {
-    const { dataDir, revision } = candidate;
-    if (newest !== undefined && revision <= newest.revision) {
-      return { isCompared: true, notes: notesWith(newest.revision) };
+  const named = new Set(search.named.map((path) => resolve(path).replace(/\/member(?:\/snap\/db)?$/, '')));
+  const candidates = (await readCandidates(search, named, notes, signal)).sort(newestFirst);
+  let doubted: DirectoryState | undefined;
+  const lostBeyond = (used = Infinity): LocalizedText[] =>
+    doubted !== undefined && doubted.revision > used ? [TEXTS.onlyThere(doubted.dataDir, used, doubted.revision)] : [];
+  for (let candidate = candidates[0], tried = 0; candidate !== undefined; candidate = candidates[tried]) {
+    if (!isNewerThanBackups(candidate, newest)) {
+      return { notes: [...notes, ...lostBeyond(newest?.revision), ...describeChoice(candidate, newest)] };
     }
-    const doubt = await doubtAbout(candidate);
-    if (doubt !== undefined) {
-      skip(dataDir, doubt);
-      doubted ??= candidate;
+    const proved = await states.withoutDoubtfulDatabase(candidate);
+    const doubt = await states.doubtAbout(candidate);
+    if (proved !== candidate) {
+      notes.push(TEXTS.notUsed(candidate.database, doubt!), ...describeSalvage(proved.dataDir, proved.salvage!));
+      candidates.push(...[proved, ...candidates.splice(tried).slice(1)].sort(newestFirst));
       continue;
     }
-    const [agreeing, differing]: [Candidate[], Candidate[]] = [[candidate], []];
-    for (const other of candidates.filter((one) => one !== candidate)) {
-      const isEqual = await areEqual(candidate, other, context.signal);
-      if (isEqual === true) agreeing.push(other);
-      else if (isEqual === false && (await doubtAbout(other)) === undefined) differing.push(other);
+    if (doubt !== undefined) doubted ??= candidate;
+    else if (await isBackedByMost(candidate, candidates, { states, named, signal })) {
+      return {
+        found: candidate,
+        notes: [...notes, ...lostBeyond(candidate.revision), ...describeChoice(candidate, newest)],
+      };
     }
-    // Where no majority decides, the operator does, by naming only one side.
-    const isNamed = (side: readonly Candidate[]): number => Number(side.some((one) => wanted.has(one.dataDir)));
-    const lead = agreeing.length - differing.length || isNamed(agreeing) - isNamed(differing);
-    const found = { dataDir, database: databaseOf(candidate), revision };
-    if (lead > 0) return { found, isCompared: true, notes: notesWith(revision) };
-    if (lead === 0) throw undecided(candidate, differing);
-    skip(dataDir, { en: 'it holds other data than the other directories', zh: '其数据与其他目录不同' });
+    notes.push(TEXTS.notUsed(candidate.dataDir, doubt ?? TEXTS.outvoted));
+    tried++;
   }
-  if (wanted.size === 0) return { isCompared: false, notes: notesWith(newest?.revision) };
-  const omit = manual(
-    'choose-data',
-    'Name the directory that holds `member`, or omit --from-data-dir to use the backups alone.',
-    '请给出包含 `member` 的目录，或去掉 --from-data-dir 只使用备份。',
-  );
-  const message = { en: notes.map(({ en }) => en).join('; '), zh: notes.map(({ zh }) => zh).join('；') };
-  throw new Refusal('DATA_DIR_BROKEN', { message, wayOut: { manual: omit } });
+  if (named.size > 0) throw noneUsable(notes, newest);
+  return { notes: [...notes, ...lostBeyond(newest!.revision), TEXTS.noDirectory(newest!.revision)] };
 }
 
-function onlyThere({ dataDir, revision }: Candidate, used: number): LocalizedText {
-  const command = `\`${shellLine(['etcd-ops', 'get', '--prefix', '', '--data-dir', dataDir])}\``;
-  return {
-    en: `${dataDir} has the revisions ${used + 1} to ${revision}, which are only there and will not be in the new cluster; ${command} reads its keys`,
-    zh: `revision ${used + 1} 至 ${revision} 只存在于 ${dataDir}，新集群中不会有它们；可用 ${command} 读取其中的 key`,
-  };
+/** A database without a log may not know its term. All of its entries are committed, so its index alone places it. */
+function newestFirst(left: DirectoryState, right: DirectoryState): number {
+  const terms = left.end.term === undefined || right.end.term === undefined ? 0 : right.end.term - left.end.term;
+  return terms || right.end.index - left.end.index || right.revision - left.revision;
 }
 
-function databaseOf({ dataDir }: Candidate): string {
-  return join(dataDir, 'member', 'snap', 'db');
+async function readCandidates(
+  { usual, states, newest }: DataDirSearch,
+  named: ReadonlySet<string>,
+  notes: LocalizedText[],
+  signal: AbortSignal,
+): Promise<DirectoryState[]> {
+  // Without a backup, nothing tells whose data an unnamed directory holds.
+  const unnamed = newest?.clusterId === undefined ? [] : usual.map((path) => resolve(path));
+  const candidates: DirectoryState[] = [];
+  let expected = newest?.clusterId;
+  for (const dataDir of new Set([...named, ...unnamed])) {
+    const isNamed = named.has(dataDir);
+    const found = await inspectCandidate(dataDir, isNamed, signal);
+    if (found === undefined) continue;
+    if ('en' in found) {
+      notes.push(TEXTS.notUsed(dataDir, found));
+      continue;
+    }
+    const { salvage, state } =
+      found.kind === 'healthy'
+        ? { salvage: undefined, state: await states.ofIntact(dataDir, found.facts) }
+        : await states.salvage({ dataDir });
+    const clusterId = state?.clusterId ?? salvage?.clusterId;
+    expected ??= clusterId;
+    if (clusterId !== undefined && clusterId !== expected) {
+      if (isNamed) throw foreign(dataDir, clusterId, expected!);
+      continue;
+    }
+    if (found.kind === 'broken') {
+      notes.push(TEXTS.damaged(dataDir, found.reason), ...describeSalvage(dataDir, salvage!));
+    } else if (found.warnings.some(({ id }) => id === 'logEndTorn'))
+      notes.push(TEXTS.tornLog(dataDir, state!.revision));
+    if (state !== undefined && (isNamed || clusterId !== undefined)) candidates.push(state);
+    else notes.push(TEXTS.notUsed(dataDir, state === undefined ? TEXTS.nothingProved : TEXTS.unknownCluster));
+  }
+  return candidates;
 }
 
-/** Returns why the backups speak against a directory, or fail to clear one with the alarm CORRUPT. */
-async function doubtOf(
-  candidate: Candidate,
-  backups: RestoreBackups,
-  context: Omit<BackupsContext, 'openBackups'>,
-): Promise<LocalizedText | undefined> {
-  using file = BoltFile.open(databaseOf(candidate));
-  const hashAt = (revision: number) => hashKV(file, { revision, signal: context.signal });
-  const { value, reason } = await compareWithBackups(backups, hashAt, context);
-  if (value === 'no') return reason;
-  const isAlarmed = readStoreInfo(file).alarms.some(({ alarm }) => alarm === 'CORRUPT');
-  return isAlarmed && value !== 'yes' ? { en: 'it has the alarm CORRUPT', zh: '它存在 CORRUPT 告警' } : undefined;
+/** Returns the state of a directory with data, or why it cannot be used; undefined for an unnamed directory without data. */
+async function inspectCandidate(
+  dataDir: string,
+  isNamed: boolean,
+  signal: AbortSignal,
+): Promise<Extract<DataDirState, { kind: 'healthy' | 'broken' }> | LocalizedText | undefined> {
+  let state: DataDirState;
+  try {
+    state = await inspectDataDir({ dataDir, signal });
+  } catch (error) {
+    if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+    // The directory usually belongs to the user of etcd.
+    return TEXTS.unreadable(describeError(error));
+  }
+  if (state.kind === 'healthy' || state.kind === 'broken') return state;
+  if (state.kind !== 'running') return isNamed ? TEXTS.empty : undefined;
+  if (!isNamed) return TEXTS.running;
+  throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd runs on ${dataDir}`, facts: { path: dataDir } });
+}
+
+/**
+ * Returns whether more directories agree with a candidate than differ from it. Where no majority decides, the operator does, by naming only
+ * one side.
+ * @throws EtcdOpsError PROOF_FAILED when nothing decides.
+ */
+async function isBackedByMost(
+  candidate: DirectoryState,
+  all: readonly DirectoryState[],
+  { states, named, signal }: { states: DirectoryStates; named: ReadonlySet<string>; signal: AbortSignal },
+): Promise<boolean> {
+  const [agreeing, differing]: [DirectoryState[], DirectoryState[]] = [[candidate], []];
+  for (const other of all.filter((one) => one !== candidate)) {
+    const isEqual = await areEqual(candidate, other, signal);
+    if (isEqual === true) agreeing.push(other);
+    else if (isEqual === false && (await states.doubtAbout(other)) === undefined) differing.push(other);
+  }
+  const isNamed = (side: readonly DirectoryState[]): number => Number(side.some((one) => named.has(one.dataDir)));
+  const lead = agreeing.length - differing.length || isNamed(agreeing) - isNamed(differing);
+  if (lead === 0) throw undecided(candidate, differing);
+  return lead > 0;
 }
 
 /** Compares two databases up to the end of the older one; undefined when the other has compacted beyond it. */
-async function areEqual(one: Candidate, other: Candidate, signal: AbortSignal): Promise<boolean | undefined> {
-  using left = BoltFile.open(databaseOf(one));
-  using right = BoltFile.open(databaseOf(other));
-  const infos = [readStoreInfo(left), readStoreInfo(right)];
-  const revision = Math.min(...infos.map((info) => info.revision));
-  const compactRevision = Math.max(...infos.map((info) => info.compactRevision));
+async function areEqual(one: DirectoryState, other: DirectoryState, signal: AbortSignal): Promise<boolean | undefined> {
+  const revision = Math.min(one.info.revision, other.info.revision);
+  const compactRevision = Math.max(one.info.compactRevision, other.info.compactRevision);
   if (revision < compactRevision) return undefined;
+  using left = BoltFile.open(one.database);
+  using right = BoltFile.open(other.database);
   const range = { revision, compactRevision, signal };
   return (await hashKV(left, range)).hash === (await hashKV(right, range)).hash;
 }
 
-function undecided({ dataDir }: Candidate, differing: readonly Candidate[]): EtcdOpsError {
+function noneUsable(notes: readonly LocalizedText[], newest: BackupsEnd | undefined): EtcdOpsError {
+  const next =
+    newest === undefined
+      ? manual(
+          'choose-data',
+          'There is no backup either: name the directory of another member, or check --bucket and --cluster-name.',
+          '也没有备份：请给出其他成员的目录，或检查 --bucket 与 --cluster-name。',
+        )
+      : manual(
+          'choose-data',
+          `Name the directory of another member, or omit --from-data-dir to use the backups alone, which end at revision ${newest.revision}.`,
+          `请给出其他成员的目录，或去掉 --from-data-dir 只使用备份（止于 revision ${newest.revision}）。`,
+        );
+  const message = { en: notes.map(({ en }) => en).join('; '), zh: notes.map(({ zh }) => zh).join('；') };
+  return new Refusal('DATA_DIR_BROKEN', { message, wayOut: { manual: next } });
+}
+
+function undecided({ dataDir }: DirectoryState, differing: readonly DirectoryState[]): EtcdOpsError {
   const others = differing.map((one) => one.dataDir).join(', ');
   const choose = manual(
     'choose-data',
@@ -166,39 +199,7 @@ function undecided({ dataDir }: Candidate, differing: readonly Candidate[]): Etc
   return new Refusal('PROOF_FAILED', { message, wayOut: { manual: choose } });
 }
 
-/** Returns why it cannot be used; undefined for an unnamed directory without data. */
-async function readCandidate(
-  dataDir: string,
-  isNamed: boolean,
-  signal: AbortSignal,
-): Promise<Candidate | LocalizedText | undefined> {
-  try {
-    const state = await inspectDataDir({ dataDir, signal });
-    if (state.kind === 'healthy') {
-      const { clusterId, revision, startRevision = revision } = state.facts;
-      const wal = await scanWal(listWalSegments(join(dataDir, 'member', 'wal')), signal);
-      // A snapshot from the leader may be the end of the log.
-      const lastTerm = Math.max(wal.lastTerm, ...wal.snapshots.map(({ term }) => term));
-      const lastIndex = Math.max(wal.lastIndex ?? 0, ...wal.snapshots.map(({ index }) => index));
-      return { dataDir, clusterId, revision: startRevision, lastTerm, lastIndex };
-    }
-    if (state.kind === 'running') {
-      if (isNamed) {
-        throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd runs on ${dataDir}`, facts: { path: dataDir } });
-      }
-      return { en: 'an etcd runs on it', zh: '有 etcd 正在使用它' };
-    }
-    if (state.kind === 'broken') return { en: state.reason, zh: `它已损坏（${state.reason}）` };
-    return isNamed ? { en: 'it holds no data of etcd', zh: '其中没有 etcd 的数据' } : undefined;
-  } catch (error) {
-    if (isEtcdOpsError(error, 'CANCELLED') || isEtcdOpsError(error, 'DATA_DIR_IN_USE')) throw error;
-    // It usually belongs to the user of etcd.
-    const why = describeError(error);
-    return { en: `it cannot be read (${why})`, zh: `无法读取（${why}）` };
-  }
-}
-
-function foreign({ dataDir, clusterId }: Candidate, expected: bigint): EtcdOpsError {
+function foreign(dataDir: string, clusterId: bigint, expected: bigint): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_FOREIGN', {
     message: {
       en: `${dataDir} is the data of cluster ${clusterId.toString(16)}, not of ${expected.toString(16)}`,

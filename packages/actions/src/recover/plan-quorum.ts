@@ -1,14 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { callApi, planAnswerSchema, poolsWithoutRestorer, type Bus, type PlanAnswer } from '@etcd-ops/bus';
-import {
-  EtcdOpsError,
-  isEtcdOpsError,
-  parseInitialCluster,
-  planSafeBump,
-  type Inventory,
-  type MemberSpec,
-} from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, parseInitialCluster, type Inventory, type MemberSpec } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
@@ -18,9 +11,12 @@ import type { FullWish, MemberContext } from '../members/member-context.ts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { writersOf } from '../restore/backup-origin.ts';
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
+import { FILE_CLUSTER } from '../restore/snapshot-file.ts';
 import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
 import type { OnRestoreProgress, RestoreBackups } from '../restore/restore-request.ts';
 import type { BackupsContext } from './compare-with-backups.ts';
+import { DirectoryStates } from './directory-states.ts';
+import { DIRECTORY_TEXTS } from './directory-texts.ts';
 import { placeOf } from './host-commands.ts';
 import { readLastState, withoutDamaged, type LastState } from './last-state.ts';
 import { findNewCluster, newClusterOf } from './new-cluster.ts';
@@ -28,6 +24,7 @@ import { newestDataDir } from './newest-data-dir.ts';
 import { askOldAddresses, initialClusterOf, obstacleOf, type OldCluster } from './old-members.ts';
 import { membersWithoutData, readRecord, type QuorumRecord } from './quorum-record.ts';
 import { quorumRequestSchema, type QuorumRequest, type SettledQuorumRequest } from './recover-request.ts';
+import { planDirectoryRestore } from './restore-directory.ts';
 
 export interface QuorumContext extends MemberContext, BackupsContext {
   clusterName: string;
@@ -55,7 +52,7 @@ export type QuorumStep =
   | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
   | ({ kind: 'here'; restore: PlannedRestore; directories: MemberPlan } & Rebuild);
 
-/** Disposing of it removes converted backups. */
+/** Disposing of it removes converted backups and salvaged states. */
 export type QuorumPlan = QuorumStep & AsyncDisposable & { request: SettledQuorumRequest; notes: LocalizedText[] };
 
 const PLAN_TIMEOUT_MS = 70_000;
@@ -202,7 +199,8 @@ async function planRebuild(
     };
   }
   const { timeline, revision } = restore.plan;
-  const fromDataDir = restore.wish.skipHashCheck === true ? { isFromDataDir: true } : {};
+  const fromDataDir =
+    restore.plan.cluster === FILE_CLUSTER && restore.origin === undefined ? { isFromDataDir: true } : {};
   const dataDirFor = (token: string): string => resolve(request.dataDir ?? `${token}/{name}`);
   const begun = recordFor(rebuilding, { timeline, revision, isOnHosts: false, ...fromDataDir }, dataDirFor);
   const { dataDir, initialCluster, token } = begun.record;
@@ -227,68 +225,38 @@ async function planNewest(
   context: QuorumContext,
 ): Promise<PlannedRestore | undefined> {
   const { signal, onRestoreProgress: onProgress } = context;
-  const wish = { to: { kind: 'latest' }, clearAlarms: true, ...request.history } as const;
+  const wish = { to: { kind: 'latest' }, clearAlarms: true, safeBump: true, ...request.history } as const;
   await using opened = new AsyncDisposableStack();
   const plan = async (): Promise<PlannedRestore> =>
-    opened.use(
-      await planClusterRestore(
-        { ...wish, safeBump: true },
-        { backups, signal, onProgress, isPreview: request.isPreview },
-      ),
-    );
-  const ofBackups = ofRestorers === undefined ? await orError(plan) : undefined;
-  if (isEtcdOpsError(ofBackups) && request.fromDataDirs.length === 0) throw ofBackups;
-  const revision = ofRestorers?.revision ?? (isEtcdOpsError(ofBackups) ? undefined : ofBackups!.plan.revision);
+    opened.use(await planClusterRestore(wish, { backups, signal, onProgress, isPreview: request.isPreview }));
+  const planned = ofRestorers === undefined ? await orError(plan) : undefined;
+  if (isEtcdOpsError(planned) && request.fromDataDirs.length === 0) {
+    await context.onProgress({ kind: 'note', text: DIRECTORY_TEXTS.noSource });
+    throw planned;
+  }
+  const ofBackups = isEtcdOpsError(planned) ? undefined : planned;
+  const inventory = inventoryOf(backups)!;
+  const end = ofRestorers ?? ofBackups?.plan;
+  const full = ofBackups?.plan.full ?? inventory.timelines.at(-1)?.fulls.at(-1);
   const placesOf = (path: string): string[] =>
     [...old.members, ...old.oldMembers].map(({ name }) => placeOf(path, name));
-  const {
-    found,
-    isCompared,
-    notes: more,
-  } = await newestDataDir(
+  const { found, notes: more } = await newestDataDir(
     {
       named: request.fromDataDirs.flatMap(placesOf),
       usual: placesOf(request.startDataDir ?? DATA_DIR),
-      backups,
-      newest: revision === undefined ? undefined : { revision, clusterId },
+      states: opened.use(new DirectoryStates(backups, context)),
+      newest: end && { revision: end.revision, users: full?.manifest ?? {}, clusterId },
     },
-    context,
+    signal,
   );
   notes.push(...more);
-  if (found === undefined) {
-    notes.push(isCompared ? backupsAreNewest(revision!) : mayLose(revision!));
-    opened.move();
-    return ofBackups as PlannedRestore | undefined;
-  }
-  const beyond =
-    revision === undefined
-      ? { en: '', zh: '' }
-      : { en: `, and the backups end at ${revision}`, zh: `，而备份止于 ${revision}` };
-  notes.push({
-    en: `the data directory ${found.dataDir} is used here for all members: it has revision ${found.revision}${beyond.en}`,
-    zh: `将在本机用数据目录 ${found.dataDir} 恢复全部成员：其 revision 为 ${found.revision}${beyond.zh}`,
-  });
-  const { by } = planSafeBump(inventoryOf(backups)!, { revision: found.revision, nowMs: Date.now() });
-  // A data directory does not tell the settings of its etcd, such as the quota.
-  const settings = isEtcdOpsError(ofBackups) ? undefined : await ofBackups?.readSettings?.();
-  return await planClusterRestore(
-    { ...wish, skipHashCheck: true, bumpRevision: by, markCompacted: true },
-    { backups: { kind: 'file', path: found.database, settings }, signal, onProgress },
-  );
-}
-
-function backupsAreNewest(revision: number): LocalizedText {
-  return {
-    en: `the backups are used: no data directory that was read has more than their revision ${revision}`,
-    zh: `将使用备份：已读取的数据目录都不比其 revision ${revision} 更新`,
-  };
-}
-
-function mayLose(revision: number): LocalizedText {
-  return {
-    en: `the backups end at revision ${revision}. The data directory of a stopped member may hold later writes, which are lost unless it is named: --from-data-dir <a copy on this host>`,
-    zh: `备份止于 revision ${revision}。已停止成员的数据目录中可能有更新的写入；若不指定，这些写入将丢失：--from-data-dir <本机上的副本>`,
-  };
+  const settings = found && (await ofBackups?.readSettings?.());
+  const restore = found
+    ? await planDirectoryRestore(found, wish, { inventory, settings, signal, onProgress })
+    : ofBackups;
+  if (restore === undefined) return undefined;
+  const kept = opened.move();
+  return { ...restore, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
 /** Returns undefined without a fleet, or when a host has no restorer. */
@@ -345,9 +313,12 @@ function recordFor(
   const initialCluster = initialClusterOf(old.members);
   if (earlier?.initialCluster === initialCluster && earlier.isOnHosts === wanted.isOnHosts) {
     // The directory from which the data was made has been moved aside by the printed commands.
-    const isNewer =
-      earlier.isFromDataDir === true && earlier.startRevision !== undefined && earlier.revision > wanted.revision;
-    const isSame = earlier.timeline === wanted.timeline && earlier.revision === wanted.revision;
+    const lead = earlier.revision - wanted.revision || Number(wanted.isFromDataDir !== true);
+    const isNewer = earlier.isFromDataDir === true && earlier.startRevision !== undefined && lead > 0;
+    const isSame =
+      earlier.timeline === wanted.timeline &&
+      earlier.revision === wanted.revision &&
+      earlier.isFromDataDir === wanted.isFromDataDir;
     const isMoved = request.dataDir !== undefined && dataDirFor(earlier.token) !== earlier.dataDir;
     // Data made a second time would begin at another revision than what may be on some hosts already.
     if ((isSame || isNewer) && !isMoved && membersWithoutData(earlier).length === 0) {

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { statSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
@@ -225,6 +225,10 @@ describe('without any front door', skipped, () => {
     const none = planQuorumRecovery({ ...request, fromDataDirs: [scratch.file('typo')] }, context);
     await expect(none).rejects.toMatchObject({ code: 'DATA_DIR_BROKEN', message: expect.stringContaining('typo') });
     await damageFile(etcd.members[1]!);
+    await using mended = await planQuorumRecovery({ ...request, fromDataDirs: [etcd.members[1]!.dataDir] }, context);
+    expect(mended.notes.map(({ en }) => en).join()).toContain(`holds revision ${header.revision}: an empty database`);
+    // Without their logs, nothing shows which database is right.
+    for (const { dataDir } of etcd.members) rmSync(join(dataDir, 'member', 'wal'), { recursive: true });
     const differing = planQuorumRecovery({ ...request, fromDataDirs: request.fromDataDirs.slice(1) }, context);
     await expect(differing).rejects.toMatchObject({ code: 'PROOF_FAILED' });
   });

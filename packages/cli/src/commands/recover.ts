@@ -88,9 +88,15 @@ export const recoverCommand = defineCommand({
       section: 'member',
       value: 'paths',
       defaultText: { en: 'those at --start-data-dir on this host', zh: '本机上位于 --start-data-dir 的目录' },
-      en: 'quorum: data directories of stopped members, or copies; the newest is used if it has more than the backups',
-      zh: 'quorum：已停止成员的数据目录或其副本；若其中最新的比备份更新，则使用它',
+      en: 'quorum: data directories of stopped members, or copies, also damaged ones; the newest is used if it has more than the backups',
+      zh: 'quorum：已停止成员的数据目录或其副本（可以是已损坏的）；若其中最新的比备份更新，则使用它',
       notInFile: true,
+    }),
+    tempDir: directory({
+      section: 'member',
+      defaultText: { en: "the system's", zh: '系统临时目录' },
+      en: 'scratch space for comparing with the backups, and for rebuilding the state of a damaged directory; emptied afterwards',
+      zh: '与备份比较、重建已损坏目录的状态时所用的临时目录；用后清空',
     }),
     pools: list({
       section: 'member',

@@ -15,12 +15,14 @@ const SAID: Readonly<Record<Ensured['action'], LocalizedText>> = {
   },
 };
 
+const REBUILT = { en: 'rebuilt from what it still held', zh: '已用其中仍保留的数据重建' };
+
 export function emitEnsured(ensured: Ensured, output: 'table' | 'json'): void {
   if (output === 'json') return emitJson(ensureResult(ensured));
   const { action, dataDir, state, movedTo, warnings } = ensured;
   emitFacts({ en: 'found', zh: '结果' }, [
     [{ en: 'data directory', zh: '数据目录' }, dataDir],
-    [{ en: 'is', zh: '状态' }, SAID[action]],
+    [{ en: 'is', zh: '状态' }, isRebuilt(ensured) ? REBUILT : SAID[action]],
     ...(ensured.action === 'restored' ? [[{ en: 'because', zh: '原因' }, ensured.reason]] : []),
     ...(state.kind === 'healthy' ? [['revision', startRevision(state.facts)]] : []),
     ...restoredRows(ensured),
@@ -29,10 +31,15 @@ export function emitEnsured(ensured: Ensured, output: 'table' | 'json'): void {
   ]);
 }
 
+function isRebuilt(ensured: Ensured): boolean {
+  return ensured.action === 'restored' && ensured.salvaged?.state !== undefined;
+}
+
 function restoredRows(ensured: Ensured): FactRow[] {
   const { report } = ensured;
   if (ensured.action !== 'restored' || report === undefined) return [];
   const [revision, { timeline }] = [formatCount(report.revision), report];
+  if (isRebuilt(ensured)) return [['revision', revision], ...changeRows(report)];
   return [
     ...originRows(ensured.origin),
     ['revision', { en: `${revision} of timeline ${timeline}`, zh: `timeline ${timeline} 的 ${revision}` }],

@@ -32,19 +32,22 @@ export async function runEnsure(options: EnsureOptions): Promise<void> {
     clusterName: options.clusterName,
     openBackups: () => openBackups(withoutKeys, signal),
     identities: () => identitiesOf(options),
+    tempDir: options.tempDir,
     signal,
   };
-  const plan = await planEnsure({ ...options, changes }, context);
+  await using plan = await planEnsure({ ...options, changes }, context);
   if (plan.action === 'restored') {
-    const { dataDir, reason, moveAside } = plan;
+    const { dataDir, moveAside } = plan;
+    const facts = [plan.reason, ...(plan.salvaged?.notes ?? [])];
+    const [en, zh] = [facts.map((one) => one.en).join('; '), facts.map((one) => one.zh).join('；')];
     if (options.check) {
       throw new EtcdOpsError('DATA_DIR_BROKEN', {
-        message: { en: `${dataDir} would be restored: ${reason.en}`, zh: `将会恢复 ${dataDir}：${reason.zh}` },
+        message: { en: `${dataDir} would be restored: ${en}`, zh: `将会恢复 ${dataDir}：${zh}` },
       });
     }
     const what = {
-      en: `${dataDir}: ${reason.en}. It is moved aside, and a backup restored.`,
-      zh: `${dataDir}：${reason.zh}。将把它移开，并从备份恢复。`,
+      en: `${dataDir}: ${en}. It is moved aside, and restored.`,
+      zh: `${dataDir}：${zh}。将把它移开并恢复。`,
     };
     if (moveAside) await confirm({ what, yes: options.yes });
   }

@@ -29,6 +29,7 @@ const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
     clientUrls: VALUE,
     dataDir: VALUE,
     fromDataDir: VALUE,
+    tempDir: VALUE,
     pools: VALUE,
   },
 };

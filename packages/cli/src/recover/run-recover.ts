@@ -24,6 +24,7 @@ export interface RecoverOptions
     StartMemberOptions,
     Omit<BackupOptions, 'stateDir'> {
   stateDir?: string;
+  tempDir?: string;
   peerUrls?: string[];
   initialCluster?: string;
   stopped?: string[];
@@ -55,6 +56,7 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
     access: etcdAccess(cluster),
     clusterName: options.clusterName,
     stateDir,
+    tempDir: options.tempDir,
     readsPast: options.storeAsOf !== undefined,
     signal,
     onProgress: (event) => showEvent(event, options),

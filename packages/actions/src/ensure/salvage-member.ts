@@ -1,0 +1,58 @@
+import { accessSync, constants } from 'node:fs';
+import { dirname } from 'node:path';
+import type { RestorePlan, Salvage } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import {
+  isNewerThanBackups,
+  type DirectoryState,
+  type DirectoryStates,
+  type MemberPaths,
+} from '../recover/directory-states.ts';
+import { describeSalvage, DIRECTORY_TEXTS } from '../recover/directory-texts.ts';
+import { describeChoice } from '../recover/restore-directory.ts';
+
+export interface SalvagedMember {
+  salvage: Salvage;
+  /** The state of the directory, if it is to be restored instead of the backups. */
+  state: DirectoryState | undefined;
+  notes: LocalizedText[];
+}
+
+/** Works out what a damaged directory still holds, and chooses between that and the newest backup. */
+export async function salvageMember(
+  paths: MemberPaths,
+  states: DirectoryStates,
+  newest: RestorePlan | undefined,
+): Promise<SalvagedMember> {
+  const { dataDir } = paths;
+  const first = await states.salvage(paths);
+  const end = newest && { revision: newest.revision, users: newest.full.manifest };
+  const state =
+    first.state !== undefined && isNewerThanBackups(first.state, end)
+      ? await states.withoutDoubtfulDatabase(first.state)
+      : first.state;
+  const salvage = state?.salvage ?? first.salvage;
+  const notes = describeSalvage(dataDir, salvage);
+  if (state === undefined) {
+    return { salvage, state, notes: [DIRECTORY_TEXTS.notUsed(dataDir, DIRECTORY_TEXTS.nothingProved), ...notes] };
+  }
+  const isNewer = isNewerThanBackups(state, end);
+  const doubt = isNewer ? await states.doubtAbout(state) : undefined;
+  if (doubt !== undefined) {
+    return { salvage, state: undefined, notes: [...notes, DIRECTORY_TEXTS.notUsed(dataDir, doubt)] };
+  }
+  return { salvage, state: isNewer ? state : undefined, notes: [...notes, ...describeChoice(state, end)] };
+}
+
+/**
+ * Returns the directory above a data directory, if it can be written. That is on the volume of etcd, whereas the temporary directory of an
+ * init container is often too small for a database.
+ */
+export function scratchBeside(dataDir: string): string | undefined {
+  try {
+    accessSync(dirname(dataDir), constants.W_OK);
+    return dirname(dataDir);
+  } catch {
+    return undefined;
+  }
+}

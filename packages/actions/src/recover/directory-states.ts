@@ -1,0 +1,163 @@
+import { mkdir } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import {
+  BoltFile,
+  EtcdOpsError,
+  fileOfFull,
+  hashKV,
+  isEtcdOpsError,
+  makeScratch,
+  readStoreInfo,
+  salvageDataDir,
+  type DataDirFacts,
+  type Salvage,
+  type StoreInfo,
+} from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { adoptRepository } from '../restore/adopted-repository.ts';
+import type { RestoreBackups } from '../restore/restore-request.ts';
+import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
+import { DIRECTORY_TEXTS } from './directory-texts.ts';
+
+export interface MemberPaths {
+  dataDir: string;
+  walDir?: string | undefined;
+}
+
+/** The newest state of a stopped member. */
+export interface DirectoryState extends MemberPaths {
+  /** Undefined if the log is lost, because only the log names the cluster. */
+  clusterId: bigint | undefined;
+  /** The directory's own database, which its log continues, or the snapshot file that was salvaged. */
+  database: string;
+  info: StoreInfo;
+  revision: number;
+  end: { index: number; term: number | undefined };
+  salvage?: Salvage;
+}
+
+/** The end of the backups. They have the users of their full, and older manifests do not record those. */
+export interface BackupsEnd {
+  revision: number;
+  users: { authRevision?: number | undefined; authEnabled?: boolean | undefined };
+}
+
+/** An older full needs more of the log, so it helps only where a newer one is damaged or of another log. */
+const FULLS_MAX = 3;
+
+/** Reads the states of data directories, and checks them against the backups. Disposing of it removes the salvaged files. */
+export class DirectoryStates implements AsyncDisposable {
+  readonly #backups: RestoreBackups;
+  readonly #context: Omit<BackupsContext, 'openBackups'>;
+  readonly #scratch = new AsyncDisposableStack();
+  readonly #doubts = new Map<DirectoryState, LocalizedText | undefined>();
+
+  constructor(backups: RestoreBackups, context: Omit<BackupsContext, 'openBackups'>) {
+    this.#backups = backups;
+    this.#context = context;
+  }
+
+  /** An intact directory is read in place, unless its log changes users: a restore takes only keys and leases from a log. */
+  async ofIntact(dataDir: string, facts: DataDirFacts): Promise<DirectoryState> {
+    const salvaged = facts.authChangesAhead > 0 ? (await this.salvage({ dataDir })).state : undefined;
+    if (salvaged !== undefined) return salvaged;
+    const database = join(dataDir, 'member', 'snap', 'db');
+    using file = BoltFile.open(database);
+    const { clusterId, revision, startRevision = revision, consistentIndex, entriesAhead, lastTerm } = facts;
+    const end = { index: Number(consistentIndex) + entriesAhead, term: lastTerm };
+    return { dataDir, clusterId, database, info: readStoreInfo(file), revision: startRevision, end };
+  }
+
+  /** @throws EtcdOpsError DISK_FAILED, CANCELLED; those of the store. */
+  async salvage(
+    { dataDir, walDir }: MemberPaths,
+    isDatabaseDistrusted = false,
+  ): Promise<{ salvage: Salvage; state: DirectoryState | undefined }> {
+    const { signal, tempDir = tmpdir() } = this.#context;
+    const { path: scratchDir } = this.#scratch.use(await makeScratch(tempDir));
+    const fulls = (clusterId: bigint | undefined) => this.#fulls(clusterId, join(scratchDir, 'fulls'));
+    const salvage = await salvageDataDir({ dataDir, walDir, scratchDir, fulls, isDatabaseDistrusted, signal }).catch(
+      (cause: unknown) => {
+        if (!isEtcdOpsError(cause, 'DISK_FAILED') && !(cause instanceof Error && 'syscall' in cause)) throw cause;
+        throw new EtcdOpsError('DISK_FAILED', { ...DIRECTORY_TEXTS.noScratch(dataDir, tempDir), cause });
+      },
+    );
+    if (salvage.state === undefined) return { salvage, state: undefined };
+    const { path: database, info, end } = salvage.state;
+    const state = { dataDir, walDir, clusterId: salvage.clusterId, database, info, revision: info.revision, end };
+    return { salvage, state: { ...state, salvage } };
+  }
+
+  /** Returns why the backups speak against a state, or fail to clear a database with the alarm CORRUPT. */
+  async doubtAbout(state: DirectoryState): Promise<LocalizedText | undefined> {
+    if (this.#doubts.has(state)) return this.#doubts.get(state);
+    using file = BoltFile.open(state.database);
+    const hashAt = (revision: number) => hashKV(file, { revision, signal: this.#context.signal });
+    const { value, reason } = await compareWithBackups(this.#backups, hashAt, this.#context);
+    const isAlarmed = restsOnDatabase(state) && state.info.alarms.some(({ alarm }) => alarm === 'CORRUPT');
+    const doubt = value === 'no' ? reason : isAlarmed && value !== 'yes' ? DIRECTORY_TEXTS.corruptAlarm : undefined;
+    this.#doubts.set(state, doubt);
+    return doubt;
+  }
+
+  /** If the database of a state is in doubt, returns what the log proves without it. Otherwise returns the state itself. */
+  async withoutDoubtfulDatabase(state: DirectoryState): Promise<DirectoryState> {
+    if (!restsOnDatabase(state) || (await this.doubtAbout(state)) === undefined) return state;
+    const { state: proved } = await this.salvage(state, true);
+    return proved !== undefined && (await this.doubtAbout(proved)) === undefined ? proved : state;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#scratch.disposeAsync();
+  }
+
+  /** Yields the newest fulls that still have the raft index of their cluster, which `compact` replaces. */
+  async *#fulls(clusterId: bigint | undefined, scratchDir: string): AsyncGenerator<{ key: string; path: string }> {
+    const backups = this.#backups;
+    const { signal, tempDir } = this.#context;
+    if (backups.kind === 'file') return;
+    await using adopted =
+      backups.kind === 'foreign'
+        ? await adoptRepository(backups.store, backups.repository, { scope: { kind: 'latest' }, tempDir, signal })
+        : undefined;
+    const { store, inventory, identities } =
+      backups.kind === 'foreign' ? { ...adopted!, identities: undefined } : backups;
+    // An import may not know the id of its cluster, and then records 0.
+    const ids = ['0', clusterId?.toString(16)];
+    const fulls = inventory.timelines
+      .flatMap((timeline) => timeline.fulls)
+      .filter(({ manifest }) => manifest.cause !== 'compact')
+      .filter(
+        ({ manifest }) => clusterId === undefined || ids.includes(BigInt(`0x${manifest.clusterId}`).toString(16)),
+      );
+    await mkdir(scratchDir);
+    for (const full of fulls.slice(-FULLS_MAX).toReversed()) {
+      await using file = await fileOfFull(store, full, { scratchDir, identities, signal }).catch(unlessDamage);
+      if (file !== undefined) yield { key: adopted?.foreignKeyOf(full.key) ?? full.key, path: file.path };
+    }
+  }
+}
+
+/** The keys decide, and the users where the keys are the same. */
+export function isNewerThanBackups(state: DirectoryState, end: BackupsEnd | undefined): boolean {
+  return (
+    end === undefined || state.revision > end.revision || (state.revision === end.revision && hasNewerUsers(state, end))
+  );
+}
+
+/** etcd begins at auth revision 1, and raises it with every change except `auth enable`. */
+export function hasNewerUsers({ info }: Pick<DirectoryState, 'info'>, { users }: BackupsEnd): boolean {
+  const lead = Number(info.authRevision) - Math.max(users.authRevision ?? 1, 1);
+  return lead > 0 || (lead === 0 && info.authEnabled && users.authEnabled !== true);
+}
+
+function restsOnDatabase({ salvage }: DirectoryState): boolean {
+  const kind = salvage?.state?.source.kind;
+  return kind !== 'log' && kind !== 'backup';
+}
+
+function unlessDamage(error: unknown): undefined {
+  if (!isEtcdOpsError(error) || error.exitCode !== 4) throw error;
+  return undefined;
+}

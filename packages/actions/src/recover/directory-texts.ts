@@ -1,0 +1,127 @@
+import type { MissingWrites, Salvage, SalvagedState } from '@etcd-ops/core';
+import { formatNumberOf, shellLine, type LocalizedText } from '@etcd-ops/texts';
+
+const KEYS_SHOWN = 5;
+const KEY_CHARACTERS_SHOWN = 80;
+
+const SOURCES: Readonly<Record<SalvagedState['source']['kind'], (name: string) => LocalizedText>> = {
+  database: (name) => ({ en: `the database ${name}`, zh: `数据库 ${name}` }),
+  'previous-commit': (name) => ({
+    en: `the database ${name} before its last commit`,
+    zh: `数据库 ${name} 最后一次提交之前的状态`,
+  }),
+  log: () => ({ en: 'an empty database', zh: '空数据库' }),
+  backup: (name) => ({ en: `the backup ${name}`, zh: `备份 ${name}` }),
+};
+
+/** What `recover quorum` and `ensure` say about the data directories of stopped members. */
+export const DIRECTORY_TEXTS = {
+  corruptAlarm: { en: 'it has the alarm CORRUPT', zh: '它存在 CORRUPT 告警' },
+  running: { en: 'an etcd runs on it', zh: '有 etcd 正在使用它' },
+  empty: { en: 'it holds no data of etcd', zh: '其中没有 etcd 的数据' },
+  outvoted: { en: 'it holds other data than the other directories', zh: '其数据与其他目录不同' },
+  nothingProved: { en: 'no consistent state can be proved from it', zh: '无法从中证实任何一致的状态' },
+  unknownCluster: {
+    en: 'its log is lost, so nothing shows whose data it holds; name it with --from-data-dir if it is of this cluster',
+    zh: '其日志已丢失，无法得知它属于哪个集群；若它属于本集群，请用 --from-data-dir 指定',
+  },
+  noSource: {
+    en: 'the data directory of a stopped member can take the place of the backups, also a damaged one: --from-data-dir <a copy on this host>',
+    zh: '已停止成员的数据目录（即使已损坏）可以代替备份：--from-data-dir <本机上的副本>',
+  },
+  unreadable: (why: string) => ({ en: `it cannot be read (${why})`, zh: `无法读取（${why}）` }),
+  damaged: (dataDir: string, reason: string) => ({
+    en: `${dataDir} is damaged: ${reason}`,
+    zh: `${dataDir} 已损坏（${reason}）`,
+  }),
+  tornLog: (dataDir: string, revision: number) => ({
+    en: `the log of ${dataDir} ends in a record that was not written whole. If its disk lost more than that record, writes after revision ${revision} are missing`,
+    zh: `${dataDir} 的日志以一条未写完的记录结尾。若其磁盘丢失的不止这条记录，revision ${revision} 之后的写入即已缺失`,
+  }),
+  notUsed: (dataDir: string, why: LocalizedText) => ({
+    en: `${dataDir} is not used: ${why.en}`,
+    zh: `未使用 ${dataDir}：${why.zh}`,
+  }),
+  onlyThere: (dataDir: string, used: number, revision: number) => {
+    const command = `\`${shellLine(['etcd-ops', 'get', '--prefix', '', '--data-dir', dataDir])}\``;
+    return {
+      en: `${dataDir} has the revisions ${used + 1} to ${revision}, which are only there and will not be in the new cluster; ${command} reads its keys`,
+      zh: `revision ${used + 1} 至 ${revision} 只存在于 ${dataDir}，新集群中不会有它们；可用 ${command} 读取其中的 key`,
+    };
+  },
+  withoutBackups: (dataDir: string, revision: number) => ({
+    en: `the data directory ${dataDir} is used: it has revision ${revision}, and there is no backup`,
+    zh: `将使用数据目录 ${dataDir}：其 revision 为 ${revision}，且没有备份`,
+  }),
+  newerKeys: (dataDir: string, revision: number, ofBackups: number) => ({
+    en: `the data directory ${dataDir} is used: it has revision ${revision}, and the backups end at ${ofBackups}`,
+    zh: `将使用数据目录 ${dataDir}：其 revision 为 ${revision}，而备份止于 ${ofBackups}`,
+  }),
+  newerUsers: (dataDir: string, revision: number) => ({
+    en: `the data directory ${dataDir} is used: it has revision ${revision} like the backups, and the newest users and roles`,
+    zh: `将使用数据目录 ${dataDir}：其 revision 与备份同为 ${revision}，且用户和角色是最新的`,
+  }),
+  backupsAreNewest: (dataDir: string, revision: number, ofBackups: number) => ({
+    en: `the backups are used: they end at revision ${ofBackups}, and ${dataDir} has revision ${revision}`,
+    zh: `将使用备份：备份止于 revision ${ofBackups}，而 ${dataDir} 的 revision 为 ${revision}`,
+  }),
+  usersLeftBehind: (dataDir: string) => ({
+    en: `${dataDir} has newer users and roles than the backups, and they are not restored: check them, and whether authentication is enabled`,
+    zh: `${dataDir} 中的用户和角色比备份新，但不会被恢复：请检查它们，以及认证是否已启用`,
+  }),
+  noDirectory: (revision: number) => ({
+    en: `the backups end at revision ${revision}. The data directory of a stopped member may hold later writes, also a damaged one. They are lost unless it is named: --from-data-dir <a copy on this host>`,
+    zh: `备份止于 revision ${revision}。已停止成员的数据目录（即使已损坏）中可能有更新的写入；若不指定，这些写入将丢失：--from-data-dir <本机上的副本>`,
+  }),
+  noScratch: (dataDir: string, tempDir: string) => ({
+    message: {
+      en: `The state of ${dataDir} could not be rebuilt in ${tempDir}`,
+      zh: `无法在 ${tempDir} 中重建 ${dataDir} 的状态`,
+    },
+    remedy: {
+      en: 'It needs room for two copies of the database. Name another directory with --temp-dir; nothing was changed.',
+      zh: '需要能容纳两份数据库的空间。请用 --temp-dir 指定其他目录；未改动任何内容。',
+    },
+  }),
+} satisfies Record<string, LocalizedText | ((...facts: never[]) => LocalizedText | Record<string, LocalizedText>)>;
+
+/** Says how far the state of a salvaged directory reaches, from what it was proved, and what it lacks. */
+export function describeSalvage(dataDir: string, { state, missing }: Salvage): LocalizedText[] {
+  const gap = missing.lastIndex > missing.appliedIndex ? [describeGap(missing)] : [];
+  if (state === undefined) return gap;
+  const { info, source, appliedEntries, doubtfulTxns } = state;
+  const base = SOURCES[source.kind](source.name);
+  const proved = {
+    en: `${dataDir} holds revision ${info.revision}: ${base.en}, and ${appliedEntries} ${appliedEntries === 1 ? 'entry' : 'entries'} of the log`,
+    zh: `${dataDir} 含有 revision ${info.revision}：来自${base.zh}，以及日志中的 ${appliedEntries} 个条目`,
+  };
+  const whole = {
+    en: `the log was applied up to its last entry, ${missing.lastIndex}, and no file shows a later one`,
+    zh: `日志已应用到最后一个条目 ${missing.lastIndex}，没有文件显示还有更晚的条目`,
+  };
+  const openEnd = {
+    en: `the end of the log is damaged or lost, so writes after revision ${info.revision} may be missing`,
+    zh: `日志的末尾已损坏或丢失，revision ${info.revision} 之后的写入可能缺失`,
+  };
+  const inDoubt = {
+    en: `${formatNumberOf(doubtfulTxns, 'transaction')} that only earlier patch releases of this etcd accept may have been acknowledged, and were applied`,
+    zh: `有 ${doubtfulTxns} 个事务只被该 etcd 较早的补丁版本接受；它们可能已被确认，因此已应用`,
+  };
+  const end = missing.isEndKnown ? (gap.length === 0 ? [whole] : []) : [openEnd];
+  return [proved, ...gap, ...end, ...(doubtfulTxns > 0 ? [inDoubt] : [])];
+}
+
+function describeGap({
+  appliedIndex,
+  lastIndex,
+  unreadableEntries,
+  unappliedWrites,
+  keys,
+}: MissingWrites): LocalizedText {
+  const shown = keys.slice(0, KEYS_SHOWN).map((key) => JSON.stringify(key.slice(0, KEY_CHARACTERS_SHOWN)));
+  const named = keys.length === 0 ? '' : ` (${[...shown, ...(keys.length > KEYS_SHOWN ? ['...'] : [])].join(', ')})`;
+  return {
+    en: `the entries ${appliedIndex + 1} to ${lastIndex} of the log are missing from it: ${unreadableEntries} cannot be read, and the others, which follow the gap, hold ${formatNumberOf(unappliedWrites, 'write')}${named}`,
+    zh: `其中缺少日志的第 ${appliedIndex + 1} 至 ${lastIndex} 个条目：${unreadableEntries} 个无法读取，其余位于缺口之后，含 ${unappliedWrites} 次写入${named}`,
+  };
+}

@@ -1,0 +1,39 @@
+import { planSafeBump, type Inventory, type MemberSettings } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
+import type { RestoreContext, RestoreWish } from '../restore/restore-request.ts';
+import { hasNewerUsers, isNewerThanBackups, type BackupsEnd, type DirectoryState } from './directory-states.ts';
+import { DIRECTORY_TEXTS } from './directory-texts.ts';
+
+export interface DirectoryRestoreContext extends Pick<RestoreContext, 'signal' | 'onProgress'> {
+  /** The backups show how far a safe bump must go. */
+  inventory: Inventory;
+  /** A data directory does not record the settings of its etcd, such as the quota. */
+  settings?: MemberSettings | undefined;
+}
+
+/** Plans the restore of the state of a data directory. A salvaged file is temporary, so the plan and the report name the directory. */
+export async function planDirectoryRestore(
+  { dataDir, database, revision, salvage }: DirectoryState,
+  { safeBump, ...wish }: RestoreWish,
+  { inventory, settings, ...context }: DirectoryRestoreContext,
+): Promise<PlannedRestore> {
+  const bump = safeBump === true && {
+    bumpRevision: planSafeBump(inventory, { revision, nowMs: Date.now() }).by,
+    markCompacted: true,
+  };
+  return await planClusterRestore(
+    { ...wish, ...bump, skipHashCheck: salvage === undefined },
+    { ...context, backups: { kind: 'file', path: database, name: salvage && dataDir, settings } },
+  );
+}
+
+/** Says whether a directory or the backups are used, with the revisions of both. */
+export function describeChoice(state: DirectoryState, end: BackupsEnd | undefined): LocalizedText[] {
+  const { dataDir, revision } = state;
+  if (end === undefined) return [DIRECTORY_TEXTS.withoutBackups(dataDir, revision)];
+  if (revision > end.revision) return [DIRECTORY_TEXTS.newerKeys(dataDir, revision, end.revision)];
+  if (isNewerThanBackups(state, end)) return [DIRECTORY_TEXTS.newerUsers(dataDir, revision)];
+  const users = hasNewerUsers(state, end) ? [DIRECTORY_TEXTS.usersLeftBehind(dataDir)] : [];
+  return [DIRECTORY_TEXTS.backupsAreNewest(dataDir, revision, end.revision), ...users];
+}

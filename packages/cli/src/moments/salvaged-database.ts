@@ -1,0 +1,18 @@
+import { tmpdir } from 'node:os';
+import { describeSalvage } from '@etcd-ops/actions/recover';
+import { makeScratch, salvageDataDir, type PlainDatabase } from '@etcd-ops/core';
+import { say } from '../output/say.ts';
+
+/** Rebuilds the newest state that a damaged directory proves, and says what it lacks. Returns undefined if there is none. */
+export async function openSalvaged(
+  dataDir: string,
+  { tempDir = tmpdir(), signal }: { tempDir: string | undefined; signal: AbortSignal },
+): Promise<PlainDatabase | undefined> {
+  await using opened = new AsyncDisposableStack();
+  const { path: scratchDir } = opened.use(await makeScratch(tempDir));
+  const salvage = await salvageDataDir({ dataDir, scratchDir, signal });
+  if (salvage.state === undefined) return undefined;
+  for (const note of describeSalvage(dataDir, salvage)) say(note);
+  const kept = opened.move();
+  return { path: salvage.state.path, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
