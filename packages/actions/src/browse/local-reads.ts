@@ -44,7 +44,8 @@ import { SnapshotFiles, type WantedSnapshot } from './sources/snapshot-files.ts'
 import { listDeleted } from '../deleted/list-deleted.ts';
 import { readPast } from '../undelete/read-past.ts';
 import { sendPast, type SentPast } from '../undelete/sent-past.ts';
-import type { BackupRepository, UndeleteBackups } from '../undelete/undelete-backups.ts';
+import type { BackupRepository } from '../reads/read-context.ts';
+import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 import { undeleteCommand } from '../undelete/undelete-command.ts';
 import { planUndelete } from '../undelete/undelete.ts';
 import { undeleteRequestAt } from './undelete/page-request.ts';

@@ -1,7 +1,7 @@
 import type { DeletedList, DeletedRequest as DeletedMessage } from '@etcd-ops/bus';
 import { noBackup, restorableRanges, type TimelineInventory } from '@etcd-ops/core';
 import { deletionsSince, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
-import type { BackupRepository } from '../undelete/undelete-backups.ts';
+import type { BackupRepository } from '../reads/read-context.ts';
 import { describeDeletions } from './describe-deletion.ts';
 import { givenRegistries, selectedAmong } from './select-deleted.ts';
 import type { SearchContext } from '../undelete/search-deletions.ts';

@@ -4,7 +4,7 @@ import { repositorySource, type KeySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { namesObjects } from '../selection/select-keys.ts';
 import { decryptionOf, selectionOf, type SearchContext } from '../undelete/search-deletions.ts';
-import type { BackupRepository } from '../undelete/undelete-backups.ts';
+import type { BackupRepository } from '../reads/read-context.ts';
 import type { UndeleteRequest } from '../undelete/undelete-request.ts';
 
 type Selection = Pick<

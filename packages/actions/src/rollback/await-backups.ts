@@ -1,5 +1,5 @@
 import { chains, systemClock } from '@etcd-ops/core';
-import type { BackupRepository } from '../undelete/undelete-backups.ts';
+import type { BackupRepository } from '../reads/read-context.ts';
 import { waitMsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 
 const POLL_MS = 500;

@@ -10,7 +10,7 @@ import {
 import { locateIn } from '@etcd-ops/kubernetes/objects';
 import { isRestless } from '@etcd-ops/kubernetes/rollback';
 import { isProtectedKey } from '@etcd-ops/kubernetes/undelete';
-import type { BackupRepository } from '../undelete/undelete-backups.ts';
+import type { BackupRepository } from '../reads/read-context.ts';
 import { awaitBackups, endOfBackups } from './await-backups.ts';
 import { liveVersions, versionsIn, type KeyScope, type KeyVersions } from './key-scope.ts';
 import { selectionFieldsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';

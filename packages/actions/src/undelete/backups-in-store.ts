@@ -1,5 +1,6 @@
 import { openMoment, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
-import type { BackupRepository, UndeleteBackups } from './undelete-backups.ts';
+import type { BackupRepository } from '../reads/read-context.ts';
+import type { UndeleteBackups } from './undelete-backups.ts';
 
 interface StoredBackups {
   cluster: string;

@@ -6,7 +6,7 @@ export {
   type UndeleteTarget,
 } from './undelete.ts';
 export type { ApprovedRequest, UndoPlan } from './undo-sequence.ts';
-export { requestFields, wantsGenerated, type MomentPoint, type UndeleteRequest } from './undelete-request.ts';
+export { requestFields, wantsGenerated, type UndeleteRequest } from './undelete-request.ts';
 export {
   keyNamer,
   undeleteResultSchema,
@@ -23,7 +23,7 @@ export { undeleteCommand } from './undelete-command.ts';
 // These give the action its backups and its cluster.
 export { backupsInStore } from './backups-in-store.ts';
 export { TargetCluster } from './target-cluster.ts';
-export type { BackupRepository, UndeleteBackups } from './undelete-backups.ts';
+export type { UndeleteBackups } from './undelete-backups.ts';
 
 // These read the selected keys without a cluster: for manifests, and for a console that does not reach the backups.
 export { assertHasKeys, describePast, readPast, type PastDescription } from './read-past.ts';

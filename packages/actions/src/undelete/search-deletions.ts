@@ -17,7 +17,8 @@ import { namesObjects, selectObjectWords, type SelectContext } from '../selectio
 import type { LabelContext } from '../selection/select-labels.ts';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { TargetCluster } from './target-cluster.ts';
-import { clusterIdsOf, type BackupRepository, type UndeleteBackups } from './undelete-backups.ts';
+import { clusterIdsOf, type UndeleteBackups } from './undelete-backups.ts';
+import { type BackupRepository } from '../reads/read-context.ts';
 import { wordsOf, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress } from './undelete-result.ts';
 

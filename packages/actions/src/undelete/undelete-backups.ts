@@ -1,15 +1,7 @@
-import type { Identities, Inventory, Moment, ObjectStore } from '@etcd-ops/core';
-import type { MomentPoint } from './undelete-request.ts';
+import type { Moment } from '@etcd-ops/core';
+import type { BackupRepository, MomentPoint } from '../reads/read-context.ts';
 
-export interface BackupRepository {
-  store: ObjectStore;
-  inventory: Inventory;
-  identities: Identities | undefined;
-  /** A file or the backups of another tool, made to look like a repository: it has no ids of clusters, and it does not grow. */
-  isImitated?: boolean;
-}
-
-/** How a front door reaches the backups of one cluster. It closes what it has opened when the request has ended. */
+/** The backups of one cluster, as an undelete or a rollback reads them. The caller closes all that was opened when the request has ended. */
 export interface UndeleteBackups {
   open(point: MomentPoint): Promise<Moment>;
   /**

@@ -1,22 +1,10 @@
 import type { UndeleteRequest as UndeleteMessage, UndeleteRequestOptions } from '@etcd-ops/bus';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { PastWords, UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
+import type { MomentPoint } from '../reads/read-context.ts';
 
 /** What to undelete, from when, and how. Its schema is `undeleteRequestSchema` of the bus, without the fields of the envelope. */
 export type UndeleteRequest = Omit<UndeleteMessage, 'cluster' | 'write' | 'user'>;
-
-/** The fields that name a moment. Without any of the first six, the moment is the one before the deletion. */
-export type MomentPoint = Pick<
-  UndeleteRequest,
-  | 'revision'
-  | 'time'
-  | 'snapshot'
-  | 'beforeDelete'
-  | 'beforeDeletePrefix'
-  | 'beforeDeleteNamespace'
-  | 'timeline'
-  | 'allowOlder'
->;
 
 export const LEASE_UNKNOWN_TTL_SECONDS = 60;
 

@@ -12,6 +12,8 @@ export const usageRequestSchema = z.strictObject({
   cluster: nameSchema,
   ...keysShape,
   ...readMomentShape,
+  /** The moment before the newest deletion of the selected objects. */
+  beforeDeleteSelected: z.literal(true).exactOptional(),
   /** Number of slashes that make a prefix; default 2. */
   depth: z.number().int().min(0).max(1_000).exactOptional(),
   /** Maximum number of prefixes and of busiest keys; default 20, 0 means all. */

@@ -91,7 +91,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'undelete-answer': { schema: undeleteAnswerSchema, hash: 'd8c9a78ef616c46d' },
   'undelete-request': { schema: undeleteRequestSchema, hash: '4879cb422543cd6b' },
   'usage-answer': { schema: usageAnswerSchema, hash: 'a004adef62056256' },
-  'usage-request': { schema: usageRequestSchema, hash: '05a12b64c0fd2457' },
+  'usage-request': { schema: usageRequestSchema, hash: '3651177e868679a3' },
   'verify-answer': { schema: verifyAnswerSchema, hash: '9bd1771c372cd57a' },
   'verify-request': { schema: verifyRequestSchema, hash: 'e571dcd3b6f3c882' },
   'view-answer': { schema: viewAnswerSchema, hash: '2f0de854c71f63cf' },

@@ -3,7 +3,7 @@ import { readEncryptionConfig } from '@etcd-ops/actions/selection';
 import type { DeletedList } from '@etcd-ops/bus';
 import { DamagedObjectError } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/texts';
-import { historyOfFlags } from '../moments/flag-sources.ts';
+import { historyOfFlags } from '../moments/read-context.ts';
 import { openRepository, type RepositorySourceOptions } from '../moments/open-repository.ts';
 import { connectReader, given, isoTime } from '../moments/remote-reads.ts';
 import { settleWords, type WordOptions } from '../moments/selection-words.ts';
@@ -28,7 +28,7 @@ export async function runDeleted(typed: DeletedOptions, words: readonly string[]
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const { signal } = cancel;
-  const history = typed.nats === undefined ? historyOfFlags(typed, { opened, signal }) : undefined;
+  const history = historyOfFlags(typed, { opened, signal });
   const { options, keys } = await settleWords(typed, words, history);
   const { prefix, namespace, kind, objectName, selector, registryPrefix, timeline, limit } = options;
   const request: DeletedRequest = given({

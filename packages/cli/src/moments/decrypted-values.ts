@@ -7,7 +7,7 @@ const ENCRYPTED = Buffer.from('k8s:enc:');
 
 /** Decrypts values with `--encryption-config` as they are printed, and counts those that stay encrypted. */
 export class DecryptedValues {
-  readonly #config: EncryptionConfig;
+  readonly config: EncryptionConfig;
   #failed: { first: string; count: number } | undefined;
 
   /** @throws UsageError for a file that is not valid. */
@@ -16,12 +16,12 @@ export class DecryptedValues {
   }
 
   private constructor(config: EncryptionConfig) {
-    this.#config = config;
+    this.config = config;
   }
 
   value(key: Uint8Array, value: Uint8Array): Uint8Array {
     if (!ENCRYPTED.equals(value.subarray(0, ENCRYPTED.length))) return value;
-    const plain = this.#config.open(key, value);
+    const plain = this.config.open(key, value);
     if (plain === undefined) (this.#failed ??= { first: keyText(key), count: 0 }).count++;
     return plain ?? value;
   }

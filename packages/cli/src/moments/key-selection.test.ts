@@ -4,7 +4,7 @@ import { getCommand } from '../commands/get.ts';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { withDeletion } from './key-selection.ts';
 import { settleWords, type WordOptions } from './selection-words.ts';
-import { requestOf } from './wanted-keys.ts';
+import { requestOf } from './keys-request.ts';
 
 interface Chosen {
   from: string | undefined;

@@ -6,6 +6,7 @@ import {
   type MomentCacheOptions,
   type StoredMoment,
 } from '@etcd-ops/core';
+import type { ReadPoint } from '@etcd-ops/actions/reads';
 import { readLayout } from '../layouts/read-layout.ts';
 import type { DestinationOptions } from '../options/destination-option.ts';
 import type { CacheOptions, FileSourceOptions } from '../options/keys-options.ts';
@@ -18,6 +19,7 @@ import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
 import { planSource, wantedMomentOf } from '../restore/restore-source.ts';
 import { momentCacheOf } from './cache-env.ts';
 import { namesFile, openDatabaseFile } from './database-file.ts';
+import { given } from './remote-reads.ts';
 
 export interface SourceOptions
   extends
@@ -47,6 +49,15 @@ export async function openSource(options: SourceOptions, signal: AbortSignal): P
   }
   for (const warning of ownWarnings(moment.facts.warnings)) process.stderr.write(`etcd-ops: ${warning}\n`);
   return moment;
+}
+
+/** Returns the flags with the moment of `point` in place of their own. Their timeline stays, unless the point names one. */
+export function momentOptionsAt(point: ReadPoint, options: SourceOptions): SourceOptions {
+  const { revision, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, beforeDeleteObjects } = point;
+  const { time, timeline = options.timeline, allowOlder = options.allowOlder } = point;
+  const deletions = { beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, beforeDeleteObjects };
+  const moment = { revision, time: time && Date.parse(time), snapshot, timeline, allowOlder };
+  return given({ ...options, ...moment, ...deletions }) as unknown as SourceOptions;
 }
 
 interface Context {

@@ -1,29 +1,14 @@
-import { keyText, type ComparedSide, type KeyChange, type Moment } from '@etcd-ops/core';
+import type { DiffResult, ValuesOfChange } from '@etcd-ops/actions/reads';
+import { keyText, type ComparedSide, type KeyChange } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
 import { formatCount, formatNumberOf, formatReached, ownText, terminalLanguage, type Language } from '@etcd-ops/texts';
-import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
-import { openDecryption } from './open-decryption.ts';
+import type { DecryptedValues } from './decrypted-values.ts';
 import { diffText } from './render-diff.ts';
 import { noteDroppedChanges } from './timeline-notes.ts';
 
-/** The value of a key on both sides. */
-export interface ValuesOfChange {
-  before: Uint8Array | undefined;
-  after: Uint8Array | undefined;
-}
-
-interface Printed<Change extends KeyChange> {
-  before: ComparedSide;
-  after: ComparedSide;
-  changes: AsyncIterable<Change> | Iterable<Change>;
-  /** Fails for a misspelt key, about which "No key differs" would mislead. */
-  explainMissing?: (read: { isEmpty: boolean }) => Promise<void>;
-  /** Absent: no values are printed. */
-  valuesOf?: ((change: Change) => ValuesOfChange | Promise<ValuesOfChange>) | undefined;
-}
-
-interface PrintChangesOptions extends EncryptionAtRestOptions {
+interface PrintChangesOptions {
   output: 'table' | 'json';
+  decryption: DecryptedValues | undefined;
 }
 
 const MARKS = { created: '+', changed: '~', deleted: '-' } as const;
@@ -35,19 +20,16 @@ const CHANGE_WORDS: Record<Language, ChangeWords> = {
 };
 
 /** Prints a line for each key, the change of its value below it, and the totals at the end. */
-export async function printChanges<Change extends KeyChange>(
-  compared: Printed<Change>,
-  options: PrintChangesOptions,
-): Promise<void> {
-  const decryption = await openDecryption(options);
+export async function printChanges(compared: DiffResult, options: PrintChangesOptions): Promise<void> {
+  const { decryption } = options;
   const output = new ByteOutput(process.stdout);
   const isJson = options.output === 'json';
-  const { before, after, changes, valuesOf } = compared;
+  const { before, after, changes, readValues } = compared;
   const words = CHANGE_WORDS[terminalLanguage()];
   const counts = { created: 0, changed: 0, deleted: 0 };
   const dropped = { count: 0, timeline: Infinity };
   await output.write(isJson ? documentStart(before, after) : sidesText(before, after));
-  const textOf = (change: Change, values?: ValuesOfChange): string => {
+  const textOf = (change: KeyChange, values?: ValuesOfChange): string => {
     const isFirst = counts.created + counts.changed + counts.deleted === 0;
     counts[change.change]++;
     if (change.timeline !== undefined) {
@@ -56,12 +38,12 @@ export async function printChanges<Change extends KeyChange>(
     }
     return isJson ? `${isFirst ? '' : ','}\n${changeDocument(change, values)}` : changeLine(change, words);
   };
-  if (valuesOf === undefined && Symbol.iterator in changes) {
+  if (readValues === undefined && Symbol.iterator in changes) {
     // Waiting for each of a hundred thousand lines would take longer than printing them.
     for (const change of changes) if (output.add(textOf(change)) && !(await output.flush())) return;
   } else {
     for await (const change of changes) {
-      const stored = await valuesOf?.(change);
+      const stored = await readValues?.(change);
       const plain = (value: Uint8Array | undefined) => value && (decryption?.value(change.key, value) ?? value);
       const values = stored && { before: plain(stored.before), after: plain(stored.after) };
       const diff = isJson || values === undefined ? '' : await diffText(values.before, values.after);
@@ -70,22 +52,13 @@ export async function printChanges<Change extends KeyChange>(
   }
   const { created, changed, deleted } = counts;
   const total = created + changed + deleted;
-  if (total === 0) await compared.explainMissing?.({ isEmpty: true });
+  if (total === 0) await compared.explainMissing({ isEmpty: true });
   if (isJson) await output.write(`\n],"created":${created},"changed":${changed},"deleted":${deleted}}\n`);
   else await output.write(totalsText(counts));
   await output.flush();
   if (dropped.count > 0) noteDroppedChanges(dropped.count, dropped.timeline);
-  if (total > 0) await compared.explainMissing?.({ isEmpty: false });
+  if (total > 0) await compared.explainMissing({ isEmpty: false });
   decryption?.assertAllDecrypted();
-}
-
-/** Reads the values from the two open moments. */
-export async function valuesIn(
-  { before, after }: { before: Moment; after: Moment },
-  { key }: KeyChange,
-): Promise<ValuesOfChange> {
-  const [old, fresh] = await Promise.all([before.get(key), after.get(key)]);
-  return { before: old?.value, after: fresh?.value };
 }
 
 function changeLine({ key, change, revision, timeline }: KeyChange, words: ChangeWords): string {

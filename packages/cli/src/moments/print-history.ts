@@ -1,17 +1,15 @@
+import type { HistoryResult } from '@etcd-ops/actions/reads';
 import { EtcdOpsError, keyText, type HistoryEntry, type KeyValue } from '@etcd-ops/core';
-import { notedHistory, type NotedEntry } from '@etcd-ops/kubernetes/objects';
+import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
 import { changeLine, formatBytes, formatCount, formatTime, ownText, terminalLanguage } from '@etcd-ops/texts';
 import { ByteOutput } from '../output/byte-output.ts';
-import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
-import { openDecryption } from './open-decryption.ts';
+import type { DecryptedValues } from './decrypted-values.ts';
 import { diffText } from './render-diff.ts';
 
-interface HistoryPrintOptions extends EncryptionAtRestOptions {
+interface HistoryPrintOptions {
   diff: boolean;
-  fields: boolean;
-  /** With it, the restorers have made the notes. */
-  nats?: unknown;
   output: 'table' | 'json';
+  decryption: DecryptedValues | undefined;
 }
 
 type Change = Pick<HistoryEntry, 'key' | 'put'>;
@@ -24,28 +22,19 @@ const NO_CHANGE = { en: 'No stored revision changed it.\n', zh: '已保存的 re
 /** Limit for the values that --diff keeps for comparison. */
 const HELD_BYTES_MAX = 512 * 1024 * 1024;
 
-/**
- * Prints each entry as soon as it is found, because a history may be long.
- * @param earlier Yields the changes that lead to the state before the first entry, with which --diff compares.
- */
+/** Prints each entry as soon as it is found, because a history may be long. */
 export async function printHistory(
-  entries: AsyncIterable<NotedEntry>,
-  of: { cluster?: string; timeline?: number },
-  options: HistoryPrintOptions,
-  earlier?: () => AsyncIterable<Change> | Iterable<Change>,
+  { origin, entries, earlier }: HistoryResult,
+  { diff, output: format, decryption }: HistoryPrintOptions,
 ): Promise<void> {
-  const { diff, output: format } = options;
-  const decryption = diff || options.fields ? await openDecryption(options) : undefined;
   const output = new ByteOutput(process.stdout);
   const values = new LastValues();
   let count = 0;
   const opened = <Entry extends Pick<HistoryEntry, 'put'>>(entry: Entry): Entry =>
     decryption && entry.put ? { ...entry, put: decryption.pair(entry.put) } : entry;
-  if (format === 'json') await output.write(documentStart(of));
+  if (format === 'json') await output.write(documentStart(origin));
   else if (diff && earlier !== undefined) for await (const entry of earlier()) values.replace(entry);
-  const decrypt = decryption && ((key: Buffer, value: Uint8Array): Uint8Array => decryption.value(key, value));
-  const hasValues = options.nats === undefined || (diff && decrypt !== undefined);
-  for await (const stored of options.fields && hasValues ? notedHistory(entries, { earlier, decrypt }) : entries) {
+  for await (const stored of entries) {
     const entry = diff ? opened(stored) : stored;
     const replaced = diff ? values.replace(stored) : undefined;
     const before = replaced && opened({ put: replaced }).put.value;

@@ -1,19 +1,18 @@
+import { readKeys, type KeysResult } from '@etcd-ops/actions/reads';
 import { momentSource, namesObjects, type KeysRequest } from '@etcd-ops/actions/selection';
-import { selectedMoment, type KeyValue, type Moment, type StoredMoment } from '@etcd-ops/core';
+import type { KeyValue } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { say } from '../output/say.ts';
 import type { GetOptions } from './get-options.ts';
 import { withDeletion } from './key-selection.ts';
+import { requestOf } from './keys-request.ts';
 import { openDecryption } from './open-decryption.ts';
-import { openSource } from './open-source.ts';
 import { pairPrinter, type PairPrinter } from './print-pairs.ts';
-import type { RemoteKeysOptions } from './remote-keys.ts';
-import { explainMissingRemotely } from './remote-reads.ts';
-import { sortedRange, type ReadableKeys } from './sorted-keys.ts';
-import { historyOfFlags, newestOfFlags, type SourcesContext } from './flag-sources.ts';
+import { keysAt, openReadContext } from './read-context.ts';
+import { given, momentFields } from './remote-reads.ts';
 import { settleWords } from './selection-words.ts';
-import { requestOf, wantedKeys, type WantedKeys } from './wanted-keys.ts';
+import { sortedRange } from './sorted-keys.ts';
 
 const NOTHING = new Uint8Array(0);
 
@@ -22,15 +21,17 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   const decryption = await openDecryption(options);
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
-  const context = { opened, signal: cancel.signal };
-  const { source, request, explainMissing } = await (options.nats === undefined ? readHere : readRemotely)(
-    options,
-    words,
-    context,
-  );
+  const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
+  // The moment before a deletion is known only after the selection, so the words are looked up in the newest one then.
+  const stored = keysAt(options.beforeDelete === '' ? { allowOlder: true } : momentFields(options), context);
+  const known = options.live && 'backups' in context ? momentSource(context.cluster!.moment) : stored;
+  const settled = await settleWords(options, words, known);
+  const request = requestOf(settled, { end: true });
+  const moment = momentFields(withDeletion(settled.options, request));
+  const found = await readKeys({ ...request, ...moment, ...readFields(options) }, context);
   const output = new ByteOutput(process.stdout);
   let printed: number | undefined;
-  if (options.countOnly && options.output === 'simple') await output.write(`${await countKeys(source)}\n`);
+  if (options.countOnly && options.output === 'simple') await output.write(`${await found.count()}\n`);
   else {
     const isObjects = options.output === 'yaml' || namesObjects(request);
     const plain = await printerOf(options, isObjects);
@@ -38,51 +39,26 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
       decryption === undefined
         ? plain
         : { ...plain, pair: (pair, isFirst) => plain.pair(decryption.pair(pair), isFirst) };
-    printed = await printPairs(source, { options, output, printer });
+    printed = await printPairs(found, { options, output, printer });
   }
   await output.flush();
   decryption?.assertAllDecrypted();
   // A count is how a script asks quickly whether a key exists, so the history is not searched for a hint there.
-  if (printed !== undefined) await explainMissing({ isEmpty: printed === 0 });
-  if (printed === 0 && request.prefix === undefined) sayNone(request, source.facts.revision);
+  if (printed !== undefined) await found.explainMissing({ isEmpty: printed === 0 });
+  if (printed === 0 && request.prefix === undefined) sayNone(request, found.moment.facts.revision);
 }
 
-interface Read {
-  source: ReadableKeys;
-  request: KeysRequest;
-  explainMissing: WantedKeys['explainMissing'];
-}
-
-async function readHere(given: GetOptions, words: readonly string[], context: SourcesContext): Promise<Read> {
-  const { opened, signal } = context;
-  let opening: Promise<Moment> | undefined;
-  const open = (options: GetOptions): Promise<Moment> =>
-    (opening ??= (options.live ? openLive : openSource)(options, signal).then((moment) => opened.use(moment)));
-  // The moment before a deletion is known only after the selection.
-  const isBeforeDeletion = given.beforeDelete === '';
-  const moment = isBeforeDeletion ? newestOfFlags(given, context) : momentSource(() => open(given));
-  const history = given.live ? undefined : historyOfFlags(given, context);
-  const settled = await settleWords(given, words, moment);
-  const request = requestOf(settled, { end: true });
-  const labels = isBeforeDeletion ? { sources: [history!] } : {};
-  const wanted = await wantedKeys(request, given, { sources: { moments: [moment], history }, labels });
-  const options = withDeletion(settled.options, { ...request, kind: wanted.kinds, labelled: wanted.labelled });
-  return { source: selectedMoment(await open(options), wanted), request, explainMissing: wanted.explainMissing };
-}
-
-async function readRemotely(
-  given: GetOptions,
-  words: readonly string[],
-  { opened, signal }: SourcesContext,
-): Promise<Read> {
-  const settled = await settleWords(given, words, undefined);
-  const request = requestOf(settled, { end: true });
-  const options = withDeletion(settled.options, request);
-  const source = opened.use(await openRemote(options, { selection: request, isBare: isBare(options), signal }));
-  const explainMissing = async ({ isEmpty }: { isEmpty: boolean }): Promise<void> => {
-    if (isEmpty) await explainMissingRemotely(request, options, signal);
-  };
-  return { source, request, explainMissing };
+/** Returns the fields of the request that say how much is read. A restorer can sort and limit only by key. */
+function readFields(options: GetOptions): object {
+  const { live, destination, countOnly, limit, sortBy, order } = options;
+  return given({
+    live,
+    destination,
+    keysOnly: isBare(options) || undefined,
+    countOnly: countOnly || undefined,
+    limit: limit > 0 && sortBy === 'KEY' && !countOnly ? limit : undefined,
+    order: sortBy === 'KEY' ? order : undefined,
+  });
 }
 
 function sayNone(request: KeysRequest, revision: number): void {
@@ -91,19 +67,6 @@ function sayNone(request: KeysRequest, revision: number): void {
     en: `No such ${isObjects ? 'object' : 'key'} at revision ${revision}`,
     zh: `revision ${revision} 没有这样的${isObjects ? '对象' : ' key'}`,
   });
-}
-
-/** Loads the client of the bus only now, because it is as much code as a read of backups needs. */
-async function openRemote(options: GetOptions, request: RemoteKeysOptions): Promise<ReadableKeys & AsyncDisposable> {
-  const { openRemoteKeys } = await import('./remote-keys.ts');
-  return await openRemoteKeys(options, request);
-}
-
-/** The running cluster, at its newest revision or at an older one that is not compacted yet. */
-async function openLive(options: GetOptions, signal: AbortSignal): Promise<Moment> {
-  const { openLiveMoment } = await import('./live-moment.ts');
-  const live = await openLiveMoment(options, signal);
-  return options.revision === undefined ? live : live.at(options.revision);
 }
 
 /** yaml always prints objects; json does so only if the keys were selected as objects. */
@@ -119,7 +82,7 @@ async function printerOf(options: GetOptions, isObjects: boolean): Promise<PairP
 
 /** Returns how many were printed, unless only their number was wanted or the reader went away. */
 async function printPairs(
-  moment: ReadableKeys,
+  { moment, count: countKeys }: KeysResult,
   { options, output, printer }: { options: GetOptions; output: ByteOutput; printer: PairPrinter },
 ): Promise<number | undefined> {
   const { limit, countOnly } = options;
@@ -133,13 +96,13 @@ async function printPairs(
   }
   const isWhole = !countOnly && printed !== limit;
   const needsCount = options.output !== 'simple';
-  const count = isWhole || !needsCount ? printed : await countKeys(moment);
+  const count = isWhole || !needsCount ? printed : await countKeys();
   await output.write(printer.end({ count, printed }));
   return countOnly ? undefined : printed;
 }
 
 /** Reads only the pairs that will be printed. */
-async function* pairsOf(moment: ReadableKeys, options: GetOptions): AsyncGenerator<KeyValue, void, undefined> {
+async function* pairsOf(moment: KeysResult['moment'], options: GetOptions): AsyncGenerator<KeyValue, void, undefined> {
   const { sortBy, order } = options;
   const descending = order === 'DESCEND';
   if (!isBare(options)) return yield* sortedRange(moment, {}, { sortBy, descending });
@@ -151,18 +114,4 @@ async function* pairsOf(moment: ReadableKeys, options: GetOptions): AsyncGenerat
 /** Nothing but the keys is printed. */
 function isBare({ keysOnly, output, sortBy }: GetOptions): boolean {
   return keysOnly && output === 'simple' && sortBy === 'KEY';
-}
-
-async function countKeys(moment: ReadableKeys): Promise<number> {
-  if (moment.count !== undefined) return await moment.count();
-  let count = 0;
-  if (isStored(moment)) {
-    // Deleted keys have rows, too. Awaiting each of a million keys would take four times as long.
-    await moment.visitRows({}, ({ storedBytes }) => void (count += storedBytes > 0 ? 1 : 0));
-  } else for await (const _ of moment.keys()) count++;
-  return count;
-}
-
-function isStored(moment: ReadableKeys): moment is ReadableKeys & StoredMoment {
-  return 'visitRows' in moment;
 }

@@ -1,28 +1,18 @@
-import { momentSource, type KeySources, type KeysRequest } from '@etcd-ops/actions/selection';
-import {
-  EtcdOpsError,
-  keyText,
-  reportUsage,
-  selectedMoment,
-  type Moment,
-  type MomentFacts,
-  type StoredMoment,
-  type UsageReport,
-  type UsageTotals,
-} from '@etcd-ops/core';
+import { readUsage, type UsageResult } from '@etcd-ops/actions/reads';
+import { EtcdOpsError, keyText, type UsageReport, type UsageTotals } from '@etcd-ops/core';
 import type { KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { formatBytes, formatCount, formatNumberOf, ownText, renderTable } from '@etcd-ops/texts';
-import type { SelectionOptions } from './key-selection.ts';
+import { withDeletion, type SelectionOptions } from './key-selection.ts';
 import type { MomentWord } from '@etcd-ops/texts/parse';
 import { readMomentWord } from '../store/read-moment-word.ts';
-import { openSource, type SourceOptions } from './open-source.ts';
-import { connectReader, given, keysFields, momentFields, remoteWord, explainMissingRemotely } from './remote-reads.ts';
-import { historyOfFlags } from './flag-sources.ts';
+import type { SourceOptions } from './open-source.ts';
+import { given, momentFields } from './remote-reads.ts';
 import { settleWords } from './selection-words.ts';
-import { requestOf, wantedKeys } from './wanted-keys.ts';
+import { requestOf } from './keys-request.ts';
+import { keysAt, openReadContext } from './read-context.ts';
 
 export interface UsageOptions extends SourceOptions, SelectionOptions, KubernetesOptions, RemoteReadOptions {
   depth: number;
@@ -45,29 +35,28 @@ const HEADS = {
 
 type EarlierWord = Extract<MomentWord, { kind: 'time' | 'revision' }>;
 
-interface Usage {
-  report: UsageReport;
-  facts: MomentFacts;
-  /** Revision of the earlier moment. */
-  since: number | undefined;
-}
+type Usage = Omit<UsageResult, 'explainMissing'>;
 
 /** Prints how much space each prefix takes, and the most frequently written keys. */
 export async function runUsage(typed: UsageOptions, words: readonly string[]): Promise<void> {
   const earlier = typed.since === undefined ? undefined : await readEarlier(typed.since, typed);
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
-  const { signal } = cancel;
-  let opening: Promise<StoredMoment> | undefined;
-  const open = (): Promise<StoredMoment> => (opening ??= openSource(typed, signal).then((one) => opened.use(one)));
-  const sources = { moments: [momentSource(open)], history: historyOfFlags(typed, { opened, signal }) };
-  const settled = await settleWords(typed, words, typed.nats === undefined ? sources.moments[0] : undefined);
+  const context = await openReadContext(typed, { opened, signal: cancel.signal });
+  const point = typed.beforeDelete === '' ? { allowOlder: true } : momentFields(typed);
+  const settled = await settleWords(typed, words, keysAt(point, context));
   // The space of one key says little, so a key is a prefix here.
   const prefix = settled.options.prefix === undefined ? settled.keys[0] : undefined;
   const keys = settled.keys.slice(prefix === undefined ? 0 : 1);
   const options = prefix === undefined ? settled.options : { ...settled.options, prefix };
-  const context = { request: requestOf({ options, keys }, { nothing: true }), sources, open, signal };
-  const usage = await (options.nats === undefined ? readUsage : askForUsage)(options, earlier, context);
+  const selection = requestOf({ options, keys }, { nothing: true });
+  const { depth, limit, destination } = options;
+  const moment = momentFields(withDeletion(options, selection));
+  const usage = await readUsage(
+    { ...selection, ...moment, ...given({ depth, limit, destination }), since: earlier },
+    context,
+  );
+  await usage.explainMissing({ isEmpty: usage.report.total.revisions === 0 });
   if (options.output === 'json') emitJson(documentOf(usage));
   else {
     emitText(
@@ -76,40 +65,6 @@ export async function runUsage(typed: UsageOptions, words: readonly string[]): P
       }),
     );
   }
-}
-
-interface Context {
-  request: KeysRequest;
-  sources: KeySources;
-  open: () => Promise<StoredMoment>;
-  signal: AbortSignal;
-}
-
-async function readUsage(options: UsageOptions, since: EarlierWord | undefined, context: Context): Promise<Usage> {
-  const { depth, limit } = options;
-  const { request, sources, open, signal } = context;
-  const selection = await wantedKeys(request, {}, { sources });
-  const moment = await open();
-  await using before = since && (await openEarlier(moment, since, { options, signal }));
-  const [now, earlier] = [selectedMoment(moment, selection), before && selectedMoment(before, selection)];
-  const report = await reportUsage(now, earlier, { depth, limit });
-  await selection.explainMissing({ isEmpty: report.total.revisions === 0 });
-  return { report, facts: moment.facts, since: before?.facts.revision };
-}
-
-async function askForUsage(
-  options: UsageOptions,
-  since: EarlierWord | undefined,
-  { request, signal }: Context,
-): Promise<Usage> {
-  const { depth, limit } = options;
-  await using reader = await connectReader(options);
-  const own = given({ depth, limit, since: since && remoteWord(since) });
-  const asked = { ...keysFields(request), ...momentFields(options), ...own };
-  const { readRemoteUsage } = await import('./remote-lists.ts');
-  const usage = await readRemoteUsage(reader, { ...reader.cluster, ...asked }, signal);
-  if (usage.report.total.revisions === 0) await explainMissingRemotely(request, options, signal);
-  return usage;
 }
 
 function documentOf({ report, facts, since }: Usage): object {
@@ -194,29 +149,6 @@ function renderGroups({ prefixes: groups, prefixCount }: UsageReport, withGrowth
 
 function signed(change: number, format: (size: number) => string): string {
   return change === 0 ? '' : `${change > 0 ? '+' : '-'}${format(Math.abs(change))}`;
-}
-
-/** Opens the earlier moment for the calculation of growth, from the same repository or file. */
-async function openEarlier(
-  moment: StoredMoment,
-  word: EarlierWord,
-  { options, signal }: { options: UsageOptions; signal: AbortSignal },
-): Promise<Moment> {
-  const { compactRevision, timeline } = moment.facts;
-  const isOfMoment = word.kind === 'revision' && (word.timeline === undefined || word.timeline === timeline);
-  if (isOfMoment && word.revision >= compactRevision) return moment.at(word.revision);
-  const {
-    time: _,
-    revision: __,
-    snapshot: ___,
-    beforeDelete: ____,
-    beforeDeletePrefix: _____,
-    beforeDeleteNamespace: _namespace,
-    ...rest
-  } = options;
-  if (word.kind === 'time') return await openSource({ ...rest, time: word.timeMs }, signal);
-  const { revision, timeline: of = rest.timeline } = word;
-  return await openSource({ ...rest, revision, ...(of === undefined ? {} : { timeline: of }) }, signal);
 }
 
 /** @throws UsageError, EtcdOpsError USAGE for `latest` and `live`, which are never the earlier moment. */

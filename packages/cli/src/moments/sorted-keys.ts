@@ -1,11 +1,5 @@
 import { EtcdOpsError, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
 
-/** The part of a moment that `get` reads. */
-export interface ReadableKeys extends Pick<Moment, 'facts' | 'keys' | 'range'> {
-  /** Number of keys, where it is known without reading them. */
-  count?(): Promise<number>;
-}
-
 export const SORT_TARGETS = ['KEY', 'CREATE', 'MODIFY', 'VERSION', 'VALUE'] as const;
 export type SortTarget = (typeof SORT_TARGETS)[number];
 
@@ -21,7 +15,7 @@ const ENTRY_BYTES = 250;
 
 /** Yields the pairs of a range in the requested order. Any order other than by key needs memory for all pairs. */
 export async function* sortedRange(
-  moment: ReadableKeys,
+  moment: Pick<Moment, 'range'>,
   range: KeyRange,
   { sortBy, descending }: SortOptions,
 ): AsyncGenerator<KeyValue, void, undefined> {

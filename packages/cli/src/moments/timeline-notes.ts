@@ -1,5 +1,4 @@
-import type { RestorePlan } from '@etcd-ops/core';
-import { formatCount, localize, terminalLanguage, warningIn, type LocalizedText } from '@etcd-ops/texts';
+import { formatCount, localize, terminalLanguage, type LocalizedText } from '@etcd-ops/texts';
 
 /** Explains the changes that `diff` marked with a timeline. */
 export function noteDroppedChanges(count: number, timeline: number): void {
@@ -8,12 +7,6 @@ export function noteDroppedChanges(count: number, timeline: number): void {
     en: `The cluster was restored or replaced in between, so latest lacks ${number} of these changes: they are marked with their timeline. --timeline ${timeline} compares within that timeline alone.`,
     zh: `其间集群被恢复或替换过，因此 latest 不含其中 ${number} 项变更；这些变更已标出所属的时间线。加上 --timeline ${timeline} 可只在该时间线内比较。`,
   });
-}
-
-/** A revision alone is that of the newest timeline that has it. */
-export function noteOtherTimelines({ warnings }: RestorePlan): void {
-  const found = warnings.find(({ id }) => id === 'revisionInOtherTimelines');
-  if (found !== undefined) note({ en: found.text, zh: warningIn('zh', found) });
 }
 
 /** A history covers one timeline. */

@@ -1,5 +1,6 @@
 import { checkRollbackRequest, type RollbackRequest } from '@etcd-ops/actions/rollback';
-import { requestFields, type MomentPoint } from '@etcd-ops/actions/undelete';
+import { requestFields } from '@etcd-ops/actions/undelete';
+import { type MomentPoint } from '@etcd-ops/actions/reads';
 import { rollbackOptionsShape, type RollbackRequestOptions } from '@etcd-ops/bus';
 import { GUARDED, type Guarded } from '@etcd-ops/kubernetes/rollback';
 import {
@@ -58,7 +59,7 @@ export function rollbackRequestOf(options: RollbackCommandOptions, words: readon
 }
 
 /** `--before-delete` without a value means the selected key, prefix or namespace. */
-export function ownDeletion(
+function ownDeletion(
   { beforeDelete, prefix, namespace = [] }: RollbackCommandOptions,
   words: readonly string[],
 ): Pick<MomentPoint, 'beforeDelete' | 'beforeDeletePrefix' | 'beforeDeleteNamespace'> {

@@ -13,7 +13,7 @@ import {
 import { TargetCluster, type UndeleteProgress } from '@etcd-ops/actions/undelete';
 import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { writerAccess } from '../daemon/writer-access.ts';
-import { historyOfFlags } from '../moments/flag-sources.ts';
+import { historyOfFlags } from '../moments/read-context.ts';
 import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
@@ -29,7 +29,7 @@ import {
 } from '../undelete/plan-and-apply.ts';
 import { reachFlagsOf } from './reach-flags.ts';
 import { renderRollbackOutcome, renderRollbackPlan } from './report-rollback.ts';
-import { ownDeletion, rollbackRequestOf, type RollbackCommandOptions } from './rollback-options.ts';
+import { rollbackRequestOf, type RollbackCommandOptions } from './rollback-options.ts';
 import { ROLLBACK_TEXTS } from './rollback-texts.ts';
 
 interface RollbackRun {
@@ -44,7 +44,7 @@ export async function runRollback(typed: RollbackCommandOptions, words: readonly
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const { signal } = cancel;
-  const history = typed.nats === undefined ? historyOfFlags(typed, { opened, signal }) : undefined;
+  const history = historyOfFlags(typed, { opened, signal });
   const { options, keys } = await settleWords(typed, words, history);
   const request = rollbackRequestOf(options, keys);
   const run = { options, request, opened, signal };
@@ -95,7 +95,6 @@ async function askToWrite(
 /** Returns what the action needs, and the name of the place that it writes to. */
 async function openContext({
   options,
-  request,
   opened,
   signal,
 }: RollbackRun): Promise<{ context: RollbackContext; target: string }> {
@@ -106,9 +105,7 @@ async function openContext({
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const access = opened.use(await writerAccess(options)).value;
   const cluster = opened.use(new TargetCluster(access, signal));
-  const { beforeDelete, ...others } = options;
-  const source = beforeDelete === '' ? { ...others, ...ownDeletion(options, request.keys ?? []) } : options;
-  const backups = backupsOfFlags(source, opened, signal);
+  const backups = backupsOfFlags(options, opened, signal);
   return { context: { ...shared, backups, cluster, encryption }, target: access.endpoints.join(', ') };
 }
 

@@ -1,10 +1,10 @@
-import type { BackupRepository, UndeleteBackups } from '@etcd-ops/actions/undelete';
+import type { BackupRepository } from '@etcd-ops/actions/reads';
+import type { UndeleteBackups } from '@etcd-ops/actions/undelete';
 import { fileAsRepository } from '@etcd-ops/actions/restore';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
 import { readLayout } from '../layouts/read-layout.ts';
-import { withoutMoment } from '../moments/flag-sources.ts';
 import { openRepository } from '../moments/open-repository.ts';
-import { openSource, type SourceOptions } from '../moments/open-source.ts';
+import { momentOptionsAt, openSource, type SourceOptions } from '../moments/open-source.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 
 /**
@@ -16,9 +16,6 @@ export function backupsOfFlags(
   opened: AsyncDisposableStack,
   signal: AbortSignal,
 ): UndeleteBackups {
-  const { beforeDelete, ...rest } = options;
-  // Without a value, --before-delete means the selected keys, which is the default here.
-  const source = beforeDelete === '' ? rest : options;
   let imitated: BackupRepository | undefined;
   const imitate = async (): Promise<BackupRepository> => {
     if (!namesFile(options)) return { ...opened.use(await openRepository(options, signal)), isImitated: true };
@@ -30,10 +27,7 @@ export function backupsOfFlags(
     };
   };
   return {
-    open: async ({ revision, timeline }) => {
-      const point = revision === undefined ? source : { ...withoutMoment(options), revision };
-      return opened.use(await openSource({ ...point, ...(timeline && { timeline }) }, signal));
-    },
+    open: async (point) => opened.use(await openSource(momentOptionsAt(point, options), signal)),
     repository: async (isForSearch) => {
       const layout = namesFile(options) || imitated !== undefined ? undefined : await readLayout(options, signal);
       if (layout === undefined || layout.foreign !== undefined) {

@@ -17,7 +17,7 @@ import {
 import { EtcdOpsError } from '@etcd-ops/core';
 import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { writerAccess } from '../daemon/writer-access.ts';
-import { historyOfFlags } from '../moments/flag-sources.ts';
+import { historyOfFlags } from '../moments/read-context.ts';
 import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
@@ -40,7 +40,7 @@ export async function runUndelete(typed: UndeleteCommandOptions, words: readonly
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   // A deleted key is in no newer moment, so the history tells whether `deploy` was ever a key.
-  const history = typed.nats === undefined ? historyOfFlags(typed, { opened, signal: cancel.signal }) : undefined;
+  const history = historyOfFlags(typed, { opened, signal: cancel.signal });
   const { options, keys } = await settleWords(typed, words, history);
   const request = undeleteRequestOf(options, keys);
   if (options.kubeconfig !== undefined && options.nats !== undefined) throw neverSent();

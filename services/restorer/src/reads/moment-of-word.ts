@@ -1,18 +1,16 @@
-import type { RestoreTarget } from '@etcd-ops/core';
+import type { BackupWord } from '@etcd-ops/actions/reads';
+import { EtcdOpsError, type LocalizedText } from '@etcd-ops/core';
 import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/parse';
-import { usage } from './requested-keys.ts';
 
 /**
  * Parses `latest`, a time, a revision, or one of a timeline (`184467@2`), as `etcd-ops diff` does. A time without a zone is in that of this
  * host.
  * @throws EtcdOpsError USAGE
  */
-export function momentOfWord(typed: string, timeline?: number): Exclude<RestoreTarget, { kind: 'snapshot' }> {
-  const onTimeline = timeline === undefined ? {} : { timeline };
+export function momentOfWord(typed: string): BackupWord {
   const word = parseWord(typed);
   if (word.kind === 'live') throw noMoment(typed);
-  if (word.kind === 'time') return { kind: 'time', timeMs: word.timeMs, ...onTimeline };
-  return { ...onTimeline, ...word };
+  return word;
 }
 
 function parseWord(typed: string): MomentWord {
@@ -31,8 +29,15 @@ function noMoment(
     zh: '请写时间、revision、某条时间线的 revision（184467@2）或 latest',
   },
 ): Error {
-  return usage({
+  return wrongRequest({
     en: `${JSON.stringify(typed)} is no moment: ${why.en}`,
     zh: `${JSON.stringify(typed)} 不是时刻：${why.zh}`,
+  });
+}
+
+export function wrongRequest(message: LocalizedText): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message,
+    remedy: { en: 'docs/MESSAGES.md lists the fields of each request.', zh: 'docs/MESSAGES.md 列出了各请求的字段。' },
   });
 }

@@ -1,11 +1,8 @@
-import { deletedObjectsOf, settleMoment, type RestoreWish } from '@etcd-ops/actions/restore';
-import { storeOf, type GetRequest } from '@etcd-ops/bus';
+import { settleMoment, type RestoreWish } from '@etcd-ops/actions/restore';
+import { storeOf } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
-  type Identities,
-  type Inventory,
   type MomentCacheOptions,
-  type ObjectStore,
   openMoment,
   planRestoreFrom,
   readInventory,
@@ -14,6 +11,7 @@ import {
 } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { UndeleteBackups } from '@etcd-ops/actions/undelete';
+import type { BackupRepository, ReadPoint } from '@etcd-ops/actions/reads';
 import { specOf } from '../accept-request.ts';
 import type { IdentitiesAtHand } from '../identities-at-hand.ts';
 import { targetOfRequest } from '../restore-request.ts';
@@ -30,22 +28,10 @@ export interface ReadContext {
   onProgress: OnProgress;
 }
 
-/** The repository that a request names. */
-export interface ReadRepository {
-  store: ObjectStore;
-  inventory: Inventory;
-  identities: Identities | undefined;
-}
-
-export type MomentRequest = Omit<Parameters<typeof targetOfRequest>[0], 'prefix'> &
-  Pick<GetRequest, 'beforeDeleteSelected' | 'namespace' | 'kind' | 'objectName' | 'registryPrefix'> & {
-    labelled?: ReadonlySet<string> | undefined;
-  };
-
 export async function openRepository(
   { cluster, destination }: { cluster: string; destination?: string },
   { service, identitiesAtHand, signal }: ReadContext,
-): Promise<ReadRepository> {
+): Promise<BackupRepository> {
   const spec = specOf(service, cluster);
   const store = await service.openStore(storeOf(spec, destination));
   return {
@@ -57,8 +43,8 @@ export async function openRepository(
 
 /** Opens the moment that the fields of a request name. */
 export async function openRequested(
-  repository: ReadRepository,
-  request: MomentRequest,
+  repository: BackupRepository,
+  request: ReadPoint,
   context: ReadContext,
 ): Promise<UsedMoment> {
   const { store, inventory, identities } = repository;
@@ -70,7 +56,7 @@ export async function openRequested(
 }
 
 /** @throws EtcdOpsError USAGE when more than one moment is named. */
-function momentOf(request: MomentRequest): RestoreWish['to'] {
+function momentOf(request: ReadPoint): RestoreWish['to'] {
   const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, timeline, allowOlder } =
     request;
   const named = {
@@ -84,7 +70,7 @@ function momentOf(request: MomentRequest): RestoreWish['to'] {
     allowOlder,
   };
   const target = targetOfRequest(Object.fromEntries(Object.entries(named).filter(([, value]) => value !== undefined)));
-  if (request.beforeDeleteSelected === undefined) return target;
+  if (request.beforeDeleteObjects === undefined) return target;
   if (target.kind !== 'latest') {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -93,12 +79,12 @@ function momentOf(request: MomentRequest): RestoreWish['to'] {
       },
     });
   }
-  return { ...target, kind: 'before-delete-objects', objects: deletedObjectsOf(request) };
+  return { ...target, kind: 'before-delete-objects', objects: request.beforeDeleteObjects };
 }
 
 /** Opens a planned moment, or shares it with another read. */
 export async function openPlanned(
-  { store, inventory, identities }: ReadRepository,
+  { store, inventory, identities }: BackupRepository,
   plan: RestorePlan,
   { moments, cache, signal, onProgress }: ReadContext,
   wanted?: RestoreTarget,
@@ -125,8 +111,8 @@ export function requestedBackups(
   context: ReadContext,
   opened: DisposableStack,
 ): UndeleteBackups {
-  let listed: ReadRepository | undefined;
-  const list = async (): Promise<ReadRepository> => (listed = await openRepository(request, context));
+  let listed: BackupRepository | undefined;
+  const list = async (): Promise<BackupRepository> => (listed = await openRepository(request, context));
   return {
     repository: async (isForSearch) => (isForSearch ? undefined : listed) ?? (await list()),
     open: async (point) => opened.use(await openRequested(listed ?? (await list()), point, context)).moment,

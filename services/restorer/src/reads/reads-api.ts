@@ -20,13 +20,10 @@ import {
   type DeletedRequest,
 } from '@etcd-ops/bus';
 import { z } from 'zod';
-import { readChanges } from './read-changes.ts';
+import { answerDiff, answerGet, answerHistory, answerUsage } from './answer-reads.ts';
 import { openRepository, type ReadContext } from './read-context.ts';
-import { readHistory } from './read-history.ts';
-import { readKeys } from './read-keys.ts';
 import type { ReadPart } from './read-parts.ts';
 import type { ReadName, ReadSessions } from './read-sessions.ts';
-import { readUsage } from './read-usage.ts';
 import { answerRollback, answerUndelete, type WritingContext } from './answer-undo.ts';
 
 const pageAnswerSchema = z.discriminatedUnion('read', [
@@ -51,28 +48,28 @@ export function createReadsApi(sessions: ReadSessions): ApiEndpoint[] {
       description: 'Keys and values as they were at any moment',
       request: getRequestSchema,
       answer: getAnswerSchema,
-      read: readKeys,
+      read: answerGet,
     }),
     readEndpoint(sessions, {
       name: 'history',
       description: 'Every revision that changed a key',
       request: historyRequestSchema,
       answer: historyAnswerSchema,
-      read: readHistory,
+      read: answerHistory,
     }),
     readEndpoint(sessions, {
       name: 'diff',
       description: 'What changed between two moments',
       request: diffRequestSchema,
       answer: diffAnswerSchema,
-      read: readChanges,
+      read: answerDiff,
     }),
     readEndpoint(sessions, {
       name: 'usage',
       description: 'What takes the space of an etcd, by prefix',
       request: usageRequestSchema,
       answer: usageAnswerSchema,
-      read: readUsage,
+      read: answerUsage,
     }),
     apiEndpoint<object, unknown>({
       name: 'page',

@@ -3,9 +3,7 @@ import {
   type Identities,
   type Inventory,
   keyAfter,
-  keyHistory,
   type KeyHistoryOptions,
-  noBackup,
   type ObjectStore,
   openMoment,
   planRestoreFrom,
@@ -27,6 +25,7 @@ import {
 } from './cluster-source.ts';
 import { countActivity } from './count-activity.ts';
 import { describeTimeline, type Retention } from './describe-timeline.ts';
+import { openHistory } from '../../reads/read-history.ts';
 
 export interface RepositorySourceOptions {
   name: string;
@@ -127,10 +126,7 @@ export class RepositorySource implements ClusterSource {
 
   async *#rows(wanted: number | undefined, options: KeyHistoryOptions): AsyncGenerator<HistoryEntry> {
     const { store, identities } = this.#options;
-    const inventory = await this.#inventory();
-    const timeline = inventory.timelines.findLast((one) => wanted === undefined || one.timeline === wanted);
-    if (timeline === undefined) throw noBackup(inventory, wanted);
-    yield* keyHistory(store, timeline, { ...options, identities });
+    yield* openHistory({ store, identities, inventory: await this.#inventory() }, { timeline: wanted }).read(options);
   }
 
   /** Returns the time under which the pages show a moment; nothing if it cannot be read now. */

@@ -1,0 +1,91 @@
+import { historyAnswerSchema, readPages, type MomentDescription } from '@etcd-ops/bus';
+import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
+import { sentWarningsIn } from '@etcd-ops/texts';
+import type { z } from 'zod';
+import { namesObjects, type KeysRequest } from '../selection/select-keys.ts';
+import type { RemoteReadContext } from './read-context.ts';
+import type { ReadResult } from './read-results.ts';
+
+type Page = Parameters<typeof readPages>[3]['answer'] extends z.ZodType<infer Answer> ? Answer : never;
+
+/** Sends a read to the restorers, and waits for the first page, which has the facts. `pages` begins with that page. */
+export async function askRestorers<Answer extends Page>(
+  { read, answer }: { read: 'get' | 'history' | 'diff' | 'usage'; answer: z.ZodType<Answer> },
+  request: KeysRequest & Record<string, unknown>,
+  { restorers, signal }: RemoteReadContext,
+): Promise<{ first: Answer; pages: AsyncIterable<Answer> }> {
+  const { bus, cluster, onOpening, onAnswer } = restorers;
+  // Restorers refuse fields that they do not know, so those without a meaning for this request are left out.
+  const message = {
+    cluster,
+    ...request,
+    fromKey: request.fromKey || undefined,
+    registryPrefix: namesObjects(request) ? request.registryPrefix : undefined,
+  };
+  const rest = readPages(bus, read, message, { answer, signal, ...(onOpening && { onProgress: onOpening }) });
+  const { value } = await rest.next().finally(onAnswer);
+  const first = required(value || undefined);
+  async function* pages(): AsyncGenerator<Answer, void, undefined> {
+    yield first;
+    yield* rest;
+  }
+  return { first, pages: pages() };
+}
+
+export async function* entriesOf<Answer, Entry>(
+  pages: AsyncIterable<Answer>,
+  list: (page: Answer) => readonly Entry[],
+): AsyncGenerator<Entry, void, undefined> {
+  for await (const page of pages) yield* list(page);
+}
+
+/** @throws EtcdOpsError BUS_MESSAGE_INVALID for a fact that the first page of an answer lacks. */
+export function required<Fact>(fact: Fact | undefined): Fact {
+  if (fact !== undefined) return fact;
+  throw new EtcdOpsError('BUS_MESSAGE_INVALID', { message: 'The first page of the answer lacks its facts' });
+}
+
+/** Returns the facts of a moment that a restorer has opened. Its warnings become hints. */
+export function receiveMoment(sent: MomentDescription | undefined, { onHint }: RemoteReadContext): MomentFacts {
+  const { reached, warnings, warningFacts, ...moment } = required(sent);
+  const chinese = sentWarningsIn('zh', { warnings, warningFacts });
+  for (const [index, en] of warnings.entries()) onHint?.({ en, zh: chinese[index] ?? en });
+  return {
+    ...moment,
+    source: `${moment.cluster}, timeline ${moment.timeline}`,
+    leasesUnknown: [],
+    warnings: [],
+    ...(reached === undefined ? {} : { observedMs: Date.parse(reached) }),
+  };
+}
+
+/** Returns a function that asks the restorers, after an empty answer, whether what a request names has ever existed. */
+export function missingExplainer(
+  request: KeysRequest & { destination?: string },
+  context: RemoteReadContext,
+): ReadResult['explainMissing'] {
+  return async ({ isEmpty }) => {
+    const { key, end, fromKey, namespace, kind, objectName, registryPrefix, destination } = request;
+    const isOneKey = key !== undefined && end === undefined && fromKey !== true;
+    const names = [...(objectName ?? []), ...(kind?.filter((word) => word.includes('/')) ?? [])];
+    if (!isEmpty || (!isOneKey && names.length === 0 && namespace === undefined)) return;
+    const named = names.length === 0 ? { key, namespace } : { namespace, kind, objectName };
+    const history = { read: 'history' as const, answer: historyAnswerSchema };
+    const { pages } = await askRestorers(history, { ...named, registryPrefix, destination }, context);
+    for await (const _ of entriesOf(pages, (page) => page.history)) return;
+    const what = key ?? (names.length === 0 ? namespace! : names).join(', ');
+    context.onHint?.({
+      en: `"${what}" is found nowhere on the newest timeline. Check the spelling, and the name of the cluster.`,
+      zh: `最新的时间线中找不到 "${what}"。请检查拼写与集群名称。`,
+    });
+  };
+}
+
+export function decodeValue(base64: string | undefined): Buffer | undefined {
+  return base64 === undefined ? undefined : Buffer.from(base64, 'base64');
+}
+
+/** Messages have the ids of leases in hex, as unsigned numbers. */
+export function decodeLease(hex: string | undefined): bigint {
+  return hex === undefined ? 0n : BigInt.asIntN(64, BigInt(`0x${hex}`));
+}

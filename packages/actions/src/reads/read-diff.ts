@@ -1,0 +1,107 @@
+import {
+  compareMoments,
+  compareStates,
+  compareToLatest,
+  EtcdOpsError,
+  momentsOf,
+  planRestoreFrom,
+  type Comparison,
+  type KeyChange,
+  type Moment,
+  type RestorePlan,
+} from '@etcd-ops/core';
+import { warningIn } from '@etcd-ops/texts';
+import type { MomentWord } from '@etcd-ops/texts/parse';
+import { momentSource } from '../selection/key-sources.ts';
+import type { LocalReadContext, ReadBackups, ReadContext } from './read-context.ts';
+import type { DiffReadRequest } from './read-requests.ts';
+import type { DiffResult, ReadResult, ValuesOfChange } from './read-results.ts';
+import { historyOfBackups, selectForRead, type ReadSelection } from './select-for-read.ts';
+
+type Compared = ReadResult & { compared: Comparison };
+
+/**
+ * Finds the selected keys that were created, changed and deleted between two moments.
+ * @throws SelectionError; EtcdOpsError of the backups.
+ */
+export async function readDiff(request: DiffReadRequest, context: ReadContext): Promise<DiffResult> {
+  if ('restorers' in context) return await (await import('./ask-for-lists.ts')).askForDiff(request, context);
+  const { backups } = context;
+  const { compared, explainMissing } = await ('file' in backups
+    ? compareInFile(request, context)
+    : compareInRepository(request, backups, context));
+  const readValues = async (change: KeyChange): Promise<ValuesOfChange> => {
+    const moments = momentsOf(compared, change)!;
+    const [old, fresh] = await Promise.all([moments.before.get(change.key), moments.after.get(change.key)]);
+    return { before: old?.value, after: fresh?.value };
+  };
+  const { before, after, changes } = compared;
+  return { before, after, changes, explainMissing, readValues: request.values === true ? readValues : undefined };
+}
+
+async function compareInFile(request: DiffReadRequest, context: LocalReadContext): Promise<Compared> {
+  const { from, to } = request;
+  const file = await context.backups.open({});
+  const momentAt = async (word: MomentWord): Promise<Moment> => {
+    if (word.kind === 'live') return await context.cluster!.moment();
+    if (word.kind === 'latest') return file;
+    if (word.kind === 'revision' && word.timeline === undefined) return file.at(word.revision);
+    throw new EtcdOpsError('USAGE', {
+      message: { en: 'A file has neither times nor timelines', zh: '文件中没有时间与时间线' },
+      remedy: { en: 'Name revisions of it, latest or live.', zh: '请指定其中的 revision、latest 或 live。' },
+    });
+  };
+  const [earlier, later] = [await momentAt(from), await momentAt(to)];
+  const { selection, explainMissing } = await selectInBoth(request, [async () => later, async () => earlier], context);
+  const isOneHistory = from.kind !== 'live' && to.kind !== 'live';
+  return { compared: compareMoments(earlier, later, { selection, isOneHistory }), explainMissing };
+}
+
+async function compareInRepository(
+  request: DiffReadRequest,
+  backups: Extract<ReadBackups, { repository: unknown }>,
+  context: LocalReadContext,
+): Promise<Compared> {
+  const { from, to, timeline, allowOlder, values = false } = request;
+  const { signal, progress, onHint } = context;
+  const { store, inventory, identities } = await backups.repository();
+  /** The running cluster needs no plan. */
+  const planFor = async (word: MomentWord): Promise<RestorePlan | undefined> => {
+    if (word.kind === 'live') return undefined;
+    const target = timeline === undefined ? word : { timeline, ...word };
+    const plan = await planRestoreFrom(store, inventory, target, { identities, signal, allowOlder });
+    // A revision alone means the newest timeline that has it, which may surprise the user.
+    const warning = plan.warnings.find(({ id }) => id === 'revisionInOtherTimelines');
+    if (warning !== undefined) onHint?.({ en: warning.text, zh: warningIn('zh', warning) });
+    return plan;
+  };
+  const [before, after] = [await planFor(from), await planFor(to)];
+  const opening = new Map<RestorePlan | undefined, Promise<Moment>>();
+  const open = (plan: RestorePlan | undefined): Promise<Moment> => {
+    if (!opening.has(plan))
+      opening.set(plan, plan === undefined ? context.cluster!.moment() : backups.openPlanned(plan));
+    return opening.get(plan)!;
+  };
+  const { selection, explainMissing } = await selectInBoth(request, [() => open(after), () => open(before)], context);
+  const onBytes = (done: number, total: number): void => progress?.update('deltas', done, total);
+  const states = { store, inventory, identities, signal, selection, values, before, after, open, onBytes };
+  try {
+    const compared =
+      to.kind === 'latest' && from.kind !== 'live' && timeline === undefined
+        ? await compareToLatest({ ...states, from, before: before!, after: after! })
+        : await compareStates(states);
+    return { compared, explainMissing };
+  } finally {
+    progress?.clear?.();
+  }
+}
+
+/** @param sides The later moment comes first, because its database usually contains the earlier one. */
+async function selectInBoth(
+  request: DiffReadRequest,
+  sides: (() => Promise<Moment>)[],
+  context: LocalReadContext,
+): Promise<ReadSelection> {
+  const sources = { moments: sides.map((open) => momentSource(open)), history: historyOfBackups(context) };
+  return await selectForRead(request, { sources }, context);
+}

@@ -1,0 +1,105 @@
+import {
+  EtcdOpsError,
+  historyOfFile,
+  keyHistory,
+  noBackup,
+  resolveTime,
+  spanOf,
+  type HistoryEntry,
+  type KeyHistoryOptions,
+  type KeySelection,
+} from '@etcd-ops/core';
+import { chainTo, notedHistory } from '@etcd-ops/kubernetes/objects';
+import type { BackupRepository, LocalReadContext, ReadContext } from './read-context.ts';
+import type { HistoryReadRequest } from './read-requests.ts';
+import type { HistoryResult } from './read-results.ts';
+import { decrypter, historyOfBackups, selectForRead } from './select-for-read.ts';
+
+/**
+ * Reads every revision that changed the selected keys. Unless `fields` is false, the writes of objects say which fields they changed.
+ * @throws SelectionError; EtcdOpsError of the backups.
+ */
+export async function readHistory(request: HistoryReadRequest, context: ReadContext): Promise<HistoryResult> {
+  const isRemote = 'restorers' in context;
+  const history = await (isRemote
+    ? (await import('./ask-for-lists.ts')).askForHistory(request, context)
+    : readHere(request, context));
+  const decrypt = decrypter(context);
+  // Restorers name the changed fields themselves, but they never get the keys of encrypted objects.
+  const addsFields = request.fields !== false && (!isRemote || (request.values === true && decrypt !== undefined));
+  return addsFields
+    ? { ...history, entries: notedHistory(history.entries, { earlier: history.earlier, decrypt }) }
+    : history;
+}
+
+async function readHere(request: HistoryReadRequest, context: LocalReadContext): Promise<HistoryResult> {
+  const { backups, signal, scratchDir, progress } = context;
+  const lookup = { sources: { moments: [historyOfBackups(context)] } };
+  const { selection, explainMissing } = await selectForRead(request, lookup, context);
+  const reading = { range: spanOf(selection), isSelected: selection.isSelected, signal };
+  if ('file' in backups) {
+    if (request.since !== undefined) throw noTimesInFile();
+    const entries = historyOfFile(await backups.file(), { ...reading, to: request.revision });
+    return { origin: {}, entries, explainMissing };
+  }
+  const repository = await backups.repository();
+  const history = openHistory(repository, { timeline: request.timeline, signal });
+  const after = await history.revisionAt(request.since);
+  const stored = history.read({
+    ...reading,
+    scratchDir,
+    after,
+    to: request.revision ?? (await history.revisionAt(request.time)),
+    onBytes: (done, total) => progress?.update('history', done, total),
+  });
+  const { cluster, timelines } = repository.inventory;
+  return {
+    origin: { cluster, timeline: history.timeline },
+    entries: request.live === true ? withLive(stored, selection, history.newest, context) : stored,
+    earlier: after === undefined ? undefined : () => history.readStateAt(after, { ...reading, scratchDir }),
+    earlierTimeline: request.timeline === undefined ? timelines.at(-2)?.timeline : undefined,
+    explainMissing,
+  };
+}
+
+/**
+ * Opens the history of one timeline, by default that of the newest. The command, the restorers and the console all read it from here.
+ * @throws EtcdOpsError NO_BACKUP
+ */
+export function openHistory(
+  { store, inventory, identities }: BackupRepository,
+  { timeline: wanted, signal }: { timeline: number | undefined; signal?: AbortSignal },
+) {
+  const found = inventory.timelines.findLast(({ timeline }) => wanted === undefined || timeline === wanted);
+  if (found === undefined || found.fulls.length + found.deltas.length === 0) throw noBackup(inventory, wanted);
+  const { timeline, fulls, deltas } = found;
+  const ends = [...fulls.map(({ revision }) => revision), ...deltas.map(({ last }) => last)];
+  return {
+    timeline,
+    newest: ends.reduce((newest, end) => Math.max(newest, end)),
+    revisionAt: async (time: string | undefined): Promise<number | undefined> =>
+      time === undefined
+        ? undefined
+        : (await resolveTime(store, inventory, Date.parse(time), { timeline, identities, signal })).revision,
+    read: (options: KeyHistoryOptions) => keyHistory(store, found, { ...options, identities }),
+    /** Yields only the writes that are needed for the state at a revision. */
+    readStateAt: (revision: number, options: KeyHistoryOptions) =>
+      keyHistory(store, chainTo(found, revision), { ...options, identities, to: revision }),
+  };
+}
+
+async function* withLive(
+  stored: AsyncIterable<HistoryEntry>,
+  selection: KeySelection,
+  newest: number,
+  { cluster }: LocalReadContext,
+): AsyncGenerator<HistoryEntry> {
+  yield* stored;
+  yield* await cluster!.history(selection, newest);
+}
+
+function noTimesInFile(): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: { en: 'A file has no times: --since is for repositories', zh: '文件中没有时间：--since 只适用于仓库' },
+  });
+}

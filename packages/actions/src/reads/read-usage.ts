@@ -1,0 +1,45 @@
+import { isEtcdOpsError, reportUsage, selectedMoment, type Moment, type StoredMoment } from '@etcd-ops/core';
+import type { ReadBackups, ReadContext } from './read-context.ts';
+import type { BackupWord, UsageReadRequest } from './read-requests.ts';
+import type { UsageResult } from './read-results.ts';
+import { selectAtMoment } from './select-for-read.ts';
+
+const DEPTH = 2;
+const LIMIT = 20;
+
+/**
+ * Measures the space that the selected keys take, by prefix. With `since`, it also measures them at that earlier moment.
+ * @throws SelectionError; EtcdOpsError of the backups.
+ */
+export async function readUsage(request: UsageReadRequest, context: ReadContext): Promise<UsageResult> {
+  if ('restorers' in context) return await (await import('./ask-for-lists.ts')).askForUsage(request, context);
+  const { since, timeline, depth = DEPTH, limit = LIMIT } = request;
+  const { backups } = context;
+  const { moment, selection, explainMissing } = await selectAtMoment(request, backups.open, context);
+  const earlier =
+    since && (await openEarlier({ ...(timeline !== undefined && { timeline }), ...since }, moment, backups));
+  const before = earlier && selectedMoment(earlier, selection);
+  const report = await reportUsage(selectedMoment(moment, selection), before, { depth, limit });
+  return { report, facts: moment.facts, since: earlier?.facts.revision, explainMissing };
+}
+
+/** A revision is looked for on the timeline of the measured moment first. */
+async function openEarlier(
+  word: BackupWord & { timeline?: number },
+  moment: StoredMoment,
+  backups: ReadBackups,
+): Promise<Moment> {
+  const { compactRevision, revision: measured, timeline } = moment.facts;
+  const named = word.timeline === undefined ? {} : { timeline: word.timeline };
+  if (word.kind === 'time') return await backups.open({ ...named, time: new Date(word.timeMs).toISOString() });
+  const own = { ...(timeline !== undefined && { timeline }), ...named };
+  if (word.kind === 'latest') return await backups.open(own);
+  const { revision } = word;
+  if (own.timeline === timeline && compactRevision <= revision && revision <= measured) return moment.at(revision);
+  try {
+    return await backups.open({ ...own, revision });
+  } catch (error) {
+    if (word.timeline !== undefined || !isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE')) throw error;
+    return await backups.open({ revision });
+  }
+}

@@ -1,0 +1,92 @@
+import {
+  historyOfBackups,
+  type LocalReadContext,
+  type ReadBackups,
+  type ReadContext,
+  type ReadPoint,
+} from '@etcd-ops/actions/reads';
+import { momentSource, type KeySource } from '@etcd-ops/actions/selection';
+import { openMoment, type Moment, type StoredMoment } from '@etcd-ops/core';
+import type { EtcdOptions } from '../options/etcd-options.ts';
+import type { RemoteReadOptions } from '../options/nats-options.ts';
+import { ProgressLine } from '../output/progress-line.ts';
+import { say } from '../output/say.ts';
+import { momentCacheOf } from './cache-env.ts';
+import { namesFile, openDatabaseFile, type DatabaseFileOptions } from './database-file.ts';
+import { openRepository, type RepositorySourceOptions } from './open-repository.ts';
+import { momentOptionsAt, openSource, type SourceOptions } from './open-source.ts';
+import { connectRestorers } from './remote-reads.ts';
+
+export type ReadOptions = RepositorySourceOptions & DatabaseFileOptions & RemoteReadOptions & Partial<EtcdOptions>;
+
+interface Scope extends Pick<ReadContext, 'encryption' | 'signal'> {
+  /** Closes all that a read has opened. */
+  opened: AsyncDisposableStack;
+}
+
+/** Returns where the flags say that a read runs: on the restorers of --nats, or here. */
+export async function openReadContext(options: ReadOptions, scope: Scope): Promise<ReadContext> {
+  if (options.nats === undefined) return localContext(options, scope);
+  const { opened, ...shared } = scope;
+  return { ...shared, restorers: await connectRestorers(options, opened), onHint: say };
+}
+
+/** Returns all that the repository or file of the flags has ever held. Restorers are not asked for that. */
+export function historyOfFlags(options: ReadOptions, scope: Scope): KeySource | undefined {
+  return options.nats === undefined ? historyOfBackups(localContext(options, scope)) : undefined;
+}
+
+/** Returns the keys of a moment, which tell whether a word like `pods` is a key or a kind. Restorers are not asked for them. */
+export function keysAt(point: ReadPoint, context: ReadContext): KeySource | undefined {
+  return 'restorers' in context ? undefined : momentSource(() => context.backups.open(point));
+}
+
+function localContext(options: ReadOptions, { opened, ...shared }: Scope): LocalReadContext {
+  const { signal } = shared;
+  const progress = new ProgressLine(process.stderr, options.progress);
+  const cluster: LocalReadContext['cluster'] = {
+    moment: once(async () => opened.use(await (await import('./live-moment.ts')).openLiveMoment(options, signal))),
+    history: async (selection, after) =>
+      await (await import('./live-history.ts')).readLiveHistory(options, { selection, after, signal }),
+  };
+  return { ...shared, backups: backupsOfFlags(options, { opened, signal }, progress), cluster, progress, onHint: say };
+}
+
+function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: ProgressLine): ReadBackups {
+  // `history` has no flags of a cache, and opens no moment.
+  const source = options as ReadOptions & SourceOptions;
+  const onProgress = (phase: string, done: number, total: number): void => line.update(phase, done, total);
+  const moments = new Map<string, Promise<StoredMoment>>();
+  const open: ReadBackups['open'] = (point) => {
+    const at = momentOptionsAt(point, source);
+    const name = JSON.stringify(at, (_name, value: unknown) => (value instanceof Set ? [...value] : value));
+    if (!moments.has(name))
+      moments.set(
+        name,
+        openSource(at, signal).then((moment) => opened.use(moment)),
+      );
+    return moments.get(name)!;
+  };
+  if (namesFile(options)) {
+    const file = async (): Promise<string> =>
+      opened.use(await openDatabaseFile(options, { signal, onProgress }).finally(() => line.clear())).path;
+    return { open, file: once(file) };
+  }
+  const repository = once(async () => opened.use(await openRepository(options, signal)));
+  return {
+    open,
+    repository,
+    openPlanned: async ({ revision, timeline }): Promise<Moment> => {
+      const { store, inventory, identities, isTranslated } = await repository();
+      const restoreTo = { kind: 'revision' as const, revision, timeline };
+      const cache = { ...momentCacheOf(source), ...(isTranslated && { bytesMax: 0 }) };
+      const opening = openMoment({ store, inventory, restoreTo, identities, cache, signal, onProgress });
+      return opened.use(await opening.finally(() => line.clear()));
+    },
+  };
+}
+
+function once<Value>(make: () => Promise<Value>): () => Promise<Value> {
+  let made: Promise<Value> | undefined;
+  return () => (made ??= make());
+}

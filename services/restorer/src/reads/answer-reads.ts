@@ -1,0 +1,157 @@
+import {
+  describeMoment,
+  readDiff,
+  readHistory,
+  readKeys,
+  readUsage,
+  type LocalReadContext,
+} from '@etcd-ops/actions/reads';
+import type { DiffRequest, GetRequest, HistoryRequest, UsageRequest } from '@etcd-ops/bus';
+import {
+  keyText,
+  makeScratch,
+  type ComparedSide,
+  type KeyValue,
+  type MomentKey,
+  type UsageTotals,
+} from '@etcd-ops/core';
+import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
+import { momentOfWord, wrongRequest } from './moment-of-word.ts';
+import { openPlanned, openRepository, openRequested, type ReadContext } from './read-context.ts';
+import type { ListedPart, ReadPart } from './read-parts.ts';
+
+type Parts = AsyncGenerator<ReadPart, void, undefined>;
+
+/** Answers `etcdops.get`. */
+export async function* answerGet(request: GetRequest, context: ReadContext): Parts {
+  await using opened = new AsyncDisposableStack();
+  const { moment, count } = await readKeys(request, await actionContext(request, context, { opened }));
+  yield { facts: { moment: describeMoment(moment.facts) } };
+  const { keysOnly = false, countOnly = false, limit = Infinity } = request;
+  if (countOnly) return yield { facts: { count: await count() } };
+  const order = { descending: request.order === 'DESCEND' };
+  let sent = 0;
+  for await (const one of keysOnly ? moment.keys(order) : moment.range(order)) {
+    yield keysOnly ? keyPart(one as MomentKey) : pairPart(one as KeyValue);
+    if (++sent >= limit) return;
+  }
+}
+
+/** Answers `etcdops.history`. */
+export async function* answerHistory(request: HistoryRequest, context: ReadContext): Parts {
+  if (request.time !== undefined && request.revision !== undefined) {
+    throw wrongRequest({
+      en: 'Name a time or a revision to end with, not both',
+      zh: '结束位置只能是时间或 revision 之一',
+    });
+  }
+  await using opened = new AsyncDisposableStack();
+  const acting = await actionContext(request, context, { opened, readsHistory: true });
+  const { origin, entries } = await readHistory(request, acting);
+  yield { facts: { timeline: origin.timeline } };
+  for await (const entry of entries) yield historyPart(entry, request.values ?? false);
+}
+
+/** Answers `etcdops.diff`. */
+export async function* answerDiff(request: DiffRequest, context: ReadContext): Parts {
+  const [from, to] = [momentOfWord(request.from), momentOfWord(request.to ?? 'latest')];
+  await using opened = new AsyncDisposableStack();
+  const acting = await actionContext(request, context, { opened });
+  const { before, after, changes, readValues } = await readDiff({ ...request, from, to }, acting);
+  yield { facts: { from: describeSide(before), to: describeSide(after) } };
+  for await (const one of changes) {
+    const { key, change, revision, timeline, storedBytes } = one;
+    const entry = {
+      key: keyText(key),
+      change,
+      ...(revision === undefined ? {} : { revision }),
+      ...(timeline === undefined ? {} : { timeline }),
+      bytes: storedBytes,
+    };
+    yield { list: 'changes', entry, ...(readValues && { bytes: { ...(await readValues(one)) } }) };
+  }
+}
+
+/** Answers `etcdops.usage`. */
+export async function* answerUsage(request: UsageRequest, context: ReadContext): Parts {
+  const earlier = request.since === undefined ? undefined : momentOfWord(request.since);
+  await using opened = new AsyncDisposableStack();
+  const acting = await actionContext(request, context, { opened });
+  const { report, facts, since } = await readUsage({ ...request, since: earlier }, acting);
+  const { total, prefixes, prefixCount, busiest } = report;
+  const counts = ({ keys, liveBytes, revisions, bytes, keysBefore, liveBytesBefore }: UsageTotals) => ({
+    keys,
+    liveBytes,
+    revisions,
+    bytes,
+    ...(since !== undefined && { keysBefore, liveBytesBefore }),
+  });
+  yield {
+    facts: { moment: describeMoment(facts), total: counts(total), prefixCount, ...(since !== undefined && { since }) },
+  };
+  for (const group of prefixes) yield { list: 'prefixes', entry: { prefix: keyText(group.prefix), ...counts(group) } };
+  for (const { key, revisions, bytes } of busiest) {
+    yield { list: 'busiest', entry: { key: keyText(key), revisions, bytes } };
+  }
+}
+
+/** Gives a read the repository of the request, and the moments that this restorer shares between reads. */
+async function actionContext(
+  request: Pick<GetRequest, 'cluster' | 'destination' | 'kind' | 'selector'>,
+  context: ReadContext,
+  { opened, readsHistory = false }: { opened: AsyncDisposableStack; readsHistory?: boolean },
+): Promise<LocalReadContext> {
+  const repository = await openRepository(request, context);
+  // Kinds and labels may have to be looked up in the history, too.
+  const needsScratch = readsHistory || (request.kind ?? request.selector) !== undefined;
+  return {
+    backups: {
+      repository: async () => repository,
+      open: async (point) => opened.use(await openRequested(repository, point, context)).moment,
+      openPlanned: async (plan) => opened.use(await openPlanned(repository, plan, context)).moment,
+    },
+    scratchDir: needsScratch ? opened.use(await makeScratch(context.cache.directory)).path : undefined,
+    signal: context.signal,
+    progress: { update: (phase, bytesDone, bytesTotal) => context.onProgress({ phase, bytesDone, bytesTotal }) },
+  };
+}
+
+function keyPart({ key, modRevision }: MomentKey): ListedPart {
+  return { list: 'kvs', entry: { key: keyText(key), modRevision } };
+}
+
+function pairPart({ key, createRevision, modRevision, version, value, lease }: KeyValue): ListedPart {
+  const entry = { key: keyText(key), modRevision, createRevision, version, ...leaseField(lease) };
+  return { list: 'kvs', entry, bytes: { value } };
+}
+
+/** etcd prints lease ids in hex, as unsigned numbers. */
+function leaseField(lease: bigint): { lease?: string } {
+  return lease === 0n ? {} : { lease: BigInt.asUintN(64, lease).toString(16) };
+}
+
+function historyPart(entry: NotedEntry, values: boolean): ListedPart {
+  const { revision, key, put, storedBytes, reachedMs, isTimeClose } = entry;
+  const reached = reachedMs === undefined ? undefined : new Date(reachedMs).toISOString();
+  const about = { revision, ...(reached === undefined ? {} : isTimeClose ? { time: reached } : { before: reached }) };
+  if (put === undefined) return { list: 'history', entry: { ...about, key: keyText(key), change: 'delete' } };
+  const { version, createRevision, lease, value } = put;
+  return {
+    list: 'history',
+    entry: {
+      ...about,
+      key: keyText(key),
+      change: 'put',
+      bytes: storedBytes,
+      version,
+      createRevision,
+      ...leaseField(lease),
+      ...entry.note,
+    },
+    bytes: { value: values ? value : undefined },
+  };
+}
+
+function describeSide({ revision, timeline, observedMs }: ComparedSide): object {
+  return { revision, timeline, ...(observedMs === undefined ? {} : { reached: new Date(observedMs).toISOString() }) };
+}
