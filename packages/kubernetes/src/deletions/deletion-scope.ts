@@ -27,11 +27,11 @@ export function scopeOf(selected: SelectedPast): DeletionScope {
 }
 
 function objectTargets(
-  { namespaces, kinds, names, isSelected }: Extract<SelectedPast, { by: 'objects' }>,
+  { namespaces, kinds, names, hasLabels, isSelected }: Extract<SelectedPast, { by: 'objects' }>,
   registries: readonly string[],
 ): Pick<DeletionScope, 'targetOf' | 'targetCount' | 'isNamed'> {
   const isNamed = names !== undefined || kinds?.some((kind) => kind.includes('/')) === true;
-  const isWhole = kinds === undefined && names === undefined;
+  const isWhole = kinds === undefined && names === undefined && !hasLabels;
   const nameOf = (object: ObjectLocation): string | undefined => {
     const { kind, plural, name } = object;
     const isOwnNamespace = namespaces !== undefined && kind === 'Namespace';

@@ -26,6 +26,8 @@ export type SelectedPast = PastSelection &
         namespaces: readonly string[] | undefined;
         kinds: readonly string[] | undefined;
         names: readonly string[] | undefined;
+        /** A label selector narrows the objects. */
+        hasLabels: boolean;
       }
   );
 
@@ -56,5 +58,6 @@ export function selectPast({
     withNamespaceObjects: true,
   });
   const { ranges, isSelected = () => true } = selectionOfObjects(selector);
-  return { by: 'objects', prefixes: selector.prefixes, namespaces, kinds, names, registryPrefixes, ranges, isSelected };
+  const words = { namespaces, kinds, names, hasLabels: labelled !== undefined };
+  return { by: 'objects', prefixes: selector.prefixes, ...words, registryPrefixes, ranges, isSelected };
 }
