@@ -48,9 +48,20 @@ const openDeletionSchema = z.object({
   others: z.int().describe('Older alarms that are open, too'),
 });
 
+const healthProblemSchema = z.object({
+  id: z.string().describe('As in `status -o json`'),
+  severity: z.enum(['critical', 'warning']),
+  since: timeSchema.exactOptional().describe('When it began or was first seen, if known'),
+  message: z.string().describe('One sentence'),
+  advice: z.string().describe('What to do; it leads to the command'),
+  command: z.array(z.string()),
+  manual: z.string().describe('The section of the manual'),
+});
+
 export const fleetClusterSchema = z.object({
   name: z.string(),
   labels: z.record(z.string(), z.string()),
+  problems: z.array(healthProblemSchema).describe('The most urgent first'),
   state: clusterStateSchema,
   urgency: z.enum(['bad', 'look', 'fine']),
   since: timeSchema.exactOptional().describe('Since when it is in this state, if known'),

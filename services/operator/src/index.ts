@@ -1,3 +1,4 @@
+export { backupStatus } from './backups/backup-status.ts';
 export { resourceDefinitions } from './resources/definitions.ts';
 export { runOperator } from './service.ts';
 export { operatorSettings } from './settings.ts';

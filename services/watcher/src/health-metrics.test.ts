@@ -1,4 +1,5 @@
-import { sampleCluster, type Assessment } from '@etcd-ops/actions/health';
+import type { Assessment } from '@etcd-ops/actions/health';
+import { sampleCluster } from '@etcd-ops/actions/health/testing';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { HealthMetrics } from './health-metrics.ts';

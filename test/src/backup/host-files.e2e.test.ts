@@ -80,10 +80,10 @@ test('a file that cannot be backed up raises an alert, and etcd is backed up all
   const [port] = await freePorts(1);
   await using daemon = startCli([...snapshot, '--http', `127.0.0.1:${port}`, '--delta-snapshot-period', '1s']);
   await etcd.etcdctl('put', 'key', 'value');
-  await eventually(async () => /restorable +revisions 1 to 2/.test((await runCli(['status', ...where])).stdout), {
+  await eventually(async () => /restorable +until .*, revision 2$/m.test((await runCli(['status', ...where])).stdout), {
     timeoutMs: 120_000,
   });
-  expect((await runCli(['status', ...where])).stdout).toMatch(/ERROR +host files.*audit\.log/);
+  expect((await runCli(['status', ...where])).stdout).toMatch(/host files failed: .*audit\.log/);
   expect(await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()).toContain(
     'etcdops_host_files_failing{cluster="prod"} 1',
   );

@@ -59,7 +59,7 @@ test('two clusters with one name: the second waits, takes over from a killed dae
     const { stdout: said } = await status('b');
     return said.includes('is in use by another daemon') && said;
   });
-  expect(waiting).toMatch(/capture +WAITING/);
+  expect(waiting).toMatch(/^CRITICAL .*: Changes are not captured: .*REPOSITORY_IN_USE/m);
   const once = await runCli([
     'snapshot',
     '--once',
@@ -79,9 +79,9 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   await eventually(async () => (await fulls()).includes(2));
   const { stdout } = await eventually(async () => {
     const found = await runCli(['check', ...repository, '--no-etcd', '--no-probe']);
-    return /sudden loss.*etcd-ops unpin/.test(found.stdout) && found;
+    return /sudden loss.*etcd-ops unpin/s.test(found.stdout) && found;
   });
-  expect(stdout).toContain('most keys are gone: 1 are left of 8');
+  expect(stdout).toContain('Most keys are gone: 1 are left of 8');
   const across = await runCli(['diff', '5@1', 'latest', ...repository]);
   expect(across.stdout).toMatch(/created.*first7 +\(only in timeline 1\)/);
   expect(across.stderr).toContain('--timeline 1 compares within that timeline alone.');

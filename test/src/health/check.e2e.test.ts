@@ -95,7 +95,7 @@ describe('etcd-ops check', skipFor(reason), () => {
     const args = ['--endpoints', `127.0.0.1:${port}`, '--bucket', scratch.file('none'), '--cluster-name', 'prod'];
     const result = await check(...args, '--etcd-connection-timeout', '2s');
     expectFailure(result, { code: 'ETCD_UNREACHABLE', exitCode: 8 });
-    expect(result.stdout).toMatch(/FAIL +newest full +there is none of prod/);
+    expect(result.stdout).toMatch(/FAIL +newest full +The store holds no full snapshot/);
   });
 
   test('S3: a lifecycle rule that deletes chains, a missing permission, and no credentials in the output', async () => {

@@ -86,13 +86,14 @@ describe('status', skipFor(reason), () => {
     expect(Object.keys(told.next ?? {})).toEqual(['full', 'delta', 'gc', 'defrag']);
     // Midnight in Shanghai.
     expect(told.next?.['defrag']).toMatch(/T16:00:00\.000Z$/);
-    const { stdout, exitCode } = await ask();
+    const { stdout, exitCode } = await ask('--verbose');
     expect(exitCode).toBe(0);
+    expect(stdout).toMatch(/^prod: all is well\n/);
     expect(stdout).toMatch(/captured +revision 6 of timeline 1; up to date with etcd/);
     expect(stdout).toMatch(/last delta +to revision 6, /);
-    expect(stdout).toMatch(/last error +none/);
+    expect(stdout).not.toContain('ERROR');
     const byStateDir = await runCli(['status', '--state-dir', scratch.file('bak', '.etcd-ops', 'prod')]);
-    expect(byStateDir.stdout).toMatch(/restorable +revisions 1 to 6/);
+    expect(byStateDir.stdout).toMatch(/restorable +until .*, revision 6$/m);
   });
 
   test('an etcd that is down: the error is shown with its time and remedy', async () => {
@@ -102,8 +103,10 @@ describe('status', skipFor(reason), () => {
     expect(failure).toMatchObject({ of: 'capture', code: 'ETCD_UNREACHABLE', remedy: expect.stringContaining('etcd') });
     const { stdout, exitCode } = await ask();
     expect(exitCode).toBe(0);
-    expect(stdout).toMatch(/ERROR +capture, .* ago\)/);
-    expect(stdout).toMatch(/ {2}do +Check the endpoints/);
+    expect(stdout).toMatch(
+      /^prod: 1 problem\n\nCRITICAL \(since .* ago\): (No member of etcd answers|etcd has no quorum)/,
+    );
+    expect(stdout).toMatch(/^ +etcd-ops recover quorum --cluster-name prod --bucket /m);
     await etcd.restart();
     await eventually(async () => (await cluster()).failures.length === 0, WAIT);
   });
@@ -114,8 +117,8 @@ describe('status', skipFor(reason), () => {
     const { stdout, stderr, exitCode } = await ask();
     expect(exitCode).toBe(10);
     expect(stderr).toContain('No daemon runs');
-    expect(stdout).toContain('what the repository shows');
-    expect(stdout).toMatch(/restorable +revisions 1 to 6 of timeline 1/);
+    expect(stdout).toContain('No daemon answers here');
+    expect(stdout).toMatch(/restorable +until .*, revision 6$/m);
     expect((await cluster()).repository?.restorable?.to).toBe(6);
   });
 });

@@ -16,7 +16,7 @@ const PAUSES: readonly [command: RegExp, condition: string][] = [
   [/^etcdctl (?:put|get) /, 'etcdctl endpoint health'],
   [
     /^etcd-ops status/,
-    `etcd-ops get /app/config/limits ${PLACE} && etcd-ops check && LANG=C etcd-ops status | grep 'up to date'`,
+    `etcd-ops get /app/config/limits ${PLACE} && etcd-ops check && LANG=C etcd-ops status --verbose | grep 'up to date'`,
   ],
   [
     /^etcd-ops deleted/,

@@ -21,6 +21,7 @@ show moments 0 'etcd-ops usage'
 show undelete 0 'etcd-ops undelete --prefix /config/ --plan'
 show undelete 0 'etcd-ops undelete --prefix /config/ --yes'
 put_stored /orders/1 paid
+show monitoring 0 'etcd-ops status --cluster-name prod'
 show monitoring 0 'etcd-ops check'
 show naming 0 'etcd-ops get /config/limits --endpoints 10.0.0.1:2379'
 show naming 0 "etcd-ops get /config/limits --time '1 second ago'"
@@ -37,7 +38,7 @@ sleep 10
 show monitoring 0 'etcd-ops status'
 umount -l /var/backups/etcd/prod
 await 'etcd-ops get /orders/2 | grep -q paid'
-await 'LANG=C etcd-ops status | grep -q "none at present"'
+await 'LANG=C etcd-ops status | grep -q "all is well"'
 show monitoring 0 'etcd-ops check --no-etcd --no-probe --max-age 1h --max-delta-age 5m'
 
 # A second daemon takes the same name for another cluster.
@@ -123,5 +124,5 @@ start_nats
 show fleet 0 'etcd-ops fleet rebuild --from-store --bucket /var/backups/fleet --dry-run'
 show fleet 0 'etcd-ops fleet rebuild --from-store --bucket /var/backups/fleet --yes'
 etcd-ops up --config clusters.yaml --nats $ETCD_OPS_NATS_URL 2>up.log &
-await '[ "$(LANG=C etcd-ops status | grep -c "up to date with etcd")" = 2 ]'
+await '[ "$(LANG=C etcd-ops status --verbose | grep -c "up to date with etcd")" = 2 ]'
 show fleet 0 'etcd-ops cluster remove --cluster-name staging --yes'

@@ -179,7 +179,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
   });
 
   test('status shows that moment without a daemon', async () => {
-    const { exitCode, stdout, stderr } = await run('status', '--store-as-of', asOf);
+    const { exitCode, stdout, stderr } = await run('status', '--store-as-of', asOf, '--verbose');
     expect(exitCode, stderr).toBe(0);
     expect(stdout).toContain(`to ${state.revision} of timeline 1`);
   });

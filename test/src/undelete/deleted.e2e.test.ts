@@ -160,7 +160,9 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
   test('is undone by its id, and by no other', async () => {
     const { id, pin } = received[0]!.deletion!;
     await succeed('unpin', pin!, ...repository);
-    expect(await succeed('status', ...repository, ...remote.slice(0, 2))).toContain('the state before is NOT pinned');
+    expect(await succeed('status', '--verbose', ...repository, ...remote.slice(0, 2))).toMatch(
+      /^prod: (all|the backups).*the state before is NOT pinned/s,
+    );
     const mistyped = id.replace(/.$/, (digit) => (digit === '0' ? '1' : '0'));
     expect((await run('undelete', '--deletion', mistyped, ...local, ...etcdFlags, '--yes')).exitCode).toBe(2);
     await succeed('undelete', '--deletion', id, ...local, ...etcdFlags, '--yes');
@@ -170,7 +172,10 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
       async () => expect((await deleted(...remote)).deletions).toMatchObject([{ state: 'back' }]),
       PATIENCE,
     );
-    await eventually(async () => expect(await succeed('status', ...remote)).toContain('it is back'), PATIENCE);
+    await eventually(
+      async () => expect(await succeed('status', '--verbose', ...remote)).toContain('it is back'),
+      PATIENCE,
+    );
   });
 
   test('`notify test` fails when a robot refuses with status 200', async () => {

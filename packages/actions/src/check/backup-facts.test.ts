@@ -1,7 +1,15 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { encodeManifest, fullKey, LocalStore, manifestKey, type FullManifest } from '@etcd-ops/core';
+import {
+  encodeManifest,
+  fullKey,
+  LocalStore,
+  manifestKey,
+  readInventory,
+  readProofs,
+  type FullManifest,
+} from '@etcd-ops/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { judgeBackups } from './judge-backups.ts';
 import { readBackupFacts } from '../health/backup-facts.ts';
@@ -47,11 +55,17 @@ async function putFull(agoMs: number, changes: Partial<FullManifest> = {}): Prom
   return key;
 }
 
+const CONTEXT = { nowMs: NOW_MS, limits: { maxAgeMs: HOUR_MS, maxDeltaAgeMs: HOUR_MS } };
+
+async function read() {
+  const [inventory, proofs] = [await readInventory(store, 'prod'), await readProofs(store, 'prod')];
+  return await readBackupFacts(store, { inventory, proofs, nowMs: NOW_MS });
+}
+
 /** Findings for the newest full and the newest change, with age limits of an hour. */
 async function judged(): Promise<{ full: string; end: string; key: string | undefined }> {
-  const { signal } = new AbortController();
-  const { facts } = await readBackupFacts(store, { cluster: 'prod', identities: undefined, nowMs: NOW_MS, signal });
-  const findings = judgeBackups(facts, { maxAgeMs: HOUR_MS, maxDeltaAgeMs: HOUR_MS });
+  const facts = await read();
+  const findings = judgeBackups(facts, CONTEXT);
   const of = (id: string): string => findings.find((found) => found.id === id)!.level;
   return { full: of('backup.full'), end: of('backup.end'), key: facts.newestFull?.key };
 }
@@ -88,9 +102,8 @@ test('an unknown age exceeds every limit', async () => {
 
 test('a full that is dated in the future is a finding, and hides no missing backup', async () => {
   const findings = async () => {
-    const options = { cluster: 'prod', identities: undefined, nowMs: NOW_MS, signal: new AbortController().signal };
-    const { facts } = await readBackupFacts(store, options);
-    const found = judgeBackups(facts, { maxAgeMs: HOUR_MS, maxDeltaAgeMs: HOUR_MS });
+    const facts = await read();
+    const found = judgeBackups(facts, CONTEXT);
     return Object.fromEntries(found.map(({ id, level }) => [id, level]));
   };
   const stale = { 'backup.full': 'fail', 'backup.end': 'fail', 'backup.clock': 'warn' };

@@ -11,17 +11,11 @@ import type { EtcdFacts } from './judge-etcd.ts';
 /** Long enough for a busy etcd, and short enough for an interactive check. */
 const TIMEOUT_MS_MAX = 10_000;
 
-export interface FoundEtcd {
-  facts: EtcdFacts;
-  /** Set when the cluster answered. */
-  live?: { headRevision: number; clusterId: string };
-}
-
 /**
  * Assesses the cluster, and tests the rights of the user and the clocks of the endpoints.
  * @throws EtcdOpsError CANCELLED, CONFIG_INVALID.
  */
-export async function readEtcdFacts(spec: ClusterSpec, signal: AbortSignal): Promise<FoundEtcd> {
+export async function readEtcdFacts(spec: ClusterSpec, signal: AbortSignal): Promise<EtcdFacts> {
   const given = etcdAccess(spec);
   const timeoutMs = Math.min(given.requestTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
   const connectTimeoutMs = Math.min(given.connectTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
@@ -44,9 +38,7 @@ export async function readEtcdFacts(spec: ClusterSpec, signal: AbortSignal): Pro
       answering.map(async ({ endpoint }) => ({ endpoint, aheadMs: await clockAheadOf(endpoint, access.tls) })),
     ),
   ]);
-  const facts = { cluster: assessCluster(seen), rights, clocks, namespaced: namespaced.flat() };
-  if (heads.length === 0 || seen.failure !== undefined) return { facts };
-  return { facts, live: { headRevision: Math.max(...heads), clusterId: seen.clusterId.toString(16) } };
+  return { cluster: assessCluster(seen), rights, clocks, namespaced: namespaced.flat() };
 }
 
 /** A learner refuses the question; other faults have findings of their own. */

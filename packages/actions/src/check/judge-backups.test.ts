@@ -1,24 +1,33 @@
 import { expect, test } from 'vitest';
 import type { CheckLevel } from './check-finding.ts';
-import { judgeBackups, type AgeLimits, type BackupFacts } from './judge-backups.ts';
+import type { BackupFacts } from '../health/backup-facts.ts';
+import type { AgeLimits } from '../health/health-limits.ts';
+import type { LiveHead } from '../health/judge-repository.ts';
+import { judgeBackups } from './judge-backups.ts';
 
 const NOW = Date.UTC(2026, 10, 20, 12);
 const HOUR = 3_600_000;
 const opens = { opens: true, full: 'f', encrypted: true, recipients: ['age1abc'], hasIdentity: true };
-const SOUND: BackupFacts = {
-  cluster: 'prod',
-  nowMs: NOW,
-  gaps: 0,
+type Facts = BackupFacts & { live: LiveHead | undefined };
+const SOUND: Facts = {
+  gaps: [],
+  lost: [],
+  future: [],
+  refusedDeletions: 0,
+  alarmPins: [],
   damaged: [],
-  newestFull: { key: 'prod/f', revision: 100, timeMs: NOW - HOUR, clusterId: 'ab' },
+  newestFull: { key: 'prod/f', revision: 100, bytes: 4, timeMs: NOW - HOUR, clusterId: 'ab' },
   end: { revision: 120, timeMs: NOW - 60_000 },
   opens,
   proven: { full: 'prod/f', to: 900, timeMs: NOW - 10 * HOUR },
   live: { headRevision: 120, clusterId: 'ab' },
 };
 
+const judge = (facts: Facts, limits: AgeLimits) => judgeBackups(facts, { nowMs: NOW, live: facts.live, limits });
+const GAP = [{ after: 105, before: 110 }];
+
 test('intact backups pass every check', () => {
-  const findings = judgeBackups(SOUND, { maxAgeMs: 2 * HOUR, maxDeltaAgeMs: HOUR, maxProofAgeMs: 24 * HOUR });
+  const findings = judge(SOUND, { maxAgeMs: 2 * HOUR, maxDeltaAgeMs: HOUR, maxProofAgeMs: 24 * HOUR });
   expect(findings.filter(({ level }) => level !== 'ok')).toEqual([]);
   expect(findings.map(({ id }) => id)).toEqual(
     ['full', 'end', 'whole', 'origin', 'key', 'proof'].map((name) => `backup.${name}`),
@@ -31,16 +40,16 @@ const LOST: NonNullable<BackupFacts['lost']>[number] = {
   now: { timeline: 2, revision: 2, clusterId: 'ab', keys: 1, time: '2026-11-20T11:00:00Z' },
 };
 
-type Case = [string, Partial<BackupFacts>, AgeLimits, string, CheckLevel, RegExp];
+type Case = [string, Partial<Facts>, AgeLimits, string, CheckLevel, RegExp];
 const behind = { live: { headRevision: 150, clusterId: 'ab' } };
 const quiet = { end: { revision: 120, timeMs: NOW - 100 * HOUR } };
 const CASES: Case[] = [
-  ['none at all', { newestFull: undefined }, {}, 'backup.full', 'fail', /there is none of prod/],
+  ['none at all', { newestFull: undefined }, {}, 'backup.full', 'fail', /holds no full snapshot/],
   ['an old full', {}, { maxAgeMs: HOUR - 1 }, 'backup.full', 'fail', /older than/],
   ['a full of exactly that age', {}, { maxAgeMs: HOUR }, 'backup.full', 'ok', /old/],
   ['no limit', {}, {}, 'backup.full', 'ok', /revision 100/],
   ['behind, but young', behind, { maxDeltaAgeMs: HOUR }, 'backup.end', 'ok', /30 revisions further/],
-  ['behind and old', behind, { maxDeltaAgeMs: 1000 }, 'backup.end', 'fail', /30 revisions further.*older than/],
+  ['behind and old', behind, { maxDeltaAgeMs: 1000 }, 'backup.end', 'fail', /older than.*30 revisions further/],
   ['a cluster without writes', quiet, { maxDeltaAgeMs: 1000 }, 'backup.end', 'ok', /all that etcd holds/],
   [
     'old, and etcd cannot be asked',
@@ -59,41 +68,42 @@ const CASES: Case[] = [
     /at an unknown time/,
   ],
   ['nothing restorable', { end: undefined }, {}, 'backup.end', 'skip', /nothing can be restored/],
-  ['a gap', { gaps: 1 }, {}, 'backup.whole', 'warn', /1 gap:/],
+  ['a gap', { gaps: GAP }, {}, 'backup.whole', 'warn', /1 gap:/],
   [
     'more captured than can be restored',
-    { gaps: 1, later: 'revisions 121 to 130 are missing' },
+    { gaps: GAP, later: 'revisions 121 to 130 are missing' },
     {},
     'backup.whole',
     'fail',
     /end at revision 120, but more was captured: revisions 121 to 130 are missing/,
   ],
   ['damage', { damaged: [{ key: 'prod/x', reason: 'torn' }] }, {}, 'backup.whole', 'fail', /prod\/x: torn/],
-  ['another cluster', { live: { headRevision: 120, clusterId: 'cd' } }, {}, 'backup.origin', 'fail', /ab, .* cd/],
-  ['most keys gone at once', { lost: [LOST] }, {}, 'backup.loss', 'fail', /most keys are gone: 1 are left of 8/],
+  ['another cluster', { live: { headRevision: 120, clusterId: 'cd' } }, {}, 'backup.origin', 'fail', /ab, but cd/],
+  ['most keys gone at once', { lost: [LOST] }, {}, 'backup.loss', 'fail', /Most keys are gone: 1 are left of 8/],
   ['the wrong key', { opens: { ...opens, opens: false, reason: 'none fits' } }, {}, 'backup.key', 'fail', /none fits/],
   ['no key', { opens: { ...opens, opens: false, hasIdentity: false } }, {}, 'backup.key', 'skip', /age1abc/],
   ['never proven', { proven: undefined }, {}, 'backup.proof', 'warn', /ever/],
   ['never proven, and asked for', { proven: undefined }, { maxProofAgeMs: HOUR }, 'backup.proof', 'fail', /ever/],
-  ['proven too long ago', {}, { maxProofAgeMs: HOUR }, 'backup.proof', 'fail', /longer ago/],
+  ['proven long ago, without a limit', { proven: { full: 'f', to: 9, timeMs: 1 } }, {}, 'backup.proof', 'ok', /ago/],
   [
-    'a failed proof',
-    { failedProof: { full: 'prod/f', problem: 'hash' } },
+    'proven too long ago',
     {},
+    { maxProofAgeMs: HOUR },
     'backup.proof',
     'fail',
-    /prod\/f failed: hash/,
+    /within the last 60 min.*proven to revision 900/,
   ],
+  ['a failed proof', { failedProof: { problem: 'prod/f: hash' } }, {}, 'backup.proof', 'fail', /prod\/f: hash/],
 ];
 
 test.each(CASES)('%s', (_name, facts, limits, id, level, why) => {
-  const found = judgeBackups({ ...SOUND, ...facts }, limits).filter((finding) => finding.id === id);
+  const found = judge({ ...SOUND, ...facts }, limits).filter((finding) => finding.id === id);
   expect(found.map((finding) => finding.level)).toEqual([level]);
-  expect(found[0]?.why).toMatch(why);
+  expect(found[0]?.why.en).toMatch(why);
   expect(found[0]?.remedy !== undefined).toBe(['warn', 'fail'].includes(level));
 });
 
 test('unencrypted backups have no finding about keys', () => {
-  const findings = judgeBackups({ ...SOUND, opens: { ...opens, encrypted: false } }, {});
+  const findings = judge({ ...SOUND, opens: { ...opens, encrypted: false } }, {});
   expect(findings.some(({ id }) => id === 'backup.key')).toBe(false);
 });

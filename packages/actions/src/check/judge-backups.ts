@@ -1,354 +1,171 @@
-import type { EtcdOpsError, LostState, NewestOpens } from '@etcd-ops/core';
-import {
-  formatSpan,
-  isInFuture,
-  formatCount,
-  formatDuration,
-  formatNumberOf,
-  type LocalizedText,
-} from '@etcd-ops/texts';
-import { describeLoss, describeLossZh, remedyOfLoss, remedyOfLossZh } from './describe-loss.ts';
+import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
+import { formatCount, formatDuration, formatSpan, formatTime, type LocalizedText } from '@etcd-ops/texts';
+import type { AlarmPin, BackupFacts } from '../health/backup-facts.ts';
+import { credibleAgeMs, judgeRepository, type RepositoryContext } from '../health/judge-repository.ts';
+import { kindOf, type HealthProblem, type ProblemId } from '../health/problems/problem.ts';
 import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 
-/** Facts read from the repository. */
-export interface BackupFacts {
-  cluster: string;
-  nowMs: number;
-  /** Undefined: there is none. `timeMs`: when the cluster was in that state; 0 when unknown. */
-  newestFull?: { key: string; revision: number; timeMs: number; clusterId: string } | undefined;
-  /** The newest restorable revision, and when it was captured; 0 when unknown. */
-  end?: { revision: number; timeMs: number } | undefined;
-  gaps: number;
-  /** What was captured after `end` and cannot be restored. */
-  later?: string | undefined;
-  damaged: { key: string; reason: string }[];
-  /** Undefined: no encrypted backup, or no full snapshot at all. */
-  opens?: (NewestOpens & { hasIdentity: boolean }) | undefined;
-  /** `to`: the last revision up to which the chain that begins with this full was proven against the cluster. */
-  proven?: { full: string; to: number; timeMs: number } | undefined;
-  /** The newest failed proof of a full, unless a newer proof of it succeeded. */
-  failedProof?: { full: string; problem: string } | undefined;
-  /** State of the live cluster, if it was asked and answered. */
-  live?: { headRevision: number; clusterId: string } | undefined;
-  /** States that the cluster lost at once; see `lostStates`. */
-  lost?: LostState[];
-  /** Objects of the newest timeline that are dated in the future. */
-  future?: { key: string; timeMs: number }[];
-  /** Expired objects that the store refused to delete. */
-  refusedDeletions?: number;
-}
+/** The findings about backups by their id, in the order of the report. */
+const SUBJECTS = {
+  'backup.full': { en: 'newest full', zh: '最新的全量备份' },
+  'backup.end': { en: 'newest change', zh: '最新的变更' },
+  'backup.clock': { en: 'dates of backups', zh: '备份的日期' },
+  'backup.whole': { en: 'chains', zh: '备份链' },
+  'backup.retention': { en: 'retention', zh: '保留策略' },
+  'backup.origin': { en: 'cluster of the backups', zh: '备份所属的集群' },
+  'backup.loss': { en: 'sudden loss', zh: '数据骤减' },
+  'backup.key': { en: 'key', zh: '密钥' },
+  'backup.proof': { en: 'proof', zh: '验证' },
+} satisfies Record<string, LocalizedText>;
+type FindingId = keyof typeof SUBJECTS;
 
-export interface AgeLimits {
-  maxAgeMs?: number | undefined;
-  maxDeltaAgeMs?: number | undefined;
-  maxProofAgeMs?: number | undefined;
-}
+/** The finding, level and error code under which `check` reports each problem of a repository. Monitoring scripts depend on them. */
+export const REPORTED_AS: Partial<Record<ProblemId, readonly [FindingId, typeof fail, ErrorCode]>> = {
+  'no-backup': ['backup.full', fail, 'NO_BACKUP'],
+  'full-old': ['backup.full', fail, 'BACKUP_STALE'],
+  'not-stored': ['backup.end', fail, 'BACKUP_STALE'],
+  'future-dates': ['backup.clock', warn, 'STORE_CLOCK_SKEW'],
+  damaged: ['backup.whole', fail, 'OBJECT_DAMAGED'],
+  'newest-not-restorable': ['backup.whole', fail, 'NEWEST_NOT_RESTORABLE'],
+  gap: ['backup.whole', warn, 'REVISION_NOT_RESTORABLE'],
+  'task-fails': ['backup.retention', warn, 'STORE_DENIED'],
+  'other-cluster': ['backup.origin', fail, 'ETCD_WRONG_CLUSTER'],
+  'keys-lost': ['backup.loss', fail, 'KEYS_LOST'],
+  'cluster-replaced': ['backup.loss', fail, 'KEYS_LOST'],
+  'key-wrong': ['backup.key', fail, 'IDENTITY_MISSING'],
+  'proof-failed': ['backup.proof', fail, 'PROOF_FAILED'],
+  'not-proven': ['backup.proof', fail, 'BACKUP_STALE'],
+};
 
-export function judgeBackups(facts: BackupFacts, limits: AgeLimits): CheckFinding[] {
-  const { newestFull, cluster } = facts;
-  if (newestFull === undefined) {
-    return [
-      fail({
-        id: 'backup.full',
-        what: { en: 'newest full', zh: '最新的全量备份' },
-        why: { en: `there is none of ${cluster}`, zh: `没有 ${cluster} 的全量备份` },
-        remedy: {
-          en: 'Check --bucket and --cluster-name; start `etcd-ops snapshot` if it never ran.',
-          zh: '请检查 --bucket 和 --cluster-name；若从未运行过，请启动 `etcd-ops snapshot`。',
-        },
-        code: 'NO_BACKUP',
-      }),
-    ];
-  }
-  return [
-    judgeFull(facts, newestFull, limits.maxAgeMs),
-    judgeEnd(facts, limits.maxDeltaAgeMs),
-    ...judgeDates(facts),
-    judgeWhole(facts),
-    ...judgeRetention(facts),
-    ...judgeOrigin(facts, newestFull),
-    ...judgeLoss(facts),
-    ...judgeKey(facts),
-    judgeProof(facts, limits.maxProofAgeMs),
-  ];
-}
-
-/** Undefined when the time is unknown, or cannot be true. */
-function ageOf(timeMs: number, nowMs: number): number | undefined {
-  return timeMs === 0 || isInFuture(timeMs, nowMs) ? undefined : Math.max(0, nowMs - timeMs);
-}
-
-function beyond({ en, zh }: LocalizedText, word: string, limitMs: number): LocalizedText {
-  return { en: `${en}; ${word} than ${formatDuration(limitMs)}`, zh: `${zh}；已超过 ${formatSpan(limitMs, 'zh')}` };
-}
-
-function agoZh(ageMs: number | undefined): string {
-  return ageMs === undefined ? '时间未知' : `${formatSpan(ageMs, 'zh')}前`;
-}
-
-function judgeDates({ future = [], nowMs }: BackupFacts): CheckFinding[] {
-  const [first] = future;
-  if (first === undefined) return [];
-  const others = future.length === 1 ? '' : ` (and ${formatCount(future.length - 1)} more)`;
-  return [
-    warn({
-      id: 'backup.clock',
-      what: { en: 'dates of backups', zh: '备份的日期' },
-      why: {
-        en: `${first.key} is dated ${formatSpan(first.timeMs - nowMs, 'en')} in the future${others}; such dates do not count for any age`,
-        zh: `${first.key} 的日期在 ${formatSpan(first.timeMs - nowMs, 'zh')}之后（共 ${formatCount(future.length)} 个）；计算备份的时长时不采用这类日期`,
-      },
-      remedy: {
-        en: 'Correct the clock of this host or of the one that backs up (NTP). Restore these backups by --revision, not by --time.',
-        zh: '请校正本机或执行备份的主机的时钟（NTP）。恢复这些备份时请用 --revision，不要用 --time。',
-      },
-      code: 'STORE_CLOCK_SKEW',
-    }),
-  ];
-}
-
-function judgeRetention({ refusedDeletions = 0 }: BackupFacts): CheckFinding[] {
-  if (refusedDeletions === 0) return [];
-  return [
-    warn({
-      id: 'backup.retention',
-      what: { en: 'retention', zh: '保留策略' },
-      why: {
-        en: `the store refused to delete ${formatNumberOf(refusedDeletions, 'expired object')}`,
-        zh: `存储拒绝删除 ${formatCount(refusedDeletions)} 个过期对象`,
-      },
-      remedy: {
-        en: 'Give the credentials of the daemon the right to delete, or wait until a lock ends; `etcd-ops gc plan` names them.',
-        zh: '请为守护进程的凭据授予删除权限，或等待锁定到期；`etcd-ops gc plan` 会列出这些对象。',
-      },
-      code: 'STORE_DENIED',
-    }),
-  ];
-}
-
-function judgeFull(
-  { nowMs }: BackupFacts,
-  { key, revision, timeMs }: NonNullable<BackupFacts['newestFull']>,
-  maxAgeMs: number | undefined,
-): CheckFinding {
-  const about = { id: 'backup.full', what: { en: 'newest full', zh: '最新的全量备份' } };
-  const ageMs = ageOf(timeMs, nowMs);
-  const age = ageMs === undefined ? 'of an unknown age' : `${formatDuration(ageMs)} old`;
-  const why = {
-    en: `${age}, revision ${formatCount(revision)}: ${key}`,
-    zh: `${agoZh(ageMs)}，revision ${formatCount(revision)}：${key}`,
-  };
-  if (maxAgeMs === undefined || (ageMs !== undefined && ageMs <= maxAgeMs)) return ok({ ...about, why });
-  return fail({
-    ...about,
-    why: ageMs === undefined ? why : beyond(why, 'older', maxAgeMs),
-    remedy: {
-      en: 'Look at `etcd-ops status`: it shows whether the daemon runs, and its last error.',
-      zh: '请查看 `etcd-ops status`：它会显示守护进程是否在运行及其最近的错误。',
-    },
-    code: 'BACKUP_STALE',
+/** Shows the problems of a repository as findings, and says what was found where there is no problem. */
+export function judgeBackups(facts: BackupFacts, context: RepositoryContext): CheckFinding[] {
+  // The age of a proof decides the exit code only when the user has given a limit for it.
+  const counts = ({ id }: HealthProblem): boolean => id !== 'not-proven' || context.limits?.maxProofAgeMs !== undefined;
+  const problems = judgeRepository(facts, context).filter(counts);
+  return (Object.keys(SUBJECTS) as FindingId[]).flatMap((id) => {
+    const found = problems.filter((problem) => REPORTED_AS[problem.id]?.[0] === id);
+    const observed = facts.newestFull === undefined ? undefined : OBSERVATIONS[id]?.(facts, context);
+    const about = { id, what: SUBJECTS[id] };
+    if (found.length === 0) return observed === undefined ? [] : [observed.level({ ...about, why: observed.why })];
+    return found.map((problem) => {
+      const [, level, code] = REPORTED_AS[problem.id]!;
+      const { message, advice, command } = kindOf(problem.id).describe(problem.facts);
+      const line = `\`etcd-ops ${command.join(' ')}\``;
+      const detail = code === 'BACKUP_STALE' ? observed?.why : undefined;
+      const why = {
+        en: `${message.en.slice(0, -1)}${detail === undefined ? '' : ` (${detail.en})`}`,
+        zh: `${message.zh.slice(0, -1)}${detail === undefined ? '' : `（${detail.zh}）`}`,
+      };
+      return level({ ...about, why, remedy: { en: `${advice.en} ${line}.`, zh: `${advice.zh}${line}。` }, code });
+    });
   });
 }
 
-/** An idle cluster makes no deltas, so their age has no limit while etcd reports nothing that is missing. */
-function judgeEnd({ end, nowMs, live }: BackupFacts, maxAgeMs: number | undefined): CheckFinding {
-  const about = { id: 'backup.end', what: { en: 'newest change', zh: '最新的变更' } };
-  if (end === undefined) return skip({ ...about, why: { en: 'nothing can be restored', zh: '没有可恢复的内容' } });
-  const at = `up to revision ${formatCount(end.revision)}`;
-  const missing = live === undefined ? undefined : live.headRevision - end.revision;
-  if (missing !== undefined && missing <= 0) {
-    return ok({
-      ...about,
-      why: { en: `${at}: all that etcd holds`, zh: `直到 revision ${formatCount(end.revision)}：包含 etcd 的全部数据` },
-    });
-  }
-  const age = ageOf(end.timeMs, nowMs);
-  const old = age === undefined ? 'at an unknown time' : `${formatDuration(age)} ago`;
-  const behind = missing === undefined ? '' : `; etcd is ${formatCount(missing)} revisions further`;
-  const why = {
-    en: `${at}, captured ${old}${behind}`,
-    zh: `直到 revision ${formatCount(end.revision)}，捕获时间：${agoZh(age)}${missing === undefined ? '' : `；etcd 已多出 ${formatCount(missing)} 个 revision`}`,
-  };
-  if (maxAgeMs === undefined || (age !== undefined && age <= maxAgeMs)) return ok({ ...about, why });
-  return fail({
-    ...about,
-    why: beyond(why, 'older', maxAgeMs),
-    remedy: {
-      en: 'Look at `etcd-ops status`: it shows whether the cluster is watched, and whether deltas are written.',
-      zh: '请查看 `etcd-ops status`：它会显示是否在捕获该集群、是否在写入增量备份。',
+/** What a check has seen, and how that counts while it causes no problem. */
+interface Observation {
+  level: typeof ok;
+  why: LocalizedText;
+}
+
+const OBSERVATIONS: Partial<
+  Record<FindingId, (facts: BackupFacts, context: RepositoryContext) => Observation | undefined>
+> = {
+  'backup.full': ({ newestFull }, { nowMs }) => {
+    const { key, revision, timeMs } = newestFull!;
+    const ageMs = credibleAgeMs(timeMs, nowMs);
+    const age = ageMs === undefined ? 'of an unknown age' : `${formatDuration(ageMs)} old`;
+    const count = formatCount(revision);
+    const why = { en: `${age}, revision ${count}: ${key}`, zh: `${ago(ageMs).zh}，revision ${count}：${key}` };
+    return { level: ok, why };
+  },
+
+  'backup.end': ({ end }, { nowMs, live }) => {
+    if (end === undefined) return { level: skip, why: { en: 'nothing can be restored', zh: '没有可恢复的内容' } };
+    const upTo = {
+      en: `up to revision ${formatCount(end.revision)}`,
+      zh: `直到 revision ${formatCount(end.revision)}`,
+    };
+    if (live !== undefined && live.headRevision <= end.revision) {
+      return { level: ok, why: { en: `${upTo.en}: all that etcd holds`, zh: `${upTo.zh}：包含 etcd 的全部数据` } };
+    }
+    const missing = live && formatCount(live.headRevision - end.revision);
+    const { en, zh } = ago(credibleAgeMs(end.timeMs, nowMs));
+    const why = {
+      en: `${upTo.en}, captured ${en}${missing === undefined ? '' : `; etcd is ${missing} revisions further`}`,
+      zh: `${upTo.zh}，捕获时间：${zh}${missing === undefined ? '' : `；etcd 已多出 ${missing} 个 revision`}`,
+    };
+    return { level: ok, why };
+  },
+
+  'backup.whole': () => ({ level: ok, why: { en: 'without a gap', zh: '没有缺口' } }),
+
+  'backup.origin': (_, { live }) =>
+    live && {
+      level: ok,
+      why: { en: `is the one at the endpoints, ${live.clusterId}`, zh: `正是 endpoint 上的集群 ${live.clusterId}` },
     },
-    code: 'BACKUP_STALE',
-  });
-}
 
-function judgeWhole({ gaps, damaged, later, end }: BackupFacts): CheckFinding {
-  const about = { id: 'backup.whole', what: { en: 'chains', zh: '备份链' } };
-  if (damaged.length > 0) {
-    const [first] = damaged;
-    return fail({
-      ...about,
-      why: {
-        en: `${damaged.length} damaged, among them ${first!.key}: ${first!.reason}`,
-        zh: `${damaged.length} 个对象已损坏，其中有 ${first!.key}（${first!.reason}）`,
-      },
-      remedy: {
-        en: '`etcd-ops verify` lists all of them, and what can be restored without them.',
-        zh: '`etcd-ops verify` 会列出全部损坏的对象，以及不用它们还能恢复什么。',
-      },
-      code: 'OBJECT_DAMAGED',
-    });
-  }
-  if (later !== undefined) {
-    return fail({
-      ...about,
-      why: {
-        en: `they end at revision ${formatCount(end?.revision ?? 0)}, but more was captured: ${later}`,
-        zh: `止于 revision ${formatCount(end?.revision ?? 0)}，但捕获过更多数据（${later}）`,
-      },
-      remedy: {
-        en: 'Bring the missing objects back, or take a full snapshot (`etcd-ops snapshot --once`) while the cluster still runs.',
-        zh: '请找回缺失的对象，或趁集群仍在运行时做一次全量备份（`etcd-ops snapshot --once`）。',
-      },
-      code: 'NEWEST_NOT_RESTORABLE',
-    });
-  }
-  if (gaps === 0) return ok({ ...about, why: { en: 'without a gap', zh: '没有缺口' } });
-  return warn({
-    ...about,
-    why: {
-      en: `${gaps} ${gaps === 1 ? 'gap' : 'gaps'}: revisions in there cannot be restored`,
-      zh: `有 ${gaps} 个缺口：其中的 revision 无法恢复`,
-    },
-    remedy: {
-      en: '`etcd-ops list` shows them; after a new full snapshot, new revisions are restorable again.',
-      zh: '`etcd-ops list` 会显示这些缺口；新的全量备份之后，新的 revision 即可再次恢复。',
-    },
-    code: 'REVISION_NOT_RESTORABLE',
-  });
-}
-
-function judgeOrigin({ live }: BackupFacts, { clusterId }: NonNullable<BackupFacts['newestFull']>): CheckFinding[] {
-  if (live === undefined) return [];
-  const about = { id: 'backup.origin', what: { en: 'cluster of the backups', zh: '备份所属的集群' } };
-  if (live.clusterId === clusterId) {
-    return [
-      ok({
-        ...about,
-        why: { en: `is the one at the endpoints, ${clusterId}`, zh: `正是 endpoint 上的集群 ${clusterId}` },
-      }),
-    ];
-  }
-  return [
-    fail({
-      ...about,
-      why: {
-        en: `the newest full is of the cluster ${clusterId}, at the endpoints is ${live.clusterId}`,
-        zh: `最新的全量备份属于集群 ${clusterId}，而 endpoint 上的是 ${live.clusterId}`,
-      },
-      remedy: {
-        en: 'Check --endpoints and --cluster-name; give each cluster a repository of its own.',
-        zh: '请检查 --endpoints 和 --cluster-name；每个集群应使用自己的仓库。',
-      },
-      code: 'ETCD_WRONG_CLUSTER',
-    }),
-  ];
-}
-
-function judgeLoss({ lost = [] }: BackupFacts): CheckFinding[] {
-  return lost.map((one) =>
-    fail({
-      id: 'backup.loss',
-      what: { en: 'sudden loss', zh: '数据骤减' },
-      why: { en: describeLoss(one), zh: describeLossZh(one) },
-      remedy: { en: remedyOfLoss(one), zh: remedyOfLossZh(one) },
-      code: 'KEYS_LOST',
-    }),
-  );
-}
-
-function judgeKey({ opens }: BackupFacts): CheckFinding[] {
-  if (opens === undefined || !opens.encrypted) return [];
-  const about = { id: 'backup.key', what: { en: 'key', zh: '密钥' } };
-  if (opens.opens) return [ok({ ...about, why: { en: 'opens the newest backup', zh: '可以解密最新的备份' } })];
-  if (!opens.hasIdentity) {
+  'backup.key': ({ opens }) => {
+    if (opens?.encrypted !== true) return undefined;
+    if (opens.opens) return { level: ok, why: { en: 'opens the newest backup', zh: '可以解密最新的备份' } };
     const why = {
       en: `the newest backup is encrypted to ${opens.recipients.join(', ')}; no --identity-file to try`,
       zh: `最新的备份为 ${opens.recipients.join('、')} 加密；没有可尝试的 --identity-file`,
     };
-    return [skip({ ...about, why })];
-  }
-  return [
-    fail({
-      ...about,
-      why: { en: opens.reason ?? 'it cannot decrypt the newest backup', zh: '无法解密最新的备份' },
-      remedy: {
-        en: 'Find the identity of a recipient named before you need it; without one these backups are lost.',
-        zh: '请在需要之前找到某个接收者的私钥；没有私钥，这些备份将无法使用。',
-      },
-      code: 'IDENTITY_MISSING',
-    }),
-  ];
-}
+    return { level: skip, why };
+  },
 
-function judgeProof({ proven, failedProof, nowMs }: BackupFacts, maxAgeMs: number | undefined): CheckFinding {
-  const about = { id: 'backup.proof', what: { en: 'proof', zh: '验证' } };
-  if (failedProof !== undefined) {
-    return fail({
-      ...about,
-      why: {
-        en: `the proof of ${failedProof.full} failed: ${failedProof.problem}`,
-        zh: `${failedProof.full} 验证失败（${failedProof.problem}）`,
-      },
-      remedy: {
-        en: 'See "A proof failed" in docs/operations/retention.md.',
-        zh: '请参阅 docs/operations/retention.md 中关于验证失败的一节。',
-      },
-      code: 'PROOF_FAILED',
-    });
-  }
-  if (proven === undefined) {
-    const found = {
-      ...about,
-      why: { en: 'no chain was ever proven', zh: '从未验证过任何备份链' },
-      remedy: {
-        en: 'Run a restorer with proofs on, or `etcd-ops verify --prove --newest --record`.',
-        zh: '请运行开启了验证的 restorer，或执行 `etcd-ops verify --prove --newest --record`。',
-      },
-      code: 'BACKUP_STALE' as const,
+  'backup.proof': ({ proven }, { nowMs }) => {
+    if (proven === undefined) {
+      return { level: unproven, why: { en: 'no chain was ever proven', zh: '从未验证过任何备份链' } };
+    }
+    const ageMs = credibleAgeMs(proven.timeMs, nowMs);
+    const when = ageMs === undefined ? { en: 'at a date in the future', zh: '日期在未来' } : ago(ageMs);
+    const why = {
+      en: `the chain of ${proven.full} was proven to revision ${formatCount(proven.to)}, ${when.en}`,
+      zh: `${proven.full} 的备份链已验证到 revision ${formatCount(proven.to)}，${when.zh}`,
     };
-    return maxAgeMs === undefined ? warn(found) : fail(found);
-  }
-  const age = ageOf(proven.timeMs, nowMs);
-  const why = {
-    en: `the chain of ${proven.full} was proven to revision ${formatCount(proven.to)}, ${age === undefined ? 'at a date in the future' : `${formatDuration(age)} ago`}`,
-    zh: `${proven.full} 的备份链已验证到 revision ${formatCount(proven.to)}，${age === undefined ? '日期在未来' : agoZh(age)}`,
-  };
-  if (age === undefined) {
-    const remedy = {
-      en: 'Correct the clocks (NTP), and prove it again: `etcd-ops verify --prove --newest --record`.',
-      zh: '请校正时钟（NTP）后重新验证：`etcd-ops verify --prove --newest --record`。',
-    };
-    return (maxAgeMs === undefined ? warn : fail)({ ...about, why, remedy, code: 'BACKUP_STALE' });
-  }
-  if (maxAgeMs === undefined || age <= maxAgeMs) return ok({ ...about, why });
-  return fail({
-    ...about,
-    why: beyond(why, 'longer ago', maxAgeMs),
+    return { level: ageMs === undefined ? unproven : ok, why };
+  },
+};
+
+const unproven: Observation['level'] = (facts) =>
+  warn({
+    ...facts,
     remedy: {
-      en: 'See `etcd-ops status` for the last proof; `etcd-ops verify --prove --newest --record` makes one.',
-      zh: '`etcd-ops status` 会显示最近一次验证；`etcd-ops verify --prove --newest --record` 可立即验证。',
+      en: 'A daemon proves the backups once a day; `etcd-ops verify --prove --newest --record` does it now.',
+      zh: '守护进程每天验证一次备份；`etcd-ops verify --prove --newest --record` 可立即验证。',
     },
     code: 'BACKUP_STALE',
   });
+
+function ago(ageMs: number | undefined): LocalizedText {
+  if (ageMs === undefined) return { en: 'at an unknown time', zh: '时间未知' };
+  return { en: `${formatDuration(ageMs)} ago`, zh: `${formatSpan(ageMs, 'zh')}前` };
 }
 
-/** Findings for a store that cannot be read: the state of the backups is unknown. */
-export function unknownBackups(error: EtcdOpsError): CheckFinding[] {
-  return [
-    skip({
-      id: 'backup.full',
-      what: { en: 'backups', zh: '备份' },
-      why: { en: `they cannot be read: ${error.message}`, zh: `无法读取（${error.message}）` },
+/** Returns the finding for a store that cannot be read, so that the state of the backups is unknown. */
+export function unknownBackups(error: EtcdOpsError): CheckFinding {
+  const why = { en: `they cannot be read: ${error.message}`, zh: `无法读取（${error.message}）` };
+  return skip({ id: 'backup.full', what: { en: 'backups', zh: '备份' }, why });
+}
+
+/** With `--deletions`, an alarm fails the check for as long as its pin stands, because the store knows no more of it. */
+export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
+  const about = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };
+  if (pins.length === 0) return [ok({ ...about, why: { en: 'no alarm has a pin', zh: '没有告警所建的固定点' } })];
+  return pins.map(({ id, at, pin }) =>
+    fail({
+      ...about,
+      why: {
+        en: `the deletion ${id} of ${formatTime(at)} raised an alarm`,
+        zh: `${formatTime(at)} 的删除 ${id} 触发了告警`,
+      },
+      remedy: {
+        en: `\`etcd-ops deleted\` shows it, and \`etcd-ops undelete --deletion ${id}\` undoes it. \`etcd-ops unpin ${pin}\` ends this finding.`,
+        zh: `\`etcd-ops deleted\` 可查看，\`etcd-ops undelete --deletion ${id}\` 可找回。\`etcd-ops unpin ${pin}\` 可消除此项。`,
+      },
+      code: 'DELETION_ALARM',
     }),
-  ];
+  );
 }

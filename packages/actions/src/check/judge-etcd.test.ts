@@ -79,6 +79,6 @@ const CASES: [string, Partial<EtcdFacts>, string, CheckLevel, RegExp][] = [
 
 test.each(CASES)('%s', (_name, facts, id, level, why) => {
   const found = judgeEtcd({ ...SOUND, ...facts }).filter((one) => one.id === `etcd.${id}` && one.level === level);
-  expect(found[0]?.why).toMatch(why);
+  expect(found[0]?.why.en).toMatch(why);
   for (const finding of found) expect(finding.remedy !== undefined).toBe(['warn', 'fail'].includes(level));
 });

@@ -6,7 +6,7 @@ import { type EndpointFacts } from '../health/member-facts.ts';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import type { MissingRight } from '@etcd-ops/etcd-client';
 import { formatBytes, formatCount, type LocalizedText } from '@etcd-ops/texts';
-import { fail, failureTexts, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 
 export interface EtcdFacts {
@@ -60,7 +60,7 @@ function judgeEndpoint({ endpoint, status, failure }: EndpointFacts, isReached: 
     return ok({ ...about, why });
   }
   // Backups continue over the other endpoints. But an endpoint with a permanent error is a misconfiguration that causes an outage later.
-  return (isReached && failure!.retriable ? warn : fail)({ ...about, ...failureTexts(failure!) });
+  return (isReached && failure!.retriable ? warn : fail)({ ...about, ...findingOfFailure(failure!) });
 }
 
 function judgeQuorum(cluster: Assessment): CheckFinding {
@@ -80,7 +80,7 @@ function judgeQuorum(cluster: Assessment): CheckFinding {
   const { why, ...rest } =
     cause === undefined
       ? { why: quorum.reason, remedy: remedyFor(cluster), code: 'ETCD_NO_LEADER' as const }
-      : failureTexts(cause);
+      : findingOfFailure(cause);
   return fail({ ...about, ...rest, why: { en: `no linearizable read: ${why.en}`, zh: `无法完成一致性读：${why.zh}` } });
 }
 
@@ -206,7 +206,7 @@ function judgeAlarms(cluster: Assessment): CheckFinding {
   const about = { id: 'etcd.alarms', what: { en: 'alarms', zh: '告警' } };
   const { alarms, facts } = cluster;
   if (facts.failure !== undefined) {
-    const { en, zh } = failureTexts(facts.failure).why;
+    const { en, zh } = findingOfFailure(facts.failure).why;
     return skip({ ...about, why: { en: `they cannot be read: ${en}`, zh: `无法读取：${zh}` } });
   }
   if (alarms.length === 0) return ok({ ...about, why: { en: 'none', zh: '无' } });
@@ -227,7 +227,7 @@ function judgeAlarms(cluster: Assessment): CheckFinding {
 function judgeRights(rights: EtcdFacts['rights']): CheckFinding[] {
   const about = { id: 'etcd.rights', what: { en: 'rights', zh: '权限' } };
   if (!Array.isArray(rights)) {
-    const { en, zh } = failureTexts(rights).why;
+    const { en, zh } = findingOfFailure(rights).why;
     return [skip({ ...about, why: { en: `they could not be checked: ${en}`, zh: `无法检查：${zh}` } })];
   }
   if (rights.length === 0) {
@@ -235,6 +235,6 @@ function judgeRights(rights: EtcdFacts['rights']): CheckFinding[] {
     return [ok({ ...about, why })];
   }
   return rights.map(({ calls, error }) =>
-    (calls.some((call) => NEEDED_CALLS.includes(call)) ? fail : warn)({ ...about, ...failureTexts(error) }),
+    (calls.some((call) => NEEDED_CALLS.includes(call)) ? fail : warn)({ ...about, ...findingOfFailure(error) }),
   );
 }

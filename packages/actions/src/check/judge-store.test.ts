@@ -108,6 +108,6 @@ const CASES: [string, Partial<StoreFacts>, string, CheckLevel, RegExp][] = [
 test.each(CASES)('%s', (_name, facts, id, level, why) => {
   const found = judgeStore({ ...SOUND, ...facts }).filter((finding) => finding.id === id);
   expect(found.map((finding) => finding.level)).toEqual([level]);
-  expect(found[0]?.why).toMatch(why);
+  expect(found[0]?.why.en).toMatch(why);
   expect(found[0]?.remedy !== undefined).toBe(['warn', 'fail'].includes(level));
 });

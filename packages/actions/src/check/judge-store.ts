@@ -1,6 +1,6 @@
 import type { BucketFacts, EtcdOpsError, LifecycleRule } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
-import { fail, failureTexts, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
 import { judgeClock } from './judge-clock.ts';
 
 /** Results of the steps with a probe object; an error takes the place of a failed step, and the steps after it are left out. */
@@ -71,7 +71,7 @@ function failure(
   { id, what, why }: { id: string; what: LocalizedText | string; why: LocalizedText },
   error: EtcdOpsError,
 ): CheckFinding {
-  const { why: cause, ...rest } = failureTexts(error);
+  const { why: cause, ...rest } = findingOfFailure(error);
   return fail({ id, what, why: { en: `${why.en}: ${cause.en}`, zh: `${why.zh}：${cause.zh}` }, ...rest });
 }
 

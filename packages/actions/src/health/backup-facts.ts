@@ -4,85 +4,121 @@ import {
   describeLater,
   gaps,
   lostStates,
-  readInventory,
-  readProofs,
   restorableRanges,
   seenMsAtOrBelow,
-  type FullEntry,
   type Identities,
   type Inventory,
+  type LostState,
+  type NewestOpens,
   type ObjectStore,
-  type ProvenChain,
+  type PinRecord,
+  type Proofs,
   type TimelineInventory,
 } from '@etcd-ops/core';
-import type { BackupFacts } from '../check/judge-backups.ts';
 import { misnamedDeltas } from './misnamed-deltas.ts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
 
-export interface BackupFactsOptions {
-  cluster: string;
-  identities: Identities | undefined;
-  nowMs: number;
-  signal: AbortSignal;
+/** What the repository shows of the health of the backups. Times in milliseconds are 0 when they are unknown. */
+export interface BackupFacts {
+  /** `timeMs` is when the cluster was in that state. */
+  newestFull?: { key: string; revision: number; bytes: number; timeMs: number; clusterId: string } | undefined;
+  /** The newest restorable revision, and when it was captured. */
+  end?: { revision: number; timeMs: number } | undefined;
+  /** The gaps of the newest timeline, oldest first, between restorable revisions. */
+  gaps: { after: number; before?: number | undefined; since?: string | undefined }[];
+  /** What was captured after `end` and cannot be restored. */
+  later?: string | undefined;
+  damaged: { key: string; reason: string }[];
+  /** Whether the given identities decrypt the newest backup. It is absent when that was not tried. */
+  opens?: (NewestOpens & { hasIdentity: boolean }) | undefined;
+  /** `to` is the last revision up to which the chain that begins with this full was proven against the cluster. */
+  proven?: { full: string; to: number; timeMs: number } | undefined;
+  /** The newest failed proof of a full, unless a newer proof of it succeeded. */
+  failedProof?: { at?: string | undefined; problem?: string | undefined } | undefined;
+  lost: LostState[];
+  /** The objects of the newest timeline that are dated in the future. */
+  future: { key: string; timeMs: number }[];
+  /** The number of expired objects that the store refused to delete. */
+  refusedDeletions: number;
+  alarmPins: AlarmPin[];
 }
 
-export interface FoundBackups {
-  facts: BackupFacts;
+/** The pin of a deletion's alarm. `id` and `at` are those of the deletion. */
+export interface AlarmPin {
+  id: string;
+  at: string;
+  pin: string;
+  pinnedUntil: string;
+}
+
+export interface BackupFactsOptions {
   inventory: Inventory;
-  newestFull?: FullEntry;
+  proofs: Proofs;
+  /** Set to try the decryption of the newest backup. */
+  decryption?: { identities: Identities | undefined };
+  nowMs: number;
+  signal?: AbortSignal;
 }
 
 /**
- * Reads the listing, the manifests, a few records, and the headers of the newest objects.
+ * Completes the listing and the proofs of a repository with the ends of its newest deltas.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
-export async function readBackupFacts(store: ObjectStore, options: BackupFactsOptions): Promise<FoundBackups> {
-  const { cluster, identities, nowMs, signal } = options;
-  const inventory = await readInventory(store, cluster, { signal });
-  const { chains, proven } = await readProofs(store, cluster, { signal });
+export async function readBackupFacts(store: ObjectStore, options: BackupFactsOptions): Promise<BackupFacts> {
+  const { inventory, proofs, decryption, nowMs, signal } = options;
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
-  const newest = timeline === undefined ? undefined : newestSeen([timeline], nowMs);
+  const newest = timeline && newestSeen([timeline], nowMs);
   const { dated, future = [] } = timeline === undefined ? {} : splitByDate(timeline, nowMs);
-  const end = restorableRanges(inventory).findLast((range) => range.timeline === timeline?.timeline);
-  const later = end === undefined ? undefined : capturedLater(inventory, { timeline: end.timeline, revision: end.to });
-  const misnamed = await misnamedDeltas(store, inventory, signal);
-  const failed = chains.find(({ record }) => record.verdict === 'failed')?.record;
-  const doubt = inventory.doubts?.[0];
+  const ranges = restorableRanges(inventory).filter((range) => range.timeline === timeline?.timeline);
+  const end = ranges.at(-1);
+  const later = end && capturedLater(inventory, { timeline: end.timeline, revision: end.to });
+  const { proven } = proofs;
   const facts: BackupFacts = {
-    cluster,
-    nowMs,
-    gaps: gaps(inventory).filter((gap) => gap.timeline === timeline?.timeline).length,
-    damaged: [...inventory.damaged, ...misnamed],
+    end: end && { revision: end.to, timeMs: future.length === 0 ? (end.toTimeMs ?? 0) : lastSeenMs(dated!, end) },
+    gaps: gaps(inventory)
+      .filter((gap) => gap.timeline === timeline?.timeline)
+      .map(({ after, before }) => {
+        const sinceMs = ranges.find(({ to }) => to === after)?.toTimeMs;
+        return { after, before, since: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString() };
+      }),
+    later: later && describeLater(later),
+    damaged: [...inventory.damaged, ...(await misnamedDeltas(store, inventory, signal))],
+    proven: proven && { full: proven.record.full, to: proven.provenTo, timeMs: Date.parse(proven.record.provedAt) },
+    failedProof: failedProof(inventory, proofs),
     lost: lostStates(inventory),
     future,
     refusedDeletions: (inventory.retention?.marks ?? []).flatMap(({ record }) => record.refused ?? []).length,
-    ...(later === undefined ? {} : { later: describeLater(later) }),
-    ...(end === undefined
-      ? {}
-      : { end: { revision: end.to, timeMs: future.length === 0 ? (end.toTimeMs ?? 0) : lastSeenMs(dated!, end) } }),
-    ...(proven === undefined ? {} : { proven: provenOf(proven) }),
+    alarmPins: alarmPins(inventory.retention?.pins ?? [], nowMs),
   };
-  if (failed !== undefined) {
-    facts.failedProof = { full: failed.full, problem: failed.problem ?? 'the log of the restorer has the details' };
-  } else if (doubt !== undefined) {
-    facts.failedProof = { full: doubt.key, problem: doubt.reason };
-  }
-  if (newest === undefined) return { facts, inventory };
-  const { full, timeMs } = newest;
-  const { key, revision, manifest } = full;
-  facts.newestFull = { key, revision, timeMs, clusterId: manifest.clusterId };
-  facts.opens = {
-    ...(await canOpenNewest(store, cluster, identities, { signal })),
-    hasIdentity: identities !== undefined,
-  };
-  return { facts, inventory, newestFull: full };
+  if (newest === undefined) return facts;
+  const { key, revision, bytes, manifest } = newest.full;
+  facts.newestFull = { key, revision, bytes, timeMs: newest.timeMs, clusterId: manifest.clusterId };
+  if (decryption === undefined) return facts;
+  const opens = await canOpenNewest(
+    store,
+    inventory.cluster,
+    decryption.identities,
+    signal === undefined ? {} : { signal },
+  );
+  return { ...facts, opens: { ...opens, hasIdentity: decryption.identities !== undefined } };
 }
 
-function provenOf({ record, provenTo }: ProvenChain): NonNullable<BackupFacts['proven']> {
-  return { full: record.full, to: provenTo, timeMs: Date.parse(record.provedAt) };
+/** Returns the pins of alarms that have not expired. */
+export function alarmPins(pins: readonly { record: PinRecord }[], nowMs: number): AlarmPin[] {
+  return pins.flatMap(({ record: { id, deletion, createdAt, until = '' } }) =>
+    deletion !== undefined && Date.parse(until) > nowMs
+      ? { id: deletion, at: createdAt, pin: id, pinnedUntil: until }
+      : [],
+  );
 }
 
-/** The last credible time at which the cluster was seen in a range; 0 when there is none. */
+function failedProof({ doubts = [] }: Inventory, { chains }: Proofs): BackupFacts['failedProof'] {
+  const failed = chains.find(({ record }) => record.verdict === 'failed')?.record;
+  if (failed === undefined) return doubts[0] && { problem: `${doubts[0].key}: ${doubts[0].reason}` };
+  return { at: failed.provedAt, problem: [failed.full, failed.problem].filter(Boolean).join(': ') };
+}
+
+/** Returns the last credible time at which the cluster was seen in a range, or 0 when there is none. */
 function lastSeenMs(dated: TimelineInventory, { from, to }: { from: number; to: number }): number {
   const times = [
     ...dated.fulls.map((full) => ({ revision: full.revision, timeMs: seenMsAtOrBelow(full, dated) ?? 0 })),

@@ -15,7 +15,7 @@ const DELTAS_MAX = 32;
 export async function misnamedDeltas(
   store: ObjectStore,
   inventory: Inventory,
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<DamagedEntry[]> {
   if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) return [];
   const { deltas } = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
@@ -23,7 +23,11 @@ export async function misnamedDeltas(
   return found.filter((damage) => damage !== undefined);
 }
 
-async function misnamed(store: ObjectStore, delta: DeltaEntry, signal: AbortSignal): Promise<DamagedEntry | undefined> {
+async function misnamed(
+  store: ObjectStore,
+  delta: DeltaEntry,
+  signal?: AbortSignal,
+): Promise<DamagedEntry | undefined> {
   const { key, timeline, first, last } = delta;
   try {
     const end = await readDeltaEnd(store, delta, signal);

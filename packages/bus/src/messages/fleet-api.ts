@@ -46,6 +46,8 @@ const openAlarmsSchema = z.object({
     .pick({ at: true, what: true, name: true, keys: true, keysBefore: true, timeline: true, revision: true })
     /** Without an id, several deletions added up to the alarm. */
     .extend({ id: deletionAlarmSchema.shape.id.exactOptional() }),
+  /** The newest few in full. Restorers up to 0.3 do not send them. */
+  alarms: z.array(deletionAlarmSchema).exactOptional(),
 });
 
 export const fleetLineSchema = z.object({

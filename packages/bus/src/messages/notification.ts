@@ -17,12 +17,14 @@ export const notifiedEventSchema = z.object({
   what: z.enum([...NOTIFIED_EVENTS, 'test']),
   at: isoTimeSchema,
   cluster: nameSchema.exactOptional(),
-  /** One sentence for people. */
+  /** For people: what has happened, and the command that helps. */
   text: z.string().min(1).max(4096),
   taskId: nameSchema.exactOptional(),
   taskKind: nameSchema.exactOptional(),
   failure: failureSchema.exactOptional(),
   deletion: deletionAlarmSchema.exactOptional(),
+  /** The problem that the event causes, as `status -o json` names it. */
+  problem: z.object({ id: z.string(), command: z.array(z.string()), manual: z.string() }).exactOptional(),
 });
 export type NotifiedEvent = z.infer<typeof notifiedEventSchema>;
 

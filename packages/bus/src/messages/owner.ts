@@ -49,6 +49,10 @@ const etcdFactsSchema = z.object({
       voters: z.number().int().min(0),
     })
     .exactOptional(),
+  /** The names of members that were removed from the cluster and still run. */
+  removed: z.array(z.string().max(200)).max(64).exactOptional(),
+  /** When this watcher first saw each problem of the members, by the id of the problem. */
+  problemsSince: z.record(z.string(), isoTimeSchema).exactOptional(),
 });
 export type EtcdFacts = z.infer<typeof etcdFactsSchema>;
 
@@ -72,6 +76,10 @@ export const captureFactsSchema = z.object({
   etcd: etcdFactsSchema.exactOptional(),
   /** Revisions of the last 24 hours, by hour; null for hours that this watcher did not see. The last one is the present hour. */
   written: z.array(z.number().int().min(0).nullable()).max(24).exactOptional(),
+  /** The end of the last long time without a change: until then, the cluster was at this revision. */
+  idle: z.object({ revision: revisionSchema, until: isoTimeSchema }).exactOptional(),
+  /** When the first of the sessions failed that have failed in a row. */
+  failingSince: isoTimeSchema.exactOptional(),
   /** Why the last failed session ended. */
   failure: failureSchema.extend({ at: isoTimeSchema }).exactOptional(),
 });

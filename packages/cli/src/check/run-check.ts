@@ -1,29 +1,10 @@
-import {
-  CHECK_LEVELS,
-  fail,
-  ok,
-  skip,
-  type CheckFinding,
-  type CheckLevel,
-  judgeBackups,
-  unknownBackups,
-  judgeEtcd,
-  judgeStore,
-  judgeChanges,
-  judgeProtection,
-  readEtcdFacts,
-  type FoundEtcd,
-  readStoreFacts,
-} from '@etcd-ops/actions/check';
-import { clusterSpecSchema } from '@etcd-ops/bus';
-import {
-  EtcdOpsError,
-  isEtcdOpsError,
-  lookBehind,
-  readProtection,
-  readRetentionRecords,
-  type PinRecord,
-} from '@etcd-ops/core';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { CHECK_LEVELS, checkCluster, isOnlyHint, type CheckFinding, type CheckResult } from '@etcd-ops/actions/check';
+import { clusterSpecSchema, type ClusterSpec, type FleetLine } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { stateDirectory, type NatsOptions } from '@etcd-ops/daemon';
+import { renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
@@ -31,14 +12,12 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import { formatTime, renderTable, terminalLanguage, type Language } from '@etcd-ops/texts';
-import { storeSpec } from '../store/store-spec.ts';
-import { readBackupFacts, type FoundBackups } from '@etcd-ops/actions/health';
+import { describeProblems, renderProblems } from '../output/render-problems.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
+import { storeSpec } from '../store/store-spec.ts';
 
-const ABOUT_DELETIONS = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };
-
-export interface CheckOptions extends RepositoryOptions, EtcdOptions, IdentityOptions, AsOfOptions {
+export interface CheckOptions extends RepositoryOptions, EtcdOptions, IdentityOptions, AsOfOptions, NatsOptions {
+  stateDir?: string;
   etcd: boolean;
   probe: boolean;
   versions: boolean;
@@ -51,128 +30,102 @@ export interface CheckOptions extends RepositoryOptions, EtcdOptions, IdentityOp
   output: 'table' | 'json';
 }
 
+const TEXTS = {
+  en: { columns: ['', 'what', 'found'], withHint: (found: string, hint: string) => `${found}. ${hint}` },
+  zh: { columns: ['', '项目', '结果'], withHint: (found: string, hint: string) => `${found}。${hint}` },
+};
+
 /**
- * Prints one line for each finding.
+ * Prints one line for each finding, and then the problems.
  * @throws EtcdOpsError with the code of the first failure, or with --strict of the first warning; USAGE, CONFIG_INVALID, CANCELLED.
  */
 export async function runCheck(options: CheckOptions): Promise<void> {
   using cancel = cancelOnSignal();
-  const { signal } = cancel;
-  const etcd = options.etcd ? await checkEtcd(options, signal) : undefined;
-  const findings = [
-    ...(etcd === undefined
-      ? [skip({ id: 'etcd', what: 'etcd', why: { en: 'not asked (--no-etcd)', zh: '未检查（--no-etcd）' } })]
-      : judgeEtcd(etcd.facts)),
-    ...(await checkStore(options, etcd?.live, signal)),
-  ];
-  emit(findings, options);
+  const { clusterName: cluster, output } = options;
+  const result = await check(options, cancel.signal);
+  if (output === 'json') emitJson(checkDocument(cluster, result));
+  else emitText(renderCheck(cluster, result, terminalLanguage()));
+  const failure = failureOf(result.findings, options);
+  if (failure !== undefined) throw failure;
 }
 
-async function checkEtcd(options: CheckOptions, signal: AbortSignal): Promise<FoundEtcd> {
-  const base = { version: 1, name: options.clusterName, store: storeSpec(options) };
-  const timeouts = { connectMs: options.etcdConnectionTimeout };
-  const spec = clusterSpecSchema.parse({ ...base, timeouts, ...etcdSpecOf(options) });
-  return await readEtcdFacts(spec, signal);
-}
-
-async function checkStore(
-  options: CheckOptions,
-  live: FoundEtcd['live'],
-  signal: AbortSignal,
-): Promise<CheckFinding[]> {
-  const { clusterName: cluster, storeAsOf, changesSince: sinceMs } = options;
-  const probe = options.probe && storeAsOf === undefined;
+async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckResult> {
   const spec = storeSpec(options);
+  const etcd = options.etcd ? etcdSpec(options) : undefined;
   const identities = await identitiesOf(options);
   const store = await openGivenStore(spec, options);
+  // Nothing can be written to the past of a bucket, and the changes since then are the reason for reading it.
+  const isPresent = options.storeAsOf === undefined;
   try {
-    const facts = await readStoreFacts(store, { cluster, spec, probe, signal });
-    if (facts.list !== true) return [...judgeStore(facts), ...unknownBackups(facts.list)];
-    const found = await readBackupFacts(store, { cluster, identities, nowMs: Date.now(), signal }).catch(asFinding);
-    const newestFullBytes = isFound(found) ? found.newestFull?.bytes : undefined;
-    const limits = {
-      maxAgeMs: options.maxAge,
-      maxDeltaAgeMs: options.maxDeltaAge,
-      maxProofAgeMs: options.maxProofAge,
-    };
-    const records = options.deletions === true ? await readRetentionRecords(store, cluster, { signal }) : undefined;
-    const pins = records?.pins.map(({ record }) => record);
-    const bucket = facts.bucket instanceof Error ? undefined : facts.bucket;
-    const look = { cluster, nowMs: Date.now(), sinceMs, bucket, signal };
-    return [
-      ...judgeStore({ ...facts, newestFullBytes }),
-      ...(isFound(found) ? judgeBackups({ ...found.facts, live }, limits) : unknownBackups(found)),
-      // The changes since then are the reason for looking at the past.
-      ...(options.versions && storeAsOf === undefined ? judgeChanges(await lookBehind(store, look)) : []),
-      ...(isFound(found) ? judgeProtection(await readProtection(store, found.inventory, look), look.nowMs) : []),
-      ...(pins === undefined ? [] : judgeDeletions(pins, Date.now())),
-    ];
+    return await checkCluster({
+      cluster: options.clusterName,
+      etcd,
+      store,
+      storeSpec: spec,
+      identities,
+      probe: options.probe && isPresent,
+      changes: options.versions && isPresent ? { sinceMs: options.changesSince } : undefined,
+      deletions: options.deletions === true,
+      limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
+      askReport: async (pins) => (isPresent ? await askReport(options, pins) : undefined),
+      signal,
+    });
   } finally {
     await store.close?.();
   }
 }
 
-function isFound(found: FoundBackups | EtcdOpsError): found is FoundBackups {
-  return !(found instanceof EtcdOpsError);
+/** The client of NATS is loaded only where a daemon or fleet may answer. */
+async function askReport(options: CheckOptions, pins: readonly string[] | undefined): Promise<FleetLine | undefined> {
+  const stateDir = options.stateDir ?? stateDirectory(options);
+  if (options.nats === undefined && !existsSync(join(stateDir, 'nats.json'))) return undefined;
+  return await (await import('./ask-report.ts')).askReport({ ...options, stateDir }, pins);
 }
 
-function asFinding(error: unknown): EtcdOpsError {
-  if (isEtcdOpsError(error) && error.code !== 'CANCELLED') return error;
-  throw error;
+function etcdSpec(options: CheckOptions): ClusterSpec {
+  const base = { version: 1, name: options.clusterName, store: storeSpec(options) };
+  const timeouts = { connectMs: options.etcdConnectionTimeout };
+  return clusterSpecSchema.parse({ ...base, timeouts, ...etcdSpecOf(options) });
 }
 
-function emit(findings: readonly CheckFinding[], { output, strict, clusterName }: CheckOptions): void {
-  const counts = Object.fromEntries(
-    CHECK_LEVELS.map((level) => [level, findings.filter((finding) => finding.level === level).length]),
-  ) as Record<CheckLevel, number>;
-  if (output === 'json') {
-    emitJson({ cluster: clusterName, counts, findings: findings.map((finding) => ({ ...finding, zh: undefined })) });
-  } else emitText(render(findings, terminalLanguage()));
+function checkDocument(cluster: string, { findings, problems }: CheckResult): object {
+  const counts = CHECK_LEVELS.map((level) => [level, findings.filter((finding) => finding.level === level).length]);
+  return {
+    cluster,
+    counts: Object.fromEntries(counts),
+    findings: findings.map(({ level, id, what, why, remedy, code }) => {
+      return { level, id, what: what.en, why: why.en, remedy: remedy?.en, code };
+    }),
+    problems: describeProblems(problems, cluster, 'en'),
+  };
+}
+
+/** The problems come last, where a reader of the long table ends. They have the remedies. */
+function renderCheck(cluster: string, { findings, problems }: CheckResult, language: Language): string {
+  const { columns, withHint } = TEXTS[language];
+  const rows = findings.map((finding) => {
+    const { level, what, why, remedy } = finding;
+    const found = isOnlyHint(finding) ? withHint(why[language], remedy![language]) : why[language];
+    return [level.toUpperCase(), what[language], found];
+  });
+  const table = renderTable(columns, rows);
+  if (problems.length === 0) return table;
+  const described = describeProblems(problems, cluster, language);
+  return `${table}\n\n${renderProblems(cluster, described, { nowMs: Date.now(), language })}`;
+}
+
+function failureOf(findings: readonly CheckFinding[], { strict, clusterName }: CheckOptions): EtcdOpsError | undefined {
   const bad = findings.filter(({ level }) => level === 'fail' || (strict && level === 'warn'));
   const first = bad.find(({ level }) => level === 'fail') ?? bad[0];
-  if (first === undefined) return;
-  const more = bad.length === 1 ? '' : ` (and ${bad.length - 1} more)`;
-  throw new EtcdOpsError(first.code ?? 'ETCD_FAILED', {
+  if (first === undefined) return undefined;
+  const { id, what, why, remedy, code } = first;
+  const others = bad.length - 1;
+  return new EtcdOpsError(code!, {
     message: {
-      en: `The check of ${clusterName} failed: ${first.what}: ${first.why}${more}`,
-      zh: `${clusterName} 的检查未通过：${first.zh.what}：${first.zh.why}${more === '' ? '' : `（另有 ${bad.length - 1} 项）`}`,
+      en: `The check of ${clusterName} failed: ${what.en}: ${why.en}${others === 0 ? '' : ` (and ${others} more)`}`,
+      zh: `${clusterName} 的检查未通过：${what.zh}：${why.zh}${others === 0 ? '' : `（另有 ${others} 项）`}`,
     },
-    remedy: { en: first.remedy ?? 'Each line above says what to do.', zh: first.zh.remedy ?? '处理方法见上面的各行。' },
-    facts: first.id === 'backup.changes' ? { versions: 'changed' } : {},
+    remedy: remedy!,
+    facts: id === 'backup.changes' ? { versions: 'changed' } : {},
   });
-}
-
-export function render(findings: readonly CheckFinding[], language: Language = 'en'): string {
-  const isChinese = language === 'zh';
-  const rows = findings.map((finding) => {
-    const { what, why, remedy } = isChinese ? finding.zh : finding;
-    return [
-      finding.level.toUpperCase(),
-      what,
-      remedy === undefined ? why : `${why}${isChinese ? '。' : '. '}${remedy}`,
-    ];
-  });
-  return renderTable(isChinese ? ['', '项目', '结果'] : ['', 'what', 'found'], rows);
-}
-
-/** An alarm stands as long as its pin does: that is all that the store knows of it. */
-function judgeDeletions(pins: readonly PinRecord[], nowMs: number): CheckFinding[] {
-  const standing = pins.filter(({ deletion, until = '' }) => deletion !== undefined && Date.parse(until) > nowMs);
-  if (standing.length === 0) {
-    return [ok({ ...ABOUT_DELETIONS, why: { en: 'no alarm has a pin', zh: '没有告警所建的固定点' } })];
-  }
-  return standing.map(({ id, deletion, createdAt }) =>
-    fail({
-      ...ABOUT_DELETIONS,
-      why: {
-        en: `the deletion ${deletion} of ${formatTime(createdAt)} raised an alarm`,
-        zh: `${formatTime(createdAt)} 的删除 ${deletion} 触发了告警`,
-      },
-      remedy: {
-        en: `\`etcd-ops deleted\` shows it, and \`etcd-ops undelete --deletion ${deletion}\` undoes it. \`etcd-ops unpin ${id}\` ends this finding.`,
-        zh: `\`etcd-ops deleted\` 可查看，\`etcd-ops undelete --deletion ${deletion}\` 可撤销。\`etcd-ops unpin ${id}\` 可消除此项。`,
-      },
-      code: 'DELETION_ALARM',
-    }),
-  );
 }

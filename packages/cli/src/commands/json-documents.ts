@@ -1,7 +1,7 @@
 import { rollbackResultSchema } from '@etcd-ops/actions/rollback';
 import { undeleteResultSchema } from '@etcd-ops/actions/undelete';
 import { ensureResultSchema } from '@etcd-ops/actions/ensure';
-import { membersResultSchema } from '@etcd-ops/actions/health';
+import { describedProblemSchema, membersResultSchema } from '@etcd-ops/actions/health';
 import { memberChangeResultSchema } from '@etcd-ops/actions/members';
 import { mirrorComparisonSchema, mirroredSchema, mirrorStatusSchema } from '@etcd-ops/actions/mirror';
 import {
@@ -134,6 +134,7 @@ const checkSchema = z.object({
       code: z.string().optional(),
     }),
   ),
+  problems: z.array(describedProblemSchema).describe('the most urgent first; the exit code follows the findings'),
 });
 
 /** `compact -o json`. */

@@ -1,7 +1,7 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { directory } from '../options/flag.ts';
-import { outputFlags } from '../options/general-flags.ts';
+import { outputFlags, verboseFlags } from '../options/general-flags.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
@@ -11,8 +11,8 @@ export const statusCommand = defineCommand({
   task: 'monitor',
   summary: { en: 'show whether all is well, and what to do if not', zh: '查看是否一切正常，以及该怎么办' },
   description: {
-    en: 'Shows capture and its lag, last and next tasks, and failures of the running daemon, or with --nats of a fleet, and the state of the repository. Without a daemon it shows only the repository and returns exit code 10.',
-    zh: '查询正在运行的守护进程（或用 --nats 查询整套服务）：已捕获到哪个 revision、落后多少、最近的任务、下次计划与错误；并读取仓库。没有守护进程时只显示仓库内容，退出码为 10。',
+    en: 'Lists the problems of the cluster, its backups and its deletion alarms, the most urgent first, each with the command that helps. Then it says until when the backups restore, when that was proven, and how long a recovery takes. It asks the running daemon, or with --nats a fleet, and reads the repository. Problems do not change the exit code; without a daemon it is 10.',
+    zh: '列出集群、备份与删除告警的问题，最紧急的在前，每个问题都附有处理命令；然后说明可恢复到何时、何时经过验证、恢复需要多久。它查询正在运行的守护进程（或用 --nats 查询整套服务），并读取仓库。有问题时退出码不变；没有守护进程时退出码为 10。',
   },
   flags: {
     stateDir: directory({
@@ -28,10 +28,11 @@ export const statusCommand = defineCommand({
       defaultText: { en: 'the private server of --state-dir', zh: '--state-dir 的内置 NATS' },
     },
     ...natsOpsFlags,
+    ...verboseFlags,
     ...outputFlags,
   },
   help: {
-    flags: ['clusterName', 'bucket', 'output'],
+    flags: ['clusterName', 'bucket', 'verbose', 'output'],
     instead: [
       {
         command: 'check',

@@ -6,7 +6,7 @@ import { fileName, settingsNotes, writeStartFiles } from '@etcd-ops/actions/star
 import { EtcdOpsError } from '@etcd-ops/core';
 import { shellLine } from '@etcd-ops/texts';
 import { say, tell } from '../output/say.ts';
-import { reachFlags } from './reach-flags.ts';
+import { reachFlags } from '../output/reach-flags.ts';
 
 export interface StartMemberOptions {
   startFiles?: string;

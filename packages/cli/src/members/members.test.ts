@@ -1,4 +1,4 @@
-import { hashed, sampleCluster } from '@etcd-ops/actions/health';
+import { hashed, sampleCluster } from '@etcd-ops/actions/health/testing';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { displayWidth } from '@etcd-ops/texts';
 import { describe, expect, test } from 'vitest';

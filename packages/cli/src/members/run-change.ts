@@ -30,7 +30,7 @@ import { say } from '../output/say.ts';
 import { refuseExistingFiles, showEvent, type StartMemberOptions } from './member-events.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';
 import { planLines } from './plan-lines.ts';
-import { withReachFlags } from './reach-flags.ts';
+import { withReachFlags } from '../output/reach-flags.ts';
 
 export type ChangeAction = Change['kind'];
 

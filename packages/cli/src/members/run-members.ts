@@ -18,7 +18,7 @@ import { describeFailureIn } from '@etcd-ops/texts/failures';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';
-import { reachFlags } from './reach-flags.ts';
+import { reachFlags } from '../output/reach-flags.ts';
 import { renderMembers, type NamedCluster } from './render-members.ts';
 
 export interface MembersOptions extends TargetOptions {

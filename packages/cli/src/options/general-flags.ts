@@ -15,6 +15,10 @@ export const outputFlags = {
   output: { ...formats, parse: (given: string) => formats.parse(/^(?:simple|wide)$/i.test(given) ? 'table' : given) },
 };
 
+export const verboseFlags = {
+  verbose: boolean({ section: 'general', en: 'also print the details', zh: '同时输出详细信息' }),
+};
+
 /** For every command that transfers much data. `ProgressLine` takes the value. */
 export const progressFlags = {
   progress: choice(['auto', 'plain', 'json', 'none'], {

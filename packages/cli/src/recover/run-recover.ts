@@ -6,7 +6,7 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 import type { BackupOptions } from '../first-backup/run-backup.ts';
 import { clusterToChange } from '../first-backup/cluster-to-change.ts';
 import { showEvent, type StartMemberOptions } from '../members/member-events.ts';
-import { withReachFlags } from '../members/reach-flags.ts';
+import { withReachFlags } from '../output/reach-flags.ts';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { HistoryOptions } from '../options/history-options.ts';

@@ -1,14 +1,16 @@
-import type { RunningServices, StandingFailure, StatusAnswer } from '@etcd-ops/bus';
+import type { RunningServices, StandingAlarms, StandingFailure, StatusAnswer } from '@etcd-ops/bus';
 import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { nextTicks, type NextTicks } from '@etcd-ops/service-kit/schedules';
+import type { DescribedProblem } from '@etcd-ops/actions/health';
 import type { EtcdHealth } from './etcd-health.ts';
 import type { RepositoryAnswer } from './repository-status.ts';
 
 /** Status of one cluster as the daemon reports it. */
-export type ReportedCluster = StatusAnswer['clusters'][number];
+type ReportedCluster = StatusAnswer['clusters'][number];
 
 /** Status of one cluster, combined from the daemon and the repository. */
 export type ClusterStatus = Omit<ReportedCluster, 'failures'> & {
+  problems: DescribedProblem[];
   /** Difference between etcd's newest revision and the captured one, in revisions and seconds. */
   lag?: { revisions: number; seconds: number };
   /** Messages in NATS that are not in the repository yet. */
@@ -23,11 +25,17 @@ export interface Status {
   daemon: { running: boolean; stateDir?: string };
   /** Running services by name. */
   services?: RunningServices;
+  /** The problems of the daemon or fleet as a whole. */
+  problems: DescribedProblem[];
   clusters: ClusterStatus[];
 }
 
 /** Combines the reports of the daemon and the repository. */
-export function describeCluster(reported: ReportedCluster, nowMs: number, repository: RepositoryAnswer): ClusterStatus {
+export function describeCluster(
+  reported: ReportedCluster,
+  nowMs: number,
+  repository: RepositoryAnswer,
+): Omit<ClusterStatus, 'problems'> {
   const { owner, schedules, failures = [], events, position } = reported;
   const { revision, headRevision, lagMs } = owner?.capture ?? {};
   const lag =
@@ -44,6 +52,22 @@ export function describeCluster(reported: ReportedCluster, nowMs: number, reposi
     failures: failures.map((failure) => ({ ...failure, remedy: failure.remedy ?? remedyOf(failure.code) })),
     ...repository,
   };
+}
+
+/**
+ * Takes from each alarm a pin that has expired or was released.
+ * @param pins The ids of those in the repository, if that was read.
+ */
+export function withPinsLeft(
+  standing: StandingAlarms,
+  pins: readonly string[] | undefined,
+  nowMs: number,
+): StandingAlarms {
+  const alarms = standing.alarms.map((alarm) => {
+    const { pin = '', pinnedUntil = '', ...unpinned } = alarm;
+    return Date.parse(pinnedUntil) > nowMs && pins?.includes(pin) !== false ? alarm : unpinned;
+  });
+  return { ...standing, alarms };
 }
 
 function remedyOf(code: string): string {

@@ -1,7 +1,7 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { distinctEtcdVersions, startEtcd } from '@etcd-ops/local-servers';
 import { expect, test } from 'vitest';
-import { readEtcdHealth } from './etcd-health.ts';
+import { askMembers, describeMembers } from './etcd-health.ts';
 
 const versions = distinctEtcdVersions();
 const QUOTA_BYTES = 1_000_000;
@@ -18,14 +18,13 @@ test.each(versions)('etcd %s reports its quota, and the alarm when it is reached
     endpoints: etcd.endpoints,
     store: { provider: 'Local', bucket: '/nowhere' },
   });
-  await expect
-    .poll(() => readEtcdHealth(spec), { timeout: 60_000 })
-    .toMatchObject({ alarms: [], quotaBytes: QUOTA_BYTES });
+  const health = async () => [...(await askMembers([spec])).values()].map(describeMembers)[0];
+  await expect.poll(health, { timeout: 60_000 }).toMatchObject({ alarms: [], quotaBytes: QUOTA_BYTES });
   const fill = async (): Promise<void> => {
     for (let index = 0; index < 50; index++) await etcd.etcdctl('put', `key ${index}`, 'x'.repeat(100_000));
   };
   await expect(fill()).rejects.toThrow(/space exceeded/);
   await expect
-    .poll(() => readEtcdHealth(spec), { timeout: 60_000 })
+    .poll(health, { timeout: 60_000 })
     .toMatchObject({ alarms: [{ kind: 'NOSPACE', member: 'm1' }], quotaBytes: QUOTA_BYTES });
 });

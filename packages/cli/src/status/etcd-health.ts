@@ -9,9 +9,8 @@ import {
 } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import type { Language } from '@etcd-ops/texts';
 
-/** The assessment of a cluster, as far as `status` shows it. */
+/** The assessment of a cluster, as `status -o json` shows it. */
 export interface EtcdHealth extends Partial<VerdictResult> {
   alarms: { kind: string; member: string }[];
   /** Size of the largest member database. */
@@ -22,30 +21,35 @@ export interface EtcdHealth extends Partial<VerdictResult> {
   notes?: string[];
 }
 
-/** Short, because `status` is interactive: an etcd that does not respond in time is reported in the rows about capture. */
+/** The timeout is short, because `status` is interactive. */
 const TIMEOUT_MS = 3_000;
 const SHOWN_ELSEWHERE = ['no-space', 'almost-full', 'corrupt-alarm'];
 
-/** Queries the cluster itself; returns undefined when it does not respond in time. */
-export async function readEtcdHealth(spec: ClusterSpec, language: Language = 'en'): Promise<EtcdHealth | undefined> {
-  const look = { hash: 'never', timeoutMs: TIMEOUT_MS, electionMs: 0, isGivenOnly: true, split: 'writes' } as const;
-  const facts = await readMembers(etcdAccess(spec), look).catch(() => undefined);
-  return facts && describeHealth(assessCluster(facts), language);
+/** Asks the members of clusters at once, and returns the assessments by name. A cluster whose files cannot be read has none. */
+export async function askMembers(specs: readonly ClusterSpec[]): Promise<Map<string, Assessment>> {
+  const options = { hash: 'never', timeoutMs: TIMEOUT_MS, electionMs: 0, isGivenOnly: true, split: 'writes' } as const;
+  const found = await Promise.all(
+    specs.map(async (spec) => {
+      const facts = await readMembers(etcdAccess(spec), options).catch(() => undefined);
+      return facts === undefined ? [] : [[spec.name, assessCluster(facts)] as const];
+    }),
+  );
+  return new Map(found.flat());
 }
 
-function describeHealth(cluster: Assessment, language: Language): EtcdHealth {
+export function describeMembers(cluster: Assessment): EtcdHealth {
   const { alarms, facts, advice } = cluster;
   // Members whose endpoints the daemon was not given are not asked.
   const isAllAnswered = facts.endpoints.every(({ failure }) => failure === undefined);
   const told = advice.filter(({ problem }) => problem !== 'member-unreachable' || !isAllAnswered);
   return {
-    alarms: alarms.map(({ kind, member = { en: 'one of the members', zh: '某个成员' }[language] }) => ({
+    alarms: alarms.map(({ kind, member = 'one of the members' }) => ({
       kind,
       member,
     })),
     databaseBytes: Math.max(0, ...facts.endpoints.map(({ status }) => status?.dbBytes ?? 0)),
     ...lowestQuota(cluster),
-    ...verdictResult({ ...cluster, advice: told }, { nowMs: Date.now(), language }),
-    notes: told.filter(({ problem }) => !SHOWN_ELSEWHERE.includes(problem)).map((one) => describeAdvice(one)[language]),
+    ...verdictResult({ ...cluster, advice: told }, { nowMs: Date.now() }),
+    notes: told.filter(({ problem }) => !SHOWN_ELSEWHERE.includes(problem)).map((one) => describeAdvice(one).en),
   };
 }

@@ -1,18 +1,15 @@
+import { judgeServices, type HealthProblem } from '@etcd-ops/actions/health';
+import type { FleetLine } from '@etcd-ops/bus';
 import type { Language } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import { expect, test } from 'vitest';
-import { renderStatus } from './render-status.ts';
+import { describeProblems } from '../output/render-problems.ts';
 import type { ClusterStatus } from './cluster-status.ts';
+import { renderStatus, type ShownCluster } from './render-status.ts';
 
 const NOW = Date.parse('2026-11-20T12:00:00Z');
 const iso = (secondsAgo: number): string => new Date(NOW - secondsAgo * 1_000).toISOString();
 const ALL_RUN = Object.fromEntries(SERVICES.map((name) => [name, true]));
-
-function rowsOf(cluster: Partial<ClusterStatus>, running = true): Map<string, string> {
-  const clusters = [{ cluster: 'prod', last: {}, failures: [], ...cluster }];
-  const lines = renderStatus({ daemon: { running }, services: ALL_RUN, clusters }, NOW).split('\n');
-  return new Map(lines.map((line) => [line.split(/ {2,}/)[0]!.trim(), line.replace(/^.*? {2,}/, '')]));
-}
 
 const STORED = {
   store: 'Local /bak',
@@ -24,90 +21,134 @@ const STORED = {
   damaged: 0,
   failedProofs: [],
 };
+const BACKUPS = { gaps: [], damaged: [], lost: [], future: [], refusedDeletions: 0, alarmPins: [] };
+const ETCD = {
+  at: iso(5),
+  members: [{ name: 'm1', version: '3.5.16', databaseBytes: 40_000_000 }],
+  alarms: [],
+  quotaBytes: 2_000_000_000,
+};
+const REPORT: FleetLine = {
+  cluster: 'prod',
+  capture: { at: iso(1), watching: true, timeline: 1, revision: 2_000, etcd: ETCD },
+  durable: { timeline: 1, revision: 2_000, at: iso(3_600) },
+  last: {},
+  schedules: { timezone: 'UTC', full: '@daily', deltaPeriodMs: 10_000, gcPeriodMs: 60_000 },
+  failures: [],
+};
+const WELL = {
+  ...STORED,
+  restorable: { timeline: 1, from: 100, to: 2_000, toTime: iso(3_600) },
+  proven: { timeline: 1, from: 100, to: 1_900, provedAt: iso(7_300) },
+  restoreMs: 61_000,
+};
 
-function linesOf(services: Record<string, boolean> | undefined, language: Language = 'en'): string[] {
-  const status = { daemon: { running: true }, ...(services && { services }), clusters: [] };
-  return renderStatus(status, NOW, language).split('\n');
+function shown(status: Partial<ClusterStatus>, report: FleetLine = REPORT): ShownCluster {
+  return {
+    status: { cluster: 'prod', problems: [], last: {}, failures: [], ...status },
+    facts: { report, backups: status.repository && BACKUPS },
+  };
 }
 
-test('a missing service is reported first, with the way to start it', () => {
-  expect(linesOf({ ...ALL_RUN, uploader: false, scheduler: false })).toEqual([
-    'NO SCHEDULER RUNS: no schedule is followed. Start one: etcd-ops service scheduler',
-    'NO UPLOADER RUNS: no full and no delta is stored. Start one: etcd-ops service uploader',
+function render(
+  clusters: ShownCluster[],
+  options: { language?: Language; verbose?: boolean; services?: typeof ALL_RUN } = {},
+) {
+  const { language = 'en', verbose = false, services = ALL_RUN } = options;
+  const problems = describeProblems(judgeServices(services), undefined, language);
+  return renderStatus(problems, clusters, { nowMs: NOW, language, verbose });
+}
+
+function rowsOf(status: Partial<ClusterStatus>): Map<string, string> {
+  const lines = render([shown(status)], { verbose: true }).split('\n');
+  return new Map(lines.map((line) => [line.split(/ {2,}/)[0]!.trim(), line.replace(/^.*? {2,}/, '')]));
+}
+
+test('when all is well, a few lines say until when, proven when, and how long a recovery takes', () => {
+  expect(render([shown({ repository: WELL })]).split('\n')).toEqual([
+    'prod: all is well',
+    '',
+    'restorable  until 2026-11-20 11:59:59Z (1 s ago), revision 2,000',
+    'proven      2026-11-20 09:58:20Z (2 h ago), by a test restore up to revision 1,900',
+    'recovery    a restore takes 61.0 s',
+    'database    40 MB of 2.0 GB quota (2 %)',
+    '',
+    'Add --verbose for the capture, the tasks and the store.',
   ]);
-  expect(linesOf(ALL_RUN)).toEqual(['']);
+});
+
+test('a cluster whose members nobody has seen is not called well', () => {
+  const { capture: _, ...unseen } = REPORT;
+  expect(render([shown({}, unseen)])).toMatch(/^prod: the backups are well, and the state of etcd is unknown\n/);
+});
+
+test('what the repository holds counts, not what the services believe to have stored', () => {
+  const behind = { ...WELL, restorable: { ...WELL.restorable, to: 1_500 } };
+  expect(rowsOf({ repository: behind }).get('restorable')).toMatch(/\(60 min ago\), revision 1,500$/);
+  expect(rowsOf({ repository: STORED }).get('restorable')).toBe('NOTHING');
+});
+
+const PROBLEMS: HealthProblem[] = [
+  { id: 'refuses-writes', since: iso(300), facts: {} },
+  { id: 'member-down', facts: { voters: 3, answering: 2, members: ['m3'], cutOff: [] } },
+];
+
+test('problems come first, each with its age, its command and its page', () => {
+  const problems = describeProblems(PROBLEMS, 'prod', 'en');
+  const text = render([shown({ problems, repository: WELL })], { services: { ...ALL_RUN, uploader: false } });
+  expect(text.split('\n').slice(0, 13)).toEqual([
+    'prod: 3 problems',
+    '',
+    'CRITICAL (seen just now): No uploader runs, so no full snapshot and no delta is stored.',
+    '  Start one:',
+    '    etcd-ops service uploader',
+    '  Manual: docs/operations/monitoring.md#backups-stand-still',
+    '',
+    'CRITICAL (since 5 min ago): etcd refuses writes, because its database has reached the quota (NOSPACE).',
+    '  Make room, and disarm the alarm:',
+    '    etcd-ops recover space --cluster-name prod',
+    '  Manual: docs/operations/maintenance.md#the-database-is-full-recover-space',
+    '',
+    'WARNING (seen just now): m3 is down, and 2 of 3 members keep the quorum.',
+  ]);
 });
 
 test('services that could not be looked up are named as unknown', () => {
-  const seen = { scheduler: true, watcher: true, uploader: true, restorer: true };
-  expect(linesOf(seen)).toEqual(['It is unknown whether these services run: garbage-collector, maintainer.']);
-  expect(linesOf(seen, 'zh')).toEqual(['无法确定以下服务是否在运行：garbage-collector、maintainer。']);
-  expect(linesOf(undefined)).toEqual([`It is unknown whether these services run: ${SERVICES.join(', ')}.`]);
+  const services = { scheduler: true, watcher: true, uploader: true, restorer: true };
+  expect(render([], { services })).toContain(
+    'It is unknown whether these services run: garbage-collector, maintainer.',
+  );
+  expect(render([], { services, language: 'zh' })).toContain(
+    '无法确定以下服务是否在运行：garbage-collector、maintainer。',
+  );
+  expect(render([], { services: {} })).toContain(`these services run: ${SERVICES.join(', ')}.`);
 });
 
-test('shows what can be restored, what is proven, and how long a restore takes', () => {
-  const rows = rowsOf({
-    repository: {
-      ...STORED,
-      restorable: { timeline: 1, from: 100, to: 2_000, toTime: iso(5) },
-      proven: { timeline: 1, from: 100, to: 1_900, provedAt: iso(7_300) },
-      restoreMs: 61_000,
-    },
-  });
-  expect(rows.get('restorable')).toBe('revisions 100 to 2,000 of timeline 1, 2026-11-20 11:59:55Z (5 s ago)');
-  expect(rows.get('proven')).toBe(
-    'revisions 100 to 1,900 of timeline 1, 2026-11-20 09:58:20Z (2 h ago); a restore takes 61.0 s',
-  );
-  expect(rows.get('stored')).toBe('1 full, 2 deltas, 3.0 MB in Local /bak');
-  expect(rows.has('BEWARE')).toBe(false);
+test('in a fleet, the clusters with problems come first, and each other one takes a line', () => {
+  const troubled = (cluster: string, some: HealthProblem[]) =>
+    shown({ cluster, problems: describeProblems(some, cluster, 'en') });
+  const text = render([shown({ cluster: 'a' }), troubled('b', PROBLEMS.slice(1)), troubled('c', PROBLEMS)]);
+  expect(text.split('\n').filter((line) => /^(\d|\w:)/.test(line))).toEqual([
+    '2 of 3 clusters have problems.',
+    'c: 2 problems',
+    'b: 1 problem',
+    'a: all is well; restorable until 2026-11-20 11:59:59Z (1 s ago), revision 2,000',
+  ]);
+});
+
+test('the details have the range, the size and lasting errors', () => {
+  const failure = { of: 'full', at: iso(30), code: 'ETCD_TIMEOUT', message: 'a: no\nanswer', remedy: '', attempts: 3 };
+  const rows = rowsOf({ failures: [failure], repository: { ...WELL, incomplete: 1 } });
+  expect(rows.get('ERROR')).toBe('full, 2026-11-20 11:59:30Z (30 s ago), 3 attempts: a: no answer (ETCD_TIMEOUT)');
+  expect(rows.get('newest range')).toBe('revisions 100 to 2,000 of timeline 1');
+  expect(rows.get('stored')).toBe('1 full, 2 deltas, 3.0 MB in Local /bak; 1 incomplete full');
 });
 
 test('after deltas were turned off, the newest full is what is durable', () => {
   const position = { version: 1 as const, timeline: 1, revision: 7, digest: null, sequence: 3, updatedAt: iso(90_000) };
   const durable = { timeline: 1, revision: 9, at: iso(60) };
-  expect(rowsOf({ position }).get('durable')).toContain('revision 7');
-  expect(rowsOf({ position, durable }).get('durable')).toMatch(/^revision 9 .*\(60 s ago\)$/);
-});
-
-test('highlights damage, failed proofs, an unreadable store and lasting errors', () => {
-  const rows = rowsOf({
-    failures: [
-      { of: 'full', at: iso(30), code: 'ETCD_TIMEOUT', message: 'a: no\nanswer', remedy: 'Look.', attempts: 3 },
-    ],
-    repository: {
-      ...STORED,
-      gaps: 1,
-      damaged: 2,
-      failedProofs: [{ full: 'prod/x.db', provedAt: iso(60), problem: 'row 5 differs' }],
-    },
-  });
-  expect(rows.get('ERROR')).toBe('full, 2026-11-20 11:59:30Z (30 s ago), 3 attempts: a: no answer (ETCD_TIMEOUT)');
-  expect(rows.get('restorable')).toBe('NOTHING');
-  expect(rows.get('BEWARE')).toContain('1 gap, 2 damaged objects');
-  expect(rows.get('PROOF FAILED')).toBe('prod/x.db, 2026-11-20 11:59:00Z (60 s ago): row 5 differs');
-  expect(rowsOf({ repositoryError: { code: 'STORE_FAILED', message: 'away' } }).get('repository')).toBe(
-    'CANNOT BE READ: away',
-  );
-});
-
-test('alarms come first, with a remedy; the quota is highlighted when it is nearly reached', () => {
-  const etcd = { alarms: [{ kind: 'NOSPACE', member: 'm1' }], databaseBytes: 1_900_000_000, quotaBytes: 2_000_000_000 };
-  const rows = rowsOf({ etcd });
-  expect([...rows.keys()][2]).toBe('ALARM');
-  expect(rows.get('ALARM')).toMatch(/^NOSPACE at m1: etcd refuses writes.*recover space/);
-  expect(rows.get('etcd database')).toMatch(/^1\.9 GB of 2\.0 GB quota \(95 %\); AT 100 % ETCD REFUSES WRITES/);
-  expect(rowsOf({ etcd: { alarms: [], databaseBytes: 40_000 } }).get('etcd database')).toBe('40 kB');
-  expect(rowsOf({}).has('etcd database')).toBe(false);
-});
-
-test('a sudden loss of keys is an alarm, with the way to what was there before', () => {
-  const before = { timeline: 1, revision: 90, clusterId: 'ab', keys: 8, time: iso(7_200) };
-  const now = { timeline: 2, revision: 2, clusterId: 'ab', keys: 1, time: iso(3_600) };
-  const repository = { ...STORED, lost: [{ what: 'keys' as const, before, now, pin: 'p-1' }] };
-  const cluster = { cluster: 'prod', last: {}, failures: [], repository };
-  const text = renderStatus({ daemon: { running: true }, clusters: [cluster] }, NOW);
-  expect(text).toMatch(/ALARM +most keys are gone: 1 are left of 8/);
-  expect(text).toMatch(/do +The state before .*--revision 90 --timeline 1\. .*etcd-ops unpin p-1/);
+  expect(rowsOf({ position }).get('in the store')).toContain('revision 7');
+  expect(rowsOf({ position, durable }).get('in the store')).toMatch(/^revision 9 .*\(60 s ago\)$/);
 });
 
 test('reports TTLs until they are stored, because a restore would lack them', () => {
@@ -115,9 +156,9 @@ test('reports TTLs until they are stored, because a restore would lack them', ()
   const owner = { version: 1, watcher: 'abcdefgh-1', since: iso(600), capture } as const;
   const said = (messages: number, facts: object = {}): string | undefined =>
     rowsOf({ owner: { ...owner, capture: { ...capture, ...facts } }, backlog: { messages } }).get('lease TTLs');
-  expect(said(3)).toBe('2,005 not durable yet: 5 still to be read from etcd, 2,000 waiting in NATS');
+  expect(said(3)).toBe('2,005 not stored yet: 5 still to be read from etcd, 2,000 waiting in NATS');
   // An empty stream is more recent information than the watcher's last report.
-  expect(said(0)).toBe('5 not durable yet: 5 still to be read from etcd');
+  expect(said(0)).toBe('5 not stored yet: 5 still to be read from etcd');
   expect(said(0, { ttlsAsked: 0 })).toBeUndefined();
 });
 
@@ -130,7 +171,7 @@ test('shows the lag of a capture in revisions and time, and what a waiting one w
     'revision 10 of timeline 1; 1,200 behind etcd, for 3.5 s, as of 1 s ago',
   );
   expect(rowsOf(owner({ watching: false, waitsFor: 'the bus' })).get('capture')).toBe(
-    'WAITING, the bus; by abcdefgh since 2026-11-20 11:50:00Z',
+    'WAITING, the bus; since 2026-11-20 11:50:00Z, by the watcher abcdefgh',
   );
   expect(rowsOf({}).get('capture')).toBe('no watcher captures this cluster');
 });
@@ -150,45 +191,6 @@ test('a failed full does not hide the previous one', () => {
   );
 });
 
-test('speaks Chinese as well, with the remedies of known failures', () => {
-  const newestFull = { key: 'k', timeline: 1, revision: 1_700, bytes: 1_000, time: iso(100) };
-  const cluster: ClusterStatus = {
-    cluster: 'prod',
-    last: {},
-    next: { gc: iso(-90) },
-    failures: [{ of: 'delta', at: iso(30), code: 'STORE_DENIED', message: 'no', remedy: 'Grant it.', attempts: 3 }],
-    etcd: { alarms: [], databaseBytes: 1_900_000_000, quotaBytes: 2_000_000_000 },
-    repository: { ...STORED, newestFull, gaps: 1 },
-  };
-  const text = renderStatus(
-    { daemon: { running: true }, services: { uploader: false }, clusters: [cluster] },
-    NOW,
-    'zh',
-  );
-  expect(text).toMatch(/^没有运行中的 uploader：不保存全量备份与增量备份。/);
-  expect(text).toMatch(/上次全量备份 +revision 1,700，1\.0 kB，2026-11-20 11:58:20Z（100 秒前）/);
-  expect(text).toMatch(/下次备份清理 +2026-11-20 12:01:30Z（90 秒后）/);
-  expect(text).toMatch(/错误 +增量备份，.*，已尝试 3 次：no \(STORE_DENIED\)\n +处理 +请授予/);
-  expect(text).toMatch(/注意 +1 个缺口/);
-  expect(text).not.toMatch(/\b(last|next|ago|nothing|none|full|delta)\b/);
-});
-
-test('in Chinese, a failure has the remedy for its own cause, and the original below it', () => {
-  const failure = {
-    of: 'delta',
-    at: iso(30),
-    code: 'STORE_FAILED',
-    message: 'Writing prod/a failed (EROFS)',
-    remedy: 'Mount it writable.',
-    facts: { key: 'prod/a', systemError: 'EROFS' },
-  };
-  const status = { daemon: { running: true }, clusters: [{ cluster: 'prod', last: {}, failures: [failure] }] };
-  const text = renderStatus(status, NOW, 'zh');
-  expect(text).toMatch(/：存储操作失败：prod\/a \(STORE_FAILED\)\n +处理 +文件系统是只读的：请重新以可写方式挂载/);
-  expect(text).toMatch(/\n +详情 +Writing prod\/a failed \(EROFS\)\. Mount it writable\./);
-  expect(renderStatus(status, NOW)).toMatch(/failed \(EROFS\) \(STORE_FAILED\)\n +do +Mount it writable\.$/);
-});
-
 test('shows how far behind each mirror is, on purpose or not, and one that is silent', () => {
   const report = { version: 1, at: iso(3), state: 'following', target: 'https://b:2379' } as const;
   const rows = rowsOf({
@@ -198,9 +200,31 @@ test('shows how far behind each mirror is, on purpose or not, and one that is si
       { ...report, name: 'lost', at: iso(700) },
     ],
   });
-  expect(rows.get('mirror live')).toBe(
-    'following, 1 revision, 420 ms behind; https://b:2379; 2 KEYS DIFFERED: `etcd-ops mirror status` names them',
-  );
+  expect(rows.get('mirror live')).toBe('following, 1 revision, 420 ms behind; https://b:2379');
   expect(rows.get('mirror late')).toBe('following, 1,200 revisions, 60 min behind (60 min on purpose); https://b:2379');
   expect(rows.get('mirror lost')).toBe('NO REPORT for 12 min; before that: following; https://b:2379');
+});
+
+test('speaks Chinese as well, with the remedy for the very cause of a failure', () => {
+  const failure = {
+    of: 'delta',
+    at: iso(30),
+    code: 'STORE_FAILED',
+    message: 'Writing prod/a failed (EROFS)',
+    remedy: 'Mount it writable.',
+    facts: { key: 'prod/a', systemError: 'EROFS' },
+    attempts: 3,
+  };
+  const newestFull = { key: 'k', timeline: 1, revision: 1_700, bytes: 1_000, time: iso(100) };
+  const problems = describeProblems([{ id: 'backup-fails', since: iso(30), facts: { failure } }], 'prod', 'zh');
+  const status = { problems, next: { gc: iso(-90) }, failures: [failure], repository: { ...WELL, newestFull } };
+  const text = render([shown(status)], { language: 'zh', verbose: true });
+  expect(text).toMatch(
+    /^prod：有 1 个问题\n\n严重（始于 30 秒前）：增量备份失败：存储操作失败：prod\/a.*\n +文件系统是只读的：/,
+  );
+  expect(text).toContain('手册：docs/operations/monitoring.zh.md#backups-stand-still');
+  expect(text).toMatch(/上次全量备份 +revision 1,700，1\.0 kB，2026-11-20 11:58:20Z（100 秒前）/);
+  expect(text).toMatch(/下次备份清理 +2026-11-20 12:01:30Z（90 秒后）/);
+  expect(text).toMatch(/错误 +增量备份，.*，已尝试 3 次：/);
+  expect(text).not.toMatch(/\b(last|next|ago|nothing|none|full|delta)\b/);
 });

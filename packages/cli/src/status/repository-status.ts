@@ -1,7 +1,7 @@
 import {
   describeError,
   gaps,
-  isEtcdOpsError,
+  EtcdOpsError,
   lostStates,
   readInventory,
   readProofs,
@@ -12,7 +12,7 @@ import {
   type ProvenChain,
   type StoreSpec,
 } from '@etcd-ops/core';
-import { newestSeen } from '@etcd-ops/actions/health';
+import { newestSeen, orError, readBackupFacts, type BackupFacts } from '@etcd-ops/actions/health';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
@@ -58,27 +58,38 @@ export interface RepositoryAnswer {
   repositoryError?: { code: string; message: string };
 }
 
+export interface RepositoryReading {
+  status: RepositoryAnswer;
+  backups: BackupFacts | EtcdOpsError;
+  /** The ids of its pins, if it holds backups. */
+  pins?: string[] | undefined;
+}
+
 /** Reports an unreadable store as part of the status, because the daemon's own status is still useful without it. */
-export async function readRepositoryStatus(
+export async function readRepository(
   options: RepositoryOptions & AsOfOptions,
   /** Takes the place of the store that the options name. */
   spec?: StoreSpec,
-): Promise<RepositoryAnswer & { pins?: string[] }> {
-  try {
+): Promise<RepositoryReading> {
+  const read = await orError(async () => {
     const store = await openGivenStore(spec ?? storeSpec(options), options);
     const [inventory, proofs] = await Promise.all([
       readInventory(store, options.clusterName),
       readProofs(store, options.clusterName),
     ]);
-    const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
-    return { repository: { store: store.description, ...statusOf(inventory), ...provenOf(proofs) }, pins };
-  } catch (error) {
-    if (!isEtcdOpsError(error)) throw error;
-    return { repositoryError: { code: error.code, message: describeError(error) } };
+    return { store, inventory, proofs };
+  });
+  if (read instanceof EtcdOpsError) {
+    return { status: { repositoryError: { code: read.code, message: describeError(read) } }, backups: read };
   }
+  const { store, inventory, proofs } = read;
+  const repository = { store: store.description, ...describeInventory(inventory), ...provenOf(proofs) };
+  const backups = await orError(async () => await readBackupFacts(store, { inventory, proofs, nowMs: Date.now() }));
+  const pins = (inventory.retention?.pins ?? []).map(({ record }) => record.id);
+  return { status: { repository }, backups, pins: repository.fulls === 0 ? undefined : pins };
 }
 
-export function statusOf(inventory: Inventory): Omit<RepositoryStatus, 'store' | 'failedProofs'> {
+function describeInventory(inventory: Inventory): Omit<RepositoryStatus, 'store' | 'failedProofs'> {
   const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
   const { full, timeMs } = newestSeen(inventory.timelines, Date.now()) ?? {};

@@ -1,4 +1,4 @@
-import { verdictResultSchema } from '@etcd-ops/actions/health';
+import { describedProblemSchema, verdictResultSchema } from '@etcd-ops/actions/health';
 import { standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 
@@ -9,9 +9,11 @@ export const statusSchema = z.object({
     stateDir: z.string().optional(),
   }),
   services: z.record(z.string(), z.unknown()).optional(),
+  problems: z.array(describedProblemSchema).describe('of the daemon or fleet as a whole'),
   clusters: z.array(
     z.object({
       cluster: z.string(),
+      problems: z.array(describedProblemSchema).describe('the most urgent first; empty when all is well'),
       last: z.record(z.string(), z.unknown()),
       destinations: z
         .array(
@@ -53,6 +55,11 @@ export const statusSchema = z.object({
               written: z
                 .array(z.int().nullable().describe('in each of the last 24 hours; null: not watched'))
                 .optional(),
+              idle: z
+                .object({ revision: z.int(), until: z.string() })
+                .describe('the last long time without a change')
+                .optional(),
+              failingSince: z.string().optional(),
               failure: z.record(z.string(), z.unknown()).optional(),
             })
             .optional(),

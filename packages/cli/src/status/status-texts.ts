@@ -1,83 +1,233 @@
 import type { MirrorReport } from '@etcd-ops/bus';
-import type { LostState } from '@etcd-ops/core';
+import {
+  formatAgo,
+  formatAhead,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatLag,
+  formatNumberOf,
+  formatSpan,
+  formatTime,
+} from '@etcd-ops/texts';
 
-/** What `status` prints, in one language. Values that are longer than a word follow from facts. */
-export interface StatusTexts {
-  /** Headings of the rows, by their English name. `last`, `next` and `destination` stand directly before what they are of. */
-  readonly rows: Readonly<Record<RowName, string>>;
-  readonly kinds: Readonly<Record<string, string>>;
-  readonly comma: string;
-  readonly colon: string;
-  readonly dated: (time: string, distance: string) => string;
-  readonly daemonSilent: string;
-  readonly serviceMissing: (service: string) => string;
-  readonly servicesUnknown: (services: readonly string[]) => string;
-  readonly notWatched: string;
-  readonly watchedBy: (watcher: string, since: string) => string;
-  readonly watching: (by: string) => string;
-  readonly waitsFor: (what: string, by: string) => string;
-  readonly errorBelow: string;
-  readonly etcd: string;
-  readonly upToDate: string;
-  readonly headUnknown: string;
-  readonly behindEtcd: (revisions: number, seconds: number) => string;
-  readonly captured: (facts: { revision: number; timeline: number | undefined; behind: string; ago: string }) => string;
-  readonly revisionOf: (revision: number, timeline: number, at: string) => string;
-  readonly nothingYet: string;
-  readonly noneYet: string;
-  readonly nothing: string;
-  readonly inStream: (messages: number, streamBytes: number | undefined) => string;
-  readonly ttls: (asked: number, waiting: number) => string;
-  readonly seeList: string;
-  readonly failedBefore: (at: string) => string;
-  readonly full: (revision: number, bytes: number, at: string) => string;
-  readonly delta: (revision: number, bytes: number, at: string) => string;
-  readonly outcome: (isOk: boolean, at: string) => string;
-  readonly nothingCopied: string;
-  readonly copied: (outcome: string, behindMs: number) => string;
-  /** `silentMs`: time since its last report, when that should have been followed by others. */
-  readonly mirror: (report: MirrorReport, silentMs: number | undefined) => string;
-  readonly noError: string;
-  readonly attempts: (count: number) => string;
-  readonly unreadable: (message: string) => string;
-  readonly nothingRestorable: string;
-  readonly range: (facts: { from: number; to: number; timeline: number }) => string;
-  readonly recoveryTakes: (ms: number) => string;
-  readonly restoreTakes: (ms: number) => string;
-  readonly stored: (facts: { fulls: number; deltas: number; bytes: number; store: string }) => string;
-  readonly troubles: (facts: { gaps: number; damaged: number; incomplete: number }) => string;
-  readonly lost: (lost: LostState) => { what: string; remedy: string };
-  readonly unknownTime: string;
-  readonly alarm: (kind: string, member: string) => string;
-  readonly space: (facts: {
-    bytes: number;
-    quotaBytes: number | undefined;
-    percent: number;
-    isHigh: boolean;
-  }) => string;
+function percent(bytes: number, quotaBytes: number): number {
+  return Math.floor((bytes / quotaBytes) * 100);
 }
 
-export type RowName =
-  | 'capture'
-  | 'captured'
-  | 'durable'
-  | 'waiting in NATS'
-  | 'lease TTLs'
-  | 'last'
-  | 'next'
-  | 'destination'
-  | 'mirror'
-  | 'last error'
-  | 'ERROR'
-  | 'do'
-  | 'details'
-  | 'repository'
-  | 'restorable'
-  | 'proven'
-  | 'recovery'
-  | 'stored'
-  | 'PROOF FAILED'
-  | 'BEWARE'
-  | 'ALARM'
-  | 'members'
-  | 'etcd database';
+const EN = {
+  allWell: (cluster: string) => `${cluster}: all is well`,
+  backupsWell: (cluster: string) => `${cluster}: the backups are well, and the state of etcd is unknown`,
+  services: 'The services',
+  fleetVerdict: (troubled: number, all: number) =>
+    all === 0
+      ? 'No cluster is backed up here.'
+      : troubled === 0
+        ? `None of the ${formatCount(all)} clusters has a problem.`
+        : `${formatCount(troubled)} of ${formatCount(all)} clusters ${troubled === 1 ? 'has' : 'have'} problems.`,
+  oneLine: (verdict: string, restorable: string) => `${verdict}; restorable ${restorable}`,
+  moreWithVerbose: 'Add --verbose for the capture, the tasks and the store.',
+  rows: {
+    restorable: 'restorable',
+    proven: 'proven',
+    recovery: 'recovery',
+    database: 'database',
+    capture: 'capture',
+    captured: 'captured',
+    durable: 'in the store',
+    waiting: 'not yet stored',
+    ttls: 'lease TTLs',
+    error: 'ERROR',
+    deleted: 'deleted',
+    range: 'newest range',
+    stored: 'stored',
+  },
+  kinds: { gc: 'clean-up', witness: 'hashes', verify: 'proof' } as Record<string, string>,
+  at: (time: string, nowMs: number) => `${formatTime(time)} (${formatAgo(time, nowMs, 'en')})`,
+  ahead: (time: string, nowMs: number) => `${formatTime(time)} (${formatAhead(time, nowMs, 'en')})`,
+  unknown: 'unknown',
+  unknownTime: 'an unknown time',
+  nothingRestorable: 'NOTHING',
+  restorableUntil: (at: string, revision: number | undefined) =>
+    `until ${at}${revision === undefined ? '' : `, revision ${formatCount(revision)}`}`,
+  provenTo: (at: string, revision: number) => `${at}, by a test restore up to revision ${formatCount(revision)}`,
+  notProven: 'not yet by a test restore',
+  recoveryTakes: (ms: number) => `takes ${formatDuration(ms)} from the start of a restore to the first write`,
+  restoreTakes: (ms: number) => `a restore takes ${formatDuration(ms)}`,
+  notMeasured: 'not measured yet',
+  space: (bytes: number, quotaBytes: number | undefined) =>
+    `${formatBytes(bytes)}${quotaBytes === undefined ? '' : ` of ${formatBytes(quotaBytes)} quota (${percent(bytes, quotaBytes)} %)`}`,
+  last: (kind: string) => `last ${kind}`,
+  next: (kind: string) => `next ${kind}`,
+  notWatched: 'no watcher captures this cluster',
+  watchedBy: (watcher: string, since: string) => `since ${since}, by the watcher ${watcher}`,
+  watching: (by: string) => `running ${by}`,
+  waitsFor: (what: string, by: string) => `WAITING, ${what}; ${by}`,
+  errorBelow: 'for the error below to be resolved',
+  etcd: 'for etcd',
+  upToDate: 'up to date with etcd',
+  headUnknown: 'the current revision of etcd is unknown',
+  behindEtcd: (revisions: number, seconds: number) => `${formatCount(revisions)} behind etcd, for ${seconds} s`,
+  captured: (facts: { revision: number; timeline: number | undefined; behind: string; ago: string }) =>
+    `revision ${formatCount(facts.revision)} of timeline ${facts.timeline}; ${facts.behind}, as of ${facts.ago}`,
+  revisionOf: (revision: number, timeline: number, at: string) =>
+    `revision ${formatCount(revision)} of timeline ${timeline}, ${at}`,
+  noneYet: 'none yet',
+  nothing: 'nothing',
+  inStream: (messages: number, bytes: number | undefined) =>
+    `${formatNumberOf(messages, 'message')} in NATS${bytes === undefined ? '' : `; the stream takes ${formatBytes(bytes)}`}`,
+  ttls: (asked: number, waiting: number) => {
+    const parts = [
+      ...(asked === 0 ? [] : [`${formatCount(asked)} still to be read from etcd`]),
+      ...(waiting === 0 ? [] : [`${formatCount(waiting)} waiting in NATS`]),
+    ];
+    return `${formatCount(asked + waiting)} not stored yet: ${parts.join(', ')}`;
+  },
+  seeList: 'see `etcd-ops list`',
+  failedBefore: (at: string) => `FAILED ${at}; before that: `,
+  full: (revision: number, bytes: number, at: string) =>
+    `revision ${formatCount(revision)}, ${formatBytes(bytes)}, ${at}`,
+  delta: (revision: number, bytes: number, at: string) =>
+    `to revision ${formatCount(revision)}, ${formatBytes(bytes)}, ${at}`,
+  outcome: (isOk: boolean, at: string) => `${isOk ? 'done' : 'FAILED'} ${at}`,
+  destinationName: (name: string) => `destination ${name}`,
+  nothingCopied: 'nothing copied yet',
+  copied: (outcome: string, behindMs: number) =>
+    `copy ${outcome}${behindMs === 0 ? '' : `; ${formatDuration(behindMs)} behind the store`}`,
+  mirrorName: (name: string) => `mirror ${name}`,
+  /** `silentMs` is the time since its last report, when that should have been followed by others. */
+  mirror: ({ state, target, behindRevisions, lagMs, delayMs = 0 }: MirrorReport, silentMs: number | undefined) => {
+    const behind = [
+      ...(behindRevisions === undefined ? [] : [formatNumberOf(behindRevisions, 'revision')]),
+      ...(lagMs === undefined ? [] : [formatLag(lagMs, 'en')]),
+    ];
+    const wanted = delayMs === 0 ? '' : ` (${formatSpan(delayMs, 'en')} on purpose)`;
+    const silent = silentMs === undefined ? '' : `NO REPORT for ${formatSpan(silentMs, 'en')}; before that: `;
+    return `${silent}${state}${behind.length === 0 ? '' : `, ${behind.join(', ')} behind${wanted}`}; ${target}`;
+  },
+  failure: ({ kind, at, attempts, cause }: { kind: string; at: string; attempts: number; cause: string }) =>
+    `${kind}, ${at}${attempts === 1 ? '' : `, ${attempts} attempts`}: ${cause}`,
+  back: (what: string, at: string) => `${what}, ${at}; it is back`,
+  gone: (what: string, at: string, until: string | undefined) =>
+    `${what}, ${at}; the state before is ${until === undefined ? 'NOT pinned' : `pinned until ${until}`}`,
+  moreDeletions: (count: number) => `${count} more within a day: see \`etcd-ops deleted\``,
+  range: ({ from, to, timeline }: { from: number; to: number; timeline: number }) =>
+    `revisions ${formatCount(from)} to ${formatCount(to)} of timeline ${timeline}`,
+  stored: ({ fulls, deltas, bytes, store }: { fulls: number; deltas: number; bytes: number; store: string }) =>
+    `${formatNumberOf(fulls, 'full')}, ${formatNumberOf(deltas, 'delta')}, ${formatBytes(bytes)} in ${store}`,
+  incompleteFulls: (count: number) => `; ${formatNumberOf(count, 'incomplete full')}`,
+};
+
+export type StatusTexts = typeof EN;
+
+const MIRROR_STATES: Readonly<Record<string, string>> = { copying: '复制中', following: '跟随中', paused: '已暂停' };
+
+const ZH: StatusTexts = {
+  allWell: (cluster) => `${cluster}：一切正常`,
+  backupsWell: (cluster) => `${cluster}：备份正常，etcd 的状态未知`,
+  services: '服务',
+  fleetVerdict: (troubled, all) =>
+    all === 0
+      ? '此处没有备份任何集群。'
+      : troubled === 0
+        ? `${formatCount(all)} 个集群均没有问题。`
+        : `${formatCount(all)} 个集群中有 ${formatCount(troubled)} 个存在问题。`,
+  oneLine: (verdict, restorable) => `${verdict}；可恢复：${restorable}`,
+  moreWithVerbose: '加上 --verbose 可查看捕获、任务与存储的详情。',
+  rows: {
+    restorable: '可恢复',
+    proven: '已验证',
+    recovery: '恢复耗时',
+    database: '数据库',
+    capture: '捕获',
+    captured: '已捕获',
+    durable: '已写入存储',
+    waiting: '待写入',
+    ttls: '租约 TTL',
+    error: '错误',
+    deleted: '删除',
+    range: '最新的范围',
+    stored: '已保存',
+  },
+  kinds: {
+    full: '全量备份',
+    delta: '增量备份',
+    gc: '备份清理',
+    'host files': '主机文件',
+    defrag: '碎片整理',
+    verify: '验证',
+    merge: '合并',
+    witness: '成员哈希',
+    copy: '复制',
+    restore: '恢复',
+    capture: '捕获',
+  },
+  at: (time, nowMs) => `${formatTime(time)}（${formatAgo(time, nowMs, 'zh')}）`,
+  ahead: (time, nowMs) => `${formatTime(time)}（${formatAhead(time, nowMs, 'zh')}）`,
+  unknown: '未知',
+  unknownTime: '未知的时间',
+  nothingRestorable: '没有可恢复的内容',
+  restorableUntil: (at, revision) => `至 ${at}${revision === undefined ? '' : `，revision ${formatCount(revision)}`}`,
+  provenTo: (at, revision) => `${at}，试恢复至 revision ${formatCount(revision)}`,
+  notProven: '尚未通过试恢复验证',
+  recoveryTakes: (ms) => `从开始恢复到首次写入需要 ${formatDuration(ms)}`,
+  restoreTakes: (ms) => `一次恢复需要 ${formatDuration(ms)}`,
+  notMeasured: '尚未测量',
+  space: (bytes, quotaBytes) =>
+    `${formatBytes(bytes)}${quotaBytes === undefined ? '' : `，配额 ${formatBytes(quotaBytes)}（${percent(bytes, quotaBytes)} %）`}`,
+  last: (kind) => `上次${kind}`,
+  next: (kind) => `下次${kind}`,
+  notWatched: '没有 watcher 捕获该集群',
+  watchedBy: (watcher, since) => `始于 ${since}，由 watcher ${watcher} 执行`,
+  watching: (by) => `进行中，${by}`,
+  waitsFor: (what, by) => `等待中：${what}；${by}`,
+  errorBelow: '待下方错误解决',
+  etcd: 'etcd',
+  upToDate: '与 etcd 同步',
+  headUnknown: 'etcd 当前的 revision 未知',
+  behindEtcd: (revisions, seconds) => `落后 etcd ${formatCount(revisions)} 个 revision，持续 ${seconds} 秒`,
+  captured: ({ revision, timeline, behind, ago }) =>
+    `时间线 ${timeline} 的 revision ${formatCount(revision)}；${behind}（${ago}）`,
+  revisionOf: (revision, timeline, at) => `时间线 ${timeline} 的 revision ${formatCount(revision)}，${at}`,
+  noneYet: '尚无',
+  nothing: '无',
+  inStream: (messages, bytes) =>
+    `NATS 中的 ${formatCount(messages)} 条消息${bytes === undefined ? '' : `；流占用 ${formatBytes(bytes)}`}`,
+  ttls: (asked, waiting) => {
+    const parts = [
+      ...(asked === 0 ? [] : [`${formatCount(asked)} 个待从 etcd 读取`]),
+      ...(waiting === 0 ? [] : [`${formatCount(waiting)} 个在 NATS 中等待`]),
+    ];
+    return `${formatCount(asked + waiting)} 个尚未写入存储：${parts.join('，')}`;
+  },
+  seeList: '见 `etcd-ops list`',
+  failedBefore: (at) => `失败于 ${at}；此前：`,
+  full: (revision, bytes, at) => `revision ${formatCount(revision)}，${formatBytes(bytes)}，${at}`,
+  delta: (revision, bytes, at) => `至 revision ${formatCount(revision)}，${formatBytes(bytes)}，${at}`,
+  outcome: (isOk, at) => `${isOk ? '完成于' : '失败于'} ${at}`,
+  destinationName: (name) => `复制目标 ${name}`,
+  nothingCopied: '尚未复制',
+  copied: (outcome, behindMs) => `${outcome}${behindMs === 0 ? '' : `；落后主存储 ${formatDuration(behindMs)}`}`,
+  mirrorName: (name) => `镜像 ${name}`,
+  mirror: ({ state, target, behindRevisions, lagMs, delayMs = 0 }, silentMs) => {
+    const behind = [
+      ...(behindRevisions === undefined ? [] : [`${formatCount(behindRevisions)} 个 revision`]),
+      ...(lagMs === undefined ? [] : [formatLag(lagMs, 'zh')]),
+    ];
+    const wanted = delayMs === 0 ? '' : `（有意落后 ${formatSpan(delayMs, 'zh')}）`;
+    const silent = silentMs === undefined ? '' : `已有 ${formatSpan(silentMs, 'zh')}没有报告；此前：`;
+    const shown = MIRROR_STATES[state] ?? state;
+    return `${silent}${shown}${behind.length === 0 ? '' : `，落后 ${behind.join('、')}${wanted}`}；${target}`;
+  },
+  failure: ({ kind, at, attempts, cause }) =>
+    `${kind}，${at}${attempts === 1 ? '' : `，已尝试 ${attempts} 次`}：${cause}`,
+  back: (what, at) => `${what}，${at}；已找回`,
+  gone: (what, at, until) => `${what}，${at}；删除前的状态${until === undefined ? '未被固定' : `已固定至 ${until}`}`,
+  moreDeletions: (count) => `一天内另有 ${count} 次，见 \`etcd-ops deleted\``,
+  range: ({ from, to, timeline }) => `时间线 ${timeline} 的 revision ${formatCount(from)} 至 ${formatCount(to)}`,
+  stored: ({ fulls, deltas, bytes, store }) =>
+    `${formatCount(fulls)} 个全量备份，${formatCount(deltas)} 个增量备份，共 ${formatBytes(bytes)}，位于 ${store}`,
+  incompleteFulls: (count) => `；${formatCount(count)} 个不完整的全量备份`,
+};
+
+export const STATUS_TEXTS = { en: EN, zh: ZH };

@@ -148,6 +148,7 @@ function check(options: Options): Uses {
   return {
     repository: 'finds',
     etcd: when(isWithEtcd, 'of-backups'),
+    takesNats: true,
     idle: idleIf(!isWithEtcd, { sections: ['etcd'], because }),
   };
 }

@@ -122,7 +122,7 @@ function withFound(command: Command, { options, uses, isSet }: Call, found: Foun
     ...Object.fromEntries(Object.entries(offered).filter(isOpen)),
   };
   // Where these flags only find the cluster, they have done their work.
-  if (command.flags['nats']?.section === 'finding') delete completed['nats'];
+  if (command.flags['nats']?.section === 'finding' && uses.takesNats !== true) delete completed['nats'];
   return completed;
 }
 

@@ -21,7 +21,11 @@ test('a mirror that has stopped reporting is silent, whatever its last state was
   const describe = (): never => {
     throw new Error('there is no failure');
   };
-  const { mirrors } = describeDetails(line, { atMs: NOW, running: [], describe });
+  const { mirrors } = describeDetails(line, {
+    atMs: NOW,
+    running: [],
+    wording: { describe, language: 'en', flags: [] },
+  });
   const shown = { target: 'https://b:2379', behindRevisions: 2, lagMs: 300 };
   expect(mirrors).toEqual([
     { ...shown, name: 'live', state: 'following', at: iso(4), differences: 1, comparedAt: iso(600) },
@@ -35,7 +39,8 @@ test('members are not shown as answering when the answer is old, or the capture 
     const etcd = { at: iso(askedAgo), members: [{ name: 'a', version: '3.5.21', latencyMs: 13.4 }], alarms: [] };
     const facts = { at: iso(2), watching: true, revision: 5, headRevision: 5, etcd, ...capture };
     const line: FleetLine = { cluster: 'prod', last: {}, schedules, failures: [], capture: facts };
-    return describeDetails(line, { atMs: NOW, running: [], describe: () => ({ message: '', why: '', remedy: '' }) });
+    const describe = () => ({ message: '', why: '', remedy: '' });
+    return describeDetails(line, { atMs: NOW, running: [], wording: { describe, language: 'en', flags: [] } });
   };
   expect(detailsOf(100)).not.toHaveProperty('isSilent');
   expect(detailsOf(480)).toMatchObject({ isSilent: true, seenAt: iso(480) });

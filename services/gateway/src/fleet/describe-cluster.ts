@@ -2,7 +2,7 @@ import { currentEtcd } from '@etcd-ops/actions/health';
 import type { FleetLine, MirrorReport, Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterDetails, ClusterMember, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';
-import { describeLine, describeStanding, type Describe } from './describe-fleet.ts';
+import { describeLine, describeStanding, type Describe, type Wording } from './describe-fleet.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
 
 /** @throws EtcdOpsError USAGE when there is no such cluster. */
@@ -17,12 +17,12 @@ export function lineOf({ clusters }: FleetLinesAnswer, name: string): FleetLine 
 
 export function describeDetails(
   line: FleetLine,
-  { atMs, running, describe }: { atMs: number; running: readonly Progress[]; describe: Describe },
+  { atMs, running, wording }: { atMs: number; running: readonly Progress[]; wording: Wording },
 ): ClusterDetails {
   const etcd = line.capture?.etcd;
   return {
     asOf: new Date(atMs).toISOString(),
-    cluster: describeLine(line, atMs, describe),
+    cluster: describeLine(line, atMs, wording),
     ...(etcd === undefined ? {} : { seenAt: etcd.at }),
     ...(etcd !== undefined && currentEtcd(line.capture, atMs) === undefined ? { isSilent: true } : {}),
     members: (etcd?.members ?? []).map(({ leader, learner, peerUrl, ...facts }): ClusterMember => ({
@@ -33,7 +33,7 @@ export function describeDetails(
       isLearner: learner === true,
     })),
     alarms: etcd?.alarms ?? [],
-    tasks: tasksOf(line, running, describe),
+    tasks: tasksOf(line, running, wording.describe),
     mirrors: (line.mirrors ?? []).map((report) => describeMirror(report, atMs)),
   };
 }

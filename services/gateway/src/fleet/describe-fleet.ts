@@ -1,17 +1,19 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FailureDescription } from '@etcd-ops/texts/failures';
 import {
-  byUrgency,
+  clusterState,
   currentEtcd,
   databaseBytes,
+  describeProblem,
   isAlmostFull,
-  judgeCluster,
+  judgeHealth,
   restorableMs,
 } from '@etcd-ops/actions/health';
 import type { FleetLine } from '@etcd-ops/bus';
 import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { CLUSTER_STATES, type DescribedFailure, type Fleet, type FleetCluster } from '@etcd-ops/http-api';
 import { nextTicks } from '@etcd-ops/service-kit/schedules';
+import type { Language } from '@etcd-ops/texts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
 
 interface Known {
@@ -37,41 +39,57 @@ function nextFull(schedules: FleetLine['schedules'], nowMs: number): string | un
 /** Describes an error in the language of the reader. */
 export type Describe = (error: EtcdOpsError) => FailureDescription;
 
+/** How the state of a cluster is put into words for one request. */
+export interface Wording {
+  describe: Describe;
+  language: Language;
+  /** The flags with which a command reaches the fleet or daemon. */
+  flags: readonly string[];
+}
+
+const STATE_ORDER = Object.keys(CLUSTER_STATES);
+
 /** After this many clusters, other requests have their turn: that for the code of the page comes at the same time. */
 const CLUSTERS_IN_TURN = 100;
 
-export async function describeFleet({ atMs, clusters }: FleetLinesAnswer, describe: Describe): Promise<Fleet> {
+export async function describeFleet({ atMs, clusters }: FleetLinesAnswer, wording: Wording): Promise<Fleet> {
   const described: FleetCluster[] = [];
   for (const line of clusters) {
-    described.push(withDeletion(describeLine(line, atMs, describe), line));
+    described.push(withDeletion(describeLine(line, atMs, wording), line));
     if (described.length % CLUSTERS_IN_TURN === 0) await nextTurn();
   }
   return { asOf: new Date(atMs).toISOString(), clusters: described.toSorted(worstFirst) };
 }
 
-/** An accident is no state of the cluster or its backups, which may be fine. It needs somebody all the same. */
+/** An accident is no state of the cluster or its backups, which may be fine. It needs a person all the same. */
 function withDeletion(cluster: FleetCluster, { deletions }: FleetLine): FleetCluster {
   if (deletions === undefined) return cluster;
   return { ...cluster, urgency: 'bad', deletion: { ...deletions.newest, others: deletions.open - 1 } };
 }
 
 function worstFirst(left: FleetCluster, right: FleetCluster): number {
-  return Number(right.urgency === 'bad') - Number(left.urgency === 'bad') || byUrgency(left, right);
+  return (
+    Number(right.urgency === 'bad') - Number(left.urgency === 'bad') ||
+    STATE_ORDER.indexOf(left.state) - STATE_ORDER.indexOf(right.state) ||
+    (left.name < right.name ? -1 : 1)
+  );
 }
 
-export function describeLine(line: FleetLine, nowMs: number, describe: Describe): FleetCluster {
+export function describeLine(line: FleetLine, nowMs: number, { describe, language, flags }: Wording): FleetCluster {
   const { cluster: name, labels = {}, capture, last, proven, schedules } = line;
-  const { state, since, counts, failure } = judgeCluster(line, nowMs);
+  const problems = judgeHealth({ report: line }, { nowMs });
+  const { state, since, counts, failure } = clusterState(problems, line);
   const restorableTo = restorableMs(line);
   // The last known head says nothing about a cluster that is out of reach.
   const isUnseen =
     state === 'no-answer' || (capture?.watching === false && currentEtcd(capture, nowMs)?.verdict?.quorum !== 'yes');
   const { revision, headRevision } = (isUnseen ? undefined : capture) ?? {};
-  const bytes = databaseBytes(capture) ?? last['full']?.plainBytes;
+  const bytes = databaseBytes(capture?.etcd) ?? last['full']?.plainBytes;
   const next = nextFull(schedules, nowMs);
   return {
     name,
     labels,
+    problems: problems.map((problem) => describeProblem(problem, { language, cluster: name, flags: () => flags })),
     state,
     urgency: CLUSTER_STATES[state],
     ...(since === undefined ? {} : { since }),
@@ -82,7 +100,7 @@ export function describeLine(line: FleetLine, nowMs: number, describe: Describe)
     ...(revision === undefined || headRevision === undefined ? {} : { behind: Math.max(0, headRevision - revision) }),
     ...(bytes === undefined ? {} : { databaseBytes: bytes }),
     ...(capture?.etcd?.quotaBytes === undefined ? {} : { quotaBytes: capture.etcd.quotaBytes }),
-    ...(isAlmostFull(capture) ? { isAlmostFull: true } : {}),
+    ...(isAlmostFull(capture?.etcd) ? { isAlmostFull: true } : {}),
     ...(capture?.written === undefined ? {} : { written: capture.written }),
     ...(last['full'] === undefined ? {} : { lastFull: { at: last['full'].at, ok: last['full'].ok } }),
     ...(next === undefined ? {} : { nextFull: next }),

@@ -16,12 +16,13 @@ test('describes and compresses a list once for all its readers, and shows each o
   const describe = vi.fn<Describe>(({ message }) => ({ message, why: message, remedy: '' }));
   const fleet = new WrittenFleet();
   const read = { atMs: 0, clusters: ['a', 'b'].map(lineOf) };
-  const all = { describe, maySee: () => true, isCompressed: true };
-  const body = await fleet.of(read, 'en', all);
-  expect(await fleet.of(read, 'en', all)).toBe(body);
+  const wording = { describe, language: 'en', flags: [] } as const;
+  const all = { maySee: () => true, isCompressed: true };
+  const body = await fleet.of(read, wording, all);
+  expect(await fleet.of(read, wording, all)).toBe(body);
   const namesIn = (text: string): string[] => (JSON.parse(text) as Fleet).clusters.map(({ name }) => name);
   expect(namesIn(gunzipSync(body).toString())).toEqual(['a', 'b']);
-  const plain = await fleet.of(read, 'en', { describe, maySee: (name) => name === 'b', isCompressed: false });
+  const plain = await fleet.of(read, wording, { maySee: (name) => name === 'b', isCompressed: false });
   expect(namesIn(plain.toString())).toEqual(['b']);
   expect(describe).toHaveBeenCalledTimes(2);
 });
@@ -35,8 +36,8 @@ test('a cluster with an open alarm keeps its state, and stands among those that 
     lineOf('c'),
   ];
   const describe: Describe = ({ message }) => ({ message, why: message, remedy: '' });
-  const options = { describe, maySee: () => true, isCompressed: false };
-  const body = await new WrittenFleet().of({ atMs: 0, clusters }, 'en', options);
+  const options = { maySee: () => true, isCompressed: false };
+  const body = await new WrittenFleet().of({ atMs: 0, clusters }, { describe, language: 'en', flags: [] }, options);
   expect((JSON.parse(body.toString()) as Fleet).clusters).toMatchObject([
     { name: 'c', state: 'backup-fails', urgency: 'bad' },
     { name: 'b', state: 'first-backup', urgency: 'bad', deletion: { name: 'shop', others: 1 } },

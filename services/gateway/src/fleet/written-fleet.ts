@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Fleet } from '@etcd-ops/http-api';
-import { describeFleet, type Describe } from './describe-fleet.ts';
+import { describeFleet, type Wording } from './describe-fleet.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
 
 const compress = promisify(gzip);
@@ -20,7 +20,6 @@ interface Reading {
 }
 
 export interface WrittenFleetOptions {
-  describe: Describe;
   /** Which clusters the reader may see. */
   maySee: (name: string) => boolean;
   /** With gzip. */
@@ -34,11 +33,12 @@ export interface WrittenFleetOptions {
 export class WrittenFleet {
   readonly #readings = new WeakMap<FleetLinesAnswer, Reading>();
 
-  async of(read: FleetLinesAnswer, language: string, options: WrittenFleetOptions): Promise<Buffer> {
-    const { describe, maySee, isCompressed } = options;
+  async of(read: FleetLinesAnswer, wording: Wording, options: WrittenFleetOptions): Promise<Buffer> {
+    const { language } = wording;
+    const { maySee, isCompressed } = options;
     const reading: Reading = this.#readings.get(read) ?? { written: new Map(), bodies: new Map() };
     this.#readings.set(read, reading);
-    const writing = reading.written.get(language) ?? describeFleet(read, describe).then(write);
+    const writing = reading.written.get(language) ?? describeFleet(read, wording).then(write);
     reading.written.set(language, writing);
     const written = await writing;
     const visible = written.clusters.map(([name]) => maySee(name));

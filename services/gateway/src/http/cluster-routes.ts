@@ -29,7 +29,7 @@ import { describeDetails, lineOf } from '../fleet/describe-cluster.ts';
 import { describeStanding } from '../fleet/describe-fleet.ts';
 import { describeRestore, restoreRequest } from '../fleet/order-restore.ts';
 import type { RunningTasks } from '../fleet/running-tasks.ts';
-import { commandReach, describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
+import { commandReach, describeFor, wordingFor, type FleetRoutesOptions } from './fleet-routes.ts';
 import { hostRestoreRoutes } from './host-restore-routes.ts';
 
 /** A plan for the moment before a deletion may take a minute. */
@@ -46,8 +46,8 @@ export function clusterRoutes(
       { config: { needs: 'see' }, schema: clusterAnswer('Members, alarms and tasks', clusterDetailsSchema) },
       async ({ params, headers }) => {
         const read = await lines.read();
-        const describe = describeFor(headers, describeFailure);
-        const facts = { atMs: read.atMs, running: running.of(params.cluster, Date.now()), describe };
+        const wording = wordingFor(headers, options);
+        const facts = { atMs: read.atMs, running: running.of(params.cluster, Date.now()), wording };
         return describeDetails(lineOf(read, params.cluster), facts);
       },
     );

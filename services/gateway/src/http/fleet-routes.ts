@@ -2,7 +2,7 @@ import type { Bus } from '@etcd-ops/bus';
 import { fleetSchema, problemSchema, type Fleet } from '@etcd-ops/http-api';
 import type { FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
-import type { Describe } from '../fleet/describe-fleet.ts';
+import type { Describe, Wording } from '../fleet/describe-fleet.ts';
 import type { FleetLines } from '../fleet/fleet-lines.ts';
 import type { NatsReach } from '../fleet/nats-command.ts';
 import type { NearbyClusters } from '../fleet/nearby-clusters.ts';
@@ -42,7 +42,8 @@ export interface FleetRoutesOptions extends FleetConnection {
 }
 
 /** Routes of the pages about running clusters. */
-export function fleetRoutes({ lines, describeFailure }: FleetRoutesOptions): FastifyPluginAsyncZod {
+export function fleetRoutes(options: FleetRoutesOptions): FastifyPluginAsyncZod {
+  const { lines } = options;
   const written = new WrittenFleet();
   return async (app) => {
     app.get(
@@ -57,8 +58,7 @@ export function fleetRoutes({ lines, describeFailure }: FleetRoutesOptions): Fas
       async (request, reply) => {
         const { headers, session } = request;
         const isCompressed = acceptsGzip(request);
-        const body = await written.of(await lines.read(), languageOf(headers['accept-language']), {
-          describe: describeFor(headers, describeFailure),
+        const body = await written.of(await lines.read(), wordingFor(headers, options), {
           maySee: (name) => session.can('see', name),
           isCompressed,
         });
@@ -68,6 +68,13 @@ export function fleetRoutes({ lines, describeFailure }: FleetRoutesOptions): Fas
       },
     );
   };
+}
+
+export function wordingFor(
+  headers: FastifyRequest['headers'],
+  { describeFailure, flags }: FleetRoutesOptions,
+): Wording {
+  return { describe: describeFor(headers, describeFailure), language: languageOf(headers['accept-language']), flags };
 }
 
 /** Describes errors in the language of a request. */

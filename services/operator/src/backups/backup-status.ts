@@ -1,8 +1,13 @@
-import { judgeCluster } from '@etcd-ops/actions/health';
+import {
+  clusterState,
+  judgeHealth,
+  problemInOneLine,
+  type ClusterState,
+  type HealthProblem,
+} from '@etcd-ops/actions/health';
 import type { FleetLine, ListAnswer } from '@etcd-ops/bus';
-import type { ClusterState } from '@etcd-ops/http-api';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
-import { conditionsOf, describeFailure, timeOf, type Finding } from '../control/conditions.ts';
+import { conditionsOf, timeOf, type Finding } from '../control/conditions.ts';
 import type { BackupStatus, EtcdBackup } from '../resources/etcd-backup.ts';
 
 /** What the operator knows of a backup. */
@@ -18,23 +23,24 @@ export interface BackupFacts {
   storedUntilMs?: number | undefined;
 }
 
-/** The condition Ready for each verdict about a cluster. What does not keep backups from being current leaves it true. */
-const READY: Partial<Record<ClusterState, readonly [Finding['status'], string]>> = {
-  'no-quorum': ['False', 'etcd has no quorum.'],
-  corrupt: ['False', 'The members of etcd hold different data.'],
-  'refuses-writes': ['False', 'etcd has an alarm and refuses writes.'],
-  'keys-lost': ['False', 'Most keys of the full before the last one are gone.'],
-  'not-captured': ['False', 'Changes are not being captured.'],
-  'not-stored': ['False', 'Changes have not reached the store for too long.'],
-  'backup-fails': ['False', 'The last snapshot failed.'],
-  'proof-failed': ['False', 'The last proof failed.'],
-  'first-backup': ['False', 'The first full is not stored yet.'],
-  'quorum-unknown': ['Unknown', 'It is not known whether etcd has a quorum.'],
-  'no-answer': ['Unknown', 'The watcher of this etcd does not report.'],
-  'member-down': ['True', 'Backups are current, but a member of etcd is down.'],
-  'almost-full': ['True', 'Backups are current, but etcd is close to its quota.'],
-  'task-fails': ['True', 'Backups are current, but another task fails.'],
-  'not-proven': ['True', 'Backups are current, but the last proof is old.'],
+/** The status of the condition Ready for each state of a cluster. What does not keep backups from being current leaves it true. */
+const READY: Record<ClusterState, Finding['status']> = {
+  'no-quorum': 'False',
+  corrupt: 'False',
+  'refuses-writes': 'False',
+  'keys-lost': 'False',
+  'not-captured': 'False',
+  'not-stored': 'False',
+  'backup-fails': 'False',
+  'proof-failed': 'False',
+  'first-backup': 'False',
+  'quorum-unknown': 'Unknown',
+  'no-answer': 'Unknown',
+  'member-down': 'True',
+  'almost-full': 'True',
+  'task-fails': 'True',
+  'not-proven': 'True',
+  fine: 'True',
 };
 
 /** Returns the status of a backup. A figure that is not known is absent. */
@@ -64,13 +70,16 @@ function readiness({ accepted, line, listed, fleetProblem }: BackupFacts, nowMs:
   const starting = (message: string): Finding => ({ status: 'Unknown', reason: 'Starting', message });
   if (line === undefined) return starting('The services have not reported on this backup yet.');
   const { capture, schedules, durable } = line;
-  const { state, failure = line.failures[0] } = judgeCluster(line, nowMs);
+  const problems = judgeHealth({ report: line }, { nowMs });
+  const { state } = clusterState(problems, line);
   const hasNoFull = line.last['full'] === undefined && listed?.range === undefined;
   // A position is recorded a moment before the first full.
   const isNew =
-    hasNoFull && failure === undefined && (state === 'fine' || (state === 'not-captured' && durable === undefined));
+    hasNoFull &&
+    line.failures.length === 0 &&
+    (state === 'fine' || (state === 'not-captured' && durable === undefined));
   const shown = isNew ? 'first-backup' : state;
-  const [status, sentence] = READY[shown] ?? ['True', 'Backups are current.'];
+  const status = READY[shown];
   if (status === 'True') {
     const isReported = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);
     if (schedules.deltaPeriodMs > 0 && !(isReported && capture.watching)) {
@@ -86,8 +95,11 @@ function readiness({ accepted, line, listed, fleetProblem }: BackupFacts, nowMs:
   }
   const reason =
     shown === 'fine' ? 'Current' : shown.replaceAll(/(?:^|-)(\w)/g, (_, first: string) => first.toUpperCase());
-  const why = shown === 'fine' || failure === undefined ? '' : ` ${describeFailure(failure)}`;
-  return { status, reason, message: sentence + why };
+  const shownProblems: HealthProblem[] = isNew ? [{ id: 'first-backup', facts: {} }] : problems;
+  const sentences = shownProblems.map((problem) =>
+    problemInOneLine(problem, { language: 'en', cluster: line.cluster }),
+  );
+  return { status, reason, message: [...(status === 'True' ? ['Backups are current.'] : []), ...sentences].join('\n') };
 }
 
 function proofOf(line: FleetLine | undefined): Finding {
@@ -124,7 +136,8 @@ function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable']
 function lagOf({ line, storedUntilMs }: BackupFacts, nowMs: number): Pick<BackupStatus, 'lag' | 'lagRevisions'> {
   if (line === undefined || storedUntilMs === undefined) return {};
   const { capture, durable } = line;
-  const isSeen = capture?.watching === true && judgeCluster(line, nowMs).state !== 'no-answer';
+  const isSeen =
+    capture?.watching === true && !judgeHealth({ report: line }, { nowMs }).some(({ id }) => id === 'no-answer');
   const head =
     isSeen && capture.timeline === durable?.timeline ? (capture.headRevision ?? capture.revision) : undefined;
   const lagMs = Math.max(0, (isSeen ? Date.parse(capture.at) : nowMs) - storedUntilMs);

@@ -2,7 +2,6 @@ import {
   attempts,
   clusterKey,
   deletionWatches,
-  failureSchema,
   lastDone,
   mirrorReports,
   owners,
@@ -20,7 +19,7 @@ import {
   type Stored,
   type TaskKind,
 } from '@etcd-ops/bus';
-import { z } from 'zod';
+import { lastProof, MESSAGE_LENGTH_MAX, summarizeTask } from '@etcd-ops/actions/health';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { captureFailure, endedFailures, schedulesOf, standingAttempt } from '../read-status.ts';
@@ -31,7 +30,6 @@ const PAGE_BYTES_MAX = 400 * 1024;
 /** All pages of one listing come from the same reading, and several gateways share it. */
 const FRESH_MS = 2_000;
 const FAILURES_MAX = 4;
-const MESSAGE_LENGTH_MAX = 400;
 
 interface Known {
   owner?: Owner;
@@ -125,14 +123,14 @@ function lineOf(spec: ClusterSpec, known: Known, deletions: FleetLine['deletions
   const failures = [...captureFailure(owner), ...tried, ...endedFailures([...done])];
   const durable = durableState(position, done.get('full'));
   const mirrors = knownMirrors(reports, spec.name, Date.now());
-  const proven = provenOf(done.get('verify'));
+  const proven = lastProof(done.get('verify'));
   return {
     cluster: spec.name,
     ...(spec.labels === undefined ? {} : { labels: spec.labels }),
     ...(owner === undefined ? {} : { watcher: owner.watcher }),
     ...(owner?.capture === undefined ? {} : { capture: owner.capture }),
     ...(durable === undefined ? {} : { durable }),
-    last: Object.fromEntries([...done].map(([kind, one]) => [kind, finished(one)])),
+    last: Object.fromEntries([...done].map(([kind, one]) => [kind, summarizeTask(one)])),
     ...(proven === undefined ? {} : { proven }),
     ...(mirrors.length === 0 ? {} : { mirrors }),
     ...(deletions === undefined ? {} : { deletions }),
@@ -141,52 +139,5 @@ function lineOf(spec: ClusterSpec, known: Known, deletions: FleetLine['deletions
       .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at))
       .slice(0, FAILURES_MAX)
       .map((failure) => ({ ...failure, message: failure.message.slice(0, MESSAGE_LENGTH_MAX) })),
-  };
-}
-
-export function finished({ finishedAt, ok, tick, summary }: LastDone): FleetLine['last'][string] {
-  const { bytes, revision, plainBytes } = summary;
-  const lostKeys = lostKeysSchema.safeParse(summary['lostKeys']);
-  const failure = failureSchema.safeParse(summary['failure']);
-  return {
-    at: finishedAt,
-    ok,
-    ...(ok || tick === undefined ? {} : { tick }),
-    ...(typeof bytes === 'number' ? { bytes } : {}),
-    ...(typeof revision === 'number' ? { revision } : {}),
-    ...(typeof plainBytes === 'number' ? { plainBytes } : {}),
-    ...(lostKeys.success ? { lostKeys: lostKeys.data } : {}),
-    ...(!ok && failure.success
-      ? { failure: { ...failure.data, message: failure.data.message.slice(0, MESSAGE_LENGTH_MAX) } }
-      : {}),
-  };
-}
-
-const lostKeysSchema = z.object({ before: z.number(), now: z.number() });
-
-interface ProofSummary {
-  to?: number;
-  provenTo?: number;
-  verdict?: string;
-  problem?: string;
-  restoreMs?: number;
-  outcome?: { recovery?: { recoveryMs: number } };
-}
-
-/** The newest proof of the last verification; a failed one comes first. Undefined when that only read the backups. */
-function provenOf(done: LastDone | undefined): FleetLine['proven'] {
-  const proofs = (done?.summary['proofs'] ?? []) as ProofSummary[];
-  const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
-  if (done === undefined || worst === undefined) return undefined;
-  const { verdict = 'open', problem } = worst;
-  // The newest chain often has nothing to be compared with yet.
-  const { provenTo } = verdict === 'open' ? (proofs.findLast((proof) => proof.provenTo !== undefined) ?? worst) : worst;
-  const recoveryMs = verdict === 'failed' ? undefined : (worst.outcome?.recovery?.recoveryMs ?? worst.restoreMs);
-  return {
-    at: done.finishedAt,
-    verdict,
-    ...(provenTo === undefined ? {} : { revision: provenTo }),
-    ...(problem === undefined ? {} : { problem: problem.slice(0, MESSAGE_LENGTH_MAX) }),
-    ...(recoveryMs === undefined ? {} : { recoveryMs }),
   };
 }

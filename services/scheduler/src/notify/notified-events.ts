@@ -7,7 +7,8 @@ import {
   type NotifiedEvent,
   type TaskResult,
 } from '@etcd-ops/bus';
-import { deletionInWords, formatTime, shellLine, type Language, type LocalizedText } from '@etcd-ops/texts';
+import { describeProblem, failedTaskProblem, problemInOneLine, type HealthProblem } from '@etcd-ops/actions/health';
+import { formatTime, type Language, type LocalizedText } from '@etcd-ops/texts';
 import {
   alarmsOf,
   chainProofs,
@@ -18,7 +19,10 @@ import {
   type StartFact,
 } from '../result-facts.ts';
 
-type Described = Omit<NotifiedEvent, 'text'> & { text: LocalizedText };
+/** `text` says what has happened. Where that causes a problem, the words of the problem follow it. */
+type Described = Omit<NotifiedEvent, 'text' | 'problem'> & { text: LocalizedText; problem?: HealthProblem };
+
+const TEXT_LENGTH_MAX = 4_096;
 
 /** The notifications that a line of the history causes. Their ids follow from the line alone, so a repeated line causes the same ones. */
 export function eventsOfResult(text: string, language: Language): NotifiedEvent[] {
@@ -30,22 +34,23 @@ function describeResult(result: TaskResult): Described[] {
   const { taskId, kind: taskKind, cluster, finishedAt: at, failure, attempt } = result;
   const base = { at, cluster, taskId, taskKind };
   if (!result.ok) {
-    const why = failure === undefined ? '' : `: ${failure.message}`;
     const text = {
-      en: `The task ${taskKind} of ${cluster} was given up after ${attempt} attempts${why}`,
-      zh: `${cluster} 的 ${taskKind} 任务在尝试 ${attempt} 次后被放弃${why}`,
+      en: `The task ${taskKind} of ${cluster} was given up after ${attempt} attempts.`,
+      zh: `${cluster} 的 ${taskKind} 任务在尝试 ${attempt} 次后被放弃。`,
     };
     const event = { ...base, id: `failure/${cluster}/${taskId}`, what: 'failure' as const, text };
-    return [failure === undefined ? event : { ...event, failure }];
+    if (failure === undefined) return [event];
+    return [{ ...event, failure, problem: failedTaskProblem({ ...failure, of: taskKind, at }) }];
   }
   return [
     ...alarmsOf(result).map((alarm) => eventOfAlarm(alarm, base)),
     ...startsOf(result).flatMap((start) => eventOfStart(start, base)),
-    ...proofsThatFailed(result).map((text, index) => ({
+    ...proofsThatFailed(result).map((reason, index): Described => ({
       ...base,
       id: `proof/${cluster}/${taskId}/${index}`,
-      what: 'proof' as const,
-      text,
+      what: 'proof',
+      text: heading(cluster, at),
+      problem: { id: 'proof-failed', facts: { reason } },
     })),
     ...eventsOfLoss(lossOf(result), base),
   ];
@@ -76,61 +81,50 @@ export function eventsOfDead(
 
 type Base = Pick<NotifiedEvent, 'at' | 'taskId' | 'taskKind'> & { cluster: string };
 
+function heading(cluster: string, at: string): LocalizedText {
+  return { en: `${cluster}, ${formatTime(at)}:`, zh: `${cluster}，${formatTime(at)}：` };
+}
+
 function eventOfAlarm(deletion: DeletionAlarm, base: Base): Described {
   const { cluster } = base;
-  const { id, timeline, pinnedUntil, isLastOfHour = false } = deletion;
-  const [what, at, command] = [deletionInWords(deletion), formatTime(deletion.at), shellLine(deletion.command)];
-  const until = pinnedUntil && formatTime(pinnedUntil);
-  const en = [
-    `Deleted in ${cluster} at ${at}: ${what.en}.`,
-    until === undefined ? 'The state before is not pinned.' : `The state before is pinned until ${until}.`,
-    ...(isLastOfHour ? ['The limit of alarms for an hour is reached: see `etcd-ops deleted` for further ones.'] : []),
-    `To undo it: ${command}`,
-  ];
-  const zh = [
-    `${cluster} 于 ${at} 删除了：${what.zh}。`,
-    until === undefined ? '删除前的状态未被固定。' : `删除前的状态已固定至 ${until}。`,
-    ...(isLastOfHour ? ['本小时的告警数已达上限，之后的删除请查看 `etcd-ops deleted`。'] : []),
-    `撤销命令：${command}`,
-  ];
-  const text = { en: en.join(' '), zh: zh.join('') };
-  return { ...base, id: `deletion/${cluster}/${timeline}/${id}`, what: 'deletion', text, deletion };
+  const { id, at, timeline, isLastOfHour = false } = deletion;
+  const { en, zh } = heading(cluster, at);
+  const last = {
+    en: `${en} The limit of alarms for an hour is reached: see \`etcd-ops deleted\` for further ones.`,
+    zh: `${zh}本小时的告警数已达上限，之后的删除请查看 \`etcd-ops deleted\`。`,
+  };
+  return {
+    ...base,
+    id: `deletion/${cluster}/${timeline}/${id}`,
+    what: 'deletion',
+    text: isLastOfHour ? last : { en, zh },
+    problem: { id: 'deletion', facts: deletion },
+    deletion,
+  };
 }
 
 function eventsOfLoss({ keys, cluster: ids }: LossFacts, base: Base): Described[] {
-  const { cluster, taskId } = base;
-  const event = (id: string, { en, zh }: LocalizedText): Described => ({
-    ...base,
-    id: `loss/${id}/${cluster}/${taskId}`,
-    what: 'fork',
-    text: {
-      en: `${en}. What was backed up before stays restorable: see \`etcd-ops check\``,
-      zh: `${zh}。此前备份的内容仍可恢复，见 \`etcd-ops check\``,
-    },
-  });
+  const { cluster, taskId, at } = base;
+  const event = (id: string, problem: HealthProblem): Described => {
+    return { ...base, id: `loss/${id}/${cluster}/${taskId}`, what: 'fork', text: heading(cluster, at), problem };
+  };
   return [
-    keys &&
-      event('keys', {
-        en: `Most keys of ${cluster} are gone: ${keys.now} of ${keys.before} are left`,
-        zh: `${cluster} 的大部分 key 已消失：${keys.before} 个中仅剩 ${keys.now} 个`,
-      }),
-    ids &&
-      event('cluster', {
-        en: `The endpoints of ${cluster} now belong to another cluster: ${ids.now}, before ${ids.before}`,
-        zh: `${cluster} 的 endpoint 现在属于另一个集群：${ids.now}，此前为 ${ids.before}`,
-      }),
+    keys && event('keys', { id: 'keys-lost', facts: { keys: keys.now, keysBefore: keys.before } }),
+    ids && event('cluster', { id: 'cluster-replaced', facts: { clusterId: ids.now, clusterIdBefore: ids.before } }),
   ].filter((one) => one !== undefined);
 }
 
 function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact, base: Base): Described[] {
-  const { cluster } = base;
+  const { cluster, at } = base;
   const id = `${cause}/${cluster}/${timeline}/${revision}`;
   if (cause === 'gap') {
-    const text = {
-      en: `Revisions of ${cluster} are lost between ${after} and ${revision}${compacted === undefined ? '' : `; etcd had compacted up to revision ${compacted}`}`,
-      zh: `${cluster} 在 ${after} 与 ${revision} 之间的 revision 已丢失${compacted === undefined ? '' : `；etcd 已压缩至 revision ${compacted}`}`,
+    const { en, zh } = heading(cluster, at);
+    const why = {
+      en: `${en} etcd had compacted up to revision ${compacted}.`,
+      zh: `${zh}etcd 已压缩至 revision ${compacted}。`,
     };
-    return [{ ...base, id, what: 'gap', text }];
+    const problem: HealthProblem = { id: 'gap', facts: { count: 1, after: after ?? 0, before: revision } };
+    return [{ ...base, id, what: 'gap', text: compacted === undefined ? { en, zh } : why, problem }];
   }
   if (cause !== 'fork') return [];
   const text = {
@@ -140,36 +134,34 @@ function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact
   return [{ ...base, id, what: 'fork', text }];
 }
 
+/** Returns the reason of each proof that failed. */
 function proofsThatFailed(result: TaskResult): LocalizedText[] {
-  const { cluster, summary } = result;
   if (edgeVerdict(result) === 'failed') {
-    const en = `A full snapshot of ${cluster} differs from the state that the previous full and its deltas give`;
-    return [{ en, zh: `${cluster} 的一个全量快照与前一个全量快照加增量备份得到的状态不一致` }];
+    const en = 'a full snapshot differs from the state that the previous one and its deltas give';
+    return [{ en, zh: '一个全量备份与前一个全量备份加增量备份得到的状态不一致' }];
   }
   if (result.kind !== 'verify') return [];
   const chains = chainProofs(result)
     .filter(({ verdict }) => verdict === 'failed')
     .map(({ to, unusable }) =>
       typeof unusable === 'string'
-        ? { en: `A test restore of ${cluster} failed. ${unusable}`, zh: `${cluster} 的恢复演练失败。${unusable}` }
+        ? { en: unusable, zh: unusable }
         : {
-            en: `A chain of ${cluster} up to revision ${to} differs from the hash that the cluster gave`,
-            zh: `${cluster} 至 revision ${to} 的备份链与集群给出的哈希不一致`,
+            en: `the chain up to revision ${to} differs from the hash that the cluster gave`,
+            zh: `至 revision ${to} 的备份链与集群给出的哈希不一致`,
           },
     );
-  if (chains.length > 0) return chains;
-  const { verdict } = summary;
-  if (verdict !== 'failed' && verdict !== 'damaged') return [];
-  return [
-    {
-      en: `Verification of the backups of ${cluster} ended with: ${verdict}`,
-      zh: `${cluster} 的备份校验结果为：${verdict}`,
-    },
-  ];
+  const { verdict } = result.summary;
+  if (chains.length > 0 || (verdict !== 'failed' && verdict !== 'damaged')) return chains;
+  return [{ en: `the verification ended with the verdict ${verdict}`, zh: `校验结果为 ${verdict}` }];
 }
 
-function inLanguage(event: Described, language: Language): NotifiedEvent {
-  return { ...event, text: event.text[language].slice(0, 4_096) };
+function inLanguage({ text, problem, ...event }: Described, language: Language): NotifiedEvent {
+  if (problem === undefined) return { ...event, text: text[language].slice(0, TEXT_LENGTH_MAX) };
+  const options = { language, cluster: event.cluster };
+  const { id, command, manual } = describeProblem(problem, options);
+  const whole = `${text[language]} ${problemInOneLine(problem, options)}`;
+  return { ...event, text: whole.slice(0, TEXT_LENGTH_MAX), problem: { id, command, manual } };
 }
 
 function parse(text: string): unknown {

@@ -145,14 +145,17 @@ describe.each(['2.9', '2.10'])('notifications on nats-server %s', (version) => {
       cluster: 'prod',
       taskKind: 'full',
       taskId: 'full-1',
-      text: 'The task full of prod was given up after 5 attempts: The bucket refuses the key',
+      text: expect.stringMatching(
+        /^The task full of prod was given up after 5 attempts\. .*The bucket refuses the key/,
+      ),
+      problem: { id: 'backup-fails', command: ['etcd-ops', 'check', '--cluster-name', 'prod'] },
       failure: { code: 'STORE_DENIED' },
     });
     expect(told().find(({ what }) => what === 'gap')?.text).toMatch(
-      /between 40 and 90; etcd had compacted up to revision 80/,
+      /etcd had compacted up to revision 80\. .*between 40 and 90/,
     );
     expect(told().map(({ text }) => text)).toContainEqual(
-      expect.stringMatching(/^Most keys of prod are gone: 1 of 8 are left/),
+      expect.stringMatching(/^prod, .*Most keys are gone: 1 are left of 8/),
     );
     await eventually(async () =>
       expect(await notifier.metrics.text()).toContain('etcdops_notifications_total{result="told"} 5'),

@@ -13,6 +13,7 @@ import type { CaptureMetrics, CaptureTelemetry } from '../metrics.ts';
 import type { OpeningSlots } from './opening-slots.ts';
 import type { TtlBacklog } from '../leases/ttl-backlog.ts';
 import { WrittenHours } from '../capture/written-hours.ts';
+import { IdleTimes } from './idle-times.ts';
 
 export interface ClusterCaptureOptions {
   spec: ClusterSpec;
@@ -48,7 +49,9 @@ export class ClusterCapture {
   #detail = 'starting';
   #said = '';
   #failure: CaptureFacts['failure'];
+  #failingSince: string | undefined;
   readonly #written = new WrittenHours();
+  readonly #idleTimes = new IdleTimes();
   #etcd: EtcdFacts | undefined;
   /** The endpoints to watch while members differ. */
   #among: readonly string[] | undefined;
@@ -75,6 +78,8 @@ export class ClusterCapture {
     const lag = this.#memory.lag.at(nowMs);
     if (lag !== undefined) this.#written.note(lag, nowMs);
     const written = this.#written.at(nowMs);
+    const { deltaPeriodMs } = this.#options.spec.snapshots;
+    const idle = lag !== undefined && this.#watching ? this.#idleTimes.note(lag, nowMs, deltaPeriodMs) : undefined;
     return {
       at: new Date(nowMs).toISOString(),
       watching: this.#watching,
@@ -83,6 +88,8 @@ export class ClusterCapture {
       ...ttlsOf(this.#memory.ttls),
       ...(this.#etcd === undefined ? {} : { etcd: this.#etcd }),
       ...(written === undefined ? {} : { written }),
+      ...(idle === undefined ? {} : { idle }),
+      ...(this.#failingSince === undefined ? {} : { failingSince: this.#failingSince }),
       ...(this.#failure === undefined ? {} : { failure: this.#failure }),
     };
   }
@@ -168,6 +175,7 @@ export class ClusterCapture {
           slot[Symbol.dispose]();
           this.#setWatching(true, 'watching');
           this.#said = '';
+          this.#failingSince = undefined;
         },
         onWaiting: (what) => this.#setWatching(false, what),
         signal: AbortSignal.any([signal, lost]),
@@ -180,6 +188,7 @@ export class ClusterCapture {
       const error: unknown = lost.aborted && !signal.aborted ? lost.reason : thrown;
       this.#setWatching(false, describeError(error));
       this.#failure = { ...failureOf(error), at: new Date(context.clock.now()).toISOString() };
+      this.#failingSince ??= this.#failure.at;
       // The connection expects another cluster at this address: drop it and identify the cluster again.
       if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) context.etcd.forget(spec.name);
       if (signal.aborted) return;

@@ -1,6 +1,7 @@
-import { sampleCluster } from '@etcd-ops/actions/health';
+import { describeEtcd } from '@etcd-ops/actions/health';
+import { sampleCluster } from '@etcd-ops/actions/health/testing';
 import { expect, test } from 'vitest';
-import { describeEtcd, withLastAnswers } from './health-follower.ts';
+import { withLastAnswers } from './health-follower.ts';
 
 test('names the members that answer, those that are down, their alarms, and the verdict', () => {
   const samples = [{ quotaBytes: 9_000_000 }, { status: { raftAppliedIndex: 44n } }, { answers: false }];

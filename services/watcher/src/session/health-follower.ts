@@ -1,9 +1,9 @@
 import {
   assessCluster,
-  lowestQuota,
-  memberName,
+  describeEtcd,
   readMembers,
   urlsFromHere,
+  withProblemTimes,
   type Assessment,
 } from '@etcd-ops/actions/health';
 import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
@@ -68,7 +68,7 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
       const look = { signal, hash: 'never', timeoutMs: TIMEOUT_MS, isGivenOnly: true, quotas, split: 'sides' } as const;
       const cluster = assessCluster({ ...(await readMembers(loan.cluster, look)), atMs: clock.now() });
       metrics.assessed(spec.name, cluster);
-      facts = withLastAnswers(describeEtcd(cluster), facts);
+      facts = withProblemTimes(withLastAnswers(describeEtcd(cluster), facts), facts);
       onFacts(facts);
       onDiverged(divergedEndpoints(cluster, options.watched()));
       if (clock.now() - peersAtMs >= PEER_CERTIFICATES_MS) {
@@ -108,45 +108,4 @@ export function withLastAnswers(facts: EtcdFacts, before: EtcdFacts | undefined)
     return member.version !== undefined || answeredAt === undefined ? member : { ...member, answeredAt };
   });
   return { ...facts, members };
-}
-
-/** A member that was not asked is left out: earlier gateways show every member without a version as down. */
-export function describeEtcd(cluster: Assessment): EtcdFacts {
-  const { facts, members, alarms, quorum, equal, room } = cluster;
-  const asked = members.filter(({ endpoint, state }) => endpoint !== undefined || state === 'lost');
-  return {
-    at: new Date(facts.atMs).toISOString(),
-    members: asked.map(
-      ({
-        word,
-        peerUrls: [peerUrl],
-        clientUrls: [clientUrl],
-        isLearner,
-        status,
-        lag = 0,
-        latencyMs,
-        state,
-        sound,
-      }) => ({
-        name: word,
-        state,
-        ...(peerUrl === undefined ? {} : { peerUrl }),
-        ...(clientUrl === undefined ? {} : { clientUrl }),
-        ...(isLearner ? { learner: true } : {}),
-        ...(sound.value === 'no' ? { differs: true } : {}),
-        ...(status?.isLeader === true ? { leader: true } : {}),
-        ...(latencyMs === undefined ? {} : { latencyMs }),
-        ...(status && {
-          version: status.version,
-          databaseBytes: status.dbBytes,
-          inUseBytes: status.dbInUseBytes,
-          raftLag: lag,
-        }),
-      }),
-    ),
-    alarms,
-    ...lowestQuota(cluster),
-    ...(facts.sides && { sides: facts.sides.map((side) => side.members.map(memberName)) }),
-    verdict: { quorum: quorum.value, equal: equal.value, room: room.value, voters: cluster.votes.voters },
-  };
 }

@@ -1,6 +1,9 @@
 import type { FleetLine } from '@etcd-ops/bus';
 import { describe, expect, test } from 'vitest';
-import { byUrgency, judgeCluster, restorableMs } from './judge-cluster.ts';
+import { clusterState } from './cluster-state.ts';
+import { judgeHealth } from './judge-health.ts';
+import { restorableMs } from './judge-report.ts';
+import { withProblemTimes } from './judge-members.ts';
 
 const NOW = Date.parse('2026-12-20T03:12:00Z');
 const ago = (seconds: number): string => new Date(NOW - seconds * 1_000).toISOString();
@@ -76,6 +79,7 @@ describe('the state of a cluster', () => {
       { capture: capture({ etcd: seenThroughOne({ quorum: 'unknown' }) }) },
       { state: 'quorum-unknown' },
     ],
+    ['a split', { capture: capture({ etcd: etcd({ sides: [['a'], ['b', 'c']] }) }) }, { state: 'corrupt' }],
     ['members that differ', { capture: capture({ etcd: seenThroughOne({ equal: 'no' }) }) }, { state: 'corrupt' }],
     [
       'a learner does not vote',
@@ -134,7 +138,8 @@ describe('the state of a cluster', () => {
     ['the last proof is old', { proven: { at: ago(400_000), verdict: 'ok' } }, { state: 'not-proven' }],
   ])('%s', ([, change, expected]) => {
     const line = Object.fromEntries(Object.entries({ ...FINE, ...change }).filter(([, value]) => value !== undefined));
-    expect(judgeCluster(line as FleetLine, NOW)).toMatchObject(expected);
+    const report = line as FleetLine;
+    expect(clusterState(judgeHealth({ report }, { nowMs: NOW }), report)).toMatchObject(expected);
   });
 
   test('a quiet cluster is restorable to the last look at etcd, one with waiting changes to the last delta', () => {
@@ -151,13 +156,54 @@ describe('the state of a cluster', () => {
     expect(restorableMs({ ...line, last: { full: failed } })).toBeUndefined();
   });
 
-  test('the worst come first, then the names in order', () => {
-    const rows = [
-      { name: 'b', state: 'fine' },
-      { name: 'a', state: 'fine' },
-      { name: 'z', state: 'almost-full' },
-      { name: 'y', state: 'no-quorum' },
-    ] as const;
-    expect(rows.toSorted(byUrgency).map(({ name }) => name)).toEqual(['y', 'z', 'a', 'b']);
+  test('the first write after a quiet day is not late, until it has waited for the store itself', () => {
+    const idle = { revision: 500, until: ago(8) };
+    const report = { ...FINE, capture: capture({ revision: 501, headRevision: 501, idle }) };
+    expect(judgeHealth({ report }, { nowMs: NOW })).toEqual([]);
+    const waiting = { ...report, capture: { ...report.capture, idle: { revision: 500, until: ago(600) } } };
+    expect(judgeHealth({ report: waiting }, { nowMs: NOW })).toMatchObject([{ id: 'not-stored', since: ago(600) }]);
+  });
+});
+
+describe('the problems of a cluster', () => {
+  const idsOf = (report: FleetLine): string[] => judgeHealth({ report }, { nowMs: NOW }).map(({ id }) => id);
+  const oneDown = [member('a'), member('b'), member('c', false)];
+
+  test('none hides another, and the most urgent comes first', () => {
+    const newest = { at: ago(90), what: 'keys' as const, name: '/a/', keys: 30, timeline: 1, revision: 400 };
+    const report = {
+      ...FINE,
+      capture: capture({ etcd: etcd({ members: oneDown, alarms: [{ kind: 'NOSPACE' }] }) }),
+      deletions: { open: 2, newest },
+      proven: { at: ago(60), verdict: 'failed' },
+      failures: [failure('gc', 60), failure('full', 5)],
+    };
+    expect(idsOf(report).join(' ')).toBe(
+      'refuses-writes deletion more-deletions backup-fails member-down task-fails proof-failed',
+    );
+  });
+
+  test('what follows from a lost quorum is not listed beside it, but a failing store is', () => {
+    const members = [member('a'), member('b', false), member('c', false)];
+    const report = {
+      ...FINE,
+      capture: capture({ watching: false, headRevision: 501, etcd: etcd({ members }) }),
+      failures: [{ ...failure('capture', 5), code: 'ETCD_NO_LEADER' }],
+    };
+    expect(idsOf(report)).toEqual(['no-quorum']);
+    expect(idsOf({ ...report, failures: [...report.failures, failure('delta', 5)] })).toEqual([
+      'no-quorum',
+      'not-stored',
+    ]);
+  });
+
+  test('a problem of the members is as old as its first sighting', () => {
+    const first = withProblemTimes(etcd({ at: ago(300), members: oneDown }), undefined);
+    const second = withProblemTimes(etcd({ members: oneDown, alarms: [{ kind: 'NOSPACE' }] }), first);
+    expect(judgeHealth({ report: { ...FINE, capture: capture({ etcd: second }) } }, { nowMs: NOW })).toMatchObject([
+      { id: 'refuses-writes', since: ago(20) },
+      { id: 'member-down', since: ago(300) },
+    ]);
+    expect(withProblemTimes(etcd(), second)).not.toHaveProperty('problemsSince');
   });
 });

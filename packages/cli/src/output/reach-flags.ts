@@ -4,13 +4,24 @@ import { etcdFlags } from '../options/etcd-options.ts';
 import { flagsOf, spellings } from '../options/flag-index.ts';
 import { directory, type Flag } from '../options/flag.ts';
 import { historyFlags } from '../options/history-options.ts';
-import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { findingFlags, natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 
 /** Stands for a flag with a value, of which only the name matters here. */
 const VALUE = directory({ en: '', zh: '' });
-const REACH = { ...etcdFlags, ...repositoryFlags, ...natsFlags, ...natsOpsFlags, stateDir: VALUE };
+const BACKUPS = { ...repositoryFlags, ...findingFlags };
+const REACH = { ...etcdFlags, ...BACKUPS, ...natsFlags, ...natsOpsFlags };
+/** The flags that advised commands take, where those are fewer than `REACH`. */
+const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
+  check: { ...BACKUPS, ...etcdFlags },
+  deleted: BACKUPS,
+  info: BACKUPS,
+  list: BACKUPS,
+  service: {},
+  status: { ...BACKUPS, ...natsOpsFlags },
+  verify: BACKUPS,
+};
 const START = {
   startFiles: VALUE,
   startDataDir: VALUE,
@@ -42,7 +53,7 @@ const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
 export function reachFlags(advised: readonly string[] = [], args: readonly string[] = process.argv.slice(2)): string[] {
   const [command = '', action = ''] = advised;
   const isRepeated = command === 'recover' && args[0] === command && args.includes(action);
-  const flags = { ...REACH, ...(isRepeated ? REPEATED[action] : {}) };
+  const flags = { ...(TAKEN[command] ?? REACH), ...(isRepeated ? REPEATED[action] : {}) };
   const known = new Map(flagsOf({ flags }).flatMap((named) => spellings(named).map((one) => [one, named])));
   return args.flatMap((argument, index) => {
     const [, spelling = '', attached] = /^(-[^=]+)(?:=(.*))?$/s.exec(argument) ?? [];

@@ -1,0 +1,98 @@
+import type { ClusterSpec, FleetLine } from '@etcd-ops/bus';
+import {
+  EtcdOpsError,
+  lookBehind,
+  readInventory,
+  readProofs,
+  readProtection,
+  readRetentionRecords,
+  type Identities,
+  type ObjectStore,
+  type StoreSpec,
+} from '@etcd-ops/core';
+import { orError } from '../health/ask-endpoint.ts';
+import { alarmPins, readBackupFacts, type BackupFacts } from '../health/backup-facts.ts';
+import type { AgeLimits } from '../health/health-limits.ts';
+import { judgeHealth, liveHead } from '../health/judge-health.ts';
+import type { LiveHead } from '../health/judge-repository.ts';
+import { mostUrgentFirst, type HealthProblem } from '../health/problems/problem.ts';
+import { skip, type CheckFinding } from './check-finding.ts';
+import { readEtcdFacts } from './etcd-facts.ts';
+import { judgeBackups, judgeDeletions, unknownBackups } from './judge-backups.ts';
+import { judgeEtcd } from './judge-etcd.ts';
+import { judgeStore } from './judge-store.ts';
+import { judgeChanges, judgeProtection } from './judge-versions.ts';
+import { probeProblems } from './probe-problems.ts';
+import { readStoreFacts } from './store-facts.ts';
+
+export interface CheckRequest {
+  cluster: string;
+  /** How to reach the running cluster. Without it, etcd is not asked. */
+  etcd: ClusterSpec | undefined;
+  store: ObjectStore;
+  storeSpec: StoreSpec;
+  identities: Identities | undefined;
+  /** Whether a small object may be written and removed. */
+  probe: boolean;
+  /** Set to search the versions of the bucket for changes by others. */
+  changes: { sinceMs: number | undefined } | undefined;
+  /** Whether the pin of a deletion's alarm fails the check. */
+  deletions: boolean;
+  limits: AgeLimits;
+  /** Asks the services for their report, given the pins that the repository has. A report adds problems, and changes no finding. */
+  askReport: (pins: readonly string[] | undefined) => Promise<FleetLine | undefined>;
+  signal: AbortSignal;
+}
+
+export interface CheckResult {
+  /** The result of each check. The exit code of the command follows from them. */
+  findings: CheckFinding[];
+  problems: HealthProblem[];
+}
+
+const NOT_ASKED = { id: 'etcd', what: 'etcd', why: { en: 'not asked (--no-etcd)', zh: '未检查（--no-etcd）' } };
+
+/**
+ * Probes etcd and the store, reads the repository, and judges their health.
+ * @throws EtcdOpsError CONFIG_INVALID, CANCELLED.
+ */
+export async function checkCluster(request: CheckRequest): Promise<CheckResult> {
+  const { limits, signal } = request;
+  const etcd = request.etcd && (await readEtcdFacts(request.etcd, signal));
+  const stored = await checkStore(request, etcd && liveHead(etcd.cluster));
+  const findings = [...(etcd === undefined ? [skip(NOT_ASKED)] : judgeEtcd(etcd)), ...stored.findings];
+  const { backups } = stored;
+  const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
+  const facts = { report: await request.askReport(pins), members: etcd?.cluster, backups };
+  const problems = judgeHealth(facts, { nowMs: Date.now(), limits });
+  return { findings, problems: mostUrgentFirst([...problems, ...probeProblems(findings, problems)]) };
+}
+
+async function checkStore(
+  request: CheckRequest,
+  live: LiveHead | undefined,
+): Promise<{ findings: CheckFinding[]; backups: BackupFacts | EtcdOpsError }> {
+  const { cluster, store, storeSpec: spec, identities, probe, changes, limits, signal } = request;
+  const facts = await readStoreFacts(store, { cluster, spec, probe, signal });
+  if (facts.list !== true) return { findings: [...judgeStore(facts), unknownBackups(facts.list)], backups: facts.list };
+  const nowMs = Date.now();
+  const read = await orError(async () => {
+    const inventory = await readInventory(store, cluster, { signal });
+    const proofs = await readProofs(store, cluster, { signal });
+    const backups = await readBackupFacts(store, { inventory, proofs, decryption: { identities }, nowMs, signal });
+    return { inventory, backups };
+  });
+  const { inventory, backups } = read instanceof EtcdOpsError ? { backups: read } : read;
+  const isRead = !(backups instanceof EtcdOpsError);
+  const bucket = facts.bucket instanceof Error ? undefined : facts.bucket;
+  const scope = { cluster, nowMs, sinceMs: changes?.sinceMs, bucket, signal };
+  const records = request.deletions ? await readRetentionRecords(store, cluster, { signal }) : undefined;
+  const findings = [
+    ...judgeStore({ ...facts, newestFullBytes: isRead ? backups.newestFull?.bytes : undefined }),
+    ...(isRead ? judgeBackups(backups, { nowMs, live, limits }) : [unknownBackups(backups)]),
+    ...(changes === undefined ? [] : judgeChanges(await lookBehind(store, scope))),
+    ...(inventory === undefined ? [] : judgeProtection(await readProtection(store, inventory, scope), nowMs)),
+    ...(records === undefined ? [] : judgeDeletions(alarmPins(records.pins, nowMs))),
+  ];
+  return { findings, backups };
+}

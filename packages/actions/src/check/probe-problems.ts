@@ -1,0 +1,38 @@
+import type { HealthProblem, ProblemId } from '../health/problems/problem.ts';
+import type { CheckFinding } from './check-finding.ts';
+import { REPORTED_AS } from './judge-backups.ts';
+
+const OUTAGES: readonly ProblemId[] = ['split', 'no-quorum', 'quorum-unknown', 'etcd-unreachable'];
+
+/** The problems that are the cause of a finding, beside those that `REPORTED_AS` names. */
+const CAUSES: Readonly<Record<string, readonly ProblemId[]>> = {
+  'etcd.endpoint': [...OUTAGES, 'member-down'],
+  'etcd.quorum': OUTAGES,
+  'etcd.lag': [...OUTAGES, 'member-down', 'member-behind'],
+  'etcd.members': [...OUTAGES, 'member-down', 'member-removed'],
+  'etcd.data': ['corrupt'],
+  'etcd.space': ['refuses-writes', 'almost-full'],
+  'etcd.alarms': ['refuses-writes', 'corrupt'],
+  'store.list': ['store-unreadable'],
+  'backup.full': ['first-backup', 'backup-fails', 'not-stored'],
+  'backup.deletion': ['deletion'],
+};
+
+/** Returns a problem for each warning and failure that none of the given problems explains, so that a new probe needs only its finding. */
+export function probeProblems(findings: readonly CheckFinding[], problems: readonly HealthProblem[]): HealthProblem[] {
+  return findings.flatMap((finding): HealthProblem[] => {
+    const { id: check, level, what, why, remedy } = finding;
+    const isExplained = problems.some(({ id }) => REPORTED_AS[id]?.[0] === check || CAUSES[check]?.includes(id));
+    if (remedy === undefined || isExplained || isOnlyHint(finding)) return [];
+    const message = {
+      en: `The check of "${what.en}" found: ${why.en.replace(/\.$/, '')}.`,
+      zh: `“${what.zh}”检查发现：${why.zh.replace(/。$/, '')}。`,
+    };
+    return [{ id: level === 'fail' ? 'check-fails' : 'check-warns', facts: { check, message, remedy } }];
+  });
+}
+
+/** `check` warns of backups that were never proven, but that is no problem: the first proof may be a day away. */
+export function isOnlyHint({ id, level }: CheckFinding): boolean {
+  return id === 'backup.proof' && level === 'warn';
+}

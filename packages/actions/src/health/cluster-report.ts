@@ -1,0 +1,110 @@
+import { failureSchema, type DeletionAlarm, type FleetLine, type LastDone, type StatusAnswer } from '@etcd-ops/bus';
+import { z } from 'zod';
+
+/** A report must stay small, because a page holds those of hundreds of clusters. */
+export const MESSAGE_LENGTH_MAX = 400;
+/** Further open alarms are only counted. */
+const ALARMS_MAX = 5;
+
+/**
+ * Returns the report of a cluster from an answer to `etcdops.status`.
+ * @param pins The ids of the pins in its repository, if that was read.
+ */
+export function reportFromStatus(
+  status: StatusAnswer['clusters'][number],
+  { pins, nowMs }: { pins: readonly string[] | undefined; nowMs: number },
+): FleetLine {
+  const { cluster, owner, position, last, mirrors, failures = [] } = status;
+  // A restorer of an older version reports only the position, and no schedules.
+  const durable = status.durable ?? (position && { ...position, at: position.updatedAt });
+  const { schedules = { timezone: 'UTC', full: '@daily', deltaPeriodMs: 1, gcPeriodMs: 1 } } = status;
+  const open = alarmsNotUndone(status.deletions?.alarms ?? [], position?.timeline, nowMs);
+  const deletions = summarizeAlarms(open.filter(({ pin }) => pin === undefined || pins?.includes(pin) !== false));
+  const proven = lastProof(last['verify']);
+  return {
+    cluster,
+    ...(owner === undefined ? {} : { watcher: owner.watcher }),
+    ...(owner?.capture === undefined ? {} : { capture: owner.capture }),
+    ...(durable === undefined ? {} : { durable }),
+    last: Object.fromEntries(Object.entries(last).map(([kind, done]) => [kind, summarizeTask(done)])),
+    ...(proven === undefined ? {} : { proven }),
+    ...(mirrors === undefined ? {} : { mirrors }),
+    ...(deletions === undefined ? {} : { deletions }),
+    schedules,
+    failures,
+  };
+}
+
+/** An alarm ends when its keys are back or its pin has expired. A restore begins another timeline, which ends the alarms of the one before. */
+export function alarmsNotUndone(
+  alarms: readonly DeletionAlarm[],
+  presentTimeline: number | undefined,
+  nowMs: number,
+): DeletionAlarm[] {
+  return alarms.filter(
+    ({ backAt, timeline, pinnedUntil }) =>
+      backAt === undefined &&
+      timeline === (presentTimeline ?? timeline) &&
+      (pinnedUntil === undefined || Date.parse(pinnedUntil) > nowMs),
+  );
+}
+
+/** Takes the open alarms, newest first. */
+export function summarizeAlarms(open: readonly DeletionAlarm[]): FleetLine['deletions'] {
+  if (open[0] === undefined) return undefined;
+  const { id, at, what, name, keys, keysBefore, timeline, revision, isSum = false } = open[0];
+  const counts = { keys, ...(keysBefore === undefined ? {} : { keysBefore }) };
+  return {
+    open: open.length,
+    newest: { ...(isSum ? {} : { id }), at, what, name, ...counts, timeline, revision },
+    alarms: open.slice(0, ALARMS_MAX),
+  };
+}
+
+/** Returns a finished task without most of its summary. */
+export function summarizeTask({ finishedAt, ok, tick, summary }: LastDone): FleetLine['last'][string] {
+  const { bytes, revision, plainBytes } = summary;
+  const lostKeys = lostKeysSchema.safeParse(summary['lostKeys']);
+  const failure = failureSchema.safeParse(summary['failure']);
+  return {
+    at: finishedAt,
+    ok,
+    ...(ok || tick === undefined ? {} : { tick }),
+    ...(typeof bytes === 'number' ? { bytes } : {}),
+    ...(typeof revision === 'number' ? { revision } : {}),
+    ...(typeof plainBytes === 'number' ? { plainBytes } : {}),
+    ...(lostKeys.success ? { lostKeys: lostKeys.data } : {}),
+    ...(!ok && failure.success
+      ? { failure: { ...failure.data, message: failure.data.message.slice(0, MESSAGE_LENGTH_MAX) } }
+      : {}),
+  };
+}
+
+const lostKeysSchema = z.object({ before: z.number(), now: z.number() });
+
+interface ProofSummary {
+  to?: number;
+  provenTo?: number;
+  verdict?: string;
+  problem?: string;
+  restoreMs?: number;
+  outcome?: { recovery?: { recoveryMs: number } };
+}
+
+/** Returns the failed proof of a verification, or else its newest one. A verification that only read the backups has none. */
+export function lastProof(done: LastDone | undefined): FleetLine['proven'] {
+  const proofs = (done?.summary['proofs'] ?? []) as ProofSummary[];
+  const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
+  if (done === undefined || worst === undefined) return undefined;
+  const { verdict = 'open', problem } = worst;
+  // The newest chain often has nothing to be compared with yet.
+  const { provenTo } = verdict === 'open' ? (proofs.findLast((proof) => proof.provenTo !== undefined) ?? worst) : worst;
+  const recoveryMs = verdict === 'failed' ? undefined : (worst.outcome?.recovery?.recoveryMs ?? worst.restoreMs);
+  return {
+    at: done.finishedAt,
+    verdict,
+    ...(provenTo === undefined ? {} : { revision: provenTo }),
+    ...(problem === undefined ? {} : { problem: problem.slice(0, MESSAGE_LENGTH_MAX) }),
+    ...(recoveryMs === undefined ? {} : { recoveryMs }),
+  };
+}

@@ -1,0 +1,55 @@
+import type { FleetLine, StandingFailure } from '@etcd-ops/bus';
+import { CLUSTER_STATES, type ClusterState } from './problems/problem-kind.ts';
+import { kindOf, type HealthProblem } from './problems/problem.ts';
+
+/** The one state that the HTTP API and the operator give a cluster, with the facts of the problem that causes it. */
+export interface StateOfCluster {
+  state: ClusterState;
+  since?: string | undefined;
+  /** Members that work, keys that are left or bytes that are used, and the whole. */
+  counts?: [number, number] | undefined;
+  failure?: StandingFailure | undefined;
+}
+
+export function clusterState(problems: readonly HealthProblem[], report: FleetLine): StateOfCluster {
+  for (const state of CLUSTER_STATES) {
+    const cause = problems.find(({ id }) => kindOf(id).state === state);
+    if (cause === undefined) continue;
+    const { id } = cause;
+    // Older watchers do not report since when a quorum is lost.
+    const seenAt = id === 'no-quorum' || id === 'quorum-unknown' ? report.capture?.etcd?.at : undefined;
+    const failure = report.failures.find(({ of }) => of === failedTask(cause));
+    return { state, since: cause.since ?? seenAt, counts: countsOf(cause), failure };
+  }
+  return { state: 'fine' };
+}
+
+function failedTask(problem: HealthProblem): string | undefined {
+  switch (problem.id) {
+    case 'etcd-unreachable':
+      return 'capture';
+    case 'not-captured':
+    case 'not-stored':
+    case 'backup-fails':
+    case 'task-fails':
+      return problem.facts.failure?.of;
+    default:
+      return undefined;
+  }
+}
+
+function countsOf({ id, facts }: HealthProblem): StateOfCluster['counts'] {
+  switch (id) {
+    case 'no-quorum':
+    case 'quorum-unknown':
+      return [facts.answering, facts.voters];
+    case 'member-down':
+      return [facts.voters - facts.members.length, facts.voters];
+    case 'keys-lost':
+      return [facts.keys, facts.keysBefore];
+    case 'almost-full':
+      return [facts.bytes, facts.quotaBytes];
+    default:
+      return undefined;
+  }
+}

@@ -1,0 +1,50 @@
+import type { EtcdFacts } from '@etcd-ops/bus';
+import type { Assessment } from './assessment.ts';
+import { lowestQuota } from './health-result.ts';
+import { memberName } from './member-facts.ts';
+
+/**
+ * Returns an assessment in the form that a watcher reports. A member that was not asked is left out, because earlier gateways show every
+ * member without a version as down.
+ */
+export function describeEtcd(cluster: Assessment): EtcdFacts {
+  const { facts, members, alarms, quorum, equal, room } = cluster;
+  const { removed = [] } = facts;
+  const asked = members.filter(({ endpoint, state }) => endpoint !== undefined || state === 'lost');
+  return {
+    at: new Date(facts.atMs).toISOString(),
+    members: asked.map(
+      ({
+        word,
+        peerUrls: [peerUrl],
+        clientUrls: [clientUrl],
+        isLearner,
+        status,
+        lag = 0,
+        latencyMs,
+        state,
+        sound,
+      }) => ({
+        name: word,
+        state,
+        ...(peerUrl === undefined ? {} : { peerUrl }),
+        ...(clientUrl === undefined ? {} : { clientUrl }),
+        ...(isLearner ? { learner: true } : {}),
+        ...(sound.value === 'no' ? { differs: true } : {}),
+        ...(status?.isLeader === true ? { leader: true } : {}),
+        ...(latencyMs === undefined ? {} : { latencyMs }),
+        ...(status && {
+          version: status.version,
+          databaseBytes: status.dbBytes,
+          inUseBytes: status.dbInUseBytes,
+          raftLag: lag,
+        }),
+      }),
+    ),
+    alarms,
+    ...lowestQuota(cluster),
+    ...(facts.sides && { sides: facts.sides.map((side) => side.members.map(memberName)) }),
+    ...(removed.length === 0 ? {} : { removed: removed.map(memberName) }),
+    verdict: { quorum: quorum.value, equal: equal.value, room: room.value, voters: cluster.votes.voters },
+  };
+}

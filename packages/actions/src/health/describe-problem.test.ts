@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { describeProblem } from './describe-problem.ts';
+import { sampleProblems } from './testing/sample-problems.ts';
+
+const ROOT = new URL('../../../../', import.meta.url);
+
+function anchorsOf(page: string): string[] {
+  const headings = readFileSync(new URL(page, ROOT), 'utf8').match(/^#+ .*$/gm) ?? [];
+  return headings.map(
+    (heading) =>
+      /<a id="([^"]+)">/.exec(heading)?.[1] ??
+      heading
+        .replaceAll(/^#+ |[^\w -]/g, '')
+        .replaceAll(' ', '-')
+        .toLowerCase(),
+  );
+}
+
+test.for(sampleProblems())('$id has one sentence, advice, and a section of the manual in each language', (problem) => {
+  const en = describeProblem(problem, { language: 'en', cluster: 'prod' });
+  const zh = describeProblem(problem, { language: 'zh', cluster: 'prod' });
+  expect(en.message.split(/(?<=\.) /)).toEqual([expect.stringMatching(/\.$/)]);
+  expect(zh.message).toMatch(/^[^。]*\p{Script=Han}[^。]*。$/u);
+  expect([en.advice.at(-1), zh.advice.at(-1)]).toEqual([':', '：']);
+  expect(JSON.stringify([en, zh])).not.toMatch(/undefined|NaN/);
+  for (const { manual } of [en, zh]) {
+    const [page = '', anchor] = manual.split('#');
+    expect(anchorsOf(page)).toContain(anchor);
+  }
+});
+
+test('the command of an alarm names the cluster once, and gets the flags that lead there', () => {
+  const command = ['etcd-ops', 'undelete', '--namespace', 'shop', '--cluster-name', 'prod'];
+  const options = { language: 'en', cluster: 'prod', flags: () => ['--nats', 'nats://a'] } as const;
+  expect(describeProblem({ id: 'deletion', facts: { command } }, options).command).toEqual([
+    ...command,
+    '--nats',
+    'nats://a',
+  ]);
+});

@@ -1,0 +1,50 @@
+import { shellLine, type Language } from '@etcd-ops/texts';
+import { z } from 'zod';
+import { SEVERITIES } from './problems/problem-kind.ts';
+import { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
+
+export const describedProblemSchema = z.object({
+  id: z.string().describe(PROBLEM_IDS.join(', ')),
+  severity: z.enum(SEVERITIES).describe('critical or warning'),
+  since: z.string().exactOptional().describe('when it began or was first seen; absent: unknown'),
+  message: z.string().describe('one sentence'),
+  advice: z.string().describe('what to do; it leads to the command'),
+  command: z.array(z.string()).describe('the words of a whole command line'),
+  manual: z.string().describe('the section of the manual'),
+});
+export type DescribedProblem = z.infer<typeof describedProblemSchema>;
+
+export interface DescribeOptions {
+  language: Language;
+  /** The name of the cluster. It is absent for a problem of a whole fleet. */
+  cluster?: string | undefined;
+  /** Returns the flags with which a command reaches the cluster, given the words of that command. */
+  flags?: ((command: readonly string[]) => readonly string[]) | undefined;
+}
+
+const PAGE_SUFFIXES: Readonly<Record<Language, string>> = { en: '.md', zh: '.zh.md' };
+
+/** Puts a problem into words. Every command, page, condition and notification shows these words. */
+export function describeProblem({ id, since, facts }: HealthProblem, options: DescribeOptions): DescribedProblem {
+  const { language, cluster } = options;
+  const { severity, page, describe } = kindOf(id);
+  const { message, advice, command } = describe(facts);
+  const name = cluster === undefined ? [] : ['--cluster-name', cluster];
+  return {
+    id,
+    severity,
+    ...(since === undefined ? {} : { since }),
+    message: message[language],
+    advice: advice[language],
+    command: ['etcd-ops', ...command, ...name, ...(options.flags?.(command) ?? [])],
+    manual: `docs/operations/${page.replace('.md', PAGE_SUFFIXES[language])}`,
+  };
+}
+
+const SENTENCE_GAPS: Readonly<Record<Language, string>> = { en: ' ', zh: '' };
+
+/** Returns a problem as running text, for a place that has no layout: the sentence, the advice and the command. */
+export function problemInOneLine(problem: HealthProblem, options: DescribeOptions): string {
+  const { message, advice, command } = describeProblem(problem, options);
+  return [message, advice, shellLine(command)].join(SENTENCE_GAPS[options.language]);
+}

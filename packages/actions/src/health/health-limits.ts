@@ -1,0 +1,22 @@
+const MINUTE_MS = 60_000;
+const DAY_MS = 24 * 60 * MINUTE_MS;
+
+/** The watcher renews its facts every few seconds; in a large fleet, every half minute. */
+export const WATCHER_SILENT_MS = 2 * MINUTE_MS;
+/** The watcher asks the members every one to two minutes, and reports within half a minute. */
+export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
+/** Changes may wait this long for a slow store, beyond three periods of deltas. */
+export const UNSTORED_MS = 5 * MINUTE_MS;
+/** A full may begin up to an hour after its tick, and take as long. */
+export const FULL_LATE_MS = 120 * MINUTE_MS;
+/** By default, backups are proven once a day. */
+export const UNPROVEN_MS = 3 * DAY_MS;
+/** The services keep the alarm of a deletion this long. Its pin lasts longer. */
+export const DELETION_ALARM_MS = DAY_MS;
+
+/** The limits that a user may give. Without one, the schedule of the cluster decides what is late. */
+export interface AgeLimits {
+  maxAgeMs?: number | undefined;
+  maxDeltaAgeMs?: number | undefined;
+  maxProofAgeMs?: number | undefined;
+}

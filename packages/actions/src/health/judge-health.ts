@@ -1,0 +1,124 @@
+import { failureOf, type FleetLine } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { SERVICES } from '@etcd-ops/texts/parse';
+import type { Assessment } from './assessment.ts';
+import type { BackupFacts } from './backup-facts.ts';
+import { describeEtcd } from './describe-etcd.ts';
+import type { AgeLimits } from './health-limits.ts';
+import { judgeMembers } from './judge-members.ts';
+import { currentEtcd, judgeReport } from './judge-report.ts';
+import { judgeProofs, judgeRepository, type LiveHead } from './judge-repository.ts';
+import { accessFailureOf } from './need-facts.ts';
+import { mostUrgentFirst, type HealthProblem, type ProblemId } from './problems/problem.ts';
+
+/** What is known of one cluster. Each caller gives the sources that it reaches, and an absent source causes no problem. */
+export interface HealthFacts {
+  /** What the services report. */
+  report?: FleetLine | undefined;
+  /** What the members have answered just now. It takes the place of what the watcher saw last. */
+  members?: Assessment | undefined;
+  /** What the repository holds, or why it cannot be read. */
+  backups?: BackupFacts | EtcdOpsError | undefined;
+}
+
+export interface JudgeOptions {
+  nowMs: number;
+  limits?: AgeLimits | undefined;
+}
+
+/** The failures with which an etcd does not answer at all. */
+const SILENCE_CODES = ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT'];
+/** The failures that an etcd without a quorum causes in the capture and in tasks. */
+const OUTAGE_CODES = [...SILENCE_CODES, 'ETCD_NO_LEADER', 'ETCD_NO_LOGIN'];
+
+/** Returns the problems of a cluster, its backups and its deletion alarms, the most urgent first. It is the only judgement of health. */
+export function judgeHealth(facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
+  const { report } = facts;
+  const reported = report === undefined ? [] : judgeReport(report, options.nowMs);
+  const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]);
+  return mostUrgentFirst(withBackups(running, facts, options));
+}
+
+/** Returns the problems of a daemon or fleet as a whole. `services` is undefined when none has answered. */
+export function judgeServices(services: Readonly<Record<string, boolean>> | undefined): HealthProblem[] {
+  if (services === undefined) return [{ id: 'no-daemon', facts: {} }];
+  const problems = Object.keys(services)
+    .filter((service) => !services[service])
+    .map((service): HealthProblem => ({ id: 'service-missing', facts: { service } }));
+  const unknown = SERVICES.filter((service) => services[service] === undefined);
+  return unknown.length === 0 ? problems : [...problems, { id: 'services-unknown', facts: { services: unknown } }];
+}
+
+/** Returns the newest revision and the id of a cluster that has served a consistent read. */
+export function liveHead({ facts }: Assessment): LiveHead | undefined {
+  const heads = [...facts.endpoints, ...facts.members].flatMap(({ readRevision }) => readRevision ?? []);
+  if (heads.length === 0 || facts.failure !== undefined) return undefined;
+  return { headRevision: Math.max(...heads), clusterId: facts.clusterId.toString(16) };
+}
+
+function judgeEtcd({ report, members }: HealthFacts, reported: HealthProblem[], nowMs: number): HealthProblem[] {
+  const watched = currentEtcd(report?.capture, nowMs);
+  // A refused certificate or login says nothing about the cluster.
+  const asked = members !== undefined && accessFailureOf(members) === undefined ? members : undefined;
+  const endpoints = asked?.facts.endpoints ?? [];
+  if (endpoints.some(({ status }) => status !== undefined)) {
+    const { problemsSince = {} } = report?.capture?.etcd ?? {};
+    return judgeMembers({ ...describeEtcd(asked!), problemsSince });
+  }
+  const problems = watched === undefined ? [] : judgeMembers(watched);
+  const lostCapture = reported.find((one) => one.id === 'not-captured' && SILENCE_CODES.includes(failureCode(one)));
+  const isSilent =
+    endpoints.length > 0 && endpoints.every(({ failure }) => SILENCE_CODES.includes(failure?.code ?? ''));
+  const isExplained = problems.some(({ id }) => id === 'no-quorum' || id === 'quorum-unknown');
+  if (isExplained || (!isSilent && (lostCapture === undefined || watched !== undefined))) return problems;
+  return [{ id: 'etcd-unreachable', since: lostCapture?.since, facts: {} }];
+}
+
+/** Leaves out what only follows from another problem: while etcd is out, the capture fails, and then nothing new is stored. */
+function withoutConsequences(problems: readonly HealthProblem[]): HealthProblem[] {
+  const has = (...ids: ProblemId[]): boolean => problems.some(({ id }) => ids.includes(id));
+  const isOut = has('no-quorum', 'etcd-unreachable');
+  const isUncaptured = isOut || has('not-captured', 'no-answer');
+  return problems.filter((problem) => {
+    const code = failureCode(problem);
+    return !(isOut && OUTAGE_CODES.includes(code)) && !(isUncaptured && problem.id === 'not-stored' && code === '');
+  });
+}
+
+/** Adds the problems of the stored backups. The repository shows them best; without it, the results of the last tasks show some. */
+function withBackups(running: HealthProblem[], facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
+  const { report, members, backups } = facts;
+  if (backups === undefined || backups instanceof EtcdOpsError) {
+    const problems = [...running, ...(report === undefined ? [] : judgeLastResults(report, options.nowMs))];
+    if (backups !== undefined) problems.push({ id: 'store-unreadable', facts: { failure: failureOf(backups) } });
+    return problems;
+  }
+  const stored = judgeRepository(backups, { ...options, live: members && liveHead(members) });
+  if (report === undefined) return [...running, ...stored];
+  // A daemon with a new state directory knows nothing of the backups that it continues, so the repository decides this.
+  const others = running.filter(({ id }) => id !== 'first-backup');
+  if (backups.newestFull === undefined && report.last['full']?.ok !== true) {
+    const isFailing = others.some(({ id }) => id === 'backup-fails' || id === 'not-stored');
+    return isFailing ? others : [...others, { id: 'first-backup', facts: {} }];
+  }
+  // The services know which alarms are open, whereas a pin stays when the keys are back.
+  const news = stored.filter((one) => one.id !== 'deletion' && !others.some((other) => isSame(one, other)));
+  return [...others, ...news];
+}
+
+function failureCode({ facts }: HealthProblem): string {
+  return ('failure' in facts ? facts.failure?.code : undefined) ?? '';
+}
+
+function isSame(one: HealthProblem, other: HealthProblem): boolean {
+  if (one.id === 'task-fails' && other.id === 'task-fails') return one.facts.failure.of === other.facts.failure.of;
+  return one.id === other.id;
+}
+
+function judgeLastResults({ last, proven }: FleetLine, nowMs: number): HealthProblem[] {
+  const { at, lostKeys } = last['full'] ?? {};
+  const failedProof = proven?.verdict === 'failed' ? { at: proven.at, problem: proven.problem } : undefined;
+  const problems = judgeProofs({ proven: proven && { timeMs: Date.parse(proven.at) }, failedProof }, { nowMs });
+  if (lostKeys === undefined) return problems;
+  return [...problems, { id: 'keys-lost', since: at, facts: { keys: lostKeys.now, keysBefore: lostKeys.before } }];
+}

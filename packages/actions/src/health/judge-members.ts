@@ -1,0 +1,72 @@
+import type { EtcdFacts } from '@etcd-ops/bus';
+import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
+import type { HealthProblem } from './problems/problem.ts';
+
+type Member = EtcdFacts['members'][number];
+
+/** Returns the problems of the running cluster, from what a watcher or a command has seen of its members. */
+export function judgeMembers(etcd: EtcdFacts): HealthProblem[] {
+  const { sides, removed } = etcd;
+  // The other facts of a split cluster are a mixture of its sides.
+  const problems: HealthProblem[] =
+    sides === undefined
+      ? [...judgeVotes(etcd), ...judgeData(etcd), ...judgeSpace(etcd)]
+      : [{ id: 'split', facts: { sides } }];
+  if (removed !== undefined) problems.push({ id: 'member-removed', facts: { members: removed } });
+  return problems.map((problem) => ({ ...problem, since: etcd.problemsSince?.[problem.id] }));
+}
+
+/** Adds when each problem of the members was first seen, given the facts of the reading before. */
+export function withProblemTimes(etcd: EtcdFacts, before: EtcdFacts | undefined): EtcdFacts {
+  const times = judgeMembers(etcd).map(({ id }) => [id, before?.problemsSince?.[id] ?? etcd.at] as const);
+  return times.length === 0 ? etcd : { ...etcd, problemsSince: Object.fromEntries(times) };
+}
+
+function names(members: readonly Member[]): string[] {
+  return members.map(({ name }) => name);
+}
+
+function judgeVotes({ members, verdict }: EtcdFacts): HealthProblem[] {
+  const voting = members.filter(({ learner }) => learner !== true);
+  const silent = voting.filter(({ version }) => version === undefined);
+  const counts = { voters: verdict?.voters ?? voting.length, answering: voting.length - silent.length };
+  // Watchers up to 0.2 send no verdict and no states.
+  const quorum = verdict?.quorum ?? (counts.answering > counts.voters / 2 ? 'yes' : 'no');
+  if (quorum !== 'yes') {
+    return [{ id: quorum === 'no' ? 'no-quorum' : 'quorum-unknown', facts: { ...counts, members: names(silent) } }];
+  }
+  // A member that cannot be reached from here is not down.
+  const down = voting.filter(({ version, state }) =>
+    state === undefined ? version === undefined : ['lost', 'cut-off', 'unstarted'].includes(state),
+  );
+  const cutOff = names(down.filter(({ state }) => state === 'cut-off'));
+  const behind = names(voting.filter(({ state }) => state === 'behind'));
+  const problems: HealthProblem[] = [];
+  if (down.length > 0) problems.push({ id: 'member-down', facts: { ...counts, members: names(down), cutOff } });
+  if (behind.length > 0) problems.push({ id: 'member-behind', facts: { members: behind } });
+  return problems;
+}
+
+function judgeData({ members, alarms, verdict }: EtcdFacts): HealthProblem[] {
+  if (verdict?.equal !== 'no' && !alarms.some(({ kind }) => kind === 'CORRUPT')) return [];
+  return [{ id: 'corrupt', facts: { members: names(members.filter(({ differs }) => differs === true)) } }];
+}
+
+function judgeSpace(etcd: EtcdFacts): HealthProblem[] {
+  if (etcd.alarms.some(({ kind }) => kind !== 'CORRUPT')) return [{ id: 'refuses-writes', facts: {} }];
+  if (!isAlmostFull(etcd)) return [];
+  return [{ id: 'almost-full', facts: { bytes: databaseBytes(etcd)!, quotaBytes: etcd.quotaBytes! } }];
+}
+
+export function isAlmostFull(etcd: EtcdFacts | undefined): boolean {
+  const bytes = databaseBytes(etcd);
+  const { quotaBytes, verdict } = etcd ?? {};
+  if (bytes === undefined || quotaBytes === undefined) return false;
+  return verdict === undefined ? bytes >= QUOTA_SHARE_HIGH * quotaBytes : verdict.room === 'no';
+}
+
+/** Returns the size of the largest member's database. */
+export function databaseBytes(etcd: EtcdFacts | undefined): number | undefined {
+  const sizes = (etcd?.members ?? []).flatMap(({ databaseBytes: bytes }) => bytes ?? []);
+  return sizes.length === 0 ? undefined : Math.max(...sizes);
+}

@@ -1,0 +1,114 @@
+import type { EtcdFacts, FleetLine, StandingFailure } from '@etcd-ops/bus';
+import { parseSchedule } from '@etcd-ops/service-kit/schedules';
+import { FULL_LATE_MS, MEMBERS_SILENT_MS, UNSTORED_MS, WATCHER_SILENT_MS } from './health-limits.ts';
+import type { HealthProblem } from './problems/problem.ts';
+
+const BACKUP_KINDS = ['full', 'delta'];
+
+/** Returns the problems of the capture and the tasks of a cluster, from what its services report. */
+export function judgeReport(report: FleetLine, nowMs: number): HealthProblem[] {
+  return [
+    ...judgeCapture(report, nowMs),
+    ...judgeStoring(report, nowMs),
+    ...judgeOtherTasks(report),
+    ...judgeDeletions(report),
+    ...judgeMirrors(report),
+  ];
+}
+
+/** Returns what the watcher knows of the members, unless it is too old, or the capture has lost etcd since. */
+export function currentEtcd(capture: FleetLine['capture'], nowMs: number): EtcdFacts | undefined {
+  const { etcd, watching, failure } = capture ?? {};
+  if (etcd === undefined || nowMs - Date.parse(etcd.at) >= MEMBERS_SILENT_MS) return undefined;
+  // While members are in trouble, they are asked every 10 to 20 s: those facts are newer than the failure, or soon will be.
+  const wasWell = etcd.members.every(({ version }) => version !== undefined) && etcd.verdict?.quorum !== 'no';
+  const isLost =
+    watching === false && failure?.code === 'ETCD_UNREACHABLE' && Date.parse(failure.at) > Date.parse(etcd.at);
+  return wasWell && isLost ? undefined : etcd;
+}
+
+/**
+ * Returns the time before which every change is stored. While all captured revisions are stored, that is when etcd was last asked, also if
+ * the last change was long ago.
+ */
+export function restorableMs({ capture, durable, last }: FleetLine): number | undefined {
+  if (durable === undefined) {
+    const { ok = false, at, tick } = last['full'] ?? {};
+    // After a full that failed for good, only the tick of the last good one is known: it has every change before its tick.
+    const storedAt = ok ? at : tick;
+    return storedAt === undefined ? undefined : Date.parse(storedAt);
+  }
+  const times = [durable.at];
+  if (capture?.revision !== undefined && capture.timeline === durable.timeline) {
+    const seenAt = capture.watching ? capture.at : capture.etcd?.at;
+    if (seenAt !== undefined && durable.revision >= (capture.headRevision ?? capture.revision)) times.push(seenAt);
+    if (capture.idle !== undefined && durable.revision >= capture.idle.revision) times.push(capture.idle.until);
+  }
+  return Math.max(...times.map((time) => Date.parse(time)));
+}
+
+function judgeCapture(report: FleetLine, nowMs: number): HealthProblem[] {
+  const { capture, schedules, watcher, failures } = report;
+  // Without deltas, no watcher captures.
+  if (schedules.deltaPeriodMs === 0) return [];
+  if (capture === undefined) return watcher === undefined ? [{ id: 'not-captured', facts: {} }] : [];
+  if (nowMs - Date.parse(capture.at) > WATCHER_SILENT_MS) return [{ id: 'no-answer', since: capture.at, facts: {} }];
+  const failure = failures.find(({ of }) => of === 'capture');
+  // A capture that only begins, or waits for its first full, has no failure.
+  if (capture.watching || failure === undefined) return [];
+  return [{ id: 'not-captured', since: capture.failingSince ?? failure.at, facts: { failure } }];
+}
+
+function judgeStoring(report: FleetLine, nowMs: number): HealthProblem[] {
+  const { last, schedules, failures } = report;
+  const failure = failures.find(({ of }) => BACKUP_KINDS.includes(of));
+  const storedMs = restorableMs(report);
+  if (storedMs === undefined && failure === undefined) return [{ id: 'first-backup', facts: {} }];
+  const facts = failure === undefined ? {} : { failure };
+  if (schedules.deltaPeriodMs === 0) {
+    if (missesFull(report, nowMs)) return [{ id: 'not-stored', since: last['full']!.at, facts }];
+  } else if (storedMs !== undefined && nowMs - storedMs > UNSTORED_MS + 3 * schedules.deltaPeriodMs) {
+    return [{ id: 'not-stored', since: new Date(storedMs).toISOString(), facts }];
+  }
+  return failure === undefined ? [] : [failedTaskProblem(failure)];
+}
+
+export function failedTaskProblem(failure: StandingFailure): HealthProblem {
+  return {
+    id: BACKUP_KINDS.includes(failure.of) ? 'backup-fails' : 'task-fails',
+    since: failure.at,
+    facts: { failure },
+  };
+}
+
+/** Every tick gives a full, also when nothing has changed. A full that failed for good is reported as a failure instead. */
+function missesFull({ last, schedules: { full: schedule, timezone } }: FleetLine, nowMs: number): boolean {
+  const full = last['full'];
+  if (full?.ok !== true) return false;
+  const due = parseSchedule(schedule, timezone).next(Date.parse(full.at));
+  return due !== undefined && nowMs - due > FULL_LATE_MS;
+}
+
+/** A failed restore is no problem, because it has changed nothing in the cluster or its backups. The list of tasks shows it. */
+function judgeOtherTasks({ failures }: FleetLine): HealthProblem[] {
+  const isOther = ({ of }: StandingFailure): boolean => !['capture', 'restore', ...BACKUP_KINDS].includes(of);
+  return failures
+    .filter((failure, index) => isOther(failure) && failures.findIndex(({ of }) => of === failure.of) === index)
+    .map(failedTaskProblem);
+}
+
+function judgeDeletions({ deletions }: FleetLine): HealthProblem[] {
+  if (deletions === undefined) return [];
+  const { open, newest, alarms = [newest] } = deletions;
+  const problems = alarms.map((alarm): HealthProblem => ({ id: 'deletion', since: alarm.at, facts: alarm }));
+  const count = open - alarms.length;
+  return count === 0 ? problems : [...problems, { id: 'more-deletions', facts: { count } }];
+}
+
+function judgeMirrors({ mirrors = [] }: FleetLine): HealthProblem[] {
+  return mirrors.flatMap(({ name, compared }): HealthProblem[] =>
+    compared === undefined || compared.differences === 0
+      ? []
+      : [{ id: 'mirror-differs', since: compared.at, facts: { mirror: name, keys: compared.differences } }],
+  );
+}

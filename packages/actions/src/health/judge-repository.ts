@@ -1,0 +1,119 @@
+import type { LostState } from '@etcd-ops/core';
+import { formatNumberOf, isInFuture } from '@etcd-ops/texts';
+import type { BackupFacts } from './backup-facts.ts';
+import { DELETION_ALARM_MS, UNPROVEN_MS, type AgeLimits } from './health-limits.ts';
+import type { HealthProblem } from './problems/problem.ts';
+
+/** The cluster at the endpoints, if it was asked and has answered. */
+export interface LiveHead {
+  headRevision: number;
+  clusterId: string;
+}
+
+export interface RepositoryContext {
+  nowMs: number;
+  live?: LiveHead | undefined;
+  limits?: AgeLimits | undefined;
+}
+
+/** Returns the problems of what the store holds. */
+export function judgeRepository(backups: BackupFacts, context: RepositoryContext): HealthProblem[] {
+  const { newestFull, opens, future, refusedDeletions } = backups;
+  const { live } = context;
+  if (newestFull === undefined) return [{ id: 'no-backup', facts: {} }];
+  const problems = [
+    ...judgeAges(backups, context),
+    ...judgeChains(backups),
+    ...backups.lost.map(lossProblem),
+    ...judgeProofs(backups, context),
+    ...judgeAlarmPins(backups, context.nowMs),
+  ];
+  if (live !== undefined && live.clusterId !== newestFull.clusterId) {
+    problems.push({ id: 'other-cluster', facts: { stored: newestFull.clusterId, live: live.clusterId } });
+  }
+  if (opens?.encrypted === true && opens.hasIdentity && !opens.opens) {
+    problems.push({ id: 'key-wrong', facts: { reason: opens.reason } });
+  }
+  if (future.length > 0) problems.push({ id: 'future-dates', facts: { count: future.length, key: future[0]!.key } });
+  if (refusedDeletions > 0) {
+    const message = `The store refused to delete ${formatNumberOf(refusedDeletions, 'expired object')}`;
+    const remedy = 'Give the daemon the right to delete, or wait until a lock ends; `etcd-ops gc plan` names them.';
+    problems.push({ id: 'task-fails', facts: { failure: { of: 'gc', code: 'STORE_DENIED', message, remedy } } });
+  }
+  return problems;
+}
+
+/** Returns undefined when the time is unknown, or cannot be true. */
+export function credibleAgeMs(timeMs: number, nowMs: number): number | undefined {
+  return timeMs === 0 || isInFuture(timeMs, nowMs) ? undefined : Math.max(0, nowMs - timeMs);
+}
+
+/** Returns the `since` of a problem if a time is older than its limit. An unknown age is beyond every limit. */
+function beyond(timeMs: number, limitMs: number, nowMs: number): { since?: string } | undefined {
+  const ageMs = credibleAgeMs(timeMs, nowMs);
+  if (ageMs === undefined) return {};
+  return ageMs > limitMs ? { since: new Date(timeMs).toISOString() } : undefined;
+}
+
+/** The store does not show when a missing change was made, so without the services only a given limit makes backups late. */
+function judgeAges({ newestFull, end }: BackupFacts, { nowMs, live, limits = {} }: RepositoryContext): HealthProblem[] {
+  const { maxAgeMs, maxDeltaAgeMs } = limits;
+  const problems: HealthProblem[] = [];
+  if (maxAgeMs !== undefined) {
+    const old = beyond(newestFull!.timeMs, maxAgeMs, nowMs);
+    if (old !== undefined) problems.push({ id: 'full-old', ...old, facts: { limitMs: maxAgeMs } });
+  }
+  // An idle cluster makes no deltas, so their age has no limit while etcd shows that nothing is missing.
+  if (maxDeltaAgeMs !== undefined && end !== undefined && (live === undefined || live.headRevision > end.revision)) {
+    const old = beyond(end.timeMs, maxDeltaAgeMs, nowMs);
+    if (old !== undefined) problems.push({ id: 'not-stored', ...old, facts: { limitMs: maxDeltaAgeMs } });
+  }
+  return problems;
+}
+
+function judgeChains({ damaged, later, end, gaps }: BackupFacts): HealthProblem[] {
+  const [first] = damaged;
+  if (first !== undefined) {
+    return [{ id: 'damaged', facts: { count: damaged.length, key: first.key, reason: first.reason } }];
+  }
+  if (later !== undefined) return [{ id: 'newest-not-restorable', facts: { revision: end?.revision ?? 0, later } }];
+  const newest = gaps.at(-1);
+  if (newest === undefined) return [];
+  return [
+    { id: 'gap', since: newest.since, facts: { count: gaps.length, after: newest.after, before: newest.before } },
+  ];
+}
+
+function lossProblem({ what, before, now, pin }: LostState): HealthProblem {
+  const state = { before, isSameTimeline: now.timeline === before.timeline, ...(pin === undefined ? {} : { pin }) };
+  const since = before.time;
+  return what === 'keys'
+    ? { id: 'keys-lost', since, facts: { keys: now.keys ?? 0, keysBefore: before.keys ?? 0, ...state } }
+    : {
+        id: 'cluster-replaced',
+        since,
+        facts: { clusterId: now.clusterId, clusterIdBefore: before.clusterId, ...state },
+      };
+}
+
+/** Backups that were never proven are no problem by default, because the first proof may be a day away, or proofs may be off. */
+export function judgeProofs(
+  { proven, failedProof }: Pick<BackupFacts, 'failedProof'> & { proven?: { timeMs: number } | undefined },
+  { nowMs, limits }: RepositoryContext,
+): HealthProblem[] {
+  if (failedProof !== undefined) {
+    const { at, problem } = failedProof;
+    const reason = problem === undefined ? undefined : { en: problem, zh: problem };
+    return [{ id: 'proof-failed', since: at, facts: { reason } }];
+  }
+  if (proven === undefined && limits?.maxProofAgeMs === undefined) return [];
+  const limitMs = limits?.maxProofAgeMs ?? UNPROVEN_MS;
+  const old = beyond(proven?.timeMs ?? 0, limitMs, nowMs);
+  return old === undefined ? [] : [{ id: 'not-proven', ...old, facts: { limitMs } }];
+}
+
+function judgeAlarmPins({ alarmPins }: BackupFacts, nowMs: number): HealthProblem[] {
+  return alarmPins
+    .filter(({ at }) => nowMs - Date.parse(at) < DELETION_ALARM_MS)
+    .map((facts) => ({ id: 'deletion', since: facts.at, facts }));
+}

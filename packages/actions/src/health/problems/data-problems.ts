@@ -1,0 +1,121 @@
+import type { DeletionAlarm } from '@etcd-ops/bus';
+import type { LostState } from '@etcd-ops/core';
+import { deletionInWords, formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
+import { problemKind, type ProblemTexts } from './problem-kind.ts';
+
+/** The repository alone knows only the id and the pin of an alarm. An older restorer sends no command and no pin. */
+export type DeletionFacts = Partial<DeletionAlarm>;
+
+/** The state before a loss is known only to those who have read the repository. */
+interface Before {
+  before?: Pick<LostState['before'], 'revision' | 'timeline'>;
+  pin?: string;
+  /** The loss happened within a timeline, where no pin is made. */
+  isSameTimeline?: boolean;
+}
+
+/** The command of an alarm begins with the program, and ends with this flag and the name of the cluster. */
+const NAME_FLAG = '--cluster-name';
+
+/** The problems of keys that may be gone by accident. */
+export const DATA_PROBLEMS = {
+  'keys-lost': problemKind<{ keys: number; keysBefore: number } & Before>({
+    severity: 'critical',
+    state: 'keys-lost',
+    page: 'restore.md#most-keys-are-gone',
+    describe: ({ keys, keysBefore, ...before }) => ({
+      message: {
+        en: `Most keys are gone: ${formatCount(keys)} are left of ${formatCount(keysBefore)}.`,
+        zh: `大部分 key 已消失：${formatCount(keysBefore)} 个中仅剩 ${formatCount(keys)} 个。`,
+      },
+      ...adviseAfterLoss(before),
+    }),
+  }),
+
+  'cluster-replaced': problemKind<{ clusterId: string; clusterIdBefore: string } & Before>({
+    severity: 'critical',
+    page: 'restore.md#a-fork-after-a-restore',
+    describe: ({ clusterId, clusterIdBefore, ...before }) => ({
+      message: {
+        en: `The endpoints now belong to another cluster: ${clusterId}, before ${clusterIdBefore}.`,
+        zh: `endpoint 现属于另一个集群：${clusterId}，此前为 ${clusterIdBefore}。`,
+      },
+      ...adviseAfterLoss(before),
+    }),
+  }),
+
+  deletion: problemKind<DeletionFacts>({
+    severity: 'critical',
+    page: 'deleted.md#an-alarm-reports-a-deletion',
+    describe: (alarm) => {
+      const { id = '', what, name = '', keys = 0, keysBefore, command } = alarm;
+      const words = what === undefined ? undefined : deletionInWords({ what, name, keys, keysBefore });
+      const pinned = describePin(alarm);
+      return {
+        message:
+          words === undefined
+            ? { en: `The deletion ${id} may be an accident.`, zh: `删除 ${id} 可能是误操作。` }
+            : { en: `A deletion may be an accident: ${words.en}.`, zh: `一次删除可能是误操作：${words.zh}。` },
+        advice: { en: `${pinned.en}To undo the deletion:`, zh: `${pinned.zh}找回被删除的内容：` },
+        command:
+          command?.slice(1, command.includes(NAME_FLAG) ? command.lastIndexOf(NAME_FLAG) : undefined) ??
+          (id === '' ? ['deleted'] : ['undelete', '--deletion', id]),
+      };
+    },
+  }),
+
+  'more-deletions': problemKind<{ count: number }>({
+    severity: 'critical',
+    page: 'deleted.md#an-alarm-reports-a-deletion',
+    describe: ({ count }) => ({
+      message: {
+        en: `${formatCount(count)} more of the last day's deletions may be accidents.`,
+        zh: `最近一天另有 ${formatCount(count)} 次删除可能是误操作。`,
+      },
+      advice: { en: 'List them:', zh: '列出这些删除：' },
+      command: ['deleted'],
+    }),
+  }),
+};
+
+function describePin({ pin, pinnedUntil, command }: DeletionFacts): LocalizedText {
+  if (pin === undefined) {
+    if (command === undefined) return { en: '', zh: '' };
+    return { en: 'The state before is not pinned. ', zh: '删除前的状态未被固定。' };
+  }
+  const until = formatTime(pinnedUntil ?? '');
+  return {
+    en: `The state before is pinned until ${until}; if the deletion was meant, \`etcd-ops unpin ${pin}\` ends this alarm. `,
+    zh: `删除前的状态已固定至 ${until}；若属有意删除，\`etcd-ops unpin ${pin}\` 可结束此告警。`,
+  };
+}
+
+function adviseAfterLoss({ before, pin, isSameTimeline = false }: Before): Omit<ProblemTexts, 'message'> {
+  if (before === undefined) {
+    const advice = {
+      en: 'What was backed up before stays restorable. Find that state:',
+      zh: '此前备份的内容仍可恢复。查找该状态：',
+    };
+    return { advice, command: ['list'] };
+  }
+  const flags = `--revision ${before.revision} --timeline ${before.timeline}`;
+  const restorable = { en: `The state before is restorable: ${flags}.`, zh: `此前的状态可以恢复：${flags}。` };
+  const unpinned = isSameTimeline
+    ? { en: 'The alarm ends when retention removes that state.', zh: '保留策略清理该状态后，告警结束。' }
+    : { en: 'The daemon pins that state with its next delta.', zh: '守护进程写入下一个增量备份时会固定该状态。' };
+  const end =
+    pin === undefined
+      ? unpinned
+      : {
+          en: `If the change was intended, release it: \`etcd-ops unpin ${pin}\`.`,
+          zh: `若属有意更改，请解除固定：\`etcd-ops unpin ${pin}\`。`,
+        };
+  // Releasing the pin cannot be undone, so it is not the command that a reader copies without reading.
+  return {
+    advice: {
+      en: `${restorable.en} ${end.en} See what can be restored:`,
+      zh: `${restorable.zh}${end.zh}查看可恢复的内容：`,
+    },
+    command: ['list'],
+  };
+}

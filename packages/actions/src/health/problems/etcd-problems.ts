@@ -1,0 +1,219 @@
+import { formatCount, type LocalizedText } from '@etcd-ops/texts';
+import { problemKind } from './problem-kind.ts';
+
+interface Voters {
+  voters: number;
+  answering: number;
+  /** The members that do not answer. */
+  members: string[];
+}
+
+const QUORUM_PAGE = 'maintenance.md#most-are-lost-recover-quorum';
+const MEMBER_PAGE = 'maintenance.md#a-member-is-lost-recover-member';
+const SPACE_PAGE = 'maintenance.md#the-database-is-full-recover-space';
+const MEMBERS_PAGE = 'maintenance.md#health-of-all-members-members';
+
+function listed(members: readonly string[]): LocalizedText {
+  return { en: members.join(', '), zh: members.join('、') };
+}
+
+function answers({ answering, voters }: Voters): LocalizedText {
+  return {
+    en: `${answering} of ${voters} ${voters === 1 ? 'member' : 'members'} ${answering === 1 ? 'answers' : 'answer'}`,
+    zh: `${voters} 个成员中有 ${answering} 个响应`,
+  };
+}
+
+/** The problems of the running cluster, in the order in which they can be solved. */
+export const ETCD_PROBLEMS = {
+  /** Each side has the names of its members. */
+  split: problemKind<{ sides: string[][] }>({
+    severity: 'critical',
+    state: 'corrupt',
+    page: 'maintenance.md#the-members-have-split',
+    describe: ({ sides }) => {
+      const names = sides.map((members) => members.join('+'));
+      return {
+        message: {
+          en: `The members have split into ${sides.length} clusters: ${names.join(' and ')}.`,
+          zh: `成员已分裂为 ${sides.length} 个集群：${names.join(' 和 ')}。`,
+        },
+        advice: {
+          en: 'Only you can decide which side to keep. See what each has written, and the command for each choice:',
+          zh: '保留哪一方只能由你决定。查看各方写入了什么，以及每种选择对应的命令：',
+        },
+        command: ['members'],
+      };
+    },
+  }),
+
+  'no-quorum': problemKind<Voters>({
+    severity: 'critical',
+    state: 'no-quorum',
+    page: QUORUM_PAGE,
+    describe: (facts) => {
+      const down = listed(facts.members);
+      const first =
+        facts.members.length === 0
+          ? { en: 'Check the network and the certificates between the members.', zh: '请检查成员之间的网络与证书。' }
+          : { en: `Start etcd on the host of ${down.en}.`, zh: `请在 ${down.zh} 的主机上启动 etcd。` };
+      return {
+        message: {
+          en: `etcd has no quorum and takes no writes: ${answers(facts).en}.`,
+          zh: `etcd 不足法定人数，无法写入：${answers(facts).zh}。`,
+        },
+        advice: {
+          en: `${first.en} If a majority is lost for good, rebuild the cluster from the newest data of the survivors and the backups:`,
+          zh: `${first.zh}若多数成员已无法恢复，请用幸存成员与备份中最新的数据重建集群：`,
+        },
+        command: ['recover', 'quorum'],
+      };
+    },
+  }),
+
+  'etcd-unreachable': problemKind({
+    severity: 'critical',
+    state: 'not-captured',
+    page: QUORUM_PAGE,
+    describe: () => ({
+      message: {
+        en: 'No member of etcd answers, so no change is backed up.',
+        zh: 'etcd 没有任何成员响应，因此无法备份变更。',
+      },
+      advice: {
+        en: 'Check the endpoints, the network and whether etcd runs. If the members are lost for good, rebuild the cluster:',
+        zh: '请检查 endpoint、网络以及 etcd 是否在运行。若成员已无法恢复，请重建集群：',
+      },
+      command: ['recover', 'quorum'],
+    }),
+  }),
+
+  'quorum-unknown': problemKind<Voters>({
+    severity: 'warning',
+    state: 'quorum-unknown',
+    page: MEMBERS_PAGE,
+    describe: (facts) => ({
+      message: {
+        en: `It is unknown whether etcd has a quorum: ${answers(facts).en}.`,
+        zh: `无法确定 etcd 是否达到法定人数：${answers(facts).zh}。`,
+      },
+      advice: {
+        en: 'Ask each member, from a host that reaches all of them:',
+        zh: '请在能访问所有成员的主机上逐个查询：',
+      },
+      command: ['members'],
+    }),
+  }),
+
+  /** `members` are those that differ from a majority, and it is empty while that is unknown. */
+  corrupt: problemKind<{ members: string[] }>({
+    severity: 'critical',
+    state: 'corrupt',
+    page: MEMBER_PAGE,
+    describe: ({ members }) =>
+      members.length === 0
+        ? {
+            message: { en: 'The members of etcd hold different data.', zh: 'etcd 各成员的数据不一致。' },
+            advice: { en: 'Find the damaged member:', zh: '请找出损坏的成员：' },
+            command: ['members', '--hash'],
+          }
+        : {
+            message: {
+              en: `The data of ${listed(members).en} differs from that of the other members.`,
+              zh: `${listed(members).zh} 的数据与其他成员不一致。`,
+            },
+            advice: { en: 'Restore nothing from there, and replace it:', zh: '不要用它的数据恢复，请更换它：' },
+            command: ['recover', 'member', ...members],
+          },
+  }),
+
+  'refuses-writes': problemKind({
+    severity: 'critical',
+    state: 'refuses-writes',
+    page: SPACE_PAGE,
+    describe: () => ({
+      message: {
+        en: 'etcd refuses writes, because its database has reached the quota (NOSPACE).',
+        zh: '数据库已达到配额，etcd 拒绝写入（NOSPACE）。',
+      },
+      advice: { en: 'Make room, and disarm the alarm:', zh: '请释放空间并解除告警：' },
+      command: ['recover', 'space'],
+    }),
+  }),
+
+  /** `cutOff` are those among `members` that run, and that no leader reaches. */
+  'member-down': problemKind<Voters & { cutOff: string[] }>({
+    severity: 'warning',
+    state: 'member-down',
+    page: MEMBER_PAGE,
+    describe: ({ members, cutOff, voters }) => {
+      const stopped = members.filter((name) => !cutOff.includes(name));
+      const [all, who] = [listed(members), listed(stopped)];
+      const message = {
+        en: `${all.en} ${members.length === 1 ? 'is' : 'are'} down, and ${voters - members.length} of ${voters} members keep the quorum.`,
+        zh: `${all.zh} 已离线，${voters} 个成员中有 ${voters - members.length} 个在维持法定人数。`,
+      };
+      if (stopped.length === 0) {
+        const advice = {
+          en: `Check the network, the peer URLs and the peer certificates of ${all.en}, and ask again:`,
+          zh: `请检查 ${all.zh} 的网络、peer URL 和 peer 证书，然后重新查询：`,
+        };
+        return { message, advice, command: ['members'] };
+      }
+      const advice = {
+        en: `Start etcd on the host of ${who.en}. If the data there is gone, replace the member:`,
+        zh: `请在 ${who.zh} 的主机上启动 etcd。若其数据已丢失，请更换该成员：`,
+      };
+      return { message, advice, command: ['recover', 'member', ...stopped] };
+    },
+  }),
+
+  'almost-full': problemKind<{ bytes: number; quotaBytes: number }>({
+    severity: 'warning',
+    state: 'almost-full',
+    page: SPACE_PAGE,
+    describe: ({ bytes, quotaBytes }) => {
+      const percent = formatCount(Math.floor((bytes / Math.max(1, quotaBytes)) * 100));
+      return {
+        message: {
+          en: `The database fills ${percent} % of its quota, and at 100 % etcd refuses writes.`,
+          zh: `数据库已用配额的 ${percent} %，达到 100 % 时 etcd 将拒绝写入。`,
+        },
+        advice: { en: 'Make room:', zh: '请释放空间：' },
+        command: ['recover', 'space'],
+      };
+    },
+  }),
+
+  'member-removed': problemKind<{ members: string[] }>({
+    severity: 'warning',
+    page: MEMBERS_PAGE,
+    describe: ({ members }) => ({
+      message: {
+        en: `etcd still runs on ${listed(members).en}, which the cluster has removed, so clients can read old data there.`,
+        zh: `${listed(members).zh} 已从集群中移除，但仍在运行，客户端可能从那里读到旧数据。`,
+      },
+      advice: {
+        en: 'Stop etcd there. For the command that lets it join again:',
+        zh: '请停止那里的 etcd。查看让其重新加入的命令：',
+      },
+      command: ['members'],
+    }),
+  }),
+
+  'member-behind': problemKind<{ members: string[] }>({
+    severity: 'warning',
+    page: MEMBERS_PAGE,
+    describe: ({ members }) => ({
+      message: {
+        en: `${listed(members).en} ${members.length === 1 ? 'lags' : 'lag'} behind the leader.`,
+        zh: `${listed(members).zh} 落后于 leader。`,
+      },
+      advice: {
+        en: 'If that lasts, check the disk and the load there. See how far behind it is:',
+        zh: '若持续如此，请检查其磁盘和负载。查看落后多少：',
+      },
+      command: ['members'],
+    }),
+  }),
+};

@@ -1,0 +1,71 @@
+import type { Failure } from '@etcd-ops/bus';
+import { ERROR_CODES, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import { oneLine, type LocalizedText } from '@etcd-ops/texts';
+import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
+
+/** `critical`: the cluster does not serve, data is gone, or new changes are not protected. */
+export const SEVERITIES = ['critical', 'warning'] as const;
+export type Severity = (typeof SEVERITIES)[number];
+
+/**
+ * The HTTP API and the operator name one state for a cluster: the first of these that one of its problems has. Programs depend on these
+ * names and on their order, so a new problem takes one of them or none.
+ */
+export const CLUSTER_STATES = [
+  'no-quorum',
+  'quorum-unknown',
+  'corrupt',
+  'refuses-writes',
+  'keys-lost',
+  'no-answer',
+  'not-captured',
+  'first-backup',
+  'not-stored',
+  'backup-fails',
+  'proof-failed',
+  'member-down',
+  'almost-full',
+  'task-fails',
+  'not-proven',
+  'fine',
+] as const;
+export type ClusterState = (typeof CLUSTER_STATES)[number];
+
+export interface ProblemTexts {
+  /** One sentence that says what is wrong. It has no age in it, so it stays the same for as long as the facts do. */
+  message: LocalizedText;
+  /** What to do. It ends with a colon, because the command follows. */
+  advice: LocalizedText;
+  /** The words after `etcd-ops`, without the flags that lead to the cluster. */
+  command: readonly string[];
+}
+
+export interface ProblemKind<Facts> {
+  severity: Severity;
+  state?: ClusterState;
+  /** The section of the manual, as a path below `docs/operations`. The Chinese twin of the page has the same anchor. */
+  page: `${string}.md#${string}`;
+  describe: (facts: Facts) => ProblemTexts;
+}
+
+/** Returns its argument, and only infers the type of the facts. */
+export function problemKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts> {
+  return kind;
+}
+
+/** Returns the cause of a failure that a service has reported, without a full stop, and its remedy. */
+export function describeCause(failure: Failure): { cause: LocalizedText; remedy: LocalizedText } {
+  const { code, facts } = failure;
+  const message = oneLine(failure.message).replace(/\.$/, '');
+  const inEnglish = { en: `${message} (${code})`, zh: `${message} (${code})` };
+  // A service of a later version may have codes that this one does not know.
+  if (!Object.hasOwn(ERROR_CODES, code)) {
+    const [en, zh] = ['The log of the daemon has the details.', '详情见守护进程的日志。'];
+    return { cause: inEnglish, remedy: { en: failure.remedy ?? en, zh: failure.remedy ?? zh } };
+  }
+  const given = failure.remedy === undefined ? {} : { remedy: failure.remedy };
+  const error = EtcdOpsError.relayed(code as ErrorCode, { message, facts: facts ?? {}, ...given });
+  // Older services send no facts, and most Chinese sentences need them.
+  const cause = facts === undefined ? inEnglish : { en: inEnglish.en, zh: `${failureLine(error).zh}(${code})` };
+  return { cause, remedy: failureTexts(error).remedy };
+}

@@ -1,0 +1,30 @@
+import { DATA_PROBLEMS } from './data-problems.ts';
+import { ETCD_PROBLEMS } from './etcd-problems.ts';
+import { SEVERITIES, type ProblemKind } from './problem-kind.ts';
+import { REPOSITORY_PROBLEMS } from './repository-problems.ts';
+import { SERVICE_PROBLEMS } from './service-problems.ts';
+
+/** Among problems of one severity, the earlier kind is the more urgent one. */
+const KINDS = { ...ETCD_PROBLEMS, ...DATA_PROBLEMS, ...SERVICE_PROBLEMS, ...REPOSITORY_PROBLEMS };
+
+export type ProblemId = keyof typeof KINDS;
+export const PROBLEM_IDS = Object.keys(KINDS) as ProblemId[];
+
+/** Something that needs a person. `since` is when it began or was first seen, and is absent when that is unknown. */
+export type HealthProblem = {
+  [Id in ProblemId]: {
+    id: Id;
+    since?: string | undefined;
+    facts: (typeof KINDS)[Id] extends ProblemKind<infer Facts> ? Facts : never;
+  };
+}[ProblemId];
+
+export function kindOf(id: ProblemId): ProblemKind<HealthProblem['facts']> {
+  return KINDS[id] as ProblemKind<HealthProblem['facts']>;
+}
+
+export function mostUrgentFirst(problems: readonly HealthProblem[]): HealthProblem[] {
+  const rank = ({ id }: HealthProblem): number =>
+    SEVERITIES.indexOf(kindOf(id).severity) * PROBLEM_IDS.length + PROBLEM_IDS.indexOf(id);
+  return problems.toSorted((left, right) => rank(left) - rank(right));
+}

@@ -1,0 +1,207 @@
+import type { Failure } from '@etcd-ops/bus';
+import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
+import { describeCause, problemKind } from './problem-kind.ts';
+
+const BROKEN_PAGE = 'restore.md#the-newest-state-cannot-be-restored';
+const CHECK_PAGE = 'monitoring.md#check-everything-check';
+const PROVE = ['verify', '--prove', '--newest', '--record'];
+
+/** A probe of `check` that did not pass. Only `check` runs probes, in the process that shows them, so the facts hold finished texts. */
+interface Probe {
+  /** The id of the finding. */
+  check: string;
+  message: LocalizedText;
+  remedy: LocalizedText;
+}
+
+function probeKind(severity: 'critical' | 'warning') {
+  return problemKind<Probe>({
+    severity,
+    page: CHECK_PAGE,
+    describe: ({ message, remedy }) => ({
+      message,
+      advice: { en: `${remedy.en} Then check again:`, zh: `${remedy.zh}然后重新检查：` },
+      command: ['check'],
+    }),
+  });
+}
+
+/** The problems of what is stored. */
+export const REPOSITORY_PROBLEMS = {
+  'store-unreadable': problemKind<{ failure: Failure }>({
+    severity: 'critical',
+    page: 'monitoring.md#backups-stand-still',
+    describe: ({ failure }) => {
+      const { cause, remedy } = describeCause(failure);
+      return {
+        message: { en: `The backups cannot be read from here: ${cause.en}.`, zh: `无法从本机读取备份：${cause.zh}。` },
+        advice: { en: `${remedy.en} Then test the store:`, zh: `${remedy.zh}然后检查存储：` },
+        command: ['check', '--no-etcd'],
+      };
+    },
+  }),
+
+  'no-backup': problemKind({
+    severity: 'critical',
+    page: 'monitoring.md#backups-stand-still',
+    describe: () => ({
+      message: {
+        en: 'The store holds no full snapshot of this cluster, so nothing can be restored.',
+        zh: '存储中没有该集群的全量备份，因此无法恢复。',
+      },
+      advice: {
+        en: 'Check --bucket and --cluster-name, and that the disk of the store is mounted; start `etcd-ops snapshot` if it never ran. See what is there:',
+        zh: '请检查 --bucket 和 --cluster-name，并确认存储的磁盘已挂载；若从未运行过，请启动 `etcd-ops snapshot`。查看其中的内容：',
+      },
+      command: ['list'],
+    }),
+  }),
+
+  damaged: problemKind<{ count: number; key: string; reason: string }>({
+    severity: 'critical',
+    page: BROKEN_PAGE,
+    describe: ({ count, key, reason }) => ({
+      message: {
+        en: `${formatNumberOf(count, 'object')} of the backups ${count === 1 ? 'is' : 'are'} damaged, among them ${key}: ${reason}.`,
+        zh: `备份中有 ${formatCount(count)} 个对象已损坏，其中有 ${key}（${reason}）。`,
+      },
+      advice: {
+        en: 'List all of them, and what can be restored without them:',
+        zh: '列出全部损坏的对象，以及不用它们还能恢复什么：',
+      },
+      command: ['verify'],
+    }),
+  }),
+
+  'newest-not-restorable': problemKind<{ revision: number; later: string }>({
+    severity: 'critical',
+    page: BROKEN_PAGE,
+    describe: ({ revision, later }) => ({
+      message: {
+        en: `The backups end at revision ${formatCount(revision)}, but more was captured: ${later}.`,
+        zh: `备份止于 revision ${formatCount(revision)}，但捕获过更多数据（${later}）。`,
+      },
+      advice: {
+        en: 'Bring the missing objects back, or take a full snapshot (`etcd-ops snapshot --once`) while the cluster still runs. See what is missing:',
+        zh: '请找回缺失的对象，或趁集群仍在运行时做一次全量备份（`etcd-ops snapshot --once`）。查看缺失的内容：',
+      },
+      command: ['list'],
+    }),
+  }),
+
+  'other-cluster': problemKind<{ stored: string; live: string }>({
+    severity: 'critical',
+    page: 'restore.md#two-clusters-one-repository',
+    describe: ({ stored, live }) => ({
+      message: {
+        en: `The newest full snapshot is of the cluster ${stored}, but ${live} answers at the endpoints.`,
+        zh: `最新的全量备份属于集群 ${stored}，而 endpoint 上的是 ${live}。`,
+      },
+      advice: {
+        en: 'Check --endpoints and --cluster-name, and give each cluster a repository of its own. See whose backups these are:',
+        zh: '请检查 --endpoints 和 --cluster-name；每个集群应使用自己的仓库。查看这些备份的来源：',
+      },
+      command: ['info'],
+    }),
+  }),
+
+  'key-wrong': problemKind<{ reason?: string | undefined }>({
+    severity: 'critical',
+    page: 'encryption.md#the-key-is-missing',
+    describe: ({ reason }) => ({
+      message: {
+        en: `The given key cannot decrypt the newest backup${reason === undefined ? '' : `: ${reason}`}.`,
+        zh: '给出的私钥无法解密最新的备份。',
+      },
+      advice: {
+        en: 'Find the identity of a recipient before you need it, because without one these backups are lost. See the recipients:',
+        zh: '请在需要之前找到某个接收者的私钥；没有私钥，这些备份将无法使用。查看接收者：',
+      },
+      command: ['info'],
+    }),
+  }),
+
+  'full-old': problemKind<{ limitMs: number }>({
+    severity: 'critical',
+    page: 'monitoring.md#backups-stand-still',
+    describe: ({ limitMs }) => ({
+      message: {
+        en: `The newest full snapshot is older than ${formatSpan(limitMs, 'en')}, or of an unknown age.`,
+        zh: `最新的全量备份已超过 ${formatSpan(limitMs, 'zh')}，或时间未知。`,
+      },
+      advice: { en: 'See whether the daemon runs, and what fails:', zh: '查看守护进程是否在运行以及哪里出错：' },
+      command: ['status'],
+    }),
+  }),
+
+  'check-fails': probeKind('critical'),
+
+  'proof-failed': problemKind<{ reason?: LocalizedText | undefined }>({
+    severity: 'warning',
+    state: 'proof-failed',
+    page: 'retention.md#a-proof-failed',
+    describe: ({ reason }) => ({
+      message: {
+        en: `A test restore gave no working copy of the cluster${reason === undefined ? '' : `: ${reason.en.replace(/\.$/, '')}`}.`,
+        zh: `恢复验证未得到可用的集群副本${reason === undefined ? '' : `（${reason.zh}）`}。`,
+      },
+      advice: {
+        en: 'Take a full snapshot while the cluster runs (`etcd-ops snapshot --once`), and prove it:',
+        zh: '请趁集群仍在运行时做一次全量备份（`etcd-ops snapshot --once`），然后验证：',
+      },
+      command: PROVE,
+    }),
+  }),
+
+  'not-proven': problemKind<{ limitMs: number }>({
+    severity: 'warning',
+    state: 'not-proven',
+    page: 'retention.md#test-the-backups-by-hand',
+    describe: ({ limitMs }) => ({
+      message: {
+        en: `No test restore has proven the backups within the last ${formatSpan(limitMs, 'en')}.`,
+        zh: `最近 ${formatSpan(limitMs, 'zh')}内没有通过恢复验证的备份。`,
+      },
+      advice: { en: 'Prove the newest backups now:', zh: '请立即验证最新的备份：' },
+      command: PROVE,
+    }),
+  }),
+
+  /** `after` and `before` are the restorable revisions around the newest gap. */
+  gap: problemKind<{ count: number; after: number; before?: number | undefined }>({
+    severity: 'warning',
+    page: 'monitoring.md#capture-falls-behind',
+    describe: ({ count, after, before }) => {
+      const [from, to] = [formatCount(after), before === undefined ? undefined : formatCount(before)];
+      return {
+        message: {
+          en: `The backups have ${formatNumberOf(count, 'gap')}: the revisions ${to === undefined ? `after ${from}` : `between ${from} and ${to}`} cannot be restored.`,
+          zh: `备份中有 ${formatCount(count)} 个缺口：${to === undefined ? `${from} 之后` : `${from} 与 ${to} 之间`}的 revision 无法恢复。`,
+        },
+        advice: {
+          en: 'From the next full snapshot on, revisions are restorable again. See the ranges:',
+          zh: '从下一个全量备份起，revision 即可再次恢复。查看可恢复的范围：',
+        },
+        command: ['list'],
+      };
+    },
+  }),
+
+  'future-dates': problemKind<{ count: number; key: string }>({
+    severity: 'warning',
+    page: CHECK_PAGE,
+    describe: ({ count, key }) => ({
+      message: {
+        en: `${formatNumberOf(count, 'backup')} ${count === 1 ? 'is' : 'are'} dated in the future, among them ${key}.`,
+        zh: `${formatCount(count)} 个备份的日期在未来，其中有 ${key}。`,
+      },
+      advice: {
+        en: 'Correct the clock of this host or of the one that backs up (NTP), and restore these backups by --revision, not by --time. See their dates:',
+        zh: '请校正本机或执行备份的主机的时钟（NTP）。恢复这些备份时请用 --revision，不要用 --time。查看其日期：',
+      },
+      command: ['list'],
+    }),
+  }),
+
+  'check-warns': probeKind('warning'),
+};

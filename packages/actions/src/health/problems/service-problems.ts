@@ -1,0 +1,193 @@
+import type { Failure, StandingFailure } from '@etcd-ops/bus';
+import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
+import { describeCause, problemKind, type ProblemTexts } from './problem-kind.ts';
+
+const STILL_PAGE = 'monitoring.md#backups-stand-still';
+const CAPTURE_PAGE = 'monitoring.md#capture-falls-behind';
+
+/** What stops when a service does not run. */
+const WORK_OF: Readonly<Record<string, LocalizedText>> = {
+  scheduler: { en: 'no schedule is followed', zh: '不执行任何计划' },
+  watcher: { en: 'no change is captured', zh: '不捕获任何变更' },
+  uploader: { en: 'no full snapshot and no delta is stored', zh: '不保存全量备份与增量备份' },
+  'garbage-collector': {
+    en: 'old backups stay, and destinations get no copies',
+    zh: '旧备份不会清理，也不会复制到其他存储',
+  },
+  restorer: { en: 'nothing is restored, proven or merged', zh: '不执行恢复、验证与合并' },
+  maintainer: { en: 'nothing is defragmented, and no hashes are collected', zh: '不做碎片整理，也不收集成员的哈希' },
+};
+
+/** The tasks by their kind, as the subject of a sentence. */
+const TASKS: Readonly<Record<string, LocalizedText>> = {
+  full: { en: 'The full snapshot', zh: '全量备份' },
+  delta: { en: 'Storing a delta', zh: '增量备份' },
+  gc: { en: 'Removing old backups', zh: '清理旧备份' },
+  defrag: { en: 'The defragmentation', zh: '碎片整理' },
+  verify: { en: 'The test restore', zh: '恢复验证' },
+  merge: { en: 'Merging deltas', zh: '合并增量备份' },
+  witness: { en: 'Collecting the hashes of the members', zh: '收集成员哈希' },
+  copy: { en: 'The copy to a destination', zh: '复制到其他存储' },
+  restore: { en: 'The restore', zh: '恢复' },
+  'host files': { en: 'Backing up the host files', zh: '备份主机文件' },
+};
+
+export type FailedTask = Failure & Pick<StandingFailure, 'of'> & Partial<Pick<StandingFailure, 'at' | 'attempts'>>;
+
+const CHECK = { en: 'To test etcd and the store:', zh: '检查 etcd 与存储：' };
+const DETAILS = { en: 'See the last tasks and failures:', zh: '查看最近的任务与错误：' };
+
+/** Describes a problem whose cause a service has reported. `subject` is a clause without a full stop. */
+function withCause(subject: LocalizedText, failure: Failure): ProblemTexts {
+  const { cause, remedy } = describeCause(failure);
+  return {
+    message: { en: `${subject.en}: ${cause.en}.`, zh: `${subject.zh}：${cause.zh}。` },
+    advice: { en: `${remedy.en} ${CHECK.en}`, zh: `${remedy.zh}${CHECK.zh}` },
+    command: ['check'],
+  };
+}
+
+function describeFailedTask({ failure }: { failure: FailedTask }): ProblemTexts {
+  const [kind = '', destination] = failure.of.split(/[. ](?!files)/);
+  const { en, zh } = TASKS[kind] ?? { en: `The task ${kind}`, zh: `${kind} 任务` };
+  const name = destination === undefined ? '' : ` (${destination})`;
+  return withCause({ en: `${en}${name} failed`, zh: `${zh}${name}失败` }, failure);
+}
+
+/** The problems of the daemon, or of the services of a fleet. */
+export const SERVICE_PROBLEMS = {
+  'no-daemon': problemKind({
+    severity: 'critical',
+    page: STILL_PAGE,
+    describe: () => ({
+      message: {
+        en: 'No daemon answers here, so new changes may not be backed up.',
+        zh: '此处没有守护进程响应，新的变更可能没有备份。',
+      },
+      advice: {
+        en: 'Start `etcd-ops snapshot` or its service again, or name the fleet with --nats. To compare the backups with etcd:',
+        zh: '请重新启动 `etcd-ops snapshot` 或其服务，或用 --nats 指定多集群服务。将备份与 etcd 比较：',
+      },
+      command: ['check'],
+    }),
+  }),
+
+  'service-missing': problemKind<{ service: string }>({
+    severity: 'critical',
+    page: STILL_PAGE,
+    describe: ({ service }) => {
+      const { en, zh } = WORK_OF[service] ?? { en: 'its work is not done', zh: '其工作无人执行' };
+      return {
+        message: { en: `No ${service} runs, so ${en}.`, zh: `没有运行中的 ${service}，因此${zh}。` },
+        advice: { en: 'Start one:', zh: '请启动一个：' },
+        command: ['service', service],
+      };
+    },
+  }),
+
+  'services-unknown': problemKind<{ services: string[] }>({
+    severity: 'warning',
+    page: STILL_PAGE,
+    describe: ({ services }) => ({
+      message: {
+        en: `It is unknown whether these services run: ${services.join(', ')}.`,
+        zh: `无法确定以下服务是否在运行：${services.join('、')}。`,
+      },
+      advice: {
+        en: 'Check that all NATS nodes are up and that JetStream has a leader, and ask again:',
+        zh: '请确认所有 NATS 节点都在运行且 JetStream 有 leader，然后重新查询：',
+      },
+      command: ['status'],
+    }),
+  }),
+
+  'not-captured': problemKind<{ failure?: FailedTask }>({
+    severity: 'critical',
+    state: 'not-captured',
+    page: CAPTURE_PAGE,
+    describe: ({ failure }) =>
+      failure === undefined
+        ? {
+            message: { en: 'No watcher captures the changes of this cluster.', zh: '没有 watcher 捕获该集群的变更。' },
+            advice: {
+              en: 'A watcher takes it within seconds, if one runs. See which services run:',
+              zh: '只要有 watcher 在运行，几秒内就会接手。查看哪些服务在运行：',
+            },
+            command: ['status'],
+          }
+        : withCause({ en: 'Changes are not captured', zh: '变更未被捕获' }, failure),
+  }),
+
+  /** `limitMs` is set when the user has given the limit. */
+  'not-stored': problemKind<{ failure?: FailedTask; limitMs?: number }>({
+    severity: 'critical',
+    state: 'not-stored',
+    page: STILL_PAGE,
+    describe: ({ failure, limitMs }) => {
+      const late =
+        limitMs === undefined
+          ? { en: 'Changes have not reached the store for too long', zh: '变更已长时间未写入存储' }
+          : {
+              en: `The newest stored change is older than ${formatSpan(limitMs, 'en')}, or of an unknown age`,
+              zh: `最新保存的变更已超过 ${formatSpan(limitMs, 'zh')}，或时间未知`,
+            };
+      if (failure !== undefined) return withCause(late, failure);
+      return { message: { en: `${late.en}.`, zh: `${late.zh}。` }, advice: DETAILS, command: ['status', '--verbose'] };
+    },
+  }),
+
+  'backup-fails': problemKind<{ failure: FailedTask }>({
+    severity: 'critical',
+    state: 'backup-fails',
+    page: STILL_PAGE,
+    describe: describeFailedTask,
+  }),
+
+  'no-answer': problemKind({
+    severity: 'warning',
+    state: 'no-answer',
+    page: CAPTURE_PAGE,
+    describe: () => ({
+      message: {
+        en: 'The watcher of this cluster does not report, so its present state is unknown.',
+        zh: '该集群的 watcher 没有报告，其当前状态未知。',
+      },
+      advice: CHECK,
+      command: ['check'],
+    }),
+  }),
+
+  'task-fails': problemKind<{ failure: FailedTask }>({
+    severity: 'warning',
+    state: 'task-fails',
+    page: STILL_PAGE,
+    describe: describeFailedTask,
+  }),
+
+  'mirror-differs': problemKind<{ mirror: string; keys: number }>({
+    severity: 'warning',
+    page: 'mirror.md#are-both-sides-equal',
+    describe: ({ mirror, keys }) => ({
+      message: {
+        en: `The mirror ${mirror} differed from its source in ${formatNumberOf(keys, 'key')}.`,
+        zh: `镜像 ${mirror} 有 ${formatCount(keys)} 个 key 与源集群不一致。`,
+      },
+      advice: {
+        en: '`etcd-ops mirror status` names the keys, given the flags of that mirror. See its target and lag:',
+        zh: '带上该镜像的参数执行 `etcd-ops mirror status` 可列出这些 key。查看其目标与延迟：',
+      },
+      command: ['status', '--verbose'],
+    }),
+  }),
+
+  'first-backup': problemKind({
+    severity: 'warning',
+    state: 'first-backup',
+    page: STILL_PAGE,
+    describe: () => ({
+      message: { en: 'The first full snapshot is not stored yet.', zh: '首个全量备份尚未保存。' },
+      advice: { en: 'That takes seconds to minutes. Then ask again:', zh: '这需要几秒到几分钟，之后请重新查询：' },
+      command: ['status'],
+    }),
+  }),
+};

@@ -1,0 +1,50 @@
+import type { HealthProblem, ProblemId } from '../problems/problem.ts';
+
+const failure = { of: 'copy.far', code: 'STORE_DENIED', message: 'no', facts: { key: 'prod/a' } };
+const voters = { voters: 3, answering: 1, members: ['m2', 'm3'] };
+const probe = { check: 'store.write', message: { en: 'No.', zh: '否。' }, remedy: { en: 'Allow it.', zh: '请允许。' } };
+
+const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } = {
+  split: { sides: [['m1'], ['m2', 'm3']] },
+  'no-quorum': voters,
+  'etcd-unreachable': {},
+  'quorum-unknown': voters,
+  corrupt: { members: [] },
+  'refuses-writes': {},
+  'member-down': { ...voters, members: ['m3'], cutOff: [] },
+  'almost-full': { bytes: 9, quotaBytes: 10 },
+  'member-removed': { members: ['m3'] },
+  'member-behind': { members: ['m3'] },
+  'keys-lost': { keys: 1, keysBefore: 8, before: { revision: 90, timeline: 1 }, pin: 'p-1' },
+  'cluster-replaced': { clusterId: 'cd', clusterIdBefore: 'ab' },
+  deletion: { id: '41-16c7', pin: 'p-2', pinnedUntil: '2026-12-23T02:58:41.000Z' },
+  'more-deletions': { count: 2 },
+  'no-daemon': {},
+  'service-missing': { service: 'uploader' },
+  'services-unknown': { services: ['maintainer'] },
+  'not-captured': { failure },
+  'not-stored': {},
+  'backup-fails': { failure },
+  'no-answer': {},
+  'task-fails': { failure },
+  'mirror-differs': { mirror: 'far', keys: 2 },
+  'first-backup': {},
+  'store-unreadable': { failure },
+  'no-backup': {},
+  damaged: { count: 1, key: 'prod/a', reason: 'torn' },
+  'newest-not-restorable': { revision: 120, later: 'revisions 121 to 130 are missing' },
+  'other-cluster': { stored: 'ab', live: 'cd' },
+  'key-wrong': {},
+  'full-old': { limitMs: 3_600_000 },
+  'check-fails': probe,
+  'proof-failed': {},
+  'not-proven': { limitMs: 3_600_000 },
+  gap: { count: 1, after: 40, before: 90 },
+  'future-dates': { count: 1, key: 'prod/a' },
+  'check-warns': probe,
+};
+
+/** Returns one problem of each kind. A new kind does not compile without a sample. */
+export function sampleProblems(): HealthProblem[] {
+  return Object.entries(FACTS).map(([id, facts]) => ({ id, facts }) as HealthProblem);
+}

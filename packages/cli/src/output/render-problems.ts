@@ -1,0 +1,52 @@
+import { describeProblem, type DescribedProblem, type HealthProblem } from '@etcd-ops/actions/health';
+import { formatAgo, formatCount, formatNumberOf, shellLine, type Language } from '@etcd-ops/texts';
+import { reachFlags } from './reach-flags.ts';
+
+const EN = {
+  verdict: (name: string, count: number) => `${name}: ${formatNumberOf(count, 'problem')}`,
+  severities: { critical: 'CRITICAL', warning: 'WARNING' },
+  since: (ago: string) => `since ${ago}`,
+  seenNow: 'seen just now',
+  head: (severity: string, age: string, message: string) => `${severity} (${age}): ${message}`,
+  manual: (page: string) => `Manual: ${page}`,
+};
+
+const ZH: typeof EN = {
+  verdict: (name, count) => `${name}：有 ${formatCount(count)} 个问题`,
+  severities: { critical: '严重', warning: '警告' },
+  since: (ago) => `始于 ${ago}`,
+  seenNow: '刚刚发现',
+  head: (severity, age, message) => `${severity}（${age}）：${message}`,
+  manual: (page) => `手册：${page}`,
+};
+
+const TEXTS = { en: EN, zh: ZH };
+
+/** Puts problems into words. Their commands get the flags with which this command has reached the cluster. */
+export function describeProblems(
+  problems: readonly HealthProblem[],
+  cluster: string | undefined,
+  language: Language,
+): DescribedProblem[] {
+  const flags = (command: readonly string[]): string[] => {
+    const words = reachFlags(command);
+    const at = cluster === undefined ? -1 : words.indexOf('--cluster-name');
+    return at < 0 ? words : words.toSpliced(at, 2);
+  };
+  return problems.map((problem) => describeProblem(problem, { language, cluster, flags }));
+}
+
+/** Returns the verdict, and a paragraph for each problem. Its command has a line of its own, so that it can be copied. */
+export function renderProblems(
+  name: string,
+  problems: readonly DescribedProblem[],
+  { nowMs, language }: { nowMs: number; language: Language },
+): string {
+  const texts = TEXTS[language];
+  const paragraphs = problems.map(({ severity, since, message, advice, command, manual }) => {
+    const age = since === undefined ? texts.seenNow : texts.since(formatAgo(since, nowMs, language));
+    const head = texts.head(texts.severities[severity], age, message);
+    return [head, `  ${advice}`, `    ${shellLine(command)}`, `  ${texts.manual(manual)}`].join('\n');
+  });
+  return [texts.verdict(name, problems.length), ...paragraphs].join('\n\n');
+}

@@ -1,0 +1,180 @@
+import { describeCause } from '@etcd-ops/actions/health';
+import type { LastDone } from '@etcd-ops/bus';
+import { deletionInWords, formatAgo, formatTime, type Language, oneLine } from '@etcd-ops/texts';
+import type { ClusterStatus } from './cluster-status.ts';
+import { STATUS_TEXTS, type StatusTexts } from './status-texts.ts';
+
+export type Row = [name: string, value: string];
+
+/** A mirror reports every few seconds. */
+const MIRROR_SILENT_MS = 60_000;
+/** Older alarms are only counted. */
+const ALARMS_MAX = 5;
+
+/** The rows of `status --verbose` for one cluster. They state facts, and judge nothing. */
+export class DetailRows {
+  readonly #cluster: ClusterStatus;
+  readonly #nowMs: number;
+  readonly #language: Language;
+  readonly #texts: StatusTexts;
+
+  constructor(cluster: ClusterStatus, { nowMs, language }: { nowMs: number; language: Language }) {
+    this.#cluster = cluster;
+    this.#nowMs = nowMs;
+    this.#language = language;
+    this.#texts = STATUS_TEXTS[language];
+  }
+
+  /** Returns what a running daemon and the repository report. */
+  live(): Row[] {
+    const { position, next = {}, last } = this.#cluster;
+    // A restorer of an older version reports only the position.
+    const stored = this.#cluster.durable ?? (position && { ...position, at: position.updatedAt });
+    const texts = this.#texts;
+    const durable = stored && texts.revisionOf(stored.revision, stored.timeline, this.#at(stored.at));
+    return [
+      ...this.#capture(),
+      [texts.rows.durable, durable ?? texts.noneYet],
+      [texts.rows.waiting, this.#waiting()],
+      ...this.#ttls(),
+      ...this.#lastStored(),
+      ...Object.entries(last)
+        .filter(([kind]) => kind !== 'full' && kind !== 'delta')
+        .map(([kind, done]): Row => [texts.last(this.#kind(kind)), this.#outcome(done)]),
+      ...Object.entries(next).map(([kind, time]): Row => [
+        texts.next(this.#kind(kind)),
+        texts.ahead(time, this.#nowMs),
+      ]),
+      ...this.#failures(),
+      ...this.#deletions(),
+      ...this.#repository(),
+    ];
+  }
+
+  /** Returns what is known without a daemon. */
+  stored(): Row[] {
+    return [...this.#lastStored(), ...this.#repository()];
+  }
+
+  /** Returns a row for each destination and mirror. */
+  copies(): Row[] {
+    const { destinations = [], mirrors = [] } = this.#cluster;
+    const texts = this.#texts;
+    return [
+      ...destinations.map(({ name, store, last, behindMs = 0 }): Row => {
+        const copy = last === undefined ? texts.nothingCopied : texts.copied(this.#outcome(last), behindMs);
+        return [texts.destinationName(name), `${copy}; ${store}`];
+      }),
+      ...mirrors.map((report): Row => {
+        const silentMs = this.#nowMs - Date.parse(report.at);
+        return [
+          texts.mirrorName(report.name),
+          texts.mirror(report, silentMs > MIRROR_SILENT_MS ? silentMs : undefined),
+        ];
+      }),
+    ];
+  }
+
+  #capture(): Row[] {
+    const { owner, lag, failures } = this.#cluster;
+    const texts = this.#texts;
+    const { capture: title, captured } = texts.rows;
+    if (owner === undefined) return [[title, texts.notWatched]];
+    const { capture } = owner;
+    const by = texts.watchedBy(owner.watcher.slice(0, 8), formatTime(owner.since));
+    if (capture === undefined) return [[title, by]];
+    const isFailed = failures.some(({ of }) => of === 'capture');
+    const cause = isFailed ? texts.errorBelow : oneLine(capture.waitsFor ?? texts.etcd);
+    const state: Row = [title, capture.watching ? texts.watching(by) : texts.waitsFor(cause, by)];
+    const { revision, timeline, watching, at } = capture;
+    if (revision === undefined) return [state];
+    const upToDate = watching ? texts.upToDate : texts.headUnknown;
+    const behind = lag === undefined || lag.revisions === 0 ? upToDate : texts.behindEtcd(lag.revisions, lag.seconds);
+    const ago = formatAgo(at, this.#nowMs, this.#language);
+    return [state, [captured, texts.captured({ revision, timeline, behind, ago })]];
+  }
+
+  /** The stream keeps its last message even after that is stored. */
+  #waiting(): string {
+    const { backlog, events } = this.#cluster;
+    if (backlog === undefined || backlog.messages === 0) return this.#texts.nothing;
+    return this.#texts.inStream(backlog.messages, events?.bytes);
+  }
+
+  /**
+   * Counts TTLs that are not stored yet, because a restore has only stored ones. The watcher's count for the stream is some seconds old, so
+   * it is ignored when the stream is empty.
+   */
+  #ttls(): Row[] {
+    const { owner, backlog } = this.#cluster;
+    const { ttlsAsked = 0, ttlsWaiting = 0 } = owner?.capture ?? {};
+    const inStream = backlog === undefined || backlog.messages === 0 ? 0 : ttlsWaiting;
+    return ttlsAsked + inStream === 0 ? [] : [[this.#texts.rows.ttls, this.#texts.ttls(ttlsAsked, inStream)]];
+  }
+
+  /** Prefers the repository to the results of the last tasks, because it shows what exists now. */
+  #lastStored(): Row[] {
+    const { repository } = this.#cluster;
+    const texts = this.#texts;
+    const found = { full: repository?.newestFull, delta: repository?.newestDelta };
+    return (['full', 'delta'] as const).map((kind): Row => {
+      const done = this.#cluster.last[kind];
+      const failed = done?.ok === false ? texts.failedBefore(this.#at(done.finishedAt)) : '';
+      const stored = found[kind] ?? (done?.ok === true ? storedBy(done) : undefined);
+      // When the repository was not read, the failure of the last task reveals nothing about earlier backups.
+      const unknown = failed !== '' && repository === undefined ? texts.seeList : texts.noneYet;
+      const text = stored === undefined ? unknown : texts[kind](stored.revision, stored.bytes, this.#at(stored.time));
+      return [texts.last(this.#kind(kind)), `${failed}${text}`];
+    });
+  }
+
+  #failures(): Row[] {
+    return this.#cluster.failures.map((failure): Row => {
+      const { of, at, attempts = 1 } = failure;
+      const cause = describeCause(failure).cause[this.#language];
+      return [this.#texts.rows.error, this.#texts.failure({ kind: this.#kind(of), at: this.#at(at), attempts, cause })];
+    });
+  }
+
+  #deletions(): Row[] {
+    const { alarms = [], unreported = 0 } = this.#cluster.deletions ?? {};
+    const texts = this.#texts;
+    const rows = alarms.slice(0, ALARMS_MAX).map((alarm): Row => {
+      const [what, at] = [deletionInWords(alarm)[this.#language], this.#at(alarm.at)];
+      const until = alarm.pinnedUntil && formatTime(alarm.pinnedUntil);
+      return [texts.rows.deleted, alarm.backAt === undefined ? texts.gone(what, at, until) : texts.back(what, at)];
+    });
+    const more = alarms.length - rows.length + unreported;
+    return more === 0 ? rows : [...rows, [texts.rows.deleted, texts.moreDeletions(more)]];
+  }
+
+  #repository(): Row[] {
+    const { repository } = this.#cluster;
+    if (repository === undefined) return [];
+    const { restorable, incomplete } = repository;
+    const { rows, range, stored, incompleteFulls } = this.#texts;
+    return [
+      ...(restorable === undefined ? [] : [[rows.range, range(restorable)] satisfies Row]),
+      [rows.stored, `${stored(repository)}${incomplete === 0 ? '' : incompleteFulls(incomplete)}`],
+    ];
+  }
+
+  #kind(kind: string): string {
+    return this.#texts.kinds[kind] ?? kind;
+  }
+
+  #outcome(done: LastDone): string {
+    return this.#texts.outcome(done.ok, this.#at(done.finishedAt));
+  }
+
+  #at(time: string | undefined): string {
+    return time === undefined ? this.#texts.unknownTime : this.#texts.at(time, this.#nowMs);
+  }
+}
+
+/** Returns undefined for a delta task that had nothing to store. */
+function storedBy({ summary, finishedAt }: LastDone): { revision: number; bytes: number; time: string } | undefined {
+  const { revision, bytes } = summary;
+  if (typeof revision !== 'number' || revision === 0) return undefined;
+  return { revision, bytes: typeof bytes === 'number' ? bytes : 0, time: finishedAt };
+}

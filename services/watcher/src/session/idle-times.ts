@@ -1,0 +1,30 @@
+import type { CaptureFacts } from '@etcd-ops/bus';
+
+type Position = Pick<CaptureFacts, 'timeline' | 'revision' | 'headRevision'>;
+
+/** Shorter pauses between writes are not reported, because the time of the last delta is then recent enough. */
+const IDLE_MS_MIN = 60_000;
+
+/**
+ * Remembers when the last long time without a change ended. Without that, the first write after a quiet day would look like a change that
+ * has waited for the store all day.
+ */
+export class IdleTimes {
+  #still: (Position & { fromMs: number; toMs: number }) | undefined;
+  #ended: CaptureFacts['idle'];
+
+  /** Takes the position of a capture that is watching, and returns the last idle time of its timeline. */
+  note(position: Position, nowMs: number, deltaPeriodMs: number): CaptureFacts['idle'] {
+    const { timeline, revision, headRevision = revision } = position;
+    const still = this.#still;
+    if (still !== undefined && still.timeline !== timeline) this.#ended = undefined;
+    else if (still !== undefined && still.revision === headRevision) {
+      still.toMs = nowMs;
+      return this.#ended;
+    } else if (still?.revision !== undefined && still.toMs - still.fromMs >= Math.max(IDLE_MS_MIN, 2 * deltaPeriodMs)) {
+      this.#ended = { revision: still.revision, until: new Date(still.toMs).toISOString() };
+    }
+    this.#still = { ...position, fromMs: nowMs, toMs: nowMs };
+    return this.#ended;
+  }
+}

@@ -1,0 +1,91 @@
+import type { DescribedProblem } from '@etcd-ops/actions/health';
+import { callApi, connectToDaemon, fleetAnswerSchema, type Bus } from '@etcd-ops/bus';
+import { undescribedPaths } from '@etcd-ops/docs';
+import type { Fleet } from '@etcd-ops/http-api';
+import { backupStatus } from '@etcd-ops/operator';
+import { eventually, missingServers, skipFor, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { startWithUi, type RunningUi } from '../console/start-ui.ts';
+import { beforeSuite, Keys, runCli } from '../fixture/index.ts';
+
+/** A watcher asks the members every 10 to 20 s while one of them is in trouble. */
+const WAIT = { timeoutMs: 120_000 };
+
+describe('status, check, the console and the operator name the same problems', skipFor(missingServers()), () => {
+  let etcd: TestEtcd;
+  let keys: Keys;
+  let daemon: RunningUi;
+  let bus: Bus;
+  let where: string[];
+  let endpoints: string[];
+
+  beforeSuite(async (owned) => {
+    const scratch = owned.use(tempDir());
+    etcd = owned.use(await startEtcd({ members: 3 }));
+    keys = new Keys(etcd.members[0]!);
+    await keys.putAll(Array.from({ length: 40 }, (_, index) => [`/config/${index}`, 'value']));
+    // Enough keys stay that the deletion is not a loss of most of them.
+    await keys.putAll(Array.from({ length: 60 }, (_, index) => [`/other/${index}`, 'value']));
+    await etcd.members[2]!.kill();
+    await eventually(async () => await keys.put('/other/0', 'after the election'), WAIT);
+    where = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
+    endpoints = ['--endpoints', etcd.endpoints.join(',')];
+    daemon = owned.use(
+      await startWithUi('snapshot', '--ui', ...where, ...endpoints, '--delta-snapshot-period', '500ms'),
+    );
+    bus = owned.use(await connectToDaemon(scratch.file('store', '.etcd-ops', 'prod'), 'test'));
+  });
+
+  async function expectProblems(ids: readonly string[], reason: string): Promise<void> {
+    const shown = await eventually(async () => {
+      const { problems } = (await daemon.ask<Fleet>('fleet')).clusters[0]!;
+      expect(problems.map(({ id }) => id)).toEqual(ids);
+      return problems;
+    }, WAIT);
+    const words = (problems: readonly DescribedProblem[]) =>
+      problems.map(({ id, severity, since, message, advice, manual, command }) => {
+        // Each command ends with the flags by which its caller has reached the cluster.
+        return { id, severity, since, message, advice, manual, command: command.slice(0, command.indexOf('prod')) };
+      });
+    expect(shown.map(({ since }) => since)).not.toContain(undefined);
+
+    const status = JSON.parse((await runCli(['status', ...where, '-o', 'json'])).stdout) as {
+      clusters: { problems: DescribedProblem[] }[];
+    };
+    expect(words(status.clusters[0]!.problems)).toEqual(words(shown));
+    expect(undescribedPaths('status', status)).toEqual([]);
+
+    const check = JSON.parse((await runCli(['check', ...where, ...endpoints, '-o', 'json'])).stdout) as {
+      problems: DescribedProblem[];
+    };
+    expect(words(check.problems)).toEqual(words(shown));
+    expect(undescribedPaths('check', check)).toEqual([]);
+
+    const [line] = (await callApi(bus, 'fleet', {}, { answer: fleetAnswerSchema })).clusters;
+    const backup = { metadata: { namespace: 'shop', name: 'etcd' } } as Parameters<typeof backupStatus>[0];
+    const accepted = { status: 'True', reason: 'Registered', message: '' } as const;
+    const listed = { range: { timeline: 1, from: 1, to: 2 }, isCurrent: true };
+    const ready = backupStatus(backup, { accepted, line, listed }, Date.now()).conditions![1]!;
+    const sentences = ready.message.split('\n').filter((sentence) => sentence !== 'Backups are current.');
+    expect([ready.reason, sentences]).toEqual([
+      reason,
+      shown.map(({ message, advice, command }) => `${message} ${advice} ${command.join(' ')}`),
+    ]);
+  }
+
+  test('for a dead member', async () => {
+    await expectProblems(['member-down'], 'MemberDown');
+  });
+
+  test('for a deletion and a full quota beside it', async () => {
+    await keys.deletePrefix('/config/');
+    const { header } = await keys.call<{ header: { member_id: string } }>('maintenance/status');
+    await keys.call('maintenance/alarm', { action: 'ACTIVATE', memberID: header.member_id, alarm: 'NOSPACE' });
+    await expectProblems(['refuses-writes', 'deletion', 'member-down'], 'RefusesWrites');
+  });
+
+  test('for a lost quorum beside them', async () => {
+    await etcd.members[1]!.kill();
+    await expectProblems(['no-quorum', 'refuses-writes', 'deletion'], 'NoQuorum');
+  });
+});
