@@ -43,8 +43,8 @@ export class ProgressReporter implements Reporter {
     this.#filesDone += 1;
     const seconds = Math.round((performance.now() - this.#startMs) / 1000);
     const line = `${this.#filesDone} of ${this.#files} files, ${this.#passed} tests passed, ${this.#failed} failed, ${seconds} s`;
-    if (process.stdout.isTTY)
-      process.stdout.write(`${CLEAR_LINE}${line}${this.#filesDone === this.#files ? '\n' : ''}`);
+    const end = this.#filesDone === this.#files ? '\n' : '';
+    if (process.stdout.isTTY) process.stdout.write(`${CLEAR_LINE}${line}${end}`);
     else if (isNewStep) console.log(line);
   }
 

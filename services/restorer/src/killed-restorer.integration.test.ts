@@ -13,19 +13,19 @@ import { eventually, freePorts, initialClusterOf, startEtcd, type GuardedProcess
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { spawnRestorer } from './testing/spawn-restorer.ts';
-import { CLUSTER, need, openWorldWithoutRestorer, storeFull } from './testing/world.ts';
+import { CLUSTER, need, storeFull, RestorerFixture } from './testing/restorer-fixture.ts';
 
 it('a restore whose restorer was killed before reporting it is reported by the next one, even after an etcd has booted from it', async (ctx) => {
   need(ctx, 'etcd', 'nats-server');
   await using source = await startEtcd();
   for (let index = 0; index < 5; index++) await source.etcdctl('put', `k${index}`, `v${index}`);
-  await using world = await openWorldWithoutRestorer(source.endpoints);
-  const { bus, root } = world;
-  await storeFull(world, source);
+  await using fixture = await RestorerFixture.openWithoutRestorer(source.endpoints);
+  const { bus, root } = fixture;
+  await storeFull(fixture, source);
   await using processes = new AsyncDisposableStack();
   const startRestorer = async (): Promise<GuardedProcess> => {
     // The result stands even if no further attempt is allowed.
-    const restorer = await spawnRestorer(world, { ETCD_OPS_RESTORE_ATTEMPTS_MAX: '1' });
+    const restorer = await spawnRestorer(fixture, { ETCD_OPS_RESTORE_ATTEMPTS_MAX: '1' });
     processes.defer(() => restorer.kill());
     return restorer;
   };

@@ -10,14 +10,14 @@ import { FailedMerges } from './failed-merges.ts';
 import { runMergeTask } from './merge-task.ts';
 import { createProofMetrics } from './proof-metrics.ts';
 
-interface World {
+interface RestorerFixture {
   store: LocalStore;
   clock: ManualClock;
   /** Keys that were read or written since the last run began. */
   run: () => Promise<{ outcome: TaskOutcome; read: string[] }>;
 }
 
-async function inWorld(work: (world: World) => Promise<void>): Promise<void> {
+async function inFixture(work: (fixture: RestorerFixture) => Promise<void>): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'etcd-ops-merge-task-'));
   try {
     const store = new LocalStore(directory);
@@ -70,7 +70,7 @@ async function putNonsense(store: ObjectStore, isEncrypted: boolean): Promise<vo
 }
 
 test('without keys, encrypted deltas are neither fetched nor reported as a failure each time', async () => {
-  await inWorld(async ({ store, run }) => {
+  await inFixture(async ({ store, run }) => {
     await putNonsense(store, true);
     const { outcome, read } = await run();
     expect(outcome).toEqual({ changed: false, summary: { windows: 0, merged: 0, locked: 1 } });
@@ -79,7 +79,7 @@ test('without keys, encrypted deltas are neither fetched nor reported as a failu
 });
 
 test('deltas that cannot be merged are fetched again only now and then', async () => {
-  await inWorld(async ({ store, clock, run }) => {
+  await inFixture(async ({ store, clock, run }) => {
     await putNonsense(store, false);
     const first = await run();
     expect(first.outcome).toMatchObject({ changed: true, summary: { skipped: 1 } });

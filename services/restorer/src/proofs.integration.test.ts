@@ -14,13 +14,13 @@ import { eventually, startEtcd } from '@etcd-ops/test-kit';
 import { randomUUID } from 'node:crypto';
 import { mkdir, readdir, utimes } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
-import { CLUSTER, need, openWorld, storeFull, type World } from './testing/world.ts';
+import { CLUSTER, need, storeFull, RestorerFixture } from './testing/restorer-fixture.ts';
 
 const HOUR_MS = 3_600_000;
 
-/** The rows between two fulls, three revisions each, as if they had been captured two hours ago; the full is the world's last one. */
-async function storeDeltas(world: World, from: number, { clusterId }: FullManifest): Promise<string[]> {
-  using file = BoltFile.open(world.dir.file('taken.db'));
+/** The rows between two fulls, three revisions each, as if they had been captured two hours ago; the full is the fixture's last one. */
+async function storeDeltas(fixture: RestorerFixture, from: number, { clusterId }: FullManifest): Promise<string[]> {
+  using file = BoltFile.open(fixture.dir.file('taken.db'));
   const keys: string[] = [];
   const beganMs = Math.floor(Date.now() / HOUR_MS - 2) * HOUR_MS;
   for (const block of rowsAbove(file, from)) {
@@ -32,7 +32,7 @@ async function storeDeltas(world: World, from: number, { clusterId }: FullManife
       const lastObservedMs = beganMs + keys.length * 20_000;
       encoder.addTime(end, lastObservedMs);
       const key = deltaKey({ cluster: CLUSTER, timeline: 1, first, last: end, lastObservedMs });
-      await world.store.put(key, encoder.finish().bytes);
+      await fixture.store.put(key, encoder.finish().bytes);
       keys.push(key);
     }
   }
@@ -50,13 +50,13 @@ function task(fields: Record<string, unknown>): TaskInput {
   return { ...base, ...fields } as TaskInput;
 }
 
-async function run(world: World, wanted: TaskInput): Promise<Record<string, unknown>> {
-  expect(await dispatchTask(world.bus, wanted)).toBe('accepted');
+async function run(fixture: RestorerFixture, wanted: TaskInput): Promise<Record<string, unknown>> {
+  expect(await dispatchTask(fixture.bus, wanted)).toBe('accepted');
   const key = lastDoneKey(wanted.kind, CLUSTER);
-  const done = async () => (await lastDone(world.bus).get(key))?.value;
+  const done = async () => (await lastDone(fixture.bus).get(key))?.value;
   await eventually(async () => (await done())?.taskId === wanted.id);
   // A task leaves the queue after its result is stored; until then, the next one of its kind is refused.
-  const jsm = await world.bus.jsm();
+  const jsm = await fixture.bus.jsm();
   await eventually(async () => (await jsm.streams.info(TASKS_STREAM)).state.messages === 0);
   return (await done())!.summary;
 }
@@ -67,70 +67,70 @@ describe('a restorer proves and merges', () => {
   it('what it rebuilt, from small deltas and from merged ones, and reports the result', async (ctx) => {
     need(ctx, 'etcd', 'nats-server');
     await using etcd = await startEtcd();
-    await using world = await openWorld(etcd.endpoints);
+    await using fixture = await RestorerFixture.open(etcd.endpoints);
     await etcd.etcdctl('put', 'first', 'value');
-    const base = await storeFull(world, etcd);
+    const base = await storeFull(fixture, etcd);
     for (let write = 0; write < 40; write++) await etcd.etcdctl('put', `key-${write % 7}`, `value ${write}`);
-    const next = await storeFull(world, etcd);
-    const small = await storeDeltas(world, base.revision, next);
+    const next = await storeFull(fixture, etcd);
+    const small = await storeDeltas(fixture, base.revision, next);
     expect(small.length).toBeGreaterThan(10);
 
     // As a killed process of another container leaves it behind.
-    const old = world.dir.file(`spool/restorer/compact-${randomUUID()}`);
+    const old = fixture.dir.file(`spool/restorer/compact-${randomUUID()}`);
     await mkdir(old, { recursive: true });
     await utimes(old, new Date(Date.now() - 2 * HOUR_MS), new Date(Date.now() - 2 * HOUR_MS));
 
-    const proven = await run(world, task(PROVE));
+    const proven = await run(fixture, task(PROVE));
     expect(proven).toMatchObject({
       verdict: 'sound',
       findings: [],
       proofs: [{ verdict: 'open' }, { verdict: 'ok', equal: 1 }],
     });
-    const { proven: record, restoreMs, recovery } = await readProofs(world.store, CLUSTER);
+    const { proven: record, restoreMs, recovery } = await readProofs(fixture.store, CLUSTER);
     expect(record?.record).toMatchObject({ proof: 'chain', from: 1, to: next.revision });
     expect(restoreMs).toBeGreaterThanOrEqual(0);
     expect(recovery?.recoveryMs).toBeGreaterThan(0);
 
-    const merged = await run(world, task({ kind: 'merge' }));
+    const merged = await run(fixture, task({ kind: 'merge' }));
     expect(merged).toMatchObject({ inputs: small.length });
-    const { deltas } = (await readInventory(world.store, CLUSTER)).timelines[0]!;
+    const { deltas } = (await readInventory(fixture.store, CLUSTER)).timelines[0]!;
     expect(deltas.length).toBe(small.length + Number(merged['merged']));
-    await world.store.delete(small);
-    expect(await run(world, task(PROVE))).toMatchObject({ verdict: 'sound', proofs: [{}, { verdict: 'ok' }] });
-    expect(await readdir(world.dir.file('spool'))).toEqual(['restorer']);
-    expect(await readdir(world.dir.file('spool/restorer'))).toEqual([]);
+    await fixture.store.delete(small);
+    expect(await run(fixture, task(PROVE))).toMatchObject({ verdict: 'sound', proofs: [{}, { verdict: 'ok' }] });
+    expect(await readdir(fixture.dir.file('spool'))).toEqual(['restorer']);
+    expect(await readdir(fixture.dir.file('spool/restorer'))).toEqual([]);
 
     // Nothing is left to do, so the history gets no entry.
-    const again = await run(world, task({ kind: 'merge' })).catch(() => undefined);
+    const again = await run(fixture, task({ kind: 'merge' })).catch(() => undefined);
     expect(again ?? { merged: 0 }).toMatchObject({ merged: 0 });
 
-    const { fulls } = (await readInventory(world.store, CLUSTER)).timelines[0]!;
-    const bytes = await world.store.get(fulls[1]!.key);
+    const { fulls } = (await readInventory(fixture.store, CLUSTER)).timelines[0]!;
+    const bytes = await fixture.store.get(fulls[1]!.key);
     bytes[8_192 + 100]! ^= 1;
-    await world.store.delete([fulls[1]!.key]);
-    await world.store.put(fulls[1]!.key, bytes);
-    const damaged = await run(world, task({ kind: 'verify', depth: 'read', scope: { kind: 'all' } }));
+    await fixture.store.delete([fulls[1]!.key]);
+    await fixture.store.put(fulls[1]!.key, bytes);
+    const damaged = await run(fixture, task({ kind: 'verify', depth: 'read', scope: { kind: 'all' } }));
     expect(damaged).toMatchObject({ verdict: 'damaged', findings: [{ kind: 'damaged', what: fulls[1]!.key }] });
   });
 
   it('a chain into an interim full with the history of the cluster, or says why not', async (ctx) => {
     need(ctx, 'etcd', 'nats-server');
     await using etcd = await startEtcd();
-    await using world = await openWorld(etcd.endpoints);
-    const base = await storeFull(world, etcd);
+    await using fixture = await RestorerFixture.open(etcd.endpoints);
+    const base = await storeFull(fixture, etcd);
     for (let write = 0; write < 9; write++) await etcd.etcdctl('put', 'key', `value ${write}`);
-    const next = await storeFull(world, etcd);
-    await storeDeltas(world, base.revision, next);
-    const readFulls = async () => (await readInventory(world.store, CLUSTER)).timelines[0]!.fulls;
+    const next = await storeFull(fixture, etcd);
+    await storeDeltas(fixture, base.revision, next);
+    const readFulls = async () => (await readInventory(fixture.store, CLUSTER)).timelines[0]!.fulls;
     const { key: later } = (await readFulls())[1]!;
-    await world.store.delete([manifestKey(later), later]);
+    await fixture.store.delete([manifestKey(later), later]);
     const interim = { kind: 'merge', interim: true };
-    expect(await run(world, task(interim))).toEqual({ reason: 'no compaction of the cluster is recorded' });
+    expect(await run(fixture, task(interim))).toEqual({ reason: 'no compaction of the cluster is recorded' });
 
     const samples = [{ at: new Date().toISOString(), revision: 8, compactRevision: 6, databaseBytes: 20_480 }];
     const facts = encodeFacts({ version: 1, kind: 'facts', cluster: CLUSTER, timeline: 1, memberId: '1', samples });
-    await world.store.put(facts.key, facts.body);
-    const summary = await run(world, task(interim));
+    await fixture.store.put(facts.key, facts.body);
+    const summary = await run(fixture, task(interim));
     const { key, manifest } = (await readFulls())[1]!;
     expect(summary).toMatchObject({ base: { key, revision: 10, plainBytes: manifest.plainBytes } });
     expect(manifest).toMatchObject({ cause: 'compact', interim: true, compactRevision: 6 });

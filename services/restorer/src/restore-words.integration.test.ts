@@ -12,7 +12,7 @@ import { deltaKey } from '@etcd-ops/core';
 import { eventually, freePorts, initialClusterOf, startEtcd } from '@etcd-ops/test-kit';
 import { existsSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { CLUSTER, need, openWorld, storeFull } from './testing/world.ts';
+import { CLUSTER, need, storeFull, RestorerFixture } from './testing/restorer-fixture.ts';
 
 test('every option of `etcd-ops restore` works over NATS: a plan shows the selection, and the restore follows it', async (ctx) => {
   need(ctx, 'etcd', 'nats-server');
@@ -22,11 +22,11 @@ test('every option of `etcd-ops restore` works over NATS: a plan shows the selec
   await source.etcdctl('put', 'other', 'v');
   await source.etcdctl('del', '/p/', '--prefix');
   await source.etcdctl('put', 'later', 'v');
-  await using world = await openWorld(source.endpoints);
-  const { bus } = world;
-  const full = await storeFull(world, source);
+  await using fixture = await RestorerFixture.open(source.endpoints);
+  const { bus } = fixture;
+  const full = await storeFull(fixture, source);
   const [clientPort, peerPort] = await freePorts(2);
-  const member = { name: 'm1', clientPort: clientPort!, peerPort: peerPort!, dataDir: `${world.root}/m1` };
+  const member = { name: 'm1', clientPort: clientPort!, peerPort: peerPort!, dataDir: `${fixture.root}/m1` };
   const request = {
     cluster: CLUSTER,
     beforeDelete: '/p/',
@@ -79,9 +79,9 @@ test('a member restored alone reports the revision that the others need, during 
   need(ctx, 'etcd', 'nats-server');
   await using source = await startEtcd();
   await source.etcdctl('put', 'a', 'v');
-  await using world = await openWorld(source.endpoints);
-  const { bus, root } = world;
-  await storeFull(world, source);
+  await using fixture = await RestorerFixture.open(source.endpoints);
+  const { bus, root } = fixture;
+  await storeFull(fixture, source);
   const heard: Progress[] = [];
   const subscription = bus.nc.subscribe('etcdops.progress.restore.>', {
     callback: (_, message) => heard.push(progressSchema.parse(message.json())),
@@ -105,14 +105,14 @@ test('a member restored alone reports the revision that the others need, during 
   ]);
   // The warning names exactly the fields that the request accepts; with them, there is no warning.
   await source.etcdctl('put', 'b', 'v');
-  await storeFull(world, source);
+  await storeFull(fixture, source);
   expect(await restore('m2', { revision: 2, timeline: 1 })).toMatchObject({ summary: { revision: 2, warnings: [] } });
 });
 
 test('contradictory options are refused at once, by plan and restore alike', async (ctx) => {
   need(ctx, 'nats-server');
-  await using world = await openWorld();
-  const { bus, root } = world;
+  await using fixture = await RestorerFixture.open();
+  const { bus, root } = fixture;
   for (const [words, says] of [
     [{ bumpRevision: 5 }, 'bumpRevision needs markCompacted'],
     [{ bumpRevision: 5, markCompacted: true, safeBump: true }, 'contradict each other'],
@@ -133,9 +133,9 @@ test('the newest revision after a gap is refused, by plan and restore, unless le
   need(ctx, 'etcd', 'nats-server');
   await using source = await startEtcd();
   await source.etcdctl('put', 'a', '1');
-  await using world = await openWorld(source.endpoints);
-  const { bus, root, store } = world;
-  const { revision } = await storeFull(world, source);
+  await using fixture = await RestorerFixture.open(source.endpoints);
+  const { bus, root, store } = fixture;
+  const { revision } = await storeFull(fixture, source);
   // A delta whose predecessor is missing: more was captured than can be restored.
   const times = { firstObservedMs: 1_000, lastObservedMs: 2_000 };
   const key = deltaKey({

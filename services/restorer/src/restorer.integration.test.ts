@@ -17,18 +17,18 @@ import { eventually, freePorts, initialClusterOf, startEtcd } from '@etcd-ops/te
 import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { CLUSTER, need, openWorld, storeFull } from './testing/world.ts';
+import { CLUSTER, need, storeFull, RestorerFixture } from './testing/restorer-fixture.ts';
 
 describe('restorer', () => {
   it('restores on request below its root, reports progress, and an etcd boots from the result', async (ctx) => {
     need(ctx, 'etcd', 'nats-server');
     await using source = await startEtcd();
     for (let index = 0; index < 5; index++) await source.etcdctl('put', `k${index}`, `v${index}`);
-    await using world = await openWorld(source.endpoints);
-    const { bus } = world;
-    const manifest = await storeFull(world, source);
+    await using fixture = await RestorerFixture.open(source.endpoints);
+    const { bus } = fixture;
+    const manifest = await storeFull(fixture, source);
     const [clientPort, peerPort] = await freePorts(2);
-    const plan = { name: 'm1', clientPort: clientPort!, peerPort: peerPort!, dataDir: `${world.root}/deep/m1` };
+    const plan = { name: 'm1', clientPort: clientPort!, peerPort: peerPort!, dataDir: `${fixture.root}/deep/m1` };
     const initialCluster = initialClusterOf([plan]);
 
     expect(await callApi(bus, 'list', { cluster: CLUSTER }, { answer: listAnswerSchema })).toMatchObject({
@@ -93,8 +93,8 @@ describe('restorer', () => {
 
   it('refuses at once what is forbidden or impossible', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await openWorld();
-    const { bus, dir, root } = world;
+    await using fixture = await RestorerFixture.open();
+    const { bus, dir, root } = fixture;
     mkdirSync(dir.file('outside'));
     symlinkSync(dir.file('outside'), `${root}/link`);
     const restore = (request: object) =>
@@ -124,8 +124,8 @@ describe('restorer', () => {
 
   it('refuses a task that was queued without a request', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await openWorld();
-    const { bus, dir } = world;
+    await using fixture = await RestorerFixture.open();
+    const { bus, dir } = fixture;
     const id = randomUUID();
     const dataDirs = [{ member: 'm1', dataDir: dir.file('outside') }];
     const task = {
@@ -151,8 +151,8 @@ describe('restorer', () => {
 
   it('verifies on request, and reports the result', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await openWorld();
-    const { bus } = world;
+    await using fixture = await RestorerFixture.open();
+    const { bus } = fixture;
     const verify = (request: object) =>
       callApi(bus, 'verify', { cluster: CLUSTER, ...request }, { answer: verifyAnswerSchema });
     await expect(verify({ revision: 4, all: true })).rejects.toMatchObject({ code: 'USAGE' });
@@ -167,8 +167,8 @@ describe('restorer', () => {
 
   it('queues snapshots under their own ids, and reports the status', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await openWorld();
-    const { bus } = world;
+    await using fixture = await RestorerFixture.open();
+    const { bus } = fixture;
     const snapshot = (kind: string) =>
       callApi(bus, 'snapshot', { cluster: CLUSTER, kind }, { answer: snapshotAnswerSchema });
     await expect(snapshot('delta')).rejects.toMatchObject({ code: 'NOTHING_TO_DO' });

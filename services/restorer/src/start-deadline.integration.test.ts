@@ -12,12 +12,12 @@ import { eventually } from '@etcd-ops/test-kit';
 import { existsSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { assertStillExpected } from './start-deadline.ts';
-import { CLUSTER, need, openWorld, type World } from './testing/world.ts';
+import { CLUSTER, need, RestorerFixture } from './testing/restorer-fixture.ts';
 
 const LONG_AGO = '2026-01-01T00:00:00.000Z';
 
 /** Puts a restore into the queue whose deadline has long passed. */
-async function queueOld({ bus, root }: World, id: string, pool: string): Promise<void> {
+async function queueOld({ bus, root }: RestorerFixture, id: string, pool: string): Promise<void> {
   const task = {
     version: 1,
     id,
@@ -39,31 +39,31 @@ async function queueOld({ bus, root }: World, id: string, pool: string): Promise
 describe('a restore that no restorer accepts', () => {
   it('is refused at once when its pool has no restorer', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await openWorld();
+    await using fixture = await RestorerFixture.open();
     const request = { cluster: CLUSTER, pool: 'nopool', dataDir: '/anywhere' };
-    await expect(callApi(world.bus, 'restore', request, { answer: restoreAnswerSchema })).rejects.toMatchObject({
+    await expect(callApi(fixture.bus, 'restore', request, { answer: restoreAnswerSchema })).rejects.toMatchObject({
       code: 'BUS_UNREACHABLE',
       message: expect.stringContaining('No restorer serves the pool "nopool"') as string,
     });
-    expect((await (await world.bus.jsm()).streams.info('ETCDOPS_TASKS')).state.messages).toBe(0);
+    expect((await (await fixture.bus.jsm()).streams.info('ETCDOPS_TASKS')).state.messages).toBe(0);
   });
 
   it('is not started by a restorer that arrives after its deadline', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await openWorld();
-    await queueOld(world, 'late', 'any');
+    await using fixture = await RestorerFixture.open();
+    await queueOld(fixture, 'late', 'any');
     const done = await eventually(
-      async () => (await lastDone(world.bus).get(lastDoneKey('restore', CLUSTER)))?.value ?? false,
+      async () => (await lastDone(fixture.bus).get(lastDoneKey('restore', CLUSTER)))?.value ?? false,
     );
     expect(done).toMatchObject({ taskId: 'late', ok: false, summary: { failure: { code: 'REQUEST_EXPIRED' } } });
-    expect(existsSync(`${world.root}/late`)).toBe(false);
+    expect(existsSync(`${fixture.root}/late`)).toBe(false);
   });
 
   it('is reported as failed by its job, although it is still queued', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await openWorld();
-    await queueOld(world, 'lost', 'nopool');
-    expect(await callApi(world.bus, 'job', { id: 'lost' }, { answer: jobAnswerSchema })).toMatchObject({
+    await using fixture = await RestorerFixture.open();
+    await queueOld(fixture, 'lost', 'nopool');
+    expect(await callApi(fixture.bus, 'job', { id: 'lost' }, { answer: jobAnswerSchema })).toMatchObject({
       state: 'failed',
       failure: { code: 'REQUEST_EXPIRED', message: expect.stringContaining('"nopool"') as string },
     });

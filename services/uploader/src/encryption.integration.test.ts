@@ -18,10 +18,9 @@ import {
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { eventually, startEtcd } from '@etcd-ops/test-kit';
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runDeltaTask } from './delta-task.ts';
-import { CLUSTER, deltaTask, EVENT_BYTES, need, proxy, versions, World } from './testing/world.ts';
+import { CLUSTER, deltaTask, EVENT_BYTES, need, proxy, versions, UploaderFixture } from './testing/uploader-fixture.ts';
 import { runFull } from './testing/run-full.ts';
 import { liveHash, restoredHash } from './testing/restored-hash.ts';
 import { writeEvents } from './testing/write-events.ts';
@@ -36,8 +35,11 @@ const NEW = {
   identity: 'AGE-SECRET-KEY-1L2GNASPP0VMACJEXP50YHP0RKURAGRLDMRPNCXNS7AJ0HNSPPXMS6N72ET',
 };
 
-async function identitiesOf(world: Pick<World, 'dir'>, ...keys: { identity: string }[]): Promise<Identities> {
-  const path = join(world.dir, 'key.txt');
+async function identitiesOf(
+  fixture: Pick<UploaderFixture, 'dir'>,
+  ...keys: { identity: string }[]
+): Promise<Identities> {
+  const path = fixture.dir.file('key.txt');
   writeFileSync(path, keys.map(({ identity }) => identity).join('\n'), { mode: 0o600 });
   return await Identities.fromFiles([path]);
 }
@@ -46,20 +48,20 @@ async function packingFor(recipient: string, codec: Codec = 'none'): Promise<Pac
   return { codec, recipients: await readRecipients({ recipients: [recipient] }) };
 }
 
-async function storedBytes(world: World): Promise<Buffer> {
+async function storedBytes(fixture: UploaderFixture): Promise<Buffer> {
   const all: Buffer[] = [];
-  for (const key of await world.keys()) all.push(await world.store.get(key, { bytesMax: 2 ** 30 }));
+  for (const key of await fixture.keys()) all.push(await fixture.store.get(key, { bytesMax: 2 ** 30 }));
   return Buffer.concat(all);
 }
 
 describe('encrypted deltas', () => {
   it('of two uploaders, and of one that crashed after its put, are one object under each key', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await World.open(['127.0.0.1:1']);
-    await writeEvents(world.bus, 12);
-    const { lastSequence } = await streamFacts(world.bus, CLUSTER);
+    await using fixture = await UploaderFixture.open(['127.0.0.1:1']);
+    await writeEvents(fixture.bus, 12);
+    const { lastSequence } = await streamFacts(fixture.bus, CLUSTER);
     const packing = await packingFor(OLD.recipient);
-    const { store } = world;
+    const { store } = fixture;
     const afterPut = proxy<ObjectStore>(store, {
       put: (...args) =>
         store.put(...args).then(() => {
@@ -67,18 +69,18 @@ describe('encrypted deltas', () => {
         }),
     });
     await expect(
-      runDeltaTask(deltaTask(lastSequence), world.taskOptions({ packing, store: afterPut })),
+      runDeltaTask(deltaTask(lastSequence), fixture.taskOptions({ packing, store: afterPut })),
     ).rejects.toThrow('crash');
-    const [first] = [...(await world.deltas()).entries()];
+    const [first] = [...(await fixture.deltas()).entries()];
     // During a key rotation, and with another compression library, the content is still the same.
     const others = [packing, await packingFor(NEW.recipient, 'zstd')];
     await Promise.all(
-      others.map((other) => runDeltaTask(deltaTask(lastSequence), world.taskOptions({ packing: other }))),
+      others.map((other) => runDeltaTask(deltaTask(lastSequence), fixture.taskOptions({ packing: other }))),
     );
-    const deltas = await world.deltas();
+    const deltas = await fixture.deltas();
     expect([...deltas.keys()].every((key) => key.endsWith('.delta.age'))).toBe(true);
     if (first !== undefined) expect(deltas.get(first[0])).toBe(first[1]);
-    expect((await positions(world.bus).get(positionKey(CLUSTER)))?.value).toMatchObject({ revision: 22 });
+    expect((await positions(fixture.bus).get(positionKey(CLUSTER)))?.value).toMatchObject({ revision: 22 });
     const [timeline] = (await readInventory(store, CLUSTER)).timelines;
     timeline!.deltas.reduce((previous, delta) => (expect(delta.first).toBe(previous.last + 1), delta));
     expect(await repositoryHead(store, CLUSTER)).toMatchObject({ revision: 22, clusterId: 7n });
@@ -86,11 +88,11 @@ describe('encrypted deltas', () => {
 
   it('are not confused with another object under the same key', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await World.open(['127.0.0.1:1']);
-    await writeEvents(world.bus, 3);
-    const { lastSequence } = await streamFacts(world.bus, CLUSTER);
+    await using fixture = await UploaderFixture.open(['127.0.0.1:1']);
+    await writeEvents(fixture.bus, 3);
+    const { lastSequence } = await streamFacts(fixture.bus, CLUSTER);
     const packing = await packingFor(OLD.recipient);
-    const { store } = world;
+    const { store } = fixture;
     const forged = proxy<ObjectStore>(store, {
       put: async (key, body, options) => {
         if (parseObjectKey(key)?.kind !== 'delta') return await store.put(key, body, options);
@@ -98,9 +100,9 @@ describe('encrypted deltas', () => {
       },
     });
     // The first writer is another uploader.
-    await runDeltaTask(deltaTask(lastSequence), world.taskOptions({ packing, store: forged }));
-    await positions(world.bus).delete(positionKey(CLUSTER));
-    const [key] = [...(await world.deltas()).keys()];
+    await runDeltaTask(deltaTask(lastSequence), fixture.taskOptions({ packing, store: forged }));
+    await positions(fixture.bus).delete(positionKey(CLUSTER));
+    const [key] = [...(await fixture.deltas()).keys()];
     const delta = { bytes: Buffer.alloc(1000), facts: FACTS, contentSha256: 'ab'.repeat(32) };
     await expect(putDelta(store, key!, delta, { recipients: packing.recipients })).rejects.toMatchObject({
       code: 'STORE_EXISTS',
@@ -118,15 +120,17 @@ describe('encrypted deltas', () => {
 
   it('are never stored unencrypted when there is no valid recipient', async (ctx) => {
     need(ctx, 'nats-server');
-    await using world = await World.open(['127.0.0.1:1'], { encryption: { recipientsFile: '/nowhere/recipients' } });
-    await using _uploader = await world.startUploader({ taskAttemptsMax: 1 });
-    await writeEvents(world.bus, 3);
-    await dispatchTask(world.bus, deltaTask((await streamFacts(world.bus, CLUSTER)).lastSequence));
+    await using fixture = await UploaderFixture.open(['127.0.0.1:1'], {
+      encryption: { recipientsFile: '/nowhere/recipients' },
+    });
+    await using _uploader = await fixture.startUploader({ taskAttemptsMax: 1 });
+    await writeEvents(fixture.bus, 3);
+    await dispatchTask(fixture.bus, deltaTask((await streamFacts(fixture.bus, CLUSTER)).lastSequence));
     await eventually(async () => {
-      const text = await world.context.metrics.text();
+      const text = await fixture.context.metrics.text();
       return /tasks_total\{[^}]*kind="delta"[^}]*result="failed"[^}]*\} [1-9]/.test(text);
     });
-    expect(await world.keys()).toEqual([]);
+    expect(await fixture.keys()).toEqual([]);
   });
 });
 
@@ -152,53 +156,53 @@ describe.each(versions.length === 0 ? ['none'] : versions)('an encrypted reposit
     need(ctx, 'etcd');
     need(ctx, 'nats-server');
     await using etcd = await startEtcd({ version });
-    await using world = await World.open(etcd.endpoints, {
+    await using fixture = await UploaderFixture.open(etcd.endpoints, {
       snapshots: { codec: 'zstd' },
       encryption: { recipientsFile: 'set-below' },
     });
-    const recipientsFile = join(world.dir, 'recipients.txt');
+    const recipientsFile = fixture.dir.file('recipients.txt');
     writeFileSync(recipientsFile, OLD.recipient);
-    await world.changeSpec({ encryption: { recipientsFile } });
-    await using _uploader = await world.startUploader();
-    let watcher = await world.spawnWatcher();
+    await fixture.changeSpec({ encryption: { recipientsFile } });
+    await using _uploader = await fixture.startUploader();
+    let watcher = await fixture.spawnWatcher();
     try {
-      await eventually(async () => (await readInventory(world.store, CLUSTER)).timelines[0]?.fulls.length === 1);
+      await eventually(async () => (await readInventory(fixture.store, CLUSTER)).timelines[0]?.fulls.length === 1);
       for (let index = 0; index < 5; index++) await etcd.etcdctl('put', `key-marker-${index}`, `value-marker-${index}`);
-      await eventually(async () => (await world.capturedRevision()) === 6);
-      await world.flush(6);
+      await eventually(async () => (await fixture.capturedRevision()) === 6);
+      await fixture.flush(6);
       await watcher.kill();
-      await removeEventStream(world.bus, CLUSTER);
-      await ensureEventStream(world.bus, CLUSTER, { bytesMax: EVENT_BYTES });
-      await positions(world.bus).delete(positionKey(CLUSTER));
+      await removeEventStream(fixture.bus, CLUSTER);
+      await ensureEventStream(fixture.bus, CLUSTER, { bytesMax: EVENT_BYTES });
+      await positions(fixture.bus).delete(positionKey(CLUSTER));
       // From here on a new key is used; existing objects stay unchanged.
       writeFileSync(recipientsFile, `# rotated\n${NEW.recipient}\n`);
       for (let index = 0; index < 5; index++) await etcd.etcdctl('put', `key-marker-b${index}`, 'value-marker');
-      watcher = await world.spawnWatcher();
-      await eventually(async () => (await world.capturedRevision()) === 11);
-      await world.flush(11);
+      watcher = await fixture.spawnWatcher();
+      await eventually(async () => (await fixture.capturedRevision()) === 11);
+      await fixture.flush(11);
       const witness = await liveHash(etcd);
-      const inventory = await readInventory(world.store, CLUSTER);
+      const inventory = await readInventory(fixture.store, CLUSTER);
       expect(inventory).toMatchObject({ foreign: [], incomplete: [], damaged: [] });
       // Continuity is proven by a digest that only a holder of the rows can compute.
       expect(inventory.timelines).toHaveLength(1);
       const [timeline] = inventory.timelines;
       expect(timeline!.fulls.every(({ manifest }) => manifest.encryption?.format === 'age')).toBe(true);
       expect(timeline!.deltas.every(({ encryption }) => encryption === 'age')).toBe(true);
-      const stored = await storedBytes(world);
+      const stored = await storedBytes(fixture);
       for (const secret of ['key-marker', 'value-marker']) expect(stored.includes(secret)).toBe(false);
 
-      const both = await identitiesOf(world, OLD, NEW);
-      expect(await restoredHash(world, witness, both)).toBe(witness.hash);
-      expect(await canOpenNewest(world.store, CLUSTER, both)).toMatchObject({ opens: true, encrypted: true });
+      const both = await identitiesOf(fixture, OLD, NEW);
+      expect(await restoredHash(fixture, witness, both)).toBe(witness.hash);
+      expect(await canOpenNewest(fixture.store, CLUSTER, both)).toMatchObject({ opens: true, encrypted: true });
       for (const one of [OLD, NEW]) {
-        const identities = await identitiesOf(world, one);
-        await expect(restoredHash(world, witness, identities)).rejects.toMatchObject({ code: 'IDENTITY_MISSING' });
-        expect(await canOpenNewest(world.store, CLUSTER, identities)).toMatchObject({
+        const identities = await identitiesOf(fixture, one);
+        await expect(restoredHash(fixture, witness, identities)).rejects.toMatchObject({ code: 'IDENTITY_MISSING' });
+        expect(await canOpenNewest(fixture.store, CLUSTER, identities)).toMatchObject({
           opens: false,
           reason: expect.stringContaining((one === OLD ? NEW : OLD).recipient.slice(0, 20)),
         });
       }
-      await expect(restoredHash(world, witness)).rejects.toMatchObject({ code: 'IDENTITY_MISSING' });
+      await expect(restoredHash(fixture, witness)).rejects.toMatchObject({ code: 'IDENTITY_MISSING' });
     } finally {
       await watcher.kill();
     }
@@ -209,13 +213,13 @@ describe.each(versions.length === 0 ? ['none'] : versions)('an encrypted reposit
     need(ctx, 'nats-server');
     await using etcd = await startEtcd({ version });
     for (let index = 0; index < 5; index++) await etcd.etcdctl('put', `a${index}`, 'x');
-    await using world = await World.open(etcd.endpoints, {
+    await using fixture = await UploaderFixture.open(etcd.endpoints, {
       snapshots: { deltaPeriodMs: 0 },
       encryption: { recipients: [OLD.recipient] },
     });
     await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
-    const { store } = world;
-    for (let count = 0; count < 2; count++) await runFull(world, cluster);
+    const { store } = fixture;
+    for (let count = 0; count < 2; count++) await runFull(fixture, cluster);
     const [timeline] = (await readInventory(store, CLUSTER)).timelines;
     expect(timeline!.fulls.map(({ manifest }) => manifest.proof)).toEqual([undefined, { kind: 'edge' }]);
     for (const { key, manifest } of timeline!.fulls) {
@@ -225,7 +229,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('an encrypted reposit
       await store.delete([manifestKey(key)]);
       await store.put(manifestKey(key), encodeManifest(other));
     }
-    await runFull(world, cluster);
+    await runFull(fixture, cluster);
     const { timelines } = await readInventory(store, CLUSTER);
     expect(timelines.map(({ timeline: number, fulls }) => [number, fulls.length])).toEqual([
       [1, 2],

@@ -6,22 +6,22 @@ import { expect, it } from 'vitest';
 import { pauseBehindFull } from './full-pause.ts';
 import { uploaderSettings } from './settings.ts';
 import { fullTask } from './testing/run-full.ts';
-import { need, World } from './testing/world.ts';
+import { need, UploaderFixture } from './testing/uploader-fixture.ts';
 
 it('a full without room in the spool is reported, and taken once there is room', async (ctx) => {
   need(ctx, 'etcd');
   need(ctx, 'nats-server');
   await using source = await startEtcd();
   await source.etcdctl('put', 'a', '1');
-  await using world = await World.open(source.endpoints, { snapshots: { deltaPeriodMs: 0 } });
+  await using fixture = await UploaderFixture.open(source.endpoints, { snapshots: { deltaPeriodMs: 0 } });
   let isVast = true;
-  const etcd = withDatabaseBytes(world.context.etcd, (bytes) => (isVast ? 2 ** 52 : bytes));
+  const etcd = withDatabaseBytes(fixture.context.etcd, (bytes) => (isVast ? 2 ** 52 : bytes));
   const settings = { spoolBytesMax: Number.MAX_SAFE_INTEGER, taskAttemptsMax: 100, spoolFullBackoffMs: 50 };
-  await using _uploader = await world.startUploader(settings, { etcd });
+  await using _uploader = await fixture.startUploader(settings, { etcd });
   const task = fullTask();
-  await dispatchTask(world.bus, task);
+  await dispatchTask(fixture.bus, task);
   const failure = await eventually(
-    async () => (await attempts(world.bus).get(attemptKey(task)))?.value.failure ?? false,
+    async () => (await attempts(fixture.bus).get(attemptKey(task)))?.value.failure ?? false,
   );
   expect(failure).toMatchObject({
     code: 'SPOOL_FULL',
@@ -30,7 +30,7 @@ it('a full without room in the spool is reported, and taken once there is room',
     ),
   });
   isVast = false;
-  await eventually(async () => (await world.keys()).some((key) => key.endsWith('.db.json')));
+  await eventually(async () => (await fixture.keys()).some((key) => key.endsWith('.db.json')));
 });
 
 it('retries wait minutes for free disk space', () => {

@@ -6,11 +6,11 @@ import {
   type GuardedProcess,
 } from '@etcd-ops/test-kit';
 import { join } from 'node:path';
-import type { openWorldWithoutRestorer } from './world.ts';
+import type { RestorerFixture } from './restorer-fixture.ts';
 
 /** Starts a restorer as a separate process. With `heldUntil`, its restores pause halfway until a file with that name exists. */
 export async function spawnRestorer(
-  { dir, root, natsUrl }: Pick<Awaited<ReturnType<typeof openWorldWithoutRestorer>>, 'dir' | 'root' | 'natsUrl'>,
+  { dir, root, nats }: RestorerFixture,
   { heldUntil, ...settings }: { heldUntil?: string } & Record<`ETCD_OPS_${string}`, string> = {},
 ): Promise<GuardedProcess> {
   const main = heldUntil === undefined ? serviceMain('restorer') : [join(import.meta.dirname, 'held-restorer.ts')];
@@ -18,7 +18,7 @@ export async function spawnRestorer(
     env: {
       PATH: process.env['PATH'],
       ...serviceEnvironment(),
-      ETCD_OPS_NATS_URL: natsUrl,
+      ETCD_OPS_NATS_URL: nats.url,
       ETCD_OPS_STATE_DIR: dir.file('state'),
       ETCD_OPS_SPOOL_DIR: dir.file('spool'),
       ETCD_OPS_HTTP_HOST: '127.0.0.1',

@@ -11,7 +11,7 @@ import { EtcdCluster } from '@etcd-ops/etcd-client';
 import type { TestEtcd } from '@etcd-ops/test-kit';
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { CLUSTER, type World } from './world.ts';
+import { CLUSTER, type UploaderFixture } from './uploader-fixture.ts';
 
 export async function liveHash(etcd: TestEtcd): Promise<{ hash: number; revision: number; compactRevision: number }> {
   await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
@@ -22,14 +22,17 @@ export async function liveHash(etcd: TestEtcd): Promise<{ hash: number; revision
 
 /** Restores a revision from the repository alone, and hashes it in the same way as the witness. */
 export async function restoredHash(
-  world: Pick<World, 'store' | 'dir'>,
+  fixture: Pick<UploaderFixture, 'store' | 'dir'>,
   witness: { revision: number; compactRevision: number },
   identities?: Identities,
 ): Promise<number> {
-  const plan = planRestore(await readInventory(world.store, CLUSTER), { kind: 'revision', revision: witness.revision });
-  const dataDir = join(world.dir, `restored-${randomUUID()}`);
+  const plan = planRestore(await readInventory(fixture.store, CLUSTER), {
+    kind: 'revision',
+    revision: witness.revision,
+  });
+  const dataDir = fixture.dir.file(`restored-${randomUUID()}`);
   await restore({
-    store: world.store,
+    store: fixture.store,
     plan,
     identities,
     dataDirs: [{ member: 'm1', dataDir }],

@@ -6,7 +6,7 @@
  */
 import { LocalStore, openStoredDelta, readInventory, RowBlock, STORED_PLAIN } from '@etcd-ops/core';
 import { DeletionReview } from '../deletions/deletion-review.ts';
-import { World } from './world.ts';
+import { UploaderFixture } from './uploader-fixture.ts';
 
 const [endpoint = '', folder = '', cluster = '', ...texts] = process.argv.slice(2);
 const ranges = texts.map((text) => {
@@ -14,8 +14,8 @@ const ranges = texts.map((text) => {
   return { first, last, rows: 0, microseconds: 0 };
 });
 
-await using world = await World.open([endpoint]);
-const { spec, context, store } = world;
+await using fixture = await UploaderFixture.open([endpoint]);
+const { spec, context, store } = fixture;
 const { signal } = new AbortController();
 const options = { spec, context, store, signal, packing: STORED_PLAIN };
 const source = new LocalStore(folder);

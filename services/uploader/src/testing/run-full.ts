@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { runFullTask } from '../full-task.ts';
 import { createUploaderMetrics } from '../metrics.ts';
 import { Spool } from '../spool.ts';
-import { CLUSTER, logger, type World } from './world.ts';
+import { CLUSTER, logger, type UploaderFixture } from './uploader-fixture.ts';
 
 export function fullTask(): FullTask {
   return {
@@ -22,20 +22,20 @@ export function fullTask(): FullTask {
   };
 }
 
-export type FullParts = Pick<World, 'spec' | 'bus' | 'context'> & { store: ObjectStore };
+export type FullParts = Pick<UploaderFixture, 'spec' | 'bus' | 'context'> & { store: ObjectStore };
 
-export function worldParts({ spec, bus, context, store }: World): FullParts {
+export function worldParts({ spec, bus, context, store }: UploaderFixture): FullParts {
   return { spec, bus, context, store };
 }
 
 export async function runFull(
-  world: FullParts,
+  fixture: FullParts,
   etcd: EtcdCluster,
   signal = new AbortController().signal,
 ): Promise<void> {
-  await using spool = await Spool.open(world.context.spoolDir);
-  const { spec, bus, store } = world;
-  const metrics = createUploaderMetrics(world.context.metrics);
+  await using spool = await Spool.open(fixture.context.spoolDir);
+  const { spec, bus, store } = fixture;
+  const metrics = createUploaderMetrics(fixture.context.metrics);
   const context = { signal, progress: () => undefined };
   await runFullTask(fullTask(), {
     spec,
@@ -53,7 +53,7 @@ export async function runFull(
   });
 }
 
-export async function spooledFiles(world: World): Promise<string[]> {
-  const root = world.context.spoolDir;
+export async function spooledFiles(fixture: UploaderFixture): Promise<string[]> {
+  const root = fixture.context.spoolDir;
   return readdirSync(root).flatMap((name) => readdirSync(join(root, name)));
 }

@@ -1,6 +1,6 @@
 import { EventWriter, type Bus } from '@etcd-ops/bus';
 import { RowBlockBuilder } from '@etcd-ops/core';
-import { CLUSTER } from './world.ts';
+import { CLUSTER } from './uploader-fixture.ts';
 
 /** Writes a stream as a watcher does, without an etcd: `count` revisions after revision 10. */
 export async function writeEvents(bus: Bus, count: number, first = 11): Promise<void> {

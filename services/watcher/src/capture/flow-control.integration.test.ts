@@ -2,7 +2,7 @@ import { ensureEventStream, streamFacts } from '@etcd-ops/bus';
 import { eventually, findBinary, HARD_LOAD_FLAGS, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { openEtcd3 } from '@etcd-ops/etcd-client';
 import { describe, expect, it } from 'vitest';
-import { burst, CLUSTER, headOf, IMPATIENT, put, World } from '../testing/world.ts';
+import { burst, CLUSTER, headOf, IMPATIENT, put, WatcherFixture } from '../testing/watcher-fixture.ts';
 import { expectSameRows } from '../testing/same-rows.ts';
 
 const MIB = 2 ** 20;
@@ -17,50 +17,50 @@ describe('flow control', () => {
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd();
-    await using world = await World.open(etcd, { eventBytesMax: 2 * MIB });
-    await using watcher = await world.startWatcher({ stalledMsMax: 300, gatheredBytesMax: MIB });
+    await using fixture = await WatcherFixture.open(etcd, { eventBytesMax: 2 * MIB });
+    await using watcher = await fixture.startWatcher({ stalledMsMax: 300, gatheredBytesMax: MIB });
     await watcher.watching();
     // No uploader stores and trims: the stream is full after 2 MiB, and the watcher holds 1 MiB more.
     await burst(etcd, 120, { valueBytes: 50_000 });
     const head = await headOf(etcd);
     await eventually(async () => (await watcher.metric('watcher_lag_revisions')) > 30);
     await eventually(async () => (await watcher.metric('watcher_lag_seconds')) > 1);
-    await ensureEventStream(world.bus, CLUSTER, { bytesMax: 256 * MIB });
-    await eventually(async () => (await world.capturedRevision()) === head);
+    await ensureEventStream(fixture.bus, CLUSTER, { bytesMax: 256 * MIB });
+    await eventually(async () => (await fixture.capturedRevision()) === head);
     await eventually(async () => (await watcher.metric('watcher_lag_revisions')) === 0);
     // The cancelled watch may have delivered everything, and the next session begins after a pause.
     await eventually(async () => (await watcher.metric('watcher_sessions_total')) > 1);
     expect(await watcher.metric('watcher_blocked_seconds_total')).toBeGreaterThan(0);
-    await expectSameRows(world, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path });
-    expect((await world.starts()).map(({ cause }) => cause)).toEqual(['first']);
+    await expectSameRows(fixture, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path });
+    expect((await fixture.starts()).map(({ cause }) => cause)).toEqual(['first']);
   });
 
   it('shows a growing lag while NATS is down, and catches up afterwards', async (ctx) => {
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd();
-    await using world = await World.open(etcd);
-    await using watcher = await world.startWatcher({}, IMPATIENT);
+    await using fixture = await WatcherFixture.open(etcd);
+    await using watcher = await fixture.startWatcher({}, IMPATIENT);
     await watcher.watching();
     await put(etcd, 3);
-    await eventually(async () => (await world.capturedRevision()) === 4);
-    await world.nats.kill();
+    await eventually(async () => (await fixture.capturedRevision()) === 4);
+    await fixture.nats.kill();
     await burst(etcd, 1_000, { valueBytes: 1_000 });
     await eventually(async () => (await watcher.metric('watcher_lag_revisions')) >= 1_000);
     expect(await watcher.metric('watcher_watching')).toBe(0);
-    await world.nats.start();
+    await fixture.nats.start();
     const head = await headOf(etcd);
-    await eventually(async () => (await world.capturedRevision()) === head);
+    await eventually(async () => (await fixture.capturedRevision()) === head);
     await eventually(async () => (await watcher.metric('watcher_lag_revisions')) === 0);
-    await expectSameRows(world, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path });
+    await expectSameRows(fixture, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path });
   });
 
   it('captures one revision of 10,000 operations, and consecutive values of 1.4 MB', async (ctx) => {
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd({ extraFlags: HARD_LOAD_FLAGS });
-    await using world = await World.open(etcd);
-    await using watcher = await world.startWatcher();
+    await using fixture = await WatcherFixture.open(etcd);
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
     const client = await openEtcd3({ endpoints: etcd.endpoints });
     const value = Buffer.alloc(100, 'v');
@@ -71,16 +71,16 @@ describe('flow control', () => {
     client.close();
     // Few writers, because etcd gives up a write that has waited behind others for 7 s.
     await burst(etcd, 40, { valueBytes: 1_400_000, writers: 4 });
-    expect(await expectSameRows(world, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path })).toBe(10_040);
+    expect(await expectSameRows(fixture, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path })).toBe(10_040);
   });
 
   it('requests the first full, and captures nothing, when deltas are off', async (ctx) => {
     need(ctx);
     await using etcd = await startEtcd();
-    await using world = await World.open(etcd, { snapshots: { deltaPeriodMs: 0 } });
-    await using _watcher = await world.startWatcher();
-    await using _second = await world.startWatcher();
-    await eventually(async () => (await world.fullCauses()).includes('first'));
-    expect((await streamFacts(world.bus, CLUSTER)).messages).toBe(0);
+    await using fixture = await WatcherFixture.open(etcd, { snapshots: { deltaPeriodMs: 0 } });
+    await using _watcher = await fixture.startWatcher();
+    await using _second = await fixture.startWatcher();
+    await eventually(async () => (await fixture.fullCauses()).includes('first'));
+    expect((await streamFacts(fixture.bus, CLUSTER)).messages).toBe(0);
   });
 });

@@ -11,7 +11,7 @@ import { LeaseTracker } from '../leases/lease-tracker.ts';
 import { createCaptureMetrics } from '../metrics.ts';
 
 /** Creates a capture from revision 5 on, with a member and a writer that the test controls. */
-function world(
+function fixture(
   options: {
     compacted?: number;
     guardBacklogs?: boolean;
@@ -111,7 +111,7 @@ const span = (message: EventMessage | undefined) =>
 
 describe('FramePublisher', () => {
   it('keeps one message in flight and collects the next meanwhile', async () => {
-    const { batch, published, acks, done, closed } = world({ holdAcks: true });
+    const { batch, published, acks, done, closed } = fixture({ holdAcks: true });
     batch([5], 5);
     batch([6], 6);
     await eventually(() => published.length === 1);
@@ -128,7 +128,7 @@ describe('FramePublisher', () => {
   it('sends a row after a pause at once, and combines rows in a steady flow', async () => {
     const sleeps: (() => void)[] = [];
     const clock: Clock = { now: Date.now, sleep: () => new Promise((resolve) => sleeps.push(resolve)) };
-    const { batch, published, done, closed } = world({ lingerMs: 60_000, clock });
+    const { batch, published, done, closed } = fixture({ lingerMs: 60_000, clock });
     batch([5], 5);
     batch([6], 6);
     await eventually(() => published.length === 1);
@@ -151,7 +151,7 @@ describe('FramePublisher', () => {
   it('sends a burst of 200 frames at once, and a flow that goes on at the longer interval', async () => {
     const sleeps: number[] = [];
     const clock: Clock = { now: Date.now, sleep: (ms) => Promise.resolve(void sleeps.push(ms)) };
-    const { batch, published, done, closed } = world({ busyLingerMs: 3_600_000, clock });
+    const { batch, published, done, closed } = fixture({ busyLingerMs: 3_600_000, clock });
     batch([5], 5);
     for (let frames = 1; frames <= 210; frames++) {
       batch([5 + frames], 5 + frames);
@@ -163,7 +163,7 @@ describe('FramePublisher', () => {
   });
 
   it('publishes every complete revision that arrived before the watch ended', async () => {
-    const { batch, published, done, closed, publisher } = world();
+    const { batch, published, done, closed, publisher } = fixture();
     batch([5], 5);
     batch([6, 7, 8], 8);
     const error = new EtcdOpsError('ETCD_UNREACHABLE', { message: 'gone' });
@@ -174,7 +174,7 @@ describe('FramePublisher', () => {
   });
 
   it('checks the revision below each backlog batch, and below no live revision', async () => {
-    const { batch, asked, done, closed } = world({ compacted: 5 });
+    const { batch, asked, done, closed } = fixture({ compacted: 5 });
     batch([5, 6, 7], 30);
     batch([8, 9], 30);
     batch([10], 30);
@@ -186,7 +186,7 @@ describe('FramePublisher', () => {
   });
 
   it('publishes nothing from a batch that may lack rows because of a compaction', async () => {
-    const { batch, published, done } = world({ compacted: 8 });
+    const { batch, published, done } = fixture({ compacted: 8 });
     batch([5], 5);
     batch([6], 6);
     await eventually(() => published.length === 1);
@@ -196,7 +196,7 @@ describe('FramePublisher', () => {
   });
 
   it('skips the check for versions that are known to send every tombstone', async () => {
-    const { batch, asked, published, done, closed } = world({ compacted: 8, guardBacklogs: false });
+    const { batch, asked, published, done, closed } = fixture({ compacted: 8, guardBacklogs: false });
     batch([5, 6, 7, 8], 30);
     closed.resolve({ kind: 'aborted' });
     await done;
@@ -205,7 +205,7 @@ describe('FramePublisher', () => {
   });
 
   it('sends lease records even without rows', async () => {
-    const { batch, published, done, closed } = world();
+    const { batch, published, done, closed } = fixture();
     batch([5], 5);
     batch([6], 6, -9n);
     await eventually(() => published.length === 2);
@@ -221,7 +221,7 @@ describe('FramePublisher', () => {
   });
 
   it('stops at a gap, after publishing what came before it', async () => {
-    const { batch, published, done } = world();
+    const { batch, published, done } = fixture();
     batch([5], 5);
     batch([6, 8], 9);
     expect(await done).toEqual({ kind: 'hole', hole: { expected: 7, found: 8 } });

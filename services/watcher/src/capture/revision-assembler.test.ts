@@ -71,50 +71,50 @@ describe('RevisionAssembler', () => {
     });
     fc.assert(
       fc.property(plan, ({ events, cuts }) => {
-        let world = gather(4);
+        let fixture = gather(4);
         const frames: Frame[] = [];
         let position = 0;
         const end = () => {
           const borderNext =
             position >= events.length || position === 0 || events[position]!.main !== events[position - 1]!.main;
-          world.assembler.endBatch(borderNext);
-          world.gatherer.endBatch();
+          fixture.assembler.endBatch(borderNext);
+          fixture.gatherer.endBatch();
         };
         for (const { after, kind } of cuts) {
           for (const stop = Math.min(position + after, events.length); position < stop; position++) {
             const event = events[position]!;
-            world.assembler.row(event.main, event.tombstone, ByteSlice.of(event.value));
+            fixture.assembler.row(event.main, event.tombstone, ByteSlice.of(event.value));
           }
-          if (kind === 'fragment') world.assembler.endBatch(false);
+          if (kind === 'fragment') fixture.assembler.endBatch(false);
           else end();
-          if (kind === 'drain') world.drain();
+          if (kind === 'drain') fixture.drain();
           if (kind === 'repeat') {
-            const past = events.find((event) => event.main <= world.assembler.lastCompleted);
-            if (past !== undefined) world.assembler.row(past.main, past.tombstone, ByteSlice.of(past.value));
+            const past = events.find((event) => event.main <= fixture.assembler.lastCompleted);
+            if (past !== undefined) fixture.assembler.row(past.main, past.tombstone, ByteSlice.of(past.value));
           }
           if (kind === 'cut') {
-            world.assembler.cut();
-            world.drain();
-            frames.push(...world.frames);
-            const resumeAfter = world.assembler.lastCompleted;
-            world = gather(resumeAfter);
+            fixture.assembler.cut();
+            fixture.drain();
+            frames.push(...fixture.frames);
+            const resumeAfter = fixture.assembler.lastCompleted;
+            fixture = gather(resumeAfter);
             position = events.findIndex((event) => event.main > resumeAfter);
             if (position < 0) position = events.length;
           }
         }
         for (; position < events.length; position++) {
-          world.assembler.row(
+          fixture.assembler.row(
             events[position]!.main,
             events[position]!.tombstone,
             ByteSlice.of(events[position]!.value),
           );
         }
         end();
-        world.drain();
-        frames.push(...world.frames);
+        fixture.drain();
+        frames.push(...fixture.frames);
 
         expect(rowsOf(frames)).toEqual(expectedRows(events));
-        expect(world.assembler.hole).toBeUndefined();
+        expect(fixture.assembler.hole).toBeUndefined();
         for (const [index, frame] of frames.entries()) {
           expect(frame.first).toBe(index === 0 ? 5 : frames[index - 1]!.last + 1);
         }

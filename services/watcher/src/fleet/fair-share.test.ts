@@ -2,67 +2,67 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FairShare } from './fair-share.ts';
 
-function share(world: { clusters: number; watchers: number; nowMs: number }): FairShare {
+function share(fixture: { clusters: number; watchers: number; nowMs: number }): FairShare {
   return new FairShare({
-    clusters: () => world.clusters,
-    watchers: () => world.watchers,
+    clusters: () => fixture.clusters,
+    watchers: () => fixture.watchers,
     yieldPauseMs: 100,
     patienceMs: 1_000,
-    monotonicMs: () => world.nowMs,
+    monotonicMs: () => fixture.nowMs,
   });
 }
 
 describe('FairShare', () => {
   it('lets a watcher take its share, and no more while other watchers may', () => {
-    const world = { clusters: 5, watchers: 2, nowMs: 0 };
-    const own = share(world);
+    const fixture = { clusters: 5, watchers: 2, nowMs: 0 };
+    const own = share(fixture);
     for (const cluster of ['a', 'b', 'c']) {
       expect(own.mayTake(cluster)).toBe(true);
       own.took(cluster);
     }
     expect(own.mayTake('d')).toBe(false);
-    world.watchers = 1;
+    fixture.watchers = 1;
     expect(own.mayTake('d')).toBe(true);
   });
 
   it('occasionally takes clusters that were free for long', () => {
-    const world = { clusters: 2, watchers: 2, nowMs: 0 };
-    const own = share(world);
+    const fixture = { clusters: 2, watchers: 2, nowMs: 0 };
+    const own = share(fixture);
     own.took('a');
     expect(own.mayTake('b')).toBe(false);
-    world.nowMs = 999;
+    fixture.nowMs = 999;
     expect(own.mayTake('b')).toBe(false);
-    world.nowMs = 1_000;
+    fixture.nowMs = 1_000;
     expect(own.mayTake('b')).toBe(true);
     expect(own.mayTake('b')).toBe(false);
   });
 
   it('releases clusters one after the other', () => {
-    const world = { clusters: 4, watchers: 4, nowMs: 0 };
-    const own = share(world);
+    const fixture = { clusters: 4, watchers: 4, nowMs: 0 };
+    const own = share(fixture);
     for (const cluster of ['a', 'b', 'c', 'd']) own.took(cluster);
     expect(own.mustYield()).toBe(true);
     own.gave('d');
     expect(own.mustYield()).toBe(false);
-    world.nowMs = 100;
+    fixture.nowMs = 100;
     expect(own.mustYield()).toBe(true);
     own.gave('c');
-    world.nowMs = 200;
+    fixture.nowMs = 200;
     expect(own.mustYield()).toBe(true);
     own.gave('b');
-    world.nowMs = 1_000;
+    fixture.nowMs = 1_000;
     expect(own.mustYield()).toBe(false);
   });
 
   it('ends with every cluster owned and no watcher more than one above another, whatever the start', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), fc.array(fc.nat(4), { maxLength: 20 }), (watchers, first) => {
-        const world = { clusters: first.length, watchers, nowMs: 0 };
-        const shares = Array.from({ length: watchers }, () => share(world));
+        const fixture = { clusters: first.length, watchers, nowMs: 0 };
+        const shares = Array.from({ length: watchers }, () => share(fixture));
         const owner = first.map((index) => index % watchers);
         owner.forEach((index, cluster) => shares[index]!.took(String(cluster)));
         for (let turn = 0; turn < 60; turn++) {
-          world.nowMs += 100;
+          fixture.nowMs += 100;
           owner.forEach((index, cluster) => {
             if (index < 0 || !shares[index]!.mustYield()) return;
             shares[index]!.gave(String(cluster));

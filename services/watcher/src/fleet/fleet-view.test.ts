@@ -7,7 +7,7 @@ const SILENCE_MS = 4_000;
 const HELD_MS = 22_000;
 
 /** The snapshot of the bucket is complete at 0 ms. */
-function world() {
+function fixture() {
   const view = new FleetView({ own: OWN, silenceMs: SILENCE_MS });
   view.begin();
   view.heartbeat(OTHER, 0);
@@ -28,7 +28,7 @@ function world() {
 
 describe('FleetView', () => {
   it('treats a cluster as owned while its watcher is alive, however rarely the key is renewed', () => {
-    const { view, isFree, speak, freed } = world();
+    const { view, isFree, speak, freed } = fixture();
     speak([OWN, OTHER], 0, 20_000);
     expect(isFree(20_000)).toBe(false);
     expect(view.abandoned('a')).toBeUndefined();
@@ -37,7 +37,7 @@ describe('FleetView', () => {
   });
 
   it('frees the clusters of a silent watcher, and reports the revisions', () => {
-    const { view, isFree, speak, freed } = world();
+    const { view, isFree, speak, freed } = fixture();
     speak([OWN, OTHER], 0, 5_000);
     speak([OWN], 6_000, 9_000);
     expect(freed).toEqual([]);
@@ -49,7 +49,7 @@ describe('FleetView', () => {
   });
 
   it('declares no watcher dead while its own telemetry does not return, nor right after that', () => {
-    const { isFree, speak, freed } = world();
+    const { isFree, speak, freed } = fixture();
     speak([OWN, OTHER], 0, 5_000);
     speak([], 6_000, 20_000);
     // The watcher receives its own heartbeat first.
@@ -61,7 +61,7 @@ describe('FleetView', () => {
   });
 
   it('treats a key as expired that was not renewed within its TTL, even when its watcher is alive', () => {
-    const { isFree, speak, view } = world();
+    const { isFree, speak, view } = fixture();
     speak([OWN, OTHER], 0, 30_000);
     expect(isFree(HELD_MS)).toBe(false);
     expect(isFree(HELD_MS + 1)).toBe(true);
@@ -70,7 +70,7 @@ describe('FleetView', () => {
   });
 
   it('frees released clusters at once, and all clusters of a watcher that announces its shutdown', () => {
-    const { view, isFree, freed } = world();
+    const { view, isFree, freed } = fixture();
     view.deleted('a', 1);
     expect(isFree(1)).toBe(true);
     expect(freed).toHaveLength(1);
@@ -82,14 +82,14 @@ describe('FleetView', () => {
   });
 
   it('accepts a cluster that names a watcher which has not been seen yet', () => {
-    const { view, isFree } = world();
+    const { view, isFree } = fixture();
     view.holds('a', { watcher: 'watcher.third', revision: 9, lastSeenMs: 1 });
     expect(isFree(2)).toBe(false);
     expect(view.others).toBe(2);
   });
 
   it('knows how long a cluster has been free, which determines the stagger between its candidates', () => {
-    const { view, speak } = world();
+    const { view, speak } = fixture();
     const since = (key: string, nowMs: number) => view.freeSince(key, { nowMs, silentMs: HELD_MS });
     expect(since('never held', 100)).toBe(0);
     view.holds('b', { watcher: OTHER, revision: 8, lastSeenMs: 500 });
@@ -106,7 +106,7 @@ describe('FleetView', () => {
   });
 
   it('ranks after live watchers, and before none of them when they are gone', () => {
-    const { view } = world();
+    const { view } = fixture();
     const keys = Array.from({ length: 50 }, (_, index) => `cluster-${index}`);
     const ranks = new Set(keys.map((key) => view.rank(key)));
     expect(ranks).toEqual(new Set([0, 1]));
@@ -115,7 +115,7 @@ describe('FleetView', () => {
   });
 
   it('reports an expired key once', () => {
-    const { speak, freed } = world();
+    const { speak, freed } = fixture();
     speak([OWN, OTHER], 0, 30_000);
     expect(freed).toHaveLength(1);
   });

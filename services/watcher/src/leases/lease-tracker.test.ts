@@ -6,7 +6,7 @@ import type { LeaseSource } from './lease-source.ts';
 const LIMITS = { leaseAsksMax: 2, leaseAsksPerSecondMax: 1_000, leasesKnownMax: 4, leaseListPeriodMs: 1_000 };
 
 /** Live leases with their TTLs, and a clock that advances with each listing. */
-function world(options: { listingMs?: number; failing?: boolean } & Partial<LeaseLimits> = {}) {
+function fixture(options: { listingMs?: number; failing?: boolean } & Partial<LeaseLimits> = {}) {
   let failing = options.failing ?? false;
   const live = new Map<bigint, number>();
   const asked: bigint[] = [];
@@ -66,7 +66,7 @@ async function eventuallyStill(read: () => number): Promise<void> {
 
 describe('LeaseTracker', () => {
   it('queries each lease once at first sight, with bounded concurrency', async () => {
-    const { live, asked, tracker, settle, openMax } = world();
+    const { live, asked, tracker, settle, openMax } = fixture();
     for (const id of [1n, -2n, 3n]) live.set(id, 60);
     for (const id of [1n, -2n, 1n, 3n, -2n]) tracker.sight(id);
     await settle();
@@ -80,7 +80,7 @@ describe('LeaseTracker', () => {
   });
 
   it('queries an id again that was gone, because ids are reused', async () => {
-    const { live, tracker, settle } = world();
+    const { live, tracker, settle } = fixture();
     tracker.sight(5n);
     await settle();
     expect(tracker.take(9)).toEqual([{ id: 5n, grantedTtlSeconds: 0, askedAtRevision: 9, source: 'gone' }]);
@@ -91,7 +91,7 @@ describe('LeaseTracker', () => {
   });
 
   it('records unknown when there is no answer', async () => {
-    const { tracker, settle, errors, asked } = world({ failing: true });
+    const { tracker, settle, errors, asked } = fixture({ failing: true });
     tracker.sight(5n);
     await settle();
     expect(asked).toHaveLength(3);
@@ -100,7 +100,7 @@ describe('LeaseTracker', () => {
   });
 
   it('lists only after tombstones, and marks as gone only leases that the TTL answer confirms', async () => {
-    const { live, tracker, settle, listings, advance } = world();
+    const { live, tracker, settle, listings, advance } = fixture();
     live.set(1n, 60).set(2n, 60);
     tracker.sight(1n);
     tracker.sight(2n);
@@ -118,7 +118,7 @@ describe('LeaseTracker', () => {
   });
 
   it('spends at most a hundredth of the time on listings', async () => {
-    const { live, tracker, settle, listings, advance } = world({ listingMs: 50 });
+    const { live, tracker, settle, listings, advance } = fixture({ listingMs: 50 });
     live.set(1n, 60);
     tracker.sight(1n);
     await settle();
@@ -132,7 +132,7 @@ describe('LeaseTracker', () => {
   });
 
   it('drops the oldest above its limit', async () => {
-    const { live, asked, tracker, settle } = world();
+    const { live, asked, tracker, settle } = fixture();
     for (const id of [1n, 2n, 3n, 4n, 5n]) live.set(id, 60);
     for (const id of [1n, 2n, 3n, 4n, 4n, 1n]) tracker.sight(id);
     await settle();
@@ -142,7 +142,7 @@ describe('LeaseTracker', () => {
   });
 
   it('repeats queries without an answer, and corrects the record', async () => {
-    const { live, tracker, settle, heal, advance } = world({ failing: true });
+    const { live, tracker, settle, heal, advance } = fixture({ failing: true });
     live.set(5n, 60);
     tracker.sight(5n);
     await settle();
@@ -166,7 +166,7 @@ describe('LeaseTracker', () => {
   });
 
   it('detects an id that was granted again between two listings, when it is seen again', async () => {
-    const { live, asked, tracker, settle, advance } = world();
+    const { live, asked, tracker, settle, advance } = fixture();
     live.set(1n, 60);
     live.set(2n, 60);
     for (const id of [1n, 2n]) tracker.sight(id);
@@ -186,7 +186,7 @@ describe('LeaseTracker', () => {
   });
 
   it('asks at once about an id that is seen again after a deletion, but about few in a second', async () => {
-    const { live, asked, tracker, settle } = world({ leasesKnownMax: 100, leaseAsksPerSecondMax: 100_000 });
+    const { live, asked, tracker, settle } = fixture({ leasesKnownMax: 100, leaseAsksPerSecondMax: 100_000 });
     const ids = Array.from({ length: 30 }, (_, index) => BigInt(index + 1));
     for (const id of ids) live.set(id, 140);
     for (const id of ids) tracker.sight(id);
@@ -201,7 +201,7 @@ describe('LeaseTracker', () => {
   });
 
   it('asks only once a second about an id whose answer stays the same, and still notices a new TTL', async () => {
-    const { live, asked, tracker, settle, advance } = world({ leaseAsksPerSecondMax: 100_000 });
+    const { live, asked, tracker, settle, advance } = fixture({ leaseAsksPerSecondMax: 100_000 });
     live.set(1n, 60);
     const putAfterDeletion = async (): Promise<void> => {
       tracker.tombstone();
@@ -222,7 +222,7 @@ describe('LeaseTracker', () => {
   });
 
   it('detects it also when its last key was written before the next listing', async () => {
-    const { live, asked, tracker, settle, advance } = world();
+    const { live, asked, tracker, settle, advance } = fixture();
     live.set(1n, 60).set(2n, 60);
     // Without a deletion in between, a second key of a lease is no reason to ask.
     for (const id of [1n, 2n, 2n]) tracker.sight(id);
@@ -242,7 +242,7 @@ describe('LeaseTracker', () => {
   });
 
   it('leaves the question about such an id to the next tracker when it stops', async () => {
-    const { live, tracker, settle } = world();
+    const { live, tracker, settle } = fixture();
     live.set(1n, 60);
     tracker.sight(1n);
     await settle();
@@ -253,7 +253,7 @@ describe('LeaseTracker', () => {
   });
 
   it('keeps its rate, and its queue within its limit', async () => {
-    const { live, asked, tracker, settle } = world({ leaseAsksPerSecondMax: 100, leasesKnownMax: 10 });
+    const { live, asked, tracker, settle } = fixture({ leaseAsksPerSecondMax: 100, leasesKnownMax: 10 });
     for (let id = 1n; id <= 15n; id++) {
       live.set(id, 60);
       tracker.sight(id);
@@ -270,7 +270,7 @@ describe('LeaseTracker', () => {
   });
 
   it('reports the revision up to which all were queried, and the answers taken', async () => {
-    const { live, tracker, settle } = world();
+    const { live, tracker, settle } = fixture();
     live.set(1n, 60).set(2n, 60);
     tracker.sight(1n, 10);
     tracker.sight(2n, 11);
@@ -284,7 +284,7 @@ describe('LeaseTracker', () => {
   });
 
   it('does not treat silence as an answer', async () => {
-    const { live, tracker, settle, heal, advance } = world({ failing: true });
+    const { live, tracker, settle, heal, advance } = fixture({ failing: true });
     live.set(5n, 60);
     tracker.sight(5n, 10);
     await settle();
@@ -299,7 +299,7 @@ describe('LeaseTracker', () => {
   });
 
   it('queries the leases that a previous watcher missed: by id, or all live ones', async () => {
-    const { live, asked, tracker, settle, listings } = world();
+    const { live, asked, tracker, settle, listings } = fixture();
     for (const id of [1n, 2n, 3n]) live.set(id, 60);
     tracker.doubt(5);
     tracker.sight(3n, 30);
@@ -321,7 +321,7 @@ describe('LeaseTracker', () => {
   });
 
   it('finds leases that did not fit into its queue among the live ones', async () => {
-    const { live, asked, tracker, settle, advance } = world({ leasesKnownMax: 8, leaseAsksPerSecondMax: 100_000 });
+    const { live, asked, tracker, settle, advance } = fixture({ leasesKnownMax: 8, leaseAsksPerSecondMax: 100_000 });
     for (let id = 1n; id <= 12n; id++) live.set(id, 60);
     for (let id = 1n; id <= 12n; id++) tracker.sight(id, Number(id));
     expect(tracker.skippedCount).toBeGreaterThan(0);
@@ -345,7 +345,7 @@ describe('LeaseTracker', () => {
   });
 
   it('reports nothing after it was stopped', async () => {
-    const { live, tracker, settle } = world();
+    const { live, tracker, settle } = fixture();
     live.set(1n, 60);
     tracker.sight(1n);
     tracker.stop();

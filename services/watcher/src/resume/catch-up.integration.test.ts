@@ -25,7 +25,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
-import { burst, CLUSTER, compact, headOf, put, World } from '../testing/world.ts';
+import { burst, CLUSTER, compact, headOf, put, WatcherFixture } from '../testing/watcher-fixture.ts';
 import { expectSameRows, takeSnapshot } from '../testing/same-rows.ts';
 
 const versions = etcdVersions();
@@ -35,13 +35,16 @@ const SNAPSHOT_SOON = { plainRevisionsMax: 50, segmentsRevisionsMax: 100, segmen
 const SEGMENTS_SOON = { plainRevisionsMax: 50, segmentRevisions: 20, segmentsBytesMax: 2 ** 30 };
 
 /** Rows of the repository's deltas in (after, upTo], by key. */
-async function storedRows(world: World, range: { after: number; upTo: number }): Promise<Map<string, string>> {
+async function storedRows(
+  fixture: WatcherFixture,
+  range: { after: number; upTo: number },
+): Promise<Map<string, string>> {
   const rows = new Map<string, string>();
-  const { timelines } = await readInventory(world.store, CLUSTER);
+  const { timelines } = await readInventory(fixture.store, CLUSTER);
   for (const delta of timelines[0]!.deltas.filter(({ last, first }) => last > range.after && first <= range.upTo)) {
     const reader = await DeltaReader.open({
       bytes: delta.bytes,
-      read: (offset, length) => world.store.get(delta.key, { offset, length, bytesMax: length }),
+      read: (offset, length) => fixture.store.get(delta.key, { offset, length, bytesMax: length }),
     });
     await reader.verify();
     for await (const block of reader.rowBlocks({ fromRevision: range.after + 1, toRevision: range.upTo })) {
@@ -72,27 +75,27 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
     if (findBinary('nats-server') === undefined) ctx.skip(missingBinary('nats-server'));
   };
 
-  /** A world whose watcher captured something and is gone; answers L. */
-  const captured = async (world: World, etcd: TestEtcd): Promise<number> => {
-    await using watcher = await world.startWatcher();
+  /** A fixture whose watcher captured something and is gone; answers L. */
+  const captured = async (fixture: WatcherFixture, etcd: TestEtcd): Promise<number> => {
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
     await put(etcd, 5);
     const head = await headOf(etcd);
-    await eventually(async () => (await world.capturedRevision()) >= head);
+    await eventually(async () => (await fixture.capturedRevision()) >= head);
     return head;
   };
-  const firstFullIsStored = async (world: World): Promise<void> => {
-    await eventually(async () => (await readInventory(world.store, CLUSTER)).timelines[0]?.fulls.length === 1);
+  const firstFullIsStored = async (fixture: WatcherFixture): Promise<void> => {
+    await eventually(async () => (await readInventory(fixture.store, CLUSTER)).timelines[0]?.fulls.length === 1);
     // Its task ends later. An uploader that is stopped before then may leave it in the queue.
-    await eventually(async () => (await world.fullCauses()).length === 0);
+    await eventually(async () => (await fixture.fullCauses()).length === 0);
   };
 
   /** The same with its first full, and 500 revisions that were not captured. */
-  const leftBehind = async (world: World, etcd: TestEtcd): Promise<number> => {
-    const last = await captured(world, etcd);
+  const leftBehind = async (fixture: WatcherFixture, etcd: TestEtcd): Promise<number> => {
+    const last = await captured(fixture, etcd);
     {
-      await using _uploader = await world.spawnUploader();
-      await firstFullIsStored(world);
+      await using _uploader = await fixture.spawnUploader();
+      await firstFullIsStored(fixture);
     }
     await burst(etcd, 500);
     return last;
@@ -102,35 +105,35 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd({ version, extraFlags: HARD_LOAD_FLAGS });
-    await using world = await World.open(etcd);
-    const last = await captured(world, etcd);
+    await using fixture = await WatcherFixture.open(etcd);
+    const last = await captured(fixture, etcd);
     await hardLoad({ endpoints: etcd.endpoints, ...QUIET, without: [...QUIET.without], txnOpsMax: 500, seed: 3 });
     await burst(etcd, 1_500);
     const writing = burst(etcd, 1_000, { prefix: 'live' });
-    await using watcher = await world.startWatcher(SEGMENTS_SOON);
+    await using watcher = await fixture.startWatcher(SEGMENTS_SOON);
     await watcher.watching();
     await writing;
-    await expectSameRows(world, etcd.endpoint, { after: last, timeline: 1, dir: dir.path });
+    await expectSameRows(fixture, etcd.endpoint, { after: last, timeline: 1, dir: dir.path });
     expect(await watcher.metric('watcher_catch_ups_total', { way: 'segments' })).toBe(1);
-    expect((await world.starts()).map(({ cause }) => cause)).toEqual(['first']);
+    expect((await fixture.starts()).map(({ cause }) => cause)).toEqual(['first']);
   });
 
   it('lets the uploader take a full, and stores every revision between as deltas', async (ctx) => {
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd({ version, extraFlags: HARD_LOAD_FLAGS });
-    await using world = await World.open(etcd);
-    const last = await captured(world, etcd);
-    await using _uploader = await world.spawnUploader();
-    await firstFullIsStored(world);
+    await using fixture = await WatcherFixture.open(etcd);
+    const last = await captured(fixture, etcd);
+    await using _uploader = await fixture.spawnUploader();
+    await firstFullIsStored(fixture);
     await hardLoad({ endpoints: etcd.endpoints, ...QUIET, without: [...QUIET.without], txnOpsMax: 500, seed: 4 });
     await burst(etcd, 500);
     // A compaction at L itself takes nothing that is wanted.
     await compact(etcd, last);
-    await using watcher = await world.startWatcher(SNAPSHOT_SOON);
+    await using watcher = await fixture.startWatcher(SNAPSHOT_SOON);
     await watcher.watching();
     await put(etcd, 5, 'after');
-    const starts = await world.starts();
+    const starts = await fixture.starts();
     const caughtUp = starts.at(-1)!;
     expect(caughtUp).toMatchObject({ cause: 'caught-up', timeline: 1, after: last });
     expect(caughtUp.digest).toMatch(/^[0-9a-f]{64}$/);
@@ -139,15 +142,15 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
     await takeSnapshot(etcd.endpoint, dir.file('check.db'));
     const expected = fileRows(dir.file('check.db'), range);
     expect(expected.size).toBeGreaterThan(600);
-    expect(await storedRows(world, range)).toEqual(expected);
-    await expectSameRows(world, etcd.endpoint, { after: caughtUp.revision, timeline: 1, dir: dir.path });
+    expect(await storedRows(fixture, range)).toEqual(expected);
+    await expectSameRows(fixture, etcd.endpoint, { after: caughtUp.revision, timeline: 1, dir: dir.path });
     // One history, from the first full and across the catch-up: the result looks as if capture had never stopped.
     await eventually(async () => {
-      const ranges = restorableRanges(await readInventory(world.store, CLUSTER));
+      const ranges = restorableRanges(await readInventory(fixture.store, CLUSTER));
       return ranges.length === 1 && ranges[0]!.to >= caughtUp.revision;
     });
     // Readers continue across it without a gap.
-    const { events, skipped } = await world.events();
+    const { events, skipped } = await fixture.events();
     expect(skipped).toEqual([]);
     expect(events.filter((event) => event.kind === 'start').at(-1)!.contiguous).toBe(true);
   });
@@ -155,38 +158,38 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
   it('reuses the full that a previous watcher had requested, and requests no second one', async (ctx) => {
     need(ctx);
     await using etcd = await startEtcd({ version });
-    await using world = await World.open(etcd);
-    const last = await leftBehind(world, etcd);
+    await using fixture = await WatcherFixture.open(etcd);
+    const last = await leftBehind(fixture, etcd);
     {
-      await using _before = await world.startWatcher(SNAPSHOT_SOON);
-      await eventually(async () => (await world.fullCauses()).at(-1) === 'catch-up');
+      await using _before = await fixture.startWatcher(SNAPSHOT_SOON);
+      await eventually(async () => (await fixture.fullCauses()).at(-1) === 'catch-up');
     }
-    await using watcher = await world.startWatcher(SNAPSHOT_SOON);
+    await using watcher = await fixture.startWatcher(SNAPSHOT_SOON);
     await eventually(() => watcher.service.health().detail.includes('a full snapshot is being taken'));
-    await using _uploader = await world.spawnUploader();
+    await using _uploader = await fixture.spawnUploader();
     await watcher.watching();
-    expect((await world.starts()).at(-1)).toMatchObject({ cause: 'caught-up', after: last });
-    await eventually(async () => (await world.fullCauses()).length === 0);
-    expect((await readInventory(world.store, CLUSTER)).timelines[0]!.fulls).toHaveLength(2);
+    expect((await fixture.starts()).at(-1)).toMatchObject({ cause: 'caught-up', after: last });
+    await eventually(async () => (await fixture.fullCauses()).length === 0);
+    expect((await readInventory(fixture.store, CLUSTER)).timelines[0]!.fulls).toHaveLength(2);
   });
 
   it('reports a gap when a compaction overtakes the catch-up; its full is the base', async (ctx) => {
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd({ version });
-    await using world = await World.open(etcd);
-    const last = await leftBehind(world, etcd);
-    await using watcher = await world.startWatcher(SNAPSHOT_SOON);
-    await eventually(async () => (await world.fullCauses()).at(-1) === 'catch-up');
+    await using fixture = await WatcherFixture.open(etcd);
+    const last = await leftBehind(fixture, etcd);
+    await using watcher = await fixture.startWatcher(SNAPSHOT_SOON);
+    await eventually(async () => (await fixture.fullCauses()).at(-1) === 'catch-up');
     const compacted = last + 300;
     await compact(etcd, compacted);
-    await using _uploader = await world.spawnUploader();
+    await using _uploader = await fixture.spawnUploader();
     await watcher.watching();
-    const gap = (await world.starts()).at(-1)!;
+    const gap = (await fixture.starts()).at(-1)!;
     expect(gap).toMatchObject({ cause: 'gap', timeline: 1, after: last, compacted });
     await put(etcd, 5, 'after');
-    await expectSameRows(world, etcd.endpoint, { after: gap.revision, timeline: 1, dir: dir.path });
-    const { fulls, deltas } = (await readInventory(world.store, CLUSTER)).timelines[0]!;
+    await expectSameRows(fixture, etcd.endpoint, { after: gap.revision, timeline: 1, dir: dir.path });
+    const { fulls, deltas } = (await readInventory(fixture.store, CLUSTER)).timelines[0]!;
     expect(fulls.map(({ revision }) => revision)).toEqual([fulls[0]!.revision, gap.revision]);
     expect(fulls[1]!.manifest.compactRevision).toBe(compacted);
     // Rows of the file below C are not part of the history.
@@ -199,9 +202,9 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
     const plans = await planMembers(1, dir.path);
     const token = 'same-token';
     let last = 0;
-    await using world = await (async () => {
+    await using fixture = await (async () => {
       await using etcd = await startEtcd({ version, members: plans, token });
-      const opened = await World.open(etcd);
+      const opened = await WatcherFixture.open(etcd);
       await put(etcd, 3, 'a');
       await takeSnapshot(etcd.endpoint, dir.file('old.db'));
       last = await captured(opened, etcd);
@@ -219,14 +222,14 @@ describe.each(versions.length === 0 ? ['none'] : versions)('catching up on etcd 
       token,
     });
     await burst(etcd, 500);
-    await using _uploader = await world.spawnUploader();
-    await using watcher = await world.startWatcher(SNAPSHOT_SOON);
+    await using _uploader = await fixture.spawnUploader();
+    await using watcher = await fixture.startWatcher(SNAPSHOT_SOON);
     await watcher.watching();
-    const starts = await world.starts();
+    const starts = await fixture.starts();
     expect(starts.at(-1)).toMatchObject({ cause: 'fork', timeline: 2, after: last });
-    expect((await readInventory(world.store, CLUSTER)).timelines[0]!.fulls).toHaveLength(1);
+    expect((await readInventory(fixture.store, CLUSTER)).timelines[0]!.fulls).toHaveLength(1);
     await put(etcd, 3, 'b');
-    await expectSameRows(world, etcd.endpoint, { after: starts.at(-1)!.revision, timeline: 2, dir: dir.path });
+    await expectSameRows(fixture, etcd.endpoint, { after: starts.at(-1)!.revision, timeline: 2, dir: dir.path });
   });
 });
 
@@ -237,19 +240,19 @@ describe('a history without its base', () => {
     await using dir = tempDir();
     await using etcd = await startEtcd();
     await put(etcd, 5);
-    await using world = await World.open(etcd);
+    await using fixture = await WatcherFixture.open(etcd);
     const head = await headOf(etcd);
     await takeSnapshot(etcd.endpoint, dir.file('db'));
     // The repository ends at 3; then came a gap up to the head, and nothing was asked for.
     const clusterId = await (async () => {
-      await using watcher = await world.startWatcher();
+      await using watcher = await fixture.startWatcher();
       await watcher.watching();
-      return (await lastEvent(world.bus, CLUSTER))!.clusterId;
+      return (await lastEvent(fixture.bus, CLUSTER))!.clusterId;
     })();
-    await storeFull(world, { path: dir.file('db'), revision: 3, clusterId });
-    const jsm = await world.bus.jsm();
+    await storeFull(fixture, { path: dir.file('db'), revision: 3, clusterId });
+    const jsm = await fixture.bus.jsm();
     await jsm.streams.purge('ETCDOPS_TASKS');
-    const { writer } = await EventWriter.open(world.bus, CLUSTER);
+    const { writer } = await EventWriter.open(fixture.bus, CLUSTER);
     await writer.publish({
       kind: 'start',
       timeline: 1,
@@ -261,15 +264,18 @@ describe('a history without its base', () => {
       compacted: 4,
       observedMs: Date.now(),
     });
-    expect(await world.fullCauses()).toEqual([]);
-    await using watcher = await world.startWatcher();
+    expect(await fixture.fullCauses()).toEqual([]);
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
-    await eventually(async () => (await world.fullCauses()).includes('gap'));
+    await eventually(async () => (await fixture.fullCauses()).includes('gap'));
   });
 });
 
 /** Stores a full whose manifest says that it ends at `revision`; its content is never read here. */
-async function storeFull(world: World, full: { path: string; revision: number; clusterId: bigint }): Promise<void> {
+async function storeFull(
+  fixture: WatcherFixture,
+  full: { path: string; revision: number; clusterId: bigint },
+): Promise<void> {
   using file = BoltFile.open(full.path);
   const info = readStoreInfo(file);
   const createdAt = new Date(1_700_000_000_000).toISOString();
@@ -302,6 +308,6 @@ async function storeFull(world: World, full: { path: string; revision: number; c
     createdAtMs: 1_700_000_000_000,
     codec: 'none',
   });
-  await world.store.put(key, bytes);
-  await world.store.put(manifestKey(key), encodeManifest(manifest));
+  await fixture.store.put(key, bytes);
+  await fixture.store.put(manifestKey(key), encodeManifest(manifest));
 }

@@ -11,7 +11,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { expect, it } from 'vitest';
-import { CLUSTER, headOf, put, World, type Watcher } from '../testing/world.ts';
+import { CLUSTER, headOf, put, WatcherFixture, type Watcher } from '../testing/watcher-fixture.ts';
 
 const version = etcdVersions().at(-1);
 const reason =
@@ -38,10 +38,10 @@ async function handOver(watcher: Watcher): Promise<void> {
 }
 
 /** Stores what was captured; resolves when the head of the cluster is durable, and the first full is stored. */
-async function store(world: World, etcd: TestEtcd): Promise<void> {
+async function store(fixture: WatcherFixture, etcd: TestEtcd): Promise<void> {
   const head = await headOf(etcd);
   await eventually(async () => {
-    const { lastSequence } = await streamFacts(world.bus, CLUSTER);
+    const { lastSequence } = await streamFacts(fixture.bus, CLUSTER);
     const createdAt = new Date().toISOString();
     const task = {
       version: 1,
@@ -50,10 +50,10 @@ async function store(world: World, etcd: TestEtcd): Promise<void> {
       cluster: CLUSTER,
       createdAt,
     } as const;
-    await dispatchTask(world.bus, { ...task, cutSequence: lastSequence, cause: 'flush' });
-    return ((await positions(world.bus).get(positionKey(CLUSTER)))?.value.revision ?? 0) >= head;
+    await dispatchTask(fixture.bus, { ...task, cutSequence: lastSequence, cause: 'flush' });
+    return ((await positions(fixture.bus).get(positionKey(CLUSTER)))?.value.revision ?? 0) >= head;
   });
-  await eventually(async () => (await readInventory(world.store, CLUSTER)).timelines[0]!.fulls.length > 0);
+  await eventually(async () => (await readInventory(fixture.store, CLUSTER)).timelines[0]!.fulls.length > 0);
 }
 
 it('two default clusters on one repository: the second waits, takes over when the first stops, and then the first waits', async (context) => {
@@ -62,8 +62,8 @@ it('two default clusters on one repository: the second waits, takes over when th
   const bucket = shared.file('store');
   await using first = await startDefault();
   await using second = await startDefault();
-  await using one = await World.open(first, { bucket });
-  await using two = await World.open(second, { bucket });
+  await using one = await WatcherFixture.open(first, { store: { provider: 'Local', bucket } });
+  await using two = await WatcherFixture.open(second, { store: { provider: 'Local', bucket } });
   await using _one = await one.spawnUploader();
   await using _two = await two.spawnUploader();
 
@@ -105,7 +105,7 @@ it('a second daemon of the same cluster writes as soon as rows prove that; a clo
   const bucket = shared.file('store');
   await using etcd = await startDefault();
   await put(etcd, 5);
-  await using one = await World.open(etcd, { bucket });
+  await using one = await WatcherFixture.open(etcd, { store: { provider: 'Local', bucket } });
   await using _one = await one.spawnUploader();
   await using a = await one.startWatcher(FAST);
   await a.watching();
@@ -114,7 +114,7 @@ it('a second daemon of the same cluster writes as soon as rows prove that; a clo
 
   // By another name: at one address, two on this machine would not wait.
   const named = etcd.endpoints.map((endpoint) => endpoint.replace('127.0.0.1', 'localhost'));
-  await using two = await World.open({ endpoints: named }, { bucket });
+  await using two = await WatcherFixture.open({ endpoints: named }, { store: { provider: 'Local', bucket } });
   await using b = await two.startWatcher(FAST);
   await b.watching();
   await put(etcd, 1, 'proof');
@@ -138,7 +138,7 @@ it('a second daemon of the same cluster writes as soon as rows prove that; a clo
     dataDir: shared.file('clone'),
     extraFlags: DEFAULT_PEERS,
   });
-  await using three = await World.open(clone, { bucket });
+  await using three = await WatcherFixture.open(clone, { store: { provider: 'Local', bucket } });
   await using c = await three.startWatcher(FAST);
   await c.watching();
   await put(clone, 1, 'staging');
@@ -155,18 +155,18 @@ it('a daemon never waits for itself: when its cluster is replaced, it continues 
   if (reason !== undefined) return context.skip(reason);
   await using etcd = await startDefault();
   await put(etcd, 5);
-  await using world = await World.open(etcd);
+  await using fixture = await WatcherFixture.open(etcd);
   {
-    await using watcher = await world.startWatcher();
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
   }
   await etcd.kill();
   const { rm } = await import('node:fs/promises');
   await rm(etcd.dataDir, { recursive: true });
   await etcd.restart();
-  await using watcher = await world.startWatcher();
+  await using watcher = await fixture.startWatcher();
   await watcher.watching();
-  expect(causes(await world.starts())).toEqual([
+  expect(causes(await fixture.starts())).toEqual([
     ['first', 1],
     ['fork', 2],
   ]);

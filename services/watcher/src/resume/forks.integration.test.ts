@@ -13,7 +13,7 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
-import { burst, CLUSTER, compact, headOf, put, World } from '../testing/world.ts';
+import { burst, CLUSTER, compact, headOf, put, WatcherFixture } from '../testing/watcher-fixture.ts';
 import { expectSameRows, takeSnapshot } from '../testing/same-rows.ts';
 
 const versions = etcdVersions();
@@ -24,12 +24,12 @@ interface Skippable {
 }
 
 /** Captures from the start to the head that the cluster has afterwards; answers L. */
-async function captureDuring(world: World, etcd: TestEtcd, work: () => Promise<void>): Promise<number> {
-  await using watcher = await world.startWatcher();
+async function captureDuring(fixture: WatcherFixture, etcd: TestEtcd, work: () => Promise<void>): Promise<number> {
+  await using watcher = await fixture.startWatcher();
   await watcher.watching();
   await work();
   const head = await headOf(etcd);
-  await eventually(async () => (await world.capturedRevision()) >= head);
+  await eventually(async () => (await fixture.capturedRevision()) >= head);
   return head;
 }
 
@@ -64,8 +64,8 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     if (version === 'none') ctx.skip(missingBinary('etcd'));
     if (findBinary('nats-server') === undefined) ctx.skip(missingBinary('nats-server'));
   };
-  const causes = async (world: World): Promise<unknown[]> =>
-    (await world.starts()).map(({ cause, timeline, after }) => [cause, timeline, after]);
+  const causes = async (fixture: WatcherFixture): Promise<unknown[]> =>
+    (await fixture.starts()).map(({ cause, timeline, after }) => [cause, timeline, after]);
 
   it.for([
     { where: 'below L', writes: 2 },
@@ -76,9 +76,9 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     await using dir = tempDir();
     const [plan] = await planMembers(1, dir.path);
     let last = 0;
-    await using world = await (async () => {
+    await using fixture = await (async () => {
       await using etcd = await startEtcd({ version, members: [plan!], token: TOKEN });
-      const opened = await World.open(etcd);
+      const opened = await WatcherFixture.open(etcd);
       last = await captureDuring(opened, etcd, async () => {
         await put(etcd, 3, 'a');
         await takeSnapshot(etcd.endpoint, dir.file('old.db'));
@@ -95,14 +95,14 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     await put(etcd, writes, 'c');
     const head = await headOf(etcd);
     expect(Math.sign(head - last)).toBe(Math.sign(writes - 10));
-    await using watcher = await world.startWatcher();
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
-    expect(await causes(world)).toEqual([
+    expect(await causes(fixture)).toEqual([
       ['first', 1, undefined],
       ['fork', 2, last],
     ]);
     await put(etcd, 3, 'd');
-    await expectSameRows(world, etcd.endpoint, { after: head, timeline: 2, dir: dir.path });
+    await expectSameRows(fixture, etcd.endpoint, { after: head, timeline: 2, dir: dir.path });
   });
 
   it('a restore is detected although the stream lost its tail, and the rest of the stream is valid for the restored cluster', async (ctx) => {
@@ -110,9 +110,9 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     await using dir = tempDir();
     const [plan] = await planMembers(1, dir.path);
     let last = 0;
-    await using world = await (async () => {
+    await using fixture = await (async () => {
       await using etcd = await startEtcd({ version, members: [plan!], token: TOKEN });
-      const opened = await World.open(etcd);
+      const opened = await WatcherFixture.open(etcd);
       await captureDuring(opened, etcd, () => put(etcd, 3, 'a'));
       const shared = (await lastEvent(opened.bus, CLUSTER))!;
       await takeSnapshot(etcd.endpoint, dir.file('old.db'));
@@ -132,9 +132,9 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     const restored = await restoreMember(version, { plan: plan!, snapshot, dataDir: dir.file('restored') });
     await using etcd = await startEtcd({ version, members: [restored], token: TOKEN });
     await put(etcd, 25, 'c');
-    await using watcher = await world.startWatcher();
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
-    expect(await causes(world)).toEqual([
+    expect(await causes(fixture)).toEqual([
       ['first', 1, undefined],
       ['fork', 2, last],
     ]);
@@ -144,16 +144,16 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd({ version });
-    await using world = await World.open(etcd);
-    const last = await captureDuring(world, etcd, () => put(etcd, 3, 'a'));
+    await using fixture = await WatcherFixture.open(etcd);
+    const last = await captureDuring(fixture, etcd, () => put(etcd, 3, 'a'));
     await etcd.kill();
     await etcd.restart(['--force-new-cluster']);
-    await using watcher = await world.startWatcher();
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
     await put(etcd, 2, 'survived');
-    await expectSameRows(world, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path });
-    expect(await world.capturedRevision()).toBe(last + 2);
-    expect(await causes(world)).toEqual([['first', 1, undefined]]);
+    await expectSameRows(fixture, etcd.endpoint, { after: 1, timeline: 1, dir: dir.path });
+    expect(await fixture.capturedRevision()).toBe(last + 2);
+    expect(await causes(fixture)).toEqual([['first', 1, undefined]]);
   });
 
   it.for([{ writes: 1 }, { writes: 30 }])(
@@ -161,9 +161,9 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     async ({ writes }, ctx) => {
       need(ctx);
       await using etcd = await startEtcd({ version, members: 3 });
-      await using world = await World.open(etcd);
+      await using fixture = await WatcherFixture.open(etcd);
       const { leader, survivor } = await leaderAndFollower(etcd);
-      const last = await captureDuring(world, etcd, async () => {
+      const last = await captureDuring(fixture, etcd, async () => {
         // A stall can cause an election, which fails the writes in flight.
         await eventually(() => burst(etcd, 3));
         await survivor.kill();
@@ -176,9 +176,9 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
       await eventually(async () => (await headOf(alone)) > 0);
       await burst(alone, writes, { prefix: 'other' });
       expect(Math.sign((await headOf(alone)) - last)).toBe(writes > 9 ? 1 : -1);
-      await using watcher = await world.startWatcher();
+      await using watcher = await fixture.startWatcher();
       await watcher.watching();
-      expect(await causes(world)).toEqual([
+      expect(await causes(fixture)).toEqual([
         ['first', 1, undefined],
         ['fork', 2, last],
       ]);
@@ -189,20 +189,20 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     need(ctx);
     await using dir = tempDir();
     await using etcd = await startEtcd({ version });
-    await using world = await World.open(etcd);
-    const last = await captureDuring(world, etcd, () => put(etcd, 4));
+    await using fixture = await WatcherFixture.open(etcd);
+    const last = await captureDuring(fixture, etcd, () => put(etcd, 4));
     await put(etcd, 10, 'b');
     await compact(etcd, last + distance);
     const head = await headOf(etcd);
-    await using watcher = await world.startWatcher();
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
-    expect(await world.starts()).toMatchObject([
+    expect(await fixture.starts()).toMatchObject([
       { cause: 'first', timeline: 1 },
       { cause: 'gap', timeline: 1, revision: head, after: last, compacted: last + distance },
     ]);
-    expect(await world.fullCauses()).toEqual(['first']);
+    expect(await fixture.fullCauses()).toEqual(['first']);
     await put(etcd, 3, 'c');
-    await expectSameRows(world, etcd.endpoint, { after: head, timeline: 1, dir: dir.path });
+    await expectSameRows(fixture, etcd.endpoint, { after: head, timeline: 1, dir: dir.path });
   });
 
   it('tombstones that an old version omits at C = L are no fork, and do no harm', async (ctx) => {
@@ -210,25 +210,25 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     await using dir = tempDir();
     await using etcd = await startEtcd({ version });
     await put(etcd, 4);
-    await using world = await World.open(etcd);
-    const last = await captureDuring(world, etcd, async () => {
+    await using fixture = await WatcherFixture.open(etcd);
+    const last = await captureDuring(fixture, etcd, async () => {
       await put(etcd, 2, 'a');
       await etcd.etcdctl('del', 'k', '--prefix');
     });
     await put(etcd, 3, 'b');
     await compact(etcd, last);
     const head = await headOf(etcd);
-    await using watcher = await world.startWatcher();
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
     await put(etcd, 3, 'c');
-    const [, second, ...more] = await world.starts();
+    const [, second, ...more] = await fixture.starts();
     expect(more).toEqual([]);
     // 3.4.23 does not deliver a revision of nothing but tombstones at C any more: then only a new base is safe.
     const isOld = version.startsWith('3.4');
     if (isOld) expect(second).toMatchObject({ cause: 'gap', timeline: 1, after: last, revision: head });
     else expect(second).toBeUndefined();
     const after = isOld ? head : last;
-    await expectSameRows(world, etcd.endpoint, { after, timeline: 1, dir: dir.path });
+    await expectSameRows(fixture, etcd.endpoint, { after, timeline: 1, dir: dir.path });
   });
 
   it('a bumped revision has a row that no watch delivers: a gap, and a new base after it', async (ctx) => {
@@ -238,9 +238,9 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     if (!help.includes('--bump-revision')) ctx.skip(`etcd ${version} restores without --bump-revision`);
     const [plan] = await planMembers(1, dir.path);
     let last = 0;
-    await using world = await (async () => {
+    await using fixture = await (async () => {
       await using etcd = await startEtcd({ version, members: [plan!], token: TOKEN });
-      const opened = await World.open(etcd);
+      const opened = await WatcherFixture.open(etcd);
       last = await captureDuring(opened, etcd, () => put(etcd, 5, 'a'));
       await takeSnapshot(etcd.endpoint, dir.file('old.db'));
       return opened;
@@ -255,11 +255,11 @@ describe.each(versions.length === 0 ? ['none'] : versions)('forks and gaps on et
     await using etcd = await startEtcd({ version, members: [restored], token: TOKEN });
     const head = await headOf(etcd);
     expect(head).toBe(last + 1_000);
-    await using watcher = await world.startWatcher();
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
-    expect((await world.starts()).at(-1)).toMatchObject({ revision: head, after: last, digest: null });
+    expect((await fixture.starts()).at(-1)).toMatchObject({ revision: head, after: last, digest: null });
     await put(etcd, 3, 'b');
-    await eventually(async () => (await world.capturedRevision()) === head + 3);
-    await expectSameRows(world, etcd.endpoint, { after: head, timeline: 1, dir: dir.path });
+    await eventually(async () => (await fixture.capturedRevision()) === head + 3);
+    await expectSameRows(fixture, etcd.endpoint, { after: head, timeline: 1, dir: dir.path });
   });
 });

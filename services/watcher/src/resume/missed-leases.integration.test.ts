@@ -2,7 +2,7 @@ import { positionKey, positions, streamFacts, trimEvents } from '@etcd-ops/bus';
 import { eventually, findBinary, missingBinary, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { openEtcd3 } from '@etcd-ops/etcd-client';
 import { expect, test } from 'vitest';
-import { CLUSTER, headOf, World } from '../testing/world.ts';
+import { CLUSTER, headOf, WatcherFixture } from '../testing/watcher-fixture.ts';
 
 const LEASES = 60;
 const PER_TRANSACTION = 15;
@@ -31,8 +31,8 @@ async function putLeased(etcd: TestEtcd): Promise<bigint[]> {
 
 const byId = (left: bigint, right: bigint): number => (left < right ? -1 : Number(left > right));
 
-async function ttlsIn(world: World): Promise<bigint[]> {
-  const { events } = await world.events();
+async function ttlsIn(fixture: WatcherFixture): Promise<bigint[]> {
+  const { events } = await fixture.events();
   const records = events.flatMap((event) => (event.kind === 'rows' ? event.leases : []));
   const known = records.filter(({ source, grantedTtlSeconds }) => source === 'ttl' && grantedTtlSeconds === 3_000);
   return [...new Set(known.map(({ id }) => id))].toSorted(byId);
@@ -48,30 +48,30 @@ test.for([
       if (findBinary(program) === undefined) ctx.skip(missingBinary(program));
     }
     await using etcd = await startEtcd();
-    await using world = await World.open(etcd);
+    await using fixture = await WatcherFixture.open(etcd);
     let ids: bigint[] = [];
     {
-      await using watcher = await world.startWatcher(DYING);
+      await using watcher = await fixture.startWatcher(DYING);
       await watcher.watching();
       ids = await putLeased(etcd);
       const head = await headOf(etcd);
-      await eventually(async () => (await world.capturedRevision()) === head, { timeoutMs: WAIT_MS });
+      await eventually(async () => (await fixture.capturedRevision()) === head, { timeoutMs: WAIT_MS });
       await watcher.stop();
       expect(watcher.log.join('')).toContain('Capture ended before the TTLs of all leases were known');
     }
-    expect((await ttlsIn(world)).length).toBeLessThan(LEASES - PER_TRANSACTION);
+    expect((await ttlsIn(fixture)).length).toBeLessThan(LEASES - PER_TRANSACTION);
     if (isTrimmed) {
       // As the uploader leaves it when all of it is durable.
-      const { lastSequence: sequence } = await streamFacts(world.bus, CLUSTER);
-      const last = (await world.events()).events.at(-1)!;
+      const { lastSequence: sequence } = await streamFacts(fixture.bus, CLUSTER);
+      const last = (await fixture.events()).events.at(-1)!;
       const point = { timeline: 1, revision: last.kind === 'rows' ? last.last : 0, digest: last.digest };
       const updatedAt = new Date().toISOString();
-      await positions(world.bus).put(positionKey(CLUSTER), { version: 1, ...point, sequence, updatedAt });
-      await trimEvents(world.bus, CLUSTER, sequence);
-      expect((await world.events()).events).toHaveLength(1);
+      await positions(fixture.bus).put(positionKey(CLUSTER), { version: 1, ...point, sequence, updatedAt });
+      await trimEvents(fixture.bus, CLUSTER, sequence);
+      expect((await fixture.events()).events).toHaveLength(1);
     }
-    await using watcher = await world.startWatcher();
+    await using watcher = await fixture.startWatcher();
     await watcher.watching();
-    await eventually(async () => (await ttlsIn(world)).join() === ids.toSorted(byId).join(), { timeoutMs: WAIT_MS });
+    await eventually(async () => (await ttlsIn(fixture)).join() === ids.toSorted(byId).join(), { timeoutMs: WAIT_MS });
   },
 );

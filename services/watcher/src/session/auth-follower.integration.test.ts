@@ -4,7 +4,7 @@ import { lastDone, lastDoneKey } from '@etcd-ops/bus';
 import { laterAuthChange, readInventory, readWriters } from '@etcd-ops/core';
 import { etcdVersions, eventually, findBinary, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { CLUSTER, put, World } from '../testing/world.ts';
+import { CLUSTER, put, WatcherFixture } from '../testing/watcher-fixture.ts';
 
 const AUTH_POLL_MS = 200;
 
@@ -18,12 +18,12 @@ test.for(['3.4', '3.5'])('on etcd %s, new users and the switch each lead to one 
   await using dir = tempDir();
   await writeFile(dir.file('root'), 'secret');
   const access = { auth: { username: 'root', passwordFile: dir.file('root') } };
-  await using world = await World.open(etcd, { access, snapshots: { schedule: '0 0 1 1 *' } });
-  await using uploader = await world.spawnUploader();
-  await using watcher = await world.startWatcher({ authPollMs: AUTH_POLL_MS });
+  await using fixture = await WatcherFixture.open(etcd, { ...access, snapshots: { schedule: '0 0 1 1 *' } });
+  await using uploader = await fixture.spawnUploader();
+  await using watcher = await fixture.startWatcher({ authPollMs: AUTH_POLL_MS });
   await watcher.watching();
   const lastFull = async () => {
-    const found = await lastDone(world.bus).get(lastDoneKey('full', CLUSTER));
+    const found = await lastDone(fixture.bus).get(lastDoneKey('full', CLUSTER));
     if (found?.value.ok !== true) throw new Error(`no full yet: ${uploader.log().slice(-500)}`);
     return found.value;
   };
@@ -54,7 +54,7 @@ test.for(['3.4', '3.5'])('on etcd %s, new users and the switch each lead to one 
   await etcd.etcdctl('auth', 'enable');
   const third = await fullAfter(second);
   expect(third.summary).toMatchObject({ authEnabled: true, authRevision: second.summary['authRevision'] });
-  const { store } = world;
+  const { store } = fixture;
   const inventory = await readInventory(store, CLUSTER);
   const writers = (await readWriters(store, CLUSTER, inventory.writers ?? [])).map(({ record }) => record);
   // The record of the writer warns even where the last full was never stored.

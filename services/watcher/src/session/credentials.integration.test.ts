@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { lastDone, lastDoneKey } from '@etcd-ops/bus';
 import { etcdVersions, eventually, findBinary, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
-import { CLUSTER, World } from '../testing/world.ts';
+import { CLUSTER, WatcherFixture } from '../testing/watcher-fixture.ts';
 
 const versions = etcdVersions();
 
@@ -21,10 +21,10 @@ describe.each(versions.length === 0 ? ['none'] : versions)('two credentials at e
     const put = async (how: typeof asRoot) => void (await how('put', 'key', String(++puts)));
     // Auth is still off: the credentials do no harm.
     await put((...args) => etcd.etcdctl(...args));
-    await using world = await World.open(etcd, { access: { auth, maintenanceAuth } });
-    await using watcher = await world.startWatcher({ authPollMs: 200 });
+    await using fixture = await WatcherFixture.open(etcd, { auth, maintenanceAuth });
+    await using watcher = await fixture.startWatcher({ authPollMs: 200 });
     await watcher.watching();
-    const captured = () => eventually(async () => (await world.capturedRevision()) === puts + 1, { intervalMs: 50 });
+    const captured = () => eventually(async () => (await fixture.capturedRevision()) === puts + 1, { intervalMs: 50 });
 
     await etcd.etcdctl('user', 'add', 'root:geheim');
     await etcd.etcdctl('user', 'grant-role', 'root', 'root');
@@ -35,10 +35,10 @@ describe.each(versions.length === 0 ? ['none'] : versions)('two credentials at e
     await etcd.etcdctl('auth', 'enable');
     await put(asRoot);
     await captured();
-    await using uploader = await world.spawnUploader();
+    await using uploader = await fixture.spawnUploader();
     await eventually(
       async () => {
-        const full = await lastDone(world.bus).get(lastDoneKey('full', CLUSTER));
+        const full = await lastDone(fixture.bus).get(lastDoneKey('full', CLUSTER));
         if (full?.value.ok !== true) throw new Error(uploader.log().slice(-800));
       },
       { intervalMs: 100 },
@@ -57,8 +57,8 @@ describe.each(versions.length === 0 ? ['none'] : versions)('two credentials at e
     await asRoot('user', 'grant-role', 'reader', 'reader');
     await writeFile(auth.passwordFile, 'zwei\n');
     await captured();
-    expect((await world.starts()).map(({ cause }) => cause)).toEqual(['first']);
-    const { events, skipped } = await world.events();
+    expect((await fixture.starts()).map(({ cause }) => cause)).toEqual(['first']);
+    const { events, skipped } = await fixture.events();
     expect(skipped).toEqual([]);
     expect(events.length).toBeGreaterThan(1);
   });

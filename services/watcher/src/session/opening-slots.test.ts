@@ -3,7 +3,7 @@ import { OpeningSlots } from './opening-slots.ts';
 
 const never = new AbortController().signal;
 
-function world(slots: number) {
+function fixture(slots: number) {
   const places = new OpeningSlots({ slots, lentMsMax: 1_000 });
   const inside: string[] = [];
   const come = async (name: string, signal = never): Promise<Disposable> => {
@@ -15,7 +15,7 @@ function world(slots: number) {
 }
 
 test('admits a limited number, and the others first come first served', async () => {
-  const { come, inside } = world(2);
+  const { come, inside } = fixture(2);
   const [first, second] = [await come('a'), await come('b')];
   const waiting = [come('c'), come('d')];
   expect(inside).toEqual(['a', 'b']);
@@ -30,7 +30,7 @@ test('admits a limited number, and the others first come first served', async ()
 });
 
 test('a caller that is aborted while waiting continues without a slot, and takes none', async () => {
-  const { come, inside } = world(1);
+  const { come, inside } = fixture(1);
   const first = await come('a');
   const stop = new AbortController();
   const stopped = come('b', stop.signal);
@@ -47,7 +47,7 @@ test('a caller that is aborted while waiting continues without a slot, and takes
 test('takes slots back from captures that do not finish', async () => {
   vi.useFakeTimers();
   try {
-    const { come, inside } = world(1);
+    const { come, inside } = fixture(1);
     const slow = await come('slow');
     const next = come('next');
     await vi.advanceTimersByTimeAsync(999);

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { expect } from 'vitest';
-import type { World } from './world.ts';
+import type { WatcherFixture } from './watcher-fixture.ts';
 
 /** Rows of the stream by their keys: the newest history of each timeline. */
 export function rowsOf(events: readonly EventRead[], timeline: number): Map<string, string> {
@@ -30,7 +30,7 @@ export async function takeSnapshot(endpoint: string, path: string): Promise<void
 
 /** Every row of the database above `after` is captured byte for byte, and what is captured beyond was compacted since. */
 export async function expectSameRows(
-  world: World,
+  fixture: WatcherFixture,
   endpoint: string,
   options: { after: number; timeline: number; dir: string },
 ): Promise<number> {
@@ -38,8 +38,8 @@ export async function expectSameRows(
   await takeSnapshot(endpoint, path);
   using file = BoltFile.open(path);
   const { compactRevision, revision } = readStoreInfo(file);
-  await eventually(async () => (await world.capturedRevision()) >= revision);
-  const { events, skipped } = await world.events();
+  await eventually(async () => (await fixture.capturedRevision()) >= revision);
+  const { events, skipped } = await fixture.events();
   expect(skipped.filter(({ reason }) => reason !== 'overlap' && reason !== 'incomplete')).toEqual([]);
   const captured = rowsOf(events, options.timeline);
   let compared = 0;

@@ -1,36 +1,18 @@
 import {
-  clusterKey,
-  clusterSpecs,
-  clusterSpecSchema,
   connectBus,
-  ensureEventStream,
-  ensureTopology,
   readEvents,
   streamFacts,
-  type Bus,
   type BusOptions,
-  type ClusterSpec,
   type ClusterSpecInput,
   type EventRead,
   type Expectation,
   type Skipped,
   type StartEvent,
 } from '@etcd-ops/bus';
-import { LocalStore } from '@etcd-ops/core';
 import { EtcdCluster, openEtcd3 } from '@etcd-ops/etcd-client';
 import { createLogger, createMetrics, createServiceContext, type ServiceContext } from '@etcd-ops/service-kit';
-import {
-  eventually,
-  PATIENT,
-  spawnGuarded,
-  startNats,
-  tempDir,
-  type GuardedProcess,
-  type TestEtcd,
-  type TestNats,
-  serviceMain,
-} from '@etcd-ops/test-kit';
-import { join } from 'node:path';
+import { eventually, PATIENT, tempDir, type GuardedProcess, type TestEtcd } from '@etcd-ops/test-kit';
+import { ServiceFixture, type FixtureOptions } from '@etcd-ops/service-kit/testing';
 import { createWatcherService } from '../service.ts';
 import { watcherSettings, type WatcherSettings } from '../settings.ts';
 
@@ -46,59 +28,18 @@ const FAST = {
   ownerRenewMs: 300,
 };
 
-/** NATS, a spec and a store; the etcd is the test's own. */
-export class World implements AsyncDisposable {
-  readonly nats: TestNats;
-  readonly bus: Bus;
-  readonly spec: ClusterSpec;
-  readonly #dir: string;
-  readonly #stack: AsyncDisposableStack;
+/** The fixture of a service, with readers of the stream that a watcher writes. The etcd is the test's own. */
+export class WatcherFixture extends ServiceFixture {
   /** Where `capturedRevision` reads on. */
   #captured: { next: number; expected: Expectation; disconnects: number } | undefined;
 
-  private constructor(
-    { nats, bus, spec, dir }: { nats: TestNats; bus: Bus; spec: ClusterSpec; dir: string },
-    stack: AsyncDisposableStack,
-  ) {
-    this.nats = nats;
-    this.bus = bus;
-    this.spec = spec;
-    this.#dir = dir;
-    this.#stack = stack;
-  }
-
   static async open(
-    etcd: Pick<TestEtcd, 'endpoints'>,
-    options: {
-      eventBytesMax?: number;
-      natsVersion?: string;
-      snapshots?: ClusterSpecInput['snapshots'];
-      /** Credentials, TLS. */
-      access?: Pick<ClusterSpecInput, 'auth' | 'maintenanceAuth' | 'tls'>;
-      /** Folder of the store; default: one of its own. */
-      bucket?: string;
-    } = {},
-  ): Promise<World> {
-    await using stack = new AsyncDisposableStack();
-    const dir = stack.use(tempDir());
-    const nats = stack.use(await startNats(options.natsVersion === undefined ? {} : { version: options.natsVersion }));
-    const bus = stack.use(await connectBus({ url: nats.url, name: 'test', ...PATIENT }));
-    await ensureTopology(bus);
-    await ensureEventStream(bus, CLUSTER, { bytesMax: options.eventBytesMax ?? 256 * 1024 * 1024 });
-    const spec = clusterSpecSchema.parse({
-      version: 1,
-      name: CLUSTER,
-      endpoints: etcd.endpoints,
-      store: { provider: 'Local', bucket: options.bucket ?? dir.file('store') },
-      ...options.access,
-      ...(options.snapshots === undefined ? {} : { snapshots: options.snapshots }),
-    });
-    await clusterSpecs(bus).create(clusterKey(CLUSTER), spec);
-    return new World({ nats, bus, spec, dir: dir.path }, stack.move());
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#stack.disposeAsync();
+    { endpoints }: Pick<TestEtcd, 'endpoints'>,
+    { eventBytesMax, natsVersion, ...spec }: Partial<ClusterSpecInput> & Omit<FixtureOptions, 'spec'> = {},
+  ): Promise<WatcherFixture> {
+    return new WatcherFixture(
+      await ServiceFixture.startParts({ spec: { name: CLUSTER, endpoints, ...spec }, eventBytesMax, natsVersion }),
+    );
   }
 
   /** A watcher in this process, over a connection of its own. */
@@ -111,12 +52,8 @@ export class World implements AsyncDisposable {
 
   /** The uploader is another service: it runs as its own process, as in the image. */
   async spawnUploader(): Promise<GuardedProcess & AsyncDisposable> {
-    const child = await spawnService('uploader', this.nats.url, this.#dir);
+    const child = await this.spawn('uploader');
     return Object.assign(child, { [Symbol.asyncDispose]: () => child.stop() });
-  }
-
-  get store(): LocalStore {
-    return new LocalStore(this.spec.store.bucket);
   }
 
   /** All that counts in the stream, and what did not. */
@@ -244,24 +181,6 @@ export class Watcher implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
   }
-}
-
-/** A service that can be killed: its own process, started as in the image. */
-async function spawnService(name: 'watcher' | 'uploader', url: string, dir: string, settings = {}) {
-  const env = {
-    ...process.env,
-    ETCD_OPS_NATS_URL: url,
-    ETCD_OPS_STATE_DIR: join(dir, `${name}-state`),
-    ETCD_OPS_SPOOL_DIR: join(dir, `${name}-spool`),
-    ETCD_OPS_HTTP_HOST: '127.0.0.1',
-    ...settings,
-  };
-  return spawnGuarded(process.execPath, serviceMain(name), { env });
-}
-
-/** A watcher of its own process; `settings` are environment variables. */
-export function spawnWatcher(url: string, dir: string, settings: Readonly<Record<string, string>> = {}) {
-  return spawnService('watcher', url, dir, settings);
 }
 
 export const compact = async (etcd: TestEtcd, revision: number): Promise<void> => {

@@ -1,43 +1,20 @@
 import {
   clusterKey,
   clusterSpecs,
-  clusterSpecSchema,
-  connectBus,
   dispatchTask,
-  ensureEventStream,
-  ensureTopology,
   lastEvent,
   positionKey,
   positions,
   streamFacts,
-  type Bus,
   type ClusterSpec,
   type ClusterSpecInput,
   type DeltaTask,
 } from '@etcd-ops/bus';
-import { LocalStore, parseObjectKey, STORED_PLAIN } from '@etcd-ops/core';
-import {
-  createLogger,
-  createMetrics,
-  createServiceContext,
-  systemClock,
-  type ServiceContext,
-} from '@etcd-ops/service-kit';
-import {
-  etcdVersions,
-  eventually,
-  findBinary,
-  missingBinary,
-  PATIENT,
-  spawnGuarded,
-  startNats,
-  tempDir,
-  type GuardedProcess,
-  type TestNats,
-  serviceMain,
-} from '@etcd-ops/test-kit';
+import { parseObjectKey, STORED_PLAIN } from '@etcd-ops/core';
+import { systemClock, type ServiceContext } from '@etcd-ops/service-kit';
+import { etcdVersions, eventually, findBinary, missingBinary, type GuardedProcess } from '@etcd-ops/test-kit';
 import { randomUUID } from 'node:crypto';
-import { join } from 'node:path';
+import { ServiceFixture, testLogger } from '@etcd-ops/service-kit/testing';
 import type { DeltaTaskOptions } from '../delta-task.ts';
 import { createUploaderMetrics } from '../metrics.ts';
 import { createUploaderService } from '../service.ts';
@@ -45,11 +22,7 @@ import { uploaderSettings } from '../settings.ts';
 
 export const CLUSTER = 'prod';
 export const EVENT_BYTES = 256 * 1024 * 1024;
-export const logger = createLogger({
-  level: process.env['ETCD_OPS_TEST_LOG'] === undefined ? 'silent' : 'debug',
-  name: 'uploader',
-  pretty: true,
-});
+export const logger = testLogger('uploader');
 export const versions = etcdVersions();
 
 export interface Skippable {
@@ -60,52 +33,15 @@ export function need(ctx: Skippable, program: 'etcd' | 'nats-server'): void {
   if (findBinary(program) === undefined) ctx.skip(missingBinary(program));
 }
 
-export class World implements AsyncDisposable {
-  readonly nats: TestNats;
-  readonly bus: Bus;
-  readonly spec: ClusterSpec;
-  readonly store: LocalStore;
-  readonly context: ServiceContext;
-  readonly dir: string;
-  readonly #stack: AsyncDisposableStack;
+/** The fixture of a service, with the context of an uploader and readers of what it stores. */
+export class UploaderFixture extends ServiceFixture {
+  context!: ServiceContext;
 
-  private constructor(
-    parts: { nats: TestNats; bus: Bus; spec: ClusterSpec; context: ServiceContext; dir: string },
-    stack: AsyncDisposableStack,
-  ) {
-    this.nats = parts.nats;
-    this.bus = parts.bus;
-    this.spec = parts.spec;
-    this.context = parts.context;
-    this.dir = parts.dir;
-    this.store = new LocalStore(parts.spec.store.bucket);
-    this.#stack = stack;
-  }
-
-  static async open(endpoints: string[], overrides: Partial<ClusterSpecInput> = {}): Promise<World> {
-    await using stack = new AsyncDisposableStack();
-    const dir = stack.use(tempDir());
-    const nats = stack.use(await startNats());
-    const bus = stack.use(await connectBus({ url: nats.url, name: 'uploader', ...PATIENT }));
-    await ensureTopology(bus);
-    await ensureEventStream(bus, CLUSTER, { bytesMax: EVENT_BYTES });
-    const spec = clusterSpecSchema.parse({
-      version: 1,
-      name: CLUSTER,
-      endpoints,
-      store: { provider: 'Local', bucket: dir.file('store') },
-      ...overrides,
-    });
-    await clusterSpecs(bus).create(clusterKey(CLUSTER), spec);
-    const options = {
-      bus,
-      logger,
-      metrics: createMetrics('uploader'),
-      stateDir: dir.file('state'),
-      spoolDir: dir.file('spool'),
-    };
-    const context = stack.use(await createServiceContext(options));
-    return new World({ nats, bus, spec, context, dir: dir.path }, stack.move());
+  static async open(endpoints: string[], overrides: Partial<ClusterSpecInput> = {}): Promise<UploaderFixture> {
+    const spec = { name: CLUSTER, endpoints, ...overrides };
+    const fixture = new UploaderFixture(await ServiceFixture.startParts({ spec, eventBytesMax: EVENT_BYTES }));
+    fixture.context = await fixture.createContext('uploader');
+    return fixture;
   }
 
   /** Changes the spec as an operator does; resolves when the services of this context have received the change. */
@@ -122,46 +58,19 @@ export class World implements AsyncDisposable {
     });
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#stack.disposeAsync();
-  }
-
   async startUploader(settings: object = {}, overrides: Partial<ServiceContext> = {}): Promise<AsyncDisposable> {
-    const stop = new AbortController();
-    const service = createUploaderService(
-      { ...this.context, ...overrides },
-      uploaderSettings.parse({ taskBackoffMs: 50, ...settings }),
-    );
-    const done = service.run(stop.signal);
-    await eventually(() => service.health().ready);
-    return {
-      [Symbol.asyncDispose]: async () => {
-        stop.abort();
-        await done;
-      },
-    };
+    const parsed = uploaderSettings.parse({ taskBackoffMs: 50, ...settings });
+    return await this.run(createUploaderService({ ...this.context, ...overrides }, parsed));
   }
 
   /** Starts the watcher as a separate process, as in the image. */
   spawnWatcher(): Promise<GuardedProcess> {
-    return this.#spawn('watcher', { ETCD_OPS_RECONNECT_DELAY_MS: '50', ETCD_OPS_FULL_REQUEST_DELAY_MS: '200' });
+    return this.spawn('watcher', { ETCD_OPS_RECONNECT_DELAY_MS: '50', ETCD_OPS_FULL_REQUEST_DELAY_MS: '200' });
   }
 
   /** Starts an uploader in a separate process, so that it can be killed. */
   spawnUploader(env: Readonly<Record<string, string>> = {}): Promise<GuardedProcess> {
-    return this.#spawn('uploader', { ETCD_OPS_TASK_ACK_WAIT_MS: '1000', ...env });
-  }
-
-  #spawn(service: string, settings: Readonly<Record<string, string>>): Promise<GuardedProcess> {
-    const env = {
-      ...process.env,
-      ETCD_OPS_NATS_URL: this.nats.url,
-      ETCD_OPS_STATE_DIR: join(this.dir, `${service}-state`),
-      ETCD_OPS_SPOOL_DIR: join(this.dir, `${service}-spool`),
-      ETCD_OPS_HTTP_HOST: '127.0.0.1',
-      ...settings,
-    };
-    return spawnGuarded(process.execPath, serviceMain(service), { env });
+    return this.spawn('uploader', { ETCD_OPS_TASK_ACK_WAIT_MS: '1000', ...env });
   }
 
   taskOptions(overrides: Partial<DeltaTaskOptions> = {}): DeltaTaskOptions {

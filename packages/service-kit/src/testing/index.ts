@@ -1,0 +1,1 @@
+export { ServiceFixture, testLogger, type FixtureOptions, type FixtureParts } from './service-fixture.ts';
