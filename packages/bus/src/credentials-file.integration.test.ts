@@ -5,7 +5,7 @@ import {
   findBinary,
   freePorts,
   missingBinary,
-  NATS_VERSIONS,
+  oldestAndNewestNats,
   startNats,
   tempDir,
 } from '@etcd-ops/test-kit';
@@ -16,7 +16,7 @@ import { ensureTopology } from './topology.ts';
 
 const USER = { name: 'operator', account: 'CORE', publish: ['>'], subscribe: ['>'] };
 
-describe.each(NATS_VERSIONS)('nats-server %s with an operator and JWTs', (version) => {
+describe.each(oldestAndNewestNats())('nats-server %s with an operator and JWTs', (version) => {
   test('connects with a credentials file, and with its renewed contents after expiry', async (context) => {
     if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
     await using dir = tempDir();

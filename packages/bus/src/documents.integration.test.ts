@@ -1,5 +1,5 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { eventually, NATS_VERSIONS, natsOrSkip } from '@etcd-ops/test-kit';
+import { eventually, oldestAndNewestNats, natsOrSkip } from '@etcd-ops/test-kit';
 import { DiscardPolicy, RetentionPolicy, StorageType } from 'nats';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Bus } from './connection.ts';
@@ -12,7 +12,7 @@ import { ensureEventStream, ensureTopology, OWNER_TTL_MS, removeEventStream } fr
 
 const OWNER: Owner = { version: 1, watcher: 'w1', since: '2026-11-20T06:00:00Z' };
 
-describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   const stacks: AsyncDisposableStack[] = [];
   afterEach(async () => {
     for (const stack of stacks.splice(0)) await stack.disposeAsync();

@@ -1,5 +1,12 @@
 import { randomUUID } from 'node:crypto';
-import { eventually, findBinary, missingBinary, NATS_VERSIONS, natsOrSkip, startNatsCluster } from '@etcd-ops/test-kit';
+import {
+  eventually,
+  findBinary,
+  missingBinary,
+  oldestAndNewestNats,
+  natsOrSkip,
+  startNatsCluster,
+} from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { connectBus, type Bus } from './connection.ts';
 import { followStream } from './follow-stream.ts';
@@ -42,7 +49,7 @@ const publish = async (bus: Bus, count: number): Promise<void> => {
 };
 const counted = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, n) => from + n);
 
-describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   test('yields existing messages in order, then new ones, across a restart and a lost consumer', async (context) => {
     await using nats = await natsOrSkip(context, version);
     await using bus = await connectBus({ url: nats.url, name: 'follower' });

@@ -5,7 +5,7 @@ import {
   findBinary,
   missingBinary,
   missingOpenssl,
-  NATS_VERSIONS,
+  oldestAndNewestNats,
   startNats,
   tempDir,
   type CertificateFiles,
@@ -28,7 +28,7 @@ function disconnected(bus: Bus): Promise<void> {
   return promise;
 }
 
-describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   test('a new password is read from its file', async (context) => {
     if (findBinary('nats-server', version) === undefined) context.skip(missingBinary('nats-server', version));
     await using dir = tempDir();

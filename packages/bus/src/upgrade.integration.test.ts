@@ -1,4 +1,4 @@
-import { eventually, NATS_VERSIONS, natsOrSkip } from '@etcd-ops/test-kit';
+import { eventually, oldestAndNewestNats, natsOrSkip } from '@etcd-ops/test-kit';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Bus } from './connection.ts';
 import { headersOf } from './events/event-message.ts';
@@ -28,7 +28,7 @@ const LATER = `etcd-ops topology ${TOPOLOGY_VERSION + 1}`;
 const TASK = { version: 1, kind: 'gc', pool: 'any', createdAt: '2026-11-20T06:00:00Z', cause: 'request' };
 
 /** This version beside a later one, which is simulated by the messages and settings that it would write. */
-describe.each(NATS_VERSIONS)('an upgrade on nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('an upgrade on nats-server %s', (version) => {
   const stacks: AsyncDisposableStack[] = [];
   afterEach(async () => {
     for (const stack of stacks.splice(0)) await stack.disposeAsync();

@@ -48,7 +48,7 @@ export { HARD_LOAD_FLAGS, hardLoad } from './hard-load.ts';
 export { type HardLoadOperation } from './hard-load-operations.ts';
 export { Random } from '@etcd-ops/core';
 export { PATIENT, type TestNats } from './nats-process.ts';
-export { NATS_VERSIONS, natsOrSkip, startNats } from './start-nats.ts';
+export { NATS_VERSIONS, natsOrSkip, oldestAndNewestNats, startNats } from './start-nats.ts';
 export { startNatsCluster, type TestNatsCluster } from './start-nats-cluster.ts';
 export { createNatsOperator } from './nats-operator.ts';
 export { noResponders } from './no-responders.ts';

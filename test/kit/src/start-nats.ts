@@ -14,6 +14,12 @@ const START_TRIES_MAX = 5;
 /** The oldest that must work (Debian 12), that of Debian 13, and the newest, which tools/test/build-with-go.sh builds. */
 export const NATS_VERSIONS = ['2.9', '2.10', '2.15'] as const;
 
+/** For tests of our own logic on top of NATS. Debian 13's server is the default of all other tests. */
+export function oldestAndNewestNats(): string[] {
+  const [oldest, middle, newest] = NATS_VERSIONS;
+  return [oldest, findBinary('nats-server', newest) === undefined ? middle : newest];
+}
+
 /** Starts a server, or skips the test with the reason where that version is not installed. */
 export async function natsOrSkip(
   context: { skip: (reason: string) => never },

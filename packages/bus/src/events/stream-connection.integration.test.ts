@@ -1,4 +1,4 @@
-import { NATS_VERSIONS, natsOrSkip } from '@etcd-ops/test-kit';
+import { oldestAndNewestNats, natsOrSkip } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { eventsStream } from '../names.ts';
 import { connectTo } from '../testing/connect-to.ts';
@@ -11,7 +11,7 @@ import type { Skipped } from './part-joiner.ts';
 
 const CLUSTER = 'prod.eu';
 
-describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   /** A start at revision 10 and one message for each of the next twenty revisions, at the sequences 2 to 21. */
   async function written(context: Parameters<typeof natsOrSkip>[0]) {
     await using stack = new AsyncDisposableStack();

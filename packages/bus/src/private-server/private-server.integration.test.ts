@@ -1,5 +1,5 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
-import { eventually, findBinary, missingBinary, NATS_VERSIONS, PATIENT, tempDir } from '@etcd-ops/test-kit';
+import { eventually, findBinary, missingBinary, oldestAndNewestNats, PATIENT, tempDir } from '@etcd-ops/test-kit';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
@@ -38,7 +38,7 @@ const codeOf = (promise: Promise<unknown>) =>
     (error: unknown) => (isEtcdOpsError(error) ? error.code : error),
   );
 
-describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   test('it requires the token, keeps its data, and leaves no process running', async (context) => {
     const binary = binaryOrSkip(context, version);
     await using dir = tempDir();

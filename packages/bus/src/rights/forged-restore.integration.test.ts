@@ -1,5 +1,5 @@
 import { nanos, nuid, type Msg } from 'nats';
-import { eventually, findBinary, missingBinary, NATS_VERSIONS, startNats } from '@etcd-ops/test-kit';
+import { eventually, findBinary, missingBinary, oldestAndNewestNats, startNats } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import type { Bus } from '../connection.ts';
 import { TASKS_STREAM } from '../names.ts';
@@ -83,7 +83,7 @@ const STREAMS: Readonly<Record<string, object>> = {
   'a stream over the requests': { name: 'EAR', subjects: ['etcdops.restore'], storage: 'memory' },
 };
 
-describe.each(NATS_VERSIONS)('nats-server %s: a forged restore', (version) => {
+describe.each(oldestAndNewestNats())('nats-server %s: a forged restore', (version) => {
   const missing = findBinary('nats-server', version) === undefined ? missingBinary('nats-server', version) : undefined;
 
   test.for(Object.keys(ATTACKS))('%s: possible within one account', async (name, context) => {

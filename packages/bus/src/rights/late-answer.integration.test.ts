@@ -1,4 +1,4 @@
-import { eventually, NATS_VERSIONS } from '@etcd-ops/test-kit';
+import { eventually, oldestAndNewestNats } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { callApi } from '../services/call-api.ts';
@@ -8,7 +8,7 @@ import { connectAs, refusalsOf, twoAccountsOrSkip } from '../testing/two-account
 const answer = z.object({ call: z.number() });
 
 /** As documented in docs/MESSAGES.md: this line in the NATS log is no attack. */
-describe.each(NATS_VERSIONS)('two accounts on nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('two accounts on nats-server %s', (version) => {
   test('after a restart of NATS, only answers to earlier requests are refused', async (context) => {
     await using server = await twoAccountsOrSkip(context, version);
     await using restorer = await connectAs(server, 'restorer-ops');

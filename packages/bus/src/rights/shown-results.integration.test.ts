@@ -1,10 +1,10 @@
-import { eventually, NATS_VERSIONS } from '@etcd-ops/test-kit';
+import { eventually, oldestAndNewestNats } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { deadSubject, DEAD_STREAM, doneSubject, HISTORY_STREAM } from '../names.ts';
 import { connectAs, refusalsOf, twoAccountsOrSkip } from '../testing/two-accounts.ts';
 import { ensureTopology } from '../topology.ts';
 
-describe.each(NATS_VERSIONS)('two accounts on nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('two accounts on nats-server %s', (version) => {
   test('results of restores are kept in both, and those written in CORE stay there', async (context) => {
     await using server = await twoAccountsOrSkip(context, version);
     await using core = await connectAs(server, 'operator');

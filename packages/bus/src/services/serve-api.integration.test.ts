@@ -1,5 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import { eventually, NATS_VERSIONS, natsOrSkip } from '@etcd-ops/test-kit';
+import { eventually, oldestAndNewestNats, natsOrSkip } from '@etcd-ops/test-kit';
 import { RequestStrategy } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -17,7 +17,7 @@ const request = z.strictObject({
   do: z.enum(['answer', 'reject', 'throw', 'refuse', 'hang', 'slow', 'wait', 'lie', 'ramble']),
 });
 
-describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   const stacks: AsyncDisposableStack[] = [];
   afterEach(async () => {
     for (const stack of stacks.splice(0)) await stack.disposeAsync();

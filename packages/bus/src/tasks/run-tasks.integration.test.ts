@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import { cutTail, eventually, NATS_VERSIONS, natsOrSkip, type TestNats } from '@etcd-ops/test-kit';
+import { cutTail, eventually, oldestAndNewestNats, natsOrSkip, type TestNats } from '@etcd-ops/test-kit';
 import { JSONCodec } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from 'vitest';
@@ -32,7 +32,7 @@ function gcTask(cluster: string, extra: { tick?: string; id?: string } = {}): Ta
   return { version: 1, id, kind: 'gc', cluster, createdAt: new Date().toISOString(), cause: 'request', ...extra };
 }
 
-describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   const stacks: AsyncDisposableStack[] = [];
   afterEach(async () => {
     for (const stack of stacks.splice(0)) await stack.disposeAsync();

@@ -23,7 +23,8 @@ import { uploaderSettings } from '../settings.ts';
 export const CLUSTER = 'prod';
 export const EVENT_BYTES = 256 * 1024 * 1024;
 export const logger = testLogger('uploader');
-export const versions = etcdVersions();
+/** The uploader stores rows without reading them, so one version of etcd is enough. */
+export const versions = etcdVersions().slice(-1);
 
 export interface Skippable {
   skip: (reason: string) => void;

@@ -28,7 +28,8 @@ import { describe, expect, it } from 'vitest';
 import { burst, CLUSTER, compact, headOf, put, WatcherFixture } from '../testing/watcher-fixture.ts';
 import { expectSameRows, takeSnapshot } from '../testing/same-rows.ts';
 
-const versions = etcdVersions();
+/** What differs between versions is in the client, whose tests of segments run on each. */
+const versions = etcdVersions().slice(-1);
 const QUIET = { operations: 150, valueBytesMax: 20_000, without: ['compact', 'leaseExpire', 'leaseAttach'] as const };
 /** Far behind already means a few hundred revisions. */
 const SNAPSHOT_SOON = { plainRevisionsMax: 50, segmentsRevisionsMax: 100, segmentRevisions: 50, catchUpPollMs: 50 };
