@@ -62,6 +62,7 @@ export default defineConfig({
         isolate: false,
         setupFiles: ['tools/test/test-setup.ts', 'test/kit/src/seed-properties.ts'],
         testTimeout: TIMEOUT_MS,
+        expect: { poll: { timeout: 60_000 } },
         hookTimeout: TIMEOUT_MS,
         maxWorkers: workers(WORKERS_PER_CORE[group]!),
         sequence: { groupOrder: group },

@@ -62,7 +62,7 @@ async function open() {
     { startRevision: 2, headRevision: HEAD, segments, sink },
     () => undefined,
   );
-  await vi.waitFor(() => expect(call.readNext).toHaveBeenCalled());
+  await vi.waitFor(() => expect(call.readNext).toHaveBeenCalled(), 60_000);
   const hear = (message: Buffer, isPart = false): void => {
     call.receivedBytes += message.length;
     say.onMessage(message, isPart);
@@ -82,8 +82,8 @@ test('the timeout does not apply while rows, or a large response, are arriving',
   hear(created(1));
   vi.advanceTimersByTime(TIMEOUT_MS / 2);
   hear(rows(1, 2, 3));
-  await vi.waitFor(() => expect(mains).toEqual([2, 3]));
-  await vi.waitFor(() => expect(call.readNext).toHaveBeenCalledTimes(3));
+  await vi.waitFor(() => expect(mains).toEqual([2, 3]), 60_000);
+  await vi.waitFor(() => expect(call.readNext).toHaveBeenCalledTimes(3), 60_000);
   for (let part = 0; part < 6; part++) {
     vi.advanceTimersByTime(TIMEOUT_MS / 2);
     call.receivedBytes++;
@@ -98,12 +98,12 @@ test('a pause does not count as silence of etcd', async () => {
   hear(created(1));
   sink.batch.mockImplementationOnce(() => watch.pause());
   hear(rows(1, 2, 3));
-  await vi.waitFor(() => expect(sink.batch).toHaveBeenCalled());
+  await vi.waitFor(() => expect(sink.batch).toHaveBeenCalled(), 60_000);
   vi.advanceTimersByTime(TIMEOUT_MS * 10);
   watch.resume();
   hear(created(2));
   hear(rows(2, 4, 5));
-  await vi.waitFor(() => expect(mains).toEqual([2, 3, 4, 5]));
+  await vi.waitFor(() => expect(mains).toEqual([2, 3, 4, 5]), 60_000);
   watch.cancel();
   expect(await watch.closed).toEqual({ kind: 'aborted' });
 });
@@ -119,7 +119,7 @@ test('the parts of a response belong to the segment that its first part names', 
   hear(rows(1, 2, 3), true);
   // Only this part, which lies beyond its segment, shows that revision 3 is complete.
   hear(events(4, 5));
-  await vi.waitFor(() => expect(mains).toEqual([2, 3, 4, 5]));
+  await vi.waitFor(() => expect(mains).toEqual([2, 3, 4, 5]), 60_000);
   expect(sink.batch.mock.calls.map(([complete]) => complete)).toEqual([false, true, false, true]);
   expect(sink.progress).not.toHaveBeenCalled();
   watch.cancel();

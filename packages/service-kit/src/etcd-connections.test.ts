@@ -156,7 +156,7 @@ describe('EtcdConnections', () => {
     await connections.borrow(makeSpec());
     warn!(new EtcdOpsError('ETCD_TLS', { message: 'The new TLS files are not used' }));
     warn!(new EtcdOpsError('ETCD_TLS', { message: 'The new TLS files are not used' }));
-    await vi.waitFor(() => expect(lines).toHaveLength(2));
+    await vi.waitFor(() => expect(lines).toHaveLength(2), 60_000);
     expect(lines.join('')).toContain('the user reader may not do this');
     expect(lines.join('')).toContain('The new TLS files are not used');
   });

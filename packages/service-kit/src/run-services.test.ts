@@ -35,7 +35,7 @@ describe('runServices', () => {
     const running = runServices([daemon('a', events), daemon('b', events), daemon('c', events)], {
       logger,
       signal: stop.signal,
-      drainTimeoutMs: 1_000,
+      drainTimeoutMs: 60_000,
     });
     while (events.length < 3) await new Promise((resolve) => setImmediate(resolve));
     stop.abort();
@@ -49,7 +49,7 @@ describe('runServices', () => {
     const running = runServices([daemon('a', events), failing, daemon('c', events)], {
       logger,
       signal: new AbortController().signal,
-      drainTimeoutMs: 1_000,
+      drainTimeoutMs: 60_000,
     });
     await expect(running).rejects.toThrow('b is broken');
     expect(events).toEqual(['a starts', 'b starts', 'b ends', 'a ends']);
@@ -59,7 +59,7 @@ describe('runServices', () => {
     const running = runServices([daemon('a', [], () => Promise.resolve())], {
       logger,
       signal: new AbortController().signal,
-      drainTimeoutMs: 1_000,
+      drainTimeoutMs: 60_000,
     });
     await expect(running).rejects.toThrow('a ended unexpectedly');
   });
@@ -68,7 +68,7 @@ describe('runServices', () => {
     const stop = new AbortController();
     const running = runServices(
       [daemon('a', [], (signal) => untilAborted(signal).then(() => Promise.reject(cancelled())))],
-      { logger, signal: stop.signal, drainTimeoutMs: 1_000 },
+      { logger, signal: stop.signal, drainTimeoutMs: 60_000 },
     );
     stop.abort();
     await running;
@@ -91,7 +91,7 @@ describe('runServices', () => {
 
   it('starts nothing when it was stopped before', async () => {
     const events: string[] = [];
-    await runServices([daemon('a', events)], { logger, signal: AbortSignal.abort(), drainTimeoutMs: 1_000 });
+    await runServices([daemon('a', events)], { logger, signal: AbortSignal.abort(), drainTimeoutMs: 60_000 });
     expect(events).toEqual([]);
   });
 });

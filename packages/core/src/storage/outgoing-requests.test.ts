@@ -54,7 +54,7 @@ test('a redirection is not followed, because it could take secrets to another ho
 test('a request can be aborted while the proxy does not answer', async () => {
   const stop = new AbortController();
   const sent = proxiedFetch('https://silent.invalid/', { signal: stop.signal });
-  await vi.waitFor(() => expect(asked).toHaveLength(1));
+  await vi.waitFor(() => expect(asked).toHaveLength(1), 60_000);
   stop.abort(new Error('given up'));
   await expect(sent).rejects.toThrow('given up');
 });

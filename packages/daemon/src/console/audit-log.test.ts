@@ -1,5 +1,6 @@
 import type { Bus } from '@etcd-ops/bus';
 import type { Audit } from '@etcd-ops/gateway';
+import { testLogger } from '@etcd-ops/service-kit/testing';
 import { expect, test } from 'vitest';
 import { auditLog } from './audit-log.ts';
 
@@ -9,7 +10,11 @@ const action = 'GET /api/v1/clusters/:cluster/history';
 function auditInto(stored: unknown[], field: 'outcome' | 'about'): Audit {
   const publish = async (_subject: string, line: string): Promise<void> =>
     void stored.push((JSON.parse(line) as Record<string, unknown>)[field]);
-  return auditLog({ hasUsers: true, bus: { js: { publish }, requestTimeoutMs: 1 } as unknown as Bus });
+  return auditLog({
+    hasUsers: true,
+    logger: testLogger('ui'),
+    bus: { js: { publish }, requestTimeoutMs: 1 } as unknown as Bus,
+  });
 }
 
 test('stores what users do and wrong passwords, but no other refusals of anonymous callers', () => {

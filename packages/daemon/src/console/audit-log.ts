@@ -1,11 +1,13 @@
 import { recordAction, type Bus } from '@etcd-ops/bus';
 import type { Audit, AuditLine } from '@etcd-ops/gateway';
-import { createLogger } from '@etcd-ops/service-kit';
+import { createLogger, type Logger } from '@etcd-ops/service-kit';
 
 export interface AuditLogOptions {
   hasUsers: boolean;
   /** Of a fleet: lines are also stored there. */
   bus?: Bus | undefined;
+  /** Default: a logger on standard error. */
+  logger?: Logger;
 }
 
 /** A page reads the value that it shows every few seconds: the same read is recorded once in this time. */
@@ -18,8 +20,8 @@ const READS = /^GET |\/value-keys$/;
  * Logs what is done in the console to standard error. Without users, reads are left out: the only reader is the person who started the
  * command and looks at this terminal.
  */
-export function auditLog({ hasUsers, bus }: AuditLogOptions): Audit {
-  const log = createLogger({ level: 'info', name: 'ui', pretty: process.stderr.isTTY });
+export function auditLog({ hasUsers, bus, logger }: AuditLogOptions): Audit {
+  const log = logger ?? createLogger({ level: 'info', name: 'ui', pretty: process.stderr.isTTY });
   const known = new Map<string, number>();
   const isRepeated = (line: AuditLine): boolean => {
     if (line.outcome !== 'ok' || !READS.test(line.action)) return false;

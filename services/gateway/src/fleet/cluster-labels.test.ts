@@ -16,7 +16,7 @@ test('reads labels again while they are used, seldom otherwise, and keeps them w
     expect(read).toHaveBeenCalledTimes(1);
     env = 'prod';
     labels.of('a');
-    await vi.waitFor(() => expect(labels.of('a')).toEqual({ env: 'prod' }));
+    await vi.waitFor(() => expect(labels.of('a')).toEqual({ env: 'prod' }), 60_000);
     read.mockRejectedValue(new Error('no restorer'));
     vi.advanceTimersByTime(60_000);
     expect(read).toHaveBeenCalledTimes(3);

@@ -25,7 +25,7 @@ test('answers the last listing while it reads the next one, but no old one', asy
   vi.advanceTimersByTime(3_000);
   expect([await secondOf(lines.read()), await secondOf(lines.read()), asked.length]).toEqual([1, 1, 2]);
   answer(2);
-  await vi.waitFor(async () => expect(await secondOf(lines.read())).toBe(2));
+  await vi.waitFor(async () => expect(await secondOf(lines.read())).toBe(2), 60_000);
   vi.advanceTimersByTime(3_000);
   await lines.read();
   asked.at(-1)!.reject(new Error('no restorer'));

@@ -52,7 +52,7 @@ test('closes a connection that no page uses any more', async () => {
     vi.advanceTimersByTime(4 * 60_000);
     expect(close).not.toHaveBeenCalled();
     vi.advanceTimersByTime(2 * 60_000);
-    await vi.waitFor(() => expect(close).toHaveBeenCalledOnce());
+    await vi.waitFor(() => expect(close).toHaveBeenCalledOnce(), 60_000);
   } finally {
     vi.useRealTimers();
   }

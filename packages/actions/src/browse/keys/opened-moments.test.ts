@@ -1,4 +1,4 @@
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import type { ClusterSource } from '../sources/cluster-source.ts';
@@ -6,21 +6,25 @@ import { OpenedMoments } from './opened-moments.ts';
 
 test('reports a failure that came between two requests, before it opens the moment again', async () => {
   let attempts = 0;
+  let answer = Promise.withResolvers<void>();
   const source = {
     facts: { name: 'prod', source: 'repository', place: 'backups' },
     open: async () => {
       attempts += 1;
-      await setTimeout(150);
+      await answer.promise;
       throw new Error('the store does not answer');
     },
   } as unknown as ClusterSource;
   await using moments = new OpenedMoments({ directory: 'unused', bytesMax: 0, ageMsMax: 1 });
   expect(await moments.progress(source, '5@1')).toMatchObject({ isOpen: false });
-  await setTimeout(200);
+  answer.resolve();
+  await setImmediate();
+  answer = Promise.withResolvers<void>();
   await expect(moments.progress(source, '5@1')).rejects.toThrow('the store does not answer');
   expect(attempts).toBe(1);
   expect(await moments.progress(source, '5@1')).toMatchObject({ isOpen: false });
   expect(attempts).toBe(2);
+  answer.resolve();
 });
 
 test('opens a moment anew after a file below it proved damaged, and closes the old one after its last reader', async () => {
