@@ -8,6 +8,7 @@ const ROOT = {
   },
   devDependencies: {
     '@types/node': 'catalog:',
+    '@vitest/coverage-v8': 'catalog:',
     'fast-check': 'catalog:',
     oxfmt: 'catalog:',
     oxlint: 'catalog:',

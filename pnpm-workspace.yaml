@@ -34,6 +34,7 @@ catalog:
   '@types/react': 19.3.0
   '@types/react-dom': 19.3.0
   '@types/tar-stream': 3.1.5
+  '@vitest/coverage-v8': 5.1.0
   age-encryption: 0.3.1
   ajv: 8.20.0
   ali-oss: 6.23.0

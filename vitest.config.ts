@@ -42,6 +42,14 @@ export default defineConfig({
       AZURE_TOKEN_CREDENTIALS: 'EnvironmentCredential',
       METADATA_SERVER_DETECTION: 'none',
     },
+    // With --coverage, the commands and services that tests start count, too. A process that is killed reports nothing.
+    coverage: {
+      include: ['{packages,services}/*/src/**/*.ts'],
+      exclude: ['**/*.test.ts', '**/testing/**', 'packages/console/src/pages/**'],
+      autoAttachSubprocess: true,
+      reportOnFailure: true,
+      reporter: ['text-summary', 'lcovonly', 'html'],
+    },
     allowOnly: false,
     passWithNoTests: false,
     teardownTimeout: 30_000,
