@@ -82,7 +82,9 @@ describe('runServices', () => {
       signal: stop.signal,
       drainTimeoutMs: 20,
     });
-    const outcome = expect(running).rejects.toThrow('Not drained within 20 ms: stuck');
+    const outcome = expect(running).rejects.toThrow(
+      'Stopping took longer than 0.02 s, so these services were cut off: stuck',
+    );
     while (events.length < 2) await new Promise((resolve) => setImmediate(resolve));
     stop.abort();
     await outcome;

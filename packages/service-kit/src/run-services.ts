@@ -1,4 +1,4 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { startBufferCollector } from './buffer-collector.ts';
 import { startHeapCollector } from './heap-collector.ts';
 import type { Logger } from './logger.ts';
@@ -25,7 +25,7 @@ interface Running {
 
 /**
  * Runs services in one process: started in the given order, stopped in reverse. The first that fails, or ends unasked, stops all others.
- * @throws the first failure, after everything has ended; an Error naming the services that did not drain in time.
+ * @throws the first failure, after everything has ended; EtcdOpsError STOP_TIMED_OUT naming the services that did not drain in time.
  */
 export async function runServices(services: readonly Service[], options: RunServicesOptions): Promise<void> {
   const { logger, signal, savesMemory = true } = options;
@@ -46,7 +46,14 @@ export async function runServices(services: readonly Service[], options: RunServ
 
   const late = await drain(running, options);
   if (failures.length > 0) throw failures[0];
-  if (late.length > 0) throw new Error(`Not drained within ${options.drainTimeoutMs} ms: ${late.join(', ')}`);
+  if (late.length === 0) return;
+  const [seconds, names] = [options.drainTimeoutMs / 1000, late.join(', ')];
+  throw new EtcdOpsError('STOP_TIMED_OUT', {
+    message: {
+      en: `Stopping took longer than ${seconds} s, so these services were cut off: ${names}`,
+      zh: `停止耗时超过 ${seconds} 秒，以下服务被中止：${names}`,
+    },
+  });
 }
 
 function start(

@@ -297,6 +297,12 @@ export const ERROR_CODES = {
     remedy: 'Nothing was stored, and the daemon tries again; check the disk and the memory of this machine.',
     retriable: true,
   },
+  STOP_TIMED_OUT: {
+    exit: 1,
+    cause: 'A service was still waiting, most likely for the store, NATS or etcd, when the time for stopping ran out.',
+    remedy: 'Start it again: it continues from what is stored. `etcd-ops check` tests etcd and the store.',
+    retriable: false,
+  },
   CANCELLED: {
     exit: 130,
     cause: 'The operation was cancelled.',

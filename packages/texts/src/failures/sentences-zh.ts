@@ -283,6 +283,11 @@ const HOUSE = {
     why: '待上传的快照与写入本地磁盘时的内容不一致。',
     remedy: '没有保存任何内容，守护进程会自动重试；请检查本机的磁盘和内存。',
   },
+  STOP_TIMED_OUT: {
+    what: '未能在规定时间内停止',
+    why: '停止的时限已到，仍有服务在等待，多半是在等存储、NATS 或 etcd。',
+    remedy: '请重新启动：它会从已保存的内容继续。`etcd-ops check` 可检查 etcd 与存储。',
+  },
   CANCELLED: { what: '操作已取消', why: '操作被取消。', remedy: '若非本意，请重新运行。' },
 } satisfies Partial<Record<ErrorCode, FailureSentences>>;
 
