@@ -1,4 +1,5 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
+import type { Language } from '@etcd-ops/texts';
 import {
   destination,
   pino,
@@ -10,6 +11,7 @@ import {
 import type { LogLevel } from './config/base-settings.ts';
 import { eventOf } from './log-events/index-of-events.ts';
 import { REDACTED, Redaction, SECRET_PATHS } from './redaction.ts';
+import { lineForPeople } from './terminal-log.ts';
 
 const NOT_IN_PRETTY_LINE = new Set(['level', 'time', 'name', 'service', 'msg', 'pid', 'hostname']);
 
@@ -25,6 +27,8 @@ export interface LoggerOptions {
   name: string;
   /** Lines for terminals instead of JSON. */
   pretty?: boolean;
+  /** With `pretty`: sentences in this language, without the steps of the routine. The levels debug and trace show everything. */
+  forPeople?: Language | undefined;
   redaction?: Redaction;
   /** Default: standard error, written synchronously so that the last line before an exit is never lost. */
   stream?: DestinationStream;
@@ -33,6 +37,8 @@ export interface LoggerOptions {
 export function createLogger(options: LoggerOptions): Logger {
   const redaction = options.redaction ?? new Redaction();
   const stream = options.stream ?? destination({ dest: 2, sync: true });
+  const isDebugging = options.level === 'debug' || options.level === 'trace';
+  const language = isDebugging ? undefined : options.forPeople;
   return pino(
     {
       name: options.name,
@@ -44,7 +50,7 @@ export function createLogger(options: LoggerOptions): Logger {
       serializers: { error: serializeError, err: serializeError },
       hooks: {
         logMethod: withEvent,
-        streamWrite: (line) => redaction.apply(options.pretty === true ? prettyLine(line) : line),
+        streamWrite: (line) => redaction.apply(options.pretty === true ? prettyLine(line, language) : line),
       },
     },
     stream,
@@ -72,8 +78,8 @@ export function serializeError(error: unknown, depth = 0): unknown {
   return { type: error.name, message: error.message, ...code, stack: error.stack, ...cause };
 }
 
-/** Turns a JSON log line into `06:00:01.123 INFO  scheduler Dispatched a task cluster=prod kind=full`. */
-function prettyLine(line: string): string {
+/** Turns a JSON log line into `06:00:01.123 INFO  scheduler Dispatched a task cluster=prod kind=full`, or into a sentence. */
+function prettyLine(line: string, forPeople: Language | undefined): string {
   let record: unknown;
   try {
     record = JSON.parse(line);
@@ -81,6 +87,7 @@ function prettyLine(line: string): string {
     return line;
   }
   if (typeof record !== 'object' || record === null) return line;
+  if (forPeople !== undefined) return lineForPeople({ ...record }, forPeople);
   const fields = new Map(Object.entries(record));
   const time = String(fields.get('time') ?? '').slice(11, 23);
   const level = String(fields.get('level') ?? '')

@@ -66,7 +66,7 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
 
   test('commands find its store, its endpoints and its user', async () => {
     for (const line of ['list', 'status', 'members list', 'get /a --live', 'list --cluster-name prod']) {
-      const { exitCode, stderr } = await run(line.split(' '));
+      const { exitCode, stderr } = await run([...line.split(' '), '--verbose']);
       expect(exitCode, stderr).toBe(0);
       expect(stderr).toContain('etcd-ops: Cluster prod, known from the daemon of ');
     }
@@ -102,7 +102,7 @@ describe('beside a daemon of a cluster with users', skipFor(missingServers()), (
     await daemon.tasks.store(4);
     const { exitCode, stderr } = await run(['undelete', '/b', '--user', `root:${PASSWORD}`, '--yes']);
     expect(exitCode, stderr).toBe(0);
-    expect(stderr.split('\n')[1]).toBe(`etcd-ops: Target: etcd at ${etcd.endpoint}`);
+    expect(stderr.split('\n')[0]).toBe(`etcd-ops: Target: etcd at ${etcd.endpoint} (cluster prod)`);
     expect(JSON.stringify(await etcdctl('get', '/b'))).toContain('two');
   });
 

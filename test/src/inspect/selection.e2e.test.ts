@@ -121,7 +121,7 @@ describe('selecting keys and objects', skipFor(missingServers()), () => {
       stdout: '',
       stderr: expect.stringContaining('found nowhere') as string,
     });
-    expect((await run('list', fleet)).stderr).toContain('Cluster prod, known from the fleet');
+    expect((await run('list --verbose', fleet)).stderr).toContain('Cluster prod, known from the fleet');
   });
 
   test.each([

@@ -117,7 +117,7 @@ function sharedPart(shared: SharedFlags, commands: readonly Command[]): string[]
   return [
     '## Shared flags',
     '',
-    `Every command takes \`--config\`; those that print data take \`--output\` (\`-o\`), slow ones \`--progress\`, those that ask for confirmation \`--yes\` (\`-y\`). \`--dry-run\` (also \`--plan\`) shows what would be done, and changes nothing: ${planning.join(', ')}. Below, commands name only the flags of their own; their \`--help-all\` lists which of these they take, too:`,
+    `Every command takes \`--config\`; those that print data take \`--output\` (\`-o\`), slow ones \`--progress\`, those that work on a cluster \`--verbose\`, those that ask for confirmation \`--yes\` (\`-y\`). \`--dry-run\` (also \`--plan\`) shows what would be done, and changes nothing: ${planning.join(', ')}. Below, commands name only the flags of their own; their \`--help-all\` lists which of these they take, too:`,
     '',
     ...shared.lines,
     '',

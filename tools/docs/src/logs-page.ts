@@ -6,6 +6,8 @@ const HEAD = `# Log lines
 <!-- made by tools/docs/src/write-docs.ts from packages/service-kit/src/log-events -->
 
 Each event is one line of JSON on standard error: \`level\`, \`time\`, \`name\` (the process), \`event\`, \`msg\`, and fields such as \`cluster\`, \`kind\`, \`taskId\`, \`key\` and \`revision\`. \`msg\` says what happened; below are causes, effects and what to do. Search and count by \`event\`, because sentences may change. Secrets are never logged.
+
+On a terminal, \`snapshot\`, \`up\` and \`mirror\` print short lines for people instead, and leave out routine steps such as each delta. \`--verbose\` shows every event there with its fields.
 `;
 
 type Named = readonly [name: string, event: LogEvents[string]];

@@ -2,7 +2,7 @@ import { type Command, flagsOf, type NamedFlag, SECTION_NAMES, SECTIONS } from '
 import { flagLines, flagText } from './flag-text.ts';
 
 /** The page says once which commands take these. */
-const EVERYWHERE: ReadonlySet<string> = new Set(['config', 'output', 'progress', 'yes']);
+const EVERYWHERE: ReadonlySet<string> = new Set(['verbose', 'config', 'output', 'progress', 'yes']);
 
 /** Separates the flags that several commands share, by the sections of their help, from those of a single command. */
 export class SharedFlags {

@@ -30,6 +30,8 @@ const TLS_KEYS: readonly ReachKey[] = ['cacert', 'cert', 'key'];
 export interface EtcdctlContext {
   environment?: Readonly<Record<string, string | undefined>>;
   tell?: (line: string) => void;
+  /** Gets the line that names the variables that were used; default: `tell`. */
+  tellUsed?: (line: string) => void;
   /** False: the command accepts a password only as a file, and these variables name none. */
   withUser?: boolean;
 }
@@ -41,7 +43,7 @@ export interface EtcdctlContext {
  */
 export async function withEtcdctlVariables<Options extends Reach & ChosenStoreOptions>(
   options: Options,
-  { environment = processEnvironment(), tell = printNotice, withUser = true }: EtcdctlContext = {},
+  { environment = processEnvironment(), tell = printNotice, tellUsed = tell, withUser = true }: EtcdctlContext = {},
 ): Promise<Options> {
   const found = variablesFor(options, environment, withUser);
   if (Object.keys(found).length === 0) return options;
@@ -53,7 +55,7 @@ export async function withEtcdctlVariables<Options extends Reach & ChosenStoreOp
     const { used, reason } = await fitting(store, options, found);
     const taken = namesOf(Object.keys(used));
     const left = namesOf(Object.keys(found).filter((key) => !(key in used)));
-    if (taken !== '') tell(usedSentence(taken, environment));
+    if (taken !== '') tellUsed(usedSentence(taken, environment));
     const unused = { en: `Not used: ${left}; ${reason.en}`, zh: `未使用 ${left}：${reason.zh}` };
     if (left !== '') tell(unused[languageOf(environment)]);
     return { ...options, ...used };
@@ -68,11 +70,11 @@ export async function withEtcdctlVariables<Options extends Reach & ChosenStoreOp
  */
 export function withEtcdctlReach<Options extends Reach>(
   options: Options,
-  { environment = processEnvironment(), tell = printNotice }: EtcdctlContext = {},
+  { environment = processEnvironment(), tell = printNotice, tellUsed = tell }: EtcdctlContext = {},
 ): Options {
   const found = variablesFor(options, environment, true);
   const taken = namesOf(Object.keys(found));
-  if (taken !== '') tell(usedSentence(taken, environment));
+  if (taken !== '') tellUsed(usedSentence(taken, environment));
   return { ...options, ...found };
 }
 

@@ -35,6 +35,7 @@ import { identitiesAtStart } from './identities-at-start.ts';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull } from './emit-full.ts';
 import { notificationsFromOptions } from './notifications-from-options.ts';
+import { terminalLanguage } from '@etcd-ops/texts';
 
 export interface SnapshotOptions
   extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NotifyOptions, NatsOptions {
@@ -47,6 +48,7 @@ export interface SnapshotOptions
   progress?: ProgressMode;
   metricsCompat?: MetricsCompat;
   logLevel?: LogLevel;
+  verbose?: boolean;
 }
 
 /** Runs something else, such as the console, for as long as `run` lasts. */
@@ -68,6 +70,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
     level: options.logLevel ?? (isInteractive ? 'warn' : 'info'),
     name: 'etcd-ops',
     pretty: process.stderr.isTTY,
+    forPeople: options.verbose === true ? undefined : terminalLanguage(),
     stream: isInteractive ? line.aside() : process.stderr,
   });
   warnOfPlainText(cluster, logger);

@@ -18,5 +18,6 @@ export interface MirrorCommandOptions
   stateDir?: string;
   http: string;
   logLevel?: LogLevel;
+  verbose?: boolean;
   output: 'table' | 'json';
 }

@@ -23,6 +23,7 @@ import type { MirrorCommandOptions } from './mirror-command-options.ts';
 import { mappingOf, openSource, openTarget } from './open-target.ts';
 import { emitMirrored } from './show-mirror.ts';
 import { MirrorReporter, type ReportedMirror } from './report-mirror.ts';
+import { terminalLanguage } from '@etcd-ops/texts';
 
 type Helpers = Omit<ReportedMirror, 'signal' | 'checkpoint'> & Omit<ScheduledComparisonOptions, 'clock' | 'signal'>;
 
@@ -62,6 +63,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
     level: options.logLevel ?? (isQuiet ? 'warn' : 'info'),
     name: 'mirror',
     pretty: process.stderr.isTTY,
+    forPeople: options.verbose === true ? undefined : terminalLanguage(),
     stream: isQuiet ? line.aside() : process.stderr,
   });
   const metrics = createMetrics('mirror');

@@ -1,6 +1,6 @@
 import { type Command, flagName } from './define-command.ts';
 import type { Flag } from './flag.ts';
-import { configFlag } from './general-flags.ts';
+import { configFlag, verboseFlags } from './general-flags.ts';
 
 /** A flag of a command, with its name in help. */
 export interface NamedFlag {
@@ -11,10 +11,18 @@ export interface NamedFlag {
   readonly flag: Flag;
 }
 
-/** Returns every flag of a command, including `--config` unless the command defines its own. */
-export function flagsOf(command: Pick<Command, 'flags'>): NamedFlag[] {
-  const own = Object.entries(command.flags).map(([key, flag]) => ({ key, name: flagName(key), flag }));
-  return 'config' in command.flags ? own : [...own, { key: 'config', name: 'config', flag: configFlag }];
+/** Without a default, it adds nothing to the options of a command unless it is given. */
+const impliedVerbose: Flag = { ...verboseFlags.verbose, defaultValue: undefined };
+
+/** Returns every flag of a command. That includes `--config`, and `--verbose` if it works on a cluster, unless it defines its own. */
+export function flagsOf({ flags }: Pick<Command, 'flags'>): NamedFlag[] {
+  const hasCluster = ['bucket', 'endpoints', 'stateDir'].some((key) => key in flags);
+  const all = {
+    ...flags,
+    ...(hasCluster ? { verbose: flags['verbose'] ?? impliedVerbose } : {}),
+    config: flags['config'] ?? configFlag,
+  };
+  return Object.entries(all).map(([key, flag]) => ({ key, name: flagName(key), flag }));
 }
 
 /** Returns true when `--config` (or ETCD_OPS_CONFIG) names the settings file, false when the command defines it differently. */

@@ -5,6 +5,7 @@ import { withoutUserinfo } from '../options/hide-secrets.ts';
 import type { Options, Uses } from './command-uses.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { describeStore } from './places.ts';
+import type { Call, Found } from './find-cluster.ts';
 
 /** Says what a call is going to change; undefined when it changes nothing, or its options do not say. */
 export function describeTarget(options: Options, uses: Uses): LocalizedText | undefined {
@@ -15,8 +16,38 @@ export function describeTarget(options: Options, uses: Uses): LocalizedText | un
   return target && { en: `Target: ${target.en}`, zh: `目标：${target.zh}` };
 }
 
-/** Says which cluster was found, and where. */
-export function describeFound({ name, source, store, etcd: { endpoints } }: KnownCluster): LocalizedText {
+interface Origins {
+  /** Names the variables of etcdctl that were used. */
+  variables: LocalizedText | undefined;
+  found: Found;
+  target: LocalizedText | undefined;
+}
+
+/**
+ * Returns what is said before a command starts. That is at most one line: what it changes, else which cluster was found, else which
+ * variables lead to etcd. With --verbose it is all three.
+ */
+export function preamble(
+  { variables, found, target }: Origins,
+  { options, uses }: Omit<Call, 'isSet'>,
+): LocalizedText[] {
+  const name = found.cluster?.name ?? found.name;
+  const onlyOne =
+    name === undefined
+      ? undefined
+      : { en: `Cluster ${name}, the only one there`, zh: `集群 ${name}（该处唯一的集群）` };
+  if (options['verbose'] === true) {
+    const lines = [variables, found.cluster === undefined ? onlyOne : describeFound(found.cluster), target];
+    return lines.filter((line) => line !== undefined);
+  }
+  if (name === undefined) return [target ?? variables ?? []].flat();
+  if (target === undefined) return [{ en: `Cluster ${name}`, zh: `集群 ${name}` }];
+  if (uses.writes === 'repository' || uses.writes === 'fleet') return [target];
+  if (uses.writes === 'etcd') return [{ en: `${target.en} (cluster ${name})`, zh: `${target.zh}（集群 ${name}）` }];
+  return [{ en: `${target.en}, from cluster ${name}`, zh: `${target.zh}，来自集群 ${name}` }];
+}
+
+function describeFound({ name, source, store, etcd: { endpoints } }: KnownCluster): LocalizedText {
   const [at, backups] = [[endpoints].flat().join(', '), describeStore(store)];
   return {
     en: `Cluster ${name}, known from ${source.en}: etcd at ${at}, backups in ${backups}`,

@@ -160,7 +160,9 @@ describe('on a host with the installed service', () => {
     install();
     const { options, told } = await resolved(line);
     expect(options).toMatchObject({ bucket: dir.file('state/backups'), clusterName: 'prod' });
-    expect(told[0]).toMatch(/^Cluster prod, known from .*snapshot\.env: etcd at https:\/\/a:1, backups in /);
+    expect(told).toEqual([expect.stringMatching(/^Cluster prod$|^Target: .*\bprod\b/)]);
+    const { told: verbose } = await resolved(`${line} --verbose`);
+    expect(verbose[0]).toMatch(/^Cluster prod, known from .*snapshot\.env: etcd at https:\/\/a:1, backups in /);
   });
 
   test.each(REACH_ETCD.filter((line) => !/^(?:snapshot|ui)/.test(line)))(

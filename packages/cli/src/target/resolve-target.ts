@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { UsageError } from '@etcd-ops/texts';
+import { type LocalizedText, UsageError } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
 import { addressOf } from '../options/etcd-spec.ts';
 import type { UsedFlag } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
 import { COMMAND_USES, type Options, type Uses } from './command-uses.ts';
-import { describeFound, describeTarget } from './describe-target.ts';
+import { describeTarget, preamble } from './describe-target.ts';
 import { findCluster, type Call, type Found } from './find-cluster.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
@@ -48,18 +48,19 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   const isNamedByEtcdctl = uses.repository === undefined && !call.isSet('clusterName') && namesEndpoints(host);
   const found = uses.etcd === 'alone' && isNamedByEtcdctl ? {} : await findCluster(call, host);
   let options = withFound(command, call, found);
-  if (uses.etcd !== undefined) options = await withVariables({ ...call, options }, found.cluster, host);
+  let variables: LocalizedText | undefined;
+  const tellUsed = (line: string): void => void (variables = { en: line, zh: line });
+  if (uses.etcd !== undefined) {
+    options = await withVariables({ ...call, options }, found.cluster, { ...host, tellUsed });
+  }
   // The user of the backups never writes keys, but one that is named as for etcdctl is the person at the terminal.
   const isPerson =
     options['etcdUsername'] !== undefined && (given.used.get('etcdUsername')?.origin ?? '--user') === '--user';
   if (uses.etcd !== undefined) options = withKnownEtcd(options, found.cluster, call);
   const hasGained = ['bucket', 'clusterName', 'endpoints'].some((key) => options[key] !== given.options[key]);
-  if (found.cluster !== undefined && hasGained) host.tell(describeFound(found.cluster));
-  else if (found.name !== undefined && hasGained) {
-    host.tell({ en: `Cluster ${found.name}, the only one there`, zh: `集群 ${found.name}（该处唯一的集群）` });
-  }
-  const target = describeTarget(options, uses);
-  if (target !== undefined && !isForPrograms(options) && (uses.logs !== true || host.isTerminal)) host.tell(target);
+  const isTargetShown = !isForPrograms(options) && (uses.logs !== true || host.isTerminal);
+  const target = isTargetShown ? describeTarget(options, uses) : undefined;
+  for (const line of preamble({ variables, found: hasGained ? found : {}, target }, { options, uses })) host.tell(line);
   if (uses.etcd === undefined) return { options, [Symbol.asyncDispose]: async () => undefined };
   return await withPasswordFile(options, { isWriter: isPerson && uses.writesAsUser === true });
 }
@@ -127,15 +128,19 @@ function withFound(command: Command, { options, uses, isSet }: Call, found: Foun
 }
 
 /** Adds etcdctl's variables. Their code reads stores, so it is loaded only where one is set. */
-async function withVariables({ options, uses }: Call, known: KnownCluster | undefined, host: Host): Promise<Options> {
-  const { environment, tell } = host;
+async function withVariables(
+  { options, uses }: Call,
+  known: KnownCluster | undefined,
+  host: Host & { tellUsed: (line: string) => void },
+): Promise<Options> {
+  const { environment, tell, tellUsed } = host;
   const isAskedOfFleet = uses.fleet !== undefined && options['nats'] !== undefined;
   const isAskedOfDaemon = uses.etcd === 'alone' && uses.fleet !== undefined && options['stateDir'] !== undefined;
   const isManaged = isAskedOfFleet || (isAskedOfDaemon && known === undefined);
   if (!Object.keys(environment).some((name) => name.startsWith('ETCDCTL_'))) return options;
   if (isManaged && options['endpoints'] === undefined) return options;
   const { withEtcdctlReach, withEtcdctlVariables } = await import('../daemon/etcdctl-variables.ts');
-  const context = { environment, tell: (line: string) => tell({ en: line, zh: line }) };
+  const context = { environment, tellUsed, tell: (line: string) => tell({ en: line, zh: line }) };
   if (isManaged || (uses.etcd === 'alone' && known === undefined)) return withEtcdctlReach(options, context);
   try {
     return await withEtcdctlVariables(options as Parameters<typeof withEtcdctlVariables>[0], context);

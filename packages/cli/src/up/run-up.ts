@@ -24,7 +24,7 @@ import { parseAddress, runUntilSignal, warnOfPlainText, ALONE } from '../daemon/
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { identitiesAtStart } from '../daemon/identities-at-start.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
-import { UsageError } from '@etcd-ops/texts';
+import { UsageError, terminalLanguage } from '@etcd-ops/texts';
 import { reportCheck } from './check-fleet.ts';
 import type { PresetName } from '@etcd-ops/texts/parse';
 
@@ -39,6 +39,7 @@ export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOption
   metricsCompat?: MetricsCompat;
   check: boolean;
   logLevel: LogLevel;
+  verbose?: boolean;
 }
 
 /** Runs all services for all clusters of a file until a signal arrives. SIGHUP, or a change of the file, applies it again. */
@@ -56,6 +57,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
     level: options.logLevel,
     name: 'etcd-ops',
     pretty: process.stderr.isTTY,
+    forPeople: options.verbose === true ? undefined : terminalLanguage(),
     stream: process.stderr,
   });
   for (const cluster of clusters) warnOfPlainText(cluster, logger);

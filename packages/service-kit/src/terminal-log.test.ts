@@ -1,0 +1,38 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { Language } from '@etcd-ops/texts';
+import { expect, test } from 'vitest';
+import { createLogger, type Logger, type LoggerOptions } from './logger.ts';
+
+function logged(log: (logger: Logger) => void, options: Partial<LoggerOptions> = {}): string {
+  let text = '';
+  const stream = { write: (line: string) => void (text += line) };
+  log(createLogger({ level: 'info', name: 'etcd-ops', pretty: true, forPeople: 'en', stream, ...options }));
+  return text.replaceAll(/^\d\d:\d\d:\d\d /gm, '');
+}
+
+function routine(logger: Logger): void {
+  logger.info({ service: 'uploader' }, 'Service started');
+  logger.info({ cluster: 'prod', taskId: 'a', kind: 'full' }, 'Task started');
+  logger.info({ cluster: 'prod', key: 'k', revision: 4, bytes: 37_000 }, 'A full snapshot was stored');
+}
+
+test.each<[Language, string]>([
+  ['en', 'prod: Stored a full snapshot of revision 4, 37 kB.\n'],
+  ['zh', 'prod: 已保存 revision 4 的全量备份，37 kB。\n'],
+])('people read results in %s, without the routine', (forPeople, text) => {
+  expect(logged(routine, { forPeople })).toBe(text);
+});
+
+test.each([{ level: 'debug' }, { forPeople: undefined }, { pretty: false }] as const)(
+  'with %j every record is written',
+  (options) => {
+    expect(logged(routine, options).trim().split('\n')).toHaveLength(3);
+  },
+);
+
+test('a warning keeps its facts, its error and the remedy', () => {
+  const error = new EtcdOpsError('BUS_FAILED', { message: 'No answer', remedy: { en: 'Wait.', zh: '请等待。' } });
+  expect(logged((logger) => logger.warn({ cluster: 'prod', taskId: 'a', kind: 'full', error }, 'Task failed'))).toBe(
+    'Warning: prod: Task failed (kind full)\n         No answer\n         do: Wait.\n',
+  );
+});

@@ -1,0 +1,88 @@
+import { formatBytes, type Language, type LocalizedText } from '@etcd-ops/texts';
+
+type LogRecord = Readonly<Record<string, unknown>>;
+
+/** Steps of the routine. Their failures are events of their own, which are always shown. */
+const ROUTINE = new Set([
+  'service-started',
+  'service-stopped',
+  'health-served',
+  'task-dispatched',
+  'task-started',
+  'task-done',
+  'full-requested',
+  'timeline-followed',
+  'edge-proved',
+  'merged',
+]);
+/** Fields that identify a record for programs. */
+const IDENTIFIERS = new Set(['level', 'time', 'name', 'service', 'msg', 'event', 'cluster', 'task', 'taskId', 'tick']);
+const LEVELS: Readonly<Record<string, LocalizedText>> = {
+  warn: { en: 'Warning: ', zh: '警告：' },
+  error: { en: 'Error: ', zh: '错误：' },
+  fatal: { en: 'Error: ', zh: '错误：' },
+};
+const REMEDY = { en: 'do: ', zh: '处理：' };
+const NAMES_MAX = 5;
+
+/** The events of every run, as sentences. Any other event keeps its English message, which is the text to search for. */
+const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | undefined>> = {
+  'backing-up': ({ clusters, endpoints, httpPort }) => {
+    const [what, port] = [shortList(endpoints ?? clusters), String(httpPort)];
+    return {
+      en: `Backing up ${what}, with metrics on port ${port}. \`etcd-ops status\` shows the state, and Ctrl-C stops.`,
+      zh: `正在备份 ${what}，指标端口为 ${port}。\`etcd-ops status\` 可查看状态，Ctrl-C 停止。`,
+    };
+  },
+  'cluster-added': () => ({ en: 'Added to this daemon.', zh: '已加入本守护进程。' }),
+  'default-storage': ({ fullsBytes }) => {
+    const size = typeof fullsBytes === 'number' ? formatBytes(fullsBytes) : undefined;
+    return {
+      en: `The defaults keep 240 uncompressed full snapshots${size === undefined ? '' : `, at least ${size}`}. --preset recommended stores far less.`,
+      zh: `默认设置会保留 240 个未压缩的全量备份${size === undefined ? '' : `，至少占用 ${size}`}。--preset recommended 占用的空间少得多。`,
+    };
+  },
+  'history-begun': ({ cause, revision }) =>
+    cause === 'first'
+      ? { en: `The backups begin at revision ${String(revision)}.`, zh: `备份从 revision ${String(revision)} 开始。` }
+      : undefined,
+  'full-stored': ({ revision, bytes }) => ({
+    en: `Stored a full snapshot of revision ${String(revision)}, ${formatBytes(Number(bytes))}.`,
+    zh: `已保存 revision ${String(revision)} 的全量备份，${formatBytes(Number(bytes))}。`,
+  }),
+  'draining-last-delta': () => ({
+    en: 'Stopping after the last changes are stored. A second Ctrl-C stops at once.',
+    zh: '保存最后的变更后停止。再按一次 Ctrl-C 可立即停止。',
+  }),
+  'last-delta-stored': () => ({ en: 'The last changes are stored.', zh: '最后的变更已保存。' }),
+};
+
+/** Returns a record of the log as people read it, in the time zone of this host. A step of the routine gives an empty text. */
+export function lineForPeople(record: LogRecord, language: Language): string {
+  const { event, level, cluster, time, msg } = record;
+  if (level === 'info' && ROUTINE.has(String(event))) return '';
+  const clock = new Date(String(time)).toTimeString().slice(0, 8);
+  const start = `${clock} ${LEVELS[String(level)]?.[language] ?? ''}${typeof cluster === 'string' ? `${cluster}: ` : ''}`;
+  const sentence = SENTENCES[String(event)]?.(record);
+  if (sentence !== undefined) return `${start}${sentence[language]}\n`;
+  const facts = Object.entries(record)
+    .filter(([key]) => !IDENTIFIERS.has(key) && key !== 'error')
+    .map(([key, value]) => `${key} ${typeof value === 'string' ? value : JSON.stringify(value)}`);
+  const first = `${start}${String(msg)}${facts.length === 0 ? '' : ` (${facts.join(', ')})`}`;
+  return `${[first, ...errorLines(record['error'], language)].join('\n         ')}\n`;
+}
+
+/** Only a bug has a stack, which its report needs. */
+function errorLines(error: unknown, language: Language): string[] {
+  if (typeof error !== 'object' || error === null) return [];
+  const { message, remedy, stack, cause, code } = error as LogRecord;
+  const causeText = (cause as LogRecord | undefined)?.['message'];
+  const said = typeof stack === 'string' && code === undefined ? stack.split('\n') : [message, causeText];
+  const lines = [...said, typeof remedy === 'string' ? `${REMEDY[language]}${remedy}` : undefined];
+  return lines.filter((line) => typeof line === 'string');
+}
+
+function shortList(names: unknown): string {
+  const all = [names].flat().map(String);
+  return [...all.slice(0, NAMES_MAX), ...(all.length > NAMES_MAX ? ['...'] : [])].join(', ');
+}
