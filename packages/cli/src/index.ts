@@ -5,7 +5,7 @@ export { exitCodesText, flagRow, usageOf } from './help/render-help.ts';
 export { TEXTS } from './help/texts.ts';
 export { wrapCommand } from './help/wrap-command.ts';
 export { type Command, TASKS, type TaskName } from './options/define-command.ts';
-export { flagsOf, type NamedFlag, settingsByName, writtenDefault } from './options/flag-index.ts';
+export { flagsOf, settingsByName, spellings, writtenDefault, type NamedFlag } from './options/flag-index.ts';
 export { type SectionName, SECTION_NAMES, SECTIONS } from './options/sections.ts';
 export { version } from './version.ts';
 export { writeNatsConfig, type NatsConfigOptions } from './fleet/write-nats-config.ts';

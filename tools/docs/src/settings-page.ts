@@ -19,7 +19,7 @@ Of these, \`snapshot\` and \`up\` read the limits of chains and the scratch dire
 All of them, and every command, also read \`ETCD_OPS_DISK_RESERVE_BYTES\`: the [space that backups leave free](operations/retention.md#room-on-the-disk) on a local disk.
 `;
 
-const PARTS: readonly (readonly [string, z.ZodObject])[] = [
+export const SERVICE_SETTINGS: readonly (readonly [string, z.ZodObject])[] = [
   ['All services', baseSettings],
   ['Scheduler', schedulerSettings],
   ['Watcher', watcherSettings],
@@ -33,7 +33,7 @@ const PARTS: readonly (readonly [string, z.ZodObject])[] = [
 
 /** Returns docs/SETTINGS.md. */
 export function settingsPage(): string {
-  return HEAD + PARTS.map(([title, schema]) => part(title, schema)).join('');
+  return HEAD + SERVICE_SETTINGS.map(([title, schema]) => part(title, schema)).join('');
 }
 
 function part(title: string, { shape }: z.ZodObject): string {

@@ -1,16 +1,19 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { loadCommand } from '../commands/load-command.ts';
 import { flagsOf, settingsByName } from '../options/flag-index.ts';
 import { readArguments } from '../options/read-arguments.ts';
 
+const FIXTURES = join(import.meta.dirname, 'fixtures');
+const RELEASES = readdirSync(FIXTURES).flatMap((name) => /^flags-(.+)\.txt$/.exec(name)?.[1] ?? []);
+
 /**
  * A line of a fixture is a command of a release, with its actions, and then its flags. A flag is its spellings, `$name` for a name that only
  * variables and files have, `!` if only the command line has it, and `=` with the choices if it takes a value.
  */
 function released(version: string): { name: string; actions: string[]; flags: string[] }[] {
-  const text = readFileSync(join(import.meta.dirname, 'fixtures', `flags-${version}.txt`), 'utf8');
+  const text = readFileSync(join(FIXTURES, `flags-${version}.txt`), 'utf8');
   return text
     .trimEnd()
     .split('\n')
@@ -21,7 +24,7 @@ function released(version: string): { name: string; actions: string[]; flags: st
     });
 }
 
-describe.each(['0.1', '0.2'])('what %s accepted is still accepted', (version) => {
+describe.each(RELEASES)('what %s accepted is still accepted', (version) => {
   test.each(released(version))('etcd-ops $name', async ({ name, actions, flags }) => {
     const command = await loadCommand(name);
     expect(command.argument?.choices ?? []).toEqual(expect.arrayContaining(actions));

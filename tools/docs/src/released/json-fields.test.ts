@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { JSON_FIELDS } from './json-fields.ts';
+import { JSON_FIELDS } from '../json-fields.ts';
+import { FIXTURES, recordedReleases } from './recorded-interfaces.ts';
 
 /** True when a path is a field today, holds fields, or lies in an object with any keys. */
 function isKept(path: string, today: readonly string[]): boolean {
@@ -15,8 +16,8 @@ function isKept(path: string, today: readonly string[]): boolean {
   );
 }
 
-test.each(['0.1', '0.2'])('every JSON field that the manual of %s lists is still in its schema', (release) => {
-  const file = join(import.meta.dirname, 'fixtures', `json-fields-${release}.json`);
+test.each(recordedReleases())('every JSON field that the manual of %s lists is still in its schema', (release) => {
+  const file = join(FIXTURES, `json-fields-${release}.json`);
   const released = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>;
   const lost = Object.entries(released).flatMap(([command, paths]) => {
     const today = (JSON_FIELDS[command] ?? []).flatMap(({ fields }) => Object.keys(fields));

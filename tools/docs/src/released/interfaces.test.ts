@@ -1,0 +1,35 @@
+import { expect, test } from 'vitest';
+import { readDeclarations } from './declarations.ts';
+import { findBreaks, listInterfaces } from './interfaces.ts';
+import { readRecorded, recordedReleases } from './recorded-interfaces.ts';
+
+const today = listInterfaces(await readDeclarations());
+
+test.each(recordedReleases())('messages, subjects, routes, variables, events and metrics of %s stay', (release) => {
+  expect(findBreaks(readRecorded(release), today)).toEqual([]);
+});
+
+test('the records cover every kind of interface', () => {
+  const places = recordedReleases().flatMap((release) => Object.keys(readRecorded(release)));
+  const kinds = new Set(places.map((place) => place.split(' ')[0]));
+  expect([...kinds].toSorted()).toEqual([
+    'exit',
+    'log',
+    'message',
+    'metric',
+    'resource',
+    'route',
+    'subjects',
+    'variables',
+  ]);
+});
+
+test('a lost place, a lost name and a new required field are breaks, and additions are not', () => {
+  const released = { a: ['x'], b: ['x', 'y'], 'b requires': ['x'], 'c requires': ['x'] };
+  const changed = { b: ['x', 'z'], 'b requires': ['x', 'z'], 'c requires': [], d: ['x'] };
+  expect(findBreaks(released, changed)).toEqual(['a is gone', 'b lost y', 'b requires z']);
+});
+
+test('a value stays if its field has become a text that allows it', () => {
+  expect(findBreaks({ a: ['x=on', 'x=off'] }, { a: ['x~^on$'] })).toEqual(['a lost x=off']);
+});

@@ -1,0 +1,138 @@
+import { z } from 'zod';
+
+/** The names that programs can rely on, by place: `{ 'metric etcd_ops_up': ['gauge', 'cluster'] }`. */
+export type Interfaces = Record<string, string[]>;
+
+/** What a version declares. */
+export interface Declarations {
+  messages: readonly { title: string; schema: z.ZodType }[];
+  roles: readonly { name: string; publish: readonly string[]; subscribe: readonly string[] }[];
+  /** The `paths` of the OpenAPI document. */
+  routes: Readonly<Record<string, Readonly<Record<string, Route>>>>;
+  /** The schemas of the custom resources, by kind. */
+  resources: Readonly<Record<string, JsonSchema>>;
+  /** The variables of each service. */
+  variables: Readonly<Record<string, readonly string[]>>;
+  logEvents: readonly string[];
+  metrics: readonly { name: string; type: string; labels: Readonly<Record<string, string | readonly string[]>> }[];
+  errors: Readonly<Record<string, { exit: number }>>;
+}
+
+export interface JsonSchema {
+  type?: string;
+  pattern?: string;
+  const?: unknown;
+  enum?: unknown[];
+  properties?: Record<string, JsonSchema>;
+  required?: string[];
+  items?: JsonSchema;
+  additionalProperties?: JsonSchema | boolean;
+  anyOf?: JsonSchema[];
+  oneOf?: JsonSchema[];
+  allOf?: JsonSchema[];
+}
+
+interface Content {
+  content?: Record<string, { schema?: JsonSchema }>;
+}
+
+interface Route {
+  parameters?: { name: string; required?: boolean; schema?: JsonSchema }[];
+  requestBody?: Content;
+  responses?: Record<string, Content>;
+}
+
+/** A place with this ending lists what a sender must give. Its list may shrink, while all others may only grow. */
+export const REQUIRES = ' requires';
+
+/** Separates a field from the pattern of its text. Patterns may change, so they are not recorded. */
+export const PATTERN = '~';
+
+export function listInterfaces(declared: Declarations): Interfaces {
+  const places: (readonly [string, readonly string[]])[] = [
+    ...declared.messages.flatMap(({ title, schema }) => {
+      const json = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as JsonSchema;
+      // The rest of a title is prose, which may change.
+      const place = `message ${title.replaceAll('`', '').replace(/, (?!request$|answer$).*/, '')}`;
+      return title.endsWith(', request') ? requestPlaces(place, json) : [[place, fieldNames(json)] as const];
+    }),
+    ...declared.roles.map(({ name, publish, subscribe }) => {
+      const subjects = [...publish, ...subscribe].filter((subject) => subject.startsWith('etcdops.'));
+      return [`subjects of ${name}`, subjects] as const;
+    }),
+    ...Object.entries(declared.routes).flatMap(([path, methods]) =>
+      Object.entries(methods).flatMap(([method, route]) => routePlaces(`route ${method.toUpperCase()} ${path}`, route)),
+    ),
+    ...Object.entries(declared.resources).map(([kind, schema]) => [`resource ${kind}`, fieldNames(schema)] as const),
+    ...Object.entries(declared.variables).map(([service, names]) => [`variables of ${service}`, names] as const),
+    ['log events', declared.logEvents],
+    ...declared.metrics.map(({ name, type, labels }) => [`metric ${name}`, [type, ...labelNames(labels)]] as const),
+    ['exit codes', Object.entries(declared.errors).map(([code, { exit }]) => `${code}=${exit}`)],
+  ];
+  return Object.fromEntries(places.map(([place, names]) => [place, [...new Set(names)].toSorted()]));
+}
+
+/** Returns a sentence for each change that would break a program written against the release. */
+export function findBreaks(released: Interfaces, today: Interfaces): string[] {
+  return Object.entries(released).flatMap(([place, names]) => {
+    const kept = today[place];
+    if (kept === undefined) return `${place} is gone`;
+    if (place.endsWith(REQUIRES)) return kept.filter((name) => !names.includes(name)).map((name) => `${place} ${name}`);
+    return names.filter((name) => !isKept(name, kept)).map((name) => `${place} lost ${name}`);
+  });
+}
+
+function labelNames(labels: Declarations['metrics'][number]['labels']): string[] {
+  return Object.entries(labels).flatMap(([label, values]) => [
+    label,
+    ...(typeof values === 'string' ? [] : values.map((value) => `${label}=${value}`)),
+  ]);
+}
+
+function requestPlaces(place: string, schema: JsonSchema): (readonly [string, string[]])[] {
+  return [
+    [place, fieldNames(schema)],
+    [`${place}${REQUIRES}`, schema.required ?? []],
+  ];
+}
+
+function routePlaces(place: string, { parameters = [], requestBody, responses }: Route) {
+  const bodies = (one: Content | undefined): JsonSchema[] =>
+    Object.values(one?.content ?? {}).map(({ schema = {} }) => schema);
+  const request = {
+    properties: Object.fromEntries(parameters.map(({ name, schema = {} }) => [name, schema])),
+    allOf: bodies(requestBody),
+    required: [
+      ...parameters.flatMap(({ name, required }) => (required === true ? name : [])),
+      ...bodies(requestBody).flatMap(({ required = [] }) => required),
+    ],
+  };
+  const successes = Object.entries(responses ?? {}).filter(([status]) => status.startsWith('2'));
+  const answer = { anyOf: successes.flatMap(([, response]) => bodies(response)) };
+  return [...requestPlaces(place, request), [`${place}, answer`, fieldNames(answer)] as const];
+}
+
+/** A value stays allowed if its field has become a text whose pattern it matches. */
+function isKept(name: string, kept: readonly string[]): boolean {
+  if (kept.includes(name)) return true;
+  const [, path, value] = /^([^=]+)=(.*)$/.exec(name) ?? [];
+  const start = `${path}${PATTERN}`;
+  return (
+    value !== undefined && kept.some((one) => one.startsWith(start) && new RegExp(one.slice(start.length)).test(value))
+  );
+}
+
+/** Returns the path of each field, `path=value` for each value of a fixed choice, and `path~pattern` for any other text. */
+function fieldNames(schema: JsonSchema, path = ''): string[] {
+  const { properties = {}, items, additionalProperties: values, anyOf = [], oneOf = [], allOf = [] } = schema;
+  const below = (name: string): string => (path === '' ? name : `${path}.${name}`);
+  const choices = schema.enum ?? (schema.const === undefined ? [] : [schema.const]);
+  return [
+    ...choices.map((choice) => `${path}=${String(choice).replaceAll(' ', '_')}`),
+    ...(schema.type === 'string' && choices.length === 0 ? [`${path}${PATTERN}${schema.pattern ?? ''}`] : []),
+    ...Object.entries(properties).flatMap(([name, inner]) => [below(name), ...fieldNames(inner, below(name))]),
+    ...(items === undefined ? [] : fieldNames(items, `${path}[]`)),
+    ...(typeof values === 'object' ? fieldNames(values, below('*')) : []),
+    ...[...anyOf, ...oneOf, ...allOf].flatMap((variant) => fieldNames(variant, path)),
+  ];
+}

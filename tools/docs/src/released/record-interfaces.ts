@@ -1,0 +1,28 @@
+// Records what programs can rely on in this checkout, for the tests of later versions: node record-interfaces.ts 0.4
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { COMMANDS, flagsOf, spellings } from '@etcd-ops/cli';
+import { JSON_FIELDS } from '../json-fields.ts';
+import { readDeclarations } from './declarations.ts';
+import { flagLine } from './flag-lines.ts';
+import { listInterfaces } from './interfaces.ts';
+import { FIXTURES, record } from './recorded-interfaces.ts';
+
+const FLAG_FIXTURES = join(import.meta.dirname, '../../../../packages/cli/src/command-line/fixtures');
+
+const [release] = process.argv.slice(2);
+if (release === undefined) throw new Error('usage: record-interfaces.ts <release>');
+
+record(release, listInterfaces(await readDeclarations()));
+
+const flags = COMMANDS.map((command) => `${flagLine(command, flagsOf(command), spellings)}\n`);
+writeFileSync(join(FLAG_FIXTURES, `flags-${release}.txt`), flags.join(''));
+
+const fields = Object.entries(JSON_FIELDS).map(([command, documents]) => {
+  const paths = new Set(documents.flatMap((document) => Object.keys(document.fields)));
+  return [command, [...paths].toSorted().join(' ')];
+});
+writeFileSync(
+  join(FIXTURES, `json-fields-${release}.json`),
+  `${JSON.stringify(Object.fromEntries(fields), null, 2)}\n`,
+);
