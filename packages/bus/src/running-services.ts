@@ -29,8 +29,8 @@ const WORKERS: Readonly<Record<string, readonly TaskKind[]>> = {
   maintainer: ['defrag', 'witness'],
 };
 /** A worker is invisible between two pull requests, so it counts as missing only after this many checks. */
-const LOOKS_MAX = 4;
-const LOOK_PAUSE_MS = 250;
+const POLLS_MAX = 4;
+const POLL_PAUSE_MS = 250;
 
 /**
  * Returns which services run, judged by their activity on the bus. This needs no heartbeats and also finds services of other versions.
@@ -38,14 +38,14 @@ const LOOK_PAUSE_MS = 250;
  */
 export async function runningServices(bus: Bus): Promise<RunningServices> {
   const seen: RunningServices = {};
-  for (let look = 1; ; look++) {
-    for (const [name, isThere] of Object.entries(await lookOnce(bus))) seen[name] = isThere || seen[name] === true;
-    if (look === LOOKS_MAX || !Object.values(seen).includes(false)) return seen;
-    await delay(LOOK_PAUSE_MS);
+  for (let poll = 1; ; poll++) {
+    for (const [name, isThere] of Object.entries(await pollOnce(bus))) seen[name] = isThere || seen[name] === true;
+    if (poll === POLLS_MAX || !Object.values(seen).includes(false)) return seen;
+    await delay(POLL_PAUSE_MS);
   }
 }
 
-async function lookOnce(bus: Bus): Promise<RunningServices> {
+async function pollOnce(bus: Bus): Promise<RunningServices> {
   const [tasks, history, watchers] = await Promise.all([
     consumersOf(bus, TASKS_STREAM),
     consumersOf(bus, HISTORY_STREAM),

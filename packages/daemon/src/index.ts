@@ -6,7 +6,7 @@ export { parseClusters, readFleetFile, type Fleet, parseFleet } from './fleet/fl
 export { resolveSpec } from './fleet/resolve-spec.ts';
 export { readWrittenSpec } from './fleet/written-spec.ts';
 export { backupFirst, type BackupFirstOptions } from './once/backup-first.ts';
-export { runOnceFromSound } from './once/once-from-sound.ts';
+export { runOnceFromMajority } from './once/once-from-majority.ts';
 export { connectRequests, connectTo } from './run/connect-requests.ts';
 export { applyClusters, type ClusterChanges } from './run/apply-clusters.ts';
 export { checkEtcd } from './run/check-etcd.ts';

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { startBufferCollector } from './buffer-collector.ts';
 
 const MIB = 1024 * 1024;
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -22,88 +22,88 @@ function memory({ collectMs = 0 } = {}) {
     },
     bufferBytes: () => state.bytes,
     growthBytesMax: 16 * MIB,
-    lookMs: LOOK_MS,
+    pollMs: POLL_MS,
     cpuMs: () => state.nowMs,
   });
-  const look = (times = 1): void => {
+  const poll = (times = 1): void => {
     for (let time = 0; time < times; time++) {
-      state.nowMs += LOOK_MS;
-      vi.advanceTimersByTime(LOOK_MS);
+      state.nowMs += POLL_MS;
+      vi.advanceTimersByTime(POLL_MS);
     }
   };
-  return { state, collector, look };
+  return { state, collector, poll };
 }
 
 test('collects when buffers grew by the limit, and ignores those still in use', () => {
-  const { state, look } = memory();
+  const { state, poll } = memory();
   state.bytes += 15 * MIB;
-  look(10);
+  poll(10);
   expect(state.collections).toBe(0);
   state.bytes += MIB;
   state.live = state.bytes;
-  look(10);
+  poll(10);
   expect(state.collections).toBe(1);
   state.bytes += 16 * MIB;
-  look();
+  poll();
   expect(state.collections).toBe(2);
 });
 
 test('measures growth from the lowest size since then: memory that V8 freed itself does not count', () => {
-  const { state, look } = memory();
+  const { state, poll } = memory();
   state.bytes = 10 * MIB;
-  look();
+  poll();
   state.bytes = 26 * MIB;
-  look();
+  poll();
   expect(state.collections).toBe(1);
 });
 
 test('a full collection runs only when collecting young objects was not enough, and the small remainders do not add up', () => {
-  const { state, look } = memory();
+  const { state, poll } = memory();
   state.old = 0;
   for (let time = 1; time <= 5; time++) {
     state.bytes += 16 * MIB;
-    look();
+    poll();
     expect(state).toMatchObject({ collections: 0, youngCollections: time });
   }
   for (let time = 1; state.collections === 0; time++) {
     expect(time).toBeLessThan(5);
     state.old = time * 3 * MIB;
     state.bytes += 16 * MIB;
-    look();
+    poll();
   }
   expect(state.bytes).toBe(state.live);
 });
 
 test('checks more often while many buffers are allocated and freed', () => {
-  const { state, look } = memory();
+  const { state, poll } = memory();
   state.bytes += MIB;
-  look();
+  poll();
   // Within one period: a collection a few milliseconds after the next 16 MB came, and none once all is calm.
   state.bytes += 16 * MIB;
-  vi.advanceTimersByTime(LOOK_MS / 2);
+  vi.advanceTimersByTime(POLL_MS / 2);
   expect(state.collections + state.youngCollections).toBeGreaterThan(0);
-  look(3);
+  poll(3);
   const { youngCollections } = state;
   state.bytes += 16 * MIB;
-  vi.advanceTimersByTime(LOOK_MS / 5);
+  vi.advanceTimersByTime(POLL_MS / 5);
   expect(state.youngCollections).toBe(youngCollections);
 });
 
 test('uses at most a fifth of the time', () => {
-  const { state, look } = memory({ collectMs: 100 });
+  const { state, poll } = memory({ collectMs: 100 });
   state.bytes += 16 * MIB;
-  look();
+  poll();
   state.bytes += 100 * MIB;
-  look(7);
+  poll(7);
   expect(state.collections).toBe(1);
-  look();
+  poll();
   expect(state.collections).toBe(2);
 });
 
 test('stops when it is disposed', () => {
-  const { state, collector, look } = memory();
+  const { state, collector, poll } = memory();
   collector[Symbol.dispose]();
   state.bytes += 100 * MIB;
-  look(10);
+  poll(10);
   expect(state.collections).toBe(0);
 });

@@ -10,8 +10,8 @@ export interface BufferCollectorOptions {
   /** Growth since the last collection that triggers the next one. */
   growthBytesMax?: number;
   /** Interval of checks, also while buffers are in heavy use. */
-  lookMs?: number;
-  busyLookMs?: number;
+  pollMs?: number;
+  busyPollMs?: number;
   /** CPU time of this process. */
   cpuMs?: () => number;
 }
@@ -35,15 +35,15 @@ export function startBufferCollector(options: BufferCollectorOptions = {}): Disp
     collectYoung = () => globalThis.gc?.({ type: 'minor' }),
     bufferBytes = () => process.memoryUsage().arrayBuffers,
     growthBytesMax = 16 * MIB,
-    lookMs = 50,
-    busyLookMs = 5,
+    pollMs = 50,
+    busyPollMs = 5,
     cpuMs = ownCpuMs,
   } = options;
   if (collect === undefined) return { [Symbol.dispose]: () => {} };
   let least = bufferBytes();
   let before = least;
   let notBefore = 0;
-  const look = (): void => {
+  const poll = (): void => {
     let bytes = bufferBytes();
     least = Math.min(least, bytes);
     const isBusy = Math.abs(bytes - before) > BUSY_BYTES;
@@ -61,9 +61,9 @@ export function startBufferCollector(options: BufferCollectorOptions = {}): Disp
       }
     }
     before = bytes;
-    timer = setTimeout(look, isBusy ? busyLookMs : lookMs).unref();
+    timer = setTimeout(poll, isBusy ? busyPollMs : pollMs).unref();
   };
-  let timer = setTimeout(look, lookMs).unref();
+  let timer = setTimeout(poll, pollMs).unref();
   return { [Symbol.dispose]: () => clearTimeout(timer) };
 }
 

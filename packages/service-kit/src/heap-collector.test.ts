@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { startHeapCollector } from './heap-collector.ts';
 
 const MIB = 1024 * 1024;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 const COMPACT_PAUSE_MS = 60_000;
 
 beforeEach(() => void vi.useFakeTimers());
@@ -39,114 +39,114 @@ function heap({ collectMs = 0 } = {}) {
     residentGrowthBytesMax: 10 * MIB,
     emptyBytesMax: 12 * MIB,
     compactPauseMs: COMPACT_PAUSE_MS,
-    lookMs: LOOK_MS,
+    pollMs: POLL_MS,
     now: () => state.nowMs,
     cpuMs: () => state.cpuMs,
   });
-  const look = (times = 1): void => {
+  const poll = (times = 1): void => {
     for (let time = 0; time < times; time++) {
-      state.nowMs += LOOK_MS;
-      vi.advanceTimersByTime(LOOK_MS);
+      state.nowMs += POLL_MS;
+      vi.advanceTimersByTime(POLL_MS);
     }
   };
-  return { state, collector, look };
+  return { state, collector, poll };
 }
 
 test('releases the memory of the start, then collects when the heap grew by the limit, and ignores live objects', () => {
-  const { state, look } = heap();
-  look();
+  const { state, poll } = heap();
+  poll();
   expect(state).toMatchObject({ collections: 0, compactions: 1 });
   state.bytes += 15 * MIB;
-  look(10);
+  poll(10);
   expect(state.collections).toBe(0);
   state.bytes += MIB;
   state.live = state.bytes;
-  look(10);
+  poll(10);
   expect(state).toMatchObject({ collections: 1, compactions: 1 });
 });
 
 test('releases memory when the process grew by the limit since the last release, after a pause, and ignores memory in use', () => {
-  const { state, look } = heap();
-  look();
+  const { state, poll } = heap();
+  poll();
   expect(state.resident).toBe(80 * MIB);
   state.resident = 95 * MIB;
-  look(COMPACT_PAUSE_MS / LOOK_MS - 1);
+  poll(COMPACT_PAUSE_MS / POLL_MS - 1);
   expect(state.compactions).toBe(1);
-  look();
+  poll();
   expect(state).toMatchObject({ collections: 0, compactions: 2, resident: 80 * MIB });
   state.held = 91 * MIB;
   state.resident = state.held;
-  look((2 * COMPACT_PAUSE_MS) / LOOK_MS);
+  poll((2 * COMPACT_PAUSE_MS) / POLL_MS);
   expect(state.compactions).toBe(3);
   state.resident += 9 * MIB;
-  look((2 * COMPACT_PAUSE_MS) / LOOK_MS);
+  poll((2 * COMPACT_PAUSE_MS) / POLL_MS);
   expect(state).toMatchObject({ collections: 0, compactions: 3 });
 });
 
 test('releases memory when much of the heap is empty, for a large heap a quarter', () => {
-  const { state, look } = heap();
-  look();
+  const { state, poll } = heap();
+  poll();
   state.empty = 11 * MIB;
-  look(COMPACT_PAUSE_MS / LOOK_MS);
+  poll(COMPACT_PAUSE_MS / POLL_MS);
   expect(state.compactions).toBe(1);
   state.empty = 12 * MIB;
-  look();
+  poll();
   expect(state.compactions).toBe(2);
   const large = heap();
   large.state.bytes = 100 * MIB;
   large.state.live = large.state.bytes;
-  large.look();
+  large.poll();
   large.state.empty = 24 * MIB;
-  large.look((2 * COMPACT_PAUSE_MS) / LOOK_MS);
+  large.poll((2 * COMPACT_PAUSE_MS) / POLL_MS);
   expect(large.state.compactions).toBe(1);
   large.state.empty = 25 * MIB;
-  large.look();
+  large.poll();
   expect(large.state.compactions).toBe(2);
 });
 
 test('releases the memory of a busy period once there is garbage again, and only once', () => {
-  const { state, look } = heap();
+  const { state, poll } = heap();
   state.held = 110 * MIB;
-  look();
+  poll();
   expect(state.resident).toBe(110 * MIB);
   state.held = 80 * MIB;
-  look((3 * COMPACT_PAUSE_MS) / LOOK_MS);
+  poll((3 * COMPACT_PAUSE_MS) / POLL_MS);
   expect(state.compactions).toBe(1);
   state.bytes += 16 * MIB;
-  look(2);
+  poll(2);
   expect(state).toMatchObject({ collections: 1, compactions: 2, resident: 80 * MIB });
-  look((3 * COMPACT_PAUSE_MS) / LOOK_MS);
+  poll((3 * COMPACT_PAUSE_MS) / POLL_MS);
   expect(state).toMatchObject({ collections: 1, compactions: 2 });
 });
 
 test('measures growth from the lowest size since then: memory that V8 freed itself does not count', () => {
-  const { state, look } = heap();
-  look();
+  const { state, poll } = heap();
+  poll();
   state.bytes = 10 * MIB;
-  look();
+  poll();
   state.bytes = 25 * MIB;
-  look();
+  poll();
   expect(state.collections).toBe(0);
   state.bytes = 26 * MIB;
-  look();
+  poll();
   expect(state.collections).toBe(1);
 });
 
 test('uses little of the time of a process that creates much garbage', () => {
-  const { state, look } = heap({ collectMs: 100 });
-  look();
+  const { state, poll } = heap({ collectMs: 100 });
+  poll();
   state.bytes += 100 * MIB;
-  look(4);
+  poll(4);
   expect(state.collections).toBe(0);
-  look();
+  poll();
   expect(state.collections).toBe(1);
 });
 
 test('does nothing where collections cannot be requested, and stops when it is disposed', () => {
-  const { state, collector, look } = heap();
+  const { state, collector, poll } = heap();
   collector[Symbol.dispose]();
-  look(10);
+  poll(10);
   expect(state).toMatchObject({ collections: 0, compactions: 0 });
   startHeapCollector({ collect: undefined, memory: () => expect.fail('looked') });
-  vi.advanceTimersByTime(10 * LOOK_MS);
+  vi.advanceTimersByTime(10 * POLL_MS);
 });

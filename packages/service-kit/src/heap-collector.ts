@@ -14,7 +14,7 @@ export interface HeapCollectorOptions {
   /** The same for unused heap. */
   emptyBytesMax?: number;
   compactPauseMs?: number;
-  lookMs?: number;
+  pollMs?: number;
   now?: () => number;
   /** CPU time of this process. */
   cpuMs?: () => number;
@@ -41,7 +41,7 @@ export function startHeapCollector(options: HeapCollectorOptions = {}): Disposab
     residentGrowthBytesMax = 8 * MIB,
     emptyBytesMax = 16 * MIB,
     compactPauseMs = 60_000,
-    lookMs = 1_000,
+    pollMs = 1_000,
     now = () => performance.now(),
     cpuMs = () => process.cpuUsage().user / 1_000,
   } = options;
@@ -73,7 +73,7 @@ export function startHeapCollector(options: HeapCollectorOptions = {}): Disposab
     if (!isCompaction) return;
     leastResident = left.rss;
     compactedAt = now();
-  }, lookMs);
+  }, pollMs);
   timer.unref();
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }

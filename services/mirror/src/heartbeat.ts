@@ -18,7 +18,7 @@ export interface HeartbeatOptions {
   name: string;
   /** The target. */
   keys: Pick<EtcdKeys, 'grantLease' | 'renewLease' | 'revokeLease' | 'write'>;
-  /** Time between two looks at the backups. */
+  /** Time between two checks of the backups. */
   pollMs: number;
   /** A copy can read for minutes before it writes. */
   isCopying: () => boolean;

@@ -45,7 +45,7 @@ export interface StateCopierOptions {
   /** An operator knows that source and target are two clusters. */
   isOtherCluster: boolean;
   signal: AbortSignal;
-  /** Called just before the first write, which can be minutes after the last look at the target. Throws to refuse the copy. */
+  /** Called just before the first write, which can be minutes after the last check of the target. Throws to refuse the copy. */
   beforeBegin: (state: ReadableState) => Promise<void>;
   /** Called before each transaction. */
   onPlanned?: ((differences: readonly Difference[]) => void) | undefined;

@@ -8,7 +8,7 @@ import { settingsWithHost, type OperatorSettings } from './settings.ts';
 
 /** `etcd-ops service operator`. Never returns. */
 export async function runOperator(): Promise<never> {
-  // By default V8 lets the heap grow fourfold between two collections, and each look at a large fleet leaves megabytes behind.
+  // By default V8 lets the heap grow fourfold between two collections, and each check of a large fleet leaves megabytes behind.
   setFlagsFromString('--heap-growing-percent=25');
   return await runMain({ name: 'operator', settings: settingsWithHost, create: createOperatorService });
 }

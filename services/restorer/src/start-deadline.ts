@@ -4,8 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 /** A task that has begun, and failed or lost its worker, may begin again until this long after its deadline. */
 const LATER_ATTEMPT_MS = 86_400_000;
-const LOOKS_MAX = 6;
-const LOOK_PAUSE_MS = 500;
+const POLLS_MAX = 6;
+const POLL_PAUSE_MS = 500;
 
 /**
  * Refuses a restore whose deadline passed before this worker started. A worker that was running all along begins it when its turn comes:
@@ -34,10 +34,10 @@ export async function expiryOf(
 
 /** @throws EtcdOpsError BUS_UNREACHABLE when no restorer serves the pool. */
 export async function assertServed(bus: Bus, pool: string): Promise<void> {
-  for (let look = 1; look <= LOOKS_MAX; look++) {
+  for (let poll = 1; poll <= POLLS_MAX; poll++) {
     if (await isPoolServed(bus, { kind: 'restore', pool })) return;
     // A worker is invisible between two tasks, and between two requests for one: look twice.
-    await delay(LOOK_PAUSE_MS);
+    await delay(POLL_PAUSE_MS);
   }
   throw new EtcdOpsError('BUS_UNREACHABLE', {
     message: {

@@ -41,7 +41,7 @@ class FakePort implements SchedulerPort {
   readonly done = new Map<string, LastDone>();
   readonly busy = new Set<string>();
   stream: StreamState & { recordedSequence: number } = { headSequence: 0, bytes: 0, recordedSequence: 0 };
-  looks = 0;
+  polls = 0;
   /** Number of reads of the recorded position. */
   positionsRead = 0;
   broken = false;
@@ -67,7 +67,7 @@ class FakePort implements SchedulerPort {
   }
 
   streamState(): Promise<StreamState> {
-    this.looks++;
+    this.polls++;
     return this.broken
       ? Promise.reject(new EtcdOpsError('BUS_UNREACHABLE', { message: 'away' }))
       : Promise.resolve(this.stream);
@@ -278,19 +278,19 @@ describe('deltas', () => {
     const port = quiet();
     let clusters = 1;
     const { clock, end } = start({ port, fleet: () => clusters });
-    const looksOf = async (ms: number): Promise<number> => {
-      const before = port.looks;
+    const pollsOf = async (ms: number): Promise<number> => {
+      const before = port.polls;
       await clock.advance(ms);
-      return port.looks - before;
+      return port.polls - before;
     };
-    expect(await looksOf(60_000)).toBe(60);
+    expect(await pollsOf(60_000)).toBe(60);
     clusters = 300;
     await clock.advance(20_000);
-    expect(await looksOf(60_000)).toBe(12);
+    expect(await pollsOf(60_000)).toBe(12);
     clusters = 5_000;
     await clock.advance(20_000);
     port.stream = { headSequence: 7, bytes: 900, recordedSequence: 3 };
-    expect(await looksOf(60_000)).toBe(6);
+    expect(await pollsOf(60_000)).toBe(6);
     expect(port.accepted).toHaveLength(6);
     await end();
   });

@@ -11,8 +11,8 @@ import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 
 /** Minimum delay before a garbage collection retries what it had to leave, if the grace period is shorter. */
 const GC_AGAIN_MS_MIN = 60_000;
-/** Interval between looks at streams over the whole fleet; shorter if the delta periods require it. */
-const LOOK_SPACING_MS = 10;
+/** Interval between checks of streams over the whole fleet; shorter if the delta periods require it. */
+const POLL_SPACING_MS = 10;
 
 /** Requests the tasks of one cluster until the signal is aborted: fulls, deltas, proofs and maintenance. */
 export async function runClusterSchedule(options: ClusterScheduleOptions): Promise<void> {
@@ -90,18 +90,18 @@ async function deltas(options: ClusterScheduleOptions): Promise<void> {
   const { deltaPeriodMs, deltaBytesMax } = spec.snapshots;
   if (deltaPeriodMs === 0) return;
   const period = periodSchedule(deltaPeriodMs);
-  // Computed for each look, because a fleet is registered cluster by cluster.
-  const lookMs = (): number =>
-    partOfPeriod(deltaPeriodMs, Math.max(settings.schedulerBytesCheckMs, options.fleetSize() * LOOK_SPACING_MS));
+  // Computed for each check, because a fleet is registered cluster by cluster.
+  const pollMs = (): number =>
+    partOfPeriod(deltaPeriodMs, Math.max(settings.schedulerBytesCheckMs, options.fleetSize() * POLL_SPACING_MS));
   const jitter = (): number =>
     jitterMs(spec.name, { clusters: options.fleetSize(), jitterMsMax: deltaPeriodMs, periodMs: deltaPeriodMs });
   let afterMs = clock.now();
   let failing = false;
   /** Stream sequence up to which a delta was requested. */
   let askedTo: number | undefined;
-  for await (const lookAtMs of ticks(periodSchedule(lookMs), { clock, signal, afterMs, delayMs: jitter })) {
-    const tickMs = dueTick(period, afterMs, lookAtMs);
-    gauges.nextTick.set({ cluster: spec.name, kind: 'delta' }, (period.next(lookAtMs) ?? 0) / 1_000);
+  for await (const pollAtMs of ticks(periodSchedule(pollMs), { clock, signal, afterMs, delayMs: jitter })) {
+    const tickMs = dueTick(period, afterMs, pollAtMs);
+    gauges.nextTick.set({ cluster: spec.name, kind: 'delta' }, (period.next(pollAtMs) ?? 0) / 1_000);
     try {
       const state = await port.streamState(spec.name);
       const cause = dueDelta(state, { periodIsOver: tickMs !== undefined, bytesMax: deltaBytesMax });
@@ -114,7 +114,7 @@ async function deltas(options: ClusterScheduleOptions): Promise<void> {
       if (tickMs !== undefined) afterMs = tickMs;
       if (isIdle) continue;
       askedTo = cutSequence;
-      const wish = {
+      const order = {
         kind: 'delta' as const,
         cluster: spec.name,
         cause,
@@ -122,7 +122,7 @@ async function deltas(options: ClusterScheduleOptions): Promise<void> {
         occasion: `sequence-${cutSequence}`,
         deadlineMs: 0,
       };
-      await dispatcher.dispatch({ ...wish, tickMs }, signal);
+      await dispatcher.dispatch({ ...order, tickMs }, signal);
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
       // An outage is logged once, not every second; the tick stays due.

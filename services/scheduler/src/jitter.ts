@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 
-/** Offsets of clusters by name, cached because each look at each clock reads them. */
+/** Offsets of clusters by name, cached because each check of each clock reads them. */
 const places = new Map<string, number>();
 const PLACES_MAX = 10_000;
 

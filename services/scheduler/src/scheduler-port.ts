@@ -54,7 +54,7 @@ export function busPort(bus: Bus): SchedulerPort {
   };
 }
 
-/** Also exposes each look at a stream as metrics. */
+/** Also exposes each check of a stream as metrics. */
 export function measuredPort(port: SchedulerPort, metrics: SchedulerMetrics): SchedulerPort {
   return {
     ...port,

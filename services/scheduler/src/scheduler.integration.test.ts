@@ -169,7 +169,7 @@ describe.each(['2.9', '2.10'])('two schedulers on nats-server %s', (version) => 
     const fulls = work(soon, 'full', stop.signal);
     await eventually(() => expect(fulls.seen.length).toBeGreaterThan(0));
     const busy = async () => /kind="full",outcome="busy"} (\d+)/.exec(await scheduler.metrics.text())?.[1];
-    // With a tick each second the count would differ from one look to the next.
+    // With a tick each second the count would differ from one check to the next.
     let before = await busy();
     await eventually(
       async () => {

@@ -108,14 +108,14 @@ class SchedulerService implements Service {
     const { cluster, taskId } = result;
     if (!wantsThirdWitness(result) || this.#context.clusters.get(cluster) === undefined) return;
     const occasion = `proof-of-${taskId}`;
-    const wish = {
+    const order = {
       kind: 'full' as const,
       cluster,
       cause: 'proof' as const,
       occasion,
       deadlineMs: CHAIN_DISPATCH_DEADLINE_MS,
     };
-    void dispatcher.dispatch(wish, signal).catch((error: unknown) => {
+    void dispatcher.dispatch(order, signal).catch((error: unknown) => {
       if (isEtcdOpsError(error, 'CANCELLED')) return;
       this.#context.logger.error({ error, cluster }, 'Could not request a full snapshot after a failed edge proof');
     });
@@ -144,8 +144,8 @@ class SchedulerService implements Service {
       const due = dueBase(growth, { ...limits, mayMerge });
       if (due === undefined) return;
       // The base is part of the id: one task for each long chain, however many deltas and schedulers see it.
-      const wish = { ...due, cluster, occasion: `after-${growth.base}`, deadlineMs: CHAIN_DISPATCH_DEADLINE_MS };
-      void dispatcher.dispatch(wish, signal).catch((error: unknown) => {
+      const order = { ...due, cluster, occasion: `after-${growth.base}`, deadlineMs: CHAIN_DISPATCH_DEADLINE_MS };
+      void dispatcher.dispatch(order, signal).catch((error: unknown) => {
         if (isEtcdOpsError(error, 'CANCELLED')) return;
         logger.error({ error, cluster }, 'Could not request a full snapshot for a long chain of deltas');
       });

@@ -9,7 +9,7 @@ import type { SchedulerPort } from './scheduler-port.ts';
 
 type CauseOf<K extends DispatchedKind> = TaskOf<K>['cause'];
 
-export interface TaskWish<K extends DispatchedKind> {
+export interface TaskOrder<K extends DispatchedKind> {
   kind: K;
   cluster: string;
   cause: CauseOf<K>;
@@ -46,14 +46,14 @@ export class TickDispatcher {
 
   /** Throws only CANCELLED: a request that could not be dispatched is logged and counted, and the next tick follows. */
   async dispatch<K extends DispatchedKind>(
-    wish: TaskWish<K>,
+    order: TaskOrder<K>,
     signal: AbortSignal,
   ): Promise<DispatchOutcome | 'failed'> {
-    const { kind, cluster, cause, destination } = wish;
-    const name = wish.isInterim === true ? INTERIM_TASK_NAME : kind;
+    const { kind, cluster, cause, destination } = order;
+    const name = order.isInterim === true ? INTERIM_TASK_NAME : kind;
     const what = destination === undefined ? name : `${name}-${destination}`;
-    const tick = wish.tickMs === undefined ? undefined : new Date(wish.tickMs).toISOString();
-    const occasion = tick ?? wish.occasion ?? randomUUID();
+    const tick = order.tickMs === undefined ? undefined : new Date(order.tickMs).toISOString();
+    const occasion = tick ?? order.occasion ?? randomUUID();
     const task = {
       version: 1,
       id: tick === undefined ? `${what}-${randomUUID()}` : `${what}-${tick}`,
@@ -63,8 +63,8 @@ export class TickDispatcher {
       createdAt: new Date(this.#clock.now()).toISOString(),
       ...(tick === undefined ? {} : { tick }),
       ...(destination === undefined ? {} : { destination }),
-      ...(wish.cutSequence === undefined ? {} : { cutSequence: wish.cutSequence }),
-      ...(wish.isInterim === true ? { interim: true } : {}),
+      ...(order.cutSequence === undefined ? {} : { cutSequence: order.cutSequence }),
+      ...(order.isInterim === true ? { interim: true } : {}),
       ...(kind === 'verify' ? SCHEDULED_PROOF : {}),
       // The shape follows from `kind`, which the compiler cannot see through the parameter; the bus checks it.
     } as TaskInput;
@@ -80,7 +80,7 @@ export class TickDispatcher {
       const outcome = await retry(() => this.#port.dispatch(task, `${kind}/${place}/${occasion}`), {
         signal,
         clock: this.#clock,
-        deadlineMs: wish.deadlineMs,
+        deadlineMs: order.deadlineMs,
         shouldRetry: isRetriable,
       });
       this.#ticks.add({ cluster, kind, outcome });

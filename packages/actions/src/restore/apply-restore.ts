@@ -10,7 +10,7 @@ import { terminatingNamespaces } from '@etcd-ops/kubernetes/deletions';
 import type { PlannedRestore, RunOptions } from './plan-restore.ts';
 import type { RestoreContext } from './restore-request.ts';
 
-/** The members to write, and what else only the place of a restore decides. */
+/** The data directories to write, and the options that depend on where they are written. The plan is the same for all of them. */
 export type RestorePlace = Pick<
   RunOptions,
   'dataDirs' | 'initialCluster' | 'token' | 'receipt' | 'lastKeys' | 'sha256'

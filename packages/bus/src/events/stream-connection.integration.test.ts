@@ -70,7 +70,7 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     const { bus, writer } = world;
     const known = { timeline: 1, revision: 12 };
     /** Also returns the number of messages read. */
-    const look = async (earlier: StreamConnection | undefined) => {
+    const poll = async (earlier: StreamConnection | undefined) => {
       const before = bus.nc.stats().inMsgs;
       const connection = await connectStream(bus, CLUSTER, known, { earlier });
       const took = bus.nc.stats().inMsgs - before;
@@ -79,16 +79,16 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
       expect(found).toEqual(expected);
       return { connection, took };
     };
-    const all = await look(undefined);
+    const all = await poll(undefined);
     expect(all.took).toBeGreaterThan(21);
     for (let revision = 31; revision <= 33; revision++) await writer.publish(rowsEvent(revision, revision));
-    const more = await look(all.connection);
+    const more = await poll(all.connection);
     expect(more.took).toBeLessThan(12);
     expect(isReached(more.connection, { timeline: 1, revision: 33 })).toBe(true);
-    expect((await look(more.connection)).took).toBeLessThan(6);
+    expect((await poll(more.connection)).took).toBeLessThan(6);
     // A message within the checked stretch is lost.
     await world.lose([9]);
-    const holed = await look(more.connection);
+    const holed = await poll(more.connection);
     expect(holed.took).toBeGreaterThan(21);
     expect(isReached(holed.connection, { timeline: 1, revision: 33 })).toBe(false);
     expect(holed.connection.seen).toBeUndefined();

@@ -13,14 +13,14 @@ export interface HostRestore {
   dataDir: string;
 }
 
-const LOOKS_MAX = 6;
-const LOOK_PAUSE_MS = 500;
+const POLLS_MAX = 6;
+const POLL_PAUSE_MS = 500;
 
 /** Returns the pools without a restorer. One is invisible between two tasks, and between two requests for one, so it is looked for again. */
 export async function poolsWithoutRestorer(bus: Bus, pools: readonly string[]): Promise<string[]> {
   let missing = [...pools];
-  for (let look = 1; missing.length > 0 && look <= LOOKS_MAX; look++) {
-    if (look > 1) await delay(LOOK_PAUSE_MS);
+  for (let poll = 1; missing.length > 0 && poll <= POLLS_MAX; poll++) {
+    if (poll > 1) await delay(POLL_PAUSE_MS);
     const served = await Promise.all(missing.map((pool) => isPoolServed(bus, { kind: 'restore', pool })));
     missing = missing.filter((_, index) => served[index] !== true);
   }

@@ -490,14 +490,14 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
   });
 
   test.for([
-    { atWork: false, looked: false, indexed: false },
-    { atWork: false, looked: true, indexed: false },
-    { atWork: false, looked: true, indexed: true },
-    { atWork: true, looked: false, indexed: false },
-    { atWork: true, looked: true, indexed: false },
+    { atWork: false, polled: false, indexed: false },
+    { atWork: false, polled: true, indexed: false },
+    { atWork: false, polled: true, indexed: true },
+    { atWork: true, polled: false, indexed: false },
+    { atWork: true, polled: true, indexed: false },
   ])(
     'a server that lost the tail of its queue blocks no subject (at work: $atWork, looked at: $looked, indexed: $indexed)',
-    async ({ atWork, looked, indexed }, context) => {
+    async ({ atWork, polled, indexed }, context) => {
       const { server, bus, work } = await setUp(context, { failing: true });
       const done: string[] = [];
       const go = Promise.withResolvers<void>();
@@ -526,12 +526,12 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
       expect(await cutTail(server.storeDir, atWork ? 600 : 100, (stream) => stream === TASKS_STREAM)).toBe(1);
       await server.start();
       await eventually(() => bus.connected);
-      const hasLooked = async () => {
+      const hasPolled = async () => {
         const { delivered, num_waiting } = await (await bus.jsm()).consumers.info(TASKS_STREAM, 'gc');
         return num_waiting > 0 && delivered.stream_seq <= (await lastSequence());
       };
       // First the worker has to notice that the queue contains no task for it.
-      if (looked) await eventually(hasLooked);
+      if (polled) await eventually(hasPolled);
       // The new task gets a sequence that the consumer has delivered before. nats-server 2.9 may also lose tasks queued before the worker's
       // check.
       let tries = 0;

@@ -47,7 +47,7 @@ const ABORT_GRACE_MS = 2_000;
 const PULL_EXPIRES_MS = 30_000;
 const TROUBLE_PAUSE_MS = 500;
 /** How often the consumer of a queue that is never empty is checked. */
-const LOOK_PERIOD_MS = 60_000;
+const POLL_PERIOD_MS = 60_000;
 
 /**
  * Processes tasks of one kind until the signal is aborted; then resolves. Each free slot pulls one message. No message therefore waits
@@ -118,7 +118,7 @@ class TaskLoop<K extends Task['kind']> {
         const failure = toBusError(error, `Preparing for ${this.#options.kind} tasks`);
         if (!failure.retriable || this.#bus.nc.isClosed()) throw failure;
         this.#onEvent({ type: 'bus-failed', error: failure });
-        this.#lookAgain(consumer);
+        this.#pollAgain(consumer);
         await rest(this.#signal);
       }
     }
@@ -136,7 +136,7 @@ class TaskLoop<K extends Task['kind']> {
     while (!this.#signal.aborted) {
       const consumer = this.#ensureConsumer();
       if (await this.#step(consumer)) continue;
-      this.#lookAgain(consumer);
+      this.#pollAgain(consumer);
       await rest(this.#signal);
     }
   }
@@ -151,7 +151,7 @@ class TaskLoop<K extends Task['kind']> {
       if (end === 'gone') this.#onEvent({ type: 'consumer-gone' });
       if (end === 'lost') await rest(this.#signal);
       // No task for a long time: check whether the queue is empty or the consumer has lost track of tasks.
-      if (end === 'empty') this.#lookAgain(ensured);
+      if (end === 'empty') this.#pollAgain(ensured);
       return end !== 'gone';
     } catch (error) {
       if (this.#signal.aborted) return true;
@@ -174,7 +174,7 @@ class TaskLoop<K extends Task['kind']> {
   }
 
   /** All slots notice the problem at about the same time; the first one recreates the consumer. */
-  #lookAgain(consumer: Promise<string>): void {
+  #pollAgain(consumer: Promise<string>): void {
     if (this.#consumer === consumer) this.#consumer = undefined;
   }
 
@@ -182,7 +182,7 @@ class TaskLoop<K extends Task['kind']> {
     const { disconnects } = this.#bus;
     const ms = performance.now();
     // A restarted server may have lost the tail of its queue, and this may become visible only later.
-    const isOld = disconnects !== this.#ensuredAt.disconnects || ms - this.#ensuredAt.ms > LOOK_PERIOD_MS;
+    const isOld = disconnects !== this.#ensuredAt.disconnects || ms - this.#ensuredAt.ms > POLL_PERIOD_MS;
     if (this.#consumer === undefined || isOld) {
       this.#ensuredAt = { disconnects, ms };
       const { kind, pool = ANY_POOL, ackWaitMs = ACK_WAIT_MS } = this.#options;

@@ -124,8 +124,8 @@ export class TaskRunner<K extends Task['kind']> {
     attempts: number,
   ): Promise<DoneWork | 'working' | undefined> {
     // If the search fails, the handler meets the same error and reports it.
-    const look = async () => await this.#options.findUnreported?.(task).catch(() => undefined);
-    const found = this.#unreported.of(task) ?? (await look());
+    const poll = async () => await this.#options.findUnreported?.(task).catch(() => undefined);
+    const found = this.#unreported.of(task) ?? (await poll());
     if (found === 'working') return deliveries < ORPHAN_REDELIVERIES_MAX ? found : undefined;
     if (found === undefined || 'outcome' in found) return found;
     const nowMs = this.#options.now();

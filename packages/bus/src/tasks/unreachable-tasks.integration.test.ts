@@ -8,7 +8,7 @@ import { ensureTaskConsumer } from './task-consumer.ts';
 import { findUnreachableTasks } from './unreachable-tasks.ts';
 
 const LANES = 40;
-const LOOKS = 30;
+const POLLS = 30;
 
 test.for(NATS_VERSIONS)(
   'tasks that come and go do not count as forgotten on nats-server %s',
@@ -31,7 +31,7 @@ test.for(NATS_VERSIONS)(
       }
     })();
     const found: unknown[] = [];
-    for (let look = 0; look < LOOKS; look++) {
+    for (let poll = 0; poll < POLLS; poll++) {
       found.push(await findUnreachableTasks(bus, { durable, filter: taskFilter('gc', ANY_POOL) }));
     }
     stop.abort();

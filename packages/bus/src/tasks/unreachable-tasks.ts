@@ -8,8 +8,8 @@ import { TASK_SUBJECTS, TASKS_STREAM } from '../names.ts';
  * The states of consumer and queue are read one after the other, and tasks come and go in between. A suspicion therefore counts only if it
  * is confirmed by this many checks.
  */
-const LOOKS = 3;
-const LOOK_PAUSE_MS = 200;
+const POLLS = 3;
+const POLL_PAUSE_MS = 200;
 
 /**
  * `forgotten`: the consumer will not deliver the tasks, but a new one would. `unreadable`: the queue counts tasks that it cannot read
@@ -29,10 +29,10 @@ export async function findUnreachableTasks(
   consumer: { durable: string; filter: string },
 ): Promise<Unreachable | undefined> {
   try {
-    for (let look = 1; ; look++) {
+    for (let poll = 1; ; poll++) {
       const found = await suspicion(bus, consumer);
-      if (found === undefined || look === LOOKS) return found;
-      await delay(LOOK_PAUSE_MS);
+      if (found === undefined || poll === POLLS) return found;
+      await delay(POLL_PAUSE_MS);
     }
   } catch (error) {
     // Without permission to check, continue with the consumer as it is.

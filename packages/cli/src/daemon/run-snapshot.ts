@@ -28,7 +28,7 @@ import {
   warnOfV2Keys,
   type RegisteredDaemon,
   HostFilesBackup,
-  runOnceFromSound,
+  runOnceFromMajority,
   runWhenElected,
 } from '@etcd-ops/daemon';
 import { identitiesAtStart } from './identities-at-start.ts';
@@ -84,7 +84,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
   const stateDir = options.stateDir ?? stateDirectory(options);
   if (once) {
     using cancel = cancelOnSignal();
-    const full = await runOnceFromSound({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });
+    const full = await runOnceFromMajority({ stateDir, cluster, nats, logger, progress: line, signal: cancel.signal });
     const audience = { output, progress: line };
     // If the files of the host cannot be stored, the result names the full alone, and the command fails.
     const files = await hostFiles?.storeBeside(String(full.summary['key'])).catch((error: unknown) => {

@@ -12,8 +12,11 @@ export interface Uses {
    * cannot name another one. `if-named`: the same, but never at the default address.
    */
   etcd?: 'alone' | 'of-backups' | 'if-named' | undefined;
-  /** `reads`: with --nats, restorers do the work. `asks`: the command asks the fleet or daemon for the cluster. `shows`: or for all of them. */
-  fleet?: 'reads' | 'asks' | 'shows' | undefined;
+  /**
+   * What the command needs from a fleet or daemon. With `runs-command`, the restorers do its work. With `one-cluster`, it asks for the
+   * settings of one cluster. With `all-clusters`, it works on every cluster unless one is named.
+   */
+  fleet?: 'runs-command' | 'one-cluster' | 'all-clusters' | undefined;
   /** What it changes: one of the above, or the place in the first of these options that is set. */
   writes?: 'repository' | 'etcd' | 'fleet' | { options: readonly string[]; otherwise?: string } | undefined;
   /** It compares the ids of the clusters itself, so the known backups may go with other endpoints. */
@@ -71,7 +74,7 @@ function readsMoments(options: Options, uses: Uses = {}): Uses {
       },
     }),
   ];
-  if (isRemote) return { fleet: 'reads', writes: uses.writes, idle };
+  if (isRemote) return { fleet: 'runs-command', writes: uses.writes, idle };
   return { ...uses, repository: when(!isFile, 'finds'), etcd: isFile ? uses.etcd && 'alone' : uses.etcd, idle };
 }
 
@@ -166,14 +169,14 @@ function mirror(options: Options, [action = 'run']: readonly string[]): Uses {
 }
 
 function ui(options: Options): Uses {
-  if (isOn(options, 'nats')) return { fleet: 'shows' };
+  if (isOn(options, 'nats')) return { fleet: 'all-clusters' };
   // A console for other people shows a running cluster only if its own flags say so.
   const etcd = when(!isOn(options, 'accessFile'), 'if-named' as const);
   if (isOn(options, 'fromFile', 'dataDir')) return { etcd };
   // A daemon cannot serve these, so the backups are read directly.
   const isDirect =
     isOn(options, 'destination', 'identityFile', 'identityCommand', 'storeAsOf') || options['layout'] !== 'auto';
-  return { repository: 'finds', etcd, fleet: when(!isDirect || isOn(options, 'stateDir'), 'shows') };
+  return { repository: 'finds', etcd, fleet: when(!isDirect || isOn(options, 'stateDir'), 'all-clusters') };
 }
 
 const reads = (): Uses => ({ repository: 'finds' });
@@ -187,7 +190,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   apply: (options) => ({ writes: when(!isOn(options, 'check'), 'fleet') }),
   check,
   cluster: (options, [action]) => ({
-    fleet: 'shows',
+    fleet: 'all-clusters',
     writes: when(action !== 'list' && action !== 'show' && !isOn(options, 'check', 'dryRun'), 'fleet'),
   }),
   compact: changesBackups,
@@ -218,7 +221,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   list: reads,
   members: (options, [action = 'list']) => ({
     etcd: 'alone',
-    fleet: 'shows',
+    fleet: 'all-clusters',
     writes: when(action !== 'list' && !isOn(options, 'plan'), 'etcd'),
   }),
   merge: changesBackups,
@@ -229,7 +232,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   recover: (options, [action]) => ({
     repository: 'finds',
     etcd: 'of-backups',
-    fleet: 'asks',
+    fleet: 'one-cluster',
     writes: when(!isOn(options, 'plan'), 'etcd'),
     idle: idleIf(action !== 'quorum', {
       options: ['keepHistory', 'quotaBackendBytes', 'storeAsOf'],
@@ -239,7 +242,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   restore,
   rollback: undelete,
   snapshot: () => ({ repository: 'creates', etcd: 'of-backups', writes: 'repository', logs: true }),
-  status: (options) => ({ repository: 'finds', fleet: 'shows', takesNats: !isOn(options, 'storeAsOf') }),
+  status: (options) => ({ repository: 'finds', fleet: 'all-clusters', takesNats: !isOn(options, 'storeAsOf') }),
   // The console fails on a state directory whose daemon is stopped, where it could show the backups.
   ui: (options) => ({ ...ui(options), needsRunningDaemon: true }),
   'ui-user': (options, [action]) => ({

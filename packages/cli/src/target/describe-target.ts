@@ -9,11 +9,23 @@ import type { Call, Found } from './find-cluster.ts';
 
 /** Says what a call is going to change; undefined when it changes nothing, or its options do not say. */
 export function describeTarget(options: Options, uses: Uses): LocalizedText | undefined {
-  const { writes } = uses;
-  if (writes === undefined) return undefined;
-  const target =
-    typeof writes === 'string' ? { repository, etcd, fleet }[writes](options, uses) : place(options, writes);
+  const target = describeWritten(options, uses);
   return target && { en: `Target: ${target.en}`, zh: `目标：${target.zh}` };
+}
+
+function describeWritten(options: Options, uses: Uses): LocalizedText | undefined {
+  switch (uses.writes) {
+    case undefined:
+      return undefined;
+    case 'repository':
+      return describeRepository(options);
+    case 'etcd':
+      return describeEtcd(options, uses);
+    case 'fleet':
+      return describeFleet(options);
+    default:
+      return describePlace(options, uses.writes);
+  }
 }
 
 interface Origins {
@@ -55,7 +67,7 @@ function describeFound({ name, source, store, etcd: { endpoints } }: KnownCluste
   };
 }
 
-function repository(options: Options): LocalizedText {
+function describeRepository(options: Options): LocalizedText {
   const { clusterName, destination } = options;
   const [name, store] = [String(clusterName), describeStore(options)];
   if (typeof destination !== 'string') {
@@ -67,16 +79,16 @@ function repository(options: Options): LocalizedText {
   };
 }
 
-function etcd(options: Options, uses: Uses): LocalizedText {
+function describeEtcd(options: Options, uses: Uses): LocalizedText {
   const { endpoints, clusterName, nats, stateDir } = options;
-  if (endpoints === undefined || uses.fleet === 'reads') {
+  if (endpoints === undefined || uses.fleet === 'runs-command') {
     const name = typeof clusterName === 'string' ? ` ${clusterName}` : '';
-    if (nats !== undefined || (uses.fleet === 'shows' && stateDir !== undefined)) {
-      const { en, zh } = fleet(options);
+    if (nats !== undefined || (uses.fleet === 'all-clusters' && stateDir !== undefined)) {
+      const { en, zh } = describeFleet(options);
       return { en: `the cluster${name} of ${en}`, zh: `${zh}中的集群${name}` };
     }
     // The command takes the endpoints from the record in the repository.
-    if (uses.fleet === 'asks') {
+    if (uses.fleet === 'one-cluster') {
       const store = describeStore(options);
       return { en: `the cluster${name}, whose backups are in ${store}`, zh: `集群${name}（备份位于 ${store}）` };
     }
@@ -85,7 +97,7 @@ function etcd(options: Options, uses: Uses): LocalizedText {
   return { en: `etcd at ${at}`, zh: `位于 ${at} 的 etcd` };
 }
 
-function fleet({ nats, stateDir }: Options): LocalizedText {
+function describeFleet({ nats, stateDir }: Options): LocalizedText {
   if (nats !== undefined) {
     const at = withoutUserinfo((nats as string[]).join(', '));
     return { en: `the fleet at ${at}`, zh: `${at} 的多集群配置` };
@@ -96,11 +108,14 @@ function fleet({ nats, stateDir }: Options): LocalizedText {
   return { en: `the daemon of ${resolve(stateDir)}`, zh: `${resolve(stateDir)} 的守护进程` };
 }
 
-function place(options: Options, writes: Exclude<Uses['writes'], string | undefined>): LocalizedText | undefined {
+function describePlace(
+  options: Options,
+  writes: Exclude<Uses['writes'], string | undefined>,
+): LocalizedText | undefined {
   const key = writes.options.find((one) => options[one] !== undefined);
   const value = key === undefined ? writes.otherwise : options[key];
   if (value === undefined) return undefined;
-  if (key === 'toEndpoints') return etcd({ endpoints: value }, {});
+  if (key === 'toEndpoints') return describeEtcd({ endpoints: value }, {});
   const storageProvider = key === 'toBucket' ? (options['toStorageProvider'] ?? options['storageProvider']) : 'Local';
   const text =
     value === '-' ? '-' : describeStore({ storageProvider, bucket: value, storeFolder: options['toStoreFolder'] });

@@ -40,7 +40,7 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   const { options, uses, isSet } = call;
   const name = isSet('clusterName') ? String(options['clusterName']) : undefined;
   if (uses.repository === 'creates' || (uses.repository === 'named' && name === undefined)) return {};
-  if (isLeftToFleet(call)) return name === undefined && uses.fleet !== 'shows' ? await onlyOfFleet(call) : {};
+  if (isLeftToFleet(call)) return name === undefined && uses.fleet !== 'all-clusters' ? await onlyOfFleet(call) : {};
 
   const isLocal = (options['storageProvider'] ?? 'Local') === 'Local';
   const isHere =
@@ -77,7 +77,7 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   }
   if (candidates.length === 1 && (isComplete || hasStore || name !== undefined)) return { cluster: first };
   const isOneDaemon = first.stateDir !== undefined && candidates.every(({ stateDir }) => stateDir === first.stateDir);
-  if (uses.fleet === 'shows' && uses.etcd !== 'alone' && isOneDaemon) return { stateDir: first.stateDir };
+  if (uses.fleet === 'all-clusters' && uses.etcd !== 'alone' && isOneDaemon) return { stateDir: first.stateDir };
   const isOneNats = first.nats !== undefined && candidates.every(({ nats }) => isDeepStrictEqual(nats, first.nats));
   if (uses.fleet === 'shows' && uses.takesNats === true && isOneNats) return { nats: first.nats };
   const choice = several(candidates);
@@ -101,7 +101,7 @@ function byEndpoints(clusters: KnownCluster[], { options, uses }: Call): KnownCl
 /** The command itself asks the fleet or daemon that the options name. */
 function isLeftToFleet({ options, uses }: Call): boolean {
   if (uses.fleet === undefined) return false;
-  return options['nats'] !== undefined || (uses.fleet === 'shows' && options['stateDir'] !== undefined);
+  return options['nats'] !== undefined || (uses.fleet === 'all-clusters' && options['stateDir'] !== undefined);
 }
 
 async function knownFor({ options, isSet }: Call, host: Host, scope: { withFleet: boolean }): Promise<KnownClusters> {
@@ -118,7 +118,7 @@ async function onlyOfFleet({ options, uses }: Call): Promise<Found> {
   const { clustersOfFleet, namesOfFleet } = await import('./ask-fleet.ts');
   try {
     const names =
-      uses.fleet === 'reads'
+      uses.fleet === 'runs-command'
         ? await namesOfFleet(options as unknown as RemoteOptions)
         : (await clustersOfFleet({ options })).map(({ name }) => name);
     return names.length === 1 ? { name: names[0] } : {};

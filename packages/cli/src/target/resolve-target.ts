@@ -67,7 +67,7 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
 
 /** The services of a fleet read the store as it is, and their answer would pass for that of the past. */
 function refusePastOfFleet({ fleet }: Uses, { options }: GivenCall): void {
-  const isAsked = options['nats'] !== undefined || (fleet === 'shows' && options['stateDir'] !== undefined);
+  const isAsked = options['nats'] !== undefined || (fleet === 'all-clusters' && options['stateDir'] !== undefined);
   if (options['storeAsOf'] === undefined || fleet === undefined || !isAsked) return;
   const message = {
     en: '--store-as-of needs the bucket itself: a daemon or fleet reads it only as it is now',
@@ -116,7 +116,9 @@ function withFound(command: Command, { options, uses, isSet }: Call, found: Foun
     value !== undefined && key in command.flags && !isSet(key);
   // `cluster` takes the store and the name as the settings of a cluster to add or remove.
   const offered =
-    uses.fleet === 'shows' && (uses.repository ?? uses.etcd) === undefined ? { stateDir: known.stateDir } : known;
+    uses.fleet === 'all-clusters' && (uses.repository ?? uses.etcd) === undefined
+      ? { stateDir: known.stateDir }
+      : known;
   if (cluster?.variables !== undefined) offerStoreVariables(cluster.variables);
   const completed: Record<string, unknown> = {
     ...options,

@@ -7,8 +7,8 @@ const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
 const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
 /** A stream looks at the disk again after this many bytes, because others write there, too. */
-const LOOK_BYTES = 16 * MIB;
-const LOOK_MS = 100;
+const POLL_BYTES = 16 * MIB;
+const POLL_MS = 100;
 
 export interface DiskRoom {
   freeBytes: number;
@@ -53,7 +53,7 @@ export async function* withinReserve<Chunk extends Uint8Array>(
   let allowedBytes = 0;
   for await (const chunk of chunks) {
     allowedBytes -= chunk.length;
-    if (allowedBytes < 0) allowedBytes = Math.min(await requireRoom(directory, chunk.length, refuse), LOOK_BYTES);
+    if (allowedBytes < 0) allowedBytes = Math.min(await requireRoom(directory, chunk.length, refuse), POLL_BYTES);
     yield chunk;
   }
 }
@@ -78,8 +78,8 @@ export async function guardReserve<Result>(
     });
   await requireRoom(directory, 0, refuse);
   const full = new AbortController();
-  const look = (): void => void requireRoom(directory, 0, refuse).catch((error: unknown) => full.abort(error));
-  const timer = setInterval(look, LOOK_MS);
+  const poll = (): void => void requireRoom(directory, 0, refuse).catch((error: unknown) => full.abort(error));
+  const timer = setInterval(poll, POLL_MS);
   try {
     return await work(AbortSignal.any([signal, full.signal]));
   } catch (error) {

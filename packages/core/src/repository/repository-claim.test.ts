@@ -304,16 +304,16 @@ test('a store that accepts no record does not stop backups', async () => {
 });
 
 test('services that store only occasionally detect other writers, unless their own fleet also writes', async () => {
-  const look = async (writer: string): Promise<string[]> =>
+  const poll = async (writer: string): Promise<string[]> =>
     (await otherWriters(store, { cluster: CLUSTER, writer, nowMs: Date.now() })).map((one) => one.writer);
-  expect(await look(FIRST)).toEqual([]);
+  expect(await poll(FIRST)).toEqual([]);
   await claimOf(SECOND).take('other-history');
-  expect(await look(FIRST)).toEqual([SECOND]);
-  expect(await look(SECOND)).toEqual([]);
+  expect(await poll(FIRST)).toEqual([SECOND]);
+  expect(await poll(SECOND)).toEqual([]);
   await claimOf(FIRST).take('same-cluster');
-  expect(await look(FIRST)).toEqual([]);
+  expect(await poll(FIRST)).toEqual([]);
   await age(FIRST, TTL_MS + 5_000);
-  expect(await look(FIRST)).toEqual([SECOND]);
+  expect(await poll(FIRST)).toEqual([SECOND]);
 });
 
 test('a copied folder has no writer', async () => {

@@ -107,7 +107,7 @@ export class RepositoryClaim {
     if (mustWait && rivals.length > 0 && this.#storeAheadMs !== undefined) throw this.#inUse(rivals);
     await this.#write('claims', signal);
     try {
-      for (let look = 1; ; look++) {
+      for (let poll = 1; ; poll++) {
         const others = await this.others(signal, { returning });
         const atWork = this.#rivalsIn(others, kinship);
         if (mustWait && atWork.length > 0) throw this.#inUse(atWork);
@@ -115,7 +115,7 @@ export class RepositoryClaim {
         const { writer } = this.#options.facts();
         const first = claims.filter((one) => one.writer < writer);
         if (first.length > 0) throw this.#inUse(first);
-        if (claims.length === 0 || look > 1) break;
+        if (claims.length === 0 || poll > 1) break;
         await this.#options.clock.sleep(SETTLE_MS, signal);
       }
     } catch (error) {

@@ -2,7 +2,7 @@ import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, steadyClock, type Clock, type ErrorCode } from '@etcd-ops/core';
 
 const POLL_MS = 50;
-/** While a full is taken, pauses grow with the time it has taken so far: each look costs CPU time here and in NATS. */
+/** While a full is taken, pauses grow with the time it has taken so far: each check costs CPU time here and in NATS. */
 const POLL_SHARE = 0.05;
 const POLL_MS_MAX = 1_000;
 const GRACE_MS = 60_000;
@@ -16,10 +16,11 @@ const IF_FORKED = {
 
 /** The tasks for the full snapshots of one cluster. */
 export interface FullTasks {
-  /** Requests one; `accepted` when a task will follow. */
+  /** Requests a full snapshot. The answer is `accepted` if a task will follow. */
   ask: () => Promise<string>;
-  /** The last one that has ended. */
+  /** Returns the last task that has ended. */
   newest: () => Promise<LastDone | undefined>;
+  /** Returns the same, but undefined while another task is queued or running. */
   newestUnlessBusy: () => Promise<LastDone | undefined>;
 }
 
@@ -31,8 +32,8 @@ interface AwaitFullOptions {
 }
 
 /**
- * Waits for a full that reaches the head read at the start of this call. One that was already under way may end below it; if it made the
- * queue refuse our request, the request is repeated.
+ * Waits for a full snapshot that reaches `head`, the cluster's revision at the start. A snapshot that is already under way may end below
+ * that revision. The queue refuses a second request meanwhile, so the request is repeated until it is accepted.
  */
 export async function awaitFull(
   { ask, newest, newestUnlessBusy }: FullTasks,
@@ -42,6 +43,7 @@ export async function awaitFull(
   const startedMs = clock.now();
   const deadline = startedMs + cluster.timeouts.snapshotMs + GRACE_MS;
   let accepted = false;
+  /** When each task was first seen to have failed because the cluster's history forked. */
   const forked = new Map<string, number>();
   for (;;) {
     accepted ||= (await ask()) === 'accepted';
@@ -56,7 +58,7 @@ export async function awaitFull(
       // The watcher also notices the fork, begins a new timeline, and requests its full.
       if (failure !== undefined && failure.code !== 'CLUSTER_FORKED') throw failure;
       if (failure !== undefined) {
-        // That task was given up. If no other one follows, it is requested again, but not for ever.
+        // If the watcher requests no snapshot in time, this call requests one, at most `FORKS_MAX` times.
         const failedMs = forked.get(done.taskId) ?? clock.now();
         const isOverdue = clock.now() - failedMs > FORK_GRACE_MS;
         forked.set(done.taskId, isOverdue ? Infinity : failedMs);
@@ -72,12 +74,12 @@ export async function awaitFull(
   }
 }
 
-/** A stale full may end at any revision. */
+/** With `allowStale`, the user accepts a snapshot of any revision. */
 function reaches({ summary }: LastDone, head: number | undefined, { snapshots }: ClusterSpec): boolean {
   return head === undefined || snapshots.allowStale === true || Number(summary['revision']) >= head;
 }
 
-/** The failure that the worker recorded, with its own code. */
+/** Returns the failure that the worker recorded, with the worker's error code. */
 function asFailure(cluster: string, { summary }: LastDone): EtcdOpsError {
   const failure = (summary['failure'] ?? {}) as { code?: string; message?: string };
   const code: ErrorCode =

@@ -5,7 +5,7 @@ import { createLogger } from '@etcd-ops/service-kit';
 import { localDaemon } from '../run/local-daemon.ts';
 import type { NatsOptions } from '../run/nats-access.ts';
 import type { OpsOptions } from '../run/ops-options.ts';
-import { runOnceFrom } from './once-from-sound.ts';
+import { runOnceFrom } from './once-from-majority.ts';
 import { runOnce, type OnceOptions } from './run-once.ts';
 import type { FullProgress } from './follow-progress.ts';
 import { connectRequests, connectTo } from '../run/connect-requests.ts';

@@ -21,7 +21,7 @@ import {
 import { describeError, endWriter, EtcdOpsError, isEtcdOpsError, openStore, readInventory } from '@etcd-ops/core';
 import { EtcdCluster, type ResponseHeader } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
-import { LOOK_TIMEOUT_MS_MAX } from '../run/check-etcd.ts';
+import { POLL_TIMEOUT_MS_MAX } from '../run/check-etcd.ts';
 import { flush } from '../run/final-delta.ts';
 import { isCaptured } from '../run/last-writes.ts';
 import { type Daemon, type NatsAccess, type ServiceSet, startDaemon } from '../run/start-daemon.ts';
@@ -187,7 +187,7 @@ async function hasNoFull(cluster: ClusterSpec): Promise<boolean> {
 async function readHead(cluster: ClusterSpec, signal: AbortSignal): Promise<number | undefined> {
   const access = etcdAccess(cluster);
   // Endpoints of two clusters: the wrong one may answer first.
-  const othersMsMax = Math.min(cluster.timeouts.connectMs, LOOK_TIMEOUT_MS_MAX);
+  const othersMsMax = Math.min(cluster.timeouts.connectMs, POLL_TIMEOUT_MS_MAX);
   await using etcd = await EtcdCluster.connect(access, { signal, othersMsMax });
   try {
     const { member, head } = await etcd.chooseForWatch({ signal });

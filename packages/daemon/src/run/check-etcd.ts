@@ -4,7 +4,7 @@ import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 
 /** Long enough for a busy etcd, and short enough that a daemon still starts without one. */
-export const LOOK_TIMEOUT_MS_MAX = 5_000;
+export const POLL_TIMEOUT_MS_MAX = 5_000;
 /** Backups are impossible without these calls. */
 const NEEDED_CALLS = ['Range', 'Watch', 'Snapshot'];
 
@@ -15,10 +15,10 @@ const NEEDED_CALLS = ['Range', 'Watch', 'Snapshot'];
  */
 export async function checkEtcd(spec: ClusterSpec): Promise<EtcdOpsError | undefined> {
   const access = etcdAccess(spec);
-  const connectTimeoutMs = Math.min(access.connectTimeoutMs ?? LOOK_TIMEOUT_MS_MAX, LOOK_TIMEOUT_MS_MAX);
+  const connectTimeoutMs = Math.min(access.connectTimeoutMs ?? POLL_TIMEOUT_MS_MAX, POLL_TIMEOUT_MS_MAX);
   try {
     await using cluster = await EtcdCluster.connect(
-      { ...access, connectTimeoutMs, requestTimeoutMs: LOOK_TIMEOUT_MS_MAX },
+      { ...access, connectTimeoutMs, requestTimeoutMs: POLL_TIMEOUT_MS_MAX },
       { othersMsMax: connectTimeoutMs },
     );
     for (const { calls, error } of await cluster.checkRights()) {

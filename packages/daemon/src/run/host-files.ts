@@ -21,9 +21,9 @@ import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
 import type { HostFilesAlert } from './host-files-alert.ts';
 
-const LOOK_PERIOD_MS = 30_000;
+const POLL_PERIOD_MS = 30_000;
 /** While there is no full yet: the first one follows soon. */
-const FIRST_LOOKS_MS = 2_000;
+const FIRST_POLLS_MS = 2_000;
 /** As for names of hosts in Linux. */
 const HOST_BYTES_MAX = 64;
 
@@ -106,19 +106,19 @@ export class HostFilesBackup {
   /** Stores the files beside each new full, whichever host takes it, until this object is disposed. */
   async follow(
     alert: HostFilesAlert,
-    { lookPeriodMs = LOOK_PERIOD_MS }: { lookPeriodMs?: number } = {},
+    { pollPeriodMs = POLL_PERIOD_MS }: { pollPeriodMs?: number } = {},
   ): Promise<void> {
     const { cluster, logger } = this.#context;
     let fulls: FullFollower | undefined;
     let reported = '';
-    let pauseMs = lookPeriodMs;
+    let pauseMs = pollPeriodMs;
     for (let isFirst = true; !this.#stopping.signal.aborted; isFirst = false) {
       try {
         // A wrong path, and its correction, show at once and not only at the next full.
         if (isFirst || alert.isRaised) await this.#read();
         fulls ??= new FullFollower(await this.#openStore(), cluster.name);
         const full = await fulls.newest();
-        pauseMs = full === undefined ? Math.min(FIRST_LOOKS_MS, lookPeriodMs) : lookPeriodMs;
+        pauseMs = full === undefined ? Math.min(FIRST_POLLS_MS, pollPeriodMs) : pollPeriodMs;
         if (full !== undefined && !full.hosts.includes(this.#host) && (await this.#isOurs(full.key))) {
           const { key, count, bytes } = await this.storeBeside(full.key);
           logger.info({ cluster: cluster.name, key, count, bytes }, 'Stored the files of this host');

@@ -4,7 +4,7 @@ import type { PrivateServer } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Clock, Service } from '@etcd-ops/service-kit';
 
-const LOOK_PERIOD_MS = 5_000;
+const POLL_PERIOD_MS = 5_000;
 
 /**
  * Ends the services when the private NATS server or its data directory is gone. A server whose files were removed forgets the clusters a
@@ -24,7 +24,7 @@ export function createPrivateServerGuard(options: {
       let hasEnded = false;
       void server.exited.then(() => (hasEnded = true));
       for (;;) {
-        await clock.sleep(LOOK_PERIOD_MS, signal).catch(() => undefined);
+        await clock.sleep(POLL_PERIOD_MS, signal).catch(() => undefined);
         if (signal.aborted) return;
         if (hasEnded) {
           onLost();

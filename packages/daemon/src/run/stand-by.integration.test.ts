@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { runWhenElected } from './stand-by.ts';
 import { startDaemon, type Daemon } from './start-daemon.ts';
 
-const LOOK_PERIOD_MS = 300;
+const POLL_PERIOD_MS = 300;
 const WAIT = { timeoutMs: 120_000 };
 
 test('of two daemons one backs the cluster up, and the other takes over when it stops', async (context) => {
@@ -35,7 +35,7 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
         http,
         logger,
         cancelOnSignal: () => ({ signal: context.signal, [Symbol.dispose]: () => undefined }),
-        lookPeriodMs: LOOK_PERIOD_MS,
+        pollPeriodMs: POLL_PERIOD_MS,
         start: () => startDaemon({ stateDir, clusters: [cluster], restoreRoots: [], logger, http }),
         run: async (daemon) => {
           atWork.set(port, daemon);

@@ -14,7 +14,7 @@ import {
 } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { createMetrics, etcdAccess, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
-import { LOOK_TIMEOUT_MS_MAX } from './check-etcd.ts';
+import { POLL_TIMEOUT_MS_MAX } from './check-etcd.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
 
 export interface StandbyOptions {
@@ -29,10 +29,10 @@ export interface StandbyOptions {
   /** Called for each wait, which its signal ends. */
   cancelOnSignal: () => { signal: AbortSignal } & Disposable;
   /** Default: 10 s. */
-  lookPeriodMs?: number;
+  pollPeriodMs?: number;
 }
 
-const LOOK_PERIOD_MS = 10_000;
+const POLL_PERIOD_MS = 10_000;
 /** A daemon whose etcd has not answered for this long leaves the cluster to one that reaches another member. */
 const BLIND_MS_MAX = 300_000;
 /** In the state directory: the writer id of the daemon that ran here last. After a crash its record is still valid, and no reason to wait. */
@@ -54,7 +54,7 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
 
 /** Returns false when a signal arrived. */
 async function waitForTurn(options: StandbyOptions): Promise<boolean> {
-  const { cluster, stateDir, http, logger, lookPeriodMs = LOOK_PERIOD_MS } = options;
+  const { cluster, stateDir, http, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
   using cancel = options.cancelOnSignal();
   let health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon' };
   const service = { name: 'standby', run: () => Promise.resolve(), health: () => health };
@@ -63,13 +63,13 @@ async function waitForTurn(options: StandbyOptions): Promise<boolean> {
   await using _server = await startHealthServer({ ...http, services: [service], metrics, logger });
   const own = await readFile(join(stateDir, OWN_WRITER), 'utf8').catch(() => '');
   let reported = '';
-  let freeLooks = 0;
+  let freePolls = 0;
   for (;;) {
     try {
       const host = await otherAtWork(cluster, own);
-      freeLooks = host === undefined ? freeLooks + 1 : 0;
-      // The second look comes after a random pause, so that of several daemons started together one is first.
-      if (freeLooks > 1) {
+      freePolls = host === undefined ? freePolls + 1 : 0;
+      // The second check comes after a random pause, so that of several daemons started together one is first.
+      if (freePolls > 1) {
         logger.info({ cluster: cluster.name }, 'No other daemon backs up this cluster; taking over');
         return true;
       }
@@ -79,7 +79,7 @@ async function waitForTurn(options: StandbyOptions): Promise<boolean> {
       }
       reported = host ?? '';
     } catch (error) {
-      freeLooks = 0;
+      freePolls = 0;
       const reason = describeError(error);
       health = { live: true, ready: false, detail: reason };
       if (reason !== reported) {
@@ -87,7 +87,7 @@ async function waitForTurn(options: StandbyOptions): Promise<boolean> {
       }
       reported = reason;
     }
-    const pauseMs = freeLooks > 0 ? Math.random() * lookPeriodMs : lookPeriodMs;
+    const pauseMs = freePolls > 0 ? Math.random() * pollPeriodMs : pollPeriodMs;
     await systemClock.sleep(pauseMs, cancel.signal).catch(() => undefined);
     if (cancel.signal.aborted) return false;
   }
@@ -98,7 +98,7 @@ async function waitForTurn(options: StandbyOptions): Promise<boolean> {
  * @throws EtcdOpsError ETCD_...: this one could not back it up; STORE_...; REPOSITORY_IN_USE: the other one backs up another cluster.
  */
 async function otherAtWork(spec: ClusterSpec, own: string): Promise<string | undefined> {
-  const access = { ...etcdAccess(spec), connectTimeoutMs: LOOK_TIMEOUT_MS_MAX, requestTimeoutMs: LOOK_TIMEOUT_MS_MAX };
+  const access = { ...etcdAccess(spec), connectTimeoutMs: POLL_TIMEOUT_MS_MAX, requestTimeoutMs: POLL_TIMEOUT_MS_MAX };
   await using etcd = await EtcdCluster.connect(access);
   const other = senior((await writersAtWork(spec)).filter(({ writer }) => writer !== own));
   const clusterId = etcd.clusterId.toString(16);
@@ -111,10 +111,10 @@ async function otherAtWork(spec: ClusterSpec, own: string): Promise<string | und
 
 /** Stops the daemon when another one has written to the repository for longer. */
 function watchDuty(daemon: Daemon, options: StandbyOptions): Disposable & { readonly isOver: boolean } {
-  const { cluster, stateDir, logger, lookPeriodMs = LOOK_PERIOD_MS } = options;
+  const { cluster, stateDir, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
   let isOver = false;
   let own = '';
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     const writer = await fleetId(daemon.bus);
     if (writer !== own) await writeFile(join(stateDir, OWN_WRITER), writer);
     own = writer;
@@ -129,7 +129,7 @@ function watchDuty(daemon: Daemon, options: StandbyOptions): Disposable & { read
     await daemon.stop();
   };
   // Without the store or NATS nothing can be decided; the services report them.
-  const timer = setInterval(() => void look().catch(() => undefined), lookPeriodMs);
+  const timer = setInterval(() => void poll().catch(() => undefined), pollPeriodMs);
   return {
     get isOver() {
       return isOver;

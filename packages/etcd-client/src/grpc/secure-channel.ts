@@ -120,7 +120,7 @@ export class SecureChannel implements Disposable {
   #follow(): void {
     const { files, onWarning } = this.#options;
     if (files === undefined || this.#closed) return;
-    const bad = files.look();
+    const bad = files.poll();
     if (bad !== undefined) onWarning(bad);
     const { newest } = files;
     if (newest.fingerprint === this.#material?.fingerprint || this.#trying) return;

@@ -14,7 +14,7 @@ export interface TlsMaterial {
   fingerprint: string;
 }
 
-type Look = { kind: 'same' } | { kind: 'changed'; material: TlsMaterial } | { kind: 'bad'; error: EtcdOpsError };
+type Poll = { kind: 'same' } | { kind: 'changed'; material: TlsMaterial } | { kind: 'bad'; error: EtcdOpsError };
 
 /** The TLS files of a cluster, read again when they are replaced. Each connection decides for itself which version it uses. */
 export class TlsFiles {
@@ -23,9 +23,9 @@ export class TlsFiles {
   readonly #periodMs: number;
   #signature: string;
   #newest: TlsMaterial;
-  #nextLookMs: number;
+  #nextPollMs: number;
   #badSeen = '';
-  #last: Look = { kind: 'same' };
+  #last: Poll = { kind: 'same' };
 
   /** @throws EtcdOpsError ETCD_TLS or CONFIG_INVALID naming the file that cannot be read or used. */
   constructor(tls: EtcdTlsAccess = {}, options: { now?: () => number; periodMs?: number } = {}) {
@@ -34,7 +34,7 @@ export class TlsFiles {
     this.#periodMs = options.periodMs ?? CHECK_PERIOD_MS;
     this.#signature = this.#signatureOfFiles();
     this.#newest = load(tls);
-    this.#nextLookMs = this.#now() + this.#periodMs;
+    this.#nextPollMs = this.#now() + this.#periodMs;
   }
 
   /** The newest files that were usable. */
@@ -46,11 +46,11 @@ export class TlsFiles {
    * Checks the files if the interval has passed. Files are often replaced one after another, so files that do not match are an error only
    * when they still do not match at the next check. Each error is reported once.
    */
-  look(): EtcdOpsError | undefined {
+  poll(): EtcdOpsError | undefined {
     const nowMs = this.#now();
-    if (nowMs < this.#nextLookMs) return undefined;
-    this.#nextLookMs = nowMs + this.#periodMs;
-    this.#last = this.#lookNow();
+    if (nowMs < this.#nextPollMs) return undefined;
+    this.#nextPollMs = nowMs + this.#periodMs;
+    this.#last = this.#pollNow();
     if (this.#last.kind !== 'bad') {
       this.#badSeen = '';
       return undefined;
@@ -62,7 +62,7 @@ export class TlsFiles {
     return before === error.message ? error : undefined;
   }
 
-  #lookNow(): Look {
+  #pollNow(): Poll {
     const signature = this.#signatureOfFiles();
     if (signature === this.#signature && this.#last.kind !== 'bad') return { kind: 'same' };
     try {

@@ -16,12 +16,12 @@ const DEPTH_MAX = 4;
 /** The API server fills in a token, a selector or a phase when it creates them. */
 const COMPLETED_KINDS = new Set<string | undefined>(['Pod', 'Job']);
 
-/** Past keys under other names, ready for a plan. */
+/** Keys of a backup with their new names, from which a plan is made. */
 export interface Relocated {
   keys: readonly ReadPastKey[];
-  /** Under their old names. */
+  /** The keys that cannot be renamed. They have their old names. */
   leftOut: LeftOutKey[];
-  /** Replace those of the plan. */
+  /** What becomes of the volumes of renamed claims. If set, the result shows these instead of those that the planner finds. */
   claims?: ClaimVolume[];
 }
 
@@ -62,19 +62,20 @@ export async function belowPrefix(
 
 /** An object that names another namespace than its key, or bytes that are no object, break the API server's lists. */
 async function refuseRegistries(keys: readonly ReadPastKey[], store: TargetStore): Promise<void> {
-  const witnesses = new Map<string, Buffer>();
+  // An API server shows itself by the key of one namespace that it always has. This maps each such key to a copy below its prefix.
+  const registryKeys = new Map<string, Buffer>();
   for (const { key } of keys) {
     const folders = nameOfKey(key).split('/').slice(0, -1);
     for (let depth = 1; folders[0] === '' && depth <= Math.min(folders.length, DEPTH_MAX + 1); depth++) {
       const root = folders.slice(0, depth).join('/');
-      witnesses.set((root === OPENSHIFT_PREFIXES[1] ? OPENSHIFT_PREFIXES[0] : root) + REGISTRY_WITNESS, key);
+      registryKeys.set((root === OPENSHIFT_PREFIXES[1] ? OPENSHIFT_PREFIXES[0] : root) + REGISTRY_WITNESS, key);
     }
   }
   const own = new Map(keys.map(({ key, value }) => [nameOfKey(key), value]));
-  for (const [name, { value }] of await store.read([...witnesses.keys()].map((one) => Buffer.from(one, 'latin1')))) {
+  for (const [name, { value }] of await store.read([...registryKeys.keys()].map((one) => Buffer.from(one, 'latin1')))) {
     // An interrupted copy of a whole registry has written this one.
     if (!isStoredNamespace(value) || own.get(name)?.equals(value) === true) continue;
-    const [key, root] = [keyText(witnesses.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
+    const [key, root] = [keyText(registryKeys.get(name)!), name.slice(0, -REGISTRY_WITNESS.length)];
     throw new EtcdOpsError('USAGE', {
       message: {
         en: `The copy ${key} would lie among the objects of the API server below ${root}/`,

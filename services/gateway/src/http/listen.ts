@@ -73,7 +73,7 @@ export function followTlsFiles(
   let failed = { message: '', times: 0 };
   let isReading = false;
   const renew = async (): Promise<void> => {
-    // One look at a time: a slow one would end with older contents than the next.
+    // One check of a time: a slow one would end with older contents than the next.
     if (isReading) return;
     isReading = true;
     try {

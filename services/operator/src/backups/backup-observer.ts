@@ -16,9 +16,9 @@ import { BACKUPS, type BackupStatus, type EtcdBackup } from '../resources/etcd-b
 import type { BackupRegistrar } from './backup-registrar.ts';
 import { backupStatus, type BackupFacts } from './backup-status.ts';
 
-/** A look reads the state of the whole fleet: every second, and every ten seconds for a thousand backups. */
-const LOOK_MS_MIN = 1_000;
-const LOOK_MS_EACH = 10;
+/** A check reads the state of the whole fleet: every second, and every ten seconds for a thousand backups. */
+const POLL_MS_MIN = 1_000;
+const POLL_MS_EACH = 10;
 /** Statuses stay while restorers are away for less than this, as during an update. */
 const SILENCE_MS_MAX = 30_000;
 /** Retention moves the beginning of a range. */
@@ -47,7 +47,7 @@ export class BackupObserver {
   #observed = new Map<string, Observed>();
   #answeredAtMs: number;
   #problem: string | undefined;
-  #hasLooked = false;
+  #hasPolled = false;
 
   constructor(operator: Operator, registrar: BackupRegistrar) {
     this.#operator = operator;
@@ -68,16 +68,16 @@ export class BackupObserver {
   async run(): Promise<void> {
     const { backups, context, signal } = this.#operator;
     while (!signal.aborted) {
-      if (backups.list().length > 0) await this.#look();
+      if (backups.list().length > 0) await this.#poll();
       else this.#answeredAtMs = context.clock.now();
       for (const backup of backups.list()) this.#offerStatus(backup);
-      const pauseMs = Math.max(LOOK_MS_MIN, backups.list().length * LOOK_MS_EACH);
+      const pauseMs = Math.max(POLL_MS_MIN, backups.list().length * POLL_MS_EACH);
       await context.clock.sleep(pauseMs, signal).catch(() => undefined);
     }
     await this.#lists.ended();
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { ops, clock, logger } = this.#operator.context;
     const observed = new Map<string, Observed>();
     try {
@@ -95,10 +95,10 @@ export class BackupObserver {
     } catch (error) {
       if (this.#problem !== undefined || clock.now() - this.#answeredAtMs < SILENCE_MS_MAX) return;
       logger.warn({ error }, 'The restorers do not report the state of the fleet');
-      [this.#problem, this.#hasLooked, this.#observed] = [describeThrown(error), true, new Map()];
+      [this.#problem, this.#hasPolled, this.#observed] = [describeThrown(error), true, new Map()];
       return;
     }
-    [this.#problem, this.#hasLooked, this.#observed, this.#answeredAtMs] = [undefined, true, observed, clock.now()];
+    [this.#problem, this.#hasPolled, this.#observed, this.#answeredAtMs] = [undefined, true, observed, clock.now()];
   }
 
   #offerStatus(backup: EtcdBackup): void {
@@ -132,7 +132,7 @@ export class BackupObserver {
   /** Returns undefined if the resource has this status already, or if too little is known to replace the one that it has. */
   #statusOf(backup: EtcdBackup): BackupStatus | undefined {
     const accepted = this.#registrar.acceptanceOf(backup);
-    if (accepted === undefined || (accepted.status === 'True' && !this.#hasLooked)) return undefined;
+    if (accepted === undefined || (accepted.status === 'True' && !this.#hasPolled)) return undefined;
     const cluster = clusterOfBackup(backup.metadata);
     const nowMs = this.#operator.context.clock.now();
     const observed = accepted.reason === 'NameTaken' ? undefined : this.#observed.get(cluster);

@@ -104,7 +104,7 @@ export async function runTasks(
   });
   /** What others can change of a task that is not finished. */
   const seen = new Map<string, string>();
-  const look = (task: EtcdTask): void => {
+  const poll = (task: EtcdTask): void => {
     const { uid, annotations, deletionTimestamp, finalizers = [] } = task.metadata;
     const key = keyOf(task.metadata);
     const state = `${uid} ${annotations?.[APPROVAL]} ${deletionTimestamp} ${task.status?.phase === undefined}`;
@@ -114,7 +114,7 @@ export async function runTasks(
       queue.add(key);
     }
   };
-  tasks.follow(look);
+  tasks.follow(poll);
   tasks.onDelete(({ metadata }) => {
     seen.delete(keyOf(metadata));
     if (writing.has(keyOf(metadata))) queue.add(keyOf(metadata));

@@ -4,12 +4,12 @@ import { servedMembers } from './member-pools.ts';
 
 /** A queue with waiting restorers of these pools. `late` ones are seen only when looked for again. */
 function queueOf(pools: readonly string[], late: readonly string[] = []): Bus {
-  const looks = new Map<string, number>();
+  const polls = new Map<string, number>();
   const info = async (_stream: string, durable: string): Promise<object> => {
-    const look = (looks.get(durable) ?? 0) + 1;
-    looks.set(durable, look);
+    const poll = (polls.get(durable) ?? 0) + 1;
+    polls.set(durable, poll);
     const has = (names: readonly string[]): boolean => names.some((pool) => taskDurable('restore', pool) === durable);
-    return { num_waiting: has(pools) || (look > 1 && has(late)) ? 1 : 0, num_ack_pending: 0 };
+    return { num_waiting: has(pools) || (poll > 1 && has(late)) ? 1 : 0, num_ack_pending: 0 };
   };
   return { jsm: async () => ({ consumers: { info } }) } as unknown as Bus;
 }

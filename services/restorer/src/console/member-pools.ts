@@ -19,7 +19,7 @@ export async function memberPools(
 export async function servedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
   if (names.length < 2) return [];
   const seen = await Promise.all(names.map((pool) => isPoolServed(ops, { kind: 'restore', pool })));
-  // Most fleets have no such pools, and need not wait for another look.
+  // Most fleets have no such pools, and need not wait for another check.
   if (!seen.includes(true)) return [];
   const missing = await poolsWithoutRestorer(
     ops,

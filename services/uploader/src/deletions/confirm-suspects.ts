@@ -69,7 +69,7 @@ async function isEmptied({ key, revision, atMs, bytes }: Suspect, { cluster, clo
     if (answers === undefined) return false;
     const [namespace, ...content] = answers;
     if (namespace === undefined || namespace.value.length - bytes >= CONDITIONS_BYTES_MIN) return true;
-    // In a namespace that stays, its controller has put such an object back by the next look.
+    // In a namespace that stays, its controller has put such an object back by the next check.
     const isMissing = content.includes(undefined);
     if (isMissing && wasMissing) return true;
     if (!isMissing && clock.now() - atMs >= AWAITED_MS) return false;

@@ -22,7 +22,7 @@ export function AccountButton(): ReactNode {
       <button type="button" aria-label={texts.account(user)} onClick={() => dialog.current?.showModal()}>
         <Icon sign="person" />
       </button>
-      <dialog ref={dialog} className="door" aria-labelledby="account">
+      <dialog ref={dialog} className="entrance" aria-labelledby="account">
         <h2 id="account">{user}</h2>
         {endsAt !== undefined && <p className="soft">{texts.until(shortTime(Date.parse(endsAt), language))}</p>}
         {error !== undefined && <Failure error={error} />}

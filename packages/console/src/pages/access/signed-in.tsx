@@ -67,7 +67,7 @@ function SignInPage({ session, onDone }: SignInProps): ReactNode {
   // A link is printed in a terminal; there is nothing to fill in.
   const isLink = session.ways.includes('link');
   return (
-    <main className="page door">
+    <main className="page entrance">
       <h1>{isLink ? texts.linkOver : isSignedOut ? texts.signedOut : texts.signIn}</h1>
       <p className="soft">
         <Prose text={isLink ? texts.linkOverWhy : isSignedOut ? texts.signedOutWhy : texts.signInWhy} />
@@ -93,17 +93,17 @@ function SessionOver({ session, user, onDone }: SignInProps & { user: string }):
     const { current } = dialog;
     open();
     // People sign in again in another tab, too.
-    const look = (): void => void queries.invalidateQueries(SESSION_QUERIES);
-    addEventListener('focus', look);
+    const refresh = (): void => void queries.invalidateQueries(SESSION_QUERIES);
+    addEventListener('focus', refresh);
     return () => {
-      removeEventListener('focus', look);
+      removeEventListener('focus', refresh);
       current?.close();
     };
   }, [queries]);
   return (
     <dialog
       ref={dialog}
-      className="door"
+      className="entrance"
       aria-labelledby="session-over"
       onCancel={(event) => event.preventDefault()}
       onClose={open}
@@ -123,7 +123,7 @@ function NoRole({ user }: { user: string }): ReactNode {
   const texts = useAccessTexts();
   const [error, setError] = useState<Error>();
   return (
-    <main className="page door">
+    <main className="page entrance">
       <h1>{texts.noRole}</h1>
       <p className="soft">{texts.noRoleWhy(user)}</p>
       <p className="soft">{texts.noRoleRemedy}</p>

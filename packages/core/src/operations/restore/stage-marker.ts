@@ -14,7 +14,7 @@ export const MARKER = 'etcd-ops-restore.json';
 const BEAT_MS = 2_000;
 /** A restore without a heartbeat for this long counts as dead: several intervals, plus time for a slow disk that blocks the process. */
 const SILENCE_MS = 15_000;
-const LOOKS = 30;
+const POLLS = 30;
 /** Last heartbeats of restores that were found dead: one without a newer heartbeat need not be checked again. */
 const silent = new Map<string, number>();
 
@@ -122,8 +122,8 @@ export async function isAtWork(
   const path = join(work, id === undefined ? MARKER : beatOf(id));
   const before = await touchedAt(path);
   if (before === undefined || silent.get(id ?? work) === before) return false;
-  for (let look = 0; look < LOOKS; look++) {
-    await delay(silenceMs / LOOKS, undefined, { signal });
+  for (let poll = 0; poll < POLLS; poll++) {
+    await delay(silenceMs / POLLS, undefined, { signal });
     // A heartbeat file that disappeared was removed by a running restore.
     if ((await touchedAt(path)) !== before) return true;
   }

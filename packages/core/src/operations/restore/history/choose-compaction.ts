@@ -27,9 +27,18 @@ export interface ChainSizes {
   otherBytes: number;
 }
 
+/** Where the compaction lies, as far as the rows of the full snapshot tell. */
+export type SurveyOutcome =
+  /** The database fits with the lowest allowed compaction. */
+  | { kind: 'at-lowest'; compaction: Compaction }
+  /** The survey has read past it, so a new chooser must read the full again with these sizes. */
+  | { kind: 'in-full'; sizes: ChainSizes }
+  /** The same chooser continues with the deltas. */
+  | { kind: 'in-deltas' };
+
 interface ChooserOptions {
   keepsTombstones: boolean;
-  /** `unreadBytes` lacks the rows of the full: they are only measured, until `endSurvey`. */
+  /** The size of the full's rows is not known yet. The chooser measures it, and decides nothing before `endSurvey`. */
   isSurvey?: boolean;
   /** Other keys do not survive. Rows above the compaction are not filtered, so the limits must leave no history. */
   onlyPrefix?: readonly Uint8Array[] | undefined;
@@ -68,8 +77,8 @@ export class CompactionChooser {
     this.#onlyPrefix = onlyPrefix;
   }
 
-  /** Call before each row. Returns the compaction once it is found: no further row is needed. */
-  reach(main: Revision): Compaction | undefined {
+  /** Call before each row, with its revision. Returns the compaction once it is found; no further row is needed then. */
+  beginRevision(main: Revision): Compaction | undefined {
     if (main === this.#revision) return undefined;
     const { lowest, lowestBy } = this.#limits;
     if (main > lowest && this.#isSurvey) {
@@ -84,8 +93,8 @@ export class CompactionChooser {
     return undefined;
   }
 
-  /** Takes the row whose stored KeyValue is at [start, end). A deletion has no position. */
-  take(buffer: Buffer, start: number, end: number, entryBytes: number, position: number | undefined): void {
+  /** Adds the row whose stored KeyValue is at [start, end). A deletion has no position. */
+  addRow(buffer: Buffer, start: number, end: number, entryBytes: number, position: number | undefined): void {
     this.#key.find(buffer, start, end);
     this.#read.rows++;
     this.#read.bytes += entryBytes;
@@ -97,26 +106,25 @@ export class CompactionChooser {
     this.#tombstones.bytes += entryBytes;
   }
 
-  /** Counts a row above `lowest` as read. */
-  pass(entryBytes: number): void {
+  /** Call for each row above `lowest`, whose size no longer belongs to the unread rest. */
+  countAsRead(entryBytes: number): void {
     if (this.#isSurvey) this.#surveyedBytes += entryBytes;
     else this.#sizes.unreadBytes -= entryBytes;
   }
 
-  /**
-   * Call after the last row of the full. Returns the compaction if it is `lowest`, and undefined if it lies further on: a database only
-   * shrinks as its compaction rises. Otherwise it was passed, and a new chooser has to find it with these sizes.
-   */
-  endSurvey(): Compaction | ChainSizes | undefined {
+  /** Call after the last row of the full. A database only shrinks as its compaction rises, so the sizes tell where the compaction lies. */
+  endSurvey(): SurveyOutcome {
     const atLowest = this.#atLowest;
     this.#isSurvey = false;
-    if (atLowest === undefined) return undefined;
+    if (atLowest === undefined) return { kind: 'in-deltas' };
     atLowest.entryBytes += this.#surveyedBytes;
-    if (this.#exceededBy(atLowest.revision, atLowest.entryBytes) === undefined) return atLowest;
+    if (this.#exceededBy(atLowest.revision, atLowest.entryBytes) === undefined) {
+      return { kind: 'at-lowest', compaction: atLowest };
+    }
     if (fileBytesMax(atLowest.entryBytes) > this.#limits.roomBytes) this.#atLowest = undefined;
     this.#exceeded = this.#exceededBy(this.#revision, this.#entryBytes(this.#keepsTombstones));
-    if (this.#exceeded !== undefined) return undefined;
-    return { ...this.#sizes, unreadBytes: this.#sizes.unreadBytes + this.#surveyedBytes };
+    if (this.#exceeded !== undefined) return { kind: 'in-deltas' };
+    return { kind: 'in-full', sizes: { ...this.#sizes, unreadBytes: this.#sizes.unreadBytes + this.#surveyedBytes } };
   }
 
   /** Call after the last row. */

@@ -91,8 +91,9 @@ async function chooseInFull(
     const survey = new CompactionChooser(limits, sizes, { ...rules, isSurvey: true });
     await scanFull(leaves, survey, span, yielder);
     const surveyed = survey.endSurvey();
-    if (surveyed === undefined || 'survivors' in surveyed) return { chooser: survey, found: surveyed };
-    sizes = surveyed;
+    if (surveyed.kind === 'at-lowest') return { chooser: survey, found: surveyed.compaction };
+    if (surveyed.kind === 'in-deltas') return { chooser: survey, found: undefined };
+    sizes = surveyed.sizes;
   } else {
     sizes.unreadBytes += await bytesOfRows(leaves.file, span, yielder);
   }
@@ -115,13 +116,13 @@ async function scanFull(
     for (let entry = 0; entry < leaf.count; entry++) {
       const main = rowMain(leaf, entry);
       if (main > to) return undefined;
-      const found = chooser.reach(main);
+      const found = chooser.beginRevision(main);
       if (found !== undefined) return found;
       const start = leaf.keyOffset(entry) + leaf.keyLength(entry);
       const bytes = bytesOfEntry(leaf, entry);
       const kept = isTombstoneRow(leaf, entry) ? undefined : leaves.first + entry;
-      chooser.take(leaf.buffer, start, start + leaf.valueLength(entry), bytes, kept);
-      if (main > after) chooser.pass(bytes);
+      chooser.addRow(leaf.buffer, start, start + leaf.valueLength(entry), bytes, kept);
+      if (main > after) chooser.countAsRead(bytes);
     }
     if (yielder.due(leaf.byteLength)) await yielder.turn();
   }
@@ -132,13 +133,13 @@ function scanBlock(rows: ChainBlock, chooser: CompactionChooser): Compaction | u
   const { block, from, to, first } = rows;
   const { data, offsets } = block;
   for (let row = from; row < to; row++) {
-    const found = chooser.reach(block.main(row));
+    const found = chooser.beginRevision(block.main(row));
     if (found !== undefined) return found;
     const isTombstone = block.isTombstone(row);
     const start = offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
     const bytes = offsets[row + 1]! - offsets[row]! + ELEMENT_BYTES;
-    chooser.take(data, start, offsets[row + 1]!, bytes, isTombstone ? undefined : first + row);
-    chooser.pass(bytes);
+    chooser.addRow(data, start, offsets[row + 1]!, bytes, isTombstone ? undefined : first + row);
+    chooser.countAsRead(bytes);
   }
   return undefined;
 }

@@ -7,10 +7,10 @@ import { etcdAccess, recordSpec } from '@etcd-ops/service-kit';
 import { runOnce, type OnceOptions } from './run-once.ts';
 
 /**
- * As `runOnce`; if the members hold different data, from those of the majority.
+ * Takes one full snapshot like `runOnce`. If the members hold different data, it is taken from a member of the majority.
  * @throws EtcdOpsError PROOF_FAILED when they differ and there is no majority; as `runOnce`.
  */
-export async function runOnceFromSound(options: OnceOptions): Promise<LastDone> {
+export async function runOnceFromMajority(options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, signal } = options;
   // The uploader compares, too, but hashes only small databases, and cannot choose other endpoints than the given ones.
   const sound = await soundMembersForBackup(etcdAccess(cluster), { hash: 'always', signal });
@@ -22,7 +22,7 @@ export async function runOnceFromSound(options: OnceOptions): Promise<LastDone> 
   return await runOnceFrom(sound.endpoints, options);
 }
 
-/** The services of a fleet or daemon choose a member by themselves, so this one runs beside them, with a state directory of its own. */
+/** Takes one full snapshot from these endpoints. It runs with its own state directory, because a fleet or daemon would choose any member. */
 export async function runOnceFrom(endpoints: readonly string[], options: OnceOptions): Promise<LastDone> {
   const { cluster, signal } = options;
   const stateDir = join(options.stateDir, 'sound-members');
@@ -30,12 +30,15 @@ export async function runOnceFrom(endpoints: readonly string[], options: OnceOpt
     return await runOnce({ ...options, cluster: { ...cluster, endpoints: [...endpoints] }, stateDir, nats: undefined });
   } finally {
     await rm(stateDir, { recursive: true, force: true });
-    await keepEndpoints(cluster, signal).catch(() => undefined);
+    await recordAllEndpoints(cluster, signal).catch(() => undefined);
   }
 }
 
-/** The configuration beside the backups, which the full has replaced, lists all members. The next full corrects it, too. */
-async function keepEndpoints(cluster: ClusterSpec, signal: AbortSignal): Promise<void> {
+/**
+ * Stores the cluster's settings beside its backups again, because the snapshot has stored them with only the chosen endpoints. A failure
+ * does no lasting harm, since the next full snapshot stores them, too.
+ */
+async function recordAllEndpoints(cluster: ClusterSpec, signal: AbortSignal): Promise<void> {
   const store = await openStore(cluster.store);
   try {
     await recordSpec(store, cluster, { atMs: Date.now(), signal });
