@@ -14,6 +14,7 @@ export async function withVersions(error: unknown, options: Readonly<Record<stri
   }
   if (options['versions'] === false) return error;
   try {
+    // The command has closed its store by now, so this opens another one. Only failures pay for that.
     const { openChosenStore } = await import('../store/chosen-store.ts');
     const store = await openChosenStore(options as ChosenStoreOptions);
     try {

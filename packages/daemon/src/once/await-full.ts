@@ -20,7 +20,7 @@ export interface FullTasks {
   ask: () => Promise<string>;
   /** Returns the last task that has ended. */
   newest: () => Promise<LastDone | undefined>;
-  /** Returns the same, but undefined while another task is queued or running. */
+  /** Returns the same, but undefined if NATS is too busy to answer in time. */
   newestUnlessBusy: () => Promise<LastDone | undefined>;
 }
 

@@ -73,7 +73,7 @@ export function followTlsFiles(
   let failed = { message: '', times: 0 };
   let isReading = false;
   const renew = async (): Promise<void> => {
-    // One check of a time: a slow one would end with older contents than the next.
+    // Only one read runs at a time, because a slow one would end with older contents than the next.
     if (isReading) return;
     isReading = true;
     try {

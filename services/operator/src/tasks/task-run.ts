@@ -67,7 +67,7 @@ export interface TaskSurroundings {
 }
 
 /**
- * One check of a task. Its status is its only memory: each step is recorded before it has an effect, by a write that fails if the task has
+ * One reconciliation of a task. Its status is its only memory: each step is recorded before it has an effect, by a write that fails if the task has
  * changed since it was read. So a step may be repeated after an interruption, but never an earlier one.
  */
 export class TaskRun {
@@ -102,7 +102,7 @@ export class TaskRun {
     );
   }
 
-  /** Returns eight hex digits that are the same at each check, and differ between tasks and purposes. */
+  /** Returns eight hex digits that are the same at each reconciliation, and differ between tasks and purposes. */
   tag(purpose: string): string {
     return createHash('sha256').update(`${this.#task.metadata.uid} ${purpose}`).digest('hex').slice(0, 8);
   }

@@ -85,7 +85,8 @@ export function findBreaks(released: Interfaces, today: Interfaces): string[] {
 function labelNames(labels: Declarations['metrics'][number]['labels']): string[] {
   return Object.entries(labels).flatMap(([label, values]) => [
     label,
-    ...(typeof values === 'string' ? [] : values.map((value) => `${label}=${value}`)),
+    // An open label has a word or a phrase that describes it, instead of its values.
+    ...(typeof values === 'string' ? [] : values.filter((one) => !one.includes(' ')).map((one) => `${label}=${one}`)),
   ]);
 }
 

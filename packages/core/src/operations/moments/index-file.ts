@@ -181,7 +181,7 @@ export class IndexFile implements Disposable {
     return window;
   }
 
-  /** Reuses the oldest window that was not used since the last check of it. */
+  /** Reuses the oldest window that was not used since the search for a free one last passed it. */
   #emptyWindow(): Window {
     if (this.#windows.size < WINDOWS_MAX) {
       const buffer = Buffer.allocUnsafeSlow(WINDOW_BYTES + OVERLAP_BYTES);
