@@ -79,7 +79,7 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   const isOneDaemon = first.stateDir !== undefined && candidates.every(({ stateDir }) => stateDir === first.stateDir);
   if (uses.fleet === 'all-clusters' && uses.etcd !== 'alone' && isOneDaemon) return { stateDir: first.stateDir };
   const isOneNats = first.nats !== undefined && candidates.every(({ nats }) => isDeepStrictEqual(nats, first.nats));
-  if (uses.fleet === 'shows' && uses.takesNats === true && isOneNats) return { nats: first.nats };
+  if (uses.fleet === 'all-clusters' && uses.takesNats === true && isOneNats) return { nats: first.nats };
   const choice = several(candidates);
   if (needsStore || needsName || (needsEtcd && uses.writes === 'etcd')) throw new UsageError([choice]);
   if (needsEtcd) {
