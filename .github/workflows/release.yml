@@ -1,18 +1,29 @@
-# Publishes a pushed tag: the files of bin/build-release, the image for both architectures, and the Helm chart.
+# Publishes a pushed tag once all tests are green: the files of bin/build-release, the image for both architectures, and the Helm chart.
 name: release
 on:
   push:
     tags: ['v*']
 
 permissions:
-  contents: write
-  packages: write
+  contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+
+  nightly:
+    uses: ./.github/workflows/nightly.yml
+
   files:
+    needs: [test, nightly]
     runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: { persist-credentials: false }
       - name: Build
         run: bin/build-release "$GITHUB_REF_NAME"
       - name: Build again, and compare
@@ -20,32 +31,54 @@ jobs:
           mv dist/release "$RUNNER_TEMP/first"
           bin/build-release "$GITHUB_REF_NAME"
           diff "$RUNNER_TEMP/first/SHA256SUMS" dist/release/SHA256SUMS
+      - name: Take the notes from the changelog
+        run: |
+          awk -v heading="## ${GITHUB_REF_NAME#v}" '/^## / { inside = $0 == heading; next } inside' CHANGELOG.md >"$RUNNER_TEMP/notes.md"
+          test -s "$RUNNER_TEMP/notes.md"
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        with:
+          subject-checksums: dist/release/SHA256SUMS
       - name: Publish
         env:
           GH_TOKEN: ${{ github.token }}
-        run: |
-          version=${GITHUB_REF_NAME#v}
-          awk -v heading="## $version" '/^## / { inside = $0 == heading; next } inside' CHANGELOG.md >"$RUNNER_TEMP/notes.md"
-          gh release create "$GITHUB_REF_NAME" --verify-tag --title "etcd-ops $version" --notes-file "$RUNNER_TEMP/notes.md" dist/release/*
+        run: gh release create "$GITHUB_REF_NAME" --verify-tag --title "etcd-ops ${GITHUB_REF_NAME#v}" --notes-file "$RUNNER_TEMP/notes.md" dist/release/*
 
   image:
+    needs: files
     runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+      packages: write
+      id-token: write
+      attestations: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
-      - uses: docker/login-action@v3
-        with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ github.token }}
-      - name: Build and push
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with: { persist-credentials: false }
+      - uses: docker/setup-qemu-action@96fe6ef7f33517b61c61be40b68a1882f3264fb8 # v4.2.0
+      - uses: docker/setup-buildx-action@37fe631027851001ddb9b187196cc803df7f5f0e # v4.3.0
+      - name: Sign in to the registry
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          echo "$TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
+          echo "$TOKEN" | helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
+      - name: Build and push the image
+        id: image
         run: |
           image=$(echo "ghcr.io/$GITHUB_REPOSITORY" | tr '[:upper:]' '[:lower:]')
-          docker buildx build --platform linux/amd64,linux/arm64 --file deploy/Dockerfile --tag "$image:${GITHUB_REF_NAME#v}" --push .
-      - name: Package and push the Helm chart
+          docker buildx build --platform linux/amd64,linux/arm64 --file deploy/Dockerfile --tag "$image:${GITHUB_REF_NAME#v}" \
+            --metadata-file "$RUNNER_TEMP/image.json" --push .
+          echo "name=$image" >>"$GITHUB_OUTPUT"
+          echo "digest=$(jq -r '."containerimage.digest"' "$RUNNER_TEMP/image.json")" >>"$GITHUB_OUTPUT"
+      - uses: actions/attest-build-provenance@a2bbfa25375fe432b6a289bc6b6cd05ecd0c4c32 # v4.1.0
+        with:
+          subject-name: ${{ steps.image.outputs.name }}
+          subject-digest: ${{ steps.image.outputs.digest }}
+      - name: Package and push the Helm chart, which names that image
+        env:
+          IMAGE: ${{ steps.image.outputs.name }}
         run: |
+          sed -i "s#^  repository: registry.example.com/etcd-ops\$#  repository: $IMAGE#" deploy/helm/etcd-ops/values.yaml
+          grep -qx "  repository: $IMAGE" deploy/helm/etcd-ops/values.yaml
           helm package deploy/helm/etcd-ops --destination "$RUNNER_TEMP"
-          owner=$(echo "$GITHUB_REPOSITORY_OWNER" | tr '[:upper:]' '[:lower:]')
-          echo "${{ github.token }}" | helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
-          helm push "$RUNNER_TEMP"/etcd-ops-*.tgz "oci://ghcr.io/$owner/charts"
+          helm push "$RUNNER_TEMP"/etcd-ops-*.tgz "oci://${IMAGE%/*}/charts"
