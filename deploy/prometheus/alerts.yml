@@ -1,4 +1,4 @@
-# `promtool test rules deploy/prometheus/tests/alerts.test.yml` tests them; so does bin/test, where promtool is available. Each runbook is a section of a page in docs/operations.
+# `promtool test rules deploy/prometheus/tests/alerts.test.yml` tests them; so does bin/test --slow, where promtool is available. Each runbook is a section of a page in docs/operations.
 # The metrics of the scheduler come from the history on NATS: all schedulers report the same values, so `max by` takes any. docs/METRICS.md lists the metrics.
 # Limits that fit the defaults of a fleet (a full a day, deltas every 10 s, a proof a day) are part of the expressions: raise them for slower schedules.
 groups:

@@ -316,6 +316,7 @@ ensure_test_servers() {
     fi
     unlock
   done
+  ensure_test_server
 }
 
 # The age tool, which tests hold encrypted backups against; skipped like the rest where it cannot be had.

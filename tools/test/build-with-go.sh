@@ -148,7 +148,7 @@ is_built() {
 
 ensure_built_programs() {
   if [ -z "${ETCD_OPS_TEST_BUILD:-}${ETCD_OPS_BUILD_PEERS:-}${ETCD_OPS_BUILD_KUBERNETES:-}" ]; then
-    is_built || say "tests with etcd $(echo "$etcd_versions" | sed 's/ / and /'), versitygw and the nats command are skipped; ETCD_OPS_TEST_BUILD=1 bin/test builds them with Go, some minutes once"
+    is_built || say "tests with etcd $(echo "$etcd_versions" | sed 's/ / and /'), versitygw and the nats command are skipped; ETCD_OPS_TEST_BUILD=1 bin/test --slow builds them with Go, some minutes once"
     return 0
   fi
   for version in $etcd_versions; do ensure_built etcd "$version" 'a minute'; done

@@ -36,6 +36,6 @@ ensure_test_gcs() {
   if [ -n "${ETCD_OPS_TEST_BUILD:-}" ]; then
     ensure_built fake-gcs-server "$fake_gcs_server_version" 'some minutes'
   elif [ ! -d "$tools/built/fake-gcs-server-$fake_gcs_server_version" ]; then
-    say 'tests with fake-gcs-server are skipped; ETCD_OPS_TEST_BUILD=1 bin/test builds it with Go, some minutes once'
+    say 'tests with fake-gcs-server are skipped; ETCD_OPS_TEST_BUILD=1 bin/test --slow builds it with Go, some minutes once'
   fi
 }

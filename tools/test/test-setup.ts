@@ -1,17 +1,33 @@
-// Runs before each test file: keeps the logs of the servers and commands of a test that failed.
+// Runs before each test file: keeps the logs of the servers and commands of a test, or of a set-up, that failed.
 import { basename, join } from 'node:path';
-import { beforeEach, expect } from 'vitest';
+import { afterAll, beforeEach, expect, type RunnerTask } from 'vitest';
 import { equalBytes } from './equal-bytes.ts';
 import { forgetEndedProcesses, writeProcessLogs } from './test-logs.ts';
 
 const LOGS = process.env['ETCD_OPS_TEST_LOG_DIR'] ?? join(import.meta.dirname, '..', '..', '.tools', 'test-logs');
 
 expect.addEqualityTesters([equalBytes]);
+forgetEndedProcesses();
 
 beforeEach(({ task, onTestFailed }) => {
+  // A suite whose set-up failed has no hook after it, so its logs are taken before the next test, or at the end of the file.
+  keepLogsOfFailedSetUp(task.file);
   forgetEndedProcesses();
-  onTestFailed(() => {
-    const directory = join(LOGS, `${basename(task.file.name, '.test.ts')}-${task.id}`);
-    if (writeProcessLogs(directory)) task.meta.logs = directory;
-  });
+  onTestFailed(() => keepLogs(task));
 });
+
+// oxlint-disable-next-line no-empty-pattern -- vitest reads the names of fixtures from this pattern
+afterAll(({}, { file }) => keepLogsOfFailedSetUp(file));
+
+function keepLogsOfFailedSetUp(file: RunnerTask): void {
+  if (file.meta.logs === undefined && hasFailedSetUp(file)) keepLogs(file);
+}
+
+function hasFailedSetUp(task: RunnerTask): boolean {
+  return task.type === 'suite' && ((task.result?.errors?.length ?? 0) > 0 || task.tasks.some(hasFailedSetUp));
+}
+
+function keepLogs(task: RunnerTask): void {
+  const directory = join(LOGS, `${basename(task.file.name, '.test.ts')}-${task.id}`);
+  if (writeProcessLogs(directory)) task.meta.logs = directory;
+}

@@ -146,6 +146,15 @@ it('names the reason of a skipped suite, and keeps the logs of a failed test onl
   expect(output).not.toContain('nothing happened');
 });
 
+it('prints the logs of a set-up that failed', () => {
+  const { output } = runVitest({
+    'a.test.ts': `import { execFile } from 'node:child_process';
+      const fail = () => new Promise((_, reject) => execFile('sh', ['-c', 'echo no $0 >&2', 'port'], () => reject(new Error('ended'))));
+      describe('suite', () => { beforeAll(fail); it('test', () => {}); });`,
+  });
+  expect(output).toMatch(/FAILED a\.test\.ts\nError: ended.*\n {2}no port\n.*Repeat it: .*bin\/test a\.test\.ts\n/s);
+});
+
 it('prints a command that repeats only the failed test, whatever its name', () => {
   const files = {
     'a.test.ts': `describe("--it's", () => { it('costs $5 (or [more])?', () => { expect(1).toBe(2); }); it('good', () => {}); });`,

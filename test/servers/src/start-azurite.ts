@@ -19,7 +19,7 @@ const PROGRAM = ['node_modules', 'azurite', 'dist', 'src', 'blob', 'main.js'];
 /** Returns the reason for skipping a test; undefined when Azurite is there. */
 export function missingAzurite(): string | undefined {
   return findBuiltFile(...PROGRAM) === undefined
-    ? `no Azurite below ${toolsDirectory()}: bin/test fetches it with npm`
+    ? `no Azurite below ${toolsDirectory()}: bin/test --slow fetches it with npm`
     : undefined;
 }
 

@@ -9,7 +9,7 @@ export interface LocalFakeGcs extends AsyncDisposable {
 /** Returns the reason for skipping a test; undefined when fake-gcs-server is there. */
 export function missingFakeGcs(): string | undefined {
   if (findBuiltFile('bin', 'fake-gcs-server') !== undefined) return undefined;
-  return `no fake-gcs-server below ${toolsDirectory()}: ETCD_OPS_TEST_BUILD=1 bin/test builds it with Go`;
+  return `no fake-gcs-server below ${toolsDirectory()}: ETCD_OPS_TEST_BUILD=1 bin/test --slow builds it with Go`;
 }
 
 /**

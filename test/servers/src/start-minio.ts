@@ -41,7 +41,7 @@ function findFetched(name: 'minio' | 'mc'): string | undefined {
 /** Returns the reason for skipping a test; undefined when MinIO and its client are there. */
 export function missingMinio(): string | undefined {
   if (findFetched('minio') !== undefined && findFetched('mc') !== undefined) return undefined;
-  return `no minio and mc below ${toolsDirectory()}: bin/test fetches them with micromamba`;
+  return `no minio and mc below ${toolsDirectory()}: bin/test --slow fetches them with micromamba`;
 }
 
 /**

@@ -25,7 +25,7 @@ const PREFIX = '/tools/etcd';
 const USER = 'kilgore@kilgore.trout';
 
 const dex = findBuiltFile('bin', 'dex');
-const NO_DEX = `no dex below ${toolsDirectory()}/built; ETCD_OPS_BUILD_PEERS=1 bin/test builds it`;
+const NO_DEX = `no dex below ${toolsDirectory()}/built; ETCD_OPS_BUILD_PEERS=1 bin/test --slow builds it`;
 const reason = dex === undefined ? NO_DEX : (missingServers() ?? missingBrowser());
 
 describe('signing in at a real Dex, through a proxy that removes a path', skipFor(reason), () => {

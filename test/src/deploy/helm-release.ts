@@ -12,7 +12,8 @@ const CHART = join(DEPLOY, 'helm', 'etcd-ops');
 export function missingForChart(): string | undefined {
   if (process.platform !== 'linux') return 'only Linux answers on all of 127.0.0.0/8';
   if (findApiServer() === undefined) return NO_API_SERVER;
-  if (findBinary('helm', '3') === undefined) return 'no helm 3: bin/test fetches it where micromamba is installed';
+  if (findBinary('helm', '3') === undefined)
+    return 'no helm 3: bin/test --slow fetches it where micromamba is installed';
   if (findBinary('nats-server', '2.10') === undefined) return 'no nats-server 2.10, which the image has';
   return missingServers();
 }

@@ -30,7 +30,7 @@ const manifest = (name: string): Rendered[] =>
 
 const helm = findBinary('helm', '3');
 const NO_HELM = skipFor(
-  helm === undefined ? 'no helm 3: bin/test fetches it where micromamba is installed' : undefined,
+  helm === undefined ? 'no helm 3: bin/test --slow fetches it where micromamba is installed' : undefined,
 );
 const scratch = tempDir();
 afterAll(() => scratch.remove());

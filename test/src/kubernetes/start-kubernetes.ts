@@ -46,7 +46,7 @@ export interface WatchEvent {
 }
 
 /** The reason for skipping a test. */
-export const NO_API_SERVER = 'no kube-apiserver: bin/test fetches it where micromamba is installed';
+export const NO_API_SERVER = 'no kube-apiserver: bin/test --slow fetches it where micromamba is installed';
 
 /** From conda-forge (tools/test/fetch-kubernetes.sh), or a newer one that was built on request (tools/test/build-with-go.sh). */
 export function findApiServer(): string | undefined {

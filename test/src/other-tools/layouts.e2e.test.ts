@@ -38,7 +38,7 @@ function findEtcdbrctl(): string | undefined {
   return found.map((name) => join(built, name, 'bin', 'etcdbrctl')).findLast((path) => existsSync(path));
 }
 const etcdbrctl = findEtcdbrctl();
-const NO_ETCDBRCTL = `no etcdbrctl below ${toolsDirectory()}/built; ETCD_OPS_BUILD_PEERS=1 bin/test builds it`;
+const NO_ETCDBRCTL = `no etcdbrctl below ${toolsDirectory()}/built; ETCD_OPS_BUILD_PEERS=1 bin/test --slow builds it`;
 
 async function etcdOps(...args: string[]): Promise<Record<string, unknown>> {
   const { exitCode, stdout, stderr } = await runCli([...args, '-o', 'json']);

@@ -64,11 +64,11 @@ start_nats() {
   await 'grep -q "Server is ready" nats.log'
 }
 
-# use_built NAME...: puts programs that bin/test has fetched on the PATH.
+# use_built NAME...: puts programs that bin/test --slow has fetched on the PATH.
 use_built() {
   for name; do
     for folder in "$repository/.tools/built/$name"-[0-9]*/bin; do
-      [ -d "$folder" ] || fail "$name is missing: bin/test fetches it where micromamba is installed"
+      [ -d "$folder" ] || fail "$name is missing: bin/test --slow fetches it where micromamba is installed"
       PATH=$folder:$PATH
     done
   done
