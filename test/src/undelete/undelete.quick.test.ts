@@ -1,6 +1,7 @@
 import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { expectFailure, Keys, startKnownCluster, valuesAt } from '../fixture/index.ts';
+import { expectFailure, Keys, startCli, startKnownCluster, valuesAt } from '../fixture/index.ts';
+import { holdingProxy } from './holding-proxy.ts';
 
 describe('undelete', skipFor(missingServers()), () => {
   test('writes nothing without consent, and then only what is still missing', async () => {
@@ -20,6 +21,29 @@ describe('undelete', skipFor(missingServers()), () => {
 
     expect((await run([...undelete, '--overwrite', '--yes'])).exitCode).toBe(0);
     expect(await keys.values('/jobs/')).toEqual(before);
+  });
+
+  test('overwrites no key that is written between its plan and its transaction', async () => {
+    await using cluster = await startKnownCluster();
+    const { etcd, keys, repository } = cluster;
+    using proxy = await holdingProxy(etcd.endpoint, /job \d/);
+    await using undelete = startCli([
+      'undelete',
+      '--prefix=/jobs/',
+      '--yes',
+      '--endpoints',
+      proxy.url,
+      ...repository.flags,
+    ]);
+    await undelete.until(() => proxy.isHolding());
+    await keys.put('/jobs/2', 'written meanwhile');
+    proxy.release();
+    expect((await undelete.result).exitCode).toBe(8);
+    expect(await keys.values('/jobs/')).toEqual({
+      '/jobs/1': 'job 1',
+      '/jobs/2': 'written meanwhile',
+      '/jobs/3': 'job 3',
+    });
   });
 
   test('brings back a namespace that `deleted` lists, without the mark of its deletion', async () => {
