@@ -10,6 +10,6 @@ export { dataDirWords, restoreCommandWords, restoreFlagWords } from './restore-c
 export { systemErrorZh } from './system-errors-zh.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
-export { sentWarningsIn, warningIn } from './warnings-zh.ts';
+export { sentWarningsIn, warningTexts } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellWord, visibleShellWord } from './shell-command.ts';
 export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan, isInFuture } from './times.ts';

@@ -1,13 +1,13 @@
 import { sendWarnings, Warning, type SentWarnings } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { sentWarningsIn, warningIn } from './warnings-zh.ts';
+import { sentWarningsIn, warningTexts } from './warnings-zh.ts';
 
 const dropped = new Warning('leasesDropped', { count: 3 });
 
 test('a warning is English in JSON, and translated from its facts', () => {
   expect(JSON.stringify([dropped])).toBe('["3 leases were dropped: keys that had one of them will not expire."]');
-  expect(warningIn('en', dropped)).toBe(dropped.text);
-  expect(warningIn('zh', dropped)).toBe('已丢弃 3 个租约：原先绑定它们的 key 不会过期。');
+  expect(warningTexts(dropped).en).toBe(dropped.text);
+  expect(warningTexts(dropped).zh).toBe('已丢弃 3 个租约：原先绑定它们的 key 不会过期。');
 });
 
 test('the receiver of a message translates its warnings', () => {
@@ -20,7 +20,7 @@ test('the receiver of a message translates its warnings', () => {
   });
   const received = JSON.parse(JSON.stringify(sendWarnings([dropped, gap]))) as SentWarnings;
   expect(sentWarningsIn('zh', received)).toEqual([
-    warningIn('zh', dropped),
+    warningTexts(dropped).zh,
     '备份中还有更新的内容：缺少 revision 21 至 25，其后的增量备份已到 30。',
   ]);
   expect(sentWarningsIn('en', received)).toEqual([dropped.text, gap.text]);

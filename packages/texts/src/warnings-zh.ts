@@ -1,5 +1,5 @@
 import type { SentWarnings, Warning, WarningFacts, WarningId } from '@etcd-ops/core';
-import type { Language } from './language.ts';
+import type { Language, LocalizedText } from './language.ts';
 
 const objects = ({ key, others }: { key: string; others: number }): string =>
   others === 0 ? key : `${key} 等 ${others + 1} 个对象`;
@@ -112,14 +112,14 @@ function chinese({ id, facts }: { id: string; facts: object }): string | undefin
   return (WARNINGS_ZH[id as WarningId] as (facts: object) => string)(facts);
 }
 
-export function warningIn(language: Language, warning: Warning): string {
-  return (language === 'zh' ? chinese(warning) : undefined) ?? warning.text;
+export function warningTexts(warning: Warning): LocalizedText {
+  return { en: warning.text, zh: chinese(warning) ?? warning.text };
 }
 
 /** Translates the warnings of an answer. Those of an older service have no ids, and a newer one may have others: they stay English. */
 export function sentWarningsIn(language: Language, { warnings, warningFacts = [] }: SentWarnings): string[] {
   return warnings.map((text, index) => {
     const known = warningFacts[index];
-    return (language === 'zh' && known !== undefined ? chinese(known) : undefined) ?? text;
+    return { en: text, zh: (known && chinese(known)) ?? text }[language];
   });
 }

@@ -10,7 +10,7 @@ import {
   type Moment,
   type RestorePlan,
 } from '@etcd-ops/core';
-import { warningIn } from '@etcd-ops/texts';
+import { warningTexts } from '@etcd-ops/texts';
 import type { MomentWord } from '@etcd-ops/texts/parse';
 import { momentSource } from '../selection/key-sources.ts';
 import type { LocalReadContext, ReadBackups, ReadContext } from './read-context.ts';
@@ -72,7 +72,7 @@ async function compareInRepository(
     const plan = await planRestoreFrom(store, inventory, target, { identities, signal, allowOlder });
     // A revision alone means the newest timeline that has it, which may surprise the user.
     const warning = plan.warnings.find(({ id }) => id === 'revisionInOtherTimelines');
-    if (warning !== undefined) onHint?.({ en: warning.text, zh: warningIn('zh', warning) });
+    if (warning !== undefined) onHint?.(warningTexts(warning));
     return plan;
   };
   const [before, after] = [await planFor(from), await planFor(to)];

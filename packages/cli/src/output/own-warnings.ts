@@ -1,10 +1,10 @@
-import { type LocalizedText, ownText, terminalLanguage, warningIn } from '@etcd-ops/texts';
+import { type LocalizedText, ownText, terminalLanguage, warningTexts } from '@etcd-ops/texts';
 import type { Warning } from '@etcd-ops/core';
 
 /** Returns warnings about a restore point in the user's language. Only for text: in JSON they are always English. */
 export function ownWarnings(warnings: readonly (Warning | string)[]): string[] {
   const language = terminalLanguage();
-  return warnings.map((warning) => (typeof warning === 'string' ? warning : warningIn(language, warning)));
+  return warnings.map((warning) => (typeof warning === 'string' ? warning : warningTexts(warning)[language]));
 }
 
 /** Returns warnings as the last rows of a table of names and values. */

@@ -33,7 +33,7 @@ const counted = (count: number, noun: string): string => `${grouped(count)} ${no
 const WITHOUT_LOG =
   'if this etcd was killed, the writes of its last moments are in its log alone, and they are missing here. To have them, restore from `member/snap/db` in a copy of the whole `member` directory, with the log of a separate --wal-dir as `member/wal`.';
 
-/** The English text of each warning. `@etcd-ops/messages` has the Chinese ones. Ids and facts are sent over NATS, so they never change. */
+/** The English text of each warning. `@etcd-ops/texts` has the Chinese ones. Ids and facts are sent over NATS, so they never change. */
 const TEXTS = {
   markedForRemoval: ({ count, key }: { count: number; key: string }) =>
     `${count} of the objects that this needs are marked for removal, ${key} among them: pin the revision if it is to stay.`,
