@@ -10,15 +10,7 @@ import {
   type RestorePlan,
 } from '@etcd-ops/core';
 import { parseDuration } from '@etcd-ops/texts/parse';
-
-export interface HistoryOptions {
-  /** Revision to compact at. */
-  revision?: number;
-  /** History to keep: a duration, or a number of revisions. */
-  keepHistory?: string;
-  /** Accept the newest restorable state where later changes were captured but cannot be restored. */
-  allowOlder?: boolean;
-}
+import { compactRequestSchema, type CompactRequest } from './compact-request.ts';
 
 export interface CompactPlan {
   /** Without the fulls that hold too little history. */
@@ -41,8 +33,9 @@ interface PlanContext {
  * history than requested; then the base is an older full with more deltas after it.
  * @throws EtcdOpsError NO_BACKUP, USAGE, REVISION_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE.
  */
-export async function planCompaction(options: HistoryOptions, context: PlanContext): Promise<CompactPlan> {
+export async function planCompaction(request: CompactRequest, context: PlanContext): Promise<CompactPlan> {
   const { store, inventory, signal } = context;
+  const options = compactRequestSchema.parse(request);
   const { allowOlder } = options;
   const newest = await planRestoreFrom(store, inventory, { kind: 'latest' }, { signal, allowOlder });
   const compactAt = await compactRevisionOf(options, newest, context);
@@ -62,7 +55,7 @@ export async function planCompaction(options: HistoryOptions, context: PlanConte
 }
 
 async function compactRevisionOf(
-  { revision, keepHistory }: HistoryOptions,
+  { revision, keepHistory }: CompactRequest,
   { revision: head, timeline }: RestorePlan,
   { store, inventory, identities, nowMs, signal }: PlanContext,
 ): Promise<number> {

@@ -1,2 +1,5 @@
-export { planCompaction, type HistoryOptions } from './compact-plan.ts';
+export { applyCompaction } from './apply-compaction.ts';
+export { planCompaction } from './compact-plan.ts';
+export type { CompactRequest } from './compact-request.ts';
+export { compactResultSchema, type CompactResult } from './compact-result.ts';
 export { storeCompacted } from './store-compacted.ts';

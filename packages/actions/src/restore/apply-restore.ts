@@ -9,12 +9,16 @@ import {
 import { terminatingNamespaces } from '@etcd-ops/kubernetes/deletions';
 import type { PlannedRestore, RunOptions } from './plan-restore.ts';
 import type { RestoreContext } from './restore-request.ts';
+import { giveMembersTo, missingParents, type Owner } from './owner.ts';
 
 /** The data directories to write, and the options that depend on where they are written. The plan is the same for all of them. */
 export type RestorePlace = Pick<
   RunOptions,
   'dataDirs' | 'initialCluster' | 'token' | 'receipt' | 'lastKeys' | 'sha256'
->;
+> & {
+  /** Gets the directories, and the parents that are created for them. */
+  owner?: Owner | undefined;
+};
 type ApplyContext = Pick<RestoreContext, 'signal' | 'onProgress'>;
 
 /** Placeholder membership in a snapshot file; every restore of the file writes a new one. */
@@ -26,7 +30,7 @@ const FILE_MEMBER = { name: 'default', peerUrls: ['http://localhost:2380'] };
  */
 export async function applyClusterRestore(
   planned: PlannedRestore,
-  { receipt, ...place }: RestorePlace,
+  { receipt, owner, ...place }: RestorePlace,
   { signal, onProgress }: ApplyContext = {},
 ): Promise<RestoreAroundReport> {
   const { safeBump: _, ...changes } = planned.changes;
@@ -35,6 +39,7 @@ export async function applyClusterRestore(
     ...report,
     warnings: distinctWarnings(planned.plan.warnings, report.warnings),
   });
+  const parents = missingParents(place.dataDirs.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
   const report = await planned.run({
     ...changes,
     ...place,
@@ -48,6 +53,7 @@ export async function applyClusterRestore(
   const database = join(place.dataDirs[0]!.dataDir, 'member', 'snap', 'db');
   const names = await terminatingNamespaces(database, signal);
   const terminating = names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
+  await giveMembersTo(owner, report.members, parents);
   return withPlan({ ...report, warnings: [...report.warnings, ...terminating] });
 }
 

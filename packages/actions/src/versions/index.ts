@@ -1,4 +1,3 @@
-export { describeChanges } from './describe-changes.ts';
-export { ALLOW_VERSIONS, explainByVersions, mayLieInVersions } from './explain-by-versions.ts';
+export { explainByVersions, mayLieInVersions } from './explain-by-versions.ts';
 export { protectionDocument, protectionSchema, protectResultSchema } from './protect-result.ts';
 export { applyProtect, planProtect, previewProtect, type Protected, type ProtectPlan } from './protect.ts';

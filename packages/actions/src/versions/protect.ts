@@ -17,16 +17,21 @@ import {
   type RestorePlan,
   type RestoreTarget,
 } from '@etcd-ops/core';
+import { z } from 'zod';
 import { isoOf, protectionDocument, type ProtectResult } from './protect-result.ts';
 
-export interface ProtectRequest {
-  cluster: string;
-  /** Absent: every point gets the protection that it is meant to have; with `untilMs`, the newest point is meant. */
-  point?: RestoreTarget | undefined;
-  /** Default: the bucket's time for locks, from now. */
-  untilMs?: number | undefined;
-  mode?: 'governance' | 'compliance' | undefined;
-}
+const protectRequestSchema = z.object({
+  cluster: z.string(),
+  point: z
+    .custom<RestoreTarget>()
+    .optional()
+    .describe(
+      'absent: every point gets the protection that it is meant to have; with `untilMs`, the newest point is meant',
+    ),
+  untilMs: z.number().optional().describe("default: the bucket's time for locks, from now"),
+  mode: z.enum(['governance', 'compliance']).optional(),
+});
+export type ProtectRequest = z.infer<typeof protectRequestSchema>;
 
 export interface ProtectContext {
   store: ObjectStore;
@@ -53,7 +58,7 @@ export interface Protected {
  * @throws EtcdOpsError USAGE, NO_BACKUP; those of planning a restore to the point, and of the store.
  */
 export async function planProtect(request: ProtectRequest, context: ProtectContext): Promise<ProtectPlan> {
-  const { cluster, untilMs, mode } = request;
+  const { cluster, untilMs, mode } = protectRequestSchema.parse(request);
   const { store, identities, signal } = context;
   const nowMs = Date.now();
   if (untilMs !== undefined && untilMs <= nowMs) {

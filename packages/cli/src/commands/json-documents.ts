@@ -1,4 +1,5 @@
 import { rollbackResultSchema } from '@etcd-ops/actions/rollback';
+import { compactResultSchema } from '@etcd-ops/actions/compact';
 import { undeleteResultSchema } from '@etcd-ops/actions/undelete';
 import { ensureResultSchema } from '@etcd-ops/actions/ensure';
 import { describedProblemSchema, membersResultSchema } from '@etcd-ops/actions/health';
@@ -137,23 +138,6 @@ const checkSchema = z.object({
   problems: z.array(describedProblemSchema).describe('the most urgent first; the exit code follows the findings'),
 });
 
-/** `compact -o json`. */
-const compactSchema = z.object({
-  base: z.string().describe('the original full, and how many deltas were added'),
-  deltas: z.int().describe('the original full, and how many deltas were added'),
-  rowsKept: z.int(),
-  rowsDropped: z.int(),
-  bytesBefore: z.int(),
-  durationMs: z.number(),
-  warnings: z.array(z.string()),
-  key: z.string(),
-  timeline: z.int(),
-  revision: z.int(),
-  compactRevision: z.int(),
-  storedBytes: z.int(),
-  plainBytes: z.int(),
-});
-
 /** `copy -o json`. */
 const copySchema = z.object({
   cluster: z.string(),
@@ -254,7 +238,7 @@ export const JSON_DOCUMENTS: Readonly<Record<string, Readonly<Record<string, z.Z
     '`cluster list -o json`': clusterListSchema,
     '`cluster show -o json`': clusterShownSchema,
   },
-  compact: { [OUTPUT]: compactSchema },
+  compact: { [OUTPUT]: compactResultSchema },
   copy: { [OUTPUT]: copySchema },
   deleted: { [OUTPUT]: deletedListSchema },
   demo: { [OUTPUT]: demoSchema },

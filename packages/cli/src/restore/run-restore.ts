@@ -2,9 +2,7 @@ import {
   applyClusterRestore,
   applyRestoreToFile,
   forecastRestore,
-  giveMembersTo,
   type MemberPlan,
-  missingParents,
   parseOwner,
   planMemberDirectories,
   type PlannedRestore,
@@ -48,18 +46,17 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     );
   }
 
-  const parents = missingParents(members.members.flatMap(({ dataDir, walDir = dataDir }) => [dataDir, walDir]));
   const place = {
     dataDirs: members.members,
     initialCluster: members.initialCluster,
     token: members.token,
+    owner,
     sha256: options.verify === 'sha256',
     lastKeys: options.forMirror === undefined ? undefined : await lastKeysFor(options.forMirror, source, options),
   };
   const report = await withProgress(options.progress, (onProgress) =>
     applyClusterRestore(restoring, place, { signal, onProgress }),
   );
-  await giveMembersTo(owner, report.members, parents);
   emitReport(report, restoring, { startFiles: (await files?.writeFiles(starts, options)) ?? [], output });
 }
 

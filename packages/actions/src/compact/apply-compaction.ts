@@ -1,0 +1,54 @@
+import { EtcdOpsError, makeScratch, type RestorePlan } from '@etcd-ops/core';
+import type { CompactPlan } from './compact-plan.ts';
+import type { CompactResult } from './compact-result.ts';
+import { storeCompacted, type StoreCompactedOptions } from './store-compacted.ts';
+
+interface ApplyContext extends Pick<
+  StoreCompactedOptions,
+  'store' | 'identities' | 'packing' | 'signal' | 'onProgress'
+> {
+  /** The directory below which the database is built. */
+  scratchRoot: string;
+  /** When the work began, by `performance.now()`. */
+  startedMs: number;
+}
+
+/**
+ * Builds the planned full snapshot, checks it and stores it.
+ * @throws EtcdOpsError NOTHING_TO_DO when the newest full is already at the head and compacted there; those of `storeCompacted`.
+ */
+export async function applyCompaction(
+  { inventory, plan, compactAt }: CompactPlan,
+  { scratchRoot, startedMs, ...context }: ApplyContext,
+): Promise<CompactResult> {
+  requireWork(plan, compactAt);
+  await using scratch = await makeScratch(scratchRoot);
+  const stored = await storeCompacted({ ...context, inventory, plan, compactAt, scratch: scratch.path });
+  const { timeline, revision, compactRevision, storedBytes, plainBytes } = stored.manifest;
+  return {
+    key: stored.key,
+    timeline,
+    revision,
+    compactRevision,
+    storedBytes,
+    plainBytes,
+    base: stored.plan.full.key,
+    deltas: stored.plan.deltas.length,
+    rowsKept: stored.report.rowsKept,
+    rowsDropped: stored.report.rowsDropped,
+    bytesBefore: stored.report.sourceBytes,
+    durationMs: Math.round(performance.now() - startedMs),
+    warnings: plan.warnings.map(String),
+  };
+}
+
+/** Compacting again at the same revision would give the same rows. */
+function requireWork({ full, deltas, revision, cluster }: RestorePlan, compactAt: number): void {
+  if (deltas.length > 0 || full.revision !== revision || full.manifest.compactRevision < compactAt) return;
+  throw new EtcdOpsError('NOTHING_TO_DO', {
+    message: {
+      en: `The newest full of ${cluster} is at revision ${revision}, its head, and compacted at ${compactAt} already: ${full.key}`,
+      zh: `${cluster} 的最新全量备份已在最新的 revision ${revision}，且已压缩到 ${compactAt}：${full.key}`,
+    },
+  });
+}

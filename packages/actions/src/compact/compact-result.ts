@@ -1,0 +1,18 @@
+import { z } from 'zod';
+
+export const compactResultSchema = z.object({
+  base: z.string().describe('the original full, and how many deltas were added'),
+  deltas: z.int().describe('the original full, and how many deltas were added'),
+  rowsKept: z.int(),
+  rowsDropped: z.int(),
+  bytesBefore: z.int(),
+  durationMs: z.number(),
+  warnings: z.array(z.string()),
+  key: z.string(),
+  timeline: z.int(),
+  revision: z.int(),
+  compactRevision: z.int(),
+  storedBytes: z.int(),
+  plainBytes: z.int(),
+});
+export type CompactResult = z.infer<typeof compactResultSchema>;
