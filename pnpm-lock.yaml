@@ -405,9 +405,6 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../etcd-client
-      '@etcd-ops/garbage-collector':
-        specifier: workspace:*
-        version: link:../../services/garbage-collector
       '@etcd-ops/gateway':
         specifier: workspace:*
         version: link:../../services/gateway
@@ -417,15 +414,9 @@ importers:
       '@etcd-ops/local-servers':
         specifier: workspace:*
         version: link:../local-servers
-      '@etcd-ops/maintainer':
-        specifier: workspace:*
-        version: link:../../services/maintainer
       '@etcd-ops/mirror':
         specifier: workspace:*
         version: link:../../services/mirror
-      '@etcd-ops/restorer':
-        specifier: workspace:*
-        version: link:../../services/restorer
       '@etcd-ops/scheduler':
         specifier: workspace:*
         version: link:../../services/scheduler
@@ -435,12 +426,6 @@ importers:
       '@etcd-ops/texts':
         specifier: workspace:*
         version: link:../texts
-      '@etcd-ops/uploader':
-        specifier: workspace:*
-        version: link:../../services/uploader
-      '@etcd-ops/watcher':
-        specifier: workspace:*
-        version: link:../../services/watcher
       '@kubernetes/client-node':
         specifier: 'catalog:'
         version: 2.0.2(bare-buffer@3.7.4)
@@ -460,9 +445,24 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@etcd-ops/garbage-collector':
+        specifier: workspace:*
+        version: link:../../services/garbage-collector
+      '@etcd-ops/maintainer':
+        specifier: workspace:*
+        version: link:../../services/maintainer
+      '@etcd-ops/restorer':
+        specifier: workspace:*
+        version: link:../../services/restorer
       '@etcd-ops/test-kit':
         specifier: workspace:*
         version: link:../../test/kit
+      '@etcd-ops/uploader':
+        specifier: workspace:*
+        version: link:../../services/uploader
+      '@etcd-ops/watcher':
+        specifier: workspace:*
+        version: link:../../services/watcher
       '@types/node':
         specifier: 'catalog:'
         version: 24.10.1
@@ -853,9 +853,6 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../../packages/core
-      '@etcd-ops/etcd-client':
-        specifier: workspace:*
-        version: link:../../packages/etcd-client
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
@@ -887,9 +884,6 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../../packages/core
-      '@etcd-ops/etcd-client':
-        specifier: workspace:*
-        version: link:../../packages/etcd-client
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
@@ -1019,12 +1013,6 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../../packages/core
-      '@etcd-ops/etcd-client':
-        specifier: workspace:*
-        version: link:../../packages/etcd-client
-      '@etcd-ops/http-api':
-        specifier: workspace:*
-        version: link:../../packages/http-api
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../../packages/kubernetes
@@ -1105,9 +1093,6 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../../packages/core
-      '@etcd-ops/etcd-client':
-        specifier: workspace:*
-        version: link:../../packages/etcd-client
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
