@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { foldersImportDownward } from './tidy/folder-order.ts';
 import { importsOf } from './tidy/imports.ts';
-import { linksLeadSomewhere } from './tidy/link-rules.ts';
+import { guidesNameRealFiles, linksLeadSomewhere } from './tidy/link-rules.ts';
 import { readRepository, type RepositoryFile } from './tidy/repository-files.ts';
 import {
   actionsKnowNoFrontDoor,
@@ -234,6 +234,14 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [file('docs/a.md', '[b](b.md)')],
       [file('docs/a.md', '# One\n[b](#two)')],
       [file('docs/b.md', '# One'), file('docs/a.md', '[b](b.md#two)')],
+    ],
+  },
+  'guides name real files': {
+    rule: guidesNameRealFiles,
+    good: [file('packages/core/src/base/a.ts'), file('CONTRIBUTING.md', '`base/a.ts` in `packages/core/src`')],
+    bad: [
+      [file('packages/core/src/base/ba.ts'), file('CONTRIBUTING.md', '`a.ts`')],
+      [file('docs/ARCHITECTURE.md', '`packages/gone`')],
     ],
   },
   'no package server is named': {

@@ -43,3 +43,17 @@ export function anchorsOf({ text }: RepositoryFile): Set<string> {
   );
   return new Set([...headings, ...[...text.matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id)]);
 }
+
+const GUIDES = ['docs/ARCHITECTURE.md', 'CONTRIBUTING.md'];
+
+/** The guides for contributors name files and folders in backticks, often only by the end of their paths. Each must exist. */
+export const guidesNameRealFiles: Rule = (files) => {
+  const paths = files.map(({ path }) => `/${path}/`);
+  const guides = files.filter(({ path }) => GUIDES.includes(path));
+  return guides.flatMap(({ path, text }) =>
+    [...text.matchAll(/`(?<name>[a-z][\w/.-]*\.(?:ts|tsx|sh)|(?:packages|services|test|tools)\/[\w/-]+)`/g)]
+      .map((match) => match.groups?.['name']?.replace(/\/$/, '') ?? '')
+      .filter((name) => !paths.some((one) => one.includes(`/${name}/`)))
+      .map((name) => `${path} names ${name}, which does not exist`),
+  );
+};
