@@ -887,6 +887,9 @@ importers:
       '@etcd-ops/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../../packages/kubernetes
       '@etcd-ops/service-kit':
         specifier: workspace:*
         version: link:../../packages/service-kit
@@ -921,9 +924,6 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@etcd-ops/kubernetes':
-        specifier: workspace:*
-        version: link:../../packages/kubernetes
       '@etcd-ops/test-kit':
         specifier: workspace:*
         version: link:../../test/kit

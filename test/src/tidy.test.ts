@@ -9,6 +9,7 @@ import {
   arrowsPointDown,
   noLiteralIsSpread,
   packagesListTheirExports,
+  productDeclaresItsImports,
   relativeImportsStayInside,
   testsAreFound,
   type Rule,
@@ -134,6 +135,17 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [source('packages/core/src/storage/s3/a.ts', "import { a } from '../open-store.ts';")],
       [source('packages/core/src/new-one/a.ts', 'export {};')],
       [source('services/watcher/src/leases/a.ts', "import { a } from '../session/b.ts';")],
+    ],
+  },
+  'the product declares what it imports': {
+    rule: productDeclaresItsImports,
+    good: [
+      manifest('packages/bus', { dependencies: { '@etcd-ops/core': '' } }),
+      source('packages/bus/src/a.ts', "import '@etcd-ops/core/providers';", "import 'node:fs';", "import './b.ts';"),
+      source('packages/bus/src/a.test.ts', "import 'vitest';"),
+    ],
+    bad: [
+      [manifest('packages/bus', { devDependencies: { zod: '' } }), source('packages/bus/src/a.ts', "import 'zod';")],
     ],
   },
   'relative imports stay inside their package': {

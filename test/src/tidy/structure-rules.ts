@@ -116,6 +116,28 @@ function declared(manifestText: string): { name: string; development: boolean }[
   );
 }
 
+/** The image and the npm package are built without `devDependencies`, and their bundle would lack what only those bring. */
+export const productDeclaresItsImports: Rule = (files) => {
+  const manifests = new Map(
+    files.filter(({ path }) => path.endsWith('/package.json')).map((one) => [one.path, one.text]),
+  );
+  return files.flatMap(({ path, text }) => {
+    if (
+      !/^(?:packages|services)\//.test(path) ||
+      !isTypeScript(path) ||
+      isTestFile(path) ||
+      path.includes('/fixtures/')
+    )
+      return [];
+    const manifest = manifests.get(`${packageDirectory(path)}/package.json`) ?? '{}';
+    const { dependencies = {} } = JSON.parse(manifest) as { dependencies?: object };
+    return importsOf(text)
+      .flatMap((name) => /^(?!node:)(?:@[^/]+\/)?[^./][^/]*/.exec(name)?.[0] ?? [])
+      .filter((name) => !(name in dependencies))
+      .map((name) => `${path} imports ${name}, which is not among the dependencies of its package`);
+  });
+};
+
 export const relativeImportsStayInside: Rule = (files) =>
   files.flatMap(({ path, text }) => {
     const directory = packageDirectory(path);
