@@ -9,6 +9,7 @@ import { readCommandLine } from '../command-line/command-line.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { oldBucket, parsePlace } from '@etcd-ops/texts/parse';
 import { localize, UsageError, ValueError } from '@etcd-ops/texts';
+import { exportCommand } from '../commands/export.ts';
 
 test.each([
   ['backups', undefined, { provider: 'Local', bucket: 'backups' }],
@@ -101,6 +102,8 @@ describe('on the command line', () => {
     const line = ['--bucket', 'az://acme.blob.core.windows.net/etcd'];
     expect(await optionsOf(snapshotCommand, line)).toMatchObject({ storeAccount: 'acme', bucket: 'etcd' });
     expect(await remedyOf(snapshotCommand, [...line, '--store-account', 'other'])).toContain('is set to other');
+    const second = ['--bucket', 'az://etcd', '--to-bucket', 'az://acme.blob.core.windows.net/old'];
+    expect(await remedyOf(exportCommand, second)).toContain('give --store-account acme');
   });
 
   test.each([

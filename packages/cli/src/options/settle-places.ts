@@ -30,7 +30,8 @@ export function settlePlaces(
       const place = parsePlace(text, named as StoreProvider | undefined);
       const { provider, bucket, folder, warning } = place;
       if (warning !== undefined) warnings.push(warning);
-      settleAccount(options, place, isOwn ? keys.store : 'store');
+      if (isOwn) settleAccount(options, place, keys.store);
+      else if (place.account !== undefined && place.account !== options['storeAccount']) throw otherAccount(place.account);
       const old = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
       if (old !== undefined && (named === undefined || named === 'Local')) problems.push(old);
       options[keys.bucket] = bucket;
@@ -81,5 +82,12 @@ function twoFolders(text: string): ValueError {
   return new ValueError({
     en: `${text} names a folder of the bucket, and only --store-folder can name it here.`,
     zh: `${text} 中包含 bucket 内的目录，而此处只能用 --store-folder 指定。`,
+  });
+}
+
+function otherAccount(account: string): ValueError {
+  return new ValueError({
+    en: `This bucket is reached with the settings of --bucket; if both are in this account, give --store-account ${account}.`,
+    zh: `该 bucket 使用 --bucket 的连接设置；若二者都在此账户中，请给出 --store-account ${account}。`,
   });
 }
