@@ -23,10 +23,8 @@ const BYTE_UNITS: Record<string, number> = {
 export function parseDuration(text: string): number {
   if (text === '0') return 0;
   refuseCapitalM(text);
-  // In a time these words belong to a date or a clock, so only a duration takes them as units.
-  const plain = plainWords(text)
-    .replaceAll(/(?<=\d ?)日/g, '天')
-    .replaceAll(/(?<=\d ?)时/g, '小时');
+  // The defaults of flags are parsed at every start, and need none of the patterns for other spellings.
+  const plain = /^\d+[a-z]+$/.test(text) ? text : plainDuration(text);
   const span = plain.startsWith('-') ? undefined : parseSpan(plain);
   if (span === undefined) {
     throw new ValueError({
@@ -35,6 +33,13 @@ export function parseDuration(text: string): number {
     });
   }
   return span.ms + (Math.floor(span.months / 12) * 365 + (span.months % 12) * 30) * DAY_MS;
+}
+
+/** In a time 日 and 时 belong to a date or a clock, so only a duration takes them as units. */
+function plainDuration(text: string): string {
+  return plainWords(text)
+    .replaceAll(/(?<=\d ?)日/g, '天')
+    .replaceAll(/(?<=\d ?)时/g, '小时');
 }
 
 /** Parses `10485760`, `10MB`, `10 Mi`. Returns bytes. */
