@@ -199,8 +199,17 @@ describe.each(THERE)('inspect, hash and restore with etcd %s', (release) => {
     using file = BoltFile.open(db);
     expect(readLeases(file).size).toBe(0);
     expect(readStoreInfo(file)).toMatchObject({ revision, scheduledCompact: revision });
-    const table = await runCli(['restore', '--bucket', bucket, '--cluster-name', 'prod', '--plan', '--safe-bump']);
-    expect(table.stdout).toMatch(/why so far +Revision \d+ is the highest that was ever captured/);
+    const table = await runCli([
+      'restore',
+      '--bucket',
+      bucket,
+      '--cluster-name',
+      'prod',
+      '--plan',
+      '--safe-bump',
+      '--verbose',
+    ]);
+    expect(table.stdout).toMatch(/reason +Revision \d+ is the highest that was ever captured/);
   });
 
   test('--bump-revision --mark-compacted have the same effect as in etcdutl', async (context) => {

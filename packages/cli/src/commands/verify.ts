@@ -16,7 +16,7 @@ export const verifyCommand = defineCommand({
   summary: { en: 'check that backups are sound, and prove what they restore', zh: '校验备份是否完好，并验证其可恢复' },
   description: {
     en: 'Reads every byte: checksums, the structure of fulls and deltas, and that neighbours hold the same rows. --quick reads only the listing and manifests. --prove also restores chains in scratch space and compares their HashKV with the next full and with witnesses: hashes that members of the cluster reported. It fails, too, if the restored database would not fit the quota. --boot also starts an etcd on the result and writes to it. Needs only the store. Exit codes: 0 sound, 4 damaged, 11 a proof failed, 5 not everything can be restored, or read here.',
-    zh: '默认读取全部字节：校验和、全量备份的结构、每个增量备份，以及相邻备份的行是否一致。--quick 只看列表和清单。--prove 像恢复一样在临时目录重建，并将 HashKV 与下一个全量备份以及集群给出的见证（witness）比较。恢复出的数据库超出配额时验证同样失败。--boot 还会在恢复结果上启动 etcd 并写入。只需要存储。每个问题一行：对象、原因、处理方法。退出码：0 完好，4 损坏，11 验证失败，5 完好但不能全部恢复（或在此处无法读取）。',
+    zh: '默认读取全部字节：校验和、全量备份的结构、每个增量备份，以及相邻备份的行是否一致。--quick 只看列表和清单。--prove 像恢复一样在临时目录重建，并将 HashKV 与下一个全量备份以及集群给出的成员哈希（witness）比较。恢复出的数据库超出配额时验证同样失败。--boot 还会在恢复结果上启动 etcd 并写入。只需要存储。每个问题一行：对象、原因、处理方法。退出码：0 完好，4 损坏，11 验证失败，5 完好但不能全部恢复（或在此处无法读取）。',
   },
   flags: {
     quick: boolean({
@@ -89,7 +89,7 @@ export const verifyCommand = defineCommand({
       value: 'count',
       default: 3,
       en: 'stored witnesses to compare each chain with, newest first',
-      zh: '每条链与多少个已保存的见证比较（从最新的开始）',
+      zh: '每条链与多少个已保存的成员哈希比较（从最新的开始）',
     }),
     tempDir: directory({
       defaultText: { en: "the system's", zh: '系统临时目录' },

@@ -43,7 +43,7 @@ function restoredRows(ensured: Ensured): FactRow[] {
   return [
     ...originRows(ensured.origin),
     ['revision', { en: `${revision} of timeline ${timeline}`, zh: `timeline ${timeline} 的 ${revision}` }],
-    [{ en: 'observed', zh: '观测时间' }, describeObserved(report.latestObservedMs)],
+    [{ en: 'as of', zh: '对应时间' }, describeObserved(report.latestObservedMs)],
     ...changeRows(report),
   ];
 }

@@ -31,7 +31,9 @@ export function settlePlaces(
       const { provider, bucket, folder, warning } = place;
       if (warning !== undefined) warnings.push(warning);
       if (isOwn) settleAccount(options, place, keys.store);
-      else if (place.account !== undefined && place.account !== options['storeAccount']) throw otherAccount(place.account);
+      else if (place.account !== undefined && place.account !== options['storeAccount']) {
+        throw otherAccount(place.account);
+      }
       const old = oldBucket(given.written, provider === 'Local' ? resolve(bucket) : undefined);
       if (old !== undefined && (named === undefined || named === 'Local')) problems.push(old);
       options[keys.bucket] = bucket;

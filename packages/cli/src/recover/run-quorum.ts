@@ -51,7 +51,7 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
             signal: context.signal,
           }),
           plan.directories,
-          options.output,
+          options,
         );
       }
       if (plan.kind === 'on-hosts') emitOnHosts(onHostsResult(plan, true), options);
@@ -85,7 +85,9 @@ async function makeData(plan: QuorumPlan, context: QuorumContext, options: Recov
   const startFiles = starts.length === 0 ? [] : await writeFiles(starts, files);
   if (onHosts !== undefined) emitOnHosts(onHosts, options);
   if (finished !== undefined) emitFinished(finished, startFiles, output);
-  if (report !== undefined && plan.kind === 'here') emitReport(report, plan.restore, { startFiles, output });
+  if (report !== undefined && plan.kind === 'here') {
+    emitReport(report, plan.restore, { startFiles, output, verbose: options.verbose });
+  }
   return record;
 }
 

@@ -36,6 +36,7 @@ export interface RecoverOptions
   plan: boolean;
   yes: boolean;
   output: 'table' | 'json';
+  verbose?: boolean;
 }
 
 export interface Recovery {

@@ -29,6 +29,7 @@ import {
   type LocalizedText,
   ownText,
   revisionOfTimeline,
+  shellLine,
   terminalLanguage,
 } from '@etcd-ops/texts';
 import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
@@ -41,7 +42,11 @@ const DATABASE = { en: 'database', zh: '数据库' };
 const REVISION = 'revision';
 const FOR_ETCD = { en: 'for etcd', zh: '适用 etcd' };
 
-export function emitPlan(planned: ForecastRestore, { members }: MemberPlan, output: Output): void {
+export function emitPlan(
+  planned: ForecastRestore,
+  { members }: MemberPlan,
+  { output, verbose }: { output: Output; verbose?: boolean | undefined },
+): void {
   if (output === 'json') return emitJson(describeRestorePlan(planned, members));
   const { plan } = planned;
   const cut = plan.cutFull
@@ -49,9 +54,9 @@ export function emitPlan(planned: ForecastRestore, { members }: MemberPlan, outp
     : '';
   const size = formatBytes(plan.expectedDbBytes);
   emitFacts({ en: 'plan', zh: '计划' }, [
-    ...originRows(planned.origin),
     ...stateRows(plan),
-    ...changeRows(planned),
+    ...originRows(planned.origin),
+    ...changeRows(planned, { verbose }),
     [{ en: 'full', zh: '全量备份' }, `${plan.full.key}${cut}`],
     [{ en: 'deltas', zh: '增量备份' }, formatCount(plan.deltas.length)],
     [{ en: 'to fetch', zh: '需读取' }, formatBytes(plan.bytesToFetch)],
@@ -67,7 +72,11 @@ export function emitPlan(planned: ForecastRestore, { members }: MemberPlan, outp
 export function emitReport(
   report: RestoreAroundReport,
   planned: PlannedRestore,
-  { startFiles, output }: { startFiles: readonly StartFiles[]; output: Output },
+  {
+    startFiles,
+    output,
+    verbose = false,
+  }: { startFiles: readonly StartFiles[]; output: Output; verbose?: boolean | undefined },
 ): void {
   if (output === 'json') {
     return emitJson({ ...describeRestore(report, planned), ...(startFiles.length === 0 ? {} : { startFiles }) });
@@ -81,22 +90,46 @@ export function emitReport(
           zh: `保留 ${kept} 个，来自增量备份 ${fromDeltas} 个，TTL 未知 ${unknown.length} 个`,
         }
       : { en: `${dropped} dropped`, zh: `已丢弃 ${dropped} 个` };
-  emitFacts({ en: 'restored', zh: '恢复结果' }, [
-    ...originRows(planned.origin),
-    ...stateRows(report),
-    ...changeRows({ ...report, beforeDelete: planned.beforeDelete }),
+  const details: FactRow[] = [
     [{ en: 'from', zh: '来源' }, sourceOf(report)],
-    [{ en: 'rows appended', zh: '追加的行数' }, formatCount(report.rowsAppended)],
+    [{ en: 'changes', zh: '变更数' }, formatCount(report.rowsAppended)],
     [{ en: 'leases', zh: '租约' }, leases],
+    [{ en: 'cluster id', zh: '集群 ID' }, report.clusterId.toString(16)],
+    [{ en: 'took', zh: '用时' }, formatDuration(tookMs)],
+  ];
+  emitFacts({ en: 'restored', zh: '恢复结果' }, [
+    ...stateRows(report),
+    ...originRows(planned.origin),
+    ...changeRows({ ...report, beforeDelete: planned.beforeDelete }, { verbose }),
     usersRow(report.users),
     [DATABASE, formatBytes(report.databaseBytes)],
     ...outcomeRows(report.database),
     [FOR_ETCD, report.target],
-    [{ en: 'cluster id', zh: '集群 ID' }, report.clusterId.toString(16)],
+    ...(verbose ? details : []),
     ...memberRows(report.members, startFiles),
-    [{ en: 'time', zh: '用时' }, formatDuration(tookMs)],
     ...noteRows(report.warnings),
   ]);
+}
+
+/** Says what to do with the directories that `restore` has written. */
+export function nextStep({ members }: RestoreAroundReport, startFiles: readonly StartFiles[]): LocalizedText {
+  if (startFiles.length > 0) {
+    return {
+      en: 'Next: put the data directory and the start files of each member on its host, and start etcd.',
+      zh: '下一步：把每个成员的数据目录和启动文件放到其主机上，然后启动 etcd。',
+    };
+  }
+  if (members.length > 1) {
+    return {
+      en: 'Next: put each data directory on the host of its member, and start etcd on it.',
+      zh: '下一步：把每个数据目录放到对应成员的主机上，并在其上启动 etcd。',
+    };
+  }
+  const flags = members.map(({ name, dataDir }) => shellLine(['--name', name, '--data-dir', dataDir])).join('');
+  return {
+    en: `Next: start etcd with its usual settings and ${flags}`,
+    zh: `下一步：按平常的设置启动 etcd，并指定 ${flags}`,
+  };
 }
 
 /** Reports `restore --to-file`. */
@@ -148,7 +181,7 @@ function stateRows({
 }): FactRow[] {
   return [
     [REVISION, revisionOfTimeline(revision, timeline)],
-    [{ en: 'observed', zh: '对应时间' }, describeObserved(latestObservedMs)],
+    [{ en: 'as of', zh: '对应时间' }, describeObserved(latestObservedMs)],
   ];
 }
 
@@ -238,12 +271,15 @@ export function originRows(origin: BackupOrigin | undefined): string[][] {
     : [[ownText({ en: 'data of', zh: '数据来自' }), describeOrigin(origin, terminalLanguage())]];
 }
 
-/** Rows that describe changes made during the restore, and their reasons. */
-export function changeRows(changes: {
-  beforeDelete?: BeforeDelete | undefined;
-  bumped?: RestoreAroundReport['bumped'];
-  safeBump?: SafeBump | undefined;
-}): string[][] {
+/** Rows that describe changes made during the restore, and with `verbose` how a bump was computed. */
+export function changeRows(
+  changes: {
+    beforeDelete?: BeforeDelete | undefined;
+    bumped?: RestoreAroundReport['bumped'];
+    safeBump?: SafeBump | undefined;
+  },
+  { verbose = false } = {},
+): string[][] {
   const { beforeDelete, bumped, safeBump } = changes;
   const rows: FactRow[] = [];
   if (beforeDelete !== undefined) {
@@ -256,7 +292,7 @@ export function changeRows(changes: {
       { en: `by ${by} to ${to}, compacted there when etcd starts`, zh: `提高 ${by} 至 ${to}，etcd 启动时压缩到该处` },
     ]);
   }
-  if (safeBump !== undefined) rows.push([{ en: 'why so far', zh: '提高的依据' }, explainBump(safeBump)]);
+  if (verbose && safeBump !== undefined) rows.push([{ en: 'reason', zh: '提高的依据' }, explainBump(safeBump)]);
   return rows.map((row) => row.map(ownText));
 }
 

@@ -33,5 +33,6 @@ export interface RestoreOptions
   maxFetchers: number;
   plan?: boolean;
   output: 'table' | 'json';
+  verbose?: boolean;
   progress: ProgressMode;
 }

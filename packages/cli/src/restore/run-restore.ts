@@ -8,13 +8,14 @@ import {
   type PlannedRestore,
 } from '@etcd-ops/actions/restore';
 import { type RestoreOptions as CoreRestoreOptions, type RestorePlan, sameRevisionHint, Warning } from '@etcd-ops/core';
-import { restoreFlagWords, shellLine } from '@etcd-ops/texts';
+import { ownText, restoreFlagWords, shellLine } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
-import { emitFile, emitPlan, emitReport } from './report.ts';
+import { emitFile, emitPlan, emitReport, nextStep } from './report.ts';
 import { planSource } from './restore-source.ts';
 import type { RestoreOptions } from './restore-options.ts';
 import { wantedChangesOf } from './state-changes.ts';
+import { emitText } from '../output/emit.ts';
 
 /**
  * Plans a restore, prints the plan, restores and reports. A signal cancels it and removes everything written.
@@ -42,7 +43,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     return emitPlan(
       await forecastRestore(restoring, { isExact: true, tempDir: options.tempDir, members: members.members, signal }),
       members,
-      output,
+      options,
     );
   }
 
@@ -57,7 +58,9 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   const report = await withProgress(options.progress, (onProgress) =>
     applyClusterRestore(restoring, place, { signal, onProgress }),
   );
-  emitReport(report, restoring, { startFiles: (await files?.writeFiles(starts, options)) ?? [], output });
+  const startFiles = (await files?.writeFiles(starts, options)) ?? [];
+  emitReport(report, restoring, { startFiles, output, verbose: options.verbose });
+  if (output === 'table') emitText(`\n${ownText(nextStep(report, startFiles))}`);
 }
 
 /** A mirror of this name continues from the restored state. */

@@ -53,7 +53,7 @@ const FINDINGS_ZH: Readonly<Record<Finding['id'], string>> = {
   unreadable: '在此处无法读取：备份已加密，请用 --identity-file 提供密钥。',
   left: '避开损坏的对象后，仍可恢复的内容如下。',
   differs: '应当一致的内容不一致，不要只依赖这条链。见 docs/operations/retention.md 的 “A proof failed”。',
-  unproven: '这条链尚未得到验证；集群的下一个全量备份或见证会验证它。',
+  unproven: '这条链尚未得到验证；集群的下一个全量备份或成员哈希会验证它。',
   'not-comparable': '它不能用来验证这条链，无需处理。',
   'default-quota': '恢复出的数据库超过 etcd 的默认配额，而备份未记录集群的配额。启动时请调大 --quota-backend-bytes。',
   quota:
@@ -102,7 +102,8 @@ export const VERIFY_TEXTS: Readonly<Record<Language, VerifyTexts>> = {
     provenTo: (revision) => `proven to ${revision}`,
     failed: 'FAILED',
     unproven: 'sound, unproven',
-    equalTo: (other, revision) => `${other} at ${revision}`,
+    equalTo: (other, revision) =>
+      `${{ full: 'full', witness: 'member hash', cluster: 'cluster' }[other]} at ${revision}`,
     finding: ({ kind, what, why, remedy }) => `${kind}: ${what}: ${why}. ${remedy}`.replaceAll('..', '.'),
   },
   zh: {
@@ -145,7 +146,7 @@ export const VERIFY_TEXTS: Readonly<Record<Language, VerifyTexts>> = {
     provenTo: (revision) => `已验证至 ${revision}`,
     failed: '失败',
     unproven: '完好，未验证',
-    equalTo: (other, revision) => `${{ full: '全量备份', witness: '见证', cluster: '集群' }[other]}（${revision}）`,
+    equalTo: (other, revision) => `${{ full: '全量备份', witness: '成员哈希', cluster: '集群' }[other]}（${revision}）`,
     finding: ({ id, kind, what, why }) => `${KINDS_ZH[kind]}：${FINDINGS_ZH[id]}（${what}: ${why}）`,
   },
 };
