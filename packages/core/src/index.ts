@@ -45,7 +45,7 @@ export {
   LEASE_RECORD_BYTES,
   type LeaseRecord,
 } from './formats/mvcc/lease-record.ts';
-export type { BucketFacts, LifecycleRule, ObjectStore } from './storage/common/object-store.ts';
+export type { BucketFacts, LifecycleRule, ObjectInfo, ObjectStore } from './storage/common/object-store.ts';
 export { decryptBuffer, encryptBuffer } from './formats/encryption/age-buffer.ts';
 export { readSourceFacts } from './formats/encryption/age-source.ts';
 export { decryptStage, encryptStage, type ByteStage } from './formats/encryption/age-stream.ts';
@@ -120,6 +120,8 @@ export { STORE_PROVIDERS, type StoreProvider } from './storage/providers/provide
 export { folderView } from './storage/common/folder-view.ts';
 export { listFolders } from './storage/common/list-folders.ts';
 export { proxiedFetch, proxyOf } from './storage/common/proxied-fetch.ts';
+export { probeStore, type BehaviourResult } from './storage/probe/probe-store.ts';
+export type { BehaviourName } from './storage/probe/store-behaviours.ts';
 export { storeAsOf } from './storage/common/store-as-of.ts';
 export {
   extendLocks,
@@ -389,6 +391,7 @@ export {
 } from './operations/host-files/store-host-files.ts';
 export { writeHostFiles } from './operations/host-files/write-host-files.ts';
 export type { HostFilesEntry } from './repository/inventory.ts';
+export { isLockedNow } from './repository/end-record.ts';
 export { readRetentionRecords } from './repository/read-retention-records.ts';
 export { encodeKeyValue } from './formats/mvcc/encode-key-value.ts';
 export { readLeaseRecords } from './operations/restore/lease-hints.ts';

@@ -77,7 +77,7 @@ export const watcherSettings = z.object({
     'At the end, gathered rows get this long to reach the bus.',
   ),
   writerRenewMs: integerSetting({ min: 500, max: 3_600_000, default: 60_000 }).describe(
-    'Renewal interval of the writer record; longer where a watcher owns more than 60 clusters.',
+    'Renewal interval of the writer record; longer where a watcher owns more than 60 clusters. After a crash, another host takes over within three intervals.',
   ),
   ownerRenewMs: integerSetting({ min: 100, max: 60_000, default: 1_500 }).describe(
     'Heartbeat interval of a watcher, and renewal interval of its clusters.',

@@ -17,6 +17,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'formats/lease-object',
     'storage/providers',
     'storage/common',
+    'storage/probe',
     'storage/local',
     'storage/remote',
     'storage/s3',

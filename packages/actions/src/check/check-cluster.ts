@@ -34,6 +34,8 @@ export interface CheckRequest {
   identities: Identities | undefined;
   /** Whether a small object may be written and removed. */
   probe: boolean;
+  /** Whether every behaviour of the store that backups rely on is tried, too. */
+  fullProbe?: boolean | undefined;
   /** Set to search the versions of the bucket for changes by others. */
   changes: { sinceMs: number | undefined } | undefined;
   /** Whether the pin of a deletion's alarm fails the check. */
@@ -72,8 +74,8 @@ async function checkStore(
   request: CheckRequest,
   live: LiveHead | undefined,
 ): Promise<{ findings: CheckFinding[]; backups: BackupFacts | EtcdOpsError }> {
-  const { cluster, store, storeSpec: spec, identities, probe, changes, limits, signal } = request;
-  const facts = await readStoreFacts(store, { cluster, spec, probe, signal });
+  const { cluster, store, storeSpec: spec, identities, probe, fullProbe, changes, limits, signal } = request;
+  const facts = await readStoreFacts(store, { cluster, spec, probe, fullProbe, signal });
   if (facts.list !== true) return { findings: [...judgeStore(facts), unknownBackups(facts.list)], backups: facts.list };
   const nowMs = Date.now();
   const read = await orError(async () => {

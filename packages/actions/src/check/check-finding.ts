@@ -19,6 +19,8 @@ export interface CheckFinding {
   remedy?: LocalizedText;
   /** The code of a warning or failure determines the exit code. */
   code?: ErrorCode;
+  /** Whether the store has a behaviour that the full probe has tried. */
+  answer?: 'yes' | 'no' | 'unknown';
 }
 
 /** A name that is a plain string is the same in every language. */

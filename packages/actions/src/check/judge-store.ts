@@ -1,6 +1,7 @@
 import type { BucketFacts, EtcdOpsError, LifecycleRule } from '@etcd-ops/core';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { fail, findingOfFailure, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+import { judgeBehaviours, type BehaviourFacts } from './judge-behaviours.ts';
 import { judgeClock } from './judge-clock.ts';
 
 /** Results of the steps with a probe object; an error takes the place of a failed step, and the steps after it are left out. */
@@ -12,6 +13,8 @@ export interface ProbeFacts {
   /** Whether a second conditional put was refused and changed nothing. */
   conditional?: boolean | EtcdOpsError;
   remove?: true | EtcdOpsError;
+  /** The object that could not be deleted has a lock. */
+  isLocked?: boolean;
   /** From the modification time that the store gave the object. */
   clockAheadMs?: number;
 }
@@ -21,8 +24,9 @@ export interface StoreFacts {
   /** The key prefix of the repository in the bucket, including the folder of the store. */
   prefix: string;
   list: true | EtcdOpsError;
-  /** Undefined: the probe was not requested. */
-  probe?: ProbeFacts | undefined;
+  /** Undefined: the probe was not requested. `locked-today`: the store keeps an earlier probe of the last day locked. */
+  probe?: ProbeFacts | 'locked-today' | undefined;
+  behaviours?: BehaviourFacts | undefined;
   bucket?: BucketFacts | EtcdOpsError | undefined;
   /** Only for a local store. */
   freeBytes?: number | undefined;
@@ -40,18 +44,12 @@ export function judgeStore(facts: StoreFacts): CheckFinding[] {
           list,
         );
   if (list !== true) return [reach];
-  const clockAheadMs = (isFacts(bucket) ? bucket.clockAheadMs : undefined) ?? probe?.clockAheadMs;
+  const clockAheadMs =
+    (isFacts(bucket) ? bucket.clockAheadMs : undefined) ?? (typeof probe === 'object' ? probe.clockAheadMs : undefined);
   return [
     reach,
-    ...(probe === undefined
-      ? [
-          skip({
-            id: 'store.write',
-            what: { en: 'write, read, delete', zh: '写入、读取、删除' },
-            why: { en: 'not tried (--no-probe)', zh: '未尝试（--no-probe）' },
-          }),
-        ]
-      : judgeProbe(probe)),
+    ...(typeof probe === 'object' ? judgeProbe(probe) : [notProbed(probe)]),
+    ...(facts.behaviours === undefined ? [] : judgeBehaviours(facts.behaviours)),
     ...(facts.freeBytes === undefined ? [] : [judgeSpace(facts.freeBytes, facts.newestFullBytes)]),
     ...(bucket === undefined ? [] : judgeBucket(bucket, facts.prefix)),
     judgeClock({
@@ -75,7 +73,21 @@ function failure(
   return fail({ id, what, why: { en: `${why.en}: ${cause.en}`, zh: `${why.zh}：${cause.zh}` }, ...rest });
 }
 
-function judgeProbe({ key, write, read, list, conditional, remove }: ProbeFacts): CheckFinding[] {
+function notProbed(reason: 'locked-today' | undefined): CheckFinding {
+  return skip({
+    id: 'store.write',
+    what: { en: 'write, read, delete', zh: '写入、读取、删除' },
+    why:
+      reason === undefined
+        ? { en: 'not tried (--no-probe)', zh: '未尝试（--no-probe）' }
+        : {
+            en: 'tried once a day, because the store keeps each probe locked',
+            zh: '每天只尝试一次，因为存储会锁定每个探测对象',
+          },
+  });
+}
+
+function judgeProbe({ key, write, read, list, conditional, remove, isLocked }: ProbeFacts): CheckFinding[] {
   if (write !== true) {
     return [
       failure(
@@ -97,7 +109,7 @@ function judgeProbe({ key, write, read, list, conditional, remove }: ProbeFacts)
     ...(read === undefined ? [] : [judgeRead(read)]),
     ...(list === undefined ? [] : [judgeSeen(list)]),
     ...(conditional === undefined ? [] : [judgeConditional(conditional)]),
-    ...(remove === undefined ? [] : [judgeRemove(remove, key)]),
+    ...(remove === undefined ? [] : [judgeRemove(remove, { key, isLocked })]),
   ];
 }
 
@@ -155,10 +167,22 @@ function judgeConditional(conditional: boolean | EtcdOpsError): CheckFinding {
   });
 }
 
-function judgeRemove(remove: true | EtcdOpsError, key: string): CheckFinding {
+function judgeRemove(
+  remove: true | EtcdOpsError,
+  { key, isLocked }: { key: string; isLocked: boolean | undefined },
+): CheckFinding {
   const about = { id: 'store.delete', what: { en: 'delete', zh: '删除' } };
   if (remove === true) return ok({ ...about, why: { en: 'an object can be deleted', zh: '可以删除对象' } });
   const { message, code } = remove;
+  if (isLocked === true) {
+    return skip({
+      ...about,
+      why: {
+        en: 'unknown: the store refuses it while the object is locked; a later check tries again',
+        zh: '未知：对象处于锁定期，存储拒绝删除；之后的检查会再次尝试',
+      },
+    });
+  }
   return warn({
     ...about,
     why: { en: `${key} could not be deleted: ${message}`, zh: `无法删除 ${key}（${message}）` },

@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
-import { readDiskRoom, clusterPrefix, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import { readDiskRoom, clusterPrefix, isLockedNow, probeStore, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import type { BehaviourFacts } from './judge-behaviours.ts';
+import { listOldProbes, probePrefix, removeOldProbes } from './old-probes.ts';
 import type { ProbeFacts, StoreFacts } from './judge-store.ts';
 import { orError } from '../health/ask-endpoint.ts';
 
@@ -9,6 +11,8 @@ export interface LookOptions {
   spec: StoreSpec;
   /** Whether a probe object may be written and removed. */
   probe: boolean;
+  /** Whether every behaviour of the store is tried, too. It needs `probe`. */
+  fullProbe?: boolean | undefined;
   signal: AbortSignal;
 }
 
@@ -22,21 +26,25 @@ export async function readStoreFacts(
 ): Promise<Omit<StoreFacts, 'newestFullBytes'>> {
   const { cluster, spec, probe, signal } = options;
   const facts = { description: store.description, prefix: keyPrefix(spec) + clusterPrefix(cluster) };
-  const list = await orError(async () => {
-    // The first page is enough, even an empty one.
-    for await (const _ of store.list(clusterPrefix(cluster), { signal })) break;
-    return true as const;
-  });
-  if (list !== true) return { ...facts, list };
+  const old = await orError(async () => await listOldProbes(store, cluster, signal));
+  if (!Array.isArray(old)) return { ...facts, list: old };
+  const isPiling = probe && (await removeOldProbes(store, old)) && options.fullProbe !== true;
+  const key = probePrefix(cluster) + randomBytes(8).toString('hex');
+  const probed = probe && !isPiling ? await tryObject(store, key) : undefined;
   return {
     ...facts,
-    list,
-    probe: probe
-      ? await tryObject(store, `${clusterPrefix(cluster)}check-${randomBytes(8).toString('hex')}`)
-      : undefined,
+    list: true,
+    probe: isPiling ? 'locked-today' : probed,
+    behaviours: options.fullProbe === true && probed?.write === true ? await tryBehaviours(store, options) : undefined,
     bucket: await orError(async () => await store.bucketFacts?.({ signal })),
     freeBytes: spec.provider === 'Local' ? await freeBytesOf(spec.bucket) : undefined,
   };
+}
+
+async function tryBehaviours(store: ObjectStore, { cluster, spec, signal }: LookOptions): Promise<BehaviourFacts> {
+  const prefix = `${probePrefix(cluster)}${randomBytes(8).toString('hex')}/`;
+  const partBytes = spec.provider === 'Local' ? undefined : spec.partBytes;
+  return { prefix, ...(await probeStore(store, { prefix, partBytes, signal })) };
 }
 
 function keyPrefix(spec: StoreSpec): string {
@@ -82,6 +90,7 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
       await store.delete([key]);
       return true as const;
     });
+    if (probe.remove !== true) probe.isLocked = await isLockedNow(store, key, Date.now());
   }
   return probe;
 }

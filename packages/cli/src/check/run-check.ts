@@ -20,6 +20,7 @@ export interface CheckOptions extends RepositoryOptions, EtcdOptions, IdentityOp
   stateDir?: string;
   etcd: boolean;
   probe: boolean;
+  fullProbe?: boolean;
   versions: boolean;
   changesSince?: number;
   maxAge?: number;
@@ -50,6 +51,15 @@ export async function runCheck(options: CheckOptions): Promise<void> {
 }
 
 async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckResult> {
+  if (options.fullProbe === true && (!options.probe || options.storeAsOf !== undefined)) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: '--full-probe writes to the store, which --no-probe and --store-as-of forbid',
+        zh: '--full-probe 需要写入存储，而 --no-probe 和 --store-as-of 禁止写入',
+      },
+      remedy: { en: 'Leave one of them out.', zh: '请去掉其中一个。' },
+    });
+  }
   const spec = storeSpec(options);
   const etcd = options.etcd ? etcdSpec(options) : undefined;
   const identities = await identitiesOf(options);
@@ -64,6 +74,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
       storeSpec: spec,
       identities,
       probe: options.probe && isPresent,
+      fullProbe: options.fullProbe,
       changes: options.versions && isPresent ? { sinceMs: options.changesSince } : undefined,
       deletions: options.deletions === true,
       limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
@@ -93,8 +104,8 @@ function checkDocument(cluster: string, { findings, problems }: CheckResult): ob
   return {
     cluster,
     counts: Object.fromEntries(counts),
-    findings: findings.map(({ level, id, what, why, remedy, code }) => {
-      return { level, id, what: what.en, why: why.en, remedy: remedy?.en, code };
+    findings: findings.map(({ level, id, what, why, remedy, code, answer }) => {
+      return { level, id, what: what.en, why: why.en, remedy: remedy?.en, code, answer };
     }),
     problems: describeProblems(problems, cluster, 'en'),
   };

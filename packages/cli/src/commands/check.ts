@@ -38,6 +38,10 @@ export const checkCommand = defineCommand({
       en: 'write and delete an object of 64 bytes; use --no-probe for a read-only store',
       zh: '写入一个 64 字节的对象并随即删除；存储只读时使用 --no-probe',
     }),
+    fullProbe: boolean({
+      en: 'try each behaviour of the store that backups rely on; writes and deletes about 1,100 small objects and one of two parts',
+      zh: '逐项尝试备份所依赖的存储行为；会写入并删除约 1,100 个小对象和一个分片上传的对象',
+    }),
     versions: boolean({
       default: true,
       en: "look for changes by others in the bucket's versions, which lists all of them; turn off with --no-versions",
@@ -64,7 +68,7 @@ export const checkCommand = defineCommand({
       en: 'Checks etcd, the store and the backups, and prints one line for each check, with cause and remedy. The exit code is 0 unless a check fails. Needs no daemon.',
       zh: '检查 etcd、存储与备份，每项一行，并给出原因和处理办法。没有失败项时退出码为 0。无需守护进程。',
     },
-    flags: ['maxAge', 'maxDeltaAge', 'maxProofAge', 'etcd', 'strict'],
+    flags: ['maxAge', 'maxDeltaAge', 'maxProofAge', 'etcd', 'fullProbe', 'strict'],
     instead: [
       { command: 'status', en: 'for a short answer that people read', zh: '想得到供人阅读的简短结论' },
       { command: 'verify', en: 'to read every backup and test a restore', zh: '要读取全部备份并试做恢复' },

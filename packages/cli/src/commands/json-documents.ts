@@ -133,6 +133,7 @@ const checkSchema = z.object({
       why: z.string(),
       remedy: z.string().optional(),
       code: z.string().optional(),
+      answer: z.string().describe('of --full-probe: yes, no or unknown').optional(),
     }),
   ),
   problems: z.array(describedProblemSchema).describe('the most urgent first; the exit code follows the findings'),

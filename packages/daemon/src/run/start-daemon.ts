@@ -167,7 +167,11 @@ async function servicesOf(context: ServiceContext, finalDelta: Service, options:
   const impatience = { taskAttemptsMax: ONCE_ATTEMPTS_MAX, spoolFullBackoffMs: settings.taskBackoffMs };
   const uploader = createUploaderService(context, { ...settings, ...(services === 'all' ? {} : impatience) });
   if (services === 'full') return [uploader, finalDelta];
-  const watcher = createWatcherService(context, watcherSettings.parse({}));
+  const environment = processEnvironment();
+  const watcher = createWatcherService(context, {
+    ...watcherSettings.parse({}),
+    ...loadServiceConfig(environment, watcherSettings.pick({ writerRenewMs: true })),
+  });
   if (services === 'capture') return [uploader, finalDelta, watcher];
   // Loaded only here: a single backup does not need them.
   const [
@@ -181,7 +185,6 @@ async function servicesOf(context: ServiceContext, finalDelta: Service, options:
     import('@etcd-ops/restorer'),
     import('@etcd-ops/scheduler'),
   ]);
-  const environment = processEnvironment();
   const chainLimits = schedulerSettings.pick({ schedulerChainBytesMin: true, schedulerChainPercent: true });
   return [
     uploader,

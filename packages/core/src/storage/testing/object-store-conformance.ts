@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { collect } from '../common/collect.ts';
+import { tryBehaviour } from '../probe/probe-store.ts';
+import { STORE_BEHAVIOURS, type BehaviourName } from '../probe/store-behaviours.ts';
 import { testLargeObjects, testSweeping } from './object-store-conformance-large.ts';
 import type { ObjectInfo, ObjectStore } from '../common/object-store.ts';
 
@@ -20,6 +22,7 @@ export function describeObjectStore(name: string, open: () => Promise<ObjectStor
       scratch = await mkdtemp(join(tmpdir(), 'object-store-'));
     });
     afterAll(async () => await rm(scratch, { recursive: true, force: true }));
+    testBehaviours(() => store);
     testReading(() => store);
     testWriting(
       () => store,
@@ -32,6 +35,27 @@ export function describeObjectStore(name: string, open: () => Promise<ObjectStor
     testListing(() => store);
     testSweeping(() => store);
     testKeys(() => store);
+  });
+}
+
+/** These cases are those of `check --full-probe`. The optional ones need a bucket with versions or locks (versions-conformance.ts). */
+function testBehaviours(store: () => ObjectStore): void {
+  const required = (Object.keys(STORE_BEHAVIOURS) as BehaviourName[]).filter(
+    (name) => STORE_BEHAVIOURS[name].isOptional !== true,
+  );
+  test.for(required)('the store has the behaviour %s', async (name, context) => {
+    // The adapter learns from its first conditional put whether the server knows the condition.
+    await store().put('write/first', Buffer.from('x'), { ifAbsent: true });
+    context.skip(
+      name === 'conditional' && !store().capabilities.conditionalPut,
+      'this store has no conditional writes',
+    );
+    const written: string[] = [];
+    expect(await tryBehaviour(store(), name, { prefix: 'probe/' }, written)).toEqual({ name, answer: 'yes' });
+    // A reader may stop in the middle of a listing.
+    for await (const _ of store().list('probe/')) break;
+    await store().delete(written.toReversed());
+    expect(await collect(store().list('probe/'))).toEqual([]);
   });
 }
 
@@ -196,21 +220,6 @@ function testListing(store: () => ObjectStore): void {
     expect(await collect(store().list('absent/'))).toEqual([]);
     const all = await collect(store().list(''));
     expect(all.filter(({ key }) => key.startsWith('prod')).map(({ key }) => key)).toEqual(['prod-2/x', 'prod/x']);
-  });
-
-  test('a long list is complete and has no duplicates', async () => {
-    const expected = Array.from({ length: 1100 }, (_, index) => `many/${String(index).padStart(6, '0')}`);
-    for (let index = 0; index < expected.length; index += 50) {
-      await Promise.all(expected.slice(index, index + 50).map(async (key) => await store().put(key, Buffer.from('x'))));
-    }
-    expect((await collect(store().list('many/'))).map(({ key }) => key)).toEqual(expected);
-    expect(await keysAfter(store(), 'many/', expected[1050]!)).toEqual(expected.slice(1051));
-    for await (const { key } of store().list('many/')) {
-      expect(key).toBe(expected[0]);
-      break;
-    }
-    await store().delete(expected.slice(1).toReversed());
-    expect((await collect(store().list('many/'))).map(({ key }) => key)).toEqual(expected.slice(0, 1));
   });
 }
 

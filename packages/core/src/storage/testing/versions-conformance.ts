@@ -4,6 +4,7 @@ import { collect } from '../common/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
 import { currentVersion, versionAt, type ObjectVersion } from '../common/object-versions.ts';
 import { Semaphore } from '../common/semaphore.ts';
+import { tryBehaviour } from '../probe/probe-store.ts';
 
 export interface VersionsUnderTest {
   /** How the provider records a deletion: see ObjectVersion. */
@@ -18,6 +19,9 @@ export function describeVersions(name: string, open: () => Promise<ObjectStore>,
     let store: ObjectStore;
     beforeAll(async () => {
       store = await open();
+    });
+    test('the store has the behaviour versions', async () => {
+      expect(await tryBehaviour(store, 'versions', { prefix: 'probe/' })).toEqual({ name: 'versions', answer: 'yes' });
     });
     testHistories(() => store, server);
     if (server.pageVersions !== undefined) testPages(() => store, server.pageVersions);
@@ -145,6 +149,10 @@ export function describeLocks(name: string, open: () => Promise<ObjectStore>): v
       store = await open();
     });
     const inHours = (hours: number): number => Math.ceil(Date.now() / 1000) * 1000 + hours * 3_600_000;
+
+    test('the store has the behaviour locks', async () => {
+      expect(await tryBehaviour(store, 'locks', { prefix: 'probe/' })).toEqual({ name: 'locks', answer: 'yes' });
+    });
 
     test('a lock can be set and extended, but not shortened', async () => {
       await store.put('extend/a', Buffer.from('x'));

@@ -1,0 +1,140 @@
+import { EtcdOpsError, type BehaviourName, type BehaviourResult } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { failureLine } from '@etcd-ops/texts/failures';
+import { fail, ok, skip, warn, type CheckFinding } from './check-finding.ts';
+
+export interface BehaviourFacts {
+  /** The objects of the probe were written below it. */
+  prefix: string;
+  results: BehaviourResult[];
+  isClean: boolean;
+}
+
+interface BehaviourTexts {
+  what: LocalizedText;
+  /** What happens in a store without it. */
+  breaks: LocalizedText;
+  /** Set where backups are sound without it, so that a "no" is only a warning. */
+  advice?: LocalizedText;
+}
+
+const OTHER_STORE = {
+  en: 'Check the permissions of the credentials, and what stands between this host and the store. If that is not the cause, use another store.',
+  zh: '请检查凭证的权限，以及本机与存储之间的代理或网关。若原因不在于此，请改用其他存储。',
+};
+
+const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
+  read: {
+    what: { en: 'reads of ranges', zh: '按范围读取' },
+    breaks: { en: 'no backup can be restored', zh: '任何备份都无法恢复' },
+  },
+  replace: {
+    what: { en: 'replacing an object', zh: '覆盖对象' },
+    breaks: {
+      en: 'holds and the records of daemons expire while they work',
+      zh: 'hold 和守护进程的记录会在工作期间过期',
+    },
+    advice: {
+      en: 'Give each repository one daemon. With locks, turn on versioning.',
+      zh: '请让每个仓库只有一个守护进程。使用锁定时请开启版本控制。',
+    },
+  },
+  conditional: {
+    what: { en: 'conditional writes', zh: '条件写入' },
+    breaks: { en: 'two writers at once can replace what the other has stored', zh: '两个并发的写入者可能互相覆盖' },
+    advice: {
+      en: 'Let only one etcd-ops write to this repository at a time.',
+      zh: '请保证同一时间只有一个 etcd-ops 写入该仓库。',
+    },
+  },
+  listing: {
+    what: { en: 'listing of new objects', zh: '列出新对象' },
+    breaks: {
+      en: 'a restore misses the newest backups, and retention misses new pins',
+      zh: '恢复会漏掉最新的备份，保留策略会漏掉新的固定点',
+    },
+  },
+  deletion: {
+    what: { en: 'deletion', zh: '删除对象' },
+    breaks: { en: 'retention frees no space, and unpin fails', zh: '保留策略无法释放空间，unpin 会失败' },
+    advice: {
+      en: 'Give the credentials the right to delete, or remove old backups by other means.',
+      zh: '请授予凭证删除权限，或用其他方式删除旧备份。',
+    },
+  },
+  order: {
+    what: { en: 'order of listings', zh: '列表的顺序' },
+    breaks: { en: 'backups and clusters cannot be listed', zh: '无法列出备份和集群' },
+  },
+  paging: {
+    what: { en: 'paging of listings', zh: '列表的分页' },
+    breaks: {
+      en: 'a repository with more than 1,000 objects loses its newest backups from sight',
+      zh: '对象超过 1,000 个的仓库会看不到最新的备份',
+    },
+  },
+  large: {
+    what: { en: 'large objects', zh: '大对象' },
+    breaks: { en: 'full snapshots fail or are damaged', zh: '全量备份会失败或损坏' },
+  },
+  versions: {
+    what: { en: 'versions', zh: '版本' },
+    breaks: {
+      en: 'a deleted or replaced backup is gone, and --store-as-of is refused',
+      zh: '被删除或覆盖的备份无法找回，--store-as-of 会被拒绝',
+    },
+    advice: {
+      en: 'To survive a stolen key, use a bucket with versioning: docs/operations/locked-buckets.md.',
+      zh: '要防范密钥被盗，请使用开启了版本控制的 bucket，见 docs/operations/locked-buckets.zh.md。',
+    },
+  },
+  locks: {
+    what: { en: 'locks of single objects', zh: '锁定单个对象' },
+    breaks: { en: 'protect and --extend-locks fail', zh: 'protect 和 --extend-locks 会失败' },
+    advice: {
+      en: 'To protect backups against administrators, use a bucket with locks: docs/operations/locked-buckets.md.',
+      zh: '要防止管理员删除备份，请使用开启了锁定的 bucket，见 docs/operations/locked-buckets.zh.md。',
+    },
+  },
+};
+
+const ANSWERS: Record<BehaviourResult['answer'], LocalizedText> = {
+  yes: { en: 'yes', zh: '是' },
+  no: { en: 'no', zh: '否' },
+  unknown: { en: 'unknown', zh: '未知' },
+};
+
+/** Returns a finding for each behaviour, and one more if objects of the probe are left. */
+export function judgeBehaviours({ prefix, results, isClean }: BehaviourFacts): CheckFinding[] {
+  const leftovers = skip({
+    id: 'store.probe.cleanup',
+    what: { en: 'objects of the probe', zh: '探测对象' },
+    why: {
+      en: `some below ${prefix} could not be deleted; a later check tries again`,
+      zh: `${prefix} 下有对象未能删除；之后的检查会再次尝试`,
+    },
+  });
+  return [...results.map(judgeBehaviour), ...(isClean ? [] : [leftovers])];
+}
+
+function judgeBehaviour(result: BehaviourResult): CheckFinding {
+  const { name, answer } = result;
+  const { what, breaks, advice } = BEHAVIOURS[name];
+  const reason = reasonOf(result);
+  const why = {
+    en: `${ANSWERS[answer].en}${reason ? `: ${reason.en}` : ''}. Without it, ${breaks.en}`,
+    zh: `${ANSWERS[answer].zh}${reason ? `：${reason.zh}` : ''}。缺少它时，${breaks.zh}`,
+  };
+  const found = { id: `store.probe.${name}`, what, why };
+  if (answer !== 'no') return { ...(answer === 'yes' ? ok : skip)(found), answer };
+  return {
+    ...(advice === undefined ? fail : warn)({ ...found, remedy: advice ?? OTHER_STORE, code: 'STORE_UNSAFE' }),
+    answer,
+  };
+}
+
+function reasonOf({ seen, lacks }: BehaviourResult): LocalizedText | undefined {
+  if (lacks === undefined) return seen instanceof EtcdOpsError ? failureLine(seen) : seen;
+  const { what } = BEHAVIOURS[lacks];
+  return { en: `not tried, because it needs ${what.en}`, zh: `未尝试，因为它依赖“${what.zh}”` };
+}

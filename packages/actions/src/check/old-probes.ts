@@ -1,0 +1,41 @@
+import { clusterPrefix, isLockedNow, type ObjectInfo, type ObjectStore } from '@etcd-ops/core';
+
+/** A younger object may belong to a check that is still running. */
+const PROBE_AGE_MS_MIN = 15 * 60_000;
+const DAY_MS = 86_400_000;
+const DELETIONS_AT_ONCE = 100;
+
+/** Every key that `check` writes begins like this. Readers of a repository ignore such keys. */
+export function probePrefix(cluster: string): string {
+  return `${clusterPrefix(cluster)}check-`;
+}
+
+/**
+ * Lists the objects that earlier checks have left, oldest first.
+ * @throws EtcdOpsError of the store.
+ */
+export async function listOldProbes(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<ObjectInfo[]> {
+  const prefix = probePrefix(cluster);
+  const found: ObjectInfo[] = [];
+  for await (const object of store.list(clusterPrefix(cluster), { after: prefix, signal })) {
+    if (!object.key.startsWith(prefix)) break;
+    const isOwn = /^[0-9a-f]{16}(?:$|-2$|\/)/.test(object.key.slice(prefix.length));
+    if (isOwn && Date.now() - object.modifiedAtMs > PROBE_AGE_MS_MIN) found.push(object);
+  }
+  return found.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs);
+}
+
+/**
+ * Deletes old probes until the store refuses one.
+ * @returns true if it keeps a probe of the last day locked, as Azure does. A monitor that went on writing would fill the repository.
+ */
+export async function removeOldProbes(store: ObjectStore, probes: readonly ObjectInfo[]): Promise<boolean> {
+  const keys = probes.map(({ key }) => key);
+  try {
+    for (let count = 1; keys.length > 0; count = DELETIONS_AT_ONCE) await store.delete(keys.splice(0, count));
+    return false;
+  } catch {
+    const { key, modifiedAtMs } = probes.at(-1)!;
+    return Date.now() - modifiedAtMs < DAY_MS && (await isLockedNow(store, key, Date.now()));
+  }
+}

@@ -1,0 +1,101 @@
+import { systemClock, type Clock } from '../../base/clock.ts';
+import { isEtcdOpsError, type EtcdOpsError } from '../../base/errors.ts';
+import type { LocalizedText } from '../../base/localized-text.ts';
+import type { ObjectStore } from '../common/object-store.ts';
+import { PART_BYTES_MIN } from '../common/store-spec.ts';
+import { STORE_BEHAVIOURS, TRIAL_LOCK_MS, type BehaviourName } from './store-behaviours.ts';
+
+/** These failures say nothing about what the store can do. */
+const INCONCLUSIVE = [
+  'STORE_UNREACHABLE',
+  'STORE_BUSY',
+  'STORE_CREDENTIALS',
+  'STORE_TLS',
+  'STORE_CLOCK_SKEW',
+  'DISK_FAILED',
+];
+
+export interface BehaviourResult {
+  name: BehaviourName;
+  answer: 'yes' | 'no' | 'unknown';
+  /** What happened instead. */
+  seen?: LocalizedText | EtcdOpsError;
+  /** Set when the case was not tried, because the store has not shown this behaviour. */
+  lacks?: BehaviourName;
+}
+
+export interface ProbeOptions {
+  /** All objects are written below it. It ends in `/`, and has no objects yet. */
+  prefix: string;
+  /** The size of the store's parts, if it is not the default. */
+  partBytes?: number | undefined;
+  signal?: AbortSignal | undefined;
+  clock?: Clock;
+}
+
+/**
+ * Tries every behaviour that etcd-ops relies on, and deletes what it has written, also when it is cancelled.
+ * @returns `isClean`: no object is left.
+ * @throws EtcdOpsError CANCELLED.
+ */
+export async function probeStore(
+  store: ObjectStore,
+  options: ProbeOptions,
+): Promise<{ results: BehaviourResult[]; isClean: boolean }> {
+  const results: BehaviourResult[] = [];
+  const written: string[] = [];
+  const remove = async (): Promise<boolean> =>
+    await store.delete(written).then(
+      () => true,
+      () => false,
+    );
+  const isShown = (name: BehaviourName): boolean => results.some((one) => one.name === name && one.answer === 'yes');
+  try {
+    for (const name of Object.keys(STORE_BEHAVIOURS) as BehaviourName[]) {
+      const lacks = STORE_BEHAVIOURS[name].needs?.find((needed) => !isShown(needed));
+      results.push(
+        lacks === undefined ? await tryBehaviour(store, name, options, written) : { name, answer: 'unknown', lacks },
+      );
+    }
+  } catch (error) {
+    await remove();
+    throw error;
+  }
+  if (await remove()) return { results, isClean: true };
+  if (!isShown('deletion') || !isShown('locks')) return { results, isClean: false };
+  // The only object that can have stayed is the one that the last case has locked for some seconds.
+  await (options.clock ?? systemClock).sleep(TRIAL_LOCK_MS + 1000, options.signal);
+  return {
+    results,
+    isClean: await store.delete(written.slice(-1)).then(
+      () => true,
+      () => false,
+    ),
+  };
+}
+
+/**
+ * Runs one case, and adds the keys that it may have written to `written`.
+ * @throws EtcdOpsError CANCELLED.
+ */
+export async function tryBehaviour(
+  store: ObjectStore,
+  name: BehaviourName,
+  { prefix, partBytes = PART_BYTES_MIN, signal = new AbortController().signal }: ProbeOptions,
+  written: string[] = [],
+): Promise<BehaviourResult> {
+  const behaviour = STORE_BEHAVIOURS[name];
+  const folder = `${prefix}${name}/`;
+  const keyOf = (object: string): string => {
+    written.push(folder + object);
+    return folder + object;
+  };
+  try {
+    return { name, answer: 'yes', ...(await behaviour.run({ store, folder, keyOf, partBytes, signal })) };
+  } catch (error) {
+    if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+    const isUnknown =
+      INCONCLUSIVE.includes(error.code) || (behaviour.isOptional === true && error.code === 'STORE_DENIED');
+    return { name, answer: isUnknown ? 'unknown' : 'no', seen: error };
+  }
+}

@@ -1,0 +1,240 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { isEtcdOpsError } from '../../base/errors.ts';
+import type { LocalizedText } from '../../base/localized-text.ts';
+import { runBounded } from '../../base/run-bounded.ts';
+import { collect } from '../common/collect.ts';
+import { listFolders } from '../common/list-folders.ts';
+import type { ObjectStore } from '../common/object-store.ts';
+
+/** All providers end a page after 1,000 objects. */
+const PAGING_OBJECTS = 1_100;
+const REQUESTS_PARALLEL = 16;
+const RACING_WRITERS = 8;
+/** A lock that is set for a trial lasts this long. */
+export const TRIAL_LOCK_MS = 10_000;
+
+/** One case works in a folder of its own. */
+export interface Trial {
+  store: ObjectStore;
+  /** It is empty at first, and ends in `/`. */
+  folder: string;
+  /** Returns the key for a name in the folder, and notes it for the removal at the end. */
+  keyOf: (name: string) => string;
+  /** The store uploads a larger object in several requests. */
+  partBytes: number;
+  signal: AbortSignal;
+}
+
+/** What a case saw in place of the behaviour. */
+export interface Doubt {
+  answer: 'no' | 'unknown';
+  seen: LocalizedText;
+}
+
+export type BehaviourName =
+  | 'read'
+  | 'replace'
+  | 'conditional'
+  | 'listing'
+  | 'deletion'
+  | 'order'
+  | 'paging'
+  | 'large'
+  | 'versions'
+  | 'locks';
+
+export interface Behaviour {
+  /** The case says nothing unless the store has these, which come earlier in the list. */
+  needs?: readonly BehaviourName[];
+  /** Backups work without it, so a missing permission says nothing about the store. */
+  isOptional?: boolean;
+  /** Returns undefined if the store has the behaviour. An error of the store counts, too (see `tryBehaviour`). */
+  run(trial: Trial): Promise<Doubt | undefined>;
+}
+
+/** What etcd-ops relies on in a store. `check --full-probe` runs these cases on a user's bucket, and the tests on every adapter. */
+export const STORE_BEHAVIOURS: Readonly<Record<BehaviourName, Behaviour>> = {
+  read: { run: readsRanges },
+  replace: { needs: ['read'], run: replacesObjects },
+  conditional: { needs: ['read'], run: honoursConditions },
+  listing: { run: listsAtOnce },
+  deletion: { run: deletesObjects },
+  order: { needs: ['listing'], run: listsInOrder },
+  // Without deletion, its many objects would stay.
+  paging: { needs: ['listing', 'order', 'deletion'], run: listsAllPages },
+  large: { needs: ['read'], run: storesLargeObjects },
+  versions: { needs: ['read', 'replace'], isOptional: true, run: keepsVersions },
+  locks: { isOptional: true, run: extendsLocks },
+};
+
+const no = (en: string, zh: string): Doubt => ({ answer: 'no', seen: { en, zh } });
+
+async function readsRanges({ store, keyOf }: Trial): Promise<Doubt | undefined> {
+  const [key, body] = [keyOf('object'), randomBytes(4096)];
+  await store.put(key, body);
+  if (!(await store.get(key)).equals(body)) {
+    return no('other bytes were read than were written', '读出的字节与写入的不同');
+  }
+  const [middle, end] = [await store.get(key, { offset: 100, length: 20 }), await store.get(key, { offset: -224 })];
+  if (!middle.equals(body.subarray(100, 120)) || !end.equals(body.subarray(-224))) {
+    return no('a range had other bytes than that part of the object', '按范围读出的字节与对象的该部分不同');
+  }
+  return (
+    (await store.stat(`${key}-missing`)) && no('an object that was never written was found', '找到了从未写入的对象')
+  );
+}
+
+async function replacesObjects({ store, keyOf }: Trial): Promise<Doubt | undefined> {
+  const [key, second] = [keyOf('object'), randomBytes(65)];
+  await store.put(key, randomBytes(64));
+  await store.get(key);
+  await store.put(key, second);
+  return (await store.get(key)).equals(second)
+    ? undefined
+    : no('the old content was read after the new one was written', '写入新内容后读到的仍是旧内容');
+}
+
+async function honoursConditions({ store, keyOf }: Trial): Promise<Doubt | undefined> {
+  // The first conditional put lets the adapter find out whether the server knows the condition.
+  await store.put(keyOf('first'), randomBytes(64), { ifAbsent: true });
+  if (!store.capabilities.conditionalPut) {
+    return no(
+      'the store ignores or refuses the condition, or it is switched off here',
+      '存储忽略或拒绝该条件，或此处已将其关闭',
+    );
+  }
+  const key = keyOf('race');
+  const bodies = Array.from({ length: RACING_WRITERS }, () => randomBytes(64));
+  const outcomes = await Promise.all(bodies.map(async (body) => await store.put(key, body, { ifAbsent: true })));
+  const winners = bodies.filter((_, writer) => outcomes[writer] === 'created');
+  if (winners.length !== 1) {
+    return no(
+      `${winners.length} of ${RACING_WRITERS} writers at once created the object`,
+      `${RACING_WRITERS} 个并发写入者中有 ${winners.length} 个创建了该对象`,
+    );
+  }
+  return (await store.get(key)).equals(winners[0]!)
+    ? undefined
+    : no('a refused put replaced the object', '被拒绝的写入覆盖了对象');
+}
+
+async function listsAtOnce({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
+  // A cache of listings would remember this empty one.
+  await collect(store.list(folder, { signal }));
+  const key = keyOf('object');
+  await store.put(key, randomBytes(77));
+  const [listed, ...others] = await collect(store.list(folder, { signal }));
+  if (listed?.key !== key || others.length > 0) {
+    return no('the listing did not show the object that was just written', '列表中没有显示刚写入的对象');
+  }
+  return listed.bytes === 77 ? undefined : no('the listing showed another size', '列表中显示的大小不对');
+}
+
+async function deletesObjects({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
+  const [kept, ...doomed] = [keyOf('a'), keyOf('a-b'), keyOf('c/d')];
+  for (const key of [kept, ...doomed]) await store.put(key, randomBytes(64));
+  try {
+    await store.delete([...doomed, `${folder}missing`]);
+  } catch (error) {
+    const lock = isEtcdOpsError(error, 'STORE_DENIED') ? await store.objectLock?.(kept) : undefined;
+    if (lock?.retainUntilMs === undefined) throw error;
+    const until = new Date(lock.retainUntilMs).toISOString();
+    return { answer: 'unknown', seen: { en: `new objects are locked until ${until}`, zh: `新对象被锁定到 ${until}` } };
+  }
+  const listed = (await collect(store.list(folder, { signal }))).map(({ key }) => key);
+  for (const key of doomed) {
+    if (listed.includes(key) || (await store.stat(key)) !== undefined) {
+      return no('a deleted object was still there', '已删除的对象仍然存在');
+    }
+  }
+  return (await store.stat(kept)) === undefined
+    ? no('another object was deleted, too', '其他对象也被删除了')
+    : undefined;
+}
+
+async function listsInOrder({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
+  const keys = ['a/9', 'a/b/1', 'a/10', 'a/_', 'a/Z', 'a/b0', 'a/0-1'].map(keyOf);
+  for (const key of [...keys, keyOf('a-b/1')]) await store.put(key, randomBytes(1));
+  const expected = keys.toSorted();
+  const keysAfter = async (after: string | undefined): Promise<string> =>
+    (await collect(store.list(`${folder}a/`, { signal, ...(after !== undefined && { after }) })))
+      .map(({ key }) => key)
+      .join();
+  if ((await keysAfter(undefined)) !== expected.join()) {
+    return no('the keys were not listed in byte order', '键没有按字节顺序列出');
+  }
+  if ((await keysAfter(expected[2])) !== expected.slice(3).join()) {
+    return no('a listing did not continue after a given key', '列表没有从指定的键之后继续');
+  }
+  return (await listFolders(store, folder)).toSorted().join() === 'a,a-b'
+    ? undefined
+    : no('not every folder was found', '没有找到全部目录');
+}
+
+async function listsAllPages({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
+  const keys = Array.from({ length: PAGING_OBJECTS }, (_, index) => keyOf(String(index).padStart(6, '0')));
+  const writes = keys.map((key) => async () => void (await store.put(key, Buffer.from('x'), { signal })));
+  await runBounded(writes, { parallel: REQUESTS_PARALLEL, signal });
+  const listed = (await collect(store.list(folder, { signal }))).map(({ key }) => key);
+  if (listed.join() === keys.join()) return undefined;
+  return no(
+    `${listed.length} keys were listed for ${keys.length} objects`,
+    `${keys.length} 个对象只列出了 ${listed.length} 个键`,
+  );
+}
+
+async function storesLargeObjects({ store, keyOf, partBytes, signal }: Trial): Promise<Doubt | undefined> {
+  const [key, bytes] = [keyOf('object'), 2 * partBytes + 12_345];
+  const [written, read] = [createHash('sha256'), createHash('sha256')];
+  let wasVisibleEarly = false;
+  async function* content(): AsyncGenerator<Buffer> {
+    for (let left = bytes; left > 0; left -= 2 ** 20) {
+      if (left <= 2 ** 20) wasVisibleEarly = (await store.stat(key)) !== undefined;
+      const chunk = randomBytes(Math.min(left, 2 ** 20));
+      written.update(chunk);
+      yield chunk;
+    }
+  }
+  await store.putStream(key, content(), { bytesMax: bytes, signal });
+  if (wasVisibleEarly) return no('the object was visible before its upload had ended', '上传尚未结束，对象就已可见');
+  for await (const chunk of store.stream(key, { signal })) read.update(chunk);
+  return read.digest().equals(written.digest())
+    ? undefined
+    : no('other bytes were read than were written', '读出的字节与写入的不同');
+}
+
+async function keepsVersions({ store, keyOf, signal }: Trial): Promise<Doubt | undefined> {
+  const { versions } = store;
+  if (versions === undefined) return no('this kind of store has none', '这类存储没有版本');
+  const [key, first] = [keyOf('object'), randomBytes(64)];
+  await store.put(key, first);
+  await store.put(key, randomBytes(65));
+  // Azure refuses this while the object is locked, and the replacement has made a version already.
+  await store.delete([key]).catch(() => undefined);
+  const kept = (await versions.ofKey(key, { signal })).filter(({ isDeleteMarker }) => !isDeleteMarker);
+  if (kept.length < 2) return no('a replaced or deleted object left no version', '被覆盖或删除的对象没有留下版本');
+  const read = Buffer.concat(await collect(versions.stream(key, kept[0]!.versionId, { signal })));
+  return read.equals(first)
+    ? undefined
+    : no('the oldest version had other bytes than were written', '最早的版本与写入的字节不同');
+}
+
+async function extendsLocks({ store, keyOf }: Trial): Promise<Doubt | undefined> {
+  if (store.extendLock === undefined || store.objectLock === undefined) {
+    return no('this kind of store has none', '这类存储没有锁定');
+  }
+  const key = keyOf('object');
+  await store.put(key, randomBytes(64));
+  const before = await store.objectLock(key);
+  // The time of the object stands for the store's clock.
+  const fromMs = Math.max(before?.retainUntilMs ?? 0, (await store.stat(key))?.modifiedAtMs ?? 0);
+  const retainUntilMs = Math.ceil((fromMs + TRIAL_LOCK_MS) / 1000) * 1000;
+  await store.extendLock(key, { retainUntilMs, mode: before?.mode ?? 'compliance' });
+  if (((await store.objectLock(key))?.retainUntilMs ?? 0) < retainUntilMs) {
+    return no('a lock was accepted, but is not shown', '锁定被接受，却没有显示出来');
+  }
+  await store.delete([key]).catch(() => undefined);
+  const isKept =
+    (await store.stat(key)) !== undefined || (await store.versions?.ofKey(key))?.some(({ bytes }) => bytes > 0);
+  return isKept === true ? undefined : no('a locked object was deleted for good', '已锁定的对象被彻底删除了');
+}
