@@ -48,6 +48,15 @@ describe('an intact data directory', () => {
     expect(decide(state, newest, known)).toEqual({ action: 'leave', warnings: [] });
   });
 
+  test('is refused when its member has been removed from the cluster', () => {
+    for (const newest of [backup(200), undefined]) {
+      expect(decide(healthy({ isRemoved: true }), newest, known)).toMatchObject({
+        action: 'refuse',
+        code: 'DATA_DIR_FOREIGN',
+      });
+    }
+  });
+
   test('is left unchanged with a warning when one of several members is behind', () => {
     const decision = decide(healthy({ members: 3 }), backup(200), known);
     expect(decision).toMatchObject({ action: 'leave', warnings: [{ en: expect.stringContaining('other members') }] });

@@ -16,7 +16,18 @@ export type Decision =
   | { action: 'restore'; reason: LocalizedText; moveAside: boolean }
   /** No data and no backup: etcd begins a new cluster, if the caller allows that. */
   | { action: 'begin' }
-  | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE'; reason: string };
+  | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE'; reason: string; remedy?: LocalizedText };
+
+/** etcd stops on such data, and a restore would start a second cluster beside the others. */
+const REMOVED: Decision = {
+  action: 'refuse',
+  code: 'DATA_DIR_FOREIGN',
+  reason: 'its member has been removed from the cluster',
+  remedy: {
+    en: 'Let it join again with `etcd-ops recover member NAME --peer-urls URL`, which starts it without this data. Nothing was touched.',
+    zh: '该成员已从集群中移除。请用 `etcd-ops recover member 名称 --peer-urls URL` 让它不带这些数据重新加入。未改动任何内容。',
+  },
+};
 
 /** Decides what to do with a data directory. A pure function, so that tests can cover every case. */
 export function decide(state: DataDirState, backup: NewestBackup | undefined, known: KnownClusters): Decision {
@@ -44,6 +55,7 @@ function decideHealthy(
   known: KnownClusters,
 ): Decision {
   if (isForeign(facts.clusterId, known)) return foreign(facts.clusterId, known);
+  if (facts.isRemoved === true) return REMOVED;
   if (backup === undefined) return { action: 'leave', warnings };
   const head = backup.plan.revision;
   // Where the log was not applied, each entry that the database lacks may become a revision when etcd starts.

@@ -181,8 +181,12 @@ function withoutBackups(error: unknown, state: DataDirState, dataDir: string): E
   return { action: 'left', dataDir, state, warnings: [...state.warnings, warning] };
 }
 
-function refusal({ code, reason }: Extract<Decision, { action: 'refuse' }>, dataDir: string): EtcdOpsError {
-  return new EtcdOpsError(code, { message: `${dataDir} cannot be used: ${reason}`, facts: { path: dataDir } });
+function refusal({ code, reason, remedy }: Extract<Decision, { action: 'refuse' }>, dataDir: string): EtcdOpsError {
+  return new EtcdOpsError(code, {
+    message: `${dataDir} cannot be used: ${reason}`,
+    facts: { path: dataDir },
+    ...(remedy && { remedy }),
+  });
 }
 
 /** Without a backup, only the state of a cluster's only member is restored here. */

@@ -33,6 +33,8 @@ export interface DataDirFacts {
   /** The term with which the log ends, which may be that of a snapshot from the leader. */
   lastTerm: number;
   members: number;
+  /** The member has applied its own removal from the cluster. */
+  isRemoved?: boolean;
   databaseBytes: number;
   walBytes: number;
   /** Digest of the rows of the requested revision; null when the file has none of them. */
@@ -150,6 +152,7 @@ async function inspectMember(
     authChangesAhead: afterLog?.authChanges ?? 0,
     lastTerm: Math.max(wal.lastTerm, ...wal.snapshots.map(({ term }) => term)),
     members: countMembers(file),
+    ...(file.bucket('members_removed')?.get(wal.memberId.toString(16)) === undefined ? {} : { isRemoved: true }),
     databaseBytes: file.fileBytes,
     walBytes: wal.bytes,
     digest,
