@@ -403,3 +403,17 @@ export type { KeySpan } from './formats/mvcc/live-rows.ts';
 export { lazily } from './base/lazily.ts';
 export { compareBytes } from './base/compare-bytes.ts';
 export { isStoredPlain } from './operations/restore/fetch-full.ts';
+export { originSchema, ORIGINS_MAX, type Origin } from './repository/full-manifest.ts';
+export { raisesOf } from './repository/coverage.ts';
+export {
+  lineageOf,
+  stretchAt,
+  stretchesOf,
+  timelineLeftOut,
+  type Lineage,
+  type Stretch,
+} from './repository/lineage.ts';
+export { forkOriginOf } from './repository/origins.ts';
+export { chainTo } from './operations/moments/history-plan.ts';
+export { openLineage, revisionAtTime } from './operations/moments/open-lineage.ts';
+export { originByDigests, raisedTo, traceOrigin } from './operations/moments/trace-origin.ts';

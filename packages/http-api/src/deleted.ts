@@ -32,6 +32,7 @@ export const deletedSchema = z.object({
         state: z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']),
         examples: z.array(z.string()),
         revision: revisionSchema.describe('The last one before it'),
+        timeline: z.int().exactOptional().describe('Only of a deletion from before a restore'),
         isRestorable: z.boolean(),
         isRoutine: z.boolean().exactOptional(),
         pinnedUntil: timeSchema.exactOptional().describe('It raised an alarm, which keeps the state before it'),

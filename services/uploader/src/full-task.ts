@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import type { Bus, ClusterSpec, FullTask, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
   BoltFile,
@@ -19,6 +20,7 @@ import { checkFull, checkFullAgain, forked, type CheckedFull } from './check-ful
 import type { DeletionReview } from './deletions/deletion-review.ts';
 import { manifestOf } from './manifest-of-full.ts';
 import type { UploaderMetrics } from './metrics.ts';
+import { originsOfFull } from './origins-of-full.ts';
 import { proveEdgeOfFull } from './edge-proof.ts';
 import { storeFileDeltas, type StoredFileDeltas } from './file-deltas.ts';
 import { findFullOfTask, type FullOfTask } from './full-of-task.ts';
@@ -125,7 +127,10 @@ async function takeFull(
   const against = { timeline, isWatched, compared: checked.compared, revision: checked.info.revision };
   const anchored = { ...against, anchor: forkedFrom === undefined ? now : undefined };
   if (!stale) await guardFull(anchored, { ...options, clusterId, signal });
-  const made = { task, spec, source, spooled, checked, stored, timeline, packing, finishedMs: clock.now() };
+  const before = await readFullBefore(store, cluster, { lastDone: options.context.lastDone, signal });
+  const tracing = { store, cluster, logger, scratchDir: dirname(spooled.path), signal };
+  const { origins, restored } = await originsOfFull({ path: spooled.path, timeline }, before, tracing);
+  const made = { task, spec, source, spooled, checked, stored, timeline, origins, packing, finishedMs: clock.now() };
   const manifest = await manifestOf(made);
   const { revision } = manifest;
   const key = fullKey({
@@ -137,8 +142,7 @@ async function takeFull(
     ...encryptionOfPacking(packing),
   });
   const facts = { cluster, clusterId, atMs: spooled.beganMs };
-  const { lastDone } = options.context;
-  const loss = findLoss(await readFullBefore(store, cluster, { lastDone, signal }), manifest);
+  const loss = findLoss(before, manifest, restored);
   await recordBeginning(store, { facts, timeline, revision, forkedFrom, isFirst: now === undefined, logger });
   // Runs before the full exists, so that a visible full implies a complete history up to it.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
@@ -203,7 +207,7 @@ async function recordBeginning(
 
 function summaryOf({ key, manifest }: FullOfTask): Record<string, unknown> {
   const { timeline, revision, compactRevision, storedBytes: bytes, plainBytes, authRevision } = manifest;
-  const { clusterId, keys, leasedKeys, interim, authEnabled } = manifest;
+  const { clusterId, keys, leasedKeys, interim, authEnabled, origins = [] } = manifest;
   return {
     key,
     timeline,
@@ -217,6 +221,7 @@ function summaryOf({ key, manifest }: FullOfTask): Record<string, unknown> {
     keys,
     leasedKeys,
     ...(interim && { interim }),
+    ...(origins.length === 0 ? {} : { origins }),
   };
 }
 

@@ -1,12 +1,26 @@
 import type { LastDone } from '@etcd-ops/bus';
-import { areMostKeysLost, isOtherCluster, readInventory, type FullManifest, type ObjectStore } from '@etcd-ops/core';
+import {
+  areMostKeysLost,
+  isOtherCluster,
+  originSchema,
+  readInventory,
+  type FullManifest,
+  type ObjectStore,
+  type Origin,
+} from '@etcd-ops/core';
+import { z } from 'zod';
+
+const summarySchema = z.object({
+  clusterId: z.string(),
+  timeline: z.number(),
+  revision: z.number(),
+  keys: z.number().exactOptional(),
+  leasedKeys: z.number().exactOptional(),
+  origins: z.array(originSchema()).exactOptional(),
+});
 
 /** Facts of the cluster recorded with the previous full. */
-export interface FullBefore {
-  clusterId?: string | undefined;
-  keys?: number;
-  leasedKeys?: number;
-}
+export type FullBefore = Partial<z.infer<typeof summarySchema>>;
 
 /** Findings about a new full that need attention: for the summary of its task. */
 export interface FoundLoss {
@@ -23,14 +37,8 @@ export async function readFullBefore(
   cluster: string,
   { lastDone, signal }: { lastDone?: LastDone | undefined; signal: AbortSignal },
 ): Promise<FullBefore> {
-  const { keys, leasedKeys, clusterId } = lastDone?.ok === true ? lastDone.summary : {};
-  if (typeof clusterId === 'string') {
-    return {
-      clusterId,
-      ...(typeof keys === 'number' ? { keys } : {}),
-      ...(typeof leasedKeys === 'number' ? { leasedKeys } : {}),
-    };
-  }
+  const summary = summarySchema.safeParse(lastDone?.ok === true ? lastDone.summary : undefined);
+  if (summary.success) return summary.data;
   const { timelines } = await readInventory(store, cluster, { signal });
   const newest = timelines
     .flatMap(({ fulls }) => fulls)
@@ -39,11 +47,17 @@ export async function readFullBefore(
   return newest?.manifest ?? {};
 }
 
-export function findLoss(before: FullBefore, now: Pick<FullManifest, 'keys' | 'leasedKeys' | 'clusterId'>): FoundLoss {
+/** @param restored The state of these backups from which the cluster was restored since. */
+export function findLoss(
+  before: FullBefore,
+  now: Pick<FullManifest, 'keys' | 'leasedKeys' | 'clusterId'>,
+  restored: Origin | undefined,
+): FoundLoss {
   const { keys, clusterId } = now;
+  const isLossless = restored?.isLossless === true && restored.timeline === before.timeline;
   return {
-    ...(areMostKeysLost(before, now) ? { lostKeys: { before: before.keys!, now: keys! } } : {}),
-    ...(isOtherCluster(before.clusterId, clusterId)
+    ...(!isLossless && areMostKeysLost(before, now) ? { lostKeys: { before: before.keys!, now: keys! } } : {}),
+    ...(restored === undefined && isOtherCluster(before.clusterId, clusterId)
       ? { otherCluster: { before: before.clusterId!, now: clusterId } }
       : {}),
   };

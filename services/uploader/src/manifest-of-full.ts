@@ -4,6 +4,7 @@ import {
   sealDigest,
   storedQuota,
   type FullManifest,
+  type Origin,
   type PackedFile,
   type Packing,
 } from '@etcd-ops/core';
@@ -19,6 +20,7 @@ interface ManifestInput {
   checked: CheckedFull;
   stored: PackedFile;
   timeline: number;
+  origins: Origin[] | undefined;
   packing: Packing;
   finishedMs: number;
 }
@@ -31,6 +33,7 @@ export async function manifestOf({
   checked,
   stored,
   timeline,
+  origins,
   packing,
   finishedMs,
 }: ManifestInput): Promise<FullManifest> {
@@ -56,6 +59,7 @@ export async function manifestOf({
     ...checksumFields(spooled, stored, packing),
     authRevision: Number(info.authRevision),
     authEnabled: info.authEnabled,
+    ...(origins === undefined ? {} : { origins }),
     ...(source.keys === undefined ? {} : { keys: source.keys }),
     ...(source.leasedKeys === undefined ? {} : { leasedKeys: source.leasedKeys }),
     member: { ...storedQuota(source.member), ...(source.member.settings && { flags: source.member.settings }) },

@@ -72,6 +72,7 @@ export async function storeFull(options: StoreFullOptions): Promise<{ key: strin
     authEnabled: info.authEnabled,
     ...(authSeenAt === undefined ? {} : { authSeenAt }),
     ...(base.stale === true && plan.deltas.length === 0 ? { stale: true } : {}),
+    ...(base.origins === undefined ? {} : { origins: base.origins }),
     ...(base.member === undefined ? {} : { member: base.member }),
     cause: 'compact',
     ...(options.isInterim === true ? { interim: true } : {}),

@@ -10,13 +10,15 @@ interface Surroundings {
   /** Newest first; with the deletions that are not shown. */
   all: readonly ListedDeletion[];
   unread: DeletedList['gaps'];
+  /** The present one. */
+  timeline: number;
   restorable: readonly { from: number; to: number }[];
   pins: readonly PinRecord[];
 }
 
 export async function describeDeletions(
   shown: readonly ListedDeletion[],
-  { all, unread, restorable, pins }: Surroundings,
+  { all, unread, timeline, restorable, pins }: Surroundings,
 ): Promise<ListedDeletionFacts[]> {
   const newest = new Map<string, SummaryRemoval>();
   for (const one of all.flatMap(({ removals }) => removals)) {
@@ -39,6 +41,7 @@ export async function describeDeletions(
       examples: lasting.slice(0, EXAMPLES_MAX).map(({ removal }) => textOf(removal.key)),
       revision,
       lastRevision,
+      ...(deletion.timeline === timeline ? {} : { timeline: deletion.timeline }),
       isRestorable: restorable.some(({ from, to }) => from <= revision && revision <= to),
       ...(isRoutine ? { isRoutine } : {}),
       ...(until === undefined || Date.parse(until) < Date.now() ? {} : { pinnedUntil: until }),

@@ -1,5 +1,5 @@
 import type { DeletedList, DeletedRequest as DeletedMessage } from '@etcd-ops/bus';
-import { noBackup, restorableRanges, type TimelineInventory } from '@etcd-ops/core';
+import { lineageOf, openLineage, restorableRanges, timelineLeftOut, type TimelineInventory } from '@etcd-ops/core';
 import { deletionsSince, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
 import type { BackupRepository } from '../reads/read-context.ts';
 import { describeDeletions } from './describe-deletion.ts';
@@ -28,15 +28,18 @@ export async function listDeleted(
   context: DeletedContext,
 ): Promise<DeletedList> {
   const { store, inventory, identities } = repository;
-  const timeline = inventory.timelines.findLast(
-    (one) => (request.timeline ?? one.timeline) === one.timeline && one.fulls.length + one.deltas.length > 0,
-  );
-  if (timeline === undefined) throw noBackup(inventory, request.timeline);
+  const { timeline } = lineageOf(inventory, request.timeline);
   const newest = newestOf(timeline);
   const sinceMs = request.since === undefined ? newest.ms - SINCE_MS : Date.parse(request.since);
+  const lineage = await openLineage(store, inventory, {
+    timeline: timeline.timeline,
+    identities,
+    sinceMs,
+    signal: context.signal,
+  });
   const found = await deletionsSince(store, inventory, {
     ...context,
-    timeline,
+    timeline: lineage,
     identities,
     sinceMs,
     registryPrefixes: givenRegistries(request),
@@ -48,9 +51,12 @@ export async function listDeleted(
   const wanted = found.deletions.filter(isWanted);
   if (wanted.length === 0) await selection?.requireFound();
   const { limit = LIMIT } = request;
+  const leftOut = inventory.timelines.find((one) => one.timeline === timelineLeftOut(lineage));
+  const isRecent = leftOut?.deltas.some(({ lastObservedMs }) => lastObservedMs >= sinceMs) === true;
   return {
     cluster: inventory.cluster,
     timeline: timeline.timeline,
+    ...(isRecent ? { timelineLeftOut: leftOut.timeline } : {}),
     since: new Date(sinceMs).toISOString(),
     until: new Date(newest.ms).toISOString(),
     revision: newest.revision,
@@ -59,7 +65,8 @@ export async function listDeleted(
     deletions: await describeDeletions(wanted.slice(0, limit || undefined), {
       all: found.deletions,
       unread: found.unread,
-      restorable: restorableRanges({ ...inventory, timelines: [timeline] }),
+      timeline: timeline.timeline,
+      restorable: restorableRanges({ ...inventory, timelines: lineage.stretches.map((one) => one.timeline) }),
       pins: (inventory.retention?.pins ?? []).map(({ record }) => record),
     }),
     gaps: found.unread,

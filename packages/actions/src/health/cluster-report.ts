@@ -1,4 +1,5 @@
 import { failureSchema, type DeletionAlarm, type FleetLine, type LastDone, type StatusAnswer } from '@etcd-ops/bus';
+import { parseObjectKey, type Origin } from '@etcd-ops/core';
 import { z } from 'zod';
 
 /** A report must stay small, because a page holds those of hundreds of clusters. */
@@ -20,7 +21,7 @@ export function reportFromStatus(
   const { schedules = { timezone: 'UTC', full: '@daily', deltaPeriodMs: 1, gcPeriodMs: 1 } } = status;
   const open = alarmsNotUndone(status.deletions?.alarms ?? [], position?.timeline, nowMs);
   const deletions = summarizeAlarms(open.filter(({ pin }) => pin === undefined || pins?.includes(pin) !== false));
-  const proven = lastProof(last['verify']);
+  const proven = lastProof(last['verify'], last['full'], durable?.timeline);
   return {
     cluster,
     ...(owner === undefined ? {} : { watcher: owner.watcher }),
@@ -83,6 +84,7 @@ export function summarizeTask({ finishedAt, ok, tick, summary }: LastDone): Flee
 const lostKeysSchema = z.object({ before: z.number(), now: z.number() });
 
 interface ProofSummary {
+  full?: string;
   to?: number;
   provenTo?: number;
   verdict?: string;
@@ -91,9 +93,22 @@ interface ProofSummary {
   outcome?: { recovery?: { recoveryMs: number } };
 }
 
-/** Returns the failed proof of a verification, or else its newest one. A verification that only read the backups has none. */
-export function lastProof(done: LastDone | undefined): FleetLine['proven'] {
-  const proofs = (done?.summary['proofs'] ?? []) as ProofSummary[];
+/**
+ * Returns the failed proof of a verification, or else its newest one since the cluster was last restored: the revisions of an earlier one
+ * mean other states. A verification that only read the backups has none.
+ */
+export function lastProof(
+  done: LastDone | undefined,
+  newestFull: LastDone | undefined,
+  timeline: number | undefined,
+): FleetLine['proven'] {
+  const restoredAt = ((newestFull?.summary['origins'] ?? []) as Origin[]).at(-1)?.startsAt ?? 0;
+  const isPresent = ({ full = '', to = Infinity }: ProofSummary): boolean => {
+    const parsed = parseObjectKey(full);
+    return to >= restoredAt && (parsed?.kind !== 'full' || parsed.timeline === (timeline ?? parsed.timeline));
+  };
+  const all = (done?.summary['proofs'] ?? []) as ProofSummary[];
+  const proofs = all.filter((proof) => proof.verdict === 'failed' || isPresent(proof));
   const worst = proofs.find(({ verdict }) => verdict === 'failed') ?? proofs.at(-1);
   if (done === undefined || worst === undefined) return undefined;
   const { verdict = 'open', problem } = worst;

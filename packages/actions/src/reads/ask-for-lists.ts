@@ -50,6 +50,7 @@ export async function askForHistory(
       const reached = time ?? before;
       yield {
         revision,
+        timeline: one.timeline,
         key,
         storedBytes: bytes,
         isTimeClose: time !== undefined,
@@ -87,8 +88,9 @@ export async function askForDiff(request: DiffReadRequest, context: RemoteReadCo
     )) {
       const { key, revision, timeline, bytes: storedBytes } = one;
       const change = { key: keyBytes(key), change: one.change, revision, timeline, storedBytes };
-      if (request.values === true)
+      if (request.values === true) {
         values.set(change, { before: decodeValue(one.before), after: decodeValue(one.after) });
+      }
       yield change;
     }
   }

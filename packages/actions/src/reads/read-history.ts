@@ -1,15 +1,18 @@
 import {
+  chainTo,
   EtcdOpsError,
   historyOfFile,
   keyHistory,
-  noBackup,
-  resolveTime,
+  openLineage,
+  revisionAtTime,
   spanOf,
+  stretchAt,
+  timelineLeftOut,
   type HistoryEntry,
   type KeyHistoryOptions,
   type KeySelection,
 } from '@etcd-ops/core';
-import { chainTo, notedHistory } from '@etcd-ops/kubernetes/objects';
+import { notedHistory } from '@etcd-ops/kubernetes/objects';
 import type { BackupRepository, LocalReadContext, ReadContext } from './read-context.ts';
 import type { HistoryReadRequest } from './read-requests.ts';
 import type { HistoryResult } from './read-results.ts';
@@ -43,7 +46,7 @@ async function readHere(request: HistoryReadRequest, context: LocalReadContext):
     return { origin: {}, entries, explainMissing };
   }
   const repository = await backups.repository();
-  const history = openHistory(repository, { timeline: request.timeline, signal });
+  const history = await openHistory(repository, { timeline: request.timeline, scratchDir, signal });
   const after = await history.revisionAt(request.since);
   const stored = history.read({
     ...reading,
@@ -52,39 +55,43 @@ async function readHere(request: HistoryReadRequest, context: LocalReadContext):
     to: request.revision ?? (await history.revisionAt(request.time)),
     onBytes: (done, total) => progress?.update('history', done, total),
   });
-  const { cluster, timelines } = repository.inventory;
+  const { cluster } = repository.inventory;
   return {
     origin: { cluster, timeline: history.timeline },
     entries: request.live === true ? withLive(stored, selection, history.newest, context) : stored,
     earlier: after === undefined ? undefined : () => history.readStateAt(after, { ...reading, scratchDir }),
-    earlierTimeline: request.timeline === undefined ? timelines.at(-2)?.timeline : undefined,
+    earlierTimeline: request.timeline === undefined ? history.leftOut : undefined,
     explainMissing,
   };
 }
 
 /**
- * Opens the history of one timeline, by default that of the newest. The command, the restorers and the console all read it from here.
+ * Opens the history of a timeline, by default the newest, with those that it came from. The command, the restorers and the console all read
+ * it from here.
  * @throws EtcdOpsError NO_BACKUP
  */
-export function openHistory(
+export async function openHistory(
   { store, inventory, identities }: BackupRepository,
-  { timeline: wanted, signal }: { timeline: number | undefined; signal?: AbortSignal },
+  options: Pick<KeyHistoryOptions, 'scratchDir' | 'signal'> & { timeline: number | undefined },
 ) {
-  const found = inventory.timelines.findLast(({ timeline }) => wanted === undefined || timeline === wanted);
-  if (found === undefined || found.fulls.length + found.deltas.length === 0) throw noBackup(inventory, wanted);
-  const { timeline, fulls, deltas } = found;
+  const { signal } = options;
+  const lineage = await openLineage(store, inventory, { ...options, identities });
+  const { timeline, fulls, deltas } = lineage.timeline;
   const ends = [...fulls.map(({ revision }) => revision), ...deltas.map(({ last }) => last)];
   return {
     timeline,
+    leftOut: timelineLeftOut(lineage),
     newest: ends.reduce((newest, end) => Math.max(newest, end)),
     revisionAt: async (time: string | undefined): Promise<number | undefined> =>
-      time === undefined
-        ? undefined
-        : (await resolveTime(store, inventory, Date.parse(time), { timeline, identities, signal })).revision,
-    read: (options: KeyHistoryOptions) => keyHistory(store, found, { ...options, identities }),
+      time === undefined ? undefined : await revisionAtTime(store, lineage, Date.parse(time), { identities, signal }),
+    read: (reading: KeyHistoryOptions) => keyHistory(store, lineage, { ...reading, identities }),
     /** Yields only the writes that are needed for the state at a revision. */
-    readStateAt: (revision: number, options: KeyHistoryOptions) =>
-      keyHistory(store, chainTo(found, revision), { ...options, identities, to: revision }),
+    readStateAt: (revision: number, reading: KeyHistoryOptions) =>
+      keyHistory(store, chainTo(stretchAt(lineage, revision).timeline, revision), {
+        ...reading,
+        identities,
+        to: revision,
+      }),
   };
 }
 

@@ -152,12 +152,6 @@ export function hostStepsOf(record: QuorumRecord, { startDataDir = DATA_DIR }: S
   return nextSteps(placeCommands(members, record));
 }
 
-/** The backups cannot tell a rebuilt cluster from another one at the same address, so a person has to release the old state. */
-const NEW_ID_NOTE: LocalizedText = {
-  en: 'the cluster has a new id, so its next backup pins the old state, and check reports KEYS_LOST; that is expected: look at your keys, then run the unpin command that check prints',
-  zh: '集群有了新的 ID，因此下一次备份会固定旧状态，check 会报告 KEYS_LOST；这属于正常现象：请先确认 key 齐全，再执行 check 给出的 unpin 命令',
-};
-
 /**
  * Waits until all members of the new cluster run, compares them, and ends the recovery.
  * @throws EtcdOpsError ETCD_UNREACHABLE when members are not started in time, PROOF_FAILED when they differ, DATA_DIR_IN_USE, CANCELLED.
@@ -176,7 +170,6 @@ export async function awaitNewCluster(
   await onProgress({ kind: 'note', text: waiting });
   const { equal, members } = await compareNewMembers(newClusterOf(record), access, { signal, timeoutMs });
   await removeRecord(stateDir);
-  await onProgress({ kind: 'note', text: NEW_ID_NOTE });
   const revision = members[0]?.hash?.revision;
   const text =
     equal.value === 'yes'

@@ -1,5 +1,6 @@
 import {
   keyHistory,
+  openLineage,
   selectedMoment,
   spanOf,
   type HistoryEntry,
@@ -52,7 +53,7 @@ interface Repository {
   identities: Identities | undefined;
 }
 
-/** The history of all timelines, or of one. */
+/** The history of all timelines, or of one with those that it came from. */
 export function repositorySource(
   open: () => Promise<Repository>,
   { timeline, ...options }: Omit<KeyHistoryOptions, 'range'> & { timeline?: number | undefined },
@@ -60,10 +61,12 @@ export function repositorySource(
   let opening: Promise<Repository> | undefined;
   return historySource(async function* (keys) {
     const { store, inventory, identities } = await (opening ??= open());
-    for (const one of inventory.timelines) {
-      if (timeline === undefined || one.timeline === timeline) {
-        yield* keyHistory(store, one, { ...options, ...keys, identities });
-      }
+    const isKnown = inventory.timelines.some(
+      (one) => one.timeline === timeline && one.fulls.length + one.deltas.length > 0,
+    );
+    const wanted = isKnown ? [await openLineage(store, inventory, { ...options, timeline, identities })] : [];
+    for (const one of timeline === undefined ? inventory.timelines : wanted) {
+      yield* keyHistory(store, one, { ...options, ...keys, identities });
     }
   });
 }

@@ -188,7 +188,7 @@ class DeletedKeysReader {
   /** A later moment usually contains the earlier ones, so ask for it first. */
   async momentAt(revision: number): Promise<Moment> {
     const { history } = this.#found;
-    const { timeline } = history.timeline;
+    const timeline = history.timelineOf(revision);
     if (revision > history.newest) return await this.#context.cluster!.moment(revision, timeline);
     const holds = ({ compactRevision, revision: last }: MomentFacts): boolean =>
       compactRevision <= revision && revision <= last;

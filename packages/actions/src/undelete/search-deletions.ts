@@ -59,10 +59,10 @@ export async function searchDeletions(
   if (unsettled !== undefined && (await backupsReach(head!.revision, found, context))) {
     ({ found, unsettled } = await searchOnce(request, { ...context, head }, opened));
   }
-  const { history, repository, byTarget } = found;
+  const { history, byTarget } = found;
   if (unsettled?.missing !== undefined) throw deletedAfterBackups(unsettled.missing, history.newest);
   if (byTarget.size > 0) return found;
-  const none = noDeletion(wordsOf(request), repository.inventory, history.timeline.timeline);
+  const none = noDeletion(wordsOf(request), history.lineage);
   throw await withSuggestion(none, found, context.signal);
 }
 
@@ -85,7 +85,7 @@ async function searchOnce(
 ): Promise<Search> {
   const repository = (await backups.repository(true))!;
   const { store, inventory, identities } = repository;
-  const history = opened.use(new History(store, inventory, { timeline: request.timeline, identities, signal }));
+  const history = opened.use(await History.open(store, inventory, { timeline: request.timeline, identities, signal }));
   const { timeline } = history.timeline;
   const latest = momentSource(() => backups.open({ revision: history.newest, timeline }));
   const past = repositorySource(() => Promise.resolve(repository), { timeline, signal });

@@ -43,6 +43,7 @@ export const listedDeletionSchema = z.object({
   examples: z.array(keyTextSchema).describe('its first keys'),
   revision: revisionSchema.describe('the last one before it'),
   lastRevision: revisionSchema,
+  timeline: timelineSchema.describe('only of a deletion from before a restore').exactOptional(),
   isRestorable: z.boolean().describe('false: the state before it is in no backup'),
   isRoutine: z.boolean().exactOptional(),
   pinnedUntil: isoTimeSchema.describe('the alarm keeps the state before it').exactOptional(),
@@ -52,6 +53,9 @@ export type ListedDeletionFacts = z.infer<typeof listedDeletionSchema>;
 export const deletedListSchema = z.object({
   cluster: nameSchema,
   timeline: timelineSchema,
+  timelineLeftOut: timelineSchema
+    .describe('an earlier timeline with changes of this time that the present one did not inherit')
+    .exactOptional(),
   since: isoTimeSchema,
   until: isoTimeSchema.describe('of the newest backup; what followed is not listed'),
   revision: revisionSchema.describe('of the newest backup'),

@@ -38,6 +38,8 @@ export const historyAnswerSchema = z.object({
   history: z.array(
     z.object({
       revision: revisionSchema,
+      /** Only of a revision from before a restore. */
+      timeline: timelineSchema.exactOptional(),
       time: isoTimeSchema.exactOptional(),
       /** Instead of `time`: it was reached before then, possibly long before. */
       before: isoTimeSchema.exactOptional(),

@@ -47,6 +47,7 @@ export async function runDeleted(typed: DeletedOptions, words: readonly string[]
   const list = await (options.nats === undefined ? readLocally : askRestorers)(request, options, signal);
   if (options.output === 'json') emitJson(list);
   else emitText(renderDeleted(list, { language: terminalLanguage(), withRoutine: options.routine }));
+  if (timeline === undefined) noteEarlierTimeline(list.timeline, list.timelineLeftOut);
   const damaged = list.gaps.find((gap) => gap.damaged !== undefined)?.damaged;
   if (damaged !== undefined) {
     throw new DamagedObjectError('DELTA_DAMAGED', damaged, { rule: 'the deletions in it are not listed' });
@@ -62,11 +63,7 @@ async function readLocally(
   const line = new ProgressLine(process.stderr, options.progress);
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const onBytes = (done: number, total: number): void => line.update('history', done, total);
-  const list = await listDeleted(request, repository, { encryption, signal, onBytes }).finally(() => line.clear());
-  const earlier = repository.inventory.timelines.at(-2);
-  const isWithin = earlier?.deltas.some(({ lastObservedMs }) => lastObservedMs >= Date.parse(list.since)) === true;
-  if (options.timeline === undefined && isWithin) noteEarlierTimeline(list.timeline, earlier.timeline);
-  return list;
+  return await listDeleted(request, repository, { encryption, signal, onBytes }).finally(() => line.clear());
 }
 
 async function askRestorers(

@@ -56,6 +56,7 @@ export const historySchema = z.object({
   history: z.array(
     z.object({
       revision: z.int(),
+      timeline: z.int().optional().describe('only of a revision from before a restore'),
       time: z.string().optional(),
       before: z
         .string()

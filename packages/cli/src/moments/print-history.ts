@@ -96,12 +96,13 @@ function documentStart(of: { cluster?: string; timeline?: number }): string {
 }
 
 function entryDocument(
-  { revision, key, put, storedBytes, reachedMs, isTimeClose, note }: NotedEntry,
+  { revision, key, put, storedBytes, reachedMs, isTimeClose, timeline, note }: NotedEntry,
   withValue: boolean,
 ): string {
   const time = reachedMs === undefined ? undefined : new Date(reachedMs).toISOString();
   return JSON.stringify({
     revision,
+    timeline,
     ...(isTimeClose ? { time } : { before: time }),
     key: keyText(key),
     change: put === undefined ? 'delete' : 'put',

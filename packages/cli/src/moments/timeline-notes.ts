@@ -9,12 +9,12 @@ export function noteDroppedChanges(count: number, timeline: number): void {
   });
 }
 
-/** A history covers one timeline. */
+/** A history has only those revisions of earlier timelines that the cluster has inherited. */
 export function noteEarlierTimeline(timeline: number, earlier: number | undefined): void {
   if (earlier === undefined) return;
   note({
-    en: `This is timeline ${timeline}. For revisions from before the cluster was restored or replaced, add --timeline ${earlier}.`,
-    zh: `以上是时间线 ${timeline}。要查看集群被恢复或替换之前的 revision，请加上 --timeline ${earlier}。`,
+    en: `This is timeline ${timeline}. For the revisions that were dropped when the cluster was restored or replaced, add --timeline ${earlier}.`,
+    zh: `以上是时间线 ${timeline}。要查看集群被恢复或替换时舍弃的 revision，请加上 --timeline ${earlier}。`,
   });
 }
 

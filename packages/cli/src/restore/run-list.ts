@@ -2,7 +2,9 @@ import { formerNameLines } from '@etcd-ops/actions/restore';
 import { protectionDocument } from '@etcd-ops/actions/versions';
 import {
   describeFulls,
+  forkOriginOf,
   gaps,
+  raisesOf,
   markedKeys,
   noBackup,
   readProofs,
@@ -184,7 +186,7 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
     ),
     '',
     ownText({ en: `${stored.en}, ${size}`, zh: `共 ${stored.zh}，${size}` }),
-    ...inventory.timelines.flatMap(forkLine),
+    ...inventory.timelines.flatMap((timeline) => [...forkLine(timeline), ...raisesOf(timeline).map(raiseLine)]),
     ...gaps(inventory).map(gapLine),
     ...pinsOf(inventory).map(pinLine),
     ...markedLines(inventory),
@@ -248,7 +250,18 @@ function markedLines({ retention }: Inventory): string[] {
 }
 
 /** Reports a cluster that did not continue from the captured state, so that users notice it at once. */
-function forkLine({ timeline, record }: TimelineInventory): string[] {
+function forkLine(found: TimelineInventory): string[] {
+  const { timeline, record } = found;
+  const origin = forkOriginOf(found);
+  if (origin !== undefined) {
+    const [source, start] = [formatCount(origin.revision), formatCount(origin.startsAt)];
+    return [
+      ownText({
+        en: `Timeline ${timeline}: begun at revision ${start}, by a restore of revision ${source}${origin.isLowerBound ? ' or later' : ''} of timeline ${origin.timeline}`,
+        zh: `时间线 ${timeline}：始于 revision ${start}，恢复自时间线 ${origin.timeline} 的 revision ${source}${origin.isLowerBound ? ' 或更晚' : ''}`,
+      }),
+    ];
+  }
   if (record === undefined || record.cause === 'first') return [];
   return [
     ownText({
@@ -256,6 +269,14 @@ function forkLine({ timeline, record }: TimelineInventory): string[] {
       zh: `时间线 ${timeline}：始于 revision ${formatCount(record.startedAtRevision)}，因为集群没有接续已备份的历史（${record.cause}）`,
     }),
   ];
+}
+
+function raiseLine({ origin: { timeline, startsAt }, after }: ReturnType<typeof raisesOf>[number]): string {
+  const [from, to] = [formatCount(after), formatCount(startsAt)];
+  return ownText({
+    en: `Timeline ${timeline}: after revision ${from}, a restore raised the revision to ${to}`,
+    zh: `时间线 ${timeline}：revision ${from} 之后，一次恢复将 revision 提高到了 ${to}`,
+  });
 }
 
 function withNotes(fulls: readonly FullEntry[]): { full: FullEntry; isSuperseded: boolean }[] {

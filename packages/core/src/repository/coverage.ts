@@ -1,5 +1,7 @@
 import { reachedMsOf, seenMsOf } from './full-times.ts';
+import type { Origin } from './full-manifest.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from './inventory.ts';
+import { raiseBefore } from './origins.ts';
 
 /**
  * The rule of all planning (docs/FORMAT.md, "What is restorable"). In one timeline:
@@ -88,7 +90,31 @@ export function rangesOf(timeline: TimelineInventory): RestorableRange[] {
   return withTimes(ranges, timeline);
 }
 
-/** The gaps between the restorable ranges of each timeline, and after the last one if later deltas connect to nothing. */
+/** A restore that raised the revision within a timeline. */
+export interface Raise {
+  origin: Origin;
+  /** The restorable revision before it. */
+  after: number;
+  /** The first full of the restored cluster. */
+  full: FullEntry;
+}
+
+export function raisesOf(
+  timeline: TimelineInventory,
+  ranges: readonly RestorableRange[] = rangesOf(timeline),
+): Raise[] {
+  return ranges.slice(1).flatMap(({ from }, index) => {
+    const after = ranges[index]!.to;
+    const full = timeline.fulls.find((one) => lowestRevision(one) === from)!;
+    const origin = raiseBefore(timeline, full, after);
+    return origin === undefined ? [] : [{ origin, after, full }];
+  });
+}
+
+/**
+ * The gaps between the restorable ranges of each timeline, and after the last one if later deltas connect to nothing. The revisions that a
+ * restore has skipped never existed, so they are no gap.
+ */
 export function gaps(inventory: Inventory): Gap[] {
   return inventory.timelines.flatMap((timeline) => gapsOf(timeline, rangesOf(timeline)));
 }
@@ -97,11 +123,13 @@ export function gapsOf(timeline: TimelineInventory, ranges: readonly RestorableR
   // For each delta, the highest revision of all deltas up to it: they are sorted by their first revision.
   const reach: number[] = [];
   for (const { last } of timeline.deltas) reach.push(Math.max(last, reach.at(-1) ?? 0));
+  const raises = raisesOf(timeline, ranges).filter(({ origin, after }) => origin.revision <= after);
   return ranges.flatMap((range, index): Gap[] => {
     const before = ranges[index + 1]?.from;
     const count = firstIndex(timeline.deltas.length, (at) => timeline.deltas[at]!.first >= (before ?? Infinity));
     const captured = reach[count - 1] ?? 0;
-    if (before === undefined && captured <= range.to) return [];
+    const isRaised = raises.some(({ after }) => after === range.to);
+    if ((before === undefined || isRaised) && captured <= range.to) return [];
     const gap = { timeline: timeline.timeline, after: range.to, before };
     return [captured > range.to ? { ...gap, capturedTo: Math.min(captured, (before ?? Infinity) - 1) } : gap];
   });

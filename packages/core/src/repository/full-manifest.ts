@@ -16,6 +16,24 @@ import { lazily } from '../base/lazily.ts';
 import { quotaField } from './facts-record.ts';
 
 const CRC32_DIGITS = 8;
+export const ORIGINS_MAX = 100;
+
+/** The state from which a cluster was restored. It is found by comparing its first full with the earlier backups. */
+export const originSchema = lazily(() =>
+  z.object({
+    /** An earlier timeline, or that of the full where the capture went on in it. */
+    timeline: timelineField(),
+    /** The restored revision. It is above the end of that timeline if the cluster had more than was captured. */
+    revision: countField(),
+    /** The revision at which the restored cluster began. After a bump it is higher, and those in between never existed. */
+    startsAt: countField(),
+    /** The state is exactly that with which the backups ended. */
+    isLossless: z.literal(true).exactOptional(),
+    /** The restored revision may be higher. */
+    isLowerBound: z.literal(true).exactOptional(),
+  }),
+);
+export type Origin = z.infer<ReturnType<typeof originSchema>>;
 
 /** Facts about a full snapshot. Stored beside the full, written last and never changed. */
 export const fullManifestSchema = lazily(() =>
@@ -75,6 +93,8 @@ export const fullManifestSchema = lazily(() =>
       authEnabled: z.boolean().exactOptional(),
       /** Of a compacted full: when the cluster had its users and roles. */
       authSeenAt: timeField().exactOptional(),
+      /** The restores that this timeline has gone through, oldest first. Absent: they were not looked for. */
+      origins: z.array(originSchema()).max(ORIGINS_MAX).exactOptional(),
       /** Number of existing keys, as counted by etcd just before the snapshot. */
       keys: countField().exactOptional(),
       /** How many of them were attached to leases, estimated where there are many leases: they expire by themselves. */

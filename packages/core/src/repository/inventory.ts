@@ -1,5 +1,5 @@
 import type { FactsEntry } from './facts-record.ts';
-import type { FullManifest } from './full-manifest.ts';
+import type { FullManifest, Origin } from './full-manifest.ts';
 import type { HostFilesKeyFacts } from './host-files-key.ts';
 import type { Encryption } from './object-key.ts';
 import type { RetentionRecords } from './read-retention-records.ts';
@@ -67,6 +67,8 @@ export interface TimelineInventory {
   deltas: DeltaEntry[];
   /** By revision, then by time. Absent: none. */
   leases?: LeaseEntry[];
+  /** Origins that a reader has found where the manifests have none, or only a lower bound. */
+  traced?: Origin[];
 }
 
 /** Half of a full: data without a manifest (an upload that is running or was interrupted), or a manifest without its data. */

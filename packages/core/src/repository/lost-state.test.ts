@@ -101,3 +101,16 @@ test('the alarm begins with the first full of the new timeline, before its recor
   // With the record, a missing pin was released.
   expect(lostStates(recordedUpTo(2))).toEqual([]);
 });
+
+test('a cluster that was restored from the backups is no other cluster, and has lost keys only if it lacks their last state', () => {
+  const old = full(10, 500);
+  const lostAfter = (keys: number, origin: object) => {
+    const origins = [{ timeline: 1, revision: 10, startsAt: 9_000, ...origin }];
+    const restored = { revision: 9_000, ...anew, manifest: { keys, clusterId: 'b', origins } };
+    return lostStates(pinned(inventoryOf([old, restored], []), old, 2)).map(({ what }) => what);
+  };
+  expect(lostAfter(490, { revision: 8 })).toEqual([]);
+  expect(lostAfter(3, { revision: 8 })).toEqual(['keys']);
+  // The keys were deleted before the repair.
+  expect(lostAfter(3, { isLossless: true })).toEqual([]);
+});

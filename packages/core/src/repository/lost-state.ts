@@ -1,6 +1,7 @@
 import { restorableRanges } from './coverage.ts';
-import type { FullManifest } from './full-manifest.ts';
+import type { FullManifest, Origin } from './full-manifest.ts';
 import type { FullEntry, Inventory } from './inventory.ts';
+import { forkOriginOf } from './origins.ts';
 import type { PinRecord } from './retention-records.ts';
 
 /** A loss that an operator should know about before the backups of the old state are removed. */
@@ -39,7 +40,8 @@ export function isOtherCluster(before: string | undefined, now: string): boolean
 }
 
 /**
- * Detects a sudden loss of most keys, or a different cluster than before. The alarm lasts until the keys are back, or the old state is
+ * Detects a sudden loss of most keys, or a different cluster than before. A cluster that was restored from these backups is no other
+ * cluster, whatever its id, and one that has their last state has lost nothing. The alarm lasts until the keys are back, or the old state is
  * released: by `unpin` after a fork, otherwise by retention. Fulls of version 0.1 have no key count. Pure.
  */
 export function lostStates(inventory: Inventory): LostState[] {
@@ -50,11 +52,14 @@ export function lostStates(inventory: Inventory): LostState[] {
   const forks = [...pinned, ...endsNotPinned(inventory, newest, pinned)].flatMap((record): LostState[] => {
     const before = found.find(({ key }) => key === record.full);
     if (record.endedBy === undefined || before === undefined || newest.timeline < record.endedBy) return [];
-    const what = areMostKeysLost(before.manifest, newest.manifest)
-      ? 'keys'
-      : isOtherCluster(before.manifest.clusterId, newest.manifest.clusterId)
-        ? 'cluster'
-        : undefined;
+    const origin = restoreAfter(inventory, record, newest);
+    const isLossless = origin?.isLossless && origin.timeline === record.timeline && origin.revision >= record.revision;
+    const what =
+      !isLossless && areMostKeysLost(before.manifest, newest.manifest)
+        ? 'keys'
+        : origin === undefined && isOtherCluster(before.manifest.clusterId, newest.manifest.clusterId)
+          ? 'cluster'
+          : undefined;
     if (what === undefined) return [];
     const { timeline, revision } = record;
     const endMs = restorableRanges(inventory).find(
@@ -66,6 +71,17 @@ export function lostStates(inventory: Inventory): LostState[] {
   });
   const drop = suddenDrop(inventory.timelines.find(({ timeline }) => timeline === newest.timeline)?.fulls ?? []);
   return drop === undefined ? forks : [...forks, { what: 'keys', before: factsOf(drop), now: factsOf(newest) }];
+}
+
+/** Returns the restore that followed the end of a timeline, or the one from it that the newest full descends from. */
+function restoreAfter({ timelines }: Inventory, end: TimelineEnd, newest: FullEntry): Origin | undefined {
+  const originOf = (wanted: number | undefined): Origin | undefined => {
+    const found = timelines.find(({ timeline }) => timeline === wanted);
+    return found && forkOriginOf(found);
+  };
+  let origin = originOf(newest.timeline);
+  while (origin !== undefined && origin.timeline > end.timeline) origin = originOf(origin.timeline);
+  return origin?.timeline === end.timeline ? origin : originOf(end.endedBy);
 }
 
 /** The last state of a timeline, and the id of its pin. */
@@ -93,8 +109,12 @@ function suddenDrop(fulls: readonly FullEntry[]): FullEntry | undefined {
   const newest = counted.at(-1);
   return counted.findLast((full, index) => {
     const next = counted[index + 1];
+    // The deltas have that deletion, and its own alarm has reported it.
+    const isRepair = next?.manifest.origins?.some(({ isLossless, startsAt }) => isLossless && startsAt > full.revision);
     return (
-      areMostKeysLost(full.manifest, next?.manifest ?? {}) && areMostKeysLost(full.manifest, newest?.manifest ?? {})
+      isRepair !== true &&
+      areMostKeysLost(full.manifest, next?.manifest ?? {}) &&
+      areMostKeysLost(full.manifest, newest?.manifest ?? {})
     );
   });
 }

@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '../base/errors.ts';
-import { gapsOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
+import { gapsOf, raisesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
 import type { Inventory, TimelineInventory } from './inventory.ts';
 import { parseObjectKey } from './object-key.ts';
 
@@ -86,7 +86,11 @@ export function revisionNotRestorable(
     above === undefined ? undefined : `after it ${above.from}${inTimeline(above.timeline, timelines)}`,
   ].filter((text) => text !== undefined);
   const holder = all.flatMap(rangesOf).findLast(({ from, to }) => from <= revision && revision <= to)?.timeline;
-  const why = gap === undefined ? '' : ` It lies in a gap: ${describeGap(gap)}.`;
+  const raise = timelines
+    .flatMap((timeline) => raisesOf(timeline))
+    .find(({ origin, after }) => revision > Math.max(after, origin.revision) && revision < origin.startsAt);
+  const skipped = raise && ` It never existed: a restore raised the revision to ${raise.origin.startsAt}.`;
+  const why = skipped ?? (gap === undefined ? '' : ` It lies in a gap: ${describeGap(gap)}.`);
   const message = `Revision ${revision} cannot be restored.${why} The nearest restorable: ${neighbours.join(', ')}`;
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message,

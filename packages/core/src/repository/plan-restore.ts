@@ -6,6 +6,7 @@ import { chooseDeltas } from './choose-deltas.ts';
 import { isOfCluster } from './full-origin.ts';
 import { reachedMsOf } from './full-times.ts';
 import type { DeltaEntry, FullEntry, Inventory, LeaseEntry, TimelineInventory } from './inventory.ts';
+import { lineageOf, stretchAt } from './lineage.ts';
 import { noBackup, revisionNotRestorable } from './not-restorable.ts';
 import { parseObjectKey } from './object-key.ts';
 import { plannedLeases } from './planned-leases.ts';
@@ -130,8 +131,12 @@ function planOf(
       const warnings = later === undefined ? begun : [laterWarning(later)];
       return planAt(usable, timelines, timeline, revision, warnings);
     }
-    case 'revision':
-      return planRevision(usable, timelines, target.revision);
+    case 'revision': {
+      const { revision } = target;
+      const isInherited = target.timeline !== undefined && !hasRevision(timelines[0]!, revision);
+      const source = isInherited ? stretchAt(lineageOf(usable, target.timeline), revision).timeline : undefined;
+      return planRevision(usable, source === undefined ? timelines : [source], revision);
+    }
     case 'time': {
       const { timeMs } = target;
       const resolved = resolveTimeByPoints(timelines, timeMs);
@@ -165,10 +170,12 @@ export function timelinesFor(inventory: Inventory, timeline: number | undefined)
   return found.toReversed();
 }
 
+function hasRevision(timeline: TimelineInventory, revision: number): boolean {
+  return rangesOf(timeline).some(({ from, to }) => from <= revision && revision <= to);
+}
+
 function planRevision(inventory: Inventory, timelines: readonly TimelineInventory[], revision: number): RestorePlan {
-  const able = timelines.filter((timeline) =>
-    rangesOf(timeline).some(({ from, to }) => from <= revision && revision <= to),
-  );
+  const able = timelines.filter((timeline) => hasRevision(timeline, revision));
   if (able.length === 0) throw revisionNotRestorable(timelines, revision, inventory.timelines);
   const others = able.slice(1).map(({ timeline }) => timeline);
   const warning = new Warning('revisionInOtherTimelines', {

@@ -3,16 +3,20 @@ import {
   BoltFile,
   chains,
   fileOfFull,
+  lineageOf,
+  openLineage,
   openStoredDelta,
   prefixRange,
   readLeaseRecords,
   readLeases,
   rowsAbove,
+  stretchAt,
   timelinesFor,
   type FullEntry,
   type Identities,
   type Inventory,
   type LeaseRecord,
+  type Lineage,
   type ObjectStore,
   type Revision,
   type TimelineInventory,
@@ -31,25 +35,45 @@ export interface BackupHistoryOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** The history of one timeline, read from its objects without a restore. Holds the full that it read last until it is disposed. */
+/** The history of a timeline and of those that it came from, read from their objects without a restore. Holds the full that it read last until it is disposed. */
 export class BackupHistory implements AsyncDisposable {
+  readonly lineage: Lineage;
   readonly timeline: TimelineInventory;
   /** The newest restorable revision. */
   readonly newest: Revision;
   readonly #store: ObjectStore;
   readonly #options: BackupHistoryOptions;
   readonly #plans: readonly SegmentPlan[];
-  readonly #times: RevisionTimes;
+  readonly #times = new Map<TimelineInventory, RevisionTimes>();
   #held: { key: string; file: BoltFile; opened: AsyncDisposableStack } | undefined;
+
+  /** For a search: also follows the restores that the manifests do not record. Throws as `openLineage`. */
+  static async open(
+    store: ObjectStore,
+    inventory: Inventory,
+    options: BackupHistoryOptions = {},
+  ): Promise<BackupHistory> {
+    const { timeline } = timelinesFor(inventory, options.timeline)[0]!;
+    return new BackupHistory(store, (await openLineage(store, inventory, { ...options, timeline })).inventory, options);
+  }
 
   /** @throws EtcdOpsError NO_BACKUP */
   constructor(store: ObjectStore, inventory: Inventory, options: BackupHistoryOptions = {}) {
     this.timeline = timelinesFor(inventory, options.timeline)[0]!;
+    this.lineage = lineageOf(inventory, this.timeline.timeline);
     this.newest = Math.max(...chains(this.timeline).map(({ to }) => to));
     this.#store = store;
     this.#options = options;
-    this.#plans = planSegments(this.timeline);
-    this.#times = new RevisionTimes(store, this.timeline, options);
+    this.#plans = this.lineage.stretches.toReversed().flatMap(({ timeline, after, to }) =>
+      planSegments(timeline)
+        .map((plan) => ({ ...plan, after: Math.max(plan.after, after), to: Math.min(plan.to, to) }))
+        .filter((plan) => plan.after < plan.to),
+    );
+  }
+
+  /** Returns the timeline that restores a revision of this history. */
+  timelineOf(revision: Revision): number {
+    return stretchAt(this.lineage, revision).timeline.timeline;
   }
 
   /** Newest first. Reading them may throw IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED. */
@@ -68,7 +92,10 @@ export class BackupHistory implements AsyncDisposable {
   }
 
   async timeOf(revision: Revision): Promise<RevisionTime | undefined> {
-    return await this.#times.of(revision);
+    const { timeline } = stretchAt(this.lineage, revision);
+    const times = this.#times.get(timeline) ?? new RevisionTimes(this.#store, timeline, this.#options);
+    this.#times.set(timeline, times);
+    return await times.of(revision);
   }
 
   /** Returns the key of the object that has a revision. */
@@ -106,9 +133,8 @@ export class BackupHistory implements AsyncDisposable {
         if (asked >= (newest.get(id)?.askedAtRevision ?? 0)) newest.set(id, record);
       }
     };
-    const objects = this.timeline.leases?.filter(
-      (one) => one.revision >= full.revision && one.revision <= (plan?.to ?? Infinity),
-    );
+    const { leases: stored } = this.lineage.inventory.timelines.find(({ timeline }) => timeline === full.timeline)!;
+    const objects = stored?.filter((one) => one.revision >= full.revision && one.revision <= (plan?.to ?? Infinity));
     take((await readLeaseRecords(this.#store, objects ?? [], this.#options)).records);
     // An answer may be stored with the rows that follow it.
     const deltas = plan?.deltas.filter((_, index, all) => index === 0 || all[index - 1]!.first <= revision) ?? [];

@@ -8,6 +8,7 @@ import type { SummaryRemoval } from './summary-removals.ts';
 /** A deletion among those of the whole key space. */
 export interface ListedDeletion extends Deletion {
   id: string;
+  timeline: number;
   /** All that went, oldest first. */
   removals: SummaryRemoval[];
   /** Deletions of one area follow each other, and may continue each other; those of different areas never do. */
@@ -39,6 +40,7 @@ export async function listDeletions(
       deletions.push({
         ...deletion,
         id: deletionId(timeline, deletion.revision + 1, deletion.firstKey),
+        timeline,
         removals: own,
         area,
         isRoutine: isRoutineStrike(builder.first),

@@ -1,9 +1,9 @@
-import { EtcdOpsError, type Inventory } from '@etcd-ops/core';
+import { EtcdOpsError, timelineLeftOut, type Lineage } from '@etcd-ops/core';
 import type { PastWords } from '../undelete/past-selection.ts';
 
 /** The failure of a search that found no deletion. */
-export function noDeletion(words: Partial<PastWords>, { timelines }: Inventory, timeline: number): EtcdOpsError {
-  const older = timelines.findLast((one) => one.timeline < timeline && one.fulls.length > 0)?.timeline;
+export function noDeletion(words: Partial<PastWords>, lineage: Lineage): EtcdOpsError {
+  const [{ timeline }, older] = [lineage.timeline, timelineLeftOut(lineage)];
   const isByKey = words.prefix !== undefined || (words.keys?.length ?? 0) > 0;
   // Released exit codes: objects without a deletion are a matter of usage, unless they are of one kind.
   const code = isByKey || words.kinds?.length === 1 ? 'REVISION_NOT_RESTORABLE' : 'USAGE';

@@ -1,14 +1,18 @@
 import {
   asDamageOf,
+  BoltFile,
   chooseDeltas,
   DeltaCoverage,
   EtcdOpsError,
+  fileOfFull,
   isEtcdOpsError,
   openStoredDelta,
   outermostSummaries,
+  rowsAbove,
   Yielder,
   type DeltaEntry,
   type DeltaReader,
+  type FullEntry,
   type ObjectStore,
   type OpenDeltaOptions,
   type Revision,
@@ -42,6 +46,8 @@ export interface ReadChangesOptions extends OpenDeltaOptions {
   timeline: TimelineInventory;
   /** Where these cover a revision, its delta is not read. */
   summaries: readonly SummaryEntry[] | undefined;
+  /** Fulls that are read for the revisions that no delta has: those that a restored cluster wrote before its capture began. */
+  fulls: readonly FullEntry[];
   onBytes?: ((done: number, total: number) => void) | undefined;
 }
 
@@ -54,7 +60,7 @@ export interface ReadChanges {
 }
 
 /**
- * Reads what a span of revisions says about deletions: from summaries, and from the deltas where one is missing or damaged. Reads no full.
+ * Reads what a span of revisions says about deletions: from summaries, and from the deltas where one is missing or damaged.
  * @throws EtcdOpsError IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED.
  */
 export async function readChanges(store: ObjectStore, span: Span, options: ReadChangesOptions): Promise<ReadChanges> {
@@ -72,7 +78,19 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   }
   const runs = new DeltaCoverage(timeline.deltas).runs.map(({ from, to }) => ({ first: from, last: to }));
   const open = without(span, summaries);
-  const unread: UnreadSpan[] = open.flatMap((one) => without(one, runs));
+  let unread: UnreadSpan[] = open.flatMap((one) => without(one, runs));
+  for (const full of options.fulls) {
+    const held = { first: Math.max(1, full.manifest.compactRevision) + 1, last: full.revision };
+    try {
+      for (const one of unread.filter((other) => held.first <= held.last && overlaps(other, held))) {
+        const part = { first: Math.max(one.first, held.first), last: Math.min(one.last, held.last) };
+        add(await scanFull(store, full, part, options));
+        unread = unread.flatMap((other) => without(other, [part]));
+      }
+    } catch (error) {
+      if (!isUnusable(asDamageOf(full.key, error))) throw error;
+    }
+  }
   const parts = open.flatMap((one) => runs.flatMap((run) => partsOf(timeline.deltas, one, run)));
   const deltaBytes = parts.reduce((sum, { delta }) => sum + delta.bytes, 0);
   const scanner = new ChangeScanner({ remembers: true });
@@ -128,6 +146,28 @@ async function scanPart(
   return scanner.take(first, last, [{ revision: delta.first - 1, observedMs: beforeMs }, ...(await reader.times())]);
 }
 
+async function scanFull(
+  store: ObjectStore,
+  full: FullEntry,
+  { first, last }: Span,
+  options: OpenDeltaOptions,
+): Promise<ChangeSummary> {
+  const scanner = new ChangeScanner({ remembers: true });
+  await using fetched = await fileOfFull(store, full, options);
+  using file = BoltFile.open(fetched.path);
+  const yielder = new Yielder(options);
+  for (const block of rowsAbove(file, first - 1, { upTo: last })) {
+    scanner.add(block, 0, block.rowCount);
+    await yielder.tick(block.bytes.length);
+  }
+  // All that is known of their times is that they came before the full.
+  const times = [
+    { revision: 0, observedMs: 0 },
+    { revision: last, observedMs: full.createdAtMs },
+  ];
+  return scanner.take(first, last, times);
+}
+
 /** Yields the outcome of `read` for each item in order, and starts the next ones meanwhile. */
 async function* ahead<Item, Value>(
   items: readonly Item[],
@@ -147,7 +187,7 @@ async function* ahead<Item, Value>(
 }
 
 /** @param others By their first revision. */
-function without({ first, last }: Span, others: readonly Span[]): Span[] {
+export function without({ first, last }: Span, others: readonly Span[]): Span[] {
   const rest: Span[] = [];
   let next = first;
   for (const other of others) {

@@ -1,8 +1,27 @@
-import type { Inventory, ObjectStore, OpenDeltaOptions, Revision, TimelineInventory } from '@etcd-ops/core';
+import {
+  forkOriginOf,
+  raisesOf,
+  stretchAt,
+  stretchesOf,
+  type Inventory,
+  type Lineage,
+  type ObjectStore,
+  type OpenDeltaOptions,
+  type Revision,
+  type Stretch,
+  type TimelineInventory,
+} from '@etcd-ops/core';
 import type { ChangeSummary } from './change-summary.ts';
 import { KnownRegistries } from './known-registries.ts';
 import { deletionWithId, listDeletions, revisionOfId, type ListedDeletion } from './list-deletions.ts';
-import { readChanges, type ReadChangesOptions, type Span, type UnreadSpan } from './read-changes.ts';
+import {
+  readChanges,
+  without,
+  type ReadChanges,
+  type ReadChangesOptions,
+  type Span,
+  type UnreadSpan,
+} from './read-changes.ts';
 import { removalsOf, type SummaryRemoval } from './summary-removals.ts';
 
 /** Read before the wanted time, because a deletion may have begun there. */
@@ -10,7 +29,8 @@ const LOOK_BACK_MS = 15 * 60_000;
 /** Read after the beginning of one deletion, and again as long as it goes on. */
 const LOOK_AHEAD_MS = 60 * 60_000;
 
-export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'timeline' | 'onBytes'> {
+export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes'> {
+  timeline: TimelineInventory | Lineage;
   /** Prefixes of API servers, besides those that the data shows. */
   registryPrefixes?: readonly string[] | undefined;
   /** Routine is in no summary, so all deltas are read. */
@@ -35,10 +55,11 @@ export async function deletionsSince(
   inventory: Inventory,
   options: RecentOptions & { sinceMs: number },
 ): Promise<RecentDeletions> {
-  const { timeline, sinceMs } = options;
-  const span = { first: firstAfter(timeline, sinceMs - LOOK_BACK_MS), last: newestOf(timeline) };
+  const { sinceMs } = options;
+  const stretches = stretchesOf(options.timeline);
+  const span = { first: firstAmong(stretches, sinceMs - LOOK_BACK_MS), last: newestOf(stretches.at(-1)!.timeline) };
   const found = await deletionsIn(store, inventory, span, options);
-  const first = firstAfter(timeline, sinceMs);
+  const first = firstAmong(stretches, sinceMs);
   return {
     ...found,
     deletions: found.deletions.filter(({ time, revision }) => (time ? time.ms >= sinceMs : revision >= first - 1)),
@@ -47,7 +68,7 @@ export async function deletionsSince(
 }
 
 /**
- * Returns the deletion that has an id, in the given timeline or else in any.
+ * Returns the deletion that has an id, in the given timeline or one before it, or else in any.
  * @throws EtcdOpsError as `readChanges`.
  */
 export async function findDeletionById(
@@ -58,7 +79,7 @@ export async function findDeletionById(
 ): Promise<{ deletion: ListedDeletion; timeline: number } | undefined> {
   const revision = revisionOfId(id);
   if (revision === undefined) return undefined;
-  const wanted = inventory.timelines.filter(({ timeline }) => (options.timeline ?? timeline) === timeline);
+  const wanted = inventory.timelines.filter(({ timeline }) => timeline <= (options.timeline ?? timeline));
   for (const withRoutine of [false, true]) {
     for (const timeline of wanted.toReversed()) {
       const deletion = await findAround(store, inventory, { id, revision }, { ...options, timeline, withRoutine });
@@ -72,13 +93,20 @@ async function findAround(
   store: ObjectStore,
   inventory: Inventory,
   { id, revision }: { id: string; revision: Revision },
-  options: RecentOptions,
+  options: RecentOptions & { timeline: TimelineInventory },
 ): Promise<ListedDeletion | undefined> {
   const { timeline } = options;
   const newest = newestOf(timeline);
   if (revision > newest + 1) return undefined;
-  const holders = timeline.deltas.filter(({ first, last }) => first <= revision && revision <= last);
-  const seenMs = Math.min(...holders.map(({ lastObservedMs }) => lastObservedMs));
+  const holders = [
+    ...timeline.deltas.flatMap(({ first, last, lastObservedMs }) =>
+      first <= revision && revision <= last ? [lastObservedMs] : [],
+    ),
+    ...restoredFulls(timeline).flatMap((full) =>
+      full.manifest.compactRevision < revision && revision <= full.revision ? [full.createdAtMs] : [],
+    ),
+  ];
+  const seenMs = Math.min(...holders);
   // Where only a pin keeps the state before it, its deltas are gone and its summary is left.
   const first = holders.length === 0 ? revision : Math.min(revision, firstAfter(timeline, seenMs - LOOK_BACK_MS));
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
@@ -97,23 +125,37 @@ async function deletionsIn(
   span: Span,
   options: RecentOptions,
 ): Promise<RecentDeletions> {
-  const { summaries, unread, deltaBytes } = await readChanges(store, span, {
+  const stretches = stretchesOf(options.timeline);
+  const restores = stretches.flatMap(({ timeline }) => raisesOf(timeline).map(({ origin }) => origin));
+  const { summaries, unread, deltaBytes } = await readStretches(store, span, {
     ...options,
     summaries: inventory.summaries,
   });
-  const all = options.withRoutine === true ? await readChanges(store, span, { ...options, summaries: [] }) : undefined;
+  const all =
+    options.withRoutine === true ? await readStretches(store, span, { ...options, summaries: [] }) : undefined;
   const learned = [...new Set([...summaries, ...(all?.summaries ?? [])].flatMap(({ registries }) => registries))];
   const registries = new KnownRegistries([...learned, ...(options.registryPrefixes ?? [])]);
-  const list = (removals: readonly SummaryRemoval[], from: readonly ChangeSummary[]): Promise<ListedDeletion[]> =>
-    listDeletions(removals, {
-      timeline: options.timeline.timeline,
-      times: new Map(from.flatMap(({ times }) => [...times])),
-    });
-  const commanded = (await list(removalsOf(summaries, registries), summaries)).filter(({ isRoutine }) => !isRoutine);
+  const list = async (
+    removals: readonly SummaryRemoval[],
+    from: readonly ChangeSummary[],
+  ): Promise<ListedDeletion[]> => {
+    const times = new Map(from.flatMap((summary) => [...summary.times]));
+    const byTimeline = Map.groupBy(
+      removals,
+      ({ removal }) => stretchAt({ stretches }, removal.began).timeline.timeline,
+    );
+    const lists = await Promise.all([...byTimeline].map(([timeline, own]) => listDeletions(own, { timeline, times })));
+    return lists.flat().toSorted((left, right) => right.revision - left.revision);
+  };
+  const commanded = (await list(removalsOf(summaries, registries, restores), summaries)).filter(
+    ({ isRoutine }) => !isRoutine,
+  );
   if (all === undefined) return { deletions: commanded, registries: learned, unread, deltaBytes };
   // Summaries know more than the rows do, so whatever they do not call a command is routine.
   const known = new Set(commanded.flatMap(({ removals }) => removals.flatMap(namesOf)));
-  const rest = removalsOf(all.summaries, registries).filter((one) => !namesOf(one).some((name) => known.has(name)));
+  const rest = removalsOf(all.summaries, registries, restores).filter(
+    (one) => !namesOf(one).some((name) => known.has(name)),
+  );
   const routine = (await list(rest, all.summaries)).map((deletion) => ({ ...deletion, isRoutine: true }));
   return {
     deletions: [...commanded, ...routine].toSorted((left, right) => right.revision - left.revision),
@@ -121,6 +163,46 @@ async function deletionsIn(
     unread: all.unread,
     deltaBytes: deltaBytes + all.deltaBytes,
   };
+}
+
+/** Reads each timeline for its part of the span. The revisions that a restore has skipped never existed, so nothing is unknown of them. */
+async function readStretches(
+  store: ObjectStore,
+  span: Span,
+  options: RecentOptions & Pick<ReadChangesOptions, 'summaries'>,
+): Promise<ReadChanges> {
+  const parts: ReadChanges[] = [];
+  for (const { timeline, after, to } of stretchesOf(options.timeline)) {
+    const own = { first: Math.max(span.first, after + 1), last: Math.min(span.last, to) };
+    if (own.first > own.last) continue;
+    // A summary that reaches beyond the restored revision has deletions that the restore dropped.
+    const summaries = options.summaries?.filter(({ last }) => last <= to);
+    const read = await readChanges(store, own, { ...options, timeline, summaries, fulls: restoredFulls(timeline) });
+    const skipped = [forkOriginOf(timeline) ?? [], raisesOf(timeline).map(({ origin }) => origin)]
+      .flat()
+      .flatMap(({ revision, startsAt }) => (startsAt > revision ? [{ first: revision + 1, last: startsAt }] : []));
+    parts.push({
+      ...read,
+      unread: read.unread.flatMap((one) => (one.damaged === undefined ? without(one, skipped) : [one])),
+    });
+  }
+  return {
+    summaries: parts.flatMap(({ summaries }) => summaries),
+    unread: parts.flatMap(({ unread }) => unread),
+    deltaBytes: parts.reduce((sum, { deltaBytes }) => sum + deltaBytes, 0),
+  };
+}
+
+/** Returns the first full after each restore. */
+function restoredFulls(timeline: TimelineInventory): TimelineInventory['fulls'] {
+  return [...timeline.fulls.slice(0, timeline.timeline > 1 ? 1 : 0), ...raisesOf(timeline).map(({ full }) => full)];
+}
+
+/** As `firstAfter`, in the newest timeline that had begun by then. */
+function firstAmong(stretches: readonly Stretch[], timeMs: number): Revision {
+  const begun = stretches.findLast(({ timeline }) => (timeline.fulls[0]?.createdAtMs ?? Infinity) < timeMs);
+  const { timeline, to } = begun ?? stretches[0]!;
+  return Math.min(firstAfter(timeline, timeMs), to + 1);
 }
 
 function namesOf({ removal: { key, began, ended = began } }: SummaryRemoval): string[] {

@@ -21,7 +21,7 @@ export async function findRestorePoint(
     namespaces: namespace === undefined ? undefined : [namespace],
     ...objects,
   };
-  await using history = new BackupHistory(store, inventory, { ...options, timeline });
+  await using history = await BackupHistory.open(store, inventory, { ...options, timeline });
   const registryPrefixes = await settleRegistries(words, () => history.registries());
   const selected = selectPast({ ...words, registryPrefixes });
   if (selected === undefined || [key, prefix, namespace].includes('')) {
@@ -49,7 +49,7 @@ export async function findRestorePoint(
     return { onLife: (row) => void (scope.targetOf(row.key) !== undefined && counts.add(row)) };
   };
   const found = [...(await findDeletions(history, scope, { observe })).values()].map(({ newest }) => newest);
-  if (found.length === 0) throw noDeletion(words, inventory, history.timeline.timeline);
+  if (found.length === 0) throw noDeletion(words, history.lineage);
   const revision = commonRevision(found);
   const lastRevision = Math.max(...found.map((one) => one.lastRevision));
   const countAt = (wanted: Revision, inSegmentOf: Revision): number =>
@@ -59,7 +59,7 @@ export async function findRestorePoint(
     ...(key === undefined ? {} : { key }),
     ...(prefix === undefined ? {} : { prefix }),
     ...(namespace === undefined ? {} : { namespace }),
-    timeline: history.timeline.timeline,
+    timeline: history.timelineOf(revision),
     revision,
     objectKey: history.objectKeyOf(revision + 1),
     ...(recreatedAt === undefined ? {} : { recreatedAt }),

@@ -1,4 +1,4 @@
-import type { Revision } from '@etcd-ops/core';
+import type { Origin, Revision } from '@etcd-ops/core';
 import type { ObjectLocation } from '../objects/object-key.ts';
 import type { ChangeSummary, KeyEvent, KeyWrite } from './change-summary.ts';
 import type { Removal } from './deletion-types.ts';
@@ -17,10 +17,14 @@ export interface SummaryRemoval extends CausedRemoval {
 
 const UNKNOWN_WRITE: KeyWrite = { created: 0, lease: 0n };
 
-/** Returns the removals in summaries, each with its cause. */
+/**
+ * Returns the removals in summaries, each with its cause.
+ * @param restores Those that raised the revision. Each has undone what happened between its two revisions.
+ */
 export function removalsOf(
   summaries: readonly Pick<ChangeSummary, 'first' | 'events' | 'creations'>[],
   registries: KnownRegistries,
+  restores: readonly Origin[] = [],
 ): SummaryRemoval[] {
   const events = summaries.flatMap((summary) => summary.events).toSorted(byRevision);
   const creations = creationsOf(
@@ -36,9 +40,21 @@ export function removalsOf(
       removal,
       root: causes.chainOf(removal).at(-1) ?? removal,
       registry,
-      recreated: creations.get(removal.key)?.find((revision) => revision > (removal.ended ?? Infinity)),
+      recreated: recreationOf(removal, creations.get(removal.key) ?? [], restores),
     }));
   });
+}
+
+function recreationOf(
+  removal: Removal,
+  creations: readonly Revision[],
+  restores: readonly Origin[],
+): Revision | undefined {
+  const undoing = (at: Revision): Origin | undefined =>
+    restores.find(({ revision, startsAt }) => revision < at && at < startsAt);
+  const undone = undoing(removal.began);
+  if (undone !== undefined && removal.created <= undone.revision) return undone.startsAt;
+  return creations.find((revision) => revision > (removal.ended ?? Infinity) && undoing(revision) === undefined);
 }
 
 function byRevision(left: KeyEvent, right: KeyEvent): number {

@@ -7,7 +7,7 @@ export { releaseOf, releaseRecordOf } from './helm-release.ts';
 export { formatJson, parseJson } from './json-text.ts';
 export { builtInKind, isOfGroup, KINDS_OF_ALL, parseKindWord, type KindWord } from './kind-words.ts';
 export { parseLabelSelector } from './label-selector.ts';
-export { changedFields, chainTo, notedHistory, type ChangeNote, type NotedEntry } from './noted-history.ts';
+export { changedFields, notedHistory, type ChangeNote, type NotedEntry } from './noted-history.ts';
 export { factsOf, fieldAt, objectIn, textIn } from './object-facts.ts';
 export { describeLocation, locateIn, locateObject, type ObjectLocation } from './object-key.ts';
 export { hasDeletionTimestamp, ownersOf, readLifecycle } from './object-lifecycle.ts';

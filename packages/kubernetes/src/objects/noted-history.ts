@@ -1,4 +1,4 @@
-import type { HistoryEntry, Revision, TimelineInventory } from '@etcd-ops/core';
+import type { HistoryEntry } from '@etcd-ops/core';
 import { fieldChanges, type FieldChange } from './field-changes.ts';
 import { managersOf } from './field-managers.ts';
 import { objectFormOf } from './peek-object.ts';
@@ -61,13 +61,6 @@ export async function* notedHistory(
     if (fresh === undefined || (old === undefined && put.version > 1)) yield entry;
     else yield { ...entry, note: noteOf(managersOf(old, fresh), old && changedFields(old, fresh)) };
   }
-}
-
-/** Returns only the objects that give the state at a revision: the nearest full, and the deltas above it. */
-export function chainTo(timeline: TimelineInventory, revision: Revision): TimelineInventory {
-  const full = timeline.fulls.findLast((one) => one.revision <= revision) ?? timeline.fulls[0];
-  if (full === undefined) return timeline;
-  return { ...timeline, fulls: [full], deltas: timeline.deltas.filter(({ last }) => last > full.revision) };
 }
 
 /** Returns the fields of an object that a write changed, without those that merely follow. */

@@ -35,6 +35,7 @@ export const STORE_EVENTS = {
     'Could not store a summary of deletions',
     '`etcd-ops deleted` reads the deltas instead.',
   ],
+  'origin-unseen': ['debug', 'Could not find the state from which the cluster was restored'],
   'writers-unseen': ['debug', 'Could not check whether another writer uses the repository'],
   'full-stored': ['info', 'A full snapshot was stored'],
   'full-repeated': ['info', 'The full snapshot of this task is already stored'],

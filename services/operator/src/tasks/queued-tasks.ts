@@ -1,3 +1,4 @@
+import { dirname } from 'node:path';
 import { callApi, jobAnswerSchema, snapshotAnswerSchema, verifyAnswerSchema, type JobAnswer } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
@@ -10,7 +11,14 @@ const POLL_MS = 500;
 const fullSchema = z.object({ timeline: z.number().optional(), revision: z.number().optional() });
 const proofSchema = z.object({
   verdict: z.string(),
-  proofs: z.array(z.object({ verdict: z.string(), provenTo: z.number().optional(), problem: z.string().optional() })),
+  proofs: z.array(
+    z.object({
+      full: z.string().optional(),
+      verdict: z.string(),
+      provenTo: z.number().optional(),
+      problem: z.string().optional(),
+    }),
+  ),
   findings: z.array(z.object({ what: z.string(), why: z.string() })),
 });
 
@@ -38,7 +46,11 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   const problems = findings.map(({ what, why }) => `${what}: ${why}`).join('; ');
   if (verdict !== 'sound') throw new TaskFailure(`The verdict is "${verdict}". ${problems}`);
   if (proofs.length === 0) throw new TaskFailure('There is no chain that could be rebuilt.');
-  const revision = proofs.findLast((proof) => proof.verdict === 'ok')?.provenTo;
+  // The key of a full begins with its cluster and timeline. The revisions of an earlier timeline mean other states.
+  const present = dirname(proofs.at(-1)!.full ?? '');
+  const revision = proofs.findLast(
+    ({ full = '', verdict: own }) => own === 'ok' && dirname(full) === present,
+  )?.provenTo;
   const proven =
     revision === undefined
       ? 'No revision is proven yet.'

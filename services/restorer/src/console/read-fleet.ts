@@ -123,7 +123,7 @@ function lineOf(spec: ClusterSpec, known: Known, deletions: FleetLine['deletions
   const failures = [...captureFailure(owner), ...tried, ...endedFailures([...done])];
   const durable = durableState(position, done.get('full'));
   const mirrors = knownMirrors(reports, spec.name, Date.now());
-  const proven = lastProof(done.get('verify'));
+  const proven = lastProof(done.get('verify'), done.get('full'), durable?.timeline);
   return {
     cluster: spec.name,
     ...(spec.labels === undefined ? {} : { labels: spec.labels }),

@@ -131,9 +131,13 @@ function leaseField(lease: bigint): { lease?: string } {
 }
 
 function historyPart(entry: NotedEntry, values: boolean): ListedPart {
-  const { revision, key, put, storedBytes, reachedMs, isTimeClose } = entry;
+  const { revision, key, put, storedBytes, reachedMs, isTimeClose, timeline } = entry;
   const reached = reachedMs === undefined ? undefined : new Date(reachedMs).toISOString();
-  const about = { revision, ...(reached === undefined ? {} : isTimeClose ? { time: reached } : { before: reached }) };
+  const about = {
+    revision,
+    ...(timeline === undefined ? {} : { timeline }),
+    ...(reached === undefined ? {} : isTimeClose ? { time: reached } : { before: reached }),
+  };
   if (put === undefined) return { list: 'history', entry: { ...about, key: keyText(key), change: 'delete' } };
   const { version, createRevision, lease, value } = put;
   return {

@@ -32,7 +32,7 @@ export async function describeHistory(
   const versions: History['versions'] = [];
   let previous: JsonValue | undefined;
   let isSecret = false;
-  for (const { revision, put, storedBytes, reachedMs, isTimeClose } of kept) {
+  for (const { revision, put, storedBytes, reachedMs, isTimeClose, timeline: earlier } of kept) {
     const { fields, shown } = put === undefined ? { fields: undefined } : readValue(put);
     isSecret ||= shown?.kind === 'Secret';
     const isChange = put !== undefined && put.createRevision !== revision;
@@ -47,7 +47,7 @@ export async function describeHistory(
       !isChange || previous === undefined ? [] : isPlain ? fieldChanges(previous, fields) : changedFields(old, object);
     versions.push({
       revision,
-      timeline,
+      timeline: earlier ?? timeline,
       isTimeClose,
       ...isoTime(reachedMs),
       action: put === undefined ? 'deleted' : isChange ? 'changed' : 'created',

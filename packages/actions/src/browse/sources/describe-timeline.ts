@@ -36,7 +36,7 @@ export function describeTimeline(inventory: Inventory, proofs: Proofs, retention
     .filter(({ until }) => until === undefined || Date.parse(until) > nowMs);
   const leaving =
     retention === undefined ? new Set<string>() : leavingFulls(inventory, proofs, { ...retention, nowMs, pins });
-  const { proven: lastProven } = proofs;
+  const lastProven = proofs.provenChains.find(({ record }) => record.timeline === newest?.timeline);
   return {
     asOf: new Date(nowMs).toISOString(),
     ...(newest === undefined

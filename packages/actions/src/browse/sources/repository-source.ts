@@ -126,7 +126,8 @@ export class RepositorySource implements ClusterSource {
 
   async *#rows(wanted: number | undefined, options: KeyHistoryOptions): AsyncGenerator<HistoryEntry> {
     const { store, identities } = this.#options;
-    yield* openHistory({ store, identities, inventory: await this.#inventory() }, { timeline: wanted }).read(options);
+    const history = await openHistory({ store, identities, inventory: await this.#inventory() }, { timeline: wanted });
+    yield* history.read(options);
   }
 
   /** Returns the time under which the pages show a moment; nothing if it cannot be read now. */

@@ -26,6 +26,6 @@ export function wordsOf(deletion: Deletion, language: Language): string {
 }
 
 /** The address of the plan that undoes a deletion. */
-export function undoHref(cluster: string, timeline: number, { id, revision }: Deletion): string {
+export function undoHref(cluster: string, present: number, { id, revision, timeline = present }: Deletion): string {
   return hrefOf({ page: 'undelete', cluster, at: `${revision}@${timeline}`, select: JSON.stringify({ deletion: id }) });
 }

@@ -43,3 +43,10 @@ function nextFull(fulls: readonly FullEntry[], reached: Revision): FullEntry | u
   const further = fulls.filter(({ revision }) => revision > reached);
   return further.toSorted((left, right) => lowestRevision(left) - lowestRevision(right))[0];
 }
+
+/** Returns only the objects that give the state at a revision: the nearest full, and the deltas above it. */
+export function chainTo(timeline: TimelineInventory, revision: Revision): TimelineInventory {
+  const full = timeline.fulls.findLast((one) => one.revision <= revision) ?? timeline.fulls[0];
+  if (full === undefined) return timeline;
+  return { ...timeline, fulls: [full], deltas: timeline.deltas.filter(({ last }) => last > full.revision) };
+}

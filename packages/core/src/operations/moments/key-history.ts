@@ -15,6 +15,7 @@ import type { RowBlock } from '../../formats/rows/row-block.ts';
 import { openStoredDelta } from '../../repository/delta-source.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { TimelineInventory } from '../../repository/inventory.ts';
+import { stretchesOf, type Lineage } from '../../repository/lineage.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { rowsOfFull } from '../restore/rows-of-full.ts';
 import { UserKey } from '../restore/user-key.ts';
@@ -35,6 +36,8 @@ export interface HistoryEntry {
   reachedMs?: number | undefined;
   /** False when the revision may have been reached long before that time. */
   isTimeClose: boolean;
+  /** Set for a revision of an earlier timeline, from before the cluster was restored. */
+  timeline?: number | undefined;
 }
 
 export interface StoredHistoryEntry extends HistoryEntry {
@@ -56,21 +59,29 @@ export interface KeyHistoryOptions {
 }
 
 /**
- * Yields every revision of a timeline that changed a key of the range, oldest first, as far back as the repository reaches. Reads deltas,
- * and fulls only where no delta has the revisions. Restores nothing.
+ * Yields every revision of a timeline or a lineage that changed a key of the range, oldest first, as far back as the repository reaches.
+ * Reads deltas, and fulls only where no delta has the revisions. Restores nothing.
  * @throws EtcdOpsError DamagedObjectError, IDENTITY_MISSING, STORE_FAILED, CANCELLED.
  */
 export async function* keyHistory(
   store: ObjectStore,
-  timeline: TimelineInventory,
+  source: TimelineInventory | Lineage,
   options: KeyHistoryOptions,
 ): AsyncGenerator<StoredHistoryEntry, void, undefined> {
-  const steps = planHistory(timeline, options);
+  const { after: from = 0, to: until = Infinity } = options;
+  const stretches = stretchesOf(source);
+  const steps = stretches.flatMap(({ timeline, after, to }) =>
+    planHistory(timeline, { after: Math.max(after, from), to: Math.min(to, until) }),
+  );
+  const present = stretches.at(-1)!.timeline.timeline;
   const total = steps.reduce((sum, { entry }) => sum + entry.bytes, 0);
   let done = 0;
   for (const step of steps) {
+    const { timeline } = step.entry;
     try {
-      yield* step.kind === 'full' ? historyOfFull(store, step, options) : historyOfDelta(store, step, options);
+      const entries = step.kind === 'full' ? historyOfFull(store, step, options) : historyOfDelta(store, step, options);
+      if (timeline === present) yield* entries;
+      else for await (const entry of entries) yield { ...entry, timeline };
     } catch (error) {
       throw asDamageOf(step.entry.key, error);
     }
@@ -149,7 +160,8 @@ async function* matching(
       const tombstone = block.isTombstone(row);
       const start = offsets[row]! + (tombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES);
       userKey.find(data, start, offsets[row + 1]!);
-      if (!matches(data, userKey.start, userKey.end)) continue;
+      // The row of a bump has no key.
+      if (userKey.start === userKey.end || !matches(data, userKey.start, userKey.end)) continue;
       const value = Buffer.from(data.subarray(start, offsets[row + 1]));
       const revision = block.main(row);
       yield {

@@ -1,0 +1,107 @@
+import { ERROR_CODES } from '../../base/error-codes.ts';
+import { isEtcdOpsError } from '../../base/errors.ts';
+import { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import type { Revision } from '../../formats/rows/revision.ts';
+import { raisesOf } from '../../repository/coverage.ts';
+import type { Origin } from '../../repository/full-manifest.ts';
+import type { FullEntry, Inventory, TimelineInventory } from '../../repository/inventory.ts';
+import { endOf, lineageOf, type Lineage } from '../../repository/lineage.ts';
+import { forkOriginOf } from '../../repository/origins.ts';
+import { resolveTime } from '../../repository/resolve-time.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { fileOfFull } from '../restore/rows-of-full.ts';
+import { traceOrigin, type TraceOptions } from './trace-origin.ts';
+
+export interface LineageOptions extends TraceOptions {
+  /** Default: the newest one that holds anything. */
+  timeline?: number | undefined;
+  /** Restores before this time do not matter. */
+  sinceMs?: number | undefined;
+}
+
+const UNREADABLE_EXIT_CODES: readonly number[] = [ERROR_CODES.OBJECT_DAMAGED.exit, ERROR_CODES.IDENTITY_MISSING.exit];
+const TRACED_MAX = 256;
+/** By the checksum of the full. A console or a restorer asks again and again, and each answer has cost the reading of a full. */
+const traced = new Map<string, Origin | undefined>();
+
+/**
+ * Follows a timeline back into those that it came from. Reads nothing where the manifests have the origins. They lack them if a version
+ * before 0.4 wrote them, or one without the key of the backups; each such restore costs the reading of its first full.
+ * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED.
+ */
+export async function openLineage(
+  store: ObjectStore,
+  given: Inventory,
+  options: LineageOptions = {},
+): Promise<Lineage> {
+  const wanted = lineageOf(given, options.timeline).timeline.timeline;
+  let inventory = given;
+  // Oldest first, because a restore is compared with the whole history of its source.
+  for (const { timeline } of given.timelines.filter((one) => one.timeline <= wanted)) {
+    const own = inventory.timelines.find((one) => one.timeline === timeline)!;
+    const found: Origin[] = [];
+    for (const full of untraced(inventory, own).filter(({ createdAtMs }) => createdAtMs >= (options.sinceMs ?? 0))) {
+      const origin = await traceFull(store, inventory, full, options);
+      if (origin !== undefined) found.push(origin);
+    }
+    if (found.length === 0) continue;
+    inventory = {
+      ...inventory,
+      timelines: inventory.timelines.map((one) => (one === own ? { ...own, traced: found } : one)),
+    };
+  }
+  return lineageOf(inventory, wanted);
+}
+
+/** Returns the first fulls after the restores whose origin is not known exactly. */
+function untraced({ timelines }: Inventory, timeline: TimelineInventory): FullEntry[] {
+  const [first] = timeline.fulls;
+  if (first === undefined || timeline.traced !== undefined) return [];
+  const origin = forkOriginOf(timeline);
+  const earlier = timelines.filter((one) => one.timeline < timeline.timeline && one.fulls.length > 0);
+  const isOpen =
+    origin === undefined
+      ? first.manifest.origins === undefined && earlier.length > 0
+      : origin.isLowerBound && earlier.some((one) => one.timeline === origin.timeline && origin.revision < endOf(one));
+  const raises = raisesOf(timeline).filter(
+    (raise) => raise.origin.isLowerBound && raise.origin.revision <= raise.after,
+  );
+  return [...(isOpen ? [first] : []), ...raises.map(({ full }) => full)];
+}
+
+async function traceFull(
+  store: ObjectStore,
+  inventory: Inventory,
+  full: FullEntry,
+  options: TraceOptions,
+): Promise<Origin | undefined> {
+  const id = `${full.key} ${full.manifest.storedSha256}`;
+  if (traced.has(id)) return traced.get(id);
+  try {
+    await using fetched = await fileOfFull(store, full, options);
+    using file = BoltFile.open(fetched.path);
+    const origin = await traceOrigin(store, inventory, { file, timeline: full.timeline }, options);
+    if (traced.size >= TRACED_MAX) traced.clear();
+    traced.set(id, origin);
+    return origin;
+  } catch (error) {
+    // The present timeline can be read without the earlier ones.
+    if (isEtcdOpsError(error) && UNREADABLE_EXIT_CODES.includes(error.exitCode)) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Returns the revision that a lineage had at a time. A time after the state that was restored gives that state.
+ * @throws EtcdOpsError as `resolveTime`.
+ */
+export async function revisionAtTime(
+  store: ObjectStore,
+  { inventory, stretches }: Lineage,
+  timeMs: number,
+  { identities, signal }: TraceOptions,
+): Promise<Revision> {
+  const timelines = stretches.map(({ timeline }) => timeline);
+  const { timeline, revision } = await resolveTime(store, { ...inventory, timelines }, timeMs, { identities, signal });
+  return Math.min(revision, stretches.find((stretch) => stretch.timeline.timeline === timeline)!.to);
+}

@@ -1,0 +1,122 @@
+import fc from 'fast-check';
+import { afterAll, expect, test } from 'vitest';
+import { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import { Scratch } from '../../formats/bolt/testing/scratch.ts';
+import {
+  rowsOfHistory,
+  writeModelStore,
+  type ModelRow,
+  type Operation,
+} from '../../formats/mvcc/testing/model-store.ts';
+import { encodeRevisionKey } from '../../formats/rows/revision.ts';
+import { timelineLeftOut } from '../../repository/lineage.ts';
+import { TestRepository } from '../restore/testing/repository-of.ts';
+import { keyHistory } from './key-history.ts';
+import { openLineage } from './open-lineage.ts';
+import { originByDigests, traceOrigin } from './trace-origin.ts';
+
+const scratch = new Scratch();
+afterAll(() => scratch[Symbol.dispose]());
+
+const RAISED = 7_000_000;
+const put = (key: string, valueBytes = 1): Operation[] => [{ key, valueBytes }];
+const remove = (...keys: string[]): Operation[] => keys.map((key) => ({ key, deleted: true }));
+
+function liveAt(rows: readonly ModelRow[], revision: number): ModelRow[] {
+  const last = new Map(rows.filter(({ main }) => main <= revision).map((row) => [row.userKey, row]));
+  return rows.filter((row) => last.get(row.userKey) === row && !row.tombstone);
+}
+
+/** Writes the database of a restore, as etcd has it after its start. */
+function restored(rows: readonly ModelRow[], revision: number, { isRaised = true } = {}): string {
+  const path = scratch.file();
+  const bump = { ...rows[0]!, main: RAISED, key: encodeRevisionKey(RAISED), value: Buffer.alloc(0) };
+  const kept = isRaised ? [...liveAt(rows, revision), bump] : rows.filter(({ main }) => main <= revision);
+  writeModelStore(path, kept, { pageSize: 4_096, ...(isRaised && { finished: RAISED }) });
+  return path;
+}
+
+/** Backs up the rows to a revision: an empty full, and one delta. */
+async function backedUp(rows: readonly ModelRow[], to = Infinity): Promise<TestRepository> {
+  const [repository, path] = [new TestRepository(scratch.file()), scratch.file()];
+  writeModelStore(path, [], { pageSize: 4_096 });
+  await repository.addFull(path);
+  await repository.addDelta(rows.filter(({ main }) => main <= to));
+  return repository;
+}
+
+async function originOf(repository: TestRepository, path: string, { timeline = 2, trace = traceOrigin } = {}) {
+  using file = BoltFile.open(path);
+  return await trace(repository.store, await repository.inventory(), { file, timeline }, {});
+}
+
+/** Revisions 2 to 7. */
+const ROWS = rowsOfHistory([put('a'), put('b'), put('c'), remove('a'), put('short'), remove('short', 'b')]);
+
+test('the state before a deletion and the state after it are told apart, although both have the same last row', async () => {
+  const repository = await backedUp(ROWS);
+  expect(await originOf(repository, restored(ROWS, 4))).toEqual({ timeline: 1, revision: 4, startsAt: RAISED });
+  expect(await originOf(repository, restored(ROWS, 7))).toEqual({
+    timeline: 1,
+    revision: 7,
+    startsAt: RAISED,
+    isLossless: true,
+  });
+});
+
+test('a cluster that had more than was captured comes from beyond the backups, also if it had only deleted more', async () => {
+  for (const [captured, restoredTo] of [
+    [3, 4],
+    [4, 5],
+  ] as const) {
+    const origin = await originOf(await backedUp(ROWS, captured), restored(ROWS, restoredTo), { timeline: 1 });
+    expect(origin).toEqual({ timeline: 1, revision: restoredTo, startsAt: RAISED, isLowerBound: true });
+  }
+});
+
+test('another cluster has no origin, whether it has keys or not', async () => {
+  const repository = await backedUp(ROWS);
+  const other = rowsOfHistory([put('a', 2), put('b')]);
+  expect(await originOf(repository, restored(other, 3, { isRaised: false }))).toBeUndefined();
+  expect(await originOf(repository, restored(other, 1, { isRaised: false }))).toBeUndefined();
+});
+
+test('without the key of the backups, the digest of their last revision shows a restore of it', async () => {
+  const [repository, trace] = [await backedUp(ROWS, 4), originByDigests];
+  expect(await originOf(repository, restored(ROWS, 4), { trace })).toMatchObject({ revision: 4, isLossless: true });
+  const other = rowsOfHistory([put('a'), put('b'), put('x')]);
+  expect(await originOf(repository, restored(other, 4), { trace })).toBeUndefined();
+});
+
+test('a history follows a restore that no manifest records, and leaves out what the restore dropped', async () => {
+  const repository = await backedUp(ROWS);
+  await repository.addFull(restored(ROWS, 5), { timeline: 2 });
+  await repository.addDelta([{ ...ROWS[0]!, main: RAISED + 1 }], { timeline: 2 });
+  const lineage = await openLineage(repository.store, await repository.inventory());
+  const entries: string[] = [];
+  for await (const { revision, timeline = 2 } of keyHistory(repository.store, lineage, { range: {} })) {
+    entries.push(`${revision}@${timeline}`);
+  }
+  expect(entries).toEqual(['2@1', '3@1', '4@1', '5@1', '7000001@2']);
+  expect(timelineLeftOut(lineage)).toBe(1);
+});
+
+test('the origin of any restore is a revision with the restored state, and no earlier one', async () => {
+  const key = fc.constantFrom('a', 'b', 'c');
+  const step = fc.oneof(
+    key.map((one) => put(one)),
+    fc.uniqueArray(key, { minLength: 1 }).map((keys) => remove(...keys)),
+  );
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { maxLength: 12 }), fc.nat(), fc.boolean(), async (steps, pick, isRaised) => {
+      const rows = rowsOfHistory([put('a'), ...steps]);
+      const end = rows.at(-1)!.main;
+      const revision = 2 + (pick % (end - 1));
+      const origin = (await originOf(await backedUp(rows), restored(rows, revision, { isRaised })))!;
+      expect(liveAt(rows, origin.revision)).toEqual(liveAt(rows, revision));
+      expect(origin.revision).toBeGreaterThanOrEqual(revision);
+      expect(origin.isLossless === true).toBe(origin.revision === end);
+    }),
+    { numRuns: 25 },
+  );
+});

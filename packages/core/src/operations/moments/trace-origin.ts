@@ -1,0 +1,254 @@
+import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import type { Bucket } from '../../formats/bolt/bucket.ts';
+import { digestFits } from '../../formats/encryption/sealed-digest.ts';
+import { KeyHash, KeyTable } from '../../formats/mvcc/key-table.ts';
+import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
+import { readStoreRevisions, ROW_BUCKET } from '../../formats/mvcc/store-info.ts';
+import { decodeRevisionKey, encodeRevisionKey, type Revision } from '../../formats/rows/revision.ts';
+import { RevisionDigest } from '../../formats/rows/row-block.ts';
+import { readDeltaEnd } from '../../repository/delta-source.ts';
+import type { Origin } from '../../repository/full-manifest.ts';
+import type { Inventory } from '../../repository/inventory.ts';
+import { endOf, lineageOf, stretchAt, type Lineage } from '../../repository/lineage.ts';
+import type { ObjectStore } from '../../storage/common/object-store.ts';
+import { chainTo } from './history-plan.ts';
+import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEntry } from './key-history.ts';
+
+/** A restore of an older timeline than these passes for another cluster. */
+const SOURCES_MAX = 3;
+/** Revisions that are searched for a shared row, from the newest possible one down. Mostly the first row is shared. */
+const SEARCHED_REVISIONS = [16, 1_024, 65_536];
+/** Each sealed digest costs a scrypt. */
+const DIGESTS_MAX = 8;
+
+export type TraceOptions = Pick<KeyHistoryOptions, 'identities' | 'scratchDir' | 'signal'>;
+
+/** The first full of a cluster that may have been restored. */
+export interface RestoredFile {
+  file: BoltFile;
+  timeline: number;
+}
+
+/** Returns the revision to which a bump has raised a store, unless it was compacted again. The row of a bump has no value. */
+export function raisedTo(file: BoltFile): Revision | undefined {
+  const { compactRevision } = readStoreRevisions(file);
+  return compactRevision > 0 && rowsOf(file).get(encodeRevisionKey(compactRevision))?.length === 0
+    ? compactRevision
+    : undefined;
+}
+
+/**
+ * Finds the state of the backups from which a file was restored, by its rows: that works for the restores of every tool.
+ * @returns undefined when the file shares no history with them.
+ * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
+ */
+export async function traceOrigin(
+  store: ObjectStore,
+  inventory: Inventory,
+  restored: RestoredFile,
+  options: TraceOptions,
+): Promise<Origin | undefined> {
+  const { file } = restored;
+  let best: { source: Lineage; shared: Revision } | undefined;
+  for (const source of sourcesOf(inventory, restored)) {
+    const shared = await lastSharedRow(store, source, file, options);
+    if (shared !== undefined && shared > (best?.shared ?? -1)) best = { source, shared };
+    if (shared === lastRowUpTo(file, raisedTo(file) ?? Infinity)) break;
+  }
+  return best && (await originAfter(store, best, file, options));
+}
+
+/**
+ * As `traceOrigin`, for backups that cannot be decrypted here. It knows only the digests of the last revisions of objects, so it mostly
+ * gives a lower bound.
+ * @throws EtcdOpsError STORE_FAILED, CANCELLED, and damage of a delta.
+ */
+export async function originByDigests(
+  store: ObjectStore,
+  inventory: Inventory,
+  restored: RestoredFile,
+  { signal }: TraceOptions,
+): Promise<Origin | undefined> {
+  const { file } = restored;
+  const [source] = sourcesOf(inventory, restored);
+  if (source === undefined) return undefined;
+  const { timeline, fulls, deltas } = source.timeline;
+  const [end, raised] = [endOf(source.timeline), raisedTo(file)];
+  const lastRow = lastRowUpTo(file, raised ?? Infinity);
+  const ends = [
+    ...fulls.map(({ revision, manifest }) => ({ revision, read: () => Promise.resolve(manifest.lastRevisionDigest) })),
+    ...deltas.map((delta) => ({
+      revision: delta.last,
+      read: async () => (await readDeltaEnd(store, delta, signal)).lastRevisionDigest,
+    })),
+  ];
+  const candidates = ends.filter(({ revision }) => revision <= lastRow).toSorted((a, b) => b.revision - a.revision);
+  let shared: Revision | undefined;
+  let tries = 0;
+  for (const { revision, read } of candidates) {
+    const own = digestOfRows(file, revision);
+    if (own === undefined) continue;
+    const stored = await read();
+    if (stored !== null && digestFits(stored, own)) shared = revision;
+    if (shared !== undefined || ++tries === DIGESTS_MAX) break;
+  }
+  // The capture has already taken a raised cluster with the old id for the same one.
+  if (shared === undefined && timeline !== restored.timeline) return undefined;
+  const revision = raised === undefined ? shared! : lastRow;
+  const certainty =
+    revision === end && shared === end ? ({ isLossless: true } as const) : ({ isLowerBound: true } as const);
+  return { timeline, revision, startsAt: raised ?? revision, ...certainty };
+}
+
+/** Returns the histories that a file may come from, newest first: its own timeline before a bump, or else the earlier ones. */
+function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Lineage[] {
+  const raised = raisedTo(file) ?? 0;
+  const timelines = inventory.timelines.flatMap((one) => {
+    if (one.timeline !== timeline) return one.timeline < timeline ? [one] : [];
+    const fulls = one.fulls.filter(({ revision }) => revision < raised);
+    return [{ ...one, fulls, deltas: one.deltas.filter(({ last }) => last < raised) }];
+  });
+  const usable = timelines.filter(({ fulls }) => fulls.length > 0).toReversed();
+  const sources = usable.slice(0, usable[0]?.timeline === timeline ? 1 : SOURCES_MAX);
+  return sources.map((one) => lineageOf({ ...inventory, timelines }, one.timeline));
+}
+
+/** Returns the last revision up to which the rows of the file are those of the source. A raised file without rows shares the empty start. */
+async function lastSharedRow(
+  store: ObjectStore,
+  source: Lineage,
+  file: BoltFile,
+  options: TraceOptions,
+): Promise<Revision | undefined> {
+  const to = lastRowUpTo(file, endOf(source.timeline));
+  if (to === 0) return raisedTo(file) !== undefined && lastRowUpTo(file, raisedTo(file)!) === 0 ? 0 : undefined;
+  const rows = rowsOf(file);
+  for (const count of SEARCHED_REVISIONS) {
+    let shared: Revision | undefined;
+    for await (const entry of keyHistory(store, source, {
+      ...options,
+      range: {},
+      after: Math.max(0, to - count),
+      to,
+    })) {
+      const { revision, sub, put } = entry;
+      const own = rows.get(encodeRevisionKey(revision, sub, put === undefined));
+      if (own === undefined) continue;
+      if (!isSameRow(own, entry)) break;
+      shared = revision;
+    }
+    if (shared !== undefined || count >= to) return shared;
+  }
+  return undefined;
+}
+
+/**
+ * A compaction has removed the file's tombstones, so its last shared row may be below the restored revision. The revisions of the source
+ * that follow belong to the file until one of them changes a key that the file still has, provided that what they put was deleted again.
+ */
+async function originAfter(
+  store: ObjectStore,
+  { source, shared }: { source: Lineage; shared: Revision },
+  file: BoltFile,
+  options: TraceOptions,
+): Promise<Origin> {
+  const [end, raised] = [endOf(source.timeline), raisedTo(file)];
+  const { compactRevision } = readStoreRevisions(file);
+  const limit = Math.min(end, Math.max(compactRevision, shared), nextRowAfter(file, shared) - 1);
+  const all = { ...options, range: {} };
+  const kept =
+    compactRevision < shared ? new LiveKeys() : await LiveKeys.of(historyOfFile(file.path, { ...all, to: shared }));
+  const missing = new Set<string>();
+  let [revision, reading, isContradicted] = [shared, shared, false];
+  for await (const entry of keyHistory(store, source, { ...all, after: shared, to: limit })) {
+    if (entry.revision > reading && missing.size === 0) revision = entry.revision - 1;
+    reading = entry.revision;
+    if ((isContradicted = kept.has(entry.key))) break;
+    missing[entry.put === undefined ? 'delete' : 'add'](entry.key.toString('latin1'));
+  }
+  const { timeline } = source.timeline;
+  const at = (restored: Revision): Origin => ({ timeline, revision: restored, startsAt: raised ?? restored });
+  if (isContradicted) return at(revision);
+  const lastRow = lastRowUpTo(file, raised ?? Infinity);
+  // The file has rows that were never captured, and they may have replaced what is missing.
+  if (limit === end && lastRow > end && compactRevision > end) {
+    return { ...at(raised === undefined ? end : lastRow), isLowerBound: true };
+  }
+  if (missing.size > 0) return at(revision);
+  if (limit < end) return at(limit);
+  const chain = chainTo(stretchAt(source, end).timeline, end);
+  const count = compactRevision < end ? 0 : (await LiveKeys.of(keyHistory(store, chain, { ...all, to: end }))).count;
+  // Deletions that were never captured have left no row at all.
+  return kept.count < count
+    ? { ...at(raised === undefined ? end : end + 1), isLowerBound: true }
+    : { ...at(end), isLossless: true };
+}
+
+function rowsOf(file: BoltFile): Bucket {
+  return file.bucket(ROW_BUCKET)!;
+}
+
+/** Returns the revision of the last row with a key at or below a revision, and 0 without one. */
+function lastRowUpTo(file: BoltFile, revision: Revision): Revision {
+  const cursor = rowsOf(file).cursor();
+  let isFound =
+    revision !== Infinity && cursor.seek(encodeRevisionKey(revision + 1)) ? cursor.previous() : cursor.last();
+  while (isFound && cursor.value.length === 0) isFound = cursor.previous();
+  return isFound ? decodeRevisionKey(cursor.key).main : 0;
+}
+
+function nextRowAfter(file: BoltFile, revision: Revision): Revision {
+  const cursor = rowsOf(file).cursor();
+  let isFound = cursor.seek(encodeRevisionKey(revision + 1));
+  while (isFound && cursor.value.length === 0) isFound = cursor.next();
+  return isFound ? decodeRevisionKey(cursor.key).main : Infinity;
+}
+
+/** Returns the digest of the rows that a compaction has left of a revision. */
+function digestOfRows(file: BoltFile, revision: Revision): string | undefined {
+  const [digest, cursor] = [new RevisionDigest(), rowsOf(file).cursor()];
+  let isFound = cursor.seek(encodeRevisionKey(revision));
+  for (; isFound && decodeRevisionKey(cursor.key).main === revision; isFound = cursor.next()) {
+    digest.update(cursor.key, cursor.value);
+  }
+  return digest.rowCount === 0 ? undefined : digest.hex();
+}
+
+function isSameRow(stored: Buffer, { key, put }: StoredHistoryEntry): boolean {
+  const own = scanKeyValue(stored);
+  if (!key.equals(own.key)) return false;
+  if (put === undefined) return true;
+  return (
+    own.createRevision === put.createRevision && own.lease === put.lease && Buffer.compare(own.value, put.value) === 0
+  );
+}
+
+/** The keys that exist after some rows. Memory: 30 bytes for each key. */
+class LiveKeys {
+  count = 0;
+  readonly #table = new KeyTable();
+  readonly #hash = new KeyHash();
+
+  static async of(rows: AsyncIterable<StoredHistoryEntry>): Promise<LiveKeys> {
+    const keys = new LiveKeys();
+    for await (const { key, put } of rows) keys.#set(key, Number(put !== undefined));
+    return keys;
+  }
+
+  has(key: Buffer): boolean {
+    const slot = this.#find(key);
+    return slot !== -1 && this.#table.value(slot) === 1;
+  }
+
+  #set(key: Buffer, exists: number): void {
+    const slot = this.#find(key);
+    this.count += exists - (slot === -1 ? 0 : this.#table.value(slot));
+    if (slot === -1) this.#table.insert(this.#hash, exists);
+    else this.#table.set(slot, exists);
+  }
+
+  #find(key: Buffer): number {
+    this.#hash.update(key, 0, key.length);
+    return this.#table.find(this.#hash);
+  }
+}

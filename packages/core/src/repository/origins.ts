@@ -1,0 +1,33 @@
+import type { Origin } from './full-manifest.ts';
+import type { FullEntry, TimelineInventory } from './inventory.ts';
+
+/** `planSafeBump` raises by at least a minute of 100,000 revisions a second, to a multiple of 1,000. */
+const SAFE_BUMP_MIN = 6_000_000;
+const SAFE_BUMP_STEP = 1_000;
+/** People raise by a round number, such as the 1,000,000,000 of etcd's own guide. */
+const ROUND_BUMP_STEP = 100_000;
+
+/** Returns the restores that a timeline has gone through: the one that began it, and those that raised its revision. */
+export function originsOf({ timeline, fulls, traced = [] }: TimelineInventory): Origin[] {
+  const all = [...fulls.flatMap(({ manifest }) => manifest.origins ?? []), ...traced];
+  return [...new Map(all.map((one) => [one.timeline === timeline ? one.startsAt : 'fork', one])).values()];
+}
+
+/** Returns the state of an earlier timeline from which this one began. */
+export function forkOriginOf(timeline: TimelineInventory): Origin | undefined {
+  return originsOf(timeline).find((origin) => origin.timeline < timeline.timeline);
+}
+
+/**
+ * Returns the restore that raised the revision to the first one that a full can restore. Versions before 0.4 recorded none, so in their
+ * backups the size of the jump tells.
+ * @param after The restorable revision before that full.
+ */
+export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after: number): Origin | undefined {
+  const { compactRevision: startsAt, origins } = full.manifest;
+  const known = originsOf(timeline).find((one) => one.timeline === timeline.timeline && one.startsAt === startsAt);
+  if (known !== undefined || origins !== undefined || startsAt <= after) return known;
+  const by = startsAt - after;
+  const isBump = (by >= SAFE_BUMP_MIN && startsAt % SAFE_BUMP_STEP === 0) || by % ROUND_BUMP_STEP === 0;
+  return isBump ? { timeline: timeline.timeline, revision: after, startsAt, isLowerBound: true } : undefined;
+}
