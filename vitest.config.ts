@@ -41,6 +41,8 @@ export default defineConfig({
       // A test that forgets its credentials must not ask the metadata address of a cloud.
       AZURE_TOKEN_CREDENTIALS: 'EnvironmentCredential',
       METADATA_SERVER_DETECTION: 'none',
+      // Servers in Go live for seconds here. Collecting less often saves the API server a third of its start.
+      GOGC: '300',
     },
     // With --coverage, the commands and services that tests start count, too. A process that is killed reports nothing.
     coverage: {

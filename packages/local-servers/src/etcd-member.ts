@@ -130,6 +130,8 @@ export class LocalEtcdMember {
       '--initial-cluster-state=new',
       '--logger=zap',
       '--log-outputs=stderr',
+      // With the default of 10, each login takes a twentieth of a second of a processor.
+      '--bcrypt-cost=4',
     ];
     if (!fsync && compareVersions(version, '3.5.0') >= 0) flags.push('--unsafe-no-fsync');
     if (tls !== undefined) {

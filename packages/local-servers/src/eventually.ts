@@ -1,11 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
 const LONG_PAUSE_MS = 500;
+/** An attempt that takes less does no input or output, so it may be repeated often. */
+const CHEAP_ATTEMPT_MS = 0.5;
+const SHARE_OF_WAIT = 0.2;
 
 export interface EventuallyOptions {
   /** Default 60 s. It only limits the delay of a failure report, and is long enough for a busy machine. */
   timeoutMs?: number;
-  /** Pause between two attempts; default 20 ms. After a long attempt it is as long as that, up to half a second. */
+  /**
+   * Pause between two attempts. After a long attempt it is as long as that, up to half a second. The default begins at 20 ms, and grows to
+   * half a second while attempts that do input or output keep failing.
+   */
   intervalMs?: number;
 }
 
@@ -17,8 +23,9 @@ export async function eventually<T>(
   fn: () => T | Promise<T>,
   options: EventuallyOptions = {},
 ): Promise<Exclude<T, false>> {
-  const { timeoutMs = 60_000, intervalMs = 20 } = options;
-  const deadline = performance.now() + timeoutMs;
+  const { timeoutMs = 60_000, intervalMs } = options;
+  const startedMs = performance.now();
+  const deadline = startedMs + timeoutMs;
   let last: unknown = new Error('it answered false');
   for (;;) {
     const begunMs = performance.now();
@@ -34,6 +41,9 @@ export async function eventually<T>(
       throw new Error(`Not within ${timeoutMs} ms: ${reason}`, { cause: last });
     }
     // What is waited for needs the processor more than the next attempt.
-    await delay(Math.max(intervalMs, Math.min(performance.now() - begunMs, LONG_PAUSE_MS)));
+    const attemptMs = performance.now() - begunMs;
+    const grownMs =
+      intervalMs === undefined && attemptMs > CHEAP_ATTEMPT_MS ? (begunMs - startedMs) * SHARE_OF_WAIT : 0;
+    await delay(Math.max(intervalMs ?? 20, Math.min(Math.max(attemptMs, grownMs), LONG_PAUSE_MS)));
   }
 }
