@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { clusterSpecs, connectBus, inboxPrefix } from '@etcd-ops/bus';
-import { ACCOUNT, manifest, OperatorWorld, OWN_NAMESPACE, resourcePath, secret } from '@etcd-ops/test';
+import { ACCOUNT, manifest, InstalledChart, OWN_NAMESPACE, resourcePath, secret } from '@etcd-ops/test';
 import { eventually, startEtcd } from '@etcd-ops/test-kit';
 
 /**
@@ -19,9 +19,9 @@ const WAIT = { timeoutMs: 300_000, intervalMs: 100 };
 /** The clock of /proc/<pid>/stat. */
 const TICKS_PER_SECOND = 100;
 
-await using world = await OperatorWorld.start({ isQuick: false });
-const { call } = world.kubernetes;
-const { endpoint, region } = world.s3;
+await using chart = await InstalledChart.start({ isQuick: false });
+const { call } = chart.kubernetes;
+const { endpoint, region } = chart.s3;
 const cpuSeconds = (pid: number): number => {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]!.split(' ');
   return (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
@@ -30,9 +30,9 @@ const peakMegabytes = (of: number): number =>
   Math.round((Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${of}/status`, 'utf8'))![1]) * 1024) / 1e6);
 
 await using etcd = await startEtcd();
-await world.addTenant('first');
+await chart.addTenant('first');
 const appliedMs = performance.now();
-await world.apply(
+await chart.apply(
   'first',
   secret('store', { accessKeyID: ACCOUNT.accessKeyId, secretAccessKey: ACCOUNT.secretAccessKey }),
   manifest('EtcdStore', 'own', {
@@ -44,22 +44,22 @@ await world.apply(
   }),
   manifest('EtcdBackup', 'etcd', { etcd: { endpoints: [etcd.endpoint] }, store: { name: 'own' } }),
 );
-await eventually(() => world.logs().some(([, log]) => log.includes('"full-stored"')), WAIT);
+await eventually(() => chart.logs().some(([, log]) => log.includes('"full-stored"')), WAIT);
 const firstFullSeconds = (performance.now() - appliedMs) / 1000;
-await world.untilReady('first/etcdbackups/etcd');
+await chart.untilReady('first/etcdbackups/etcd');
 const readySeconds = (performance.now() - appliedMs) / 1000;
 const servicesMegabytes = Object.fromEntries(
-  [...world.services].map(([name, pod]) => [name, peakMegabytes(pod.containers.get(name)!.pid)]),
+  [...chart.services].map(([name, pod]) => [name, peakMegabytes(pod.containers.get(name)!.pid)]),
 );
 console.log({ firstFullSeconds, readySeconds, servicesMegabytes, load: loadavg()[0], cores: availableParallelism() });
 
 // The backups below have no etcd, so nothing captures them.
-for (const [name, pod] of world.services) if (name !== 'restorer') await pod.kill();
+for (const [name, pod] of chart.services) if (name !== 'restorer') await pod.kill();
 for (let index = 0; index < namespaces; index++) {
   await call('POST', '/api/v1/namespaces', { metadata: { name: `tenant-${index}` } });
   await call('POST', `/api/v1/namespaces/tenant-${index}/secrets`, secret('root', { password: `of tenant ${index}` }));
 }
-await world.operator.kill();
+await chart.operator.kill();
 for (let index = 0; index < backups; index++) {
   const spec = { etcd: { service: { name: `etcd-${index}` }, auth: { password: { secretName: 'root' } } } };
   await call(
@@ -68,17 +68,17 @@ for (let index = 0; index < backups; index++) {
     manifest('EtcdBackup', `etcd-${index}`, spec),
   );
 }
-const changes = world.kubernetes.watch('/apis/etcd-ops.io/v1alpha1/etcdbackups');
-const nkeyFile = join(world.pods.secretFolder(OWN_NAMESPACE, 'nats-operator'), 'user.nk');
+const changes = chart.kubernetes.watch('/apis/etcd-ops.io/v1alpha1/etcdbackups');
+const nkeyFile = join(chart.pods.secretFolder(OWN_NAMESPACE, 'nats-operator'), 'user.nk');
 await using bus = await connectBus({
-  url: `nats://${world.nats.address}:4222`,
+  url: `nats://${chart.nats.address}:4222`,
   name: 'bench',
   nkeyFile,
   inboxPrefix: inboxPrefix('operator'),
 });
 const beganMs = performance.now();
-await world.killOperator();
-const { pid } = world.operator.containers.get('operator')!;
+await chart.killOperator();
+const { pid } = chart.operator.containers.get('operator')!;
 await eventually(async () => (await clusterSpecs(bus).keys()).length > backups, { ...WAIT, intervalMs: 1_000 });
 console.log({
   backups,

@@ -2,8 +2,8 @@ export { missingBrowser, openBrowser } from './console/open-browser.ts';
 export {
   ACCOUNT,
   manifest,
-  OperatorWorld,
+  InstalledChart,
   OWN_NAMESPACE,
   pathOf as resourcePath,
   secret,
-} from './operator/operator-world.ts';
+} from './operator/installed-chart.ts';

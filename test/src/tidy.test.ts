@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { foldersImportDownward } from './tidy/folder-order.ts';
 import { importsOf } from './tidy/imports.ts';
 import { guidesNameRealFiles, linksLeadSomewhere } from './tidy/link-rules.ts';
+import { noPollStartsProcess } from './tidy/poll-rules.ts';
 import { readRepository, type RepositoryFile } from './tidy/repository-files.ts';
 import {
   actionsKnowNoFrontDoor,
@@ -200,6 +201,22 @@ const rules: Readonly<Record<string, RuleCase>> = {
     bad: [
       [source('test/src/a.test.ts', "describe.skipIf(reason !== undefined)('a', () => {});")],
       [source('test/src/a.test.ts', "test('installed', (context) => {\n  if (reason) context.skip(reason);\n});")],
+    ],
+  },
+  'no poll starts a process': {
+    rule: noPollStartsProcess,
+    good: [source('test/src/a.ts', "await runCli(['list']);", 'await eventually(() => repository.fulls());')],
+    bad: [
+      [source('test/src/a.ts', "await eventually(async () => (await runCli(['list'])).exitCode === 0);")],
+      [source('test/src/a.ts', "const read = () => etcd.etcdctl('get', 'a');", 'await daemon.until(read);')],
+      [
+        source(
+          'test/src/a.ts',
+          "function a() { return repository.run(['list']); }",
+          'const b = () => a();',
+          'await expect.poll(() => b());',
+        ),
+      ],
     ],
   },
   'no test replaces a module': {

@@ -1,76 +1,46 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { missingServers, runEtcdutl, skipFor, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
 import {
-  skipFor,
-  etcdVersions,
-  eventually,
-  findBinary,
-  missingBinary,
-  runEtcdutl,
-  startEtcd,
-  tempDir,
-  type TempDir,
-  type TestEtcd,
-} from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli, startCli, type CliResult } from '../fixture/index.ts';
+  beforeSuite,
+  Keys,
+  runCli,
+  startBackedUpEtcd,
+  type CliResult,
+  type Repository,
+  type StoredKey,
+} from '../fixture/index.ts';
 
 const WRITES = 40;
-const version = etcdVersions().at(-1);
-const reason =
-  version === undefined
-    ? missingBinary('etcd')
-    : findBinary('nats-server') === undefined
-      ? missingBinary('nats-server')
-      : undefined;
 
-describe('a cluster backed up by the daemon', skipFor(reason), () => {
+describe('a cluster backed up by the daemon', skipFor(missingServers()), () => {
   let scratch: TempDir;
-  let etcd: TestEtcd;
-  let repository: string[];
-  let dump: string;
+  let repository: Repository;
+  let dump: StoredKey[];
   let second: CliResult;
   let status: CliResult;
   let ended: CliResult;
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    etcd = await startEtcd();
-    repository = ['--bucket', scratch.file('backups'), '--cluster-name', 'prod'];
-    await using daemon = startCli([
-      'snapshot',
-      ...repository,
-      '--endpoints',
-      etcd.endpoint,
-      '--delta-snapshot-period',
-      '300ms',
-    ]);
-    await eventually(async () => (await listed()).fulls > 0);
-    for (let index = 0; index < WRITES; index++) await etcd.etcdctl('put', `key-${index % 7}`, `value-${index}`);
-    await eventually(async () => (await listed()).to > 1 + WRITES / 2);
-    await etcd.etcdctl('put', 'the-last', 'of-all');
-    dump = await etcd.etcdctl('get', '', '--from-key', '-w', 'json');
+  beforeSuite(async (owned) => {
+    const cluster = owned.use(await startBackedUpEtcd());
+    const { etcd, keys, daemon, store } = cluster;
+    ({ scratch, repository } = cluster);
+    for (let index = 0; index < WRITES; index++) {
+      await keys.put(`key-${index % 7}`, `value-${index}`);
+      if (index === WRITES / 2) await store();
+    }
+    await keys.put('the-last', 'of-all');
+    dump = await keys.list();
 
-    second = await runCli(['snapshot', ...repository, '--endpoints', etcd.endpoint]);
-    status = await runCli(['status', ...repository, '-o', 'json']);
-    daemon.child.kill('SIGTERM');
-    ended = await daemon.result;
+    second = await repository.run(['snapshot', '--endpoints', etcd.endpoint]);
+    status = await repository.run(['status', '-o', 'json']);
+    ended = await daemon.stop();
     await etcd.kill();
   });
 
-  afterAll(async () => {
-    await etcd?.[Symbol.asyncDispose]();
-    await scratch?.remove();
-  });
-
-  async function listed(): Promise<{ fulls: number; to: number }> {
-    const { stdout } = await runCli(['list', ...repository, '-o', 'json']);
-    const list = JSON.parse(stdout || '{}') as { restorable?: { to: number }[]; timelines?: { fulls: unknown[] }[] };
-    return { fulls: list.timelines?.[0]?.fulls.length ?? 0, to: list.restorable?.at(-1)?.to ?? 0 };
-  }
-
   async function restoreTo(name: string, ...args: string[]): Promise<CliResult> {
-    return await runCli(['restore', ...repository, '--data-dir', scratch.file(name), ...args]);
+    return await repository.run(['restore', '--data-dir', scratch.file(name), ...args]);
   }
 
   test('SIGTERM ends the daemon with exit code 0', () => {
@@ -90,16 +60,8 @@ describe('a cluster backed up by the daemon', skipFor(reason), () => {
   });
 
   test('SIGTERM flushes the last delta: the restored cluster contains the very last write, byte for byte', async () => {
-    const { exitCode, stderr } = await restoreTo(
-      'newest',
-      '--name',
-      'm1',
-      '--initial-cluster',
-      'm1=http://localhost:2380',
-    );
-    expect(exitCode, stderr).toBe(0);
-    await using restored = await startEtcd({ dataDir: scratch.file('newest') });
-    expect(withoutHeader(await restored.etcdctl('get', '', '--from-key', '-w', 'json'))).toEqual(withoutHeader(dump));
+    await using restored = await repository.boot();
+    expect(await new Keys(restored).list()).toEqual(dump);
   });
 
   test('every stored full and every restored database pass the check of the official tool', async () => {
@@ -115,20 +77,9 @@ describe('a cluster backed up by the daemon', skipFor(reason), () => {
   });
 
   test('an earlier revision is restored exactly', async () => {
-    const { exitCode, stderr } = await restoreTo(
-      'earlier',
-      '--revision',
-      '9',
-      '--name',
-      'm1',
-      '--initial-cluster',
-      'm1=http://localhost:2380',
-    );
-    expect(exitCode, stderr).toBe(0);
-    await using restored = await startEtcd({ dataDir: scratch.file('earlier') });
+    await using restored = await repository.boot(['--revision', '9']);
     // Revision 2 was the first write, so 9 is the eighth: the first overwrite of key-0.
-    expect((await restored.etcdctl('get', 'key-0', '--print-value-only')).trim()).toBe('value-7');
-    expect((await restored.etcdctl('get', 'key-1', '--print-value-only')).trim()).toBe('value-1');
+    expect(await new Keys(restored).values()).toMatchObject({ 'key-0': 'value-7', 'key-1': 'value-1' });
   });
 
   test('a plan transfers no data', async () => {
@@ -166,7 +117,7 @@ describe('a cluster backed up by the daemon', skipFor(reason), () => {
   test('a directory with data is never changed', async () => {
     await using occupied = tempDir();
     writeFileSync(occupied.file('precious'), 'data');
-    const result = await runCli(['restore', ...repository, '--data-dir', occupied.path]);
+    const result = await repository.run(['restore', '--data-dir', occupied.path]);
     expect(result.exitCode).toBe(7);
     expect(readFileSync(occupied.file('precious'), 'utf8')).toBe('data');
   });
@@ -194,7 +145,3 @@ describe('a cluster backed up by the daemon', skipFor(reason), () => {
     }
   });
 });
-
-function withoutHeader(json: string): unknown {
-  return (JSON.parse(json) as { kvs: unknown }).kvs;
-}

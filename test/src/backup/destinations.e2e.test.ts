@@ -1,21 +1,12 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { LocalStore, openStore, readInventory, type ObjectStore } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
-import {
-  eventually,
-  missingServers,
-  S3Server,
-  QUIET_SCHEDULE,
-  startEtcd,
-  startNats,
-  tempDir,
-} from '@etcd-ops/test-kit';
+import { eventually, missingServers, QUIET_SCHEDULE, startEtcd, startNats, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli, startCli } from '../fixture/index.ts';
+import { connectTasks, Keys, runCli, startCli, startS3Bucket, untilRestorable } from '../fixture/index.ts';
 
 const WAIT = { timeoutMs: 120_000 };
 const reason = missingServers();
-const account = { accessKeyId: 'AKIDOFTHETESTS', secretAccessKey: 'the/secret+of/this-test=of-destinations' };
 
 interface Told {
   clusters: { destinations: { name: string; last?: { ok: boolean } }[]; failures: { of: string; remedy: string }[] }[];
@@ -24,22 +15,12 @@ interface Told {
 test('two destinations, each with its own retention: an unavailable one delays no other, and catches up', async (context) => {
   if (reason !== undefined) return context.skip(reason);
   await using scratch = tempDir();
-  await using s3 = await S3Server.start({ accounts: [account], buckets: ['off-site'] });
+  await using s3 = await startS3Bucket();
   await using etcd = await startEtcd();
   await using nats = await startNats();
-  const keys = scratch.file('keys');
-  mkdirSync(keys);
-  writeFileSync(scratch.file('keys', 'accessKeyID'), account.accessKeyId);
-  writeFileSync(scratch.file('keys', 'secretAccessKey'), account.secretAccessKey);
-  const farSpec = {
-    provider: 'S3' as const,
-    bucket: 'off-site',
-    endpoint: s3.endpoint,
-    region: s3.region,
-    forcePathStyle: true,
-    credentials: { directory: keys },
-    retryDeadlineMs: 1_000,
-  };
+  await using tasks = await connectTasks(nats);
+  const keys = new Keys(etcd);
+  const farSpec = { ...s3.spec, retryDeadlineMs: 1_000 };
   const everything = { policy: 'KeepAlways', graceMs: 0 };
   const destinations = [
     {
@@ -55,7 +36,7 @@ test('two destinations, each with its own retention: an unavailable one delays n
     endpoints: [etcd.endpoint],
     store: { provider: 'Local', bucket: 'first' },
     destinations,
-    snapshots: { schedule: '*/3 * * * * *', deltaPeriodMs: 300 },
+    snapshots: { schedule: QUIET_SCHEDULE },
     proof: { schedule: QUIET_SCHEDULE },
     retention: everything,
   };
@@ -66,36 +47,25 @@ test('two destinations, each with its own retention: an unavailable one delays n
     near: new LocalStore(scratch.file('near')),
     far: await openStore(farSpec),
   };
-  const reach = async (store: ObjectStore): Promise<number> => {
-    const [timeline] = (await readInventory(store, 'prod')).timelines;
-    return Math.max(timeline?.fulls.at(-1)?.revision ?? 0, ...(timeline?.deltas ?? []).map(({ last }) => last));
-  };
+
   const fulls = async (store: ObjectStore): Promise<string[]> =>
     ((await readInventory(store, 'prod')).timelines[0]?.fulls ?? []).map(({ key }) => key);
 
   await using daemon = startCli(['up', '--config', file]);
-  await etcd.etcdctl('put', 'key', 'first');
-  for (const store of [stores.near, stores.far]) {
-    await eventually(async () => (await reach(store)) === 2, WAIT).catch((cause: unknown) => {
-      throw new Error(daemon.errors().slice(-6_000), { cause });
-    });
-  }
+
+  await tasks.done('full');
+  await tasks.store(await keys.put('key', 'first'));
+  for (const store of [stores.near, stores.far]) await untilRestorable(store, 'prod', 2);
 
   const away = { kind: 'refuse', status: 503, code: 'ServiceUnavailable' } as const;
-  s3.faults.add({ times: Infinity, effect: away });
-  await etcd.etcdctl('put', 'key', 'second');
-  await eventually(async () => (await reach(stores.near)) === 3, WAIT);
+  s3.server.faults.add({ times: Infinity, effect: away });
+  await tasks.store(await keys.put('key', 'second'));
+  await untilRestorable(stores.near, 'prod', 3);
   const before = new Set(await fulls(stores.first));
+  for (let count = 0; count < 2; count++) await tasks.order('full');
   await eventually(async () => (await fulls(stores.near)).every((key) => !before.has(key)), WAIT);
-  const status = async (): Promise<Told> => {
-    const { stdout } = await runCli(['status', '--nats', nats.url, '-o', 'json']);
-    return JSON.parse(stdout || '{"clusters":[]}') as Told;
-  };
-  await eventually(
-    async () => (await status()).clusters[0]?.failures.some(({ of }) => of === 'copy far') === true,
-    WAIT,
-  );
-  const told = await status();
+  await tasks.untilStatus(({ failures = [] }) => failures.some(({ of }) => of === 'copy far'));
+  const told = JSON.parse((await runCli(['status', '--nats', nats.url, '-o', 'json'])).stdout) as Told;
   expect(undescribedPaths('status', told)).toEqual([]);
   expect(told.clusters[0]!.destinations).toMatchObject([{ name: 'near', last: { ok: true } }, { name: 'far' }]);
   expect(told.clusters[0]!.failures.map(({ of }) => of)).toEqual(['copy far']);
@@ -104,24 +74,23 @@ test('two destinations, each with its own retention: an unavailable one delays n
   expect(table.stdout).toMatch(/destination near +copy done .*Local /);
   const missed = await fulls(stores.first);
 
-  s3.faults.clear();
-  await eventually(async () => (await reach(stores.far)) === 3, WAIT);
+  s3.server.faults.clear();
+  await untilRestorable(stores.far, 'prod', 3);
   // The far store gets all fulls, including those taken during the outage; the near one keeps two.
   await eventually(async () => {
     const there = new Set(await fulls(stores.far));
     return missed.every((key) => there.has(key));
   }, WAIT);
-  await eventually(async () => (await status()).clusters[0]?.failures.length === 0, WAIT);
+  await tasks.untilStatus(({ failures = [] }) => failures.length === 0);
   await eventually(async () => (await fulls(stores.near)).length === 2, WAIT);
   daemon.child.kill('SIGTERM');
   expect((await daemon.result).exitCode, daemon.errors()).toBe(0);
-  expect(daemon.errors()).not.toContain(account.secretAccessKey);
+  expect(daemon.errors()).not.toContain(s3.secret);
 
-  const remote = ['--storage-provider', 'S3', '--store-endpoint', s3.endpoint, '--store-credentials-dir', keys];
   const places = {
     first: ['--bucket', scratch.file('first')],
     near: ['--bucket', scratch.file('near')],
-    far: ['--bucket', 'off-site', ...remote],
+    far: s3.flags,
   };
   const named = ['--bucket', scratch.file('first'), '--cluster-name', 'prod', '--destination'];
   for (const [name, store] of [

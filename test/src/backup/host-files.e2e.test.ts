@@ -1,12 +1,9 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli, startCli, type CliResult } from '../fixture/index.ts';
+import { AGE_KEY, Keys, runCli, startCli, startDaemon, type CliResult } from '../fixture/index.ts';
 
-/** Made with `age-keygen` for this test only. */
-const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla';
-const IDENTITY = 'AGE-SECRET-KEY-1SW7C7HYVELFGJEAFVT4MY24KY9A3XW8H335CACSF4W5WK3K6502QZ0KWRN';
 const SECRET = 'the key of the certificate authority';
 
 interface Listed {
@@ -23,21 +20,21 @@ test('the files of two control-plane hosts are backed up with the cluster, and r
   const pki = scratch.file('kubernetes/pki');
   mkdirSync(pki, { recursive: true });
   writeFileSync(join(pki, 'ca.key'), SECRET, { mode: 0o600 });
-  writeFileSync(scratch.file('files.key'), IDENTITY);
+  writeFileSync(scratch.file('files.key'), AGE_KEY.identity);
   const ok = async (...args: string[]): Promise<CliResult> => {
     const result = await runCli([...args, ...where]);
     expect(result.exitCode, result.stderr).toBe(0);
     expect(result.stdout + result.stderr).not.toContain(SECRET);
     return result;
   };
-  const files = ['--with-files', pki, '--files-recipients', RECIPIENT];
+  const files = ['--with-files', pki, '--files-recipients', AGE_KEY.recipient];
   const snapshot = ['snapshot', '--endpoints', etcd.endpoint, ...files];
   const { stdout } = await ok(...snapshot, '--once', '--files-host', 'cp2', '-o', 'json');
   expect(JSON.parse(stdout)).toMatchObject({ full: { hostFiles: { host: 'cp2', count: 1 } } });
   {
     // It adds its files to a full that another host took.
     await using daemon = startCli([...snapshot, ...where, '--files-host', 'cp1']);
-    await eventually(() => daemon.errors().includes('Stored the files of this host'), { timeoutMs: 120_000 });
+    await daemon.printed('Stored the files of this host');
     expect(daemon.errors()).not.toContain(SECRET);
   }
   const { timelines } = JSON.parse((await ok('list', '-o', 'json')).stdout) as Listed;
@@ -69,7 +66,7 @@ test('a file that cannot be backed up raises an alert, and etcd is backed up all
   mkdirSync(scratch.file('kubernetes'));
   writeFileSync(log, Buffer.alloc(17 * 1024 * 1024));
   const where = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '--state-dir', scratch.file('state')];
-  const files = ['--with-files', scratch.file('kubernetes'), '--files-recipients', RECIPIENT];
+  const files = ['--with-files', scratch.file('kubernetes'), '--files-recipients', AGE_KEY.recipient];
   const snapshot = ['snapshot', '--endpoints', etcd.endpoint, ...where, ...files];
   const once = await runCli([...snapshot, '--once', '-o', 'json']);
   expect(once.exitCode).toBe(12);
@@ -78,14 +75,14 @@ test('a file that cannot be backed up raises an alert, and etcd is backed up all
   expect((await runCli([...snapshot, '--once', '--files-exclude', '*.log'])).exitCode).toBe(0);
 
   const [port] = await freePorts(1);
-  await using daemon = startCli([...snapshot, '--http', `127.0.0.1:${port}`, '--delta-snapshot-period', '1s']);
-  await etcd.etcdctl('put', 'key', 'value');
-  await eventually(async () => /restorable +until .*, revision 2$/m.test((await runCli(['status', ...where])).stdout), {
-    timeoutMs: 120_000,
-  });
-  expect((await runCli(['status', ...where])).stdout).toMatch(/host files failed: .*audit\.log/);
+  const stateDir = scratch.file('state');
+  await using daemon = await startDaemon([...snapshot.slice(1), '--http', `127.0.0.1:${port}`], { stateDir });
+  await daemon.tasks.store(await new Keys(etcd).put('key', 'value'));
+  await daemon.printed('host-files-failed');
+  const { stdout } = await runCli(['status', ...where]);
+  expect(stdout).toMatch(/restorable +until .*, revision 2$/m);
+  expect(stdout).toMatch(/host files failed: .*audit\.log/);
   expect(await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()).toContain(
     'etcdops_host_files_failing{cluster="prod"} 1',
   );
-  expect(daemon.errors()).toContain('host-files-failed');
 });

@@ -1,9 +1,18 @@
-import { createAuthority, eventually, missingOpenssl, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { createAuthority, faultProxy, missingOpenssl, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { CHINESE, expectChineseFailure, expectFailure, runCli, startCli } from '../fixture/index.ts';
+import {
+  CHINESE,
+  enableAuth,
+  expectChineseFailure,
+  expectFailure,
+  Repository,
+  runCli,
+  startCli,
+  startDaemon,
+} from '../fixture/index.ts';
 
-/** `bin/etcd-ops` may bundle the sources first. */
-const START_MS_MAX = 180_000;
 const reason = missingServers() ?? missingOpenssl();
 
 test('with one of three members left, and a running daemon, the last state is backed up', async (context) => {
@@ -14,18 +23,12 @@ test('with one of three members left, and a running daemon, the last state is ba
   const tls = { ...authority.issue('server'), clientCertAuth: true };
   await using etcd = await startEtcd({ members: 3, tls });
   await etcd.etcdctl('put', 'a', '1');
-  for (const args of [
-    ['user', 'add', 'root:secret'],
-    ['user', 'grant-role', 'root', 'root'],
-    ['auth', 'enable'],
-  ]) {
-    await etcd.etcdctl(...args);
-  }
-  const common = ['--bucket', dir.file('bak'), '--cluster-name', 'prod'];
+  await enableAuth(etcd);
+  const repository = new Repository(dir.file('bak'));
+  const common = repository.flags;
   const certificate = ['--cacert', root.caFile, '--cert', root.certFile, '--key', root.keyFile];
   const all = ['--endpoints', etcd.endpoints.join(',')];
-  await using daemon = startCli(['snapshot', ...common, ...certificate, ...all, '--http', '127.0.0.1:0']);
-  await eventually(() => daemon.errors().includes('A full snapshot was stored'), { timeoutMs: START_MS_MAX });
+  await using daemon = await startDaemon([...common, ...certificate, ...all], { stateDir: repository.stateDir });
   await Promise.all(etcd.members.slice(0, 2).map((member) => member.kill()));
 
   const once = ['snapshot', '--once', '--allow-stale', ...common, '--endpoints', etcd.endpoints[2]!];
@@ -46,21 +49,15 @@ test('of two simultaneous single backups, one reports that the other is running'
   if (reason !== undefined) context.skip(reason);
   await using dir = tempDir();
   await using etcd = await startEtcd();
-  const args = [
-    'snapshot',
-    '--once',
-    '--bucket',
-    dir.file('bak'),
-    '--endpoints',
-    etcd.endpoint,
-    '--log-level',
-    'error',
-  ];
-  // On a busy machine the second run may start after the first has ended.
-  const loser = await eventually(async () => {
-    const results = await Promise.all([runCli(args), runCli(args)]);
-    return results.find(({ exitCode }) => exitCode !== 0) ?? false;
-  });
+  const { flags, stateDir } = new Repository(dir.file('bak'));
+  const args = ['snapshot', '--once', ...flags, '--log-level', 'error'];
+  // The first one is frozen while it has the state directory, so it cannot end before the second has looked.
+  await using proxy = await faultProxy(etcd.endpoint);
+  proxy.faults.delayMs = 300;
+  await using first = startCli([...args, '--endpoints', proxy.url]);
+  await first.until(() => existsSync(join(stateDir, 'nats.json')));
+  first.child.kill('SIGSTOP');
+  const loser = await runCli([...args, '--endpoints', etcd.endpoint]);
   expectFailure(loser, {
     code: 'BACKUP_RUNNING',
     exitCode: 12,

@@ -1,32 +1,20 @@
-import {
-  etcdVersions,
-  eventually,
-  findBinary,
-  initialClusterOf,
-  missingBinary,
-  planMembers,
-  startEtcd,
-  tempDir,
-} from '@etcd-ops/test-kit';
+import { readRetentionRecords } from '@etcd-ops/core';
+import { eventually, initialClusterOf, missingServers, planMembers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli, startCli, type CliResult, type RunningCli } from '../fixture/index.ts';
+import { connectTasks, Keys, Repository, runCli, startCli, type CliResult, type RunningCli } from '../fixture/index.ts';
 
-const reason =
-  etcdVersions().length === 0
-    ? missingBinary('etcd')
-    : findBinary('nats-server') === undefined
-      ? missingBinary('nats-server')
-      : undefined;
+const reason = missingServers();
 
 test('two clusters with one name: the second waits, takes over from a killed daemon, and neither host gets the data of the other', async (context) => {
   if (reason !== undefined) return context.skip(reason);
   await using scratch = tempDir();
-  const repository = ['--bucket', scratch.file('backups'), '--cluster-name', 'prod'];
+  const backups = new Repository(scratch.file('backups'));
+  const repository = backups.flags;
   const first = await planMembers(1, scratch.file('first'));
   const second = await planMembers(1, scratch.file('second'));
   await using one = await startEtcd({ members: first });
   await using two = await startEtcd({ members: second });
-  for (let index = 0; index < 8; index++) await one.etcdctl('put', `first${index}`, 'x');
+  for (let index = 0; index < 8; index++) await new Keys(one).put(`first${index}`, 'x');
   await two.etcdctl('put', 'second', 'x');
   const daemon = (name: string, endpoint: string): RunningCli =>
     startCli([
@@ -39,15 +27,8 @@ test('two clusters with one name: the second waits, takes over from a killed dae
       '--http',
       '127.0.0.1:0',
     ]);
-  const status = (name: string): Promise<CliResult> =>
-    runCli(['status', ...repository, '--state-dir', scratch.file(name)]);
   /** The timeline of each full. */
-  const fulls = async (): Promise<number[]> => {
-    const { exitCode, stdout } = await runCli(['list', ...repository, '-o', 'json']);
-    if (exitCode !== 0) return [];
-    const { timelines } = JSON.parse(stdout) as { timelines: { timeline: number; fulls: unknown[] }[] };
-    return timelines.flatMap((found) => found.fulls.map(() => found.timeline));
-  };
+  const fulls = async (): Promise<number[]> => (await backups.fulls()).map(({ manifest }) => manifest.timeline);
 
   await using a = daemon('a', one.endpoint);
   await eventually(async () => (await fulls()).length === 1);
@@ -55,10 +36,10 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   await eventually(() => b.errors().includes('REPOSITORY_IN_USE'));
   expect(b.errors()).toContain('--cluster-name prod-2');
   // The log comes first; what `status` reads follows with the next message to NATS.
-  const waiting = await eventually(async () => {
-    const { stdout: said } = await status('b');
-    return said.includes('is in use by another daemon') && said;
-  });
+  await using tasks = await connectTasks({ stateDir: scratch.file('b') });
+  await tasks.untilStatus(({ owner }) => owner?.capture?.failure?.code === 'REPOSITORY_IN_USE');
+  const { stdout: waiting } = await backups.run(['status', '--state-dir', scratch.file('b')]);
+  expect(waiting).toContain('is in use by another daemon');
   expect(waiting).toMatch(/^CRITICAL .*: Changes are not captured: .*REPOSITORY_IN_USE/m);
   const once = await runCli([
     'snapshot',
@@ -77,10 +58,10 @@ test('two clusters with one name: the second waits, takes over from a killed dae
   a.child.kill('SIGKILL');
   await a.result;
   await eventually(async () => (await fulls()).includes(2));
-  const { stdout } = await eventually(async () => {
-    const found = await runCli(['check', ...repository, '--no-etcd', '--no-probe']);
-    return /sudden loss.*etcd-ops unpin/s.test(found.stdout) && found;
-  });
+  // The daemon pins the old timeline after the full.
+  await eventually(async () => (await readRetentionRecords(backups.store, 'prod')).pins.length > 0);
+  const { stdout } = await backups.run(['check', '--no-etcd', '--no-probe']);
+  expect(stdout).toMatch(/sudden loss.*etcd-ops unpin/s);
   expect(stdout).toContain('Most keys are gone: 1 are left of 8');
   const across = await runCli(['diff', '5@1', 'latest', ...repository]);
   expect(across.stdout).toMatch(/created.*first7 +\(only in timeline 1\)/);

@@ -1,25 +1,17 @@
 import { writeFileSync } from 'node:fs';
 import {
-  QUIET_SCHEDULE,
-  etcdVersions,
   eventually,
   faultProxy,
-  findBinary,
-  missingBinary,
+  missingServers,
+  QUIET_SCHEDULE,
   startEtcd,
   startNats,
   tempDir,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli, startCli } from '../fixture/index.ts';
+import { connectTasks, Repository, runCli, startCli } from '../fixture/index.ts';
 
-const version = etcdVersions().at(-1);
-const reason =
-  version === undefined
-    ? missingBinary('etcd')
-    : findBinary('nats-server') === undefined
-      ? missingBinary('nats-server')
-      : undefined;
+const reason = missingServers();
 
 test('up backs up the clusters in its file, and follows its changes; an invalid file changes nothing', async (context) => {
   if (reason !== undefined) return context.skip(reason);
@@ -31,13 +23,10 @@ test('up backs up the clusters in its file, and follows its changes; an invalid 
   const bucket = scratch.file('backups');
   const write = (names: string[], more = '', settings = ''): void => {
     const clusters = names.map((name) => `  - { name: ${name}, endpoints: ['${proxy.url}'] }`).join('\n');
-    const defaults = `defaults:\n  store: { provider: Local, bucket: backups }\n  snapshots: { schedule: '${QUIET_SCHEDULE}', deltaPeriodMs: 300${more} }\n`;
+    const defaults = `defaults:\n  store: { provider: Local, bucket: backups }\n  snapshots: { schedule: '${QUIET_SCHEDULE}'${more} }\n`;
     writeFileSync(file, `stateDir: state\n${settings}${defaults}clusters:\n${clusters}\n`);
   };
-  const isStored = async (name: string): Promise<boolean> => {
-    const { stdout } = await runCli(['list', '--bucket', bucket, '--cluster-name', name, '-o', 'json']);
-    return stdout.includes('"createdAt"');
-  };
+  const untilStored = (name: string): Promise<void> => new Repository(bucket, name).reaches(2);
 
   write(['one'], ', sedule: x');
   const wrong = await runCli(['up', '--config', file, '--check']);
@@ -46,11 +35,11 @@ test('up backs up the clusters in its file, and follows its changes; an invalid 
 
   write(['one']);
   await using daemon = startCli(['up', '--config', file]);
-  await eventually(() => isStored('one'));
+  await untilStored('one');
 
   // The daemon detects the change of the file.
   write(['one', 'two']);
-  await eventually(() => isStored('two'));
+  await untilStored('two');
 
   write(['one', 'two', 'three'], ', sedule: x');
   await eventually(() => daemon.errors().includes('The clusters were not changed'));
@@ -61,7 +50,7 @@ test('up backs up the clusters in its file, and follows its changes; an invalid 
   expect(daemon.errors()).toContain(
     '"settings":["restoreRoots"],"msg":"Changed settings need a restart to take effect"',
   );
-  await eventually(() => isStored('three'));
+  await untilStored('three');
 
   // The daemon is stopped while this write is still on its way to it.
   proxy.faults.delayMs = 300;
@@ -87,8 +76,10 @@ test('snapshot --once works with a given NATS, asks a running daemon, and accept
   expect(JSON.parse(given.stdout)).toMatchObject({ cluster: 'prod', full: { revision: 2, timeline: 1 } });
 
   {
+    const { stateDir } = new Repository(scratch.file('backups'));
     await using daemon = startCli(['snapshot', ...repository, ...endpoints]);
-    await eventually(async () => (await runCli(['status', ...repository])).exitCode === 0);
+    await using tasks = await connectTasks({ stateDir });
+    await tasks.untilStatus(() => true);
     const asked = await runCli(once);
     expect(asked.exitCode, asked.stderr).toBe(0);
     daemon.child.kill('SIGTERM');

@@ -63,12 +63,12 @@ async function setStore(world: ChaosWorld, faults: Partial<ProcessFaults>): Prom
 }
 
 /** Expects that everything is restorable and equal, nothing is waiting, and no process exceeded its memory budget. */
-async function expectDrainedInBounds(world: ChaosWorld, audit: StreamAudit): Promise<void> {
+async function expectDrainedInBounds(world: ChaosWorld, audit: StreamAudit, written: number): Promise<void> {
   const [watcher] = world.servicesOf('watcher');
   const [uploader] = world.servicesOf('uploader');
   const { gaps, rows } = await checkWorld({ world, audit, after: REVISION_BEFORE });
   expect(gaps).toBe(0);
-  expect(rows).toBe(BURST.count + WIDE_OPERATIONS + LARGE.count);
+  expect(rows).toBe(written);
   await eventually(async () => (await metricOf(watcher!, 'watcher_lag_revisions')) === 0, { timeoutMs: WAIT_MS });
   await eventually(async () => (await streamFacts(world.bus, world.cluster)).messages <= 1, { timeoutMs: WAIT_MS });
   // No process was restarted, so the peaks cover the whole time.
@@ -77,24 +77,31 @@ async function expectDrainedInBounds(world: ChaosWorld, audit: StreamAudit): Pro
   expect((await uploader!.use()).rssBytesPeak).toBeLessThan(UPLOADER_BYTES_MAX);
 }
 
-test('100 MB at once, one revision of 10,000 operations and values of 1.4 MB, with a failing and then slow store', async (context) => {
-  await using world = await worldOrSkip(context, { spec: { eventBytesMax: STREAM_BYTES_MAX } });
+test('a burst, one revision of 10,000 operations and values of 1.4 MB, with a failing and then slow store', async (context) => {
+  // The next test has the load that would break the budgets of memory. This one only has to overflow the stream.
+  const share = isLongForm() ? 1 : 0.25;
+  const [burst, large] = [BURST, LARGE].map(({ count, bytes }) => ({ count: Math.ceil(count * share), bytes })) as [
+    typeof BURST,
+    typeof LARGE,
+  ];
+  const eventBytesMax = STREAM_BYTES_MAX * share;
+  await using world = await worldOrSkip(context, { spec: { eventBytesMax } });
   await using audit = new StreamAudit(world);
   audit.start();
   const [watcher] = world.servicesOf('watcher');
   // Rows from before the capture would be in no delta.
   await eventually(() => audit.events > 0, { timeoutMs: WAIT_MS });
   await setStore(world, { diskFull: [world.bucket] });
-  await write(world, 'burst', BURST);
+  await write(world, 'burst', burst);
   // The stream fills up to its limit, the rest waits in etcd, and metrics and log show it.
   await eventually(async () => (await metricOf(watcher!, 'watcher_lag_revisions')) > 0, { timeoutMs: WAIT_MS });
   await eventually(() => watcher!.log().includes('The event stream is full'), { timeoutMs: WAIT_MS });
-  expect((await streamFacts(world.bus, world.cluster)).bytes).toBeLessThanOrEqual(STREAM_BYTES_MAX);
+  expect((await streamFacts(world.bus, world.cluster)).bytes).toBeLessThanOrEqual(eventBytesMax);
   await writeWide(world);
   await setStore(world, { diskDelayMs: 20 });
-  await write(world, 'large', LARGE);
+  await write(world, 'large', large);
   await setStore(world, {});
-  await expectDrainedInBounds(world, audit);
+  await expectDrainedInBounds(world, audit, burst.count + WIDE_OPERATIONS + large.count);
 });
 
 test('100 MB at once, one revision of 10,000 operations and values of 1.4 MB while NATS is down', async (context) => {
@@ -112,5 +119,5 @@ test('100 MB at once, one revision of 10,000 operations and values of 1.4 MB whi
     timeoutMs: WAIT_MS,
   });
   await world.natsServers[0]!.start();
-  await expectDrainedInBounds(world, audit);
+  await expectDrainedInBounds(world, audit, BURST.count + WIDE_OPERATIONS + LARGE.count);
 });

@@ -1,6 +1,7 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { positionKey, positions } from '@etcd-ops/bus';
 import { eventually, faultProxy, Random, startEtcd, type FaultProxy, type TestEtcd } from '@etcd-ops/test-kit';
-import { setTimeout as delay } from 'node:timers/promises';
+import { Keys } from '../fixture/index.ts';
 import { readState } from '../mirror/mirrored-state.ts';
 import { OrderedWrites, type OrderReport } from '../mirror/ordered-writes.ts';
 import { ChaosWorld } from './world/chaos-world.ts';
@@ -29,6 +30,7 @@ export interface MirrorStormOptions {
   follower: (places: MirrorPlaces) => Follower;
   /** How long the sides may take to become equal. */
   settleMsMax?: number;
+  pauseMs?: number;
 }
 
 export interface MirrorStormReport extends OrderReport {
@@ -52,7 +54,7 @@ const HOLD_MS_MAX = 1_500;
 
 /** Lets a follower copy a cluster under load while every connection and process between the two fails, and compares both sides after quiet. */
 export async function runMirrorStorm(options: MirrorStormOptions): Promise<MirrorStormReport> {
-  const { seed, rounds, settleMsMax = 60_000 } = options;
+  const { seed, rounds, pauseMs, settleMsMax = 60_000 } = options;
   const random = new Random(seed);
   await using stack = new AsyncDisposableStack();
   const world = stack.use(await ChaosWorld.open({ replicas: SERVICES }));
@@ -64,10 +66,10 @@ export async function runMirrorStorm(options: MirrorStormOptions): Promise<Mirro
   const follower = stack.use(options.follower({ world, nats, source, target }));
   await world.etcd.etcdctl('put', 'begun', String(seed));
   await follower.start();
-  await eventually(async () => (await etcd.etcdctl('get', 'begun', '--print-value-only')) !== '');
+  await eventually(async () => (await new Keys(etcd).get('begun')) !== undefined);
 
   const writes = stack.use(new OrderedWrites(world.etcd.endpoint));
-  const load = new StormLoad(world, { seed, compact: false, without: ['leaseExpire'] });
+  const load = new StormLoad(world, { seed, pauseMs, compact: false, without: ['leaseExpire'] });
   const faults: (() => Promise<void>)[] = [
     () => partition(nats, random),
     () => partition(source, random),

@@ -1,14 +1,14 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { streamFacts } from '@etcd-ops/bus';
 import { readInventory } from '@etcd-ops/core';
 import { eventually, findBinary, hardLoad, missingBinary } from '@etcd-ops/test-kit';
-import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test, type TestContext } from 'vitest';
 import { checkWorld } from './checks/check-world.ts';
 import { StreamAudit } from './checks/stream-audit.ts';
 import { chaosSeed, isLongForm } from './world/chaos-env.ts';
 import { ChaosWorld, type WorldOptions } from './world/chaos-world.ts';
 import { NO_FAULTS } from './world/process-faults.ts';
-import { StormLoad } from './world/storm-load.ts';
+import { LIGHT_LOAD, StormLoad } from './world/storm-load.ts';
 import { ownerOf } from './world/watchers.ts';
 
 const MIB = 1024 * 1024;
@@ -33,7 +33,7 @@ test('after a long outage of NATS nothing is missing', async (context) => {
   await using world = await worldOrSkip(context);
   await using audit = new StreamAudit(world);
   audit.start();
-  const load = new StormLoad(world, { seed, compact: false });
+  const load = new StormLoad(world, { seed, compact: false, ...LIGHT_LOAD });
   await delay(500);
   await world.natsServers[0]!.kill();
   await delay(OUTAGE_MS);
@@ -49,7 +49,7 @@ test('a failing and then slow store fills the stream, which drains after the rec
   await using world = await worldOrSkip(context);
   await using audit = new StreamAudit(world);
   audit.start();
-  const load = new StormLoad(world, { seed: seed + 1, compact: false });
+  const load = new StormLoad(world, { seed: seed + 1, compact: false, ...LIGHT_LOAD });
   const uploaders = world.servicesOf('uploader');
   const setAll = async (faults: typeof NO_FAULTS): Promise<void> => {
     for (const uploader of uploaders) await uploader.setFaults(faults);
@@ -95,7 +95,7 @@ test('two uploaders working on one delta task create one object per revision', a
   await using audit = new StreamAudit(world);
   audit.start();
   const uploaders = world.servicesOf('uploader');
-  const load = new StormLoad(world, { seed: seed + 3, compact: false });
+  const load = new StormLoad(world, { seed: seed + 3, compact: false, ...LIGHT_LOAD });
   // The uploader that has the task is paused beyond its deadline in the middle of a slow write; the other one receives the task, and then
   // both work on it.
   for (const uploader of uploaders) await uploader.setFaults({ ...NO_FAULTS, diskDelayMs: 300 });

@@ -1,13 +1,13 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { clusterKey, owners, WATCHER_SILENCE_MS } from '@etcd-ops/bus';
 import { eventually, findBinary, missingBinary } from '@etcd-ops/test-kit';
-import { setTimeout as delay } from 'node:timers/promises';
 import { expect, test, type TestContext } from 'vitest';
 import { checkWorld } from './checks/check-world.ts';
 import { StreamAudit } from './checks/stream-audit.ts';
 import { chaosSeed, isLongForm } from './world/chaos-env.ts';
 import { ChaosWorld, type WorldOptions } from './world/chaos-world.ts';
-import { StormLoad } from './world/storm-load.ts';
 import type { ServiceProcess } from './world/service-process.ts';
+import { LIGHT_LOAD, StormLoad } from './world/storm-load.ts';
 import { clustersOf, ownerOf, readyWatchers } from './world/watchers.ts';
 
 const REPLICAS = { scheduler: 1, watcher: 2, uploader: 1, 'garbage-collector': 0, restorer: 0, maintainer: 0 };
@@ -31,7 +31,7 @@ test('a killed watcher is replaced within 10 s, a stopped one at once', async (c
   await using world = await worldOrSkip(context);
   await using audit = new StreamAudit(world);
   audit.start();
-  const load = new StormLoad(world, { seed, compact: false });
+  const load = new StormLoad(world, { seed, compact: false, ...LIGHT_LOAD });
   await eventually(() => audit.epochs.size > 0, { timeoutMs: WAIT_MS });
   /** Time until another watcher writes, under load. */
   const takeover = async (end: (watcher: ServiceProcess) => void): Promise<number> => {
@@ -79,7 +79,7 @@ test('two watchers that both consider themselves owner of a cluster write one hi
   await using audit = new StreamAudit(world);
   audit.start();
   await eventually(() => ownerOf(world), { timeoutMs: WAIT_MS });
-  const load = new StormLoad(world, { seed, compact: false });
+  const load = new StormLoad(world, { seed, compact: false, ...LIGHT_LOAD });
   await eventually(() => audit.epochs.size > 0, { timeoutMs: WAIT_MS });
   const key = clusterKey(world.cluster);
   // An owner whose key is deleted continues until its next check: for a second and a half there are two.

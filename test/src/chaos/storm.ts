@@ -1,5 +1,6 @@
-import { eventually, Random } from '@etcd-ops/test-kit';
 import { setTimeout as delay } from 'node:timers/promises';
+import { eventually, Random } from '@etcd-ops/test-kit';
+import { Keys } from '../fixture/index.ts';
 import { checkWorld } from './checks/check-world.ts';
 import { TickCheck } from './checks/history-check.ts';
 import { ProcessCheck } from './checks/process-check.ts';
@@ -8,12 +9,16 @@ import { happen, type FaultMaker, type PlannedFault } from './faults/fault.ts';
 import { PROCESS_FAULTS } from './faults/process-faults.ts';
 import { SERVER_FAULTS } from './faults/server-faults.ts';
 import { ChaosWorld, type WorldOptions } from './world/chaos-world.ts';
-import { StormLoad } from './world/storm-load.ts';
+import { StormLoad, type StormLoadOptions } from './world/storm-load.ts';
 
 export interface StormOptions {
   seed: number;
+  /** The first round has no faults. */
   rounds: number;
+  /** These are spread over the rounds, each once. Without them, each round draws its faults. */
+  faults?: readonly FaultMaker[];
   world?: WorldOptions;
+  pauseMs?: number;
   onRound?: (round: RoundReport) => void;
 }
 
@@ -49,15 +54,23 @@ const COMPACTING_ROUNDS = 0.3;
  * Runs round after round: load, faults, healing, and then everything must be restorable.
  * @throws with seed, round and logs.
  */
-export async function runStorm({ seed, rounds, world: options = {}, onRound }: StormOptions): Promise<StormReport> {
+export async function runStorm({
+  seed,
+  rounds,
+  faults: given,
+  world: options = {},
+  pauseMs,
+  onRound,
+}: StormOptions): Promise<StormReport> {
   const random = new Random(seed);
   await using world = await ChaosWorld.open(options);
   await using audit = new StreamAudit(world);
-  const storm = new Storm(world, audit, seed);
+  const storm = new Storm(world, audit, { seed, pauseMs });
   const reports: RoundReport[] = [];
   audit.start();
   for (let round = 1; round <= rounds; round++) {
-    const faults = round === 1 ? [] : planRound(random, world);
+    const makers = given?.filter((_, index) => 2 + (index % (rounds - 1)) === round);
+    const faults = round === 1 ? [] : planRound(random, world, makers);
     try {
       const report = await storm.round(round, faults);
       reports.push(report);
@@ -80,15 +93,15 @@ export async function runStorm({ seed, rounds, world: options = {}, onRound }: S
   };
 }
 
-/** Plans one to three overlapping faults. */
-function planRound(random: Random, world: ChaosWorld): PlannedFault[] {
+/** Plans the given faults, or else one to three, so that they overlap. */
+function planRound(random: Random, world: ChaosWorld, given?: readonly FaultMaker[]): PlannedFault[] {
   const weighted = [...PROCESS_FAULTS, ...SERVER_FAULTS].flatMap(([maker, weight]) =>
     Array.from({ length: weight }, (): FaultMaker => maker),
   );
-  return Array.from({ length: random.integer(1, 3) }, () => {
+  return Array.from({ length: given?.length ?? random.integer(1, 3) }, (_, index) => {
     const atMs = random.integer(0, BEGIN_MS_MAX);
     const holdMs = random.integer(0, HOLD_MS_MAX);
-    return { atMs, holdMs, ...random.pick(weighted)(random, world) };
+    return { atMs, holdMs, ...(given?.[index] ?? random.pick(weighted))(random, world) };
   });
 }
 
@@ -96,19 +109,21 @@ function described({ text, atMs, holdMs }: PlannedFault): string {
   return `${text} at ${atMs} ms for ${holdMs} ms`;
 }
 
+type LoadOptions = Pick<StormLoadOptions, 'seed' | 'pauseMs'>;
+
 class Storm {
   readonly processes: ProcessCheck;
   readonly ticks: TickCheck;
   readonly #world: ChaosWorld;
   readonly #audit: StreamAudit;
-  readonly #seed: number;
+  readonly #load: LoadOptions;
   readonly #compactions: number[] = [];
   #checkedRevision = 0;
 
-  constructor(world: ChaosWorld, audit: StreamAudit, seed: number) {
+  constructor(world: ChaosWorld, audit: StreamAudit, load: LoadOptions) {
     this.#world = world;
     this.#audit = audit;
-    this.#seed = seed;
+    this.#load = load;
     this.processes = new ProcessCheck(world);
     this.ticks = new TickCheck(world);
   }
@@ -140,8 +155,12 @@ class Storm {
 
   async #hit(round: number, faults: PlannedFault[]): Promise<number> {
     const world = this.#world;
-    const seed = this.#seed * 100 + round;
-    const load = new StormLoad(world, { seed, compact: new Random(seed).fraction() < COMPACTING_ROUNDS });
+    const seed = this.#load.seed * 100 + round;
+    const load = new StormLoad(world, {
+      ...this.#load,
+      seed,
+      compact: new Random(seed).fraction() < COMPACTING_ROUNDS,
+    });
     const tools = { world, audit: this.#audit, ticks: this.ticks };
     try {
       // A fault may fail to end because another one has removed its target: the round's healing repairs that.
@@ -152,7 +171,7 @@ class Storm {
       this.#compactions.push(...load.compactions);
     }
     // etcd refuses to hash the revision at which it was compacted, so that must not stay the newest one.
-    if (load.compactions.length > 0) await eventually(() => world.etcd.etcdctl('put', 'compacted', String(round)));
+    if (load.compactions.length > 0) await eventually(() => new Keys(world.etcd).put('compacted', String(round)));
     return load.operations;
   }
 }

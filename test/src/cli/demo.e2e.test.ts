@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { etcdVersions, eventually, findBinary, missingBinary, tempDir } from '@etcd-ops/test-kit';
+import { etcdVersions, findBinary, missingBinary, tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { runCli, startCli } from '../fixture/index.ts';
 
@@ -54,11 +54,7 @@ test('a missing etcd version is named, together with the available ones', async 
 test('Ctrl-C leaves no directory and no process', async () => {
   const demoDirectories = ownDemoDirectories();
   await using demo = startCli(['demo']);
-  await new Promise<void>((resolve) => {
-    demo.child.stdout.on('data', (text: string) => {
-      if (text.includes('six services')) resolve();
-    });
-  });
+  await demo.printed('six services');
   expect(demoDirectories()).toHaveLength(1);
   demo.child.kill('SIGINT');
   const { exitCode } = await demo.result;
@@ -70,9 +66,8 @@ test('--keep suggests commands that work in any directory; Ctrl-C is then a norm
   if (versions.length === 0) context.skip(missingBinary('etcd'));
   const demoDirectories = ownDemoDirectories();
   await using demo = startCli(['demo', '--keep']);
-  let said = '';
-  demo.child.stdout.on('data', (text: string) => (said += text));
-  await eventually(() => said.includes('tail -f') || demo.child.exitCode !== null, { timeoutMs: 300_000 });
+  await demo.printed('tail -f');
+  const said = demo.output();
   expect(said).toMatch(/^all of it +EQUAL, /m);
   expect(said.match(/^ +equal: .*, takes writes, /gm)).toHaveLength(2);
   const commands = said.split('in another terminal:\n')[1]!.trimEnd().split('\n');

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { skipFor, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli } from '../fixture/index.ts';
-import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, runCli } from '../fixture/index.ts';
+import { recordedSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 const reason = missingServers();
 
@@ -13,15 +13,11 @@ describe('every field of -o json is described', skipFor(reason), () => {
   let etcd: TestEtcd;
   let repository: string[];
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    etcd = await startEtcd();
-    await storeChain(scratch.file('bak'), await recordSnapshots(scratch.file('snapshots')), { revisionsEach: 200 });
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    etcd = owned.use(await startEtcd());
+    await storeChain(scratch.file('bak'), await recordedSnapshots(), { revisionsEach: 200 });
     repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '-o', 'json'];
-  });
-  afterAll(async () => {
-    await etcd?.[Symbol.asyncDispose]();
-    await scratch?.remove();
   });
 
   test.each([

@@ -20,7 +20,8 @@ import type {
   Value,
 } from '@etcd-ops/http-api';
 import { skipFor, eventually, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite } from '../fixture/index.ts';
 import { putDeltas } from '../restore/recorded-history.ts';
 import { consoleGateway, snapshotSource } from './console-gateway.ts';
 import { MARKUP, RIGHT_TO_LEFT, shopRepository, type ShopRepository } from './shop-repository.ts';
@@ -34,16 +35,12 @@ describe('the HTTP API over a repository', skipFor(reason), () => {
   let gateway: Awaited<ReturnType<typeof consoleGateway>>;
   let cookie = '';
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     shop = await shopRepository(scratch);
-    gateway = await consoleGateway(shop, { scratch });
+    gateway = owned.use(await consoleGateway(shop, { scratch }));
     const { headers } = await gateway.app.inject({ url: gateway.newLink(), headers: HOST });
     cookie = String(headers['set-cookie']).split(';')[0]!;
-  });
-  afterAll(async () => {
-    await gateway?.[Symbol.asyncDispose]();
-    await scratch?.remove();
   });
 
   async function ask<Answer>(path: string, query: Record<string, string> = {}, body?: object): Promise<Answer> {

@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type {
   LiveState,
@@ -15,23 +14,23 @@ import type {
 import {
   createAuthority,
   eventually,
+  findBinary,
   freePorts,
   missingOpenssl,
   missingServers,
+  QUIET_SCHEDULE,
   skipFor,
   startEtcd,
   tempDir,
   type TempDir,
   type TestEtcd,
-  findBinary,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startCli } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, Keys, startCli, WRAPPER } from '../fixture/index.ts';
 import { offeredRepair, runCopied } from './offered-commands.ts';
 import { startWithUi, type RunningUi } from './start-ui.ts';
 
 const WAIT = { timeoutMs: 120_000 };
-const COMMAND = join(import.meta.dirname, '..', '..', '..', 'bin', 'etcd-ops');
 
 describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()), () => {
   let scratch: TempDir;
@@ -42,13 +41,11 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
   /** The moment at which `secured` has its key. */
   let at = '';
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     const authority = createAuthority(scratch.path, 'etcd');
-    [secured, plain] = await Promise.all([
-      startEtcd({ tls: { ...authority.issue('server'), clientCertAuth: true } }),
-      startEtcd(),
-    ]);
+    secured = owned.use(await startEtcd({ tls: { ...authority.issue('server'), clientCertAuth: true } }));
+    plain = owned.use(await startEtcd());
     await secured.etcdctl('put', 'app/limit', '100');
     await secured.etcdctl('user', 'add', 'root:geheim');
     await secured.etcdctl('user', 'grant-role', 'root', 'root');
@@ -66,7 +63,14 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
     ];
     writeFileSync(
       scratch.file('clusters.yaml'),
-      JSON.stringify({ defaults: { store: { provider: 'Local', bucket: scratch.file('store') } }, clusters }),
+      JSON.stringify({
+        defaults: {
+          store: { provider: 'Local', bucket: scratch.file('store') },
+          snapshots: { schedule: QUIET_SCHEDULE },
+          proof: { schedule: QUIET_SCHEDULE },
+        },
+        clusters,
+      }),
     );
     mkdirSync(scratch.file('restored'));
     up = [
@@ -79,22 +83,19 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
       scratch.file('restored'),
     ];
     daemon = await startWithUi(...up, '--ui', '--write-clusters', 'secured');
+    // A test replaces it.
+    owned.defer(() => daemon[Symbol.asyncDispose]());
     await eventually(async () => {
       const { revision, timeline } = (await daemon.ask<Timeline>('clusters/secured/timeline')).newest!;
       at = `${revision}@${timeline}`;
     }, WAIT);
-  }, 240_000);
-
-  afterAll(async () => {
-    for (const one of [daemon, secured, plain]) await one?.[Symbol.asyncDispose]();
-    await scratch?.remove();
   });
 
   /** Runs an offered command as a person does on a host where no daemon is registered. */
   const runOffered = async ([name, ...words]: readonly string[], ...more: string[]): Promise<void> => {
     expect(name).toBe('etcd-ops');
     const env = { ...process.env, XDG_STATE_HOME: scratch.file('elsewhere') };
-    await promisify(execFile)(COMMAND, [...words, ...more], { cwd: scratch.file('restored'), env });
+    await promisify(execFile)(WRAPPER, [...words, ...more], { cwd: scratch.file('restored'), env });
   };
 
   test('reaches every cluster as the daemon does, writes only where allowed, and offers an undelete and a rollback that work', async () => {
@@ -128,7 +129,7 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
   test('a separate console admits the users of its file, and goes on after a restart of the daemon', async () => {
     const [port] = await freePorts(1);
     writeFileSync(scratch.file('access.yaml'), `listen: 127.0.0.1:${port}\n`);
-    const adding = promisify(execFile)(COMMAND, ['ui-user', 'add', 'ada', '--role', 'admin'], { cwd: scratch.path });
+    const adding = promisify(execFile)(WRAPPER, ['ui-user', 'add', 'ada', '--role', 'admin'], { cwd: scratch.path });
     adding.child.stdin?.end('correct horse battery\n');
     await adding;
     await using _ui = startCli([
@@ -195,10 +196,8 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
 
     // A repair takes a backup first, so it needs the store as well.
     const [peerPort] = await freePorts(1);
-    await eventually(
-      () => plain.etcdctl('member', 'add', 'm2', '--learner', `--peer-urls=http://127.0.0.1:${peerPort}`),
-      WAIT,
-    );
+    const learner = { peerURLs: [`http://127.0.0.1:${peerPort}`], isLearner: true };
+    await eventually(() => new Keys(plain).call('cluster/member/add', learner), WAIT);
     const repair = await offeredRepair(daemon.ask, 'plain');
     expect(repair).toContain(`--cluster-name plain --bucket ${scratch.file('store')} --endpoints ${plain.endpoint}`);
     expect(JSON.parse(await runCopied(`${repair} --plan -o json`, scratch))).toMatchObject({
@@ -212,7 +211,7 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
     const etcd = execFile(findBinary('etcd', plain.version)!, flags, { maxBuffer: Infinity });
     const ended = new Promise((resolve) => etcd.on('close', resolve));
     try {
-      await eventually(() => plain.etcdctl('put', 'runs', 'again'), WAIT);
+      await eventually(() => new Keys(plain).put('runs', 'again'), WAIT);
     } finally {
       etcd.kill('SIGKILL');
       await ended;

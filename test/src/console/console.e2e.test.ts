@@ -2,8 +2,8 @@ import { listenLocally } from '@etcd-ops/gateway';
 import type { Timeline, TreePage } from '@etcd-ops/http-api';
 import { skipFor, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startCli } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, startCli } from '../fixture/index.ts';
 import {
   arrowTo,
   builtPages,
@@ -28,19 +28,14 @@ describe('the console in a browser', skipFor(reason), () => {
   let browser: Browser;
   let address = '';
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     const built = builtPages(scratch.file('pages'));
     shop = await shopRepository(scratch);
     const pages = await built;
-    gateway = await consoleGateway(shop, { scratch, pages });
+    gateway = owned.use(await consoleGateway(shop, { scratch, pages }));
     address = await listenLocally(gateway, 0);
-    browser = await openBrowser();
-  });
-  afterAll(async () => {
-    await browser?.close();
-    await gateway?.[Symbol.asyncDispose]();
-    await scratch?.remove();
+    browser = owned.use(await openBrowser());
   });
 
   const open = async (options: BrowserContextOptions = {}): Promise<{ page: Page; complaints: string[] }> =>
@@ -48,14 +43,7 @@ describe('the console in a browser', skipFor(reason), () => {
 
   test('`etcd-ops ui` prints a link that works once, and serves the built pages', async () => {
     await using command = startCli(['ui', '--bucket', shop.bucket, '--cluster-name', shop.cluster]);
-    const link = await new Promise<string>((resolve, reject) => {
-      let printed = '';
-      command.child.stdout.on('data', (text: string) => {
-        const found = /http:\S+/.exec((printed += text))?.[0];
-        if (found !== undefined) resolve(found);
-      });
-      void command.result.then(({ stderr }) => reject(new Error(stderr)));
-    });
+    const link = await command.until(() => /http:\S+/.exec(command.output())?.[0] ?? false);
     const opened = await fetch(link, { redirect: 'manual' });
     const cookie = opened.headers.get('set-cookie')!.split(';')[0]!;
     const page = await fetch(new URL('/', link), { headers: { cookie } });

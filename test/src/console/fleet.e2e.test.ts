@@ -12,8 +12,8 @@ import {
   type TempDir,
 } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startCli, type RunningCli } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, Keys, startCli } from '../fixture/index.ts';
 import { arrowTo, checkPage, pressByKeyboard, tabTo, imageForManual } from './check-pages.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
 import { startUi, type RunningUi } from './start-ui.ts';
@@ -27,12 +27,13 @@ describe('the console beside a daemon', skipFor(reason), () => {
   /** An etcd that closes every connection. */
   const broken = createServer((socket) => socket.destroy());
   let browser: Browser;
-  let daemon: RunningCli;
+
   let ui: RunningUi;
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    [etcd, browser] = await Promise.all([startEtcd(), openBrowser()]);
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    etcd = owned.use(await startEtcd());
+    owned.use(broken);
     await new Promise<void>((resolve) => broken.listen(0, '127.0.0.1', resolve));
     for (const key of ['a', 'b', 'c']) await etcd.etcdctl('put', key, 'value');
     mkdirSync(scratch.file('restored'));
@@ -53,17 +54,10 @@ describe('the console beside a daemon', skipFor(reason), () => {
         clusters,
       }),
     );
-    daemon = startCli(['up', '--config', config, '--restore-root', scratch.file('restored')]);
-    await eventually(() => existsSync(`${store.bucket}/.etcd-ops/up/nats.json`), WAIT);
-    await eventually(() => daemon.errors().includes('A full snapshot was stored'), WAIT);
-    ui = await startUi('--bucket', store.bucket);
-  });
-  afterAll(async () => {
-    await browser?.close();
-    for (const command of [ui, daemon]) await command?.[Symbol.asyncDispose]();
-    await etcd?.[Symbol.asyncDispose]();
-    broken.close();
-    await scratch?.remove();
+    const daemon = owned.use(startCli(['up', '--config', config, '--restore-root', scratch.file('restored')]));
+    await daemon.printed('A full snapshot was stored');
+    ui = owned.use(await startUi('--bucket', store.bucket));
+    browser = owned.use(await openBrowser());
   });
 
   const open = async (options: BrowserContextOptions = {}): Promise<Page> => await ui.open(browser, '', options);
@@ -200,7 +194,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
 
   test('the list has the alarm of a deletion, with its keys and its plan, until its pin is released', async () => {
     const keys = Array.from({ length: 24 }, (_, index) => `/config/flag-${index}`);
-    await Promise.all(keys.map(async (key) => await etcd.etcdctl('put', key, 'on')));
+    await new Keys(etcd).putAll(keys.map((key) => [key, 'on']));
     await etcd.etcdctl('del', '--prefix', '/config/');
     await ui.ask('clusters/shop/tasks', { kind: 'delta' });
     const deletionOf = async (): Promise<object | undefined> =>

@@ -1,6 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { AUDIT_STREAM, callApi, connectBus, fleetAnswerSchema, inboxPrefix, type Bus } from '@etcd-ops/bus';
-import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { BusUsers, hashPassword } from '@etcd-ops/gateway';
 import type { UndeleteSummary, Fleet, LiveState, RestorePlan } from '@etcd-ops/http-api';
 import {
@@ -15,8 +14,8 @@ import {
   type TempDir,
 } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, Keys, Repository, runCli } from '../fixture/index.ts';
 import { findNatsCli } from '../fleet/nats-cli.ts';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
 import { holdingProxy, type HoldingProxy } from '../undelete/holding-proxy.ts';
@@ -29,10 +28,8 @@ const reason = missingServers() ?? missingBrowser();
 const WAIT = { timeoutMs: 60_000 };
 const PASSWORD = 'correct horse battery';
 const KEYS = 6_400;
-const TRANSACTION_KEYS = 100;
+
 const LIMITS = '{"requests":100}';
-/** The moment before the deletion: etcd begins at 1, then came one key and the others. */
-const WHOLE = `${2 + KEYS / TRANSACTION_KEYS}@1`;
 
 async function succeed(...args: string[]): Promise<void> {
   const { exitCode, stderr } = await runCli(args);
@@ -40,7 +37,9 @@ async function succeed(...args: string[]): Promise<void> {
 }
 
 describe('the service gateway', skipFor(reason), () => {
-  const opened = new AsyncDisposableStack();
+  let keys: Keys;
+  /** The moment before the deletion. */
+  let whole: string;
   let scratch: TempDir;
   let nats: Awaited<ReturnType<typeof startNats>>;
   let etcd: Awaited<ReturnType<typeof startEtcd>>;
@@ -49,24 +48,15 @@ describe('the service gateway', skipFor(reason), () => {
   let browser: Browser;
   let environment: Record<string, string>;
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (opened) => {
+    scratch = opened.use(tempDir());
     etcd = opened.use(await startEtcd());
-    await etcd.etcdctl('put', 'config/limits', LIMITS);
-    using keys = new EtcdKeys({ endpoints: etcd.endpoints });
-    for (let first = 0; first < KEYS; first += TRANSACTION_KEYS) {
-      const puts = Array.from({ length: TRANSACTION_KEYS }, (_, index) => Buffer.from(`shop/${first + index}`));
-      await keys.putAll(
-        puts.map((key) => ({ key, value: Buffer.from(`value of ${String(key)}`), expectedModRevision: 0, lease: 0n })),
-      );
-    }
-    const repository = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
-    const backUp = async (): Promise<void> =>
-      await succeed('snapshot', '--once', '--endpoints', etcd.endpoint, ...repository);
-    await backUp();
-    await etcd.etcdctl('del', '--prefix', 'shop/');
-    await etcd.etcdctl('put', 'config/limits', 'broken');
-    await backUp();
+    keys = new Keys(etcd);
+    await keys.put('config/limits', LIMITS);
+    whole = `${await keys.putAll(Array.from({ length: KEYS }, (_, index) => [`shop/${index}`, `value of shop/${index}`]))}@1`;
+    await keys.deletePrefix('shop/');
+    await keys.put('config/limits', 'broken');
+    await new Repository(scratch.file('store')).backUp(etcd);
 
     const dir = scratch.file('nats');
     await succeed('nats-config', '--dir', dir, '--auth', 'password');
@@ -116,16 +106,11 @@ describe('the service gateway', skipFor(reason), () => {
         ETCD_OPS_NATS_OPS_PASSWORD_FILE: secretFile('restorer-ops'),
       }),
     );
-    browser = await openBrowser();
+    browser = opened.use(await openBrowser());
     await eventually(
       async () => (await callApi(ops, 'fleet', {}, { answer: fleetAnswerSchema })).clusters.length === 2,
       WAIT,
     );
-  });
-  afterAll(async () => {
-    await browser?.close();
-    await opened.disposeAsync();
-    await scratch?.remove();
   });
 
   interface Console {
@@ -138,7 +123,7 @@ describe('the service gateway', skipFor(reason), () => {
   async function startConsole(more: Record<string, string> = {}): Promise<Console & AsyncDisposable> {
     const service = startService('gateway', { ...environment, ...more });
     const address = await eventually(
-      () => /"address":"(http:[^"]+)"[^\n]*"The console is served"/.exec(service.log())?.[1] ?? false,
+      () => /"address":"(http:[^"]+)"[^\n]*"The console is served"/.exec(service.errors())?.[1] ?? false,
       WAIT,
     );
     const answer = await fetch(`${address}/api/v1/session`, {
@@ -167,7 +152,7 @@ describe('the service gateway', skipFor(reason), () => {
     const [name = '', value = ''] = at.cookie.split('=');
     await page.context().addCookies([{ name, value, url: at.address }]);
     const select = JSON.stringify({ prefix: 'config/' });
-    const place = new URLSearchParams({ cluster: 'prod', at: WHOLE, select });
+    const place = new URLSearchParams({ cluster: 'prod', at: whole, select });
     await page.goto(`${at.address}/#/undelete?${place.toString()}`);
     return page;
   }
@@ -187,8 +172,8 @@ describe('the service gateway', skipFor(reason), () => {
     await page.getByText('此控制台只能访问该集群的备份').waitFor();
     expect(await page.locator('.command').textContent()).toContain('etcd-ops undelete');
     await checkPage(page, 'fleet-return-command');
-    expect(await console.service.stop(), console.service.log()).toBe(0);
-    expect(console.service.log()).not.toContain(PASSWORD);
+    expect((await console.service.stop()).exitCode, console.service.errors()).toBe(0);
+    expect(console.service.errors()).not.toContain(PASSWORD);
   });
 
   test('brings keys back and changes running clusters through the restorers, and finishes what a killed one began', async () => {
@@ -229,13 +214,13 @@ describe('the service gateway', skipFor(reason), () => {
     const other = await ask<LiveState>(console, 'clusters/other/live');
     expect(other).toMatchObject({ state: 'none', hindrance: { code: 'NO_CREDENTIAL' } });
 
-    const path = `clusters/prod/moments/${WHOLE}`;
+    const path = `clusters/prod/moments/${whole}`;
     const choice = { select: { prefix: 'shop/' }, overwrite: false };
     const planAt = async (at: Console): Promise<UndeleteSummary> => await ask(at, `${path}/plan`, choice);
     const { returns, plan } = await planAt(console);
     expect(returns).toBe(KEYS);
     const cut = send(console, `${path}/return`, { ...choice, plan }).then(async (answer) => await answer.text());
-    await eventually(async () => proxy.isHolding() && (await etcd.etcdctl('get', 'shop/0')) !== '');
+    await eventually(async () => proxy.isHolding() && (await keys.get('shop/0')) !== undefined);
     const killed = console.service[Symbol.asyncDispose]();
     await expect(cut).rejects.toBeInstanceOf(TypeError);
     await killed;

@@ -4,7 +4,6 @@ import {
   eventually,
   missingServers,
   planMembers,
-  runEtcdctl,
   startEtcd,
   startNats,
   tempDir,
@@ -12,7 +11,8 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { startRestorer, startSnapshotDaemon } from '../recover/processes.ts';
+import { startDaemon, untilMembers } from '../fixture/index.ts';
+import { startRestorer } from '../fleet/run-services.ts';
 import { arrowTo, checkPage, pressByKeyboard, tabTo, typeByKeyboard } from './check-pages.ts';
 import { offeredRepair, runCopied } from './offered-commands.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
@@ -36,13 +36,8 @@ test('by keyboard alone: the restorer on each host restores its member, a failed
   const root = scratch.file('restored');
   mkdirSync(root);
   const flags = ['--endpoints', etcd.endpoints.join(','), '--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
-  const daemon = await startSnapshotDaemon([...flags, '--nats', nats.url], scratch);
-  opened.defer(() => daemon.kill());
-  const restorers = await Promise.all(
-    members.map(({ name }) => startRestorer(nats.url, { pool: name, root, scratch })),
-  );
-  for (const restorer of restorers) opened.defer(() => restorer.kill());
-  await eventually(() => daemon.log().includes('A full snapshot was stored'), WAIT);
+  opened.use(await startDaemon([...flags, '--nats', nats.url], { url: nats.url }));
+  const restorers = members.map(({ name }) => opened.use(startRestorer(nats.url, { pool: name, root, scratch })));
   const ui = opened.use(await startUi('--nats', nats.url));
   await eventually(
     async () => (await ui.ask<ClusterSettings>('clusters/prod/settings')).memberPools?.length === 3,
@@ -76,7 +71,7 @@ test('by keyboard alone: the restorer on each host restores its member, a failed
   await pressByKeyboard(page, again);
   await done.nth(2).waitFor(WAIT_PAGE);
   const restoresOf = (log: string): number => log.match(/"kind":"restore"[^\n]*"Task done"/g)?.length ?? 0;
-  await eventually(() => expect(restorers.map((restorer) => restoresOf(restorer.log()))).toEqual([1, 1, 1]));
+  await eventually(() => expect(restorers.map((restorer) => restoresOf(restorer.errors()))).toEqual([1, 1, 1]));
 
   await replaceAsOffered(etcd, nats.url, scratch);
 
@@ -101,19 +96,18 @@ async function replaceAsOffered(etcd: TestEtcd, natsUrl: string, scratch: TempDi
   rmSync(lost.dataDir, { recursive: true });
   const command = await offeredRepair(ui.ask, 'prod', lost.name);
   expect(command).toContain(`--cluster-name prod --nats ${natsUrl} --endpoints ${etcd.endpoint}`);
-  const listAt = (endpoint: string): Promise<string> =>
-    runEtcdctl({ version: etcd.version, endpoints: [endpoint] }, 'member', 'list');
+
   const startAnew = async (): Promise<void> => {
     // etcd asks any of the others for the list, and ends if it is not on it.
     for (const { endpoint } of etcd.members.slice(0, -1)) {
-      await eventually(async () => (await listAt(endpoint)).includes('unstarted'), WAIT);
+      await untilMembers(endpoint, (members) => members.some(({ name }) => name === ''));
     }
     await lost.spawn(['--initial-cluster-state=existing']);
   };
   await Promise.all([runCopied(`${command} --yes`, scratch), startAnew()]);
-  await eventually(
-    async () => expect((await listAt(lost.endpoint)).match(/, started, .*false/g)).toHaveLength(3),
-    WAIT,
+  await untilMembers(
+    lost.endpoint,
+    (members) => members.filter(({ name, isLearner }) => name !== '' && !isLearner).length === 3,
   );
 }
 

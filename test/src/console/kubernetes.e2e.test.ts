@@ -3,7 +3,7 @@ import type { LiveState, LiveValue, Timeline } from '@etcd-ops/http-api';
 import { eventually, findBinary, missingBinary, QUIET_SCHEDULE, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { startCli } from '../fixture/index.ts';
+import { connectTasks, Keys, startCli } from '../fixture/index.ts';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
 import { findApiServer, NO_API_SERVER, startKubernetes, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
 import { checkPage, openInTree, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
@@ -31,22 +31,22 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   await using scratch = tempDir();
   await using kubernetes = await startKubernetes();
   const { call, etcd } = kubernetes;
+  const keys = new Keys(etcd);
   const store = { provider: 'Local', bucket: scratch.file('bak') };
   const clusters = [{ name: CLUSTER, endpoints: [etcd.endpoint], store, labels: { team: 'payments'.repeat(6) } }];
   const defaults = { snapshots: { schedule: QUIET_SCHEDULE }, proof: { schedule: QUIET_SCHEDULE } };
   writeFileSync(scratch.file('clusters.yaml'), JSON.stringify({ defaults, clusters }));
   await using daemon = startCli(['up', '--config', scratch.file('clusters.yaml'), '--restore-root', scratch.path]);
-  await eventually(() => daemon.errors().includes('A full snapshot was stored'), WAIT);
+  await daemon.printed('A full snapshot was stored');
+  await using tasks = await connectTasks({ stateDir: scratch.file('bak', '.etcd-ops', 'up') }, CLUSTER);
   await using ui = await startUi('--bucket', store.bucket, '--allow-writes');
   const stored = async (): Promise<string> => {
-    const { header } = JSON.parse(await etcd.etcdctl('put', LONG_KEY, LONG_KEY, '-w', 'json')) as {
-      header: { revision: number };
-    };
-    await ui.ask(`clusters/${CLUSTER}/tasks`, { kind: 'delta' });
+    const revision = await keys.put(LONG_KEY, LONG_KEY);
+    await tasks.store(revision);
     const newest = async (): Promise<number> =>
       (await ui.ask<Timeline>(`clusters/${CLUSTER}/timeline`)).newest!.revision;
-    await eventually(async () => (await newest()) >= header.revision, WAIT);
-    return `${header.revision}@1`;
+    await eventually(async () => (await newest()) >= revision, WAIT);
+    return `${revision}@1`;
   };
   await call('POST', OVENS.collection, OVENS.object);
   await call('POST', '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
@@ -57,7 +57,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   const at = await stored();
   const before = await call('GET', `${SHOP}/configmaps/web`);
   await call('DELETE', SHOP);
-  await eventually(async () => (await etcd.etcdctl('get', '--keys-only', '/registry/namespaces/shop')) === '', WAIT);
+  await eventually(async () => (await keys.get('/registry/namespaces/shop')) === undefined, WAIT);
   await stored();
 
   await using browser = await openBrowser();
@@ -155,9 +155,8 @@ async function checkEveryPage(browser: Browser, ui: RunningUi, at: string): Prom
       await page.evaluate(`history.replaceState(null, '', ${JSON.stringify(placeOf(path, words))})`);
       await page.reload();
       await page.locator(`main ${complete}`).first().waitFor();
-      await checkPage(page, `kubernetes-${name}-${screen.viewport.width}-${screen.locale}`, {
-        inOneTheme: screen.viewport.width === 390,
-      });
+      // The screens have both themes, narrow and wide.
+      await checkPage(page, `kubernetes-${name}-${screen.viewport.width}-${screen.locale}`, { inOneTheme: true });
     }
     await page.close();
   }
@@ -187,7 +186,8 @@ async function checkLostPage(
     .getByText(/does not answer|No answer since|connection/i)
     .first()
     .waitFor();
-  await checkPage(page, `kubernetes-lost-${name}`);
+  // All pages have the same notice, so the other theme is checked once.
+  await checkPage(page, `kubernetes-lost-${name}`, { inOneTheme: name !== 'fleet' });
   await page.context().setOffline(false);
   const again = page.getByRole('button', { name: /^Try (?:again|now)$/ });
   await eventually(async () => {

@@ -1,5 +1,5 @@
-import { createGateway, listenLocally, LocalReads, type Gateway } from '@etcd-ops/gateway';
 import { LiveCluster, LiveSource } from '@etcd-ops/actions/live';
+import { createGateway, listenLocally, LocalReads, type Gateway } from '@etcd-ops/gateway';
 import {
   skipFor,
   eventually,
@@ -10,7 +10,8 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { beforeSuite, Keys } from '../fixture/index.ts';
 import {
   arrowTo,
   builtPages,
@@ -39,12 +40,12 @@ describe('a running cluster in a browser', skipFor(reason), () => {
   /** The revision of the backup. */
   let kept = 0;
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     const built = builtPages(scratch.file('pages'));
-    etcd = await startEtcd();
-    await etcd.etcdctl('put', 'config/limits', '{"requests":100,"note":"欢迎光临"}');
-    await etcd.etcdctl('put', 'config/motd', 'Welcome\nto the shop\n');
+    etcd = owned.use(await startEtcd());
+    await new Keys(etcd).put('config/limits', '{"requests":100,"note":"欢迎光临"}');
+    await new Keys(etcd).put('config/motd', 'Welcome\nto the shop\n');
     await etcd.etcdctl('put', MARKUP, MARKUP);
     for (const job of ['one', 'two', 'three']) await etcd.etcdctl('put', `jobs/${job}`, 'waits');
     await etcd.etcdctl('put', '/registry/namespaces/default', NAMESPACE);
@@ -68,20 +69,14 @@ describe('a running cluster in a browser', skipFor(reason), () => {
       describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
       onFault: (error) => console.error(error),
     });
+    owned.use(gateway);
     address = await listenLocally(gateway, 0);
-    browser = await openBrowser();
-  });
-  afterAll(async () => {
-    await browser?.close();
-    await gateway?.[Symbol.asyncDispose]();
-    await etcd?.[Symbol.asyncDispose]();
-    await scratch?.remove();
+    browser = owned.use(await openBrowser());
   });
 
   const open = async (options: BrowserContextOptions = {}): Promise<{ page: Page; complaints: string[] }> =>
     await openConsole(browser, { address, gateway }, options);
-  const valueOf = async (key: string): Promise<string> =>
-    (await etcd.etcdctl('get', '--print-value-only', key)).replace(/\n$/, '');
+  const valueOf = async (key: string): Promise<string> => (await new Keys(etcd).get(key)) ?? '';
 
   test('by keyboard alone: edits a value beside the old one, never over that of another writer, and undoes it', async () => {
     const { page, complaints } = await open({ viewport: { width: 1440, height: 900 } });
@@ -104,7 +99,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await openInTree(page, 'motd');
     await eventually(() => question.includes('not saved'));
     await page.getByRole('heading', { name: 'Edit limits' }).waitFor();
-    await etcd.etcdctl('put', 'config/limits', '{"requests":120}');
+    await new Keys(etcd).put('config/limits', '{"requests":120}');
     await page.getByText(/^Another writer changed this key at revision/).waitFor();
     await checkPage(page, 'live-foreign');
     expect(await page.getByRole('button', { name: 'Save' }).isDisabled()).toBe(true);
@@ -216,7 +211,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
   test('by keyboard alone: brings deleted keys back, and overwrites a changed one only after the name was typed', async () => {
     const { page, complaints } = await open({ viewport: { width: 1440, height: 900 } });
     await etcd.etcdctl('del', 'config/motd');
-    await etcd.etcdctl('put', 'config/limits', 'broken');
+    await new Keys(etcd).put('config/limits', 'broken');
     const select = JSON.stringify({ prefix: 'config/' });
     const place = new URLSearchParams({ cluster: 'kept.db', at: `${kept}@0`, select });
     await page.goto(`${address}/#/undelete?${place.toString()}`);
@@ -235,7 +230,7 @@ describe('a running cluster in a browser', skipFor(reason), () => {
     await page.getByRole('button', { name: 'Undelete 2 keys', disabled: false }).waitFor();
     await checkPage(page, 'undelete-form');
     // The plan that was confirmed is no longer true.
-    await etcd.etcdctl('put', 'config/motd', 'written meanwhile');
+    await new Keys(etcd).put('config/motd', 'written meanwhile');
     await page.keyboard.press('Enter');
     await page.getByRole('alert').getByText('nothing was written').first().waitFor();
     expect(await valueOf('config/motd')).toBe('written meanwhile');

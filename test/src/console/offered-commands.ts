@@ -1,11 +1,10 @@
 import { execFile } from 'node:child_process';
-import { delimiter, dirname, join } from 'node:path';
+import { delimiter, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { LiveMembers } from '@etcd-ops/http-api';
 import { eventually, type TempDir } from '@etcd-ops/test-kit';
+import { WRAPPER } from '../fixture/index.ts';
 import type { RunningUi } from './start-ui.ts';
-
-const ETCD_OPS = join(import.meta.dirname, '..', '..', '..', 'bin', 'etcd-ops');
 
 /**
  * Runs an offered line, or its words, in a shell on a host where no daemon is registered, and returns its output.
@@ -14,7 +13,7 @@ const ETCD_OPS = join(import.meta.dirname, '..', '..', '..', 'bin', 'etcd-ops');
 export async function runCopied(
   command: string | readonly string[],
   scratch: TempDir,
-  { program = ETCD_OPS, env = {} }: { program?: string; env?: Record<string, string> } = {},
+  { program = WRAPPER, env = {} }: { program?: string; env?: Record<string, string> } = {},
 ): Promise<string> {
   const home = scratch.file('elsewhere');
   const own = {

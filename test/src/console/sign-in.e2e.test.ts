@@ -6,7 +6,8 @@ import { promisify } from 'node:util';
 import { accessConfigSchema, FileUsers, hashPassword, listenFor, type Grant } from '@etcd-ops/gateway';
 import { skipFor, freePorts, missingServers, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, WRAPPER } from '../fixture/index.ts';
 import { checkPage, pressByKeyboard, tabTo, typeByKeyboard, builtPages, newPage } from './check-pages.ts';
 import { consoleGateway } from './console-gateway.ts';
 import { missingBrowser, openBrowser } from './open-browser.ts';
@@ -17,9 +18,7 @@ interface OidcServer extends AsyncDisposable {
 }
 
 const reason = missingServers() ?? missingBrowser();
-const ROOT = join(import.meta.dirname, '..', '..', '..');
 
-const COMMAND = join(ROOT, 'bin', 'etcd-ops');
 const PASSWORD = 'correct horse battery';
 
 describe('signing in to the console', skipFor(reason), () => {
@@ -31,13 +30,13 @@ describe('signing in to the console', skipFor(reason), () => {
   let browser: Browser;
   let url = '';
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     const built = builtPages(scratch.file('pages'));
     const [port, providerPort] = (await freePorts(2)) as [number, number];
     // As behind a proxy that serves it below a path.
     url = `http://localhost:${port}/etcd`;
-    provider = await startOidcServer(providerPort, 'secret of the client', `${url}/sign-in/oidc/callback`);
+    provider = owned.use(await startOidcServer(providerPort, 'secret of the client', `${url}/sign-in/oidc/callback`));
     await writeFile(scratch.file('client-secret'), 'secret of the client\n');
     const config = accessConfigSchema.parse({
       listen: `127.0.0.1:${port}`,
@@ -56,22 +55,16 @@ describe('signing in to the console', skipFor(reason), () => {
     const password = await hashPassword(PASSWORD);
     const add = async (name: string, ...grants: Grant[]): Promise<void> =>
       await users.save(name, { password, passwordChangedAt: '2026-01-01T00:00:00Z', grants });
-    const adding = promisify(execFile)(COMMAND, ['ui-user', 'add', 'ada', '--role', 'reader', '--users-file', file]);
+    const adding = promisify(execFile)(WRAPPER, ['ui-user', 'add', 'ada', '--role', 'reader', '--users-file', file]);
     adding.child.stdin?.end(`${PASSWORD}\n`);
     await adding;
     await add('view', { role: 'viewer' });
     await add('new');
     shop = await shopRepository(scratch);
     const pages = await built;
-    gateway = await consoleGateway(shop, { scratch, pages, signIn: { config, users } });
+    gateway = owned.use(await consoleGateway(shop, { scratch, pages, signIn: { config, users } }));
     await listenFor(gateway, config);
-    browser = await openBrowser();
-  });
-  afterAll(async () => {
-    await browser?.close();
-    await gateway?.[Symbol.asyncDispose]();
-    await provider?.[Symbol.asyncDispose]();
-    await scratch?.remove();
+    browser = owned.use(await openBrowser());
   });
 
   async function open(options: BrowserContextOptions = {}): Promise<Page> {

@@ -1,6 +1,9 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { startCli, type RunningCli } from '../fixture/index.ts';
 import { newPage } from './check-pages.ts';
+
+const STOP_MS_MAX = 5_000;
 
 export interface RunningUi extends AsyncDisposable {
   readonly command: RunningCli;
@@ -21,6 +24,8 @@ export async function startUi(...flags: readonly string[]): Promise<RunningUi> {
 export async function startWithUi(...flags: readonly string[]): Promise<RunningUi> {
   await using opened = new AsyncDisposableStack();
   const ui = opened.use(startCli(flags));
+  // A command that ends by itself keeps its compiled code, which halves the start of the next one.
+  opened.defer(async () => void (await Promise.race([ui.stop(), delay(STOP_MS_MAX, undefined, { ref: false })])));
   const link = await ui.until(() => /http:\S+\?\S+/.exec(ui.output())?.[0] ?? false);
   const { origin } = new URL(link);
   const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie')!.split(';')[0]!;

@@ -1,7 +1,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { openStore } from '@etcd-ops/core';
 import {
-  QUIET_VARIABLES,
   createAuthority,
   eventually,
   findVersitygw,
@@ -9,16 +9,12 @@ import {
   missingBinary,
   missingOpenssl,
   missingServers,
-  spawnGuarded,
   startVersitygw,
   tempDir,
-  toolsDirectory,
-  type GuardedProcess,
-  programMain,
 } from '@etcd-ops/test-kit';
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { runCli } from '../fixture/index.ts';
+import { askMember, runCliOk, startCli, untilRestorable, type RunningCli } from '../fixture/index.ts';
 import {
   findApiServer,
   NO_API_SERVER,
@@ -28,7 +24,7 @@ import {
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
 const FOLDER = join(ROOT, 'deploy', 'kubernetes');
-const MAIN = programMain();
+
 const BUCKET = 'etcd-backups';
 const WAIT = { timeoutMs: 180_000 };
 const FILES = [
@@ -100,6 +96,8 @@ test('an API server accepts every manifest, and that for control-plane nodes bac
     }
   }
 
+  const { revision } = await askMember(etcd.endpoint, (member) => member.linearizableRead(), { tls });
+
   await using gateway = await startVersitygw([BUCKET]);
   const keys = scratch.file('keys');
   await mkdir(keys);
@@ -110,7 +108,7 @@ test('an API server accepts every manifest, and that for control-plane nodes bac
   const store = [`--store-endpoint=${gateway.endpoint}`, '--store-region=us-east-1', `--store-credentials-dir=${keys}`];
   const ports = await freePorts(2);
   await using running = new AsyncDisposableStack();
-  const nodes = new Map<number, GuardedProcess>();
+  const nodes = new Map<number, RunningCli>();
   for (const port of ports) {
     const here: Record<string, string> = {
       endpoints: etcd.endpoint,
@@ -126,18 +124,10 @@ test('an API server accepts every manifest, and that for control-plane nodes bac
         const name = /^--([^=]+)=/.exec(arg)?.[1] ?? '';
         return name in here ? `--${name}=${here[name]}` : arg;
       });
-    const env = {
-      PATH: process.env['PATH'],
-      HOME: scratch.path,
-      ETCD_OPS_TOOLS_DIR: toolsDirectory(),
-      ...QUIET_VARIABLES,
-    };
-    const node = await spawnGuarded(process.execPath, [MAIN, ...own, ...store], { env });
-    running.defer(() => node.kill());
-    nodes.set(port, node);
+    nodes.set(port, running.use(startCli([...own, ...store])));
   }
   const isReady = async (port: number, detail: string): Promise<boolean> => {
-    if (nodes.get(port)?.running !== true) throw new Error(nodes.get(port)?.log());
+    if (nodes.get(port)!.child.exitCode !== null) throw new Error(nodes.get(port)!.errors());
     const answer = await fetch(`http://127.0.0.1:${port}/readyz`);
     return answer.status === 200 && (await answer.text()).includes(detail);
   };
@@ -147,20 +137,18 @@ test('an API server accepts every manifest, and that for control-plane nodes bac
     return (await isReady(writer, '"watcher"')) && (await isReady(waiting, 'backs up the cluster'));
   }, WAIT);
   const bucket = ['--storage-provider=S3', `--bucket=${BUCKET}`, '--cluster-name=kubernetes', ...store];
-  await eventually(
-    async () => {
-      const { exitCode, stdout } = await runCli([
-        'get',
-        ...bucket,
-        '--kind=Namespace',
-        '--object-name=etcd-ops',
-        '-o=yaml',
-      ]);
-      return exitCode === 0 && stdout.includes('pod-security.kubernetes.io/enforce: restricted');
-    },
-    { ...WAIT, intervalMs: 2_000 },
-  );
+  const credentials = { directory: keys };
+  const stored = await openStore({
+    provider: 'S3',
+    bucket: BUCKET,
+    endpoint: gateway.endpoint,
+    region: 'us-east-1',
+    credentials,
+  });
+  await untilRestorable(stored, 'kubernetes', revision);
+  const { stdout } = await runCliOk(['get', ...bucket, '--kind=Namespace', '--object-name=etcd-ops', '-o=yaml']);
+  expect(stdout).toContain('pod-security.kubernetes.io/enforce: restricted');
 
-  await nodes.get(writer)!.stop(60_000);
+  await nodes.get(writer)!.stop();
   await eventually(() => isReady(waiting, '"watcher"'), WAIT);
 });

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { ROLES } from '@etcd-ops/bus';
+import { openStore } from '@etcd-ops/core';
 import {
   createAuthority,
-  eventually,
   missingOpenssl,
   QUIET_SCHEDULE,
   S3Server,
@@ -10,28 +10,25 @@ import {
   startEtcd,
   tempDir,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, Keys, runCli, untilRestorable } from '../fixture/index.ts';
 import { startKubernetes, type KubernetesObject, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
 import { clientsOf, DEPLOY, missingForChart, type Clients } from './helm-release.ts';
 import { PodRunner, type RunningPod } from './run-pods.ts';
 
 const SERVICES = { scheduler: 2, watcher: 3, uploader: 2, 'garbage-collector': 1, maintainer: 1, restorer: 1 };
 const ACCOUNT = { accessKeyId: 'AKIDOFTHECHART', secretAccessKey: 'the/secret+of: the #chart' };
-const WAIT = { timeoutMs: 180_000, intervalMs: 1_000 };
 
 describe('the chart on a real API server', skipFor(missingForChart() ?? missingOpenssl()), () => {
-  const started = new AsyncDisposableStack();
   let kubernetes: TestKubernetes;
   let clients: Clients;
   let scratch: string;
 
-  beforeAll(async () => {
+  beforeSuite(async (started) => {
     scratch = started.use(tempDir()).path;
     kubernetes = started.use(await startKubernetes());
     clients = clientsOf(kubernetes, scratch);
   });
-  afterAll(() => started.disposeAsync());
 
   async function keysIn(namespace: string): Promise<Record<string, unknown>> {
     const path = `/api/v1/namespaces/${namespace}/secrets?labelSelector=app.kubernetes.io/component=nats-user`;
@@ -116,14 +113,22 @@ describe('the chart on a real API server', skipFor(missingForChart() ?? missingO
     await all.untilReady();
     const list = ['cluster', 'list', `--nats=nats://${nodes[0]!.address}:4222`, `--nats-nkey=${operator}`];
     expect((await runCli([...list, `--nats-cacert=${caFile}`])).stdout).toContain('prod');
-    await etcd.etcdctl('put', '/shop/price', 'forty-two');
+    const revision = await new Keys(etcd).put('/shop/price', 'forty-two');
     const backup = [
       ...['--bucket=s3://backups', `--store-endpoint=${s3.endpoint}`, `--store-region=${s3.region}`],
       ...[`--store-credentials-dir=${pods.secretFolder(namespace, 'store')}`, '--cluster-name=prod'],
     ];
     const isStored = async (): Promise<boolean> =>
       (await runCli(['get', '/shop/price', ...backup])).stdout.includes('forty-two');
-    await eventually(isStored, WAIT);
+    const credentials = { directory: pods.secretFolder(namespace, 'store') };
+    const bucket = await openStore({
+      provider: 'S3',
+      bucket: 'backups',
+      endpoint: s3.endpoint,
+      region: s3.region,
+      credentials,
+    });
+    await untilRestorable(bucket, 'prod', revision);
 
     await helm('uninstall', 'etcd-ops', '--namespace', namespace);
     expect(await keysIn(namespace)).toEqual(keys);

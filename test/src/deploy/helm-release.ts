@@ -12,8 +12,9 @@ const CHART = join(DEPLOY, 'helm', 'etcd-ops');
 export function missingForChart(): string | undefined {
   if (process.platform !== 'linux') return 'only Linux answers on all of 127.0.0.0/8';
   if (findApiServer() === undefined) return NO_API_SERVER;
-  if (findBinary('helm', '3') === undefined)
+  if (findBinary('helm', '3') === undefined) {
     return 'no helm 3: bin/test --slow fetches it where micromamba is installed';
+  }
   if (findBinary('nats-server', '2.10') === undefined) return 'no nats-server 2.10, which the image has';
   return missingServers();
 }
@@ -28,7 +29,7 @@ export interface Clients {
 
 /** The real kubectl and Helm, as the administrator of a test's cluster. `home` takes their caches. */
 export function clientsOf({ kubeconfig }: TestKubernetes, home: string): Clients {
-  const env = { PATH: process.env['PATH'], HOME: home, KUBECONFIG: kubeconfig };
+  const env = { PATH: process.env['PATH'], GOGC: process.env['GOGC'], HOME: home, KUBECONFIG: kubeconfig };
   const runner =
     (program: string) =>
     async (...args: string[]): Promise<string> =>

@@ -5,6 +5,7 @@ import {
   findBinary,
   programMain,
   SERVICE_NODE_FLAGS,
+  serviceEnvironment,
   spawnGuarded,
   toolsDirectory,
   type GuardedProcess,
@@ -268,6 +269,8 @@ export class PodRunner implements AsyncDisposable {
       PATH: process.env['PATH'],
       HOME: home,
       ETCD_OPS_TOOLS_DIR: toolsDirectory(),
+      // Without it, each container compiles the program anew.
+      NODE_COMPILE_CACHE: serviceEnvironment()['NODE_COMPILE_CACHE'],
       ETCD_OPS_HTTP_HOST: this.#addressOf(pod),
     };
     const started =

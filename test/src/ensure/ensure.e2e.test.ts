@@ -14,9 +14,9 @@ import {
 import { basename, join } from 'node:path';
 import {
   etcdVersions,
-  findBinary,
   initialClusterOf,
   missingBinary,
+  missingServers,
   planMembers,
   startEtcd,
   tempDir,
@@ -24,18 +24,13 @@ import {
   type TempDir,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli, type CliResult } from '../fixture/index.ts';
+import { Keys, runCli, type CliResult } from '../fixture/index.ts';
 
 const TOKEN = 'ensured';
 
 describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
   const version = etcdVersions().findLast((found) => found.startsWith(`${release}.`));
-  const reason =
-    version === undefined
-      ? missingBinary('etcd', release)
-      : findBinary('nats-server') === undefined
-        ? missingBinary('nats-server')
-        : undefined;
+  const reason = version === undefined ? missingBinary('etcd', release) : missingServers();
   let scratch: TempDir;
   let plan: EtcdMemberPlan;
   let flags: string[];
@@ -50,15 +45,15 @@ describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
     const members = ['--name', 'm1', '--initial-cluster', initialClusterOf([plan]), '--initial-cluster-token', TOKEN];
     flags = ['--bucket', scratch.file('backups'), '--cluster-name', 'prod', ...members];
     await using etcd = await startEtcd({ version: version!, members: [plan], token: TOKEN });
-    for (let index = 0; index < 7; index++) await etcd.etcdctl('put', `key-${index}`, `first-${index}`);
+    for (let index = 0; index < 7; index++) await new Keys(etcd).put(`key-${index}`, `first-${index}`);
     await etcd.stop();
     copyData(plan.dataDir, scratch.file('old'));
     await etcd.restart();
-    for (let index = 0; index < 12; index++) await etcd.etcdctl('put', `key-${index}`, `second-${index}`);
+    for (let index = 0; index < 12; index++) await new Keys(etcd).put(`key-${index}`, `second-${index}`);
     const once = ['snapshot', '--once', '--endpoints', etcd.endpoint, ...flags.slice(0, 4), '--log-level', 'warn'];
     const saved = await runCli(once);
     if (saved.exitCode !== 0) throw new Error(saved.stderr);
-    for (let index = 0; index < 6; index++) await etcd.etcdctl('put', `later-${index}`, 'x');
+    for (let index = 0; index < 6; index++) await new Keys(etcd).put(`later-${index}`, 'x');
     whileRunning = await ensure(plan.dataDir);
     await etcd.kill();
   });

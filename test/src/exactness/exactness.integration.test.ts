@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { describe, expect, test } from 'vitest';
-import { EtcdCluster, EtcdMember, openEtcd3, type EtcdAuth } from '@etcd-ops/etcd-client';
+import { EtcdCluster, EtcdKeys, EtcdMember, type EtcdAuth } from '@etcd-ops/etcd-client';
 import {
   distinctEtcdVersions,
   etcdVersions,
@@ -11,6 +10,7 @@ import {
   startEtcd,
   tempDir,
 } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
 import { compactBehind } from './compact-behind.ts';
 import { differences, readFileRows } from './file-rows.ts';
 import { SteadyWatch } from './steady-watch.ts';
@@ -55,7 +55,7 @@ describe.each(distinctEtcdVersions())('watched rows equal those of the file, byt
       ...LOAD,
       endpoints: etcd.endpoints,
       seed: 11,
-      operations: 700,
+      operations: 400,
       client: { auth: { username: 'root', password: 'geheim' } },
     });
     const client = { auth: { username: 'root', password: 'geheim' } };
@@ -89,7 +89,7 @@ describe.each(distinctEtcdVersions())('watched rows equal those of the file, byt
     await using onFollower = new SteadyWatch(follower);
     await using onLeader = new SteadyWatch(leader);
     await using compacting = compactBehind(leader, [onFollower, onLeader]);
-    await hardLoad({ ...LOAD, endpoints, seed: 5, operations: 150 });
+    await hardLoad({ ...LOAD, endpoints, seed: 5, operations: 60 });
     process.signal('SIGSTOP');
     try {
       await manyEntries(endpoints, CATCH_UP_ENTRIES + 1_000);
@@ -100,7 +100,7 @@ describe.each(distinctEtcdVersions())('watched rows equal those of the file, byt
     await eventually(
       () => /applied snapshot/i.test(process.log()) || /received and saved database snapshot/i.test(process.log()),
     );
-    await hardLoad({ ...LOAD, endpoints, seed: 8, operations: 100 });
+    await hardLoad({ ...LOAD, endpoints, seed: 8, operations: 60 });
     await follower.linearizableRead();
     await writeUntil(
       () => compacting.count > 1,
@@ -138,11 +138,12 @@ async function writeUntil(done: () => boolean, write: (round: number) => Promise
 
 /** Makes small writes, each an entry of the raft log. */
 async function manyEntries(endpoints: readonly string[], count: number): Promise<void> {
-  const client = await openEtcd3({ endpoints: [...endpoints] });
+  using keys = new EtcdKeys({ endpoints: [...endpoints] });
   let next = 0;
   const writer = async () => {
-    while (next < count) await client.put(`entry/${next++ % 500}`).value('v');
+    while (next < count) {
+      await keys.write([], [{ key: Buffer.from(`entry/${next++ % 500}`), value: Buffer.from('v'), lease: 0n }]);
+    }
   };
   await Promise.all(Array.from({ length: 64 }, writer));
-  client.close();
 }

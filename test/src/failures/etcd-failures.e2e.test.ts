@@ -1,4 +1,5 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { readConnectionFile } from '@etcd-ops/bus';
 import {
   skipFor,
   createAuthority,
@@ -11,11 +12,15 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
+  askMember,
+  beforeSuite,
   CHINESE,
+  enableAuth,
   expectChineseFailure,
   expectFailure,
+  Repository,
   runCli,
   startCli,
   type CliResult,
@@ -23,16 +28,6 @@ import {
 } from '../fixture/index.ts';
 
 const reason = missingServers() ?? missingOpenssl();
-
-const AUTH_COMMANDS = [
-  ['user', 'add', 'root', '--new-user-password=secret'],
-  ['user', 'grant-role', 'root', 'root'],
-  ['role', 'add', 'reading'],
-  ['role', 'grant-permission', '--prefix=true', 'reading', 'read', ''],
-  ['user', 'add', 'reader', '--new-user-password=reader'],
-  ['user', 'grant-role', 'reader', 'reading'],
-  ['auth', 'enable'],
-];
 
 interface Row extends ExpectedFailure {
   what: string;
@@ -49,23 +44,15 @@ describe('snapshot', skipFor(reason), () => {
   let three: TestEtcd;
   let count = 0;
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     mkdirSync(scratch.file('tls'));
     ours = createAuthority(scratch.file('tls'), 'ours');
     theirs = createAuthority(scratch.file('tls'), 'theirs');
     const tls = { ...ours.issue('server'), clientCertAuth: true };
-    [plain, secure, guarded, three] = await Promise.all([
-      startEtcd(),
-      startEtcd({ tls }),
-      startEtcd(),
-      startEtcd({ members: 3 }),
-    ]);
-    for (const command of AUTH_COMMANDS) await guarded.etcdctl(...command);
-  });
-  afterAll(async () => {
-    await Promise.all([plain, secure, guarded, three].map((etcd) => etcd?.[Symbol.asyncDispose]()));
-    await scratch?.remove();
+    const start = async (options = {}): Promise<TestEtcd> => owned.use(await startEtcd(options));
+    [plain, secure, guarded, three] = await Promise.all([start(), start({ tls }), start(), start({ members: 3 })]);
+    await enableAuth(guarded);
   });
 
   const bucket = (): string => scratch.file('bak');
@@ -241,11 +228,10 @@ describe('snapshot', skipFor(reason), () => {
       const second = await runCli(['snapshot', ...place, '--endpoints', plain.endpoint, '--log-level', 'error']);
       expectFailure(second, { code: 'STATE_DIR_LOCKED', exitCode: 12, remedy: /--state-dir/ });
     }
-    const status = await eventually(async () => {
-      const result = await runCli(['status', ...place]);
-      return result.exitCode === 10 ? result : false;
-    });
-    expectFailure(status, { code: 'BUS_UNREACHABLE', exitCode: 10 });
+    // The private NATS ends a moment after its daemon.
+    const { stateDir } = new Repository(bucket(), 'killed');
+    await eventually(async () => (await readConnectionFile(stateDir)) === undefined);
+    expectFailure(await runCli(['status', ...place]), { code: 'BUS_UNREACHABLE', exitCode: 10 });
     await using again = startCli(['snapshot', ...place, '--endpoints', plain.endpoint]);
     await eventually(() => again.errors().includes('Backing up'));
     again.child.kill('SIGTERM');
@@ -282,17 +268,15 @@ describe('snapshot', skipFor(reason), () => {
   test('a cluster without a quorum', async () => {
     await Promise.all(three.members.slice(1).map((member) => member.kill()));
     // The remaining member notices within an election timeout.
-    await eventually(async () => {
-      const result = await snapshot([
-        '--once',
-        '--endpoints',
-        three.endpoints.join(','),
-        '--etcd-connection-timeout',
-        '2s',
-      ]);
-      expectFailure(result, { code: 'ETCD_NO_LEADER', exitCode: 8, remedy: /quorum/ });
-      return true;
-    });
+    await eventually(async () => (await askMember(three.endpoint, (member) => member.status())).leaderId === 0n);
+    const result = await snapshot([
+      '--once',
+      '--endpoints',
+      three.endpoints.join(','),
+      '--etcd-connection-timeout',
+      '2s',
+    ]);
+    expectFailure(result, { code: 'ETCD_NO_LEADER', exitCode: 8, remedy: /quorum/ });
   });
 });
 

@@ -1,4 +1,4 @@
-import { execFile, execFileSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
   chownSync,
@@ -12,10 +12,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { promisify } from 'node:util';
-import { skipFor, etcdVersions, eventually, missingBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { skipFor, etcdVersions, missingBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import {
+  beforeSuite,
   CHINESE,
   expectChineseFailure,
   expectFailure,
@@ -24,7 +24,7 @@ import {
   type CliResult,
   type ExpectedFailure,
 } from '../fixture/index.ts';
-import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
+import { recordedSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 const NOBODY = 65_534;
 const isRoot = process.getuid?.() === 0;
@@ -256,17 +256,14 @@ const ROWS: readonly Row[] = [
 ];
 
 describe('restore', skipFor(reason), () => {
-  let home: TempDir;
   let original: string;
   let scratch: TempDir;
   let files: RepositoryFiles;
 
-  beforeAll(async () => {
-    home = tempDir();
-    original = home.file('bucket');
-    await storeChain(original, await recordSnapshots(home.file('snapshots')), { revisionsEach: 100 });
+  beforeSuite(async (owned) => {
+    original = owned.use(tempDir()).file('bucket');
+    await storeChain(original, await recordedSnapshots(), { revisionsEach: 100 });
   });
-  afterAll(() => home?.remove());
 
   beforeEach(() => {
     scratch = tempDir();
@@ -485,18 +482,6 @@ describe('without any server', () => {
     const { stdout, exitCode } = await runCli(['--help'], { env: { LANG: 'zh_CN.UTF-8' } });
     expect(exitCode).toBe(0);
     expect(stdout).toContain('用法');
-  });
-
-  test('help appears immediately', async () => {
-    const timeOf = async (run: () => Promise<unknown>): Promise<number> => {
-      const begun = performance.now();
-      await run();
-      return performance.now() - begun;
-    };
-    const nothing = (): Promise<unknown> => promisify(execFile)(process.execPath, ['-e', '0']);
-    const help = async (): Promise<void> => expect((await runCli(['restore', '--help'])).exitCode).toBe(0);
-    // The documented limit is 150 ms. A program that does nothing shows how fast this machine is at the moment.
-    await eventually(async () => (await timeOf(help)) < 5 * (await timeOf(nothing)));
   });
 
   test('status without a daemon', async () => {

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { skipFor, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from '../fixture/index.ts';
-import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
+import { beforeEach, describe, expect, test } from 'vitest';
+import { beforeSuite, expectFailure, runCli, type CliResult } from '../fixture/index.ts';
+import { recordedSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 /** Mounts a folder read-only onto itself in a separate mount namespace, and then executes the command. */
 const READ_ONLY = ['-Urm', 'sh', '-c', 'mount --bind "$0" "$0" && mount -o remount,bind,ro "$0" && exec "$@"'];
@@ -28,16 +28,13 @@ describe('a read-only mount', skipFor(reason), () => {
   let etcd: TestEtcd;
   let repository: string[];
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    await storeChain(scratch.file('bak'), await recordSnapshots(scratch.file('snapshots')), { revisionsEach: 200 });
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    await storeChain(scratch.file('bak'), await recordedSnapshots(), { revisionsEach: 200 });
     repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
-    etcd = await startEtcd();
+    etcd = owned.use(await startEtcd());
   });
-  afterAll(async () => {
-    await etcd?.[Symbol.asyncDispose]();
-    await scratch?.remove();
-  });
+
   beforeEach(() => mkdirSync(scratch.file('work'), { recursive: true }));
 
   const on = (readOnly: string, args: readonly string[]): Promise<CliResult> =>

@@ -1,9 +1,10 @@
 import { rmSync, writeFileSync } from 'node:fs';
+import { callApi, statusAnswerSchema } from '@etcd-ops/bus';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { eventually, missingServers, QUIET_SCHEDULE, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli, startCli } from '../fixture/index.ts';
+import { connectTasks, runCli, startCli } from '../fixture/index.ts';
 
 const reason = missingServers();
 const WAIT = { timeoutMs: 60_000 };
@@ -109,10 +110,12 @@ test("clusters are added, edited and removed while a daemon runs; file and opera
   expect(unasked.exitCode).toBe(2);
   const removed = await cluster('remove', '--cluster-name', 'second', '--yes');
   expect(removed.json['changes']).toMatchObject([{ action: 'removed', backups: expect.stringContaining(bucket) }]);
-  await eventually(async () => {
-    const status = await runCli(['status', '--state-dir', state, '-o', 'json']);
-    return !status.stdout.includes('"cluster": "second"');
-  }, WAIT);
+  await using tasks = await connectTasks({ stateDir: state });
+  const isKnown = async (): Promise<boolean> =>
+    (await callApi(tasks.bus, 'status', {}, { answer: statusAnswerSchema })).clusters.some(
+      (one) => one.cluster === 'second',
+    );
+  await eventually(async () => !(await isKnown()), WAIT);
   const kept = await revisions('second');
   expect(kept.length).toBeGreaterThan(before);
 

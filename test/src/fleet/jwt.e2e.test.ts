@@ -55,9 +55,9 @@ test('commands and services accept credentials files, with the permissions of de
       }),
     ),
   );
-  const isUp = (): boolean => running.every((service) => service.log().includes('Service started'));
+  const isUp = (): boolean => running.every((service) => service.errors().includes('Service started'));
   await eventually(isUp, { timeoutMs: 90_000 }).catch((error: unknown) => {
-    const logs = running.map((service) => `== ${service.name}\n${service.log().slice(-2_000)}`);
+    const logs = running.map((service) => `== ${service.name}\n${service.errors().slice(-2_000)}`);
     throw new Error([...logs, nats.log().slice(-2_000)].join('\n'), { cause: error });
   });
   const credsFile = file('observer-ops');
@@ -65,8 +65,8 @@ test('commands and services accept credentials files, with the permissions of de
   await using people = await connectBus({ url: nats.url, name: 'observer-ops', ...identity });
   const status = () => callApi(people, 'status', {}, { answer: statusAnswerSchema });
   await eventually(async () => (await status()).clusters[0]?.owner !== undefined);
-  for (const service of running.toReversed()) expect(await service.stop(), service.log()).toBe(0);
+  for (const service of running.toReversed()) expect((await service.stop()).exitCode, service.errors()).toBe(0);
   expect(nats.log().match(/.*Violation.*/g) ?? []).toEqual([]);
   const seeds = [...credentials.values()].map((text) => /SU[A-Z0-9]{56}/.exec(text)![0]);
-  for (const service of running) for (const seed of seeds) expect(service.log()).not.toContain(seed);
+  for (const service of running) for (const seed of seeds) expect(service.errors()).not.toContain(seed);
 });

@@ -114,7 +114,7 @@ test.for([
     };
     return services.use(startService(name, environment));
   });
-  const logs = (): string => running.map((service) => `== ${service.name}\n${service.log()}`).join('\n');
+  const logs = (): string => running.map((service) => `== ${service.name}\n${service.errors()}`).join('\n');
 
   const violations = (): string[] => nats.log().match(/.*Violation.*/g) ?? [];
 
@@ -184,7 +184,7 @@ test.for([
   await eventually(() => existsSync(told) && readFileSync(told, 'utf8').includes(failed.id), WAIT);
 
   // Stopping services flush and release, which needs permissions as well.
-  for (const service of running.toReversed()) expect(await service.stop(), service.log()).toBe(0);
+  for (const service of running.toReversed()) expect((await service.stop()).exitCode, service.errors()).toBe(0);
   expect(violations()).toEqual([]);
   for (const text of [nats.log(), logs()]) for (const role of SERVICES) expect(text).not.toContain(secret(role));
 });

@@ -1,45 +1,30 @@
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { join } from 'node:path';
-import { eventually } from '@etcd-ops/test-kit';
+import type { TempDir } from '@etcd-ops/test-kit';
+import { startCli, type RunningCli } from '../fixture/index.ts';
 
-const LAUNCHER = join(import.meta.dirname, '..', '..', '..', 'bin', 'etcd-ops');
-
-export interface ServiceProcess extends AsyncDisposable {
+export interface ServiceProcess extends RunningCli {
   readonly name: string;
-  readonly child: ChildProcess;
-  log(): string;
-  /** `127.0.0.1:PORT` of its health and metrics, once it serves them. */
+  /** Returns `127.0.0.1:PORT` of its health and metrics, once it serves them. */
   httpAddress(): Promise<string>;
-  /** Sends SIGTERM; returns the exit code. */
-  stop(): Promise<number | null>;
 }
 
 /** Starts one service as a separate process, as a container does. */
 export function startService(name: string, environment: Readonly<Record<string, string>>): ServiceProcess {
-  const child = spawn(LAUNCHER, ['service', name], {
-    env: { ...process.env, ETCD_OPS_HTTP_HOST: '127.0.0.1', ...environment },
-    stdio: ['ignore', 'ignore', 'pipe'],
+  const service = startCli(['service', name], { env: { ETCD_OPS_HTTP_HOST: '127.0.0.1', ...environment } });
+  const port = (): string | false =>
+    /"port":(\d+)[^\n]*"Health and metrics are served"/.exec(service.errors())?.[1] ?? false;
+  return { ...service, name, httpAddress: async () => `127.0.0.1:${await service.until(port)}` };
+}
+
+/** Starts the restorer of one host, which writes below `root`. */
+export function startRestorer(
+  natsUrl: string,
+  { pool, root, scratch }: { pool: string; root: string; scratch: TempDir },
+): ServiceProcess {
+  return startService('restorer', {
+    ETCD_OPS_NATS_URL: natsUrl,
+    ETCD_OPS_STATE_DIR: scratch.file(`state-${pool}`),
+    ETCD_OPS_SPOOL_DIR: scratch.file(`spool-${pool}`),
+    ETCD_OPS_RESTORE_ROOTS: root,
+    ETCD_OPS_RESTORE_POOL: pool,
   });
-  let log = '';
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (log += text));
-  const ended = once(child, 'close').then(([code]) => code as number | null);
-  const end = async (signal: NodeJS.Signals): Promise<number | null> => {
-    child.kill(signal);
-    return await ended;
-  };
-  return {
-    name,
-    child,
-    log: () => log,
-    httpAddress: () =>
-      eventually(() => {
-        const [, port] = /"port":(\d+)[^\n]*"Health and metrics are served"/.exec(log) ?? [];
-        return port !== undefined && `127.0.0.1:${port}`;
-      }),
-    stop: () => end('SIGTERM'),
-    async [Symbol.asyncDispose]() {
-      await end('SIGKILL');
-    },
-  };
 }

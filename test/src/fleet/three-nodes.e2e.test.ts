@@ -98,7 +98,7 @@ test('three nodes with two accounts: nodes are killed under load, and everything
     };
     return services.use(startService(name, environment));
   });
-  const logs = (): string => running.map((one) => `== ${one.name}\n${one.log().slice(-3_000)}`).join('\n');
+  const logs = (): string => running.map((one) => `== ${one.name}\n${one.errors().slice(-3_000)}`).join('\n');
   const until = (probe: () => unknown): Promise<unknown> =>
     eventually(probe, WAIT).catch((error: unknown) => Promise.reject(new Error(logs(), { cause: error })));
 
@@ -139,7 +139,7 @@ test('three nodes with two accounts: nodes are killed under load, and everything
   // The worst case of a takeover: the watcher is killed together with the node that leads the owners bucket.
   const owner = async (): Promise<ServiceProcess> => {
     for (const one of running.filter(({ name }) => name === 'watcher')) {
-      if ((await clustersOf({ log: () => one.log(), running: true, paused: false })) > 0) return one;
+      if ((await clustersOf({ log: () => one.errors(), running: true, paused: false })) > 0) return one;
     }
     throw new Error('no watcher captures it');
   };

@@ -1,22 +1,30 @@
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { undescribedPaths } from '@etcd-ops/docs';
 import {
   skipFor,
   etcdVersions,
   freePorts,
   missingBinary,
-  S3Server,
   startEtcd,
   tempDir,
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHINESE, expectChineseFailure, expectFailure, runCli, type CliResult } from '../fixture/index.ts';
-import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
+import { describe, expect, test } from 'vitest';
+import {
+  beforeSuite,
+  CHINESE,
+  expectChineseFailure,
+  expectFailure,
+  Keys,
+  runCli,
+  startS3Bucket,
+  type CliResult,
+  type S3Bucket,
+} from '../fixture/index.ts';
+import { recordedSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 const reason = etcdVersions().length === 0 ? missingBinary('etcd') : undefined;
-const account = { accessKeyId: 'AKIDOFTHETESTS', secretAccessKey: 'the/secret+of/this-test=of-check' };
 
 interface Checked {
   counts: Record<string, number>;
@@ -26,25 +34,16 @@ interface Checked {
 describe('etcd-ops check', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
-  let s3: S3Server;
+  let s3: S3Bucket;
   let onS3: string[];
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    etcd = await startEtcd();
-    await etcd.etcdctl('put', 'a', 'b');
-    s3 = await S3Server.start({ accounts: [account], buckets: ['backups'] });
-    mkdirSync(scratch.file('keys'));
-    writeFileSync(scratch.file('keys', 'accessKeyID'), account.accessKeyId);
-    writeFileSync(scratch.file('keys', 'secretAccessKey'), account.secretAccessKey);
-    onS3 = ['--storage-provider', 'S3', '--bucket', 'backups', '--store-endpoint', s3.endpoint];
-    onS3.push('--store-credentials-dir', scratch.file('keys'), '--cluster-name', 'prod');
-    await storeChain(scratch.file('bak'), await recordSnapshots(scratch.file('snapshots')));
-  });
-  afterAll(async () => {
-    await etcd?.[Symbol.asyncDispose]();
-    await s3?.close();
-    await scratch?.remove();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    etcd = owned.use(await startEtcd());
+    await new Keys(etcd).put('a', 'b');
+    s3 = owned.use(await startS3Bucket());
+    onS3 = [...s3.flags, '--cluster-name', 'prod'];
+    await storeChain(scratch.file('bak'), await recordedSnapshots());
   });
 
   const check = async (...args: string[]): Promise<CliResult> =>
@@ -99,7 +98,7 @@ describe('etcd-ops check', skipFor(reason), () => {
   });
 
   test('S3: a lifecycle rule that deletes chains, a missing permission, and no credentials in the output', async () => {
-    const bucket = s3.bucket('backups');
+    const { bucket } = s3;
     bucket.lifecycle = [{ id: 'tidy', prefix: '', expireAfterDays: 7 }];
     const ruled = await check(...onS3, '--no-etcd', '-o', 'json');
     expect(finding(ruled, 'store.lifecycle')).toMatchObject({ level: 'fail', code: 'STORE_UNSAFE' });
@@ -110,18 +109,22 @@ describe('etcd-ops check', skipFor(reason), () => {
     bucket.lifecycle = [];
     const refusal = { kind: 'refuse', status: 403, code: 'AccessDenied' } as const;
     for (const operation of ['DeleteObject', 'DeleteObjects'] as const) {
-      s3.faults.add({ operation, times: 20, effect: refusal });
+      s3.server.faults.add({ operation, times: 20, effect: refusal });
     }
     const kept = await check(...onS3, '--no-etcd', '-o', 'json');
     expect(finding(kept, 'store.conditional')).toMatchObject({ level: 'ok' });
     expect(finding(kept, 'store.delete')).toMatchObject({ level: 'warn', code: 'STORE_DENIED' });
-    s3.faults.add({ operation: 'PutObject', times: 20, effect: { kind: 'refuse', status: 403, code: 'AccessDenied' } });
+    s3.server.faults.add({
+      operation: 'PutObject',
+      times: 20,
+      effect: { kind: 'refuse', status: 403, code: 'AccessDenied' },
+    });
     const denied = await check(...onS3, '--no-etcd', '-o', 'json');
-    s3.faults.clear();
+    s3.server.faults.clear();
     expect(finding(denied, 'store.write')).toMatchObject({ level: 'fail', code: 'STORE_DENIED' });
     expect(denied.exitCode).toBe(9);
     for (const { stdout, stderr } of [ruled, denied]) {
-      expect(stdout + stderr).not.toContain(account.secretAccessKey);
+      expect(stdout + stderr).not.toContain(s3.secret);
     }
   });
 });

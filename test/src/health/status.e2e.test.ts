@@ -1,20 +1,12 @@
 import { undescribedPaths } from '@etcd-ops/docs';
-import {
-  skipFor,
-  eventually,
-  missingServers,
-  startEtcd,
-  tempDir,
-  type TempDir,
-  type TestEtcd,
-} from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli, startCli, type CliResult, type RunningCli } from '../fixture/index.ts';
+import { skipFor, missingServers } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, runCli, startBackedUpEtcd, type BackedUpEtcd, type CliResult } from '../fixture/index.ts';
 
 /** Half a year from now, so that no defragmentation begins during the test. */
 const FAR_MONTH = ((new Date().getUTCMonth() + 6) % 12) + 1;
 const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector', 'restorer', 'maintainer'];
-const WAIT = { timeoutMs: 60_000 };
+
 const reason = missingServers();
 
 interface Cluster {
@@ -28,29 +20,14 @@ interface Cluster {
 }
 
 describe('status', skipFor(reason), () => {
-  let scratch: TempDir;
-  let etcd: TestEtcd;
-  let daemon: RunningCli;
-  let repository: string[];
+  let backedUp: BackedUpEtcd;
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    etcd = await startEtcd();
-    repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
-    daemon = startCli([
-      'snapshot',
-      ...repository,
-      ...['--endpoints', etcd.endpoint, '--delta-snapshot-period', '500ms', '--timezone', 'Asia/Shanghai'],
-      ...['--defrag-schedule', `0 0 1 ${FAR_MONTH} *`],
-    ]);
-  });
-  afterAll(async () => {
-    await daemon?.[Symbol.asyncDispose]();
-    await etcd?.[Symbol.asyncDispose]();
-    await scratch?.remove();
+  beforeSuite(async (owned) => {
+    const flags = ['--timezone', 'Asia/Shanghai', '--defrag-schedule', `0 0 1 ${FAR_MONTH} *`];
+    backedUp = owned.use(await startBackedUpEtcd({ flags }));
   });
 
-  const ask = (...more: string[]): Promise<CliResult> => runCli(['status', ...repository, ...more]);
+  const ask = (...more: string[]): Promise<CliResult> => backedUp.repository.run(['status', ...more]);
   async function status(): Promise<{ services?: Record<string, boolean>; clusters: Cluster[] }> {
     const { stdout } = await ask('-o', 'json');
     const document = JSON.parse(stdout || '{"clusters":[]}') as { clusters: Cluster[] };
@@ -60,28 +37,25 @@ describe('status', skipFor(reason), () => {
   const cluster = async (): Promise<Cluster> => (await status()).clusters[0]!;
 
   test('an active capture: no revision is missing, the stored state, the next scheduled tasks', async () => {
-    await eventually(async () => (await cluster()).owner?.capture?.watching === true, WAIT);
-    // A first full that came after the writes would leave nothing for a delta.
-    await eventually(async () => (await cluster()).repository?.newestFull !== undefined, WAIT);
-    for (let index = 0; index < 5; index++) await etcd.etcdctl('put', `key-${index}`, 'value');
-    await eventually(async () => (await cluster()).repository?.newestDelta?.revision === 6, WAIT);
-    // The watcher reports, and the stream is trimmed, after the delta is stored.
-    await eventually(async () => {
-      expect(await cluster()).toMatchObject({
-        owner: { capture: { revision: 6 } },
-        lag: { revisions: 0 },
-        backlog: { messages: 0 },
-      });
-    }, WAIT);
+    const { keys, store, daemon, repository } = backedUp;
+    for (let index = 0; index < 5; index++) await keys.put(`key-${index}`, 'value');
+    await store();
+    // The watcher reports on its own time.
+    await daemon.tasks.untilStatus(({ owner }) => owner?.capture?.revision === 6 && owner.capture.headRevision === 6);
     const { services, clusters } = await status();
     const told = clusters[0]!;
     expect(services).toEqual(Object.fromEntries(SERVICES.map((name) => [name, true])));
     expect(told).toMatchObject({
       cluster: 'prod',
+      owner: { capture: { watching: true, revision: 6 } },
       lag: { revisions: 0, seconds: 0 },
       backlog: { messages: 0 },
       failures: [],
-      repository: { newestFull: { bytes: expect.any(Number) as number }, restorable: { to: 6 } },
+      repository: {
+        newestFull: { bytes: expect.any(Number) as number },
+        newestDelta: { revision: 6 },
+        restorable: { to: 6 },
+      },
     });
     expect(Object.keys(told.next ?? {})).toEqual(['full', 'delta', 'gc', 'defrag']);
     // Midnight in Shanghai.
@@ -92,13 +66,14 @@ describe('status', skipFor(reason), () => {
     expect(stdout).toMatch(/captured +revision 6 of timeline 1; up to date with etcd/);
     expect(stdout).toMatch(/last delta +to revision 6, /);
     expect(stdout).not.toContain('ERROR');
-    const byStateDir = await runCli(['status', '--state-dir', scratch.file('bak', '.etcd-ops', 'prod')]);
+    const byStateDir = await runCli(['status', '--state-dir', repository.stateDir]);
     expect(byStateDir.stdout).toMatch(/restorable +until .*, revision 6$/m);
   });
 
   test('an etcd that is down: the error is shown with its time and remedy', async () => {
+    const { etcd, daemon } = backedUp;
     await etcd.kill();
-    await eventually(async () => (await cluster()).failures.some(({ of }) => of === 'capture'), WAIT);
+    await daemon.tasks.untilStatus(({ failures = [] }) => failures.some(({ of }) => of === 'capture'));
     const [failure] = (await cluster()).failures;
     expect(failure).toMatchObject({ of: 'capture', code: 'ETCD_UNREACHABLE', remedy: expect.stringContaining('etcd') });
     const { stdout, exitCode } = await ask();
@@ -108,12 +83,12 @@ describe('status', skipFor(reason), () => {
     );
     expect(stdout).toMatch(/^ +etcd-ops recover quorum --cluster-name prod --bucket /m);
     await etcd.restart();
-    await eventually(async () => (await cluster()).failures.length === 0, WAIT);
+    await daemon.tasks.untilStatus(({ failures = [] }) => failures.length === 0);
+    expect((await cluster()).failures).toEqual([]);
   });
 
   test('without a daemon: only the facts of the repository, and exit code 10', async () => {
-    daemon.child.kill('SIGTERM');
-    expect((await daemon.result).exitCode).toBe(0);
+    expect((await backedUp.daemon.stop()).exitCode).toBe(0);
     const { stdout, stderr, exitCode } = await ask();
     expect(exitCode).toBe(10);
     expect(stderr).toContain('No daemon runs');

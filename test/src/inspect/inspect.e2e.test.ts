@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { BoltFile, compressBlock, LocalStore, readLeases, readStoreInfo } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { etcdVersions, findBinary, missingBinary, runEtcdutl, tempDir, type TempDir } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, expectFailure, runCli } from '../fixture/index.ts';
 import { putDeltas, putFull } from '../restore/recorded-history.ts';
 import { recordDeletions, type RecordedDeletions } from './recorded-deletions.ts';
 
@@ -26,15 +26,14 @@ describe.each(THERE)('inspect, hash and restore with etcd %s', (release) => {
   let made: RecordedDeletions;
   let bucket: string;
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     made = await recordDeletions(version, scratch);
     bucket = scratch.file('bak');
     const store = new LocalStore(bucket);
     const after = await putFull(store, made.base, { etcdVersion: version });
     await putDeltas(store, made.head, { after, revisionsEach: 2 });
   });
-  afterAll(async () => await scratch?.remove());
 
   async function inspect(path: string): Promise<Record<string, unknown>> {
     const { exitCode, stdout, stderr } = await runCli(['inspect', path, '-o', 'json']);
@@ -104,20 +103,6 @@ describe.each(THERE)('inspect, hash and restore with etcd %s', (release) => {
     expect(copied).toMatchObject({ ...expected, trailingHash: 'absent', members: [{ name: 'm1' }] });
   });
 
-  test('objects of a repository: full with manifest, manifest, delta', async () => {
-    const files = (await readdir(bucket, { recursive: true })).map((name) => join(bucket, name));
-    const full = files.find((name) => name.endsWith('.db'))!;
-    expect(await inspect(full)).toMatchObject({ kind: 'full', manifest: 'fits', cluster: 'prod', timeline: 1 });
-    const manifest = await runCli(['inspect', `${full}.json`, '-o', 'json']);
-    expect(JSON.parse(manifest.stdout)).toMatchObject({ kind: 'manifest', sound: true, full: 'present' });
-    const deltas = files.filter((name) => name.endsWith('.delta')).toSorted();
-    expect(await inspect(deltas.at(-1)!)).toMatchObject({ kind: 'delta', lastRevision: made.newest.revision });
-    const damaged = readFileSync(deltas[0]!);
-    damaged[damaged.length >> 1]! ^= 1;
-    writeFileSync(scratch.file('damaged.delta'), damaged);
-    expectFailure(await runCli(['inspect', scratch.file('damaged.delta')]), { code: 'DELTA_DAMAGED', exitCode: 4 });
-  });
-
   test('the data directory, its log and its raft snapshot; v2 data is reported', async () => {
     const directory = await inspect(made.dataDir);
     expect(directory).toMatchObject({ kind: 'data directory', revision: made.newest.revision, wal: { segments: 1 } });
@@ -136,6 +121,40 @@ describe.each(THERE)('inspect, hash and restore with etcd %s', (release) => {
     const snap = await inspect(join(made.dataDir, 'member', 'snap', snaps.toSorted().at(-1)!));
     expect(snap).toMatchObject({ kind: 'raft snapshot', v2Keys: 1, v2Examples: ['/old/key'] });
     expect(JSON.stringify(directory['warnings'])).toContain('The v2 store holds 1 key of users (/old/key)');
+  });
+
+  test('--bump-revision --mark-compacted have the same effect as in etcdutl', async (context) => {
+    if (findBinary('etcdutl', release) === undefined) context.skip(missingBinary('etcdutl', release));
+    const flags = ['--bump-revision=1000000', '--mark-compacted'];
+    const official = scratch.file('official');
+    await runEtcdutl({ version: release }, 'snapshot', 'restore', made.head, ...flags, '--data-dir', official);
+    const { report, db } = await restored('bumped', '--from-file', made.head, ...flags);
+    expect(report['bumped']).toEqual({ by: 1_000_000, revision: made.newest.revision + 1_000_000 });
+    const facts = [join(official, 'member', 'snap', 'db'), db].map((path) => {
+      using file = BoltFile.open(path);
+      const { revision, compactRevision, scheduledCompact, lastRow } = readStoreInfo(file);
+      return { revision, compactRevision, scheduledCompact, lastRow };
+    });
+    expect(facts[1]).toEqual(facts[0]);
+    const alone = await runCli(['restore', '--from-file', made.head, '--bump-revision=5', '--plan']);
+    expectFailure(alone, { code: 'USAGE', exitCode: 2, says: /needs --mark-compacted/ });
+  });
+
+  // The other tests read only what is the same in all releases.
+  if (release !== THERE.at(-1)) return;
+
+  test('objects of a repository: full with manifest, manifest, delta', async () => {
+    const files = (await readdir(bucket, { recursive: true })).map((name) => join(bucket, name));
+    const full = files.find((name) => name.endsWith('.db'))!;
+    expect(await inspect(full)).toMatchObject({ kind: 'full', manifest: 'fits', cluster: 'prod', timeline: 1 });
+    const manifest = await runCli(['inspect', `${full}.json`, '-o', 'json']);
+    expect(JSON.parse(manifest.stdout)).toMatchObject({ kind: 'manifest', sound: true, full: 'present' });
+    const deltas = files.filter((name) => name.endsWith('.delta')).toSorted();
+    expect(await inspect(deltas.at(-1)!)).toMatchObject({ kind: 'delta', lastRevision: made.newest.revision });
+    const damaged = readFileSync(deltas[0]!);
+    damaged[damaged.length >> 1]! ^= 1;
+    writeFileSync(scratch.file('damaged.delta'), damaged);
+    expectFailure(await runCli(['inspect', scratch.file('damaged.delta')]), { code: 'DELTA_DAMAGED', exitCode: 4 });
   });
 
   test('damage in a snapshot, a log and a data directory gives exit code 4', async () => {
@@ -210,23 +229,6 @@ describe.each(THERE)('inspect, hash and restore with etcd %s', (release) => {
       '--verbose',
     ]);
     expect(table.stdout).toMatch(/reason +Revision \d+ is the highest that was ever captured/);
-  });
-
-  test('--bump-revision --mark-compacted have the same effect as in etcdutl', async (context) => {
-    if (findBinary('etcdutl', release) === undefined) context.skip(missingBinary('etcdutl', release));
-    const flags = ['--bump-revision=1000000', '--mark-compacted'];
-    const official = scratch.file('official');
-    await runEtcdutl({ version: release }, 'snapshot', 'restore', made.head, ...flags, '--data-dir', official);
-    const { report, db } = await restored('bumped', '--from-file', made.head, ...flags);
-    expect(report['bumped']).toEqual({ by: 1_000_000, revision: made.newest.revision + 1_000_000 });
-    const facts = [join(official, 'member', 'snap', 'db'), db].map((path) => {
-      using file = BoltFile.open(path);
-      const { revision, compactRevision, scheduledCompact, lastRow } = readStoreInfo(file);
-      return { revision, compactRevision, scheduledCompact, lastRow };
-    });
-    expect(facts[1]).toEqual(facts[0]);
-    const alone = await runCli(['restore', '--from-file', made.head, '--bump-revision=5', '--plan']);
-    expectFailure(alone, { code: 'USAGE', exitCode: 2, says: /needs --mark-compacted/ });
   });
 });
 

@@ -1,18 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import {
-  eventually,
-  missingServers,
-  QUIET_SCHEDULE,
-  skipFor,
-  startEtcd,
-  tempDir,
-  type TempDir,
-  type TestEtcd,
-} from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli, startCli, type CliResult, type RunningCli } from '../fixture/index.ts';
-
-const WAIT = { timeoutMs: 120_000 };
+import { join } from 'node:path';
+import { missingServers, skipFor, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, runCli, startBackedUpEtcd, type CliResult } from '../fixture/index.ts';
 
 function object(kind: string, name: string, labels: object = {}, more: object = {}): string {
   return JSON.stringify({ apiVersion: 'v1', kind, metadata: { name, uid: `${kind}-${name}`, labels }, ...more });
@@ -45,49 +35,32 @@ const STORED: readonly [string, string][] = [
 describe('selecting keys and objects', skipFor(missingServers()), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
-  let daemon: RunningCli;
-  let place: string[];
+  let place: readonly string[];
   let fleet: string[];
 
-  const run = (line: string, where = place): Promise<CliResult> =>
-    runCli([...line.split(' '), ...where], { env: { XDG_CACHE_HOME: scratch.file('cache') } });
+  const run = (line: string, where = place): Promise<CliResult> => runCli([...line.split(' '), ...where]);
   async function keysOf(line: string, where = place): Promise<string[]> {
     const { exitCode, stdout, stderr } = await run(line, where);
     expect(exitCode, stderr).toBe(0);
     return [...new Set(stdout.match(/(?<=\/registry\/)[^\s"]+/g))].toSorted();
   }
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    etcd = await startEtcd();
-    await etcd.etcdctl('put', '/app/limits', 'one');
-    place = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
-    daemon = startCli([
-      'snapshot',
-      ...place,
-      '-e',
-      etcd.endpoint,
-      '--schedule',
-      QUIET_SCHEDULE,
-      '--delta-snapshot-period',
-      '300ms',
-    ]);
-    await eventually(async () => (await run('get /app/limits')).exitCode === 0, WAIT);
-    for (const [key, value] of STORED) await etcd.etcdctl('put', `/registry/${key}`, '--', value);
-    await etcd.etcdctl('del', '/registry/example.com/mice/shop/gone');
-    await etcd.etcdctl('del', '/registry/apiextensions.k8s.io/customresourcedefinitions/mice.example.com');
-    await etcd.etcdctl('del', '/registry/configmaps/shop/web');
-    await eventually(async () => (await run('history /registry/configmaps/shop/web')).stdout.includes('delete'), WAIT);
-    const { url, token } = JSON.parse(
-      readFileSync(scratch.file('bak', '.etcd-ops', 'prod', 'nats.json'), 'utf8'),
-    ) as Record<string, string>;
+  beforeSuite(async (owned) => {
+    const cluster = owned.use(await startBackedUpEtcd({ prepare: (keys) => keys.put('/app/limits', 'one') }));
+    const { keys, repository, store } = cluster;
+    ({ scratch, etcd } = cluster);
+    place = repository.flags;
+    for (const [key, value] of STORED) await keys.put(`/registry/${key}`, value);
+    await keys.delete('/registry/example.com/mice/shop/gone');
+    await keys.delete('/registry/apiextensions.k8s.io/customresourcedefinitions/mice.example.com');
+    await keys.delete('/registry/configmaps/shop/web');
+    await store();
+    const { url, token } = JSON.parse(readFileSync(join(repository.stateDir, 'nats.json'), 'utf8')) as Record<
+      string,
+      string
+    >;
     writeFileSync(scratch.file('token'), token!);
     fleet = ['--nats', url!, '--nats-token-file', scratch.file('token')];
-  });
-  afterAll(async () => {
-    await daemon[Symbol.asyncDispose]();
-    await etcd[Symbol.asyncDispose]();
-    await scratch.remove();
   });
 
   const [web, api, service, oven] = [

@@ -2,9 +2,9 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
-import { eventually, missingServers, skipFor, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import { missingServers, skipFor, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { expectFailure, runCli } from '../fixture/index.ts';
+import { expectFailure, runCli, untilServing } from '../fixture/index.ts';
 
 /** AlarmRequest: action ACTIVATE (1), alarm CORRUPT (2), no member. */
 const RAISE_CORRUPT = Buffer.from([0x08, 1, 0x18, 2]);
@@ -60,12 +60,13 @@ describe('members with other data', skipFor(missingServers()), () => {
     const members = async (): Promise<{ hashes: string; members: { id: string }[] }> =>
       (JSON.parse((await runCli(['members', ...endpoints, '-o', 'json'])).stdout) as { clusters: never[] })
         .clusters[0]!;
-    await eventually(async () => (await members()).hashes === 'equal');
+    await untilServing(etcd.endpoints);
+    expect((await members()).hashes).toBe('equal');
     await damage(etcd.members[0]!);
-    const damaged = await eventually(async () => {
-      const found = await members();
-      return found.hashes === 'different' && found.members[0]!.id;
-    });
+    await untilServing(etcd.endpoints);
+    const found = await members();
+    expect(found.hashes).toBe('different');
+    const damaged = found.members[0]!.id;
     const once = ['snapshot', '--once', ...endpoints, '--bucket', scratch.path, '--cluster-name', 'prod'];
     expect(await runCli(once)).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('backup-from-majority') });
     const { timelines } = await readInventory(new LocalStore(scratch.path), 'prod');
@@ -74,7 +75,7 @@ describe('members with other data', skipFor(missingServers()), () => {
     ]);
 
     await etcd.members[2]!.kill();
-    await eventually(() => etcd.etcdctl(`--endpoints=${etcd.endpoint}`, 'get', 'marked'));
+    await untilServing(etcd.endpoints.slice(0, 2));
     const refused = await runCli(once);
     expect(refused).toMatchObject({ exitCode: 11, stderr: expect.stringContaining('hold different data') });
 

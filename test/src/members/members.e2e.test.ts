@@ -13,21 +13,19 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, startCli, type CliOptions, type CliResult } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import {
+  beforeSuite,
+  enableAuth,
+  expectFailure,
+  runCli,
+  startCli,
+  type CliOptions,
+  type CliResult,
+} from '../fixture/index.ts';
 import { runPrintedCommands } from '../recover/printed-commands.ts';
 
 const reason = missingServers();
-
-const AUTH_COMMANDS = [
-  ['user', 'add', 'root', '--new-user-password=secret'],
-  ['user', 'grant-role', 'root', 'root'],
-  ['role', 'add', 'reading'],
-  ['role', 'grant-permission', '--prefix=true', 'reading', 'read', ''],
-  ['user', 'add', 'reader', '--new-user-password=reader'],
-  ['user', 'grant-role', 'reader', 'reading'],
-  ['auth', 'enable'],
-];
 
 interface Changed {
   why: string;
@@ -46,14 +44,10 @@ describe('a cluster of three members', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    etcd = await startEtcd({ members: 3 });
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    etcd = owned.use(await startEtcd({ members: 3 }));
     await etcd.etcdctl('put', 'a', 'b');
-  });
-  afterAll(async () => {
-    await scratch?.remove();
-    await etcd?.[Symbol.asyncDispose]();
   });
 
   const members = async (...args: string[]): Promise<CliResult> =>
@@ -97,7 +91,7 @@ describe('a cluster of three members', skipFor(reason), () => {
   });
 
   test('a member is added, promoted, made leader and removed, with passwords on', async () => {
-    for (const command of AUTH_COMMANDS) await etcd.etcdctl(...command);
+    await enableAuth(etcd);
     const as = (user: string, ...args: string[]) => members(...args, '--etcd-username', user);
     const refused = await as('reader:reader', 'remove', 'm3', '--yes', '--no-backup');
     expectFailure(refused, { code: 'ETCD_AUTH', exitCode: 8, says: /reader may not do this: it needs the role root/ });

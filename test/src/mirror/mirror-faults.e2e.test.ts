@@ -1,8 +1,18 @@
 import { rm } from 'node:fs/promises';
+import { readMirrorStatus, type MirrorStatus } from '@etcd-ops/actions/mirror';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, missingServers, planMembers, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { CHINESE, expectChineseFailure, expectFailure, runCli, startCli, type CliResult } from '../fixture/index.ts';
+import {
+  CHINESE,
+  expectChineseFailure,
+  expectFailure,
+  Repository,
+  runCli,
+  startCli,
+  startDaemon,
+  type CliResult,
+} from '../fixture/index.ts';
 import { CommandProcess } from './command-process.ts';
 import { readState } from './mirrored-state.ts';
 
@@ -25,18 +35,24 @@ const put = (etcd: TestEtcd, key: string, value = 'v'): Promise<number> =>
   post(etcd, 'kv/put', { key: btoa(key), value: btoa(value) });
 const keysAt = async (etcd: TestEtcd): Promise<string[]> => Object.keys(await readState(etcd));
 
+/** Reads what the target alone says about the mirror with the default name. */
+function statusAt(keys: EtcdKeys): Promise<MirrorStatus> {
+  const source = { backups: undefined, liveHead: async () => undefined, open: async () => undefined };
+  const { signal } = new AbortController();
+  return readMirrorStatus({ name: 'etcd.bak', keys, endpoints: [], source, waitMs: 0, signal });
+}
+
 describe('a mirror in trouble', () => {
   test.concurrent('applies a revision that holds a key twice, and its status follows its life', async (context) => {
     if (reason !== undefined) context.skip(reason);
     await using source = await startEtcd();
     await using target = await startEtcd();
     const flags = ['--from-cluster', '--endpoints', source.endpoint, '--to-endpoints', target.endpoint];
-    const awaitStatus = (wanted: object): Promise<void> =>
-      eventually(
-        async () =>
-          expect(JSON.parse((await succeed('mirror', 'status', '-o', 'json', ...flags)).stdout)).toMatchObject(wanted),
-        { intervalMs: 1_000 },
-      );
+    using keys = new EtcdKeys({ endpoints: target.endpoints });
+    const awaitStatus = async (wanted: object): Promise<void> => {
+      await eventually(async () => expect(await statusAt(keys)).toMatchObject(wanted));
+      expect(JSON.parse((await succeed('mirror', 'status', '-o', 'json', ...flags)).stdout)).toMatchObject(wanted);
+    };
     for (const key of ['/cfg/a', '/cfg/b']) await put(source, key);
     await using mirror = new CommandProcess(['mirror', ...flags]);
     await mirror.start();
@@ -47,7 +63,6 @@ describe('a mirror in trouble', () => {
     await post(source, 'kv/txn', { success: [deleteAll, putAgain] });
     await eventually(async () => expect(await readState(target)).toEqual(await readState(source)));
     expect(await keysAt(target)).toEqual(['/cfg/a']);
-    using keys = new EtcdKeys({ endpoints: target.endpoints });
     const write = { key: Buffer.from('twice'), value: Buffer.alloc(1), lease: 0n };
     await expect(keys.write([], [write, write])).rejects.toMatchObject({ code: 'ETCD_FAILED', retriable: false });
 
@@ -89,23 +104,14 @@ describe('a mirror in trouble', () => {
     const flags = [...store, '--to-endpoints', target.endpoint, '--cache-dir', scratch.file('cache')];
     await put(source, '/cfg/a');
     for (const key of ['/cfg/b', '/old/passed', '/old/pending']) await put(source, key);
-    await using daemon = new CommandProcess([
-      'snapshot',
-      '--endpoints',
-      source.endpoint,
-      '--delta-snapshot-period',
-      '1s',
-      ...store,
-    ]);
-    await daemon.start();
-    await eventually(() => succeed('mirror', '--from-repository', ...flags));
+    const backups = new Repository(scratch.file('bak'));
+    await using daemon = await startDaemon([...store, '--endpoints', source.endpoint], { stateDir: backups.stateDir });
+    await succeed('mirror', '--from-repository', ...flags);
     const passed = await post(source, 'kv/deleterange', { key: btoa('/old/passed') });
     const early = await post(source, 'kv/deleterange', { key: btoa('/old/pending') });
     let late = early;
     for (const value of 'abcde') late = await put(source, '/pad', value);
-    await eventually(() =>
-      succeed('get', '/pad', '--revision', String(late), ...store, '--cache-dir', scratch.file('cache')),
-    );
+    await daemon.tasks.store(late);
     await succeed('mirror', 'skip', `${passed},${early}`, ...flags);
     await succeed('mirror', '--from-repository', '--revision', String(passed), ...flags);
 
@@ -131,9 +137,7 @@ describe('a mirror in trouble', () => {
       'new',
     );
     await source.restart();
-    await eventually(() =>
-      succeed('restore', '--plan', '--timeline', '2', '--data-dir', scratch.file('plan'), ...store),
-    );
+    await eventually(async () => (await backups.fulls()).some(({ manifest }) => manifest.timeline === 2));
     const first = await post(source, 'kv/deleterange', { key: btoa('/cfg/a') });
     const second = await post(source, 'kv/deleterange', { key: btoa('/cfg/b') });
     const last = await put(source, '/last');
@@ -142,9 +146,8 @@ describe('a mirror in trouble', () => {
     expectFailure(await runCli(['mirror', 'skip', '--deletions-below', '/cfg/', ...flags]), forked);
     const { stdout } = await succeed('mirror', 'skip', `${first},${second}`, ...flags);
     expect(stdout).toContain(`revision ${second}, timeline 2`);
+    await daemon.tasks.store(last);
     // The old timeline has a revision of that number, too.
-    const onNew = ['--timeline', '2', '--revision', String(last), '--data-dir', scratch.file('plan')];
-    await eventually(() => succeed('restore', '--plan', ...onNew, ...store));
     await succeed('mirror', '--from-repository', '--revision', String(last), ...flags);
     expect(await keysAt(target)).toEqual(['/cfg/a', '/cfg/b', '/last', '/old/passed', '/old/pending']);
   });

@@ -1,15 +1,7 @@
 import { undescribedPaths } from '@etcd-ops/docs';
-import {
-  skipFor,
-  eventually,
-  missingServers,
-  startEtcd,
-  tempDir,
-  type TempDir,
-  type TestEtcd,
-} from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from '../fixture/index.ts';
+import { skipFor, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, expectFailure, Repository, runCli, startDaemon, type CliResult } from '../fixture/index.ts';
 import { CommandProcess } from './command-process.ts';
 import { positionOf, readState } from './mirrored-state.ts';
 
@@ -20,14 +12,10 @@ describe('orders for a mirror', skipFor(reason), () => {
   let scratch: TempDir;
   let source: TestEtcd;
   let target: TestEtcd;
-  beforeAll(async () => {
-    scratch = tempDir();
-    [source, target] = await Promise.all([startEtcd(), startEtcd()]);
-  });
-  afterAll(async () => {
-    await source?.[Symbol.asyncDispose]();
-    await target?.[Symbol.asyncDispose]();
-    await scratch?.remove();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    source = owned.use(await startEtcd());
+    target = owned.use(await startEtcd());
   });
 
   /** Each test has a cluster name of its own, and mirrors the keys that begin with it. */
@@ -64,9 +52,9 @@ describe('orders for a mirror', skipFor(reason), () => {
     const before = ['config/a', 'config/b', 'jobs/a', 'users/a'];
     for (const key of before) await write('put', `late/${key}`, '1');
     const backups = ['--endpoints', source.endpoint, '--delta-snapshot-period', '1s', ...repository('late')];
-    await using daemon = new CommandProcess(['snapshot', ...backups]);
-    await daemon.start();
-    await eventually(() => runOnce('late'));
+    const { stateDir } = new Repository(scratch.file('bak'), 'late');
+    await using daemon = await startDaemon(backups, { stateDir, cluster: 'late' });
+    await runOnce('late');
     await using mirror = new CommandProcess(mirrorOf('late', '--delay', '1h', '--prefix', 'late/', '--leases', 'none'));
     await mirror.start();
     const reportedBehind = async (): Promise<number> => {
@@ -74,14 +62,15 @@ describe('orders for a mirror', skipFor(reason), () => {
       const { clusters } = JSON.parse(stdout) as { clusters: { mirrors: { behindRevisions: number }[] }[] };
       return clusters[0]!.mirrors[0]!.behindRevisions;
     };
-    await eventually(reportedBehind, { intervalMs: 500 });
+    await daemon.tasks.untilStatus(({ mirrors = [] }) => mirrors.length > 0);
     await write('del', '--prefix', 'late/config/');
     const mistake = await write('del', 'late/users/a');
     await write('del', 'late/jobs/a');
     const head = await write('put', 'late/new', '1');
     // Reports come every five seconds; the other tests write, too.
     const behind = head - (await positionOf(target, 'late'));
-    await eventually(async () => (await reportedBehind()) >= behind, { intervalMs: 1_000, timeoutMs: 25_000 });
+    await daemon.tasks.untilStatus(({ mirrors }) => (mirrors?.[0]?.behindRevisions ?? 0) >= behind);
+    expect(await reportedBehind()).toBeGreaterThanOrEqual(behind);
     expect(await statusAfter('late', 'pause')).toMatchObject({ state: 'paused' });
     await statusAfter('late', 'skip', String(mistake));
     await statusAfter('late', 'skip', '--deletions-below', 'late/config/');

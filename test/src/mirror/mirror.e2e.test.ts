@@ -1,5 +1,4 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { MirrorReport } from '@etcd-ops/bus';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import {
@@ -14,8 +13,16 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import {
+  beforeSuite,
+  connectTasks,
+  expectFailure,
+  Repository,
+  runCli,
+  runCliOk,
+  type CliResult,
+} from '../fixture/index.ts';
 import { untilStored } from '../restore/busy-load.ts';
 import { CommandProcess } from './command-process.ts';
 import { comparedOf, positionOf, readState } from './mirrored-state.ts';
@@ -26,14 +33,10 @@ describe('etcd-ops mirror --from-repository', skipFor(reason), () => {
   let scratch: TempDir;
   let source: TestEtcd;
   let target: TestEtcd;
-  beforeAll(async () => {
-    scratch = tempDir();
-    [source, target] = await Promise.all([startEtcd({ extraFlags: HARD_LOAD_FLAGS }), startEtcd()]);
-  });
-  afterAll(async () => {
-    await source?.[Symbol.asyncDispose]();
-    await target?.[Symbol.asyncDispose]();
-    await scratch?.remove();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    source = owned.use(await startEtcd({ extraFlags: HARD_LOAD_FLAGS }));
+    target = owned.use(await startEtcd());
   });
 
   const repository = (): string[] => ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
@@ -238,13 +241,12 @@ describe('etcd-ops mirror beside a daemon', skipFor(reason), () => {
     await load(ROUNDS + 1);
     await eventually(isEqual);
 
-    const reported = await eventually(async () => {
-      const { stdout } = await runCli(['status', '-o', 'json', ...repository]);
-      const { mirrors } = (JSON.parse(stdout) as { clusters: { mirrors?: MirrorReport[] }[] }).clusters[0]!;
-      const [first] = mirrors ?? [];
-      // A report can be from a copy, after short leases of the load ran out while the target was down.
-      return first?.state === 'following' && first.behindRevisions === 0 && first.compared !== undefined && mirrors;
-    });
+    await using tasks = await connectTasks({ stateDir: new Repository(scratch.file('bak')).stateDir });
+    // A report can be from a copy, after short leases of the load ran out while the target was down.
+    const { mirrors: reported } = await tasks.untilStatus(
+      ({ mirrors: [first] = [] }) =>
+        first?.state === 'following' && first.behindRevisions === 0 && first.compared !== undefined,
+    );
     expect(reported).toMatchObject([{ name: 'prod', state: 'following', target: target.endpoint }]);
     // A comparison of the last state. The last leases of the load can still run out.
     const compared = await eventually(async () => {
@@ -255,6 +257,8 @@ describe('etcd-ops mirror beside a daemon', skipFor(reason), () => {
 
     // From here on, only the test may make revisions.
     await eventually(async () => expect(await readState(source, 'load/short/')).toEqual({}));
+    const { stdout } = await runCliOk(['status', '-o', 'json', ...repository]);
+    expect(JSON.parse(stdout)).toMatchObject({ clusters: [{ mirrors: [{ name: 'prod', target: target.endpoint }] }] });
     expect((await runCli(['mirror', 'pause', ...to])).exitCode).toBe(0);
     const { header } = JSON.parse(await source.etcdctl('put', 'moment', 'wanted', '-w', 'json')) as {
       header: { revision: number };

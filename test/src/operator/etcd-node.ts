@@ -11,7 +11,8 @@ import {
   type GuardedProcess,
 } from '@etcd-ops/test-kit';
 import type { Pod } from '../deploy/run-pods.ts';
-import { WAIT, type OperatorWorld } from './operator-world.ts';
+import { untilServing } from '../fixture/index.ts';
+import { WAIT, type InstalledChart } from './installed-chart.ts';
 
 export const MEMBER_HOSTS = ['127.0.0.10', '127.0.0.11', '127.0.0.12'];
 /** Stands in for a kubelet, which keeps a pod until its containers have ended. */
@@ -20,7 +21,7 @@ const MOUNT = '/var/run/etcd';
 
 /** Does the work of a node for the StatefulSet `etcd` of a namespace and for the Jobs that restore it, each step when a test says so. */
 export class EtcdNode implements AsyncDisposable {
-  readonly #world: OperatorWorld;
+  readonly #chart: InstalledChart;
   readonly #namespace: string;
   readonly #tls: CertificateFiles;
   readonly #ports: number[];
@@ -29,15 +30,15 @@ export class EtcdNode implements AsyncDisposable {
   /** Of root, once authentication is on. */
   password: string | undefined;
 
-  private constructor(world: OperatorWorld, namespace: string, tls: CertificateFiles, ports: number[]) {
-    this.#world = world;
+  private constructor(chart: InstalledChart, namespace: string, tls: CertificateFiles, ports: number[]) {
+    this.#chart = chart;
     this.#namespace = namespace;
     this.#tls = tls;
     this.#ports = ports;
   }
 
-  static async create(world: OperatorWorld, namespace: string, tls: CertificateFiles): Promise<EtcdNode> {
-    return new EtcdNode(world, namespace, tls, await freePorts(2));
+  static async create(chart: InstalledChart, namespace: string, tls: CertificateFiles): Promise<EtcdNode> {
+    return new EtcdNode(chart, namespace, tls, await freePorts(2));
   }
 
   get endpoints(): string[] {
@@ -94,7 +95,7 @@ export class EtcdNode implements AsyncDisposable {
   }
 
   dataDirOf(pod: string): string {
-    return join(this.#world.directory, 'pods', this.#namespace, 'claims', `data-${pod}`);
+    return join(this.#chart.directory, 'pods', this.#namespace, 'claims', `data-${pod}`);
   }
 
   /** Runs the pods of the StatefulSet once it has created them. */
@@ -110,7 +111,8 @@ export class EtcdNode implements AsyncDisposable {
       );
       this.#members.set(name, await spawnGuarded(findBinary('etcd', '3.5')!, args));
     }
-    await eventually(() => this.etcdctl('endpoint', 'health').then(() => true), WAIT);
+    const auth = this.password === undefined ? {} : { auth: { username: 'root', password: this.password } };
+    await untilServing(this.endpoints, { tls: this.#tls, ...auth });
   }
 
   /** Ends the pods once they are deleted. */
@@ -132,7 +134,7 @@ export class EtcdNode implements AsyncDisposable {
 
   /** Runs the pod of a Job, and reports its success. */
   async complete(pod: Pod): Promise<void> {
-    await (await this.#world.pods.run(pod)).untilComplete();
+    await (await this.#chart.pods.run(pod)).untilComplete();
     await this.#change(pod.metadata.name, '/status', (now) => ({
       ...now,
       status: { ...now.status, phase: 'Succeeded' },
@@ -183,7 +185,7 @@ export class EtcdNode implements AsyncDisposable {
     const path = `/api/v1/namespaces/${this.#namespace}/pods?labelSelector=${encodeURIComponent(selector)}`;
     let pods: Pod[] = [];
     await eventually(async () => {
-      pods = ((await this.#world.kubernetes.call('GET', path))['items'] as Pod[]).filter(isWanted);
+      pods = ((await this.#chart.kubernetes.call('GET', path))['items'] as Pod[]).filter(isWanted);
       return pods.length === MEMBER_HOSTS.length;
     }, WAIT);
     return pods;
@@ -196,7 +198,7 @@ export class EtcdNode implements AsyncDisposable {
     change: (pod: { metadata: object; status?: object }) => object,
   ): Promise<void> {
     const path = `/api/v1/namespaces/${this.#namespace}/pods/${name}`;
-    const { call } = this.#world.kubernetes;
+    const { call } = this.#chart.kubernetes;
     await eventually(async () => await call('PUT', path + part, change(await call('GET', path))), WAIT);
   }
 }

@@ -12,12 +12,12 @@ import {
   type CertificateFiles,
 } from '@etcd-ops/test-kit';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { missingForChart } from '../deploy/helm-release.ts';
-import { runCli } from '../fixture/index.ts';
+import { beforeSuite, runCli } from '../fixture/index.ts';
 import { findSecrets, type Seen } from '../secrets/find-secrets.ts';
 import { EtcdNode, MEMBER_HOSTS } from './etcd-node.ts';
-import { ACCOUNT, manifest, OperatorWorld, OWN_NAMESPACE, pathOf, secret, WAIT } from './operator-world.ts';
+import { ACCOUNT, manifest, InstalledChart, OWN_NAMESPACE, pathOf, secret, WAIT } from './installed-chart.ts';
 
 const BACKUP = 'shop/etcdbackups/etcd';
 const PASSWORDS = ['first-password-of-root', 'second-password-of-root'] as const;
@@ -27,8 +27,8 @@ const missing =
 
 /** The tests follow one tenant through its life, so each needs those before it. */
 describe('the operator, installed by the chart', skipFor(missing), () => {
-  const started = new AsyncDisposableStack();
-  let world: OperatorWorld;
+  let started: AsyncDisposableStack;
+  let chart: InstalledChart;
   let node: EtcdNode;
   let client: CertificateFiles;
   let identity: string;
@@ -37,17 +37,17 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
   const task = (name: string, spec: object) => manifest('EtcdTask', name, { backupName: 'etcd', ...spec });
   const taskAt = (name: string): string => `shop/etcdtasks/${name}`;
   const mayRead = (service: string, namespace: string, name: string) =>
-    world.may(`system:serviceaccount:${OWN_NAMESPACE}:etcd-ops-${service}`, {
+    chart.may(`system:serviceaccount:${OWN_NAMESPACE}:etcd-ops-${service}`, {
       verb: 'get',
       resource: 'secrets',
       namespace,
       name,
     });
   const untilStored = (revision: number) =>
-    world.until(BACKUP, ({ restorable }) => (restorable?.toRevision ?? 0) >= revision);
-  const storeFolder = (): string => world.pods.secretFolder(OWN_NAMESPACE, 'store');
+    chart.until(BACKUP, ({ restorable }) => (restorable?.toRevision ?? 0) >= revision);
+  const storeFolder = (): string => chart.pods.secretFolder(OWN_NAMESPACE, 'store');
   const stored = async (): Promise<{ store: ObjectStore; keys: string[] }> => {
-    const { endpoint, region } = world.s3;
+    const { endpoint, region } = chart.s3;
     const store = await openStore({
       provider: 'S3',
       bucket: 'backups',
@@ -61,15 +61,16 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     return { store, keys };
   };
 
-  beforeAll(async () => {
-    world = started.use(await OperatorWorld.start());
-    await Promise.all(['shop', 'rival'].map((name) => world.addTenant(name)));
-    await world.clients.kubectl('label', 'namespace', 'shop', 'pod-security.kubernetes.io/enforce=restricted');
-    const authority = createAuthority(world.directory, 'shop');
+  beforeSuite(async (owned) => {
+    started = owned;
+    chart = started.use(await InstalledChart.start());
+    await Promise.all(['shop', 'rival'].map((name) => chart.addTenant(name)));
+    await chart.clients.kubectl('label', 'namespace', 'shop', 'pod-security.kubernetes.io/enforce=restricted');
+    const authority = createAuthority(chart.directory, 'shop');
     const subjectAltName = ['127.0.0.1', ...MEMBER_HOSTS].map((host) => `IP:${host}`).join(',');
     client = authority.issue('client');
-    node = started.use(await EtcdNode.create(world, 'shop', authority.issue('member', { subjectAltName })));
-    await world.apply('shop', node.statefulSet());
+    node = started.use(await EtcdNode.create(chart, 'shop', authority.issue('member', { subjectAltName })));
+    await chart.apply('shop', node.statefulSet());
     await node.startMembers();
     identity = await generateIdentity();
     backup = manifest('EtcdBackup', 'etcd', {
@@ -85,15 +86,14 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       encryption: { recipients: [await identityToRecipient(identity)], identity: { secretName: 'backup-key' } },
     });
   });
-  afterAll(() => started.disposeAsync());
 
   test('a declared backup runs as soon as its Secrets are there', async () => {
     await node.etcdctl('user', 'add', `root:${PASSWORDS[0]}`);
     await node.etcdctl('auth', 'enable');
     node.password = PASSWORDS[0];
     const revision = await node.put('/shop/price', '42');
-    const { endpoint, region } = world.s3;
-    await world.kubernetes.call(
+    const { endpoint, region } = chart.s3;
+    await chart.kubernetes.call(
       'POST',
       pathOf(`${OWN_NAMESPACE}/etcdstores`),
       manifest('EtcdStore', 'shared', {
@@ -105,28 +105,32 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
         allowedNamespaces: ['shop'],
       }),
     );
-    await world.apply('shop', backup, task('early', { pin: { reason: 'before the release' } }));
-    expect(JSON.stringify(await world.untilReady(BACKUP, 'SecretMissing'))).toContain('There is no Secret etcd-client');
+    await chart.apply('shop', backup, task('early', { pin: { reason: 'before the release' } }));
+    expect(JSON.stringify(await chart.untilReady(BACKUP, 'SecretMissing'))).toContain('There is no Secret etcd-client');
 
     const files = { 'ca.crt': client.caFile, 'tls.crt': client.certFile, 'tls.key': client.keyFile };
-    await world.apply(
+    await chart.apply(
       'shop',
       secret('etcd-client', Object.fromEntries(Object.entries(files).map(([key, path]) => [key, readFileSync(path)]))),
       secret('etcd-root', { password: PASSWORDS[0] }),
       secret('backup-key', { identity }),
       secret('unrelated', { value: 'of the shop alone' }),
     );
-    await world.untilReady(BACKUP);
-    await world.kubectl('shop', 'wait', 'etcdbackup/etcd', '--for=condition=Ready', '--timeout=3m');
-    await world.untilReady(`${OWN_NAMESPACE}/etcdstores/shared`, 'Reachable');
-    expect(await world.untilPhase(taskAt('early'), 'Succeeded')).toMatchObject({ result: { revision, timeline: 1 } });
-    await world.until(BACKUP, ({ recoveryTime, lag }) => recoveryTime !== undefined && lag === '0s');
-    await eventually(async () => {
-      const [head, line] = (await world.kubectl('shop', 'get', 'etcdbackups')).split('\n');
-      expect(head).toMatch(/^NAME +READY +REASON +FROM +TO +PROVEN +LAG +RECOVERY +AGE$/);
-      expect(line).toMatch(new RegExp(`^etcd +True +Current +\\d+ +${revision} .* 0s +[\\d.]+m?s `));
-    }, WAIT);
-    await eventually(async () => (await world.kubectl('shop', 'get', 'events')).includes('Backups are current.'), WAIT);
+    await chart.untilReady(BACKUP);
+    await chart.kubectl('shop', 'wait', 'etcdbackup/etcd', '--for=condition=Ready', '--timeout=3m');
+    await chart.untilReady(`${OWN_NAMESPACE}/etcdstores/shared`, 'Reachable');
+    expect(await chart.untilPhase(taskAt('early'), 'Succeeded')).toMatchObject({ result: { revision, timeline: 1 } });
+    await chart.until(
+      BACKUP,
+      ({ recoveryTime, lag, restorable }) =>
+        recoveryTime !== undefined && lag === '0s' && restorable?.toRevision === revision,
+    );
+    const [head, line] = (await chart.kubectl('shop', 'get', 'etcdbackups')).split('\n');
+    expect(head).toMatch(/^NAME +READY +REASON +FROM +TO +PROVEN +LAG +RECOVERY +AGE$/);
+    expect(line).toMatch(new RegExp(`^etcd +True +Current +\\d+ +${revision} .* 0s +[\\d.]+m?s `));
+    const events = async (): Promise<string> =>
+      JSON.stringify(await chart.kubernetes.call('GET', '/api/v1/namespaces/shop/events'));
+    await eventually(async () => (await events()).includes('Backups are current.'), WAIT);
   });
 
   test('each service may read only the Secrets that it needs', async () => {
@@ -155,10 +159,10 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
 
   test('a second tenant gets nothing of the first', async () => {
     const own = { name: 'own' };
-    const { endpoint, region } = world.s3;
+    const { endpoint, region } = chart.s3;
     const place = { provider: 'S3', bucket: 'backups', endpoint, region };
     const etcd = { endpoints: node.endpoints };
-    await world.apply(
+    await chart.apply(
       'rival',
       secret('role', {
         roleARN: 'arn:aws:iam::1:role/any',
@@ -171,20 +175,20 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       manifest('EtcdBackup', 'their-service', { etcd: { endpoints: ['etcd.shop.svc:2379'] }, store: own }),
       task('their-backup', { snapshot: {} }),
     );
-    await world.untilReady('rival/etcdbackups/their-store', 'StoreUnavailable');
-    await world.untilReady('rival/etcdbackups/their-secret', 'SecretMissing');
-    await world.untilReady('rival/etcdbackups/their-service', 'EndpointNotAllowed');
-    await world.untilReady('rival/etcdstores/identity', 'IdentityNotAllowed');
-    expect(JSON.stringify(await world.untilReady('rival/etcdstores/own', 'StoreCredentials'))).toContain(
+    await chart.untilReady('rival/etcdbackups/their-store', 'StoreUnavailable');
+    await chart.untilReady('rival/etcdbackups/their-secret', 'SecretMissing');
+    await chart.untilReady('rival/etcdbackups/their-service', 'EndpointNotAllowed');
+    await chart.untilReady('rival/etcdstores/identity', 'IdentityNotAllowed');
+    expect(JSON.stringify(await chart.untilReady('rival/etcdstores/own', 'StoreCredentials'))).toContain(
       'has no value for secretAccessKey',
     );
-    await world.until(
+    await chart.until(
       'rival/etcdtasks/their-backup',
       ({ message }) => message === 'There is no EtcdBackup etcd in this namespace.',
     );
 
     const create = (kind: 'EtcdStore' | 'EtcdBackup' | 'EtcdTask', spec: object) =>
-      world.kubernetes.call(
+      chart.kubernetes.call(
         'POST',
         `${pathOf(`rival/${kind.toLowerCase()}s`)}?fieldValidation=Strict`,
         manifest(kind, 'refused', spec),
@@ -211,48 +215,48 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       resource: 'etcdtasks',
       subresource: 'status',
     };
-    expect(await world.may('rival-team', status)).toBe(false);
+    expect(await chart.may('rival-team', status)).toBe(false);
   });
 
   test('rotated Secrets apply without a restart', async () => {
     await node.changePassword(PASSWORDS[1]);
-    world.s3.accounts = [ROTATED];
-    await world.apply('shop', secret('etcd-root', { password: PASSWORDS[1] }));
+    chart.s3.accounts = [ROTATED];
+    await chart.apply('shop', secret('etcd-root', { password: PASSWORDS[1] }));
     const path = `/api/v1/namespaces/${OWN_NAMESPACE}/secrets/store`;
-    await world.kubernetes.call(
+    await chart.kubernetes.call(
       'PUT',
       path,
       secret('store', { AWS_ACCESS_KEY_ID: ROTATED.accessKeyId, AWS_SECRET_ACCESS_KEY: ROTATED.secretAccessKey }),
     );
     await untilStored(await node.put('/shop/stock', '7'));
     // For the commands of this test.
-    world.s3.accounts = [ROTATED, ACCOUNT];
+    chart.s3.accounts = [ROTATED, ACCOUNT];
   });
 
   test('a task is immutable and runs once, also if the operator could not record its end', async () => {
     await eventually(
-      () => world.logs().some(([name, log]) => name.includes('restorer') && log.includes('A Secret has changed')),
+      () => chart.logs().some(([name, log]) => name.includes('restorer') && log.includes('A Secret has changed')),
       WAIT,
     );
     const tasks = [task('now', { snapshot: {} }), task('proof', { prove: {} })];
     const revision = await node.put('/shop/stock', '8');
-    await world.apply('shop', tasks[0]!);
-    await world.kubectl('shop', 'wait', 'etcdtask/now', '--for=condition=Complete', '--timeout=3m');
-    await world.apply('shop', ...tasks);
-    expect(await world.untilPhase(taskAt('proof'), 'Succeeded')).toMatchObject({ result: { revision } });
-    await world.until(BACKUP, ({ provenRevision }) => provenRevision === revision);
+    await chart.apply('shop', tasks[0]!);
+    await chart.kubectl('shop', 'wait', 'etcdtask/now', '--for=condition=Complete', '--timeout=3m');
+    await chart.apply('shop', ...tasks);
+    expect(await chart.untilPhase(taskAt('proof'), 'Succeeded')).toMatchObject({ result: { revision } });
+    await chart.until(BACKUP, ({ provenRevision }) => provenRevision === revision);
     const made = async () => (await stored()).keys.filter((key) => /\/(?:full|pin)\//.test(key));
     const before = await made();
     expect(before.filter((key) => key.includes('/pin/'))).toHaveLength(1);
 
     await node.put('/shop/stock', '6');
-    await world.killOperator(async () => {
-      for (const name of ['now', 'early']) await world.rewind(taskAt(name), { phase: 'Pending' });
+    await chart.killOperator(async () => {
+      for (const name of ['now', 'early']) await chart.rewind(taskAt(name), { phase: 'Pending' });
     });
-    expect(await world.apply('shop', ...tasks)).toMatch(/now unchanged/);
-    for (const name of ['now', 'early']) await world.untilPhase(taskAt(name), 'Succeeded');
+    expect(await chart.apply('shop', ...tasks)).toMatch(/now unchanged/);
+    for (const name of ['now', 'early']) await chart.untilPhase(taskAt(name), 'Succeeded');
     expect(await made()).toEqual(before);
-    await expect(world.apply('shop', task('proof', { prove: { all: true } }))).rejects.toThrow(
+    await expect(chart.apply('shop', task('proof', { prove: { all: true } }))).rejects.toThrow(
       'a task cannot be changed',
     );
   });
@@ -261,36 +265,36 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await node.put('/shop/routes/a', 'first');
     await node.put('/shop/routes/b', 'second');
     await node.etcdctl('del', '--prefix', '/shop/routes/');
-    await world.apply('shop', task('routes', { undelete: { prefix: '/shop/routes/' } }));
-    const { plan } = await world.untilPhase(taskAt('routes'), 'AwaitingApproval');
+    await chart.apply('shop', task('routes', { undelete: { prefix: '/shop/routes/' } }));
+    const { plan } = await chart.untilPhase(taskAt('routes'), 'AwaitingApproval');
     expect(plan!.changes).toEqual(['create /shop/routes/a', 'create /shop/routes/b']);
     expect(await node.get('/shop/routes/a')).toBe('');
     await eventually(async () => !(await mayRead('restorer', 'shop', 'etcd-ops-writer-etcd')), WAIT);
 
     await node.put('/shop/routes/b', 'by hand');
-    await world.approve(taskAt('routes'));
-    expect((await world.until(taskAt('routes'), (status) => status.plan?.id !== plan!.id)).plan!.changes).toEqual([
+    await chart.approve(taskAt('routes'));
+    expect((await chart.until(taskAt('routes'), (status) => status.plan?.id !== plan!.id)).plan!.changes).toEqual([
       'create /shop/routes/a',
     ]);
     expect(await node.get('/shop/routes/a')).toBe('');
-    await world.approve(taskAt('routes'), plan!.id);
-    expect(await world.untilPhase(taskAt('routes'), 'Succeeded')).toMatchObject({ result: { keys: 1 } });
+    await chart.approve(taskAt('routes'), plan!.id);
+    expect(await chart.untilPhase(taskAt('routes'), 'Succeeded')).toMatchObject({ result: { keys: 1 } });
     expect([await node.get('/shop/routes/a'), await node.get('/shop/routes/b')]).toEqual(['first', 'by hand']);
 
     await node.etcdctl('del', '/shop/routes/a');
-    await world.rewind(taskAt('routes'), { phase: 'Running' });
-    await world.untilPhase(taskAt('routes'), 'Succeeded');
+    await chart.rewind(taskAt('routes'), { phase: 'Running' });
+    await chart.untilPhase(taskAt('routes'), 'Succeeded');
     expect(await node.get('/shop/routes/a')).toBe('');
 
-    await world.kubectl(
+    await chart.kubectl(
       'shop',
       'wait',
       'etcdtask/routes',
       '--for=jsonpath={.metadata.annotations.etcd-ops\\.io/outcome}',
       '--timeout=3m',
     );
-    await world.rewind(taskAt('routes'), undefined);
-    expect((await world.untilPhase(taskAt('routes'), 'Succeeded')).message).toContain('It is not repeated.');
+    await chart.rewind(taskAt('routes'), undefined);
+    expect((await chart.untilPhase(taskAt('routes'), 'Succeeded')).message).toContain('It is not repeated.');
     expect(await node.get('/shop/routes/a')).toBe('');
   });
 
@@ -298,15 +302,15 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     const revision = await node.put('/shop/flags/old', 'on');
     await node.put('/shop/flags/old', 'off');
     await node.put('/shop/flags/new', 'on');
-    await world.apply('shop', task('flags', { rollback: { prefix: '/shop/flags/', to: { revision } } }));
+    await chart.apply('shop', task('flags', { rollback: { prefix: '/shop/flags/', to: { revision } } }));
     // An equal plan has another id, so that no approval counts twice.
-    const { plan: lost } = await world.untilPhase(taskAt('flags'), 'AwaitingApproval');
-    await world.rewind(taskAt('flags'), undefined);
-    expect((await world.approve(taskAt('flags'), lost!.id)).plan!.changes.toSorted()).toEqual([
+    const { plan: lost } = await chart.untilPhase(taskAt('flags'), 'AwaitingApproval');
+    await chart.rewind(taskAt('flags'), undefined);
+    expect((await chart.approve(taskAt('flags'), lost!.id)).plan!.changes.toSorted()).toEqual([
       'delete /shop/flags/new',
       'revert /shop/flags/old',
     ]);
-    expect((await world.untilPhase(taskAt('flags'), 'Succeeded')).message).toContain(
+    expect((await chart.untilPhase(taskAt('flags'), 'Succeeded')).message).toContain(
       `A rollback to revision ${revision + 2} undoes this.`,
     );
     expect([await node.get('/shop/flags/old'), await node.get('/shop/flags/new')]).toEqual(['on', '']);
@@ -314,30 +318,30 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
 
   test('a StatefulSet is restored although the operator is killed at each step', async () => {
     const restore = taskAt('back');
-    const untilStep = (step: string) => world.until(restore, (status) => status.step === step);
+    const untilStep = (step: string) => chart.until(restore, (status) => status.step === step);
     const revision = await node.put('/shop/price', '43');
     // A task fails for a revision that the watcher has not captured yet.
     await untilStored(revision);
     const last = await node.put('/shop/price', 'a mistake');
-    await world.apply('shop', task('back', { restore: { statefulSetName: 'etcd', to: { revision } } }));
-    expect((await world.approve(restore)).plan).toMatchObject({
+    await chart.apply('shop', task('back', { restore: { statefulSetName: 'etcd', to: { revision } } }));
+    expect((await chart.approve(restore)).plan).toMatchObject({
       revision,
       pauseFirst: [expect.stringContaining('Argo CD')],
     });
 
     await untilStep('Stop');
-    await world.killOperator(() => world.rewind(restore, { step: 'Save' }));
+    await chart.killOperator(() => chart.rewind(restore, { step: 'Save' }));
     await node.stopMembers();
 
     const [first, ...others] = await node.jobPods('fill');
-    const access = await world.kubernetes.call(
+    const access = await chart.kubernetes.call(
       'GET',
       `/api/v1/namespaces/shop/secrets/${first!.spec.volumes!.find(({ name }) => name === 'access')!.secret!.secretName}`,
     );
     const token = Buffer.from((access['data'] as { token: string }).token, 'base64').toString();
     const statusOf = (key: string, bearer = token) =>
       new Promise((resolve, reject) => {
-        const url = `https://${world.operator.address}:9443/shop/back/list?key=${key}`;
+        const url = `https://${chart.operator.address}:9443/shop/back/list?key=${key}`;
         request(url, { rejectUnauthorized: false, headers: { authorization: `Bearer ${bearer}` } }, (answer) =>
           resolve(answer.resume().statusCode),
         )
@@ -355,18 +359,18 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     expect(JSON.stringify(first)).not.toContain(token);
     // This Job begins while no operator answers.
     let filling: Promise<void> | undefined;
-    await world.killOperator(async () => void (filling = node.complete(first!)));
+    await chart.killOperator(async () => void (filling = node.complete(first!)));
     await Promise.all([filling, ...others.map((pod) => node.complete(pod))]);
 
     const [swapping, ...rest] = await node.jobPods('swap');
     await node.complete(swapping!);
-    await world.killOperator();
+    await chart.killOperator();
     await Promise.all(rest.map((pod) => node.complete(pod)));
 
     await untilStep('Check');
-    await world.killOperator(() => world.rewind(restore, { step: 'Start' }));
+    await chart.killOperator(() => chart.rewind(restore, { step: 'Start' }));
     await node.startMembers();
-    const { message, raisedRevision } = await world.untilPhase(restore, 'Succeeded');
+    const { message, raisedRevision } = await chart.untilPhase(restore, 'Succeeded');
     expect(message).toContain('It takes writes, and its members agree.');
     expect(await node.get('/shop/price')).toBe('43');
     expect(raisedRevision).toBeGreaterThan(last);
@@ -380,21 +384,21 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
 
   test('a restore that is deleted before the swap starts the old etcd again', async () => {
     await node.put('/shop/price', '45');
-    await world.apply(
+    await chart.apply(
       'shop',
       task('regret', { restore: { statefulSetName: 'etcd', to: { revision: 2, timeline: 1 } } }),
     );
-    await world.approve(taskAt('regret'));
+    await chart.approve(taskAt('regret'));
     await node.stopMembers();
     await node.complete((await node.jobPods('fill'))[0]!);
-    await world.kubectl('shop', 'delete', 'etcdtask', 'regret', '--timeout=3m');
+    await chart.kubectl('shop', 'delete', 'etcdtask', 'regret', '--timeout=3m');
     await node.startMembers();
     expect(await node.get('/shop/price')).toBe('45');
   });
 
   test('no value of a Secret is in NATS, the store, a resource, an event or a log', async () => {
     const { store, keys } = await stored();
-    const claims = join(world.directory, 'pods', OWN_NAMESPACE, 'claims');
+    const claims = join(chart.directory, 'pods', OWN_NAMESPACE, 'claims');
     // NATS removes files and folders while they are read.
     const ofNats = await eventually(() =>
       readdirSync(claims, { recursive: true, withFileTypes: true })
@@ -402,10 +406,10 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
         .map(({ parentPath, name }): Seen => [parentPath, readFileSync(join(parentPath, name))]),
     );
     const seen: Seen[] = [
-      ...world.logs(),
+      ...chart.logs(),
       ...ofNats,
       ...(await Promise.all(keys.map(async (key): Promise<Seen> => [key, await store.get(key).catch(() => '')]))),
-      ['resources', await world.clients.kubectl('get', 'etcd-ops,events', '--all-namespaces', '--output=json')],
+      ['resources', await chart.clients.kubectl('get', 'etcd-ops,events', '--all-namespaces', '--output=json')],
     ];
     const key = readFileSync(client.keyFile, 'utf8').split('\n')[1]!;
     const values = [...PASSWORDS, ACCOUNT.secretAccessKey, ROTATED.secretAccessKey, identity, key];
@@ -423,35 +427,35 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
 
   test('the other replica takes over, and deleting the resources and the chart deletes no backup', async () => {
     await untilStored(await node.put('/shop/price', '46'));
-    const second = await world.startOperator(1);
+    const second = await chart.startOperator(1);
     const log = () => second.containers.get('operator')!.log();
     expect(log()).not.toContain('operator-leads');
-    await world.operator.containers.get('operator')!.stop();
+    await chart.operator.containers.get('operator')!.stop();
     const fulls = (await stored()).keys.filter((key) => key.includes('/full/'));
-    await world.kubectl('shop', 'delete', 'etcdbackups,etcdtasks', '--all');
+    await chart.kubectl('shop', 'delete', 'etcdbackups,etcdtasks', '--all');
     await eventually(
       async () =>
         !(await mayRead('watcher', 'shop', 'etcd-root')) && !(await mayRead('watcher', OWN_NAMESPACE, 'store')),
       WAIT,
     );
     expect(log()).toContain('operator-leads');
-    await world.clients.helm('uninstall', 'etcd-ops', '--namespace', OWN_NAMESPACE);
-    await world.pods[Symbol.asyncDispose]();
+    await chart.clients.helm('uninstall', 'etcd-ops', '--namespace', OWN_NAMESPACE);
+    await chart.pods[Symbol.asyncDispose]();
 
     expect((await stored()).keys).toEqual(expect.arrayContaining(fulls));
     const { exitCode, stderr } = await runCli([
       ...[
         'restore',
         '--bucket=s3://backups',
-        `--store-endpoint=${world.s3.endpoint}`,
-        `--store-region=${world.s3.region}`,
+        `--store-endpoint=${chart.s3.endpoint}`,
+        `--store-region=${chart.s3.region}`,
       ],
       ...[
         `--store-credentials-dir=${storeFolder()}`,
         '--cluster-name=shop_etcd',
-        `--data-dir=${join(world.directory, 'restored')}`,
+        `--data-dir=${join(chart.directory, 'restored')}`,
       ],
-      `--identity-file=${join(world.pods.secretFolder('shop', 'backup-key'), 'identity')}`,
+      `--identity-file=${join(chart.pods.secretFolder('shop', 'backup-key'), 'identity')}`,
     ]);
     expect(exitCode, stderr).toBe(0);
   });

@@ -19,8 +19,8 @@ import {
   type HardLoadOperation,
   type TempDir,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, runCli } from '../fixture/index.ts';
 import { factsOf, type EtcdFacts } from '../restore/etcd-facts.ts';
 import { CLUSTER, putDeltas, putFull } from '../restore/recorded-history.ts';
 
@@ -66,9 +66,9 @@ function withoutLeases({ revision, keys }: EtcdFacts): unknown {
 describe('our backups in the format of other tools', () => {
   let scratch: TempDir;
   let source: EtcdFacts;
-  beforeAll(async () => {
+  beforeSuite(async (owned) => {
     if (version === undefined) return;
-    scratch = tempDir();
+    scratch = owned.use(tempDir());
     const [first, second] = [scratch.file('s1.db'), scratch.file('s2.db')];
     await using etcd = await startEtcd({ version });
     // If a lease expired between the snapshot and the facts, the source would differ from itself.
@@ -85,9 +85,6 @@ describe('our backups in the format of other tools', () => {
     const store = new LocalStore(scratch.file('ours'));
     const after = await putFull(store, first, { etcdVersion: version, codec: 'zstd' });
     await putDeltas(store, second, { after, revisionsEach: 120, overlap: 2, leaseRecords: false });
-  });
-  afterAll(async () => {
-    await scratch?.remove();
   });
 
   async function exported(layout: 'seed' | 'gardener', name: string): Promise<string[]> {

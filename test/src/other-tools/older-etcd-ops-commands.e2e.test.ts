@@ -1,16 +1,16 @@
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { skipFor, missingServers, startEtcd, tempDir, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
 import {
-  skipFor,
-  eventually,
-  missingServers,
-  startEtcd,
-  tempDir,
-  type TempDir,
-  type TestEtcd,
-} from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliOptions, type CliResult } from '../fixture/index.ts';
+  beforeSuite,
+  expectFailure,
+  Repository,
+  runCli,
+  startCli,
+  type CliOptions,
+  type CliResult,
+} from '../fixture/index.ts';
 
 const reason = missingServers();
 
@@ -22,22 +22,18 @@ const MEMBERS = {
   long: 'etcd01=https://10.0.0.31:2380,etcd02=https://10.0.0.32:2380,etcd03=https://10.0.0.33:2380',
 };
 
-/** Runs the commands of the seed's README and runbooks word for word; only absolute paths are made relative. */
-describe('typed as in the README and the runbooks of the seed', skipFor(reason), () => {
+/** Runs the commands in the README and runbooks of the older etcd-ops word for word; only absolute paths are made relative. */
+describe('typed as in the README and the runbooks of the older etcd-ops', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    etcd = await startEtcd();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    etcd = owned.use(await startEtcd());
     await etcd.etcdctl('put', 'name', 'jormun');
     for (const file of ['snapshot.db', 'snap.db', 'mysnapshot.db']) {
       await etcd.etcdctl('snapshot', 'save', scratch.file(file));
     }
-  });
-  afterAll(async () => {
-    await etcd?.[Symbol.asyncDispose]();
-    await scratch?.remove();
   });
 
   /** Runs a command as typed for the older etcd-ops. Its default etcd is replaced by that of the test through variables. */
@@ -55,17 +51,9 @@ describe('typed as in the README and the runbooks of the seed', skipFor(reason),
   const holds = (dataDir: string): string[] => readdirSync(scratch.file(dataDir, 'member')).toSorted();
 
   test('etcd-ops snapshot, restore and compact without any flag', async () => {
-    let pid = 0;
-    const running = type('etcd-ops snapshot', { onStarted: ({ child }) => (pid = child.pid!) });
-    const fulls = (): string[] => {
-      const folder = scratch.file('default.bak', 'etcd=2Ebak', 't00000001', 'full');
-      const plain = scratch.file('default.bak', 'etcd.bak', 't00000001', 'full');
-      const there = [folder, plain].find((path) => existsSync(path));
-      return there === undefined ? [] : readdirSync(there).filter((name) => name.endsWith('.json'));
-    };
-    await eventually(() => fulls().length > 0);
-    process.kill(pid, 'SIGTERM');
-    const ended = await running;
+    await using daemon = startCli(['snapshot'], { cwd: scratch.path, env: { ETCD_OPS_ENDPOINTS: etcd.endpoint } });
+    await daemon.until(async () => (await new Repository(scratch.file('default.bak'), 'etcd.bak').head()) > 0);
+    const ended = await daemon.stop();
     expect(ended.exitCode, ended.stderr).toBe(0);
     await works('etcd-ops restore');
     expect(holds('default.etcd')).toEqual(['snap', 'wal']);

@@ -1,5 +1,3 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -21,7 +19,6 @@ import {
   type HashKVResult,
 } from '@etcd-ops/core';
 import {
-  quietVariablesFor,
   skipFor,
   etcdVersions,
   findBinary,
@@ -34,8 +31,8 @@ import {
   tempDir,
   type TempDir,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli, type CliResult } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, runCli, type CliResult } from '../fixture/index.ts';
 import { CLUSTER, putDeltas, putFull } from '../restore/recorded-history.ts';
 
 /** The ten faults of the tool that ours replaces, with the numbers that the project gave them: none of them may occur here. */
@@ -44,15 +41,15 @@ const reason = version === undefined ? missingBinary('etcd') : undefined;
 const AUTH = { username: 'root', password: 'secret' };
 const LARGE_TXN_OPS = 700;
 
-describe('the ten faults of the seed', skipFor(reason), () => {
+describe('the ten faults of the older etcd-ops', skipFor(reason), () => {
   let scratch: TempDir;
   let first: string;
   let second: string;
   let copies = 0;
 
   /** An etcd with auth; a snapshot, then leases and transactions of hundreds of operations, then another snapshot. */
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     [first, second] = [scratch.file('s1.db'), scratch.file('s2.db')];
     await using etcd = await startEtcd({ version: version!, extraFlags: HARD_LOAD_FLAGS });
     const load = { endpoints: etcd.endpoints, valueBytesMax: 20_000, without: ['leaseExpire', 'compact'] } as const;
@@ -65,10 +62,6 @@ describe('the ten faults of the seed', skipFor(reason), () => {
     await hardLoad({ ...load, seed: 42, operations: 80, txnOpsMax: LARGE_TXN_OPS, client: { auth: AUTH } });
     await etcd.etcdctl(...user, 'put', 'the-last', 'of-all');
     await etcd.etcdctl(...user, 'snapshot', 'save', second);
-  });
-
-  afterAll(async () => {
-    await scratch?.remove();
   });
 
   /** Creates a repository of the first snapshot and the deltas up to the second. */
@@ -309,17 +302,6 @@ async function putFullAgain(store: LocalStore, snapshot: string): Promise<string
   return (await readInventory(store, CLUSTER)).timelines[0]!.fulls.at(-1)!.key;
 }
 
-async function runIn(cwd: string, ...args: string[]): Promise<CliResult> {
-  const program = join(import.meta.dirname, '..', '..', '..', 'bin', 'etcd-ops');
-  const child = spawn(program, args, {
-    cwd,
-    env: { ...process.env, ...quietVariablesFor(args) },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  let stdout = '';
-  let stderr = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text));
-  child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text));
-  const [exitCode] = (await once(child, 'close')) as [number | null];
-  return { exitCode, stdout, stderr };
+function runIn(cwd: string, ...args: string[]): Promise<CliResult> {
+  return runCli(args, { cwd });
 }

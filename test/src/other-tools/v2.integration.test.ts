@@ -1,11 +1,7 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
-import { findBinary, freePorts, missingBinary, programMain, startEtcd, tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
 import { undescribedPaths } from '@etcd-ops/docs';
-
-const MAIN = programMain();
-const execute = promisify(execFile);
+import { findBinary, freePorts, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { runCli } from '../fixture/index.ts';
 
 test('snapshot warns of v2 keys, export shows them, and migrate writes them into v3 once', async (context) => {
   if (findBinary('etcd', '3.5') === undefined) return context.skip(missingBinary('etcd', '3.5'));
@@ -20,10 +16,7 @@ test('snapshot warns of v2 keys, export shows them, and migrate writes them into
   await put('/app/taken', 'of v2');
   await etcd.etcdctl('put', '/app/taken', 'of v3');
   const run = async (...args: string[]): Promise<{ document: Record<string, unknown>; stderr: string }> => {
-    const options = { maxBuffer: 2 ** 27 };
-    const told = await execute(process.execPath, [MAIN, ...args, '-o', 'json'], options).catch(
-      (error: unknown) => error as { stdout: string; stderr: string },
-    );
+    const told = await runCli([...args, '-o', 'json']);
     expect(told.stdout, told.stderr).not.toBe('');
     return { document: JSON.parse(told.stdout) as Record<string, unknown>, stderr: told.stderr };
   };

@@ -1,14 +1,14 @@
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { createAuthority, eventually, findBinary, OssServer, S3Server, startEtcd } from '@etcd-ops/test-kit';
+import { Keys, Repository, untilServing } from '../fixture/index.ts';
 import type { DocumentedCommand, Outcome } from './documented-commands.ts';
 
 /** Runs inside world.sh: creates what the documentation assumes, runs its commands, and prints the result of each. */
 const [repository, commands] = [process.argv[2]!, JSON.parse(process.argv[3]!) as DocumentedCommand[]];
-const run = promisify(execFile);
+const LOCAL_ETCD = 'http://127.0.0.1:2379';
 const home = '/home/node';
 const work = join(home, 'work');
 const KEY = '/registry/configmaps/default/app';
@@ -71,18 +71,7 @@ async function prepareCluster(): Promise<void> {
   const tls = ['--cert-file=client.crt', '--key-file=client.key', '--trusted-ca-file=ca.crt', '--client-cert-auth'];
   const flags = ['--data-dir=/var/lib/source', `--listen-client-urls=${urls}`, `--advertise-client-urls=${urls}`];
   spawn(findBinary('etcd')!, [...flags, ...tls], { cwd: work, stdio: 'ignore' });
-  await eventually(
-    async () =>
-      await etcdctl('endpoint', 'health').then(
-        () => true,
-        () => false,
-      ),
-    { timeoutMs: 60_000 },
-  );
-}
-
-async function etcdctl(...args: string[]): Promise<string> {
-  return (await run(findBinary('etcdctl')!, args, { env: { ETCDCTL_API: '3' } })).stdout;
+  await untilServing([LOCAL_ETCD]);
 }
 
 async function prepareFleet(): Promise<void> {
@@ -122,19 +111,16 @@ class Daemon {
   }
 }
 
-async function write(): Promise<void> {
-  await etcdctl('put', KEY, 'last');
-  for (let index = 0; index < 30; index++) await etcdctl('put', `key ${index}`, 'value');
+async function write(): Promise<number> {
+  const keys = new Keys({ endpoint: LOCAL_ETCD });
+  await keys.put(KEY, 'last');
+  for (let index = 0; index < 30; index++) await keys.put(`key ${index}`, 'value');
   const [namespace, configMap] = ['/registry/namespaces/shop', '/registry/configmaps/shop/web'];
-  await etcdctl('put', namespace, '{"kind":"Namespace","apiVersion":"v1","metadata":{"name":"shop"}}');
-  await etcdctl(
-    'put',
-    configMap,
-    '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"web","namespace":"shop"}}',
-  );
-  await etcdctl('del', configMap);
-  await etcdctl('del', namespace);
-  await etcdctl('del', KEY);
+  await keys.put(namespace, '{"kind":"Namespace","apiVersion":"v1","metadata":{"name":"shop"}}');
+  await keys.put(configMap, '{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"web","namespace":"shop"}}');
+  await keys.delete(configMap);
+  await keys.delete(namespace);
+  return await keys.delete(KEY);
 }
 
 mkdirSync(work, { recursive: true });
@@ -153,9 +139,7 @@ for (const command of commands) {
     await daemon.atWork();
     if (isWritten) continue;
     isWritten = true;
-    await write();
-    const plan = `bin/etcd-ops restore --plan --bucket /var/backups/etcd --cluster-name prod --before-delete ${KEY}`;
-    await eventually(async () => (await shell(plan)).exitCode === 0, { timeoutMs: 240_000 });
+    await new Repository('/var/backups/etcd').reaches(await write());
     continue;
   }
   // Each restore is independent, and needs a directory that does not exist yet.

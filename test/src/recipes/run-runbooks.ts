@@ -1,8 +1,10 @@
-import { once } from 'node:events';
 import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { appendFileSync, copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { createAuthority, eventually, findBinary } from '@etcd-ops/test-kit';
+import { AGE_KEY, untilMembers, untilServing } from '../fixture/index.ts';
 import type { DocumentedCommand, Outcome } from './documented-commands.ts';
 import { Host, Kubelet, writeImitations } from './imitated-hosts.ts';
 
@@ -12,8 +14,6 @@ const work = '/home/node/work';
 const KEY = '/registry/configmaps/default/app';
 const QUOTA = 8 * 1024 * 1024;
 const WAIT = { timeoutMs: 120_000 };
-const IDENTITY = 'AGE-SECRET-KEY-1SW7C7HYVELFGJEAFVT4MY24KY9A3XW8H335CACSF4W5WK3K6502QZ0KWRN';
-const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla';
 
 const programs = ['etcd', 'etcdctl', 'etcdutl'] as const;
 const env: NodeJS.ProcessEnv = {
@@ -54,7 +54,7 @@ function prepare(): void {
   // The only user that exists in this namespace.
   appendFileSync('/etc/passwd', 'etcd:x:0:0::/:/bin/false\n');
   appendFileSync('/etc/group', 'etcd:x:0:\n');
-  writeFileSync(join(work, 'files-key.txt'), IDENTITY);
+  writeFileSync(join(work, 'files-key.txt'), AGE_KEY.identity);
 }
 
 async function run(host: Host, text: string): Promise<Required<Outcome> & { stdout: string }> {
@@ -88,7 +88,11 @@ const hosts = [1, 2, 3, 4].map((number) => new Host(number, { cwd: work, env }))
 const [first, second, third, fourth] = hosts as [Host, Host, Host, Host];
 const three = [first, second, third];
 const TLS = '--cacert ca.crt --cert client.crt --key client.key';
-const ENDPOINT = `--endpoints https://10.0.0.1:2379 ${TLS}`;
+const ACCESS = {
+  tls: { caFile: join(work, 'ca.crt'), certFile: join(work, 'client.crt'), keyFile: join(work, 'client.key') },
+};
+const FIRST = 'https://10.0.0.1:2379';
+const ENDPOINT = `--endpoints ${FIRST} ${TLS}`;
 const members = new Map<Host, ChildProcess>();
 /** Of the etcd that was started last: it tells why one does not start. */
 let lastLog = '';
@@ -147,20 +151,18 @@ function flagsOf(number: number, prefix: string): string[] {
 }
 
 /** Waits until the data are served, and returns the revision. */
-async function serves(flags = ENDPOINT): Promise<number> {
+async function serves(endpoint = FIRST): Promise<number> {
+  using keys = new EtcdKeys({ endpoints: [endpoint], ...(endpoint.startsWith('https') && ACCESS) });
   return await eventually(async () => {
-    const answer = JSON.parse(await works(first, `etcdctl get ${KEY} ${flags} -w json`)) as {
-      count?: number;
-      header: { revision: number };
-    };
-    if (answer.count !== 1) throw new Error('the key is missing');
-    return answer.header.revision;
+    const { found, revision } = await keys.readTogether([Buffer.from(KEY)]);
+    if (found.length !== 1) throw new Error('the key is missing');
+    return revision;
   }, WAIT);
 }
 
 /** Two members serve before the third has started. */
 async function allServe(): Promise<void> {
-  for (const number of [1, 2, 3]) await serves(`--endpoints https://10.0.0.${number}:2379 ${TLS}`);
+  for (const number of [1, 2, 3]) await serves(`https://10.0.0.${number}:2379`);
 }
 
 /** Writes until the quota is used up. */
@@ -177,7 +179,7 @@ async function maintainCluster(): Promise<void> {
   await next('etcd-ops members add m4');
   await startFrom(fourth, 'm4');
   // etcd learns the name when the member has joined.
-  await eventually(async () => (await works(first, `etcdctl member list ${ENDPOINT}`)).includes(' m4,'), WAIT);
+  await untilMembers(FIRST, (all) => all.some(({ name }) => name === 'm4'), ACCESS);
   await next('etcd-ops members promote m4');
   await next('etcd-ops members remove m2');
   await stop(second);
@@ -239,7 +241,8 @@ async function restoreControlPlane(): Promise<void> {
   }
   using kubelets = new DisposableStack();
   for (const host of three) kubelets.use(new Kubelet(host));
-  await eventually(async () => void (await works(first, `etcdctl put lost later ${ENDPOINT}`)), WAIT);
+  await untilServing([FIRST], ACCESS);
+  await works(first, `etcdctl put lost later ${ENDPOINT}`);
   for (const beginning of ['mkdir', 'while crictl', 'mv /var/lib/etcd ']) await next(beginning, three);
   for (const beginning of ['etcd-ops restore', 'mv /var/lib/etcd-restored', 'rsync', 'rsync']) await next(beginning);
   await next('mv /etc/kubernetes/stopped/etcd.yaml', three);
@@ -257,7 +260,7 @@ async function restoreDistributions(revision: number): Promise<void> {
     await next('etcd-ops restore');
     await next(`${name} server`);
     await next('systemctl start');
-    if ((await serves('--endpoints http://127.0.0.1:2399')) <= revision) throw new Error('the revision was not raised');
+    if ((await serves('http://127.0.0.1:2399')) <= revision) throw new Error('the revision was not raised');
     await next('mv ', [second]);
     await next('systemctl start', [second]);
     await works(first, `systemctl stop ${name}`);
@@ -268,7 +271,7 @@ async function restoreDistributions(revision: number): Promise<void> {
 
 /** Distributions whose machines are not imitated: only what they do with the snapshot file and etcd. */
 async function rehearseDistributions(revision: number): Promise<void> {
-  const served = async (): Promise<number> => await serves('--endpoints http://127.0.0.1:2399');
+  const served = async (): Promise<number> => await serves('http://127.0.0.1:2399');
   await next('etcd-ops restore');
   for (let count = 0; count < 3; count++) await next('talosctl');
   if ((await served()) <= revision) throw new Error('Talos: the revision was not raised');
@@ -290,9 +293,10 @@ async function rehearseDistributions(revision: number): Promise<void> {
 for (const [index, host] of three.entries()) {
   start(host, [...flagsOf(index + 1, 'm'), `--quota-backend-bytes=${QUOTA}`].join(' '));
 }
-await eventually(async () => void (await works(first, `etcdctl put ${KEY} value ${ENDPOINT}`)), WAIT);
+await untilServing([FIRST], ACCESS);
+await works(first, `etcdctl put ${KEY} value ${ENDPOINT}`);
 await allServe();
-const files = `--with-files /etc/kubernetes/pki --files-recipients ${RECIPIENT} --files-host cp1`;
+const files = `--with-files /etc/kubernetes/pki --files-recipients ${AGE_KEY.recipient} --files-host cp1`;
 await works(first, `etcd-ops snapshot --once ${ENDPOINT} --bucket /var/backups/etcd --cluster-name prod ${files}`);
 const revision = await serves();
 try {

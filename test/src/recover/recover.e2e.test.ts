@@ -11,7 +11,6 @@ import {
   missingOpenssl,
   missingServers,
   planMembers,
-  runEtcdctl,
   startEtcd,
   startNats,
   tempDir,
@@ -20,10 +19,23 @@ import {
   type TestEtcd,
   type TestNats,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliOptions, type CliResult, type RunningCli } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import {
+  askMember,
+  beforeSuite,
+  enableAuth,
+  expectFailure,
+  runCli,
+  startDaemon,
+  untilMembers,
+  untilServing,
+  type CliOptions,
+  type CliResult,
+  type Daemon,
+  type RunningCli,
+} from '../fixture/index.ts';
+import { startRestorer } from '../fleet/run-services.ts';
 import { isWaiting, runPrintedCommands } from './printed-commands.ts';
-import { startRestorer, startSnapshotDaemon } from './processes.ts';
 import { Writer } from './writer.ts';
 
 const reason = missingServers() ?? missingOpenssl();
@@ -40,14 +52,13 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
   /** Of the user root. */
   let certificate: string[];
   let access: EtcdAccess;
-  /** Asks one member: `etcd.etcdctl` adds its --endpoints to those of all members. */
-  let etcdctlAt: (endpoint: string, ...args: string[]) => Promise<string>;
+
   let etcd: TestEtcd;
   let nats: TestNats;
   let writer: Writer;
-  const started = new AsyncDisposableStack();
+  let daemon: Daemon;
 
-  beforeAll(async () => {
+  beforeSuite(async (started) => {
     scratch = started.use(tempDir());
     const authority = createAuthority(scratch.path, 'etcd');
     // Without a quorum, etcd accepts the certificate of a user, and no password.
@@ -55,24 +66,19 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const tls = { ...authority.issue('server'), clientCertAuth: true };
     plans = await planMembers(3, scratch.path);
     etcd = started.use(await startEtcd({ members: plans, tls, extraFlags: [`--quota-backend-bytes=${QUOTA_BYTES}`] }));
-    etcdctlAt = (endpoint, ...args) => runEtcdctl({ version: etcd.version, endpoints: [endpoint], tls }, USER, ...args);
     nats = started.use(await startNats());
     await etcd.etcdctl('put', 'marked', 'x'.repeat(64));
-    for (const command of ['user add root:secret', 'user grant-role root root', 'auth enable']) {
-      await etcd.etcdctl(...command.split(' '));
-    }
+    await enableAuth(etcd);
     const passwordFile = scratch.file('password');
     await writeFile(passwordFile, 'secret');
     certificate = ['--cacert', root.caFile, '--cert', root.certFile, '--key', root.keyFile];
     const user = ['--etcd-username', 'root', '--etcd-password-file', passwordFile];
     const where = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '--endpoints', etcd.endpoints.join(',')];
-    const daemon = await startSnapshotDaemon([...where, ...certificate, ...user, '--nats', nats.url], scratch);
-    started.defer(() => daemon.kill());
+    const flags = [...where, ...certificate, ...user, '--nats', nats.url, '--state-dir', scratch.file('daemon')];
+    daemon = started.use(await startDaemon(flags, { url: nats.url }));
     access = { endpoints: etcd.endpoints, tls: root };
     writer = started.use(await Writer.start(access));
-    await eventually(() => daemon.log().includes('A full snapshot was stored'), { timeoutMs: 60_000 });
-  }, 120_000);
-  afterAll(async () => await started.disposeAsync());
+  });
 
   /** Endpoints, certificates, user and store come from the fleet. */
   const cli = async (args: readonly string[], options?: CliOptions): Promise<CliResult> =>
@@ -96,7 +102,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
   const startAnew = async (name: string): Promise<void> => {
     // etcd asks any of the others for the list, and ends if it is not on it.
     for (const { endpoint } of etcd.members.filter((one) => one.name !== name)) {
-      await eventually(async () => /unstarted/.test(await etcdctlAt(endpoint, 'member', 'list')));
+      await untilMembers(endpoint, (members) => members.some((one) => one.name === ''), access);
     }
     const member = etcd.members.find((one) => one.name === name)!;
     await member.stop();
@@ -124,9 +130,11 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
 
   test.each(['leader', 'follower'])('a lost %s joins anew', async (role) => {
     const lost = await eventually(async () => {
-      const status = await etcd.etcdctl(USER, 'endpoint', 'status');
-      const led = /^(\S+), \w+, \S+, [^,]+, true,/m.exec(status)?.[1];
-      return led !== undefined && etcd.members.find(({ endpoint }) => (endpoint === led) === (role === 'leader'))!;
+      for (const member of etcd.members) {
+        const { isLeader } = await askMember(member.endpoint, (one) => one.status(), access);
+        if (isLeader === (role === 'leader')) return member;
+      }
+      return false;
     });
     await lost.kill();
     await rm(lost.dataDir, { recursive: true });
@@ -161,7 +169,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     await killWhenSaid(again, /was removed/);
     await killWhenSaid(again, /was added/);
     await startAnew(name);
-    await eventually(async () => (await memberList()).includes(` ${name},`));
+    await untilMembers(etcd.endpoints[1]!, (members) => members.some((one) => one.name === name), access);
     await killWhenSaid(again, /is a learner/);
     expect(documentOf(await recover([...again, '-o', 'json']))).toMatchObject({ steps: ['promote', 'disarm'] });
 
@@ -169,10 +177,8 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const { header } = JSON.parse(await etcd.etcdctl(USER, 'get', 'marked', '-w', 'json')) as {
       header: { revision: number };
     };
-    // A follower may not have that revision yet.
-    const hashes = await eventually(
-      async () => await etcd.etcdctl(USER, 'endpoint', 'hashkv', `--rev=${header.revision}`),
-    );
+    await untilServing(etcd.endpoints, access);
+    const hashes = await etcd.etcdctl(USER, 'endpoint', 'hashkv', `--rev=${header.revision}`);
     expect(new Set(hashes.match(/(?<=, )\d+/g)).size, hashes).toBe(1);
   });
 
@@ -181,8 +187,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     const deleted = JSON.parse(await etcd.etcdctl(USER, 'del', 'shop/order', '-w', 'json')) as {
       header: { revision: number };
     };
-    const captured = async (): Promise<number> => (await inventory()).timelines.at(-1)!.deltas.at(-1)!.last;
-    await eventually(async () => (await captured()) >= deleted.header.revision);
+    await daemon.tasks.store(deleted.header.revision);
     const from = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '--cache-dir', scratch.file('cache')];
     const to = ['--endpoints', etcd.endpoints.join(','), ...certificate];
     const undeleted = await runCli(['undelete', 'shop/order', ...from, ...to, '--yes']);
@@ -205,12 +210,12 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
   });
 
   test('without a quorum, the restorers on the hosts make one new cluster of the last state, although the command is killed twice', async () => {
-    const roots = plans.map(({ name }) => startRestorer(nats.url, { pool: name, root: scratch.path, scratch }));
-    for (const restorer of await Promise.all(roots)) started.defer(() => restorer.kill());
+    await using restorers = new AsyncDisposableStack();
+    for (const { name } of plans) restorers.use(startRestorer(nats.url, { pool: name, root: scratch.path, scratch }));
     await writer.next();
     const acknowledged = await writer.stop();
     // The survivor has every write: a newer data directory would be used instead of the restorers.
-    await etcdctlAt(etcd.endpoints[2]!, 'get', 'marked');
+    await untilServing([etcd.endpoints[2]!], access);
     await Promise.all([etcd.members[0]!.kill(), etcd.members[1]!.kill()]);
     const refused = await recover(['quorum']);
     expect(refused.stderr).toContain('stored the last state of the live member');

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { openEtcd3, type EtcdAccess } from '@etcd-ops/etcd-client';
 import { eventually } from '@etcd-ops/test-kit';
 
-const PAUSE_MS = 20;
+const PAUSE_MS = 50;
 /** A request to a member that is cut off may otherwise wait for ever. */
 const PUT_MS_MAX = 3_000;
 

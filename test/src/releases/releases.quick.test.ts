@@ -3,8 +3,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LocalStore, readInventory } from '@etcd-ops/core';
 import { etcdVersions, missingServers, skipFor, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Keys, Repository, runCliOk, startDaemon } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, Keys, Repository, runCliOk, startDaemon } from '../fixture/index.ts';
 import { judgeRestored, type LostCluster } from '../restore/judge-restored.ts';
 import type { RecordedRelease } from './record-release.ts';
 
@@ -19,14 +19,13 @@ describe.for(readdirSync(FIXTURES))('what the release of %s left', skipFor(missi
   let repository: string[];
   let lost: LostCluster;
 
-  beforeAll(() => {
-    scratch = tempDir();
+  beforeSuite((owned) => {
+    scratch = owned.use(tempDir());
     execFileSync('tar', ['--no-same-owner', '-xzf', join(FIXTURES, archive), '-C', scratch.path]);
     recorded = JSON.parse(readFileSync(scratch.file('recorded.json'), 'utf8')) as RecordedRelease;
     repository = ['--bucket', scratch.file('backups'), '--cluster-name', recorded.cluster];
     lost = { bucket: scratch.file('backups'), cluster: recorded.cluster, version: version!, quotaBytes: QUOTA_BYTES };
   });
-  afterAll(() => scratch?.remove());
 
   test('is restored small, equal and writable, and the dropped history is named', async () => {
     const at = recorded.stored.at(-1)!;

@@ -1,45 +1,38 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { skipFor, etcdVersions, missingBinary, S3Server, tempDir, type TempDir } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHINESE, expectChineseFailure, expectFailure, runCli, type CliResult } from '../fixture/index.ts';
-import { recordSnapshots, storeChain } from '../restore/recorded-repository.ts';
+import { skipFor, etcdVersions, missingBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import {
+  beforeSuite,
+  CHINESE,
+  expectChineseFailure,
+  expectFailure,
+  runCli,
+  startS3Bucket,
+  type CliResult,
+  type S3Bucket,
+} from '../fixture/index.ts';
+import { recordedSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
 const reason = etcdVersions().length === 0 ? missingBinary('etcd') : undefined;
-const account = { accessKeyId: 'AKIDOFTHETESTS', secretAccessKey: 'the/secret+of/this-test=of-copy' };
 
 describe('etcd-ops copy', skipFor(reason), () => {
   let scratch: TempDir;
-  let s3: S3Server;
+  let s3: S3Bucket;
   let source: string[];
   let toS3: string[];
   let deltaKeys: string[];
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    s3 = await S3Server.start({ accounts: [account], buckets: ['off-site'] });
-    mkdirSync(scratch.file('keys'));
-    writeFileSync(scratch.file('keys', 'accessKeyID'), account.accessKeyId);
-    writeFileSync(scratch.file('keys', 'secretAccessKey'), account.secretAccessKey);
-    const chain = await storeChain(scratch.file('bak'), await recordSnapshots(scratch.file('snapshots')), {
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    s3 = owned.use(await startS3Bucket());
+    const chain = await storeChain(scratch.file('bak'), await recordedSnapshots(), {
       revisionsEach: 200,
     });
     deltaKeys = chain.deltaKeys;
     source = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
-    const where = [
-      'storage-provider',
-      'S3',
-      'store-endpoint',
-      s3.endpoint,
-      'store-credentials-dir',
-      scratch.file('keys'),
-    ];
-    toS3 = ['--to-bucket', 'off-site', ...where.map((word, index) => (index % 2 === 0 ? `--to-${word}` : word))];
-  });
-  afterAll(async () => {
-    await s3?.close();
-    await scratch?.remove();
+    toS3 = s3.flags.map((word) => word.replace(/^--/, '--to-'));
   });
 
   const copy = async (...args: string[]): Promise<CliResult> =>
@@ -60,14 +53,14 @@ describe('etcd-ops copy', skipFor(reason), () => {
     const plan = JSON.parse(planned.stdout) as { planned: { objects: number }; copied: { objects: number } };
     expect(plan.copied.objects).toBe(0);
     expect(plan.planned.objects).toBe(2 + deltaKeys.length);
-    expect(s3.bucket('off-site').keys()).toEqual([]);
+    expect(s3.bucket.keys()).toEqual([]);
 
     const first = await copy(...toS3, '-o', 'json', '--progress', 'json');
     expect(first.exitCode, first.stderr).toBe(0);
     const report = JSON.parse(first.stdout) as { copied: { objects: number; bytes: number } };
     expect(report.copied.objects).toBe(plan.planned.objects);
     expect(undescribedPaths('copy', report)).toEqual([]);
-    expect(first.stderr + first.stdout).not.toContain(account.secretAccessKey);
+    expect(first.stderr + first.stdout).not.toContain(s3.secret);
 
     const again = await copy(...toS3);
     expect(again.exitCode, again.stderr).toBe(0);

@@ -1,8 +1,7 @@
-import { copyFileSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   etcdVersions,
-  eventually,
   findBinary,
   freePorts,
   hardLoad,
@@ -15,7 +14,7 @@ import {
   type GuardedProcess,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { runCli } from '../fixture/index.ts';
+import { runCli, startBackedUpEtcd, untilServing, type BackedUpEtcd } from '../fixture/index.ts';
 import { factsOf } from './etcd-facts.ts';
 
 const NAMES = ['infra0', 'infra1', 'infra2'];
@@ -69,8 +68,9 @@ describe.for(['3.4', '3.5', '3.7'])('three members for etcd %s', (release) => {
     const ports = await freePorts(6);
     const peers = NAMES.map((name, index) => `${name}=http://127.0.0.1:${ports[index]}`).join(',');
     const clients = NAMES.map((name, index) => `${name}=http://127.0.0.1:${ports[3 + index]}`).join(',');
-    const repository = ['--bucket', scratch.file('backups', 'etcd'), '--cluster-name', 'prod'];
-    const before = await record(version, repository);
+    await using cluster = await startBackedUpEtcd({ etcd: { version } });
+    const repository = cluster.repository.flags;
+    const before = await record(cluster);
 
     const members = ['--initial-cluster', peers, '--initial-cluster-token', 'a-token', '--all-members'];
     const files = ['--start-files', scratch.file('start'), '--client-urls', clients];
@@ -88,16 +88,10 @@ describe.for(['3.4', '3.5', '3.7'])('three members for etcd %s', (release) => {
         const { args, env } = WAYS[name]!(directory);
         running.push(await spawnGuarded(findBinary('etcd', version)!, args, { env: { ...bareEnvironment(), ...env } }));
       }
-      await eventually(() => runEtcdctl({ version, endpoints }, 'put', 'alive', 'yes'));
-      const facts = await Promise.all(
-        endpoints.map((endpoint) =>
-          eventually(async () => {
-            const found = await factsOf({ version, endpoints }, endpoint);
-            expect(found.revision).toBe(before.revision + 1);
-            return found;
-          }),
-        ),
-      );
+      await untilServing(endpoints);
+      await runEtcdctl({ version, endpoints }, 'put', 'alive', 'yes');
+      const facts = await Promise.all(endpoints.map((endpoint) => factsOf({ version, endpoints }, endpoint)));
+      for (const { revision } of facts) expect(revision).toBe(before.revision + 1);
       expect(new Set(facts.map(({ hash }) => hash)).size).toBe(1);
       const alive = facts[0]!.keys.length;
       expect(alive).toBe(before.keys + 1);
@@ -168,22 +162,14 @@ test('a file of etcdctl and a copied db are restored as in the runbooks, with th
 });
 
 /** Stores a full, and after it a delta of transactions and leases. */
-async function record(version: string, repository: string[]): Promise<{ revision: number; keys: number }> {
-  await using etcd = await startEtcd({ version });
+async function record({ etcd, order, store, daemon }: BackedUpEtcd): Promise<{ revision: number; keys: number }> {
   const load = { endpoints: etcd.endpoints, valueBytesMax: 20_000, without: ['leaseExpire', 'compact'] } as const;
-  const once = ['snapshot', '--once', '--endpoints', etcd.endpoint, ...repository, '--log-level', 'warn'];
   await hardLoad({ ...load, seed: 31, operations: 60 });
-  const first = await runCli(once);
-  expect(first.exitCode, first.stderr).toBe(0);
+  await order('full');
   await hardLoad({ ...load, seed: 32, operations: 120 });
-  const second = await runCli(once);
-  expect(second.exitCode, second.stderr).toBe(0);
+  await store();
+  await daemon.stop();
   const { revision, keys } = await factsOf(etcd, etcd.endpoint);
-  // The newest full alone would be enough for a restore, but this test is about the deltas.
-  const { stdout } = await runCli(['list', ...repository, '-o', 'json']);
-  const list = JSON.parse(stdout) as { timelines: { fulls: { key: string }[] }[] };
-  const newest = list.timelines[0]!.fulls.at(-1)!.key;
-  for (const key of [newest, `${newest}.json`]) rmSync(join(repository[1]!, key));
   return { revision, keys: keys.length };
 }
 

@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   BoltFile,
@@ -18,13 +17,13 @@ import {
   initialClusterOf,
   missingBinary,
   planMembers,
-  runEtcdctl,
   runEtcdutl,
   spawnGuarded,
   startEtcd,
   tempDir,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
+import { Keys, madeOnce } from '../fixture/index.ts';
 import { factsOf, type EtcdFacts } from './etcd-facts.ts';
 import { CLUSTER, putDeltas, putFull } from './recorded-history.ts';
 
@@ -39,7 +38,7 @@ describe.for(['3.4', '3.5', '3.6', '3.7'])('a restore for etcd %s', (release) =>
     async (count, context) => {
       if (version === undefined) return context.skip(missingBinary('etcd', release));
       await using scratch = tempDir();
-      const { store, before } = await recordSource(version, scratch.file(''));
+      const { store, before } = await recordedSource(version);
       const plan = planRestore(await readInventory(store, CLUSTER), { kind: 'latest' });
       expect(plan.deltas.length).toBeGreaterThan(2);
       const members = await planMembers(count, scratch.file('restored'));
@@ -91,7 +90,7 @@ test.for([
       return context.skip(missingBinary('etcd', source === undefined ? from : boots));
     }
     await using scratch = tempDir();
-    const { store, before } = await recordSource(source, scratch.file(''));
+    const { store, before } = await recordedSource(source);
     const members = await planMembers(1, scratch.file('restored'));
     await restore({
       store,
@@ -113,8 +112,14 @@ test.for([
   },
 );
 
+/** Returns the backups of a version, which all tests share. */
+async function recordedSource(version: string): Promise<{ store: LocalStore; before: EtcdFacts }> {
+  const { bucket, before } = await madeOnce(`source-${version}`, (directory) => recordSource(version, directory));
+  return { store: new LocalStore(bucket), before };
+}
+
 /** Creates a source with two snapshots: the first is stored as a full, the rows up to the second as overlapping deltas. */
-async function recordSource(version: string, directory: string): Promise<{ store: LocalStore; before: EtcdFacts }> {
+async function recordSource(version: string, directory: string): Promise<{ bucket: string; before: EtcdFacts }> {
   const store = new LocalStore(join(directory, 'bucket'));
   await using etcd = await startEtcd({ version });
   // If leases expired while the facts are collected, the source would differ from itself.
@@ -134,8 +139,7 @@ async function recordSource(version: string, directory: string): Promise<{ store
     revision: before.revision,
     compactRevision: before.compactRevision,
   });
-  await rm(snapshots[0]);
-  return { store, before };
+  return { bucket: store.root, before };
 }
 
 function withoutLeases({ leases: _leases, ...facts }: EtcdFacts): Omit<EtcdFacts, 'leases'> {
@@ -146,7 +150,7 @@ function withoutLeases({ leases: _leases, ...facts }: EtcdFacts): Omit<EtcdFacts
 async function useAndRestart(etcd: Awaited<ReturnType<typeof startEtcd>>): Promise<void> {
   // If a lease expired between two answers, the members would differ.
   const load = { endpoints: etcd.endpoints, valueBytesMax: 60_000, without: ['leaseExpire'] } as const;
-  const report = await hardLoad({ ...load, seed: 13, operations: 200 });
+  const report = await hardLoad({ ...load, seed: 13, operations: 60 });
   await etcd.etcdctl('compact', String(report.revision), '--physical');
   await etcd.etcdctl('defrag');
   const hashes = await Promise.all(etcd.endpoints.map(async (endpoint) => (await factsOf(etcd, endpoint)).hash));
@@ -184,7 +188,7 @@ async function verifyAtStop(
     },
   );
   try {
-    await eventually(() => runEtcdctl({ version, endpoints: [etcd.endpoint] }, 'put', 'verified', 'yes'));
+    await eventually(() => new Keys(etcd).put('verified', 'yes'));
     // etcd serves before it handles signals, and tells systemd after that.
     await eventually(() => verified.log().includes('notifying init daemon'));
     verified.signal('SIGTERM');

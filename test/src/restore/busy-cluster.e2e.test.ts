@@ -13,6 +13,8 @@ const VALUE_BYTES = 200_000;
 const CLUSTER = 'busy';
 
 const versions = etcdVersions({ withBuilt: true });
+/** The oldest reports its quota only in its metrics, the newest in its status. `boot-restored` starts those between. */
+const tested = [...new Set([...versions.slice(0, 1), ...versions.slice(-1)])];
 
 /** About 45 MB of changes to 2 MB of keys, with compactions, defragmentations, and phases without either that reach the quota. */
 async function run(load: BusyLoad, random: Random, bucket: string): Promise<void> {
@@ -35,7 +37,7 @@ async function run(load: BusyLoad, random: Random, bucket: string): Promise<void
   }
 }
 
-test.for(versions.length === 0 ? ['of any version'] : versions)(
+test.for(versions.length === 0 ? ['of any version'] : tested)(
   `etcd %s comes back at its size, equal and writable, from random revisions (seed ${SEED})`,
   { timeout: 600_000, ...skipFor(missingServers()) },
   async (version) => {

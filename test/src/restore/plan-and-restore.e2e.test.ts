@@ -1,8 +1,8 @@
 import { Random } from '@etcd-ops/core';
 import { skipFor, etcdVersions, missingBinary, tempDir, type TempDir } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli } from '../fixture/index.ts';
-import { recordSnapshots, storeChain } from './recorded-repository.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, runCli } from '../fixture/index.ts';
+import { recordedSnapshots, storeChain } from './recorded-repository.ts';
 
 const SEED = 20_261_120;
 const REVISIONS = 8;
@@ -40,13 +40,12 @@ describe('--plan', skipFor(reason), () => {
   let repository: string[];
   let listed: Listed;
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    await storeChain(scratch.file('bak'), await recordSnapshots(scratch.file('snapshots')), { revisionsEach: 60 });
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    await storeChain(scratch.file('bak'), await recordedSnapshots(), { revisionsEach: 60 });
     repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '-o', 'json'];
     listed = await json<Listed>('list', []);
   });
-  afterAll(() => scratch?.remove());
 
   async function json<T>(command: string, args: readonly string[]): Promise<T> {
     const { exitCode, stdout, stderr } = await runCli([command, ...repository, ...args]);

@@ -1,7 +1,7 @@
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LocalStore, type Codec } from '@etcd-ops/core';
 import { faultyStore, hardLoad, startEtcd, type FaultyStore, type StoreFault } from '@etcd-ops/test-kit';
+import { madeOnce } from '../fixture/index.ts';
 import { putDeltas, putFull } from './recorded-history.ts';
 
 /** Two snapshots of one etcd, with a compaction before the first and operations of all kinds between them. */
@@ -11,9 +11,12 @@ export interface RecordedSnapshots {
   second: string;
 }
 
-/** Writes `s1.db` and `s2.db` into the directory. The load includes leases that expire. etcd has stopped when this resolves. */
-export async function recordSnapshots(directory: string): Promise<RecordedSnapshots> {
-  await mkdir(directory, { recursive: true });
+/** Returns the snapshots, which are made once for the whole run. The load includes leases that expire. */
+export async function recordedSnapshots(): Promise<RecordedSnapshots> {
+  return await madeOnce('hard-load-snapshots', recordSnapshots);
+}
+
+async function recordSnapshots(directory: string): Promise<RecordedSnapshots> {
   const [first, second] = [join(directory, 's1.db'), join(directory, 's2.db')];
   await using etcd = await startEtcd({});
   const load = { endpoints: etcd.endpoints, valueBytesMax: 100_000, without: ['compact'] } as const;

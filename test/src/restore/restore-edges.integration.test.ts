@@ -24,7 +24,7 @@ import {
 import { etcdVersions, missingBinary, startEtcd, tempDir, type TempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { CLUSTER, putDeltas, putFull } from './recorded-history.ts';
-import { recordSnapshots, remoteStore, storeChain, type RecordedSnapshots } from './recorded-repository.ts';
+import { recordedSnapshots, remoteStore, storeChain, type RecordedSnapshots } from './recorded-repository.ts';
 
 const NEWCOMER = { initialCluster: parseInitialCluster('m1=http://127.0.0.1:2380'), token: 'edges' };
 
@@ -35,7 +35,7 @@ let rounds = 0;
 
 beforeAll(async () => {
   home = tempDir();
-  if (etcdVersions().length > 0) snapshots = await recordSnapshots(home.path);
+  if (etcdVersions().length > 0) snapshots = await recordedSnapshots();
 });
 afterAll(() => home.remove());
 beforeEach(async (context) => {

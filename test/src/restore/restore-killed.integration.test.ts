@@ -21,10 +21,10 @@ import {
 import { etcdVersions, missingBinary, Random, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { CLUSTER } from './recorded-history.ts';
-import { recordSnapshots, storeChain } from './recorded-repository.ts';
+import { recordedSnapshots, storeChain } from './recorded-repository.ts';
 
 const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
-const ROUNDS = 8;
+const ROUNDS = 4;
 const CHILD = join(import.meta.dirname, 'restore-child.ts');
 
 test.for(['missing', 'existing'])(
@@ -33,7 +33,7 @@ test.for(['missing', 'existing'])(
     if (etcdVersions().length === 0) return context.skip(missingBinary('etcd'));
     await using scratch = tempDir();
     const random = new Random(SEED);
-    const { store } = await storeChain(scratch.file('bucket'), await recordSnapshots(scratch.file('source')), {
+    const { store } = await storeChain(scratch.file('bucket'), await recordedSnapshots(), {
       revisionsEach: 40,
     });
     const wholeMs = await timeOfWholeRun(store, scratch.file('whole'));

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { connectBus, inboxPrefix, type Bus } from '@etcd-ops/bus';
 import { openEtcd3 } from '@etcd-ops/etcd-client';
 import { S3Server, startEtcd, startNats, type TempDir, type TestEtcd, type TestNats } from '@etcd-ops/test-kit';
-import { runCli, type CliResult } from '../fixture/index.ts';
+import { AGE_KEY, runCli, type CliResult } from '../fixture/index.ts';
 import { startService, type ServiceProcess } from '../fleet/run-services.ts';
 import { splitLogin } from './nats-logins.ts';
 import { recordingProxy, type RecordingProxy } from './recording-proxy.ts';
@@ -13,9 +13,6 @@ export const SERVICES = ['scheduler', 'watcher', 'uploader', 'garbage-collector'
 const USERS = [...SERVICES, 'restorer-ops', 'operator', 'operator-ops'];
 const BUCKET = 'backups';
 const ACCESS_KEY = 'AKIDOFTHETESTS';
-/** Decrypts only what this test stores. */
-const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla';
-const IDENTITY = 'AGE-SECRET-KEY-1SW7C7HYVELFGJEAFVT4MY24KY9A3XW8H335CACSF4W5WK3K6502QZ0KWRN';
 
 export type NatsAuth = 'password' | 'nkey';
 
@@ -75,7 +72,7 @@ export class SecretFleet implements AsyncDisposable {
     writeFileSync(file('s3', 'accessKeyID'), ACCESS_KEY);
     this.secrets.write(file('s3', 'secretAccessKey'), secretAccessKey);
 
-    this.etcd = this.#started.use(await startEtcd({ extraFlags: ['--bcrypt-cost=4'] }));
+    this.etcd = this.#started.use(await startEtcd());
     this.#root = this.secrets.invent('password of root');
     const reader = this.secrets.invent('password of the reader');
     this.secrets.write(file('root'), this.#root);
@@ -92,7 +89,7 @@ export class SecretFleet implements AsyncDisposable {
       await this.etcd.etcdctl(...command);
     }
 
-    this.secrets.write(file('identity'), IDENTITY);
+    this.secrets.write(file('identity'), AGE_KEY.identity);
     this.secrets.learn('identity', file('identity'));
     this.secrets.write(
       file('hook'),
@@ -138,7 +135,7 @@ export class SecretFleet implements AsyncDisposable {
         endpoint: `http://${this.storeTraffic.address}`,
         credentials: { directory: this.#scratch.file('s3') },
       },
-      encryption: { recipients: [RECIPIENT] },
+      encryption: { recipients: [AGE_KEY.recipient] },
       snapshots: { deltaPeriodMs: 500, schedule: '*/10 * * * * *' },
     };
     writeFileSync(path, JSON.stringify({ clusters: [cluster] }));

@@ -14,10 +14,10 @@ test.for(['password', 'nkey'] as const)(
     if (reason !== undefined) return context.skip(reason);
     await using scratch = tempDir();
     await using fleet = await SecretFleet.start(auth, scratch);
-    const logs = (): string => fleet.services.map((service) => service.log()).join('\n');
+    const logs = (): string => fleet.services.map((service) => service.errors()).join('\n');
     const withLogs = async (what: string, look: () => boolean): Promise<void> => {
       await eventually(look, WAIT).catch((cause: unknown) => {
-        const ends = fleet.services.map((service) => service.log().slice(-4_000));
+        const ends = fleet.services.map((service) => service.errors().slice(-4_000));
         throw new Error(`${what}; ${ends.join('\n\n')}`, { cause });
       });
     };
@@ -30,18 +30,21 @@ test.for(['password', 'nkey'] as const)(
     };
     await isStored('at first');
 
-    // The services are refused until their files contain the new secrets: the errors are logged, with the credentials that were tried.
-    const installStoreKey = fleet.rotateStoreKey();
-    await fleet.put('kept back by the store');
-    await isTold('"code":"STORE_CREDENTIALS"');
-    installStoreKey();
-    await isStored('with a new key of the store');
+    // The store and etcd do not depend on how services sign in to NATS, so one of the two runs replaces their secrets.
+    if (auth === 'password') {
+      // The services are refused until their files contain the new secrets: the errors are logged, with the credentials that were tried.
+      const installStoreKey = fleet.rotateStoreKey();
+      await fleet.put('kept back by the store');
+      await isTold('"code":"STORE_CREDENTIALS"');
+      installStoreKey();
+      await isStored('with a new key of the store');
 
-    const installPasswords = await fleet.rotateEtcdPasswords();
-    // Reported by the next query to etcd: for changes of its users every 30 s, for a full every 10 s.
-    await isTold('etcd does not know the user');
-    installPasswords();
-    await isStored('with new passwords of etcd');
+      const installPasswords = await fleet.rotateEtcdPasswords();
+      // Reported by the next query to etcd: for changes of its users every 30 s, for a full every 10 s.
+      await isTold('etcd does not know the user');
+      installPasswords();
+      await isStored('with new passwords of etcd');
+    }
 
     await fleet.rotateNatsUsers();
     await eventually(() => expect(fleet.loggedIn()).toEqual([...SERVICES, 'restorer-ops'].toSorted()), WAIT);

@@ -26,9 +26,9 @@ export async function seenOf(fleet: SecretFleet): Promise<Seen[]> {
     }
   }
   for (const service of fleet.services) {
-    const exitCode = await service.stop();
-    if (exitCode !== 0) throw new Error(`The ${service.name} ended with ${exitCode}: ${service.log()}`);
-    seen.push([`log of the ${service.name}`, service.log()]);
+    const exitCode = (await service.stop()).exitCode;
+    if (exitCode !== 0) throw new Error(`The ${service.name} ended with ${exitCode}: ${service.errors()}`);
+    seen.push([`log of the ${service.name}`, service.errors()]);
   }
   seen.push(['log of nats-server', fleet.nats.log()], ['log of etcd', fleet.etcd.log()]);
 

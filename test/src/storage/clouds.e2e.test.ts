@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import {
-  eventually,
   faultProxy,
   missingAzurite,
   missingFakeGcs,
@@ -10,10 +9,9 @@ import {
   startEtcd,
   startFakeGcs,
   tempDir,
-  type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { runCli, startCli } from '../fixture/index.ts';
+import { Keys, runCli, runCliOk, startDaemon } from '../fixture/index.ts';
 
 interface Emulator extends AsyncDisposable {
   endpoint: string;
@@ -25,18 +23,7 @@ const CLOUDS = [
   { name: 'fake-gcs-server', scheme: 'gs', missing: missingFakeGcs(), start: startFakeGcs },
 ];
 
-async function succeeds(...args: string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await runCli(args);
-  expect(exitCode, stderr).toBe(0);
-  return stdout;
-}
-
-async function stateOf(etcd: TestEtcd): Promise<{ revision: number; hash: number }> {
-  const [{ HashKV }] = JSON.parse(await etcd.etcdctl('endpoint', 'hashkv', '-w', 'json')) as [
-    { HashKV: { header: { revision: number }; hash: number } },
-  ];
-  return { revision: HashKV.header.revision, hash: HashKV.hash };
-}
+const succeeds = (...args: string[]): Promise<unknown> => runCliOk(args);
 
 for (const { name, scheme, missing, start } of CLOUDS) {
   describe(`${name}, through the command`, skipFor(missingServers() ?? missing), () => {
@@ -44,6 +31,7 @@ for (const { name, scheme, missing, start } of CLOUDS) {
       await using scratch = tempDir();
       await using emulator: Emulator = await start(['backups', 'gardener']);
       await using etcd = await startEtcd();
+      const keys = new Keys(etcd);
       await using proxy = await faultProxy(emulator.endpoint);
       const access = emulator.credentials === undefined ? [] : ['--store-credentials-dir', emulator.credentials];
       const at = (endpoint: string, cluster = 'prod'): string[] => [
@@ -59,39 +47,32 @@ for (const { name, scheme, missing, start } of CLOUDS) {
       };
       // The full is larger than one part.
       for (let index = 0; index < 6; index++) {
-        const body = JSON.stringify({ key: btoa(`large-${index}`), value: randomBytes(1_000_000).toString('base64') });
-        expect((await fetch(`${etcd.endpoint}/v3/kv/put`, { method: 'POST', body })).ok).toBe(true);
+        await keys.put(`large-${index}`, randomBytes(1_000_000));
       }
 
-      const capture = [
-        '--endpoints',
-        etcd.endpoint,
-        '--delta-snapshot-period=200ms',
-        '--state-dir',
-        scratch.file('state'),
-      ];
-      await using daemon = startCli(['snapshot', ...at(proxy.url), ...capture]);
-      const before = await stateOf(etcd);
-      await eventually(async () => expect(await restorableTo()).toBe(before.revision), { timeoutMs: 120_000 });
+      const stateDir = scratch.file('state');
+      const capture = ['--endpoints', etcd.endpoint, '--state-dir', stateDir];
+      await using daemon = await startDaemon([...at(proxy.url), ...capture], { stateDir });
+      const before = await keys.revision();
       proxy.faults.refuse = true;
       proxy.cut();
-      await etcd.etcdctl('put', 'during', 'the outage');
-      await etcd.etcdctl('del', 'large-3');
-      const during = await stateOf(etcd);
+      await keys.put('during', 'the outage');
+      const during = await keys.delete('large-3');
+      const storing = daemon.tasks.store(during);
       const refused = await runCli(['list', ...at(proxy.url)]);
       expect(refused).toMatchObject({ exitCode: 9, stderr: expect.stringContaining('STORE_UNREACHABLE') });
-      expect(await restorableTo()).toBe(before.revision);
+      expect(await restorableTo()).toBe(before);
       proxy.faults.refuse = false;
-      await eventually(async () => expect(await restorableTo()).toBe(during.revision), { timeoutMs: 120_000 });
-      await etcd.etcdctl('put', 'the-last', 'of-all');
-      daemon.child.kill('SIGTERM');
-      const stopped = await daemon.result;
+      await storing;
+      expect(await restorableTo()).toBe(during);
+      await keys.put('the-last', 'of-all');
+      const stopped = await daemon.stop();
       expect(stopped.exitCode, stopped.stderr).toBe(0);
 
       const expectExact = async (where: string[], dataDir: string): Promise<void> => {
         await succeeds('restore', ...where, '--data-dir', dataDir);
         await using restored = await startEtcd({ dataDir, name: 'default' });
-        expect(await stateOf(restored)).toEqual(await stateOf(etcd));
+        expect(await new Keys(restored).hashKV()).toEqual(await keys.hashKV());
       };
       await expectExact(direct, scratch.file('restored'));
 

@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import { openStore, type ObjectStore } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import {
-  eventually,
   freePorts,
   missingMinio,
   missingServers,
@@ -16,13 +15,22 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { CHINESE, expectChineseFailure, expectFailure, runCli, startCli, type CliResult } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import {
+  beforeSuite,
+  CHINESE,
+  expectChineseFailure,
+  expectFailure,
+  Keys,
+  runCli,
+  startDaemon,
+  type CliResult,
+  type HashKV,
+} from '../fixture/index.ts';
 
 const SET_UP = join(import.meta.dirname, '..', '..', '..', 'deploy', 'buckets');
 const BUCKET = 'etcd-backups';
 const DAY_MS = 86_400_000;
-const PATIENT = { timeoutMs: 120_000 };
 
 interface Listed {
   restorable: { to: number }[];
@@ -36,7 +44,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
   let etcd: TestEtcd;
   let daemonUser: MinioUser;
   let asDaemon: ObjectStore;
-  let state: { revision: number; hash: number };
+  let state: HashKV;
   let asOf: string;
 
   const place = (user = daemonUser): string[] => [
@@ -61,26 +69,17 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     const found = (JSON.parse(stdout) as { findings: { id: string; level: string; why: string }[] }).findings;
     return Object.fromEntries(found.map(({ id, level, why }) => [id, `${level}: ${why}`]));
   };
-  const hashOf = async (server: TestEtcd): Promise<typeof state> => {
-    const [{ HashKV }] = JSON.parse(await server.etcdctl('endpoint', 'hashkv', '-w', 'json')) as [
-      { HashKV: { header: { revision: number }; hash: number } },
-    ];
-    return { revision: HashKV.header.revision, hash: HashKV.hash };
-  };
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    [minio, etcd] = await Promise.all([startMinio(), startEtcd()]);
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    minio = owned.use(await startMinio());
+    etcd = owned.use(await startEtcd());
     await minio.mc('mb', '--with-lock', `minio/${BUCKET}`);
     await minio.mc('retention', 'set', '--default', 'compliance', '30d', `minio/${BUCKET}`);
     daemonUser = await minio.addUser('daemon', readFileSync(join(SET_UP, 's3-daemon-policy.json'), 'utf8'));
     const credentials = { directory: daemonUser.directory };
     asDaemon = await openStore({ provider: 'S3', bucket: BUCKET, endpoint: minio.endpoint, credentials });
-  }, 180_000);
-
-  afterAll(async () => {
-    await Promise.all([asDaemon?.close?.(), etcd?.[Symbol.asyncDispose](), minio?.[Symbol.asyncDispose]()]);
-    await scratch?.remove();
+    owned.defer(async () => await asDaemon.close?.());
   });
 
   test('an empty bucket lets a new cluster begin', async () => {
@@ -88,29 +87,24 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
     expect(exitCode, stderr).toBe(0);
   });
 
-  test(
-    'the daemon keeps its newest full locked beyond the time that the upload gave it',
-    { timeout: 240_000 },
-    async () => {
-      await etcd.etcdctl('put', 'before', 'the full');
-      const periods = ['--delta-snapshot-period', '300ms', '--garbage-collection-period', '1s'];
-      const reach = ['--endpoints', etcd.endpoint, '--state-dir', scratch.file('state')];
-      await using daemon = startCli(['snapshot', '--extend-locks', ...periods, ...reach, ...place()]);
-      await eventually(() => daemon.errors().includes('Extended the locks of backups'), PATIENT);
-      // A collection that began before the upload of the full extends only older objects.
-      const full = (await keys()).find((key) => key.endsWith('.db'))!;
-      await eventually(async () => expect((await asDaemon.objectLock!(full))!.retainUntilMs! % DAY_MS).toBe(0));
-      for (let round = 0; round < 2; round++) {
-        const before = (await keys()).filter((key) => key.includes('/delta/')).length;
-        for (let index = 0; index < 4; index++) await etcd.etcdctl('put', `key-${index}`, `value-${round}`);
-        await etcd.etcdctl('del', `key-${round}`);
-        await eventually(async () => (await keys()).filter((key) => key.includes('/delta/')).length > before, PATIENT);
-      }
-      state = await hashOf(etcd);
-      daemon.child.kill('SIGTERM');
-      expect((await daemon.result).exitCode, daemon.errors()).toBe(0);
-    },
-  );
+  test('the daemon keeps its newest full locked beyond the time that the upload gave it', async () => {
+    await etcd.etcdctl('put', 'before', 'the full');
+    const stateDir = scratch.file('state');
+    const reach = ['--endpoints', etcd.endpoint, '--state-dir', stateDir];
+    await using daemon = await startDaemon(['--extend-locks', ...reach, ...place()], { stateDir });
+    await daemon.tasks.order('gc');
+    await daemon.printed('Extended the locks of backups');
+    const full = (await keys()).find((key) => key.endsWith('.db'))!;
+    expect((await asDaemon.objectLock!(full))!.retainUntilMs! % DAY_MS).toBe(0);
+    const live = new Keys(etcd);
+    for (let round = 0; round < 2; round++) {
+      for (let index = 0; index < 4; index++) await live.put(`key-${index}`, `value-${round}`);
+      await daemon.tasks.store(await live.delete(`key-${round}`));
+    }
+    state = await new Keys(etcd).hashKV();
+    daemon.child.kill('SIGTERM');
+    expect((await daemon.result).exitCode, daemon.errors()).toBe(0);
+  });
 
   test('list and check show the protection, and no change by others', async () => {
     const { restorable, protection } = await json<Listed>('list');
@@ -175,7 +169,7 @@ describe('a bucket with compliance locks on MinIO', skipFor(missingMinio() ?? mi
   test("the restore as of that moment has etcd's HashKV", async () => {
     await json('restore', '--store-as-of', asOf, '--data-dir', 'restored');
     await using restored = await startEtcd({ dataDir: scratch.file('restored') });
-    expect(await hashOf(restored)).toEqual(state);
+    expect(await new Keys(restored).hashKV()).toEqual(state);
   });
 
   test('status shows that moment without a daemon', async () => {

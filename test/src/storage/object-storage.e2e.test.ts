@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import {
   QUIET_VARIABLES,
   skipFor,
-  eventually,
   missingServers,
   OssServer,
   S3Server,
@@ -14,17 +13,16 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { CliResult } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, connectTasks, Keys, WRAPPER, type CliResult, type StoredKey } from '../fixture/index.ts';
 
-const ROOT = join(import.meta.dirname, '..', '..', '..');
 const BUCKET = 'bak-bucket';
 const reason = missingServers();
 
 /** A service with one bucket. */
 interface Service {
   secret: string;
-  /** A folder of credentials as in the seed: one file per value. */
+  /** A folder of credentials as in the older etcd-ops: one file per value. */
   credentials: Record<string, string>;
   keys(): readonly string[];
   body(key: string): Buffer;
@@ -34,7 +32,7 @@ interface Service {
   close(): Promise<void>;
 }
 
-/** The commands of the seed's README; `spelling`: its value for `--storage-provider`. */
+/** The commands in the README of the older etcd-ops; `spelling`: its value for `--storage-provider`. */
 const SERVICES = [
   {
     provider: 'S3',
@@ -89,46 +87,45 @@ async function startOss(): Promise<Service> {
   };
 }
 
-describe.each(SERVICES)('the commands of the seed README, with $provider', skipFor(reason), (service) => {
+describe.each(SERVICES)('the commands of the older README, with $provider', skipFor(reason), (service) => {
   const { provider, variable } = service;
   const where = `--storage-provider ${provider} --bucket ${BUCKET} --cluster-name prod-etcd-bak`;
   let scratch: TempDir;
   let etcd: TestEtcd;
   let storage: Service;
   let snapshot: CliResult;
-  let dump: string;
+  let dump: StoredKey[];
   const told: string[] = [];
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    etcd = await startEtcd();
-    storage = await service.start();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    etcd = owned.use(await startEtcd());
+    storage = owned.adopt(await service.start(), (one) => one.close());
     mkdirSync(scratch.file('data'));
     for (const [name, text] of Object.entries(storage.credentials)) {
       writeFileSync(scratch.file('data', name), `${text}\n`);
     }
     mkdirSync(scratch.file('bin'));
-    symlinkSync(join(ROOT, 'bin', 'etcd-ops'), scratch.file('bin', 'etcd-ops'));
+    symlinkSync(WRAPPER, scratch.file('bin', 'etcd-ops'));
 
     const daemon = start(
       `./bin/etcd-ops snapshot --storage-provider ${service.spelling} --bucket ${BUCKET} --cluster-name prod-etcd-bak  --enable-compression true ${service.flags}`,
     );
     try {
-      await eventually(async () => (await restorableTo()) > 0);
-      for (let index = 0; index < 30; index++) await etcd.etcdctl('put', `key-${index % 7}`, `value-${index}`);
-      await eventually(async () => (await restorableTo()) > 20);
-      await etcd.etcdctl('put', 'the-last', 'of-all');
-      dump = await etcd.etcdctl('get', '', '--from-key', '-w', 'json');
+      await using tasks = await connectTasks(
+        { stateDir: scratch.file('.etcd-ops', BUCKET, 'prod-etcd-bak') },
+        'prod-etcd-bak',
+      );
+      await tasks.done('full');
+      const keys = new Keys(etcd);
+      for (let index = 0; index < 30; index++) await keys.put(`key-${index % 7}`, `value-${index}`);
+      await tasks.store(await keys.revision());
+      await keys.put('the-last', 'of-all');
+      dump = await keys.list();
     } finally {
       daemon.child.kill('SIGTERM');
       snapshot = await daemon.result;
     }
-  });
-
-  afterAll(async () => {
-    await etcd?.[Symbol.asyncDispose]();
-    await storage?.close();
-    await scratch?.remove();
   });
 
   /** Runs a command as typed into a shell, in its own directory, after `export ...=...` of the credentials folder. */
@@ -140,7 +137,6 @@ describe.each(SERVICES)('the commands of the seed README, with $provider', skipF
         ...process.env,
         ...QUIET_VARIABLES,
         ETCD_OPS_ENDPOINTS: etcd.endpoint,
-        ETCD_OPS_DELTA_SNAPSHOT_PERIOD: '300ms',
       },
     });
     let [stdout, stderr] = ['', ''];
@@ -154,15 +150,9 @@ describe.each(SERVICES)('the commands of the seed README, with $provider', skipF
   }
   const run = async (command: string): Promise<CliResult> => await start(command).result;
 
-  async function restorableTo(): Promise<number> {
-    const { stdout } = await run(`./bin/etcd-ops list ${where} -o json`);
-    const list = JSON.parse(stdout === '' ? '{}' : stdout) as { restorable?: { to: number }[] };
-    return list.restorable?.at(-1)?.to ?? 0;
-  }
-
   async function expectSameData(dataDir: string): Promise<void> {
     await using restored = await startEtcd({ dataDir: scratch.file(dataDir), name: 'default' });
-    expect(withoutHeader(await restored.etcdctl('get', '', '--from-key', '-w', 'json'))).toEqual(withoutHeader(dump));
+    expect(await new Keys(restored).list()).toEqual(dump);
   }
 
   test('snapshot: fulls and deltas are in the bucket, compressed, only below the name of the cluster', () => {
@@ -229,8 +219,3 @@ describe.each(SERVICES)('the commands of the seed README, with $provider', skipF
     expect(restored.exitCode).toBe(6);
   });
 });
-
-function withoutHeader(json: string): unknown {
-  const { header: _header, ...rest } = JSON.parse(json) as { header: unknown };
-  return rest;
-}

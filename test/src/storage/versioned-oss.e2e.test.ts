@@ -10,8 +10,8 @@ import {
   type TempDir,
   type TestEtcd,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, expectFailure, runCli, type CliResult } from '../fixture/index.ts';
 
 const BUCKET = 'etcd-backups';
 const POLICY = join(import.meta.dirname, '..', '..', '..', 'deploy', 'buckets', 'oss-daemon-policy.json');
@@ -54,10 +54,11 @@ describe('a versioned bucket in the imitation of OSS', skipFor(missingServers())
     return stdout;
   };
 
-  beforeAll(async () => {
-    scratch = tempDir();
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
     const account = { accessKeyId: 'LTAI0123456789', accessKeySecret: 'the-secret-of-the-daemon' };
-    [server, etcd] = await Promise.all([OssServer.start({ accounts: [account], buckets: [BUCKET] }), startEtcd()]);
+    server = owned.use(await OssServer.start({ accounts: [account], buckets: [BUCKET] }));
+    etcd = owned.use(await startEtcd());
     Object.assign(server.bucket(BUCKET), { versioning: 'Enabled', objectWorm: { days: 30 }, pageVersionsMax: 5 });
     server.faults.add({
       matches: (request) => !isAllowed(request) && refused.push(request.operation) > 0,
@@ -71,10 +72,6 @@ describe('a versioned bucket in the imitation of OSS', skipFor(missingServers())
       storageEndpoint: server.endpoint,
     };
     for (const [name, text] of Object.entries(files)) writeFileSync(scratch.file('key', name), text);
-  });
-  afterAll(async () => {
-    await Promise.all([etcd?.[Symbol.asyncDispose](), server?.close()]);
-    await scratch?.remove();
   });
 
   test('the policy allows all that backups and their rescue need, and no removal of a version', async () => {

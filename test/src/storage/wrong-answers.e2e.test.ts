@@ -1,24 +1,8 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import {
-  etcdVersions,
-  eventually,
-  findBinary,
-  FOREIGN_ANSWERS,
-  missingBinary,
-  S3Server,
-  startEtcd,
-  tempDir,
-} from '@etcd-ops/test-kit';
+import { eventually, FOREIGN_ANSWERS, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli, startCli, type RunningCli } from '../fixture/index.ts';
+import { connectTasks, Keys, runCli, startCli, startS3Bucket, type RunningCli } from '../fixture/index.ts';
 
-const reason =
-  etcdVersions().length === 0
-    ? missingBinary('etcd')
-    : findBinary('nats-server') === undefined
-      ? missingBinary('nats-server')
-      : undefined;
-const account = { accessKeyId: 'AKIDOFTHETESTS', secretAccessKey: 'the-secret-of-this-test' };
+const reason = missingServers();
 /** The calls that a daemon makes while it maintains backups; the one that stores them is last. */
 const OPERATIONS = ['GetObject', 'ListObjectsV2', 'DeleteObjects', 'PutObject'];
 /** Attempts until a request is given up, so that its task fails as well. */
@@ -40,15 +24,9 @@ test('backups and collections go on after a store has answered nonsense to each 
   if (reason !== undefined) return context.skip(reason);
   await using scratch = tempDir();
   await using etcd = await startEtcd();
-  const s3 = await S3Server.start({ accounts: [account], buckets: ['backups'] });
-  await using _ = { [Symbol.asyncDispose]: () => s3.close() };
-  mkdirSync(scratch.file('keys'));
-  writeFileSync(scratch.file('keys', 'accessKeyID'), account.accessKeyId);
-  writeFileSync(scratch.file('keys', 'secretAccessKey'), account.secretAccessKey);
-  const repository = [
-    ...['--storage-provider', 'S3', '--bucket', 'backups', '--store-endpoint', s3.endpoint],
-    ...['--store-credentials-dir', scratch.file('keys'), '--cluster-name', 'prod'],
-  ];
+  await using bucket = await startS3Bucket();
+  const s3 = bucket.server;
+  const repository = [...bucket.flags, '--cluster-name', 'prod'];
   const backUp = (schedule: string): RunningCli =>
     startCli([
       ...['snapshot', ...repository, '--endpoints', etcd.endpoint, '--state-dir', scratch.file('state')],
@@ -62,7 +40,10 @@ test('backups and collections go on after a store has answered nonsense to each 
     expect((await result).exitCode).toBe(0);
   };
   let written = 0;
-  const put = async (): Promise<unknown> => await etcd.etcdctl('put', `key${written++}`, 'value');
+  const put = async (): Promise<unknown> => await new Keys(etcd).put(`key${written++}`, 'value');
+  /** Writes until a condition holds, so that the daemon always has something to store. */
+  const writeUntil = (holds: () => boolean): Promise<unknown> =>
+    eventually(async () => (await put(), holds()), { intervalMs: 250 });
   /** Of the calls that store, counts only those for deltas. */
   const count = (operation: string): number =>
     s3.seen.filter(
@@ -74,31 +55,30 @@ test('backups and collections go on after a store has answered nonsense to each 
     for (let turn = 0; turn < 10 * EFFECTS.length; turn++) {
       s3.faults.add({ operation, effect: EFFECTS[(before + turn) % EFFECTS.length]! });
     }
-    await eventually(async () => (await put(), count(operation) >= before + 2 * ATTEMPTS));
+    await writeUntil(() => count(operation) >= before + 2 * ATTEMPTS);
     s3.faults.clear();
   };
 
   {
     await using daemon = backUp('@every 2s');
-    await eventually(async () => (await put(), OPERATIONS.every((operation) => count(operation) > 0)));
+    await writeUntil(() => OPERATIONS.every((operation) => count(operation) > 0));
     for (const operation of OPERATIONS.slice(0, -1)) await confuse(operation);
     await stop(daemon);
   }
   // Without further fulls: each holds every revision, and would hide a lost delta.
   await using daemon = backUp('@yearly');
   const before = count('PutObject');
-  await eventually(async () => (await put(), count('PutObject') > before));
+  await writeUntil(() => count('PutObject') > before);
   await confuse('PutObject');
 
   await put();
-  const list = async (): Promise<Listed> =>
-    JSON.parse((await runCli(['list', ...repository, '-o', 'json'])).stdout) as Listed;
+
   // Revision 1 is the empty cluster.
   const last = written + 1;
-  const listed = await eventually(async () => {
-    const found = await list();
-    return found.timelines.at(-1)?.deltas.at(-1)?.last === last && found;
-  });
+  await using tasks = await connectTasks({ stateDir: scratch.file('state') });
+  await tasks.store(last);
+  const listed = JSON.parse((await runCli(['list', ...repository, '-o', 'json'])).stdout) as Listed;
+  expect(listed.timelines.at(-1)?.deltas.at(-1)?.last).toBe(last);
   expect(listed).toMatchObject({ damaged: [], gaps: [], restorable: [{ timeline: 1, to: last }] });
   await stop(daemon);
   const verified = await runCli(['verify', ...repository]);

@@ -9,27 +9,22 @@ import type { DeletedList, Notification } from '@etcd-ops/bus';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { EtcdKeys } from '@etcd-ops/etcd-client';
 import { eventually, missingServers, skipFor, startEtcd, startNats, tempDir, type TempDir } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { checkPage } from '../console/check-pages.ts';
 import { missingBrowser, openBrowser } from '../console/open-browser.ts';
 import { startUi } from '../console/start-ui.ts';
-import { runCli, startCli, type CliResult, type RunningCli } from '../fixture/index.ts';
+import { AGE_KEY, beforeSuite, Keys, runCli, startDaemon, type CliResult, type Daemon } from '../fixture/index.ts';
 
 const PATIENCE = { timeoutMs: 180_000 };
 const VALUE = 'a-value-that-no-alarm-has';
-/** Made with `age-keygen` for tests; it protects nothing. */
-const KEY = {
-  recipient: 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla',
-  identity: 'AGE-SECRET-KEY-1SW7C7HYVELFGJEAFVT4MY24KY9A3XW8H335CACSF4W5WK3K6502QZ0KWRN',
-};
+
 const CONFIG = Array.from({ length: 100 }, (_, index) => `/config/setting-${index}`);
 
 describe('an accident in an encrypted repository', skipFor(missingServers()), () => {
-  const opened = new AsyncDisposableStack();
   const received: Notification['happenings'] = [];
   let scratch: TempDir;
   let keys: EtcdKeys;
-  let daemon: RunningCli;
+  let daemon: Daemon;
   let hook: string;
   let etcdFlags: string[];
   let repository: string[];
@@ -56,7 +51,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     );
   }
 
-  beforeAll(async () => {
+  beforeSuite(async (opened) => {
     scratch = opened.use(tempDir());
     const [etcd, nats] = [opened.use(await startEtcd()), opened.use(await startNats())];
     keys = opened.use(new EtcdKeys({ endpoints: etcd.endpoints }));
@@ -77,20 +72,19 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
       VALUE,
       lease,
     );
-    writeFileSync(scratch.file('key.txt'), KEY.identity);
+    writeFileSync(scratch.file('key.txt'), AGE_KEY.identity);
     etcdFlags = ['--endpoints', etcd.endpoint];
     repository = ['--bucket', scratch.file('store'), '--cluster-name', 'prod'];
     local = [...repository, '--identity-file', scratch.file('key.txt')];
     remote = ['--nats', nats.url, '--cluster-name', 'prod'];
-    const settings = ['--delta-snapshot-period', '1s', '--encryption-recipients', KEY.recipient, '--nats', nats.url];
+    const settings = ['--encryption-recipients', AGE_KEY.recipient, '--nats', nats.url];
     const notify = ['--notify-url', hook, '--notify-on', 'deletion'];
-    daemon = opened.use(startCli(['snapshot', ...etcdFlags, ...local, ...settings, ...notify]));
-    await eventually(() => assert(daemon.errors().includes('A full snapshot was stored'), daemon.errors()), PATIENCE);
+    daemon = opened.use(await startDaemon([...etcdFlags, ...local, ...settings, ...notify], { url: nats.url }));
     await keys.revokeLease(lease);
     await write(CONFIG);
+    await daemon.tasks.store(await new Keys(etcd).revision());
     await eventually(() => assert(received.length > 0, daemon.errors()), PATIENCE);
   });
-  afterAll(() => opened.disposeAsync());
 
   test('raises one alarm, with a pin and without a value', async () => {
     const deletion = { what: 'keys', name: '/config/', keys: 100, keysBefore: 100, pin: expect.any(String) as string };
@@ -168,14 +162,9 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     await succeed('undelete', '--deletion', id, ...local, ...etcdFlags, '--yes');
     const found = await keys.read(CONFIG.map((key) => Buffer.from(key)));
     expect(found.map(({ value }) => value.toString())).toEqual(CONFIG.map(() => VALUE));
-    await eventually(
-      async () => expect((await deleted(...remote)).deletions).toMatchObject([{ state: 'back' }]),
-      PATIENCE,
-    );
-    await eventually(
-      async () => expect(await succeed('status', '--verbose', ...remote)).toContain('it is back'),
-      PATIENCE,
-    );
+    await daemon.tasks.store((await keys.readTogether([])).revision);
+    expect((await deleted(...remote)).deletions).toMatchObject([{ state: 'back' }]);
+    expect(await succeed('status', '--verbose', ...remote)).toContain('it is back');
   });
 
   test('`notify test` fails when a robot refuses with status 200', async () => {

@@ -19,7 +19,7 @@ import {
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startUi, type RunningUi } from '../console/start-ui.ts';
-import { CHINESE, expectFailure, runCli, startCli, type CliResult } from '../fixture/index.ts';
+import { CHINESE, connectTasks, expectFailure, runCli, startCli, type CliResult } from '../fixture/index.ts';
 import { startService } from '../fleet/run-services.ts';
 import { undoArguments } from '../rollback/run-rollback.ts';
 
@@ -113,7 +113,8 @@ describe('undelete through every door', skipFor(reason), () => {
       command: [...repository, '--endpoints', etcd.endpoint],
       nats: ['--nats', nats.url, '--cluster-name', 'prod'],
     };
-    await eventually(() => succeed(['get', '/app/edited', ...doors.nats]), PATIENCE);
+    await using tasks = await connectTasks(nats);
+    await tasks.untilStatus(() => true);
     // The console reads the backups itself or through restorers, and writes itself or through restorers.
     const variants = [
       [...doors.command, '--cache-dir', scratch.file('cache')],

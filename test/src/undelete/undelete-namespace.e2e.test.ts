@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { runCli } from '../fixture/index.ts';
+import { runCliOk, startCli } from '../fixture/index.ts';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
 import {
   findApiServer,
@@ -38,13 +38,8 @@ test('a deleted namespace comes back under live controllers', async (context) =>
   await using scratch = tempDir();
   await using kubernetes = await startKubernetes();
   const { call, etcd } = kubernetes;
-  const run = async (command: string, ...args: string[]): Promise<string> => {
-    const repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '--endpoints', etcd.endpoint];
-    const options = { env: { XDG_CACHE_HOME: scratch.file('cache') }, ...PATIENCE };
-    const { exitCode, stdout, stderr } = await runCli([command, ...args, ...repository, '-o', 'json'], options);
-    expect(exitCode, stderr).toBe(0);
-    return stdout;
-  };
+  const repository = ['--bucket', scratch.file('bak'), '--cluster-name', 'prod', '--endpoints', etcd.endpoint];
+  const backUp = (): Promise<unknown> => runCliOk(['snapshot', '--once', ...repository]);
   await call('POST', OVENS.collection, OVENS.object);
   await call('POST', '/api/v1/namespaces', { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
   const objects = namespaceObjects('shop');
@@ -66,17 +61,29 @@ test('a deleted namespace comes back under live controllers', async (context) =>
   await eventually(async () => 'annotations' in (await call('GET', deployment)).metadata, PATIENCE);
   const before = await eventually(() => snapshotOf(kubernetes, paths), PATIENCE);
   const seen = kubernetes.watch(`${SHOP}/configmaps`);
-  await run('snapshot', '--once');
+  await backUp();
 
   await call('DELETE', SHOP);
   // The finalizer holds the namespace: it is backed up, and met by undelete, while it is Terminating.
   await eventually(async () => (await namesOf(kubernetes, 'configmaps')).join() === 'recipe', PATIENCE);
-  await run('snapshot', '--once');
-  const undeleting = run('undelete', '--namespace', 'shop', '--yes');
-  await delay(2_000);
+  await backUp();
+  await using undeleting = startCli([
+    'undelete',
+    '--namespace',
+    'shop',
+    '--yes',
+    ...repository,
+    '-o',
+    'json',
+    '--progress',
+    'plain',
+  ]);
+  await undeleting.printed('waiting until shop');
   const held = await call('GET', `${SHOP}/configmaps/recipe`);
   await call('PUT', `${SHOP}/configmaps/recipe`, { ...held, metadata: { ...held.metadata, finalizers: [] } });
-  expect(JSON.parse(await undeleting)).toMatchObject({ changedMeanwhile: [] });
+  const { exitCode, stdout, stderr } = await undeleting.result;
+  expect(exitCode, stderr).toBe(0);
+  expect(JSON.parse(stdout)).toMatchObject({ changedMeanwhile: [] });
 
   expect(await snapshotOf(kubernetes, paths)).toEqual(before);
   await eventually(hasPods, PATIENCE);

@@ -1,21 +1,23 @@
 import { writeFile } from 'node:fs/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { EtcdKeys } from '@etcd-ops/etcd-client';
+import { skipFor, eventually, missingServers, type TempDir, type TestEtcd } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
 import {
-  skipFor,
-  eventually,
-  missingServers,
-  startEtcd,
-  tempDir,
-  type TempDir,
-  type TestEtcd,
-} from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { expectFailure, runCli, type CliResult, type RunningCli } from '../fixture/index.ts';
+  beforeSuite,
+  enableAuth,
+  expectFailure,
+  runCli,
+  startBackedUpEtcd,
+  type CliResult,
+  type Keys,
+  type Repository,
+  type RunningCli,
+} from '../fixture/index.ts';
 import { holdingProxy } from './holding-proxy.ts';
 
 const KEYS = 10_000;
-const TRANSACTION_KEYS = 100;
+
 const reason = missingServers();
 
 interface Undeleted {
@@ -33,36 +35,19 @@ const NAMES = Array.from({ length: KEYS }, (_, index) => nameOf(index));
 describe('etcd-ops undelete', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
-  let keys: EtcdKeys;
+  let keys: Keys;
+  let repository: Repository;
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    etcd = await startEtcd();
-    keys = new EtcdKeys({ endpoints: etcd.endpoints });
-    for (let start = 0; start < KEYS; start += TRANSACTION_KEYS) {
-      const names = NAMES.slice(start, start + TRANSACTION_KEYS);
-      const puts = names.map((name, index) => ({ key: Buffer.from(name), value: Buffer.from(valueOf(start + index)) }));
-      await keys.putAll(puts.map((put) => ({ ...put, expectedModRevision: 0, lease: 0n })));
-    }
-    await backUp();
+  beforeSuite(async (owned) => {
+    const prepare = (empty: Keys) => empty.putAll(NAMES.map((name, index) => [name, valueOf(index)]));
+    const cluster = owned.use(await startBackedUpEtcd({ prepare }));
+    ({ scratch, etcd, keys, repository } = cluster);
     await remove();
-    await backUp();
+    await cluster.daemon.stop();
   });
-  afterAll(async () => {
-    keys?.[Symbol.dispose]();
-    await etcd?.[Symbol.asyncDispose]();
-    await scratch?.remove();
-  });
-
-  const repository = (): string[] => ['--bucket', scratch.file('bak'), '--cluster-name', 'prod'];
-
-  async function backUp(): Promise<void> {
-    const { exitCode, stderr } = await runCli(['snapshot', '--once', '--endpoints', etcd.endpoint, ...repository()]);
-    expect(exitCode, stderr).toBe(0);
-  }
 
   async function remove(): Promise<void> {
-    await etcd.etcdctl('del', '--prefix', 'shop/');
+    await keys.deletePrefix('shop/');
   }
 
   function undelete(
@@ -70,7 +55,7 @@ describe('etcd-ops undelete', skipFor(reason), () => {
     options: Parameters<typeof runCli>[1] = {},
     endpoint = etcd.endpoint,
   ): Promise<CliResult> {
-    const where = ['--endpoints', endpoint, '--cache-dir', scratch.file('cache'), ...repository()];
+    const where = ['--endpoints', endpoint, '--cache-dir', scratch.file('cache'), ...repository.flags];
     return runCli(['undelete', ...args, ...where], options);
   }
 
@@ -83,8 +68,7 @@ describe('etcd-ops undelete', skipFor(reason), () => {
   }
 
   async function live(): Promise<Map<string, string>> {
-    const found = await keys.read(NAMES.map((name) => Buffer.from(name)));
-    return new Map(found.map(({ key, value }) => [key.toString(), value.toString()]));
+    return new Map(Object.entries(await keys.values('shop/')));
   }
 
   test('without a confirmation nothing is written', async () => {
@@ -101,8 +85,8 @@ describe('etcd-ops undelete', skipFor(reason), () => {
     using proxy = await holdingProxy(etcd.endpoint, /order 5\d{3} /);
     const run = undelete(['--prefix', 'shop/', '--yes'], { onStarted: resolve }, proxy.url);
     const command = await started;
-    const last = Buffer.from(nameOf(KEYS / 5));
-    await eventually(async () => proxy.isHolding() && (await keys.read([last])).length === 1);
+
+    await eventually(async () => proxy.isHolding() && (await keys.get(nameOf(KEYS / 5))) !== undefined);
     await command.stop('SIGKILL');
     expect((await run).exitCode).toBeNull();
     // Transactions that etcd has accepted come before this one.
@@ -123,8 +107,9 @@ describe('etcd-ops undelete', skipFor(reason), () => {
     const write = async (): Promise<void> => {
       for (let index = KEYS - 1; index >= 0 && !writing.signal.aborted; index -= 37) {
         const [name, value] = [nameOf(index), `written meanwhile ${index}`];
-        await etcd.etcdctl('put', name, value);
+        await keys.put(name, value);
         written.set(name, value);
+        await delay(20);
       }
     };
     const writer = write();
@@ -148,29 +133,19 @@ describe('etcd-ops undelete', skipFor(reason), () => {
       returns: [{ key: nameOf(1), action: 'revert' }],
       written: 1,
     });
-    expect((await keys.read([Buffer.from(nameOf(1))]))[0]?.value.toString()).toBe(valueOf(1));
+    expect(await keys.get(nameOf(1))).toBe(valueOf(1));
   });
 
   test('it writes with its own credential', async () => {
     await etcd.etcdctl('del', nameOf(2));
-    for (const args of [
-      ['user', 'add', 'root:root'],
-      ['user', 'grant-role', 'root', 'root'],
-      ['role', 'add', 'reader'],
-      ['role', 'grant-permission', 'reader', 'read', '', '--from-key=true'],
-      ['user', 'add', 'reader:reads'],
-      ['user', 'grant-role', 'reader', 'reader'],
-      ['auth', 'enable'],
-    ]) {
-      await etcd.etcdctl(...args);
-    }
-    const reader = ['--etcd-username', 'reader', '--etcd-password', 'reads'];
+    await enableAuth(etcd);
+    const reader = ['--etcd-username', 'reader', '--etcd-password', 'reader'];
     const plan = await undeleted([nameOf(2), ...reader, '--plan']);
     expect(plan.returns).toHaveLength(1);
     const refused = { code: 'ETCD_AUTH', exitCode: 8, remedy: /--write-username/ };
     expectFailure(await undelete([nameOf(2), ...reader, '--yes']), refused);
     const password = scratch.file('password');
-    await writeFile(password, 'root\n');
+    await writeFile(password, 'secret\n');
     const writer = ['--write-username', 'root', '--write-password-file', password];
     expect(await undeleted([nameOf(2), ...reader, ...writer, '--yes'])).toMatchObject({ written: 1 });
   });

@@ -12,10 +12,10 @@ import {
   type LocalS3Gateway,
   type TempDir,
 } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { runCli } from '../fixture/index.ts';
+import { describe, expect, test } from 'vitest';
+import { beforeSuite, Keys, runCli } from '../fixture/index.ts';
 import { putFull } from '../restore/recorded-history.ts';
-import { recordSnapshots, storeChain, type RecordedSnapshots } from '../restore/recorded-repository.ts';
+import { recordedSnapshots, storeChain, type RecordedSnapshots } from '../restore/recorded-repository.ts';
 
 const reason = missingServers();
 
@@ -44,14 +44,13 @@ describe('etcd-ops verify, merge and compact', skipFor(reason), () => {
   let snapshots: RecordedSnapshots;
   let deltaKeys: string[];
 
-  beforeAll(async () => {
-    scratch = tempDir();
-    snapshots = await recordSnapshots(scratch.file('snapshots'));
+  beforeSuite(async (owned) => {
+    scratch = owned.use(tempDir());
+    snapshots = await recordedSnapshots();
     const chain = await storeChain(scratch.file('bak'), snapshots, { revisionsEach: 60 });
     deltaKeys = chain.deltaKeys;
     await putFull(chain.store, snapshots.second, { etcdVersion: snapshots.version });
   });
-  afterAll(async () => await scratch?.remove());
 
   async function copyOf(name: string): Promise<string> {
     await cp(scratch.file('bak'), scratch.file(name), { recursive: true });
@@ -156,7 +155,7 @@ describe('etcd-ops verify, merge and compact', skipFor(reason), () => {
 
   test('--against-cluster compares with the running cluster', async () => {
     await using etcd = await startEtcd();
-    for (let write = 0; write < 30; write++) await etcd.etcdctl('put', `key-${write % 7}`, `value ${write}`);
+    for (let write = 0; write < 30; write++) await new Keys(etcd).put(`key-${write % 7}`, `value ${write}`);
     const repository = ['--bucket', scratch.file('live'), '--cluster-name', 'prod', '--endpoints', etcd.endpoint];
     const taken = await runCli(['snapshot', '--once', ...repository]);
     expect(taken.exitCode, taken.stderr).toBe(0);

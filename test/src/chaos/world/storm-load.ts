@@ -1,5 +1,5 @@
-import { hardLoad, type HardLoadOperation } from '@etcd-ops/test-kit';
 import { setTimeout as delay } from 'node:timers/promises';
+import { hardLoad, type HardLoadOperation } from '@etcd-ops/test-kit';
 import type { ChaosWorld } from './chaos-world.ts';
 
 export interface StormLoadOptions {
@@ -8,10 +8,14 @@ export interface StormLoadOptions {
   compact: boolean;
   /** Kinds of writes to leave out. */
   without?: readonly HardLoadOperation[];
+  /** The pause between two bursts. */
+  pauseMs?: number | undefined;
 }
 
 const BURST_OPERATIONS = 32;
 const PAUSE_MS = 60;
+/** For tests, which share their machine with others. */
+export const LIGHT_LOAD = { pauseMs: 250 };
 const REQUEST_TIMEOUT_MS = 3_000;
 
 /**
@@ -42,7 +46,7 @@ export class StormLoad {
     for (let burst = 1; !signal.aborted; burst++) {
       await this.#burst(burst).catch(() => undefined);
       if (this.#options.compact && burst % 3 === 0) await this.#compact(burst).catch(() => undefined);
-      await delay(PAUSE_MS, undefined, { signal }).catch(() => undefined);
+      await delay(this.#options.pauseMs ?? PAUSE_MS, undefined, { signal }).catch(() => undefined);
     }
   }
 

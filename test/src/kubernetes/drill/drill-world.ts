@@ -1,17 +1,8 @@
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import {
-  eventually,
-  findBinary,
-  programMain,
-  spawnGuarded,
-  tempDir,
-  type Random,
-  type TempDir,
-} from '@etcd-ops/test-kit';
-import { plainEnvironment } from '../../chaos/world/chaos-env.ts';
-import { runCli, type CliOptions, type CliResult } from '../../fixture/index.ts';
+import { eventually, findBinary, tempDir, type Random, type TempDir } from '@etcd-ops/test-kit';
+import { Repository, runCli, startDaemon, type CliOptions, type CliResult, type Tasks } from '../../fixture/index.ts';
 import { startKubernetes, type TestKubernetes } from '../start-kubernetes.ts';
 import { listCluster, PATIENCE, settledState, type ClusterState } from './cluster-state.ts';
 import { KmsPlugin } from './kms-plugin.ts';
@@ -42,6 +33,7 @@ export class DrillWorld implements AsyncDisposable {
   readonly #random: Random;
   readonly #kms = new KmsPlugin();
   #kubernetes!: TestKubernetes;
+  #tasks!: Tasks;
   #key: Key;
 
   static async start(options: WorldOptions, random: Random): Promise<DrillWorld> {
@@ -66,6 +58,10 @@ export class DrillWorld implements AsyncDisposable {
     return this.#kubernetes;
   }
 
+  get tasks(): Tasks {
+    return this.#tasks;
+  }
+
   /** The file that the API server reads. */
   get encryptionConfig(): string {
     return this.scratch.file('encryption.json');
@@ -85,20 +81,15 @@ export class DrillWorld implements AsyncDisposable {
     ];
     this.#kubernetes = this.#started.use(await startKubernetes({ controllers: false, flags }));
     const { call } = this.#kubernetes;
-    const daemon = await spawnGuarded(
-      process.execPath,
-      [programMain(), 'snapshot', '--delta-snapshot-period', '1s', ...this.repository()],
-      { env: { ...plainEnvironment(), ...this.#toolsVariable() } },
-    );
-    this.#started.defer(() => daemon.stop());
+    // The drill is about undelete beside running backups, so deltas come by their period.
+    const { stateDir } = new Repository(this.scratch.file('backups'), 'drill');
+    const daemonFlags = ['--delta-snapshot-period', '1s', ...this.repository()];
+    const daemon = this.#started.use(await startDaemon(daemonFlags, { stateDir, cluster: 'drill' }));
+    this.#tasks = daemon.tasks;
     await this.defineKinds();
     const keep = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'keep' }, stringData: { a: 'b' } };
     await call('POST', '/api/v1/namespaces/default/secrets', keep);
     await this.#kubernetes.startControllers();
-    await eventually(async () => {
-      if (!daemon.running) throw new Error(daemon.log());
-      return (await runCli(['get', '/', '--count-only', ...this.repository()], this.#cliOptions())).exitCode === 0;
-    }, PATIENCE);
   }
 
   /** Creates the custom kinds that do not exist, and waits until they are served. */
@@ -193,11 +184,6 @@ export class DrillWorld implements AsyncDisposable {
   repository(): string[] {
     const { endpoint } = this.#kubernetes.etcd;
     return ['--bucket', this.scratch.file('backups'), '--cluster-name', 'drill', '--endpoints', endpoint];
-  }
-
-  #toolsVariable(): Record<string, string> {
-    const tools = process.env['ETCD_OPS_TOOLS_DIR'];
-    return tools === undefined ? {} : { ETCD_OPS_TOOLS_DIR: tools };
   }
 
   #cliOptions() {

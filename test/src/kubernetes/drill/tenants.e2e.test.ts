@@ -71,7 +71,7 @@ describe(
         using keys = new EtcdKeys({ endpoints: etcd.endpoints });
         const { revision } = await keys.readTogether([]);
         source = ['-n', 'moving', '--revision', String(revision), '--encryption-config', world.encryptionConfig];
-        await eventually(async () => (await world.undelete([...source, '-o', 'yaml'])).exitCode === 0, PATIENCE);
+        await world.tasks.store(revision);
       }, TIMEOUT_MS);
 
       async function edit(path: string, change: (object: KubernetesObject) => object): Promise<void> {

@@ -1,29 +1,29 @@
 import assert from 'node:assert/strict';
-import type { ManualWorld } from './manual-world.ts';
+import type { ManualSite } from './manual-site.ts';
 import { bitnamiEtcd, membersOf } from './product-etcds.ts';
 import { quietTime, runTask } from './story-steps.ts';
 
 /** Keys are deleted; then two members lose their volumes and stay down. */
-export async function plainStatefulSet(world: ManualWorld): Promise<void> {
-  const next = world.page('examples').section('A plain StatefulSet');
+export async function plainStatefulSet(site: ManualSite): Promise<void> {
+  const next = site.page('examples').section('A plain StatefulSet');
   await next();
-  const etcd = await world.etcdOf('shop');
+  const etcd = await site.etcdOf('shop');
   await etcd('etcdctl put /orders/1001 paid; etcdctl put /orders/1002 shipped; etcdctl del --prefix /orders/');
-  assert.match(await runTask(world, next, 'shop', 'undelete-orders'), /1001\npaid\n.*1002\nshipped/);
+  assert.match(await runTask(site, next, 'shop', 'undelete-orders'), /1001\npaid\n.*1002\nshipped/);
 
   await etcd('etcdctl put /orders/1003 new');
-  await world.untilStored('shop/etcdbackups/etcd', 1, 6);
-  await world.kubelet.loseVolumes('shop', ['etcd-1', 'etcd-2'], 'stay down');
-  assert.match(await runTask(world, next, 'shop', 'restore'), /1003\nnew/);
+  await site.untilStored('shop/etcdbackups/etcd', 1, 6);
+  await site.kubelet.loseVolumes('shop', ['etcd-1', 'etcd-2'], 'stay down');
+  assert.match(await runTask(site, next, 'shop', 'restore'), /1003\nnew/);
 }
 
 /** Routes are deleted; a wrong change is made; then all members lose their volumes, and start again empty. */
-export async function apisix(world: ManualWorld): Promise<void> {
-  const next = world.page('examples').section('APISIX');
-  await world.run('kubectl create namespace apisix');
+export async function apisix(site: ManualSite): Promise<void> {
+  const next = site.page('examples').section('APISIX');
+  await site.run('kubectl create namespace apisix');
   const compaction = { ETCD_AUTO_COMPACTION_MODE: 'periodic', ETCD_AUTO_COMPACTION_RETENTION: '1h' };
-  await world.installEtcd('apisix', [bitnamiEtcd('apisix', { image: 'bitnamilegacy/etcd:latest' }, compaction)]);
-  const etcd = await world.etcdOf('apisix');
+  await site.installEtcd('apisix', [bitnamiEtcd('apisix', { image: 'bitnamilegacy/etcd:latest' }, compaction)]);
+  const etcd = await site.etcdOf('apisix');
   const route = (id: string): string => `etcdctl put /apisix/routes/${id} '{"uri":"/${id}/*","upstream_id":"shop"}'`;
   const upstream = (host: string): string => `etcdctl put /apisix/upstreams/shop '{"nodes":{"${host}:80":1}}'`;
   // APISIX marks each of its folders with such a key.
@@ -32,35 +32,35 @@ export async function apisix(world: ManualWorld): Promise<void> {
   await next();
 
   await etcd('etcdctl del /apisix/routes/cart; etcdctl del /apisix/routes/search');
-  assert.match(await runTask(world, next, 'apisix', 'undelete-routes'), /routes\/cart\n+.*routes\/search/);
+  assert.match(await runTask(site, next, 'apisix', 'undelete-routes'), /routes\/cart\n+.*routes\/search/);
 
   const WHEN = await quietTime();
   await etcd([upstream('shop.staging'), route('debug')].join(';'));
-  assert.match(await runTask(world, next, 'apisix', 'rollback', { WHEN }), /shop\.shop/);
+  assert.match(await runTask(site, next, 'apisix', 'rollback', { WHEN }), /shop\.shop/);
 
-  await world.untilStored('apisix/etcdbackups/etcd', 1, 14);
-  await world.kubelet.loseVolumes('apisix', membersOf('apisix'), 'start');
-  await world.untilStored('apisix/etcdbackups/etcd', 2);
-  assert.match(await runTask(world, next, 'apisix', 'restore'), /routes\/cart\n+.*routes\/search/);
+  await site.untilStored('apisix/etcdbackups/etcd', 1, 14);
+  await site.kubelet.loseVolumes('apisix', membersOf('apisix'), 'start');
+  await site.untilStored('apisix/etcdbackups/etcd', 2);
+  assert.match(await runTask(site, next, 'apisix', 'restore'), /routes\/cart\n+.*routes\/search/);
 }
 
 /** All members lose their volumes, and start again empty. */
-export async function milvus(world: ManualWorld): Promise<void> {
-  const next = world.page('examples').section('Milvus');
-  await world.run('kubectl create namespace milvus');
+export async function milvus(site: ManualSite): Promise<void> {
+  const next = site.page('examples').section('Milvus');
+  await site.run('kubectl create namespace milvus');
   const lifecycle = { preStop: { exec: { command: ['/opt/bitnami/scripts/etcd/prestop.sh'] } } };
   const settings = {
     ETCD_AUTO_COMPACTION_MODE: 'revision',
     ETCD_AUTO_COMPACTION_RETENTION: '1000',
     ETCD_QUOTA_BACKEND_BYTES: '4294967296',
   };
-  await world.installEtcd('milvus', [bitnamiEtcd('milvus', { image: 'milvusdb/etcd:3.5.25-r1', lifecycle }, settings)]);
-  const etcd = await world.etcdOf('milvus');
+  await site.installEtcd('milvus', [bitnamiEtcd('milvus', { image: 'milvusdb/etcd:3.5.25-r1', lifecycle }, settings)]);
+  const etcd = await site.etcdOf('milvus');
   await etcd('etcdctl put by-dev/meta/root-coord/database/collection-info/1/4510 books');
   await next();
   await etcd('for id in 4511 4512 4513; do etcdctl put by-dev/meta/datacoord-meta/s/4510/1/$id flushed; done');
-  await world.untilStored('milvus/etcdbackups/etcd', 1, 5);
-  await world.kubelet.loseVolumes('milvus', membersOf('milvus'), 'start');
-  await world.untilStored('milvus/etcdbackups/etcd', 2);
-  assert.match(await runTask(world, next, 'milvus', 'restore'), /4513/);
+  await site.untilStored('milvus/etcdbackups/etcd', 1, 5);
+  await site.kubelet.loseVolumes('milvus', membersOf('milvus'), 'start');
+  await site.untilStored('milvus/etcdbackups/etcd', 2);
+  assert.match(await runTask(site, next, 'milvus', 'restore'), /4513/);
 }

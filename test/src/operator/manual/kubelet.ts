@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, type GuardedProcess } from '@etcd-ops/test-kit';
 import { PodRunner, type Pod } from '../../deploy/run-pods.ts';
 import type { KubernetesObject, TestKubernetes } from '../../kubernetes/start-kubernetes.ts';
-import { QUICK, WAIT } from '../operator-world.ts';
+import { QUICK, WAIT } from '../installed-chart.ts';
 import { claimFolder, startEtcdPod } from './etcd-pod.ts';
 
 /** A kubelet keeps a pod until its containers have ended. */

@@ -5,7 +5,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { missingForChart } from '../../deploy/helm-release.ts';
 import { apisix, milvus, plainStatefulSet } from './example-stories.ts';
 import { kamaji } from './kamaji-story.ts';
-import { ManualWorld, REPOSITORY } from './manual-world.ts';
+import { ManualSite, REPOSITORY } from './manual-site.ts';
 import { operatorPage } from './operator-story.ts';
 
 /**
@@ -24,28 +24,28 @@ const { values, positionals } = parseArgs({
 });
 
 async function record(): Promise<void> {
-  await using world = await ManualWorld.start(values.rendered);
-  const helm = world.page('helm');
+  await using site = await ManualSite.start(values.rendered);
+  const helm = site.page('helm');
   await helm.section('Install')();
   const isWhole = positionals.length === 0;
   const chosen = Object.entries(STORIES).filter(([name]) => isWhole || positionals.includes(name));
   const failures = await Promise.all(
     chosen.map(([, story]) =>
-      story(world).then(
+      story(site).then(
         () => [],
         (error: unknown) => [error],
       ),
     ),
   );
-  world.writePages();
-  if (failures.flat().length > 0) throw new AggregateError(failures.flat(), world.logs());
+  site.writePages();
+  if (failures.flat().length > 0) throw new AggregateError(failures.flat(), site.logs());
   if (!isWhole && !positionals.includes('helm')) return;
-  await using _ = await world.forwardNats();
+  await using _ = await site.forwardNats();
   await helm.section('Add a cluster')();
   await helm.section('Upgrade the release')();
   await helm.section('Keys')();
   await helm.section('Uninstall')();
-  world.writePages();
+  site.writePages();
 }
 
 const missing = missingForChart();
@@ -55,11 +55,11 @@ if (missing !== undefined) {
   await record();
 } else {
   await using root = tempDir();
-  const world = [join(REPOSITORY, 'test', 'src', 'recipes', 'world.sh'), root.path, REPOSITORY];
+  const script = [join(REPOSITORY, 'test', 'src', 'recipes', 'world.sh'), root.path, REPOSITORY];
   const rendered = values.rendered === undefined ? [] : [`--rendered=${resolve(values.rendered)}`];
   const inside = [process.execPath, import.meta.filename, '--inside', ...rendered, ...positionals];
   const env = Object.entries(process.env).filter(([name]) =>
     /^(?:PATH|ETCD_OPS_(?:TOOLS_DIR|TEST_PROGRAM))$/.test(name),
   );
-  execFileSync('unshare', [...UNSHARE, ...world, ...inside], { env: Object.fromEntries(env), stdio: 'inherit' });
+  execFileSync('unshare', [...UNSHARE, ...script, ...inside], { env: Object.fromEntries(env), stdio: 'inherit' });
 }

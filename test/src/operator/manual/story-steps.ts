@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createAuthority, type Authority, type CertificateFiles } from '@etcd-ops/test-kit';
-import { secret } from '../operator-world.ts';
-import type { ManualWorld } from './manual-world.ts';
+import { secret } from '../installed-chart.ts';
+import type { ManualSite } from './manual-site.ts';
 import { hostOf, membersOf, type Namespace } from './product-etcds.ts';
 import type { NextBlock, Variables } from './recorded-page.ts';
 
@@ -11,14 +11,14 @@ const QUIET_MS = 3_000;
 
 /** Runs the block that plans a task, and the block that approves it and checks the result. Returns the output of that check. */
 export async function runTask(
-  world: ManualWorld,
+  site: ManualSite,
   next: NextBlock,
   namespace: Namespace,
   task: string,
   variables: Variables = {},
 ): Promise<string> {
   await next(variables);
-  return await next(await world.planOf(namespace, task));
+  return await next(await site.planOf(namespace, task));
 }
 
 /** Returns a time that is clearly after the last write and before the next one. */
@@ -31,12 +31,12 @@ export async function quietTime(): Promise<string> {
 
 /** Creates a namespace, and a Secret with the certificates of the members of its etcd. */
 export async function addCertificates(
-  world: ManualWorld,
+  site: ManualSite,
   namespace: Namespace,
   secretName: string,
   further: readonly string[] = [],
 ): Promise<Authority> {
-  const authority = createAuthority(world.directory, namespace);
+  const authority = createAuthority(site.directory, namespace);
   const names = [...membersOf(namespace).map((pod) => hostOf(namespace, pod)), ...further];
   const subjectAltName = [...names.map((name) => `DNS:${name}`), 'IP:127.0.0.1'].join();
   const { caFile, certFile, keyFile } = authority.issue('etcd', { subjectAltName });
@@ -47,8 +47,8 @@ export async function addCertificates(
     'peer.pem': certFile,
     'peer-key.pem': keyFile,
   };
-  await world.run(`kubectl create namespace ${namespace}`);
-  await world.apply(namespace, [secretOfFiles(secretName, files)]);
+  await site.run(`kubectl create namespace ${namespace}`);
+  await site.apply(namespace, [secretOfFiles(secretName, files)]);
   return authority;
 }
 

@@ -10,7 +10,7 @@ export const ACCOUNT = { accessKeyId: 'AKIDOFTHEPLATFORM', secretAccessKey: 'fir
 export const WAIT = { timeoutMs: 180_000, intervalMs: 200 };
 const LEASE = `/apis/coordination.k8s.io/v1/namespaces/${OWN_NAMESPACE}/leases/etcd-ops-operator`;
 /** So that no test waits for a period. */
-export const QUICK = { ETCD_OPS_SECRETS_REFRESH_MS: '500', ETCD_OPS_OPERATOR_STATUS_PERIOD_MS: '1000' };
+export const QUICK = { ETCD_OPS_SECRETS_REFRESH_MS: '2000', ETCD_OPS_OPERATOR_STATUS_PERIOD_MS: '1000' };
 
 export interface Status {
   conditions?: { type: string; status: string; reason: string; message: string; observedGeneration: number }[];
@@ -23,13 +23,13 @@ export interface Status {
   [field: string]: unknown;
 }
 
-export interface WorldOptions {
+export interface ChartOptions {
   /** False: all periods are those of the chart. */
   isQuick?: boolean;
 }
 
 /** The chart, installed on a real API server with a bucket. Its pods run as processes, each with the token of its own account. */
-export class OperatorWorld implements AsyncDisposable {
+export class InstalledChart implements AsyncDisposable {
   readonly #started = new AsyncDisposableStack();
   readonly #processes = new Map<string, GuardedProcess>();
   #settings: Record<string, string> = {};
@@ -43,18 +43,18 @@ export class OperatorWorld implements AsyncDisposable {
   operator!: RunningPod;
   readonly services = new Map<string, RunningPod>();
 
-  static async start(options: WorldOptions = {}): Promise<OperatorWorld> {
-    const world = new OperatorWorld();
+  static async start(options: ChartOptions = {}): Promise<InstalledChart> {
+    const chart = new InstalledChart();
     try {
-      await world.#start(options);
-      return world;
+      await chart.#start(options);
+      return chart;
     } catch (error) {
-      await world[Symbol.asyncDispose]();
+      await chart[Symbol.asyncDispose]();
       throw error;
     }
   }
 
-  async #start({ isQuick = true }: WorldOptions): Promise<void> {
+  async #start({ isQuick = true }: ChartOptions): Promise<void> {
     const all = { scheduler: 2, watcher: 3, uploader: 2, 'garbage-collector': 1, maintainer: 1, restorer: 1 };
     this.#settings = isQuick ? QUICK : {};
     this.directory = this.#started.use(tempDir()).path;

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { eventually, findBinary, programMain, S3Server, tempDir, toolsDirectory } from '@etcd-ops/test-kit';
 import { DEPLOY } from '../../deploy/helm-release.ts';
 import { findApiServer, startKubernetes, type TestKubernetes } from '../../kubernetes/start-kubernetes.ts';
-import { ACCOUNT, pathOf, WAIT, type Status } from '../operator-world.ts';
+import { ACCOUNT, pathOf, WAIT, type Status } from '../installed-chart.ts';
 import { podHost } from './etcd-pod.ts';
 import { Kubelet } from './kubelet.ts';
 import { ETCDS, membersOf, type Namespace } from './product-etcds.ts';
@@ -28,7 +28,7 @@ etcd-ops() { "$NODE" "$PROGRAM" "$@"; }
 `;
 
 /** An API server, a bucket, and a shell in which the commands of the manual work. Only for use inside world.sh, because it writes to /etc. */
-export class ManualWorld implements AsyncDisposable {
+export class ManualSite implements AsyncDisposable {
   readonly #started = new AsyncDisposableStack();
   readonly #pages = new Map<string, RecordedPage>();
   #rendered: string | undefined;
@@ -38,11 +38,11 @@ export class ManualWorld implements AsyncDisposable {
   kubelet!: Kubelet;
   s3!: S3Server;
 
-  static async start(rendered?: string): Promise<ManualWorld> {
-    const world = new ManualWorld();
-    world.#rendered = rendered;
-    await world.#start();
-    return world;
+  static async start(rendered?: string): Promise<ManualSite> {
+    const site = new ManualSite();
+    site.#rendered = rendered;
+    await site.#start();
+    return site;
   }
 
   async #start(): Promise<void> {
