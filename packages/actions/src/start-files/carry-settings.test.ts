@@ -143,6 +143,14 @@ test('settings are spelled for the version that starts', () => {
   });
 });
 
+test('etcd 3.8 gets neither of the two flags that it has dropped', () => {
+  const text = `${CONFIGURATION}max-snapshots: 3\nv2-deprecation: write-only\n`;
+  expect(plan({ text, etcdVersion: '3.7' }).settings).toMatchObject({ 'max-snapshots': '3' });
+  const { settings, sources } = plan({ text, etcdVersion: '3.8' });
+  expect(sources.leftOut).toEqual(['max-snapshots', 'v2-deprecation']);
+  expect(Object.keys(settings).join()).not.toMatch(/max-snapshots|v2-deprecation/);
+});
+
 test('each start file reads back as the flags that were planned', () => {
   const start = plan({ text: POD });
   for (const text of [renderConfig(start), renderEnvironment(start), renderPod(start, 'etcd')]) {

@@ -23,9 +23,10 @@ const tls = (type: SettingType, key: string, client: string, peer: string, since
   [peer, { type, since, until: Infinity, section: 'peer-transport-security', key }],
 ];
 
-/** The settings that start files can carry, by flag. Source: embed/config.go and `etcd --help` of 3.4 to 3.7. */
+/** The settings that start files can carry, by flag. Source: embed/config.go and `etcd --help` of 3.4 to 3.7, and that file on the way to 3.8. */
 export const ETCD_SETTINGS: ReadonlyMap<string, EtcdSetting> = new Map([
-  ...of('integer', 'quota-backend-bytes snapshot-count max-snapshots max-wals heartbeat-interval election-timeout'),
+  ...of('integer', 'quota-backend-bytes snapshot-count max-wals heartbeat-interval election-timeout'),
+  ...of('integer', 'max-snapshots', 4, 7),
   ...of(
     'integer',
     'backend-batch-limit max-txn-ops max-request-bytes max-concurrent-streams bcrypt-cost auth-token-ttl',
@@ -42,7 +43,8 @@ export const ETCD_SETTINGS: ReadonlyMap<string, EtcdSetting> = new Map([
   ...of('boolean', 'experimental-compact-hash-check-enabled experimental-stop-grpc-service-on-defrag', 5, 6),
   ...of('text', 'auto-compaction-mode auto-compaction-retention auth-token cors host-whitelist'),
   ...of('text', 'tls-min-version tls-max-version metrics listen-metrics-urls listen-client-http-urls logger log-level'),
-  ...of('text', 'backend-bbolt-freelist-type log-rotation-config-json v2-deprecation', 5),
+  ...of('text', 'backend-bbolt-freelist-type log-rotation-config-json', 5),
+  ...of('text', 'v2-deprecation', 5, 7),
   ...of('text', 'experimental-backend-bbolt-freelist-type', 4, 4),
   ...of('text', 'feature-gates log-format', 6),
   ...of('list', 'cipher-suites log-outputs'),

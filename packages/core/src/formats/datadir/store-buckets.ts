@@ -1,8 +1,8 @@
 import { memberIdHex, memberJson, type Membership } from './membership.ts';
 import { RESTORED_TERM } from './raft-files.ts';
 
-/** The etcd release lines for which a directory can be written. Releases after 3.7 are assumed to read the format of 3.7. */
-export const ETCD_TARGETS = ['3.4', '3.5', '3.6', '3.7'] as const;
+/** The etcd release lines for which a directory can be written. Releases after 3.8 are assumed to read the format of 3.8. */
+export const ETCD_TARGETS = ['3.4', '3.5', '3.6', '3.7', '3.8'] as const;
 
 /** The etcd release line that will boot the directory. */
 export type EtcdTarget = (typeof ETCD_TARGETS)[number];
@@ -52,7 +52,7 @@ export function rewriteStoreBuckets(source: BucketSource, sink: BucketSink, opti
   if (options.clearAlarms === true) sink.replaceBucket('alarm', []);
 }
 
-/** Returns the target for a store written by this etcd version: the same release line, or 3.7 for newer ones. */
+/** Returns the target for a store written by this etcd version: the same release line, or the latest known one for newer ones. */
 export function targetOfVersion(etcdVersion: string): EtcdTarget | undefined {
   const match = /^v?(\d+)\.(\d+)(?:\.|-|$)/.exec(etcdVersion);
   if (match === null || Number(match[1]) < 3) return undefined;
