@@ -5,6 +5,7 @@ import { EtcdMember } from '@etcd-ops/etcd-client';
 import { missingServers, skipFor, startEtcd, tempDir, type TestEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { expectFailure, runCli, untilServing } from '../fixture/index.ts';
+import { expectStep } from '../recover/printed-commands.ts';
 
 /** AlarmRequest: action ACTIVATE (1), alarm CORRUPT (2), no member. */
 const RAISE_CORRUPT = Buffer.from([0x08, 1, 0x18, 2]);
@@ -44,7 +45,7 @@ describe('members with other data', skipFor(missingServers()), () => {
     expectFailure(refused, { code: 'PROOF_FAILED', exitCode: 11, says: /differs from the backups/ });
     const places = ['--data-dir', scratch.file('made'), '--start-data-dir', etcd.dataDir];
     const running = await runCli([...printedCommand(refused.stderr), ...places]);
-    expectFailure(running, { code: 'DATA_DIR_IN_USE', exitCode: 7, remedy: /^Stop etcd/ });
+    expectStep(running, /^Stop etcd/);
     await etcd.kill();
     const made = await runCli([...printedCommand(running.stderr), '--yes', '-o', 'json']);
     expect(made.stderr).toMatch(/is not used: it differs from the backups/);

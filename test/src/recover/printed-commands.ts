@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import type { TempDir } from '@etcd-ops/test-kit';
+import { expect } from 'vitest';
 
 /** The hosts are this machine, and the test starts etcd itself. */
 const IMITATIONS: Readonly<Record<string, string>> = {
@@ -8,6 +9,13 @@ const IMITATIONS: Readonly<Record<string, string>> = {
   rsync: 'mkdir -p "${3#*:}" && cp -a "$2." "${3#*:}"',
   systemctl: 'exit 0',
 };
+
+/** Expects that `recover quorum` has asked for a step by hand, with the exit code that scripts know and without the look of an error. */
+export function expectStep({ exitCode, stderr }: { exitCode: number | null; stderr: string }, step: RegExp): void {
+  const told = /The next step is yours\. .*\n {2}do: {2}(.*)\n {2}\(the recovery waits for this step; exit code 7\)\n$/;
+  expect(told.exec(stderr)?.[1], stderr).toMatch(step);
+  expect(exitCode).toBe(7);
+}
 
 /** True once `recover quorum` has printed all commands and waits for the members. */
 export function isWaiting(stderr: string): boolean {

@@ -35,7 +35,7 @@ import {
   type RunningCli,
 } from '../fixture/index.ts';
 import { startRestorer } from '../fleet/run-services.ts';
-import { isWaiting, runPrintedCommands } from './printed-commands.ts';
+import { expectStep, isWaiting, runPrintedCommands } from './printed-commands.ts';
 import { Writer } from './writer.ts';
 
 const reason = missingServers() ?? missingOpenssl();
@@ -219,7 +219,7 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     await Promise.all([etcd.members[0]!.kill(), etcd.members[1]!.kill()]);
     const refused = await recover(['quorum']);
     expect(refused.stderr).toContain('stored the last state of the live member');
-    expectFailure(refused, { code: 'DATA_DIR_IN_USE', exitCode: 7, remedy: /--initial-cluster m1=\S+,m2=\S+,m3=/ });
+    expectStep(refused, /--initial-cluster m1=\S+,m2=\S+,m3=/);
     await etcd.kill();
     await rm(plans[0]!.dataDir, { recursive: true });
 

@@ -5,7 +5,7 @@ import { RECEIPT_NAME } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import type { MemberStart } from '../start-files/member-start.ts';
-import { hostCommands, placeCommands, placeOf } from './host-commands.ts';
+import { hostCommands, hostScript, placeOf } from './host-commands.ts';
 
 const member = { name: 'm1', peerUrls: ['https://10.0.0.1:2380'] };
 
@@ -47,7 +47,7 @@ test.each([
   const [made, place] = [scratch.file('new data'), scratch.file("host's etcd")];
   makeData(made);
   if (hasOld) mkdirSync(join(place, 'member', 'old'), { recursive: true });
-  const commands = placeCommands([{ member, made, place }], { isOnHosts, token: TOKEN });
+  const commands = hostScript({ member, made, place }, { isOnHosts, token: TOKEN });
   run(commands, scratch.file('bin'), scratch.path);
   expect(readdirSync(join(place, 'member'))).toEqual([RECEIPT_NAME]);
   // etcd has run since: its data must survive a second call.
@@ -65,7 +65,7 @@ test('after an interruption between the two moves, the new data still gets into 
   makeData(made);
   makeData(join(place, TOKEN));
   mkdirSync(join(place, LOST, 'old'), { recursive: true });
-  const commands = placeCommands([{ member, made, place }], { isOnHosts: false, token: TOKEN });
+  const commands = hostScript({ member, made, place }, { isOnHosts: false, token: TOKEN });
   run(commands, scratch.file('bin'), scratch.path);
   expect(readdirSync(place)).toEqual(['member', LOST]);
   expect(readdirSync(join(place, LOST))).toEqual(['old']);
@@ -79,7 +79,7 @@ test(
     const [made, place] = [scratch.file('made'), scratch.file('etcd')];
     makeData(made);
     for (const path of [made, join(made, 'member')]) chownSync(path, 998, 996);
-    const commands = placeCommands([{ member, made, place }], { isOnHosts: false, token: TOKEN });
+    const commands = hostScript({ member, made, place }, { isOnHosts: false, token: TOKEN });
     run(commands, scratch.file('bin'), scratch.path);
     for (const path of [place, join(place, 'member')]) expect(statSync(path)).toMatchObject({ uid: 998, gid: 996 });
   },
@@ -87,7 +87,7 @@ test(
 
 test('an IPv6 address has brackets only for rsync', () => {
   const one = { member: { name: 'm1', peerUrls: ['https://[fd00::1]:2380'] }, made: 'new', place: '/var/lib/etcd' };
-  const commands = placeCommands([one], { isOnHosts: false, token: 't' });
+  const commands = hostScript(one, { isOnHosts: false, token: 't' });
   expect(commands).toContain("rsync -aS new/ 'root@[fd00::1]:/var/lib/etcd/t/'");
   expect(commands).toContain('ssh root@fd00::1 ');
 });

@@ -30,53 +30,56 @@ export interface RestoredMember {
 }
 
 /**
- * Returns the commands that put the restored data of each member into place. They can be repeated, after an interruption and after etcd has
- * started: the old data is moved aside once, and the new data is never replaced by a copy of an earlier state.
+ * Returns the script that puts the restored data of a member into place on its host. It can be repeated, after an interruption and after
+ * etcd has started: the old data is moved aside once, and the new data is never replaced by a copy of an earlier state.
  */
-export function placeCommands(
-  members: readonly RestoredMember[],
+export function hostScript(
+  { member, made, place }: RestoredMember,
   { isOnHosts, token }: { isOnHosts: boolean; token: string },
 ): string {
-  return members
-    .map(({ member: { name, peerUrls }, made, place }) => {
-      const { hostname } = new URL(peerUrls[0]!);
-      // ssh takes an IPv6 address without brackets, rsync only with them.
-      const remote = (command: string): string => `ssh root@${hostname.replaceAll(/[[\]]/g, '')} ${shellWord(command)}`;
-      if (isOnHosts) return `  # ${name}\n  ${remote(swapCommand(made, place, token))}`;
-      const [to, copy] = [shellWord(place), `${place}/${token}`];
-      const steps = [
-        `${remote(`mkdir -p ${to}; grep -qs ${token} ${to}/member/${RECEIPT_NAME}`)} ||`,
-        `rsync -aS ${shellWord(`${made}/`)} ${shellWord(`root@${hostname}:${copy}/`)} &&`,
-        remote(swapCommand(copy, place, token)),
-      ];
-      return `  # ${name}\n  ${steps.join('\n    ')}`;
-    })
-    .join('\n');
+  const { hostname } = new URL(member.peerUrls[0]!);
+  // ssh takes an IPv6 address without brackets, and rsync only with them.
+  const ssh = `ssh root@${hostname.replaceAll(/[[\]]/g, '')}`;
+  const onHost = isOnHosts ? made : `${place}/${token}`;
+  const [to, from] = [place, onHost.startsWith(`${place}/`) ? onHost.slice(place.length + 1) : onHost].map(shellWord);
+  const copy = `# Copy the new data, unless it is in place already.
+if ! ${ssh} ${shellWord(`mkdir -p ${to}; grep -qs ${token} ${to}/member/${RECEIPT_NAME}`)} </dev/null; then
+  rsync -aS ${shellWord(`${made}/`)} ${shellWord(`root@${hostname}:${onHost}/`)}
+fi
+
+`;
+  return `#!/bin/sh
+# Starts ${fileName(member.name)} with the data of ${token}. It is safe to run this again.
+set -e
+
+${isOnHosts ? '' : copy}${ssh} sh -e <<'ON_THE_HOST'
+mkdir -p ${to}
+cd ${to}
+if [ -e ${from}/member ]; then
+  # A host that has returned may have started its old etcd.
+  systemctl stop etcd || :
+  # The new data gets the owner of the old. A new disk gets the owner of the data.
+  if [ -e member ] || [ ! -O . ]; then
+    chown -R --reference=. ${from}
+  else
+    chown --reference=${from} .
+  fi
+  # The directory itself stays, because it may be a mounted volume.
+  if [ -e member ]; then mv -T member member.lost-${token}; fi
+  mv -T ${from}/member member
+  rmdir ${from}
+fi
+# etcd reports its start only once there is a quorum, so this must not wait for it.
+systemctl start --no-block etcd
+ON_THE_HOST
+`;
 }
 
-/**
- * Exchanges `member`, the only entry of a data directory, which itself may be a mounted volume. The new data gets the old owner: files belong
- * to the user who restored them, and etcd may run as another one. A host that returned may have started its old etcd, which would keep
- * running on the moved data. systemctl must not wait for the start: a unit of `Type=notify` has started only once there is a quorum.
- */
-function swapCommand(made: string, place: string, token: string): string {
-  const inside = `${place}/`;
-  const from = shellWord(made.startsWith(inside) ? made.slice(inside.length) : made);
-  const to = shellWord(place);
-  // Where etcd is no unit of systemd, there is nothing to stop.
-  const swap = `systemctl stop etcd || :; ${ownerCommand(from)}; if [ -e member ]; then mv -T member member.lost-${token}; fi; mv -T ${from}/member member; rmdir ${from}`;
-  return `set -e; mkdir -p ${to}; cd ${to}; if [ -e ${from}/member ]; then ${swap}; fi; systemctl start --no-block etcd`;
-}
-
-/** On a new disk, the directory belongs to root, and the data to the owner given by --owner: etcd must be able to write into both. */
-function ownerCommand(from: string): string {
-  return `if [ -e member ] || [ ! -O . ]; then chown -R --reference=. ${from}; else chown --reference=${from} .; fi`;
-}
-
-export function nextSteps(commands: string): LocalizedText {
+export function nextSteps(scripts: readonly string[]): LocalizedText {
+  const commands = scripts.map((path) => `  sh ${shellWord(path)}`).join('\n');
   return {
-    en: `\nThe old data is moved aside, never deleted. For each host:\n${commands}`,
-    zh: `\n旧数据只移开，不删除。在每台主机上：\n${commands}`,
+    en: `\nThese scripts put the data into place over ssh, and start etcd. The old data is moved aside, never deleted. For each host:\n${commands}`,
+    zh: `\n以下脚本通过 ssh 将数据放到位并启动 etcd。旧数据只移开，不删除。请为每台主机执行：\n${commands}`,
   };
 }
 
@@ -84,8 +87,8 @@ export function nextSteps(commands: string): LocalizedText {
 export function stepsWithoutData(members: readonly string[]): LocalizedText {
   const names = members.join(', ');
   return {
-    en: `the data made here for ${names} was deleted: the command above fails on a host without a copy of it.\n  If most members run, replace each one without data: etcd-ops recover member <name>\n  Otherwise, stop all new members and run the same command again: it makes new data.`,
-    zh: `本机上为 ${names} 生成的数据已被删除：主机上没有副本时，上面的命令会失败。\n  如果多数成员已运行，请逐个更换没有数据的成员：etcd-ops recover member <成员名>\n  否则请停止所有新成员，再重复执行同一命令，重新生成数据。`,
+    en: `the data made here for ${names} was deleted: its script fails on a host without a copy of it.\n  If most members run, replace each one without data: etcd-ops recover member <name>\n  Otherwise, stop all new members and run the same command again: it makes new data.`,
+    zh: `本机上为 ${names} 生成的数据已被删除：主机上没有副本时，其脚本会失败。\n  如果多数成员已运行，请逐个更换没有数据的成员：etcd-ops recover member <成员名>\n  否则请停止所有新成员，再重复执行同一命令，重新生成数据。`,
   };
 }
 

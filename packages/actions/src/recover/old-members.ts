@@ -91,6 +91,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     new Refusal('DATA_DIR_IN_USE', {
       message,
       wayOut: { manual: manual('check-hosts', step.en, step.zh), command: runCommand(words, 'Then run', '然后执行') },
+      facts: { isStep: 1 },
       cause: old.unsaved,
     });
   const stop = stopAll(

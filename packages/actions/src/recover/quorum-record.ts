@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { computeMembership, makeDirectories, parseInitialCluster, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
 import { placeFor } from '../restore/member-directories.ts';
@@ -55,6 +55,12 @@ export async function writeRecord(stateDir: string, record: QuorumRecord): Promi
 
 export async function removeRecord(stateDir: string): Promise<void> {
   await rm(join(stateDir, FILE_NAME), { force: true });
+  await rm(scriptsDirectory(stateDir), { recursive: true, force: true });
+}
+
+/** The scripts for the hosts belong to the record, and are removed with it. */
+export function scriptsDirectory(stateDir: string): string {
+  return resolve(stateDir, 'recover-quorum');
 }
 
 /** Where the new data of a member is: on this host, or on its own. */

@@ -1,15 +1,31 @@
+import { join } from 'node:path';
 import { callApi, hostRestoreRequest, restoreAnswerSchema, type Bus } from '@etcd-ops/bus';
-import { finishKilledRestore, isEtcdOpsError, parseInitialCluster, type RestoreAroundReport } from '@etcd-ops/core';
+import {
+  finishKilledRestore,
+  isEtcdOpsError,
+  makeDirectories,
+  parseInitialCluster,
+  writeFileAtomic,
+  type RestoreAroundReport,
+} from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';
 import { giveMembersTo, missingParents, parseOwner } from '../restore/owner.ts';
+import { fileName } from '../start-files/member-file-name.ts';
 import { awaitJob } from './await-job.ts';
-import { nextSteps, placeCommands, placeOf, stepsWithoutData } from './host-commands.ts';
+import { hostScript, nextSteps, placeOf, stepsWithoutData } from './host-commands.ts';
 import { compareNewMembers, newClusterOf } from './new-cluster.ts';
 import type { QuorumContext, QuorumPlan } from './plan-quorum.ts';
-import { madeFor, membersWithoutData, removeRecord, writeRecord, type QuorumRecord } from './quorum-record.ts';
+import {
+  madeFor,
+  membersWithoutData,
+  removeRecord,
+  scriptsDirectory,
+  writeRecord,
+  type QuorumRecord,
+} from './quorum-record.ts';
 import type { SettledQuorumRequest } from './recover-request.ts';
 import type { NewClusterResult, OnHostsResult } from './recover-result.ts';
 
@@ -142,14 +158,21 @@ async function awaitRestores(
   );
 }
 
-/** Returns what is to be done on the hosts. */
-export function hostStepsOf(record: QuorumRecord, { startDataDir = DATA_DIR }: SettledQuorumRequest): LocalizedText {
-  const members = parseInitialCluster(record.initialCluster).map((member) => ({
-    member,
-    made: madeFor(record, member.name),
-    place: placeOf(startDataDir, member.name),
-  }));
-  return nextSteps(placeCommands(members, record));
+/** Writes one script for each host beside the record of the recovery, and returns the text that asks to run them. */
+export async function writeHostScripts(
+  record: QuorumRecord,
+  { startDataDir = DATA_DIR }: SettledQuorumRequest,
+  { stateDir }: Pick<QuorumContext, 'stateDir'>,
+): Promise<LocalizedText> {
+  const directory = scriptsDirectory(stateDir);
+  await makeDirectories(directory, 0o700);
+  const scripts = parseInitialCluster(record.initialCluster).map(async (member) => {
+    const path = join(directory, `${fileName(member.name)}.sh`);
+    const places = { made: madeFor(record, member.name), place: placeOf(startDataDir, member.name) };
+    await writeFileAtomic(path, Buffer.from(hostScript({ member, ...places }, record)));
+    return path;
+  });
+  return nextSteps(await Promise.all(scripts));
 }
 
 /**

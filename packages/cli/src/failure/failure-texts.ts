@@ -7,6 +7,8 @@ interface FailureReportTexts {
   /** A translation is followed by the thrown message, which has more details and is the text to search for. */
   readonly original: (text: string) => string[];
   readonly end: (code: string, exitCode: number) => string;
+  readonly step: (message: string) => string;
+  readonly waits: (exitCode: number) => string;
   readonly mistakes: (count: number) => string;
   readonly unexpected: string;
   readonly unexpectedRemedy: string;
@@ -19,6 +21,8 @@ export const FAILURE_TEXTS: Readonly<Record<Language, FailureReportTexts>> = {
     remedyInList: (text) => `do: ${text}`,
     original: () => [],
     end: (code, exitCode) => `(${code}, exit code ${exitCode})`,
+    step: (message) => `The next step is yours. ${message}`,
+    waits: (exitCode) => `(the recovery waits for this step; exit code ${exitCode})`,
     mistakes: (count) => `${count} settings are wrong`,
     unexpected: 'An unexpected error occurred',
     unexpectedRemedy: 'Run it again; if it recurs, report these lines. Nothing that was stored has been changed.',
@@ -29,6 +33,8 @@ export const FAILURE_TEXTS: Readonly<Record<Language, FailureReportTexts>> = {
     remedyInList: (text) => `处理：${text}`,
     original: (text) => [`详情：${text}`],
     end: (code, exitCode) => `(${code}，退出码 ${exitCode})`,
+    step: (message) => `下一步需要你来完成。${message}`,
+    waits: (exitCode) => `(恢复正在等待这一步；退出码 ${exitCode})`,
     mistakes: (count) => `有 ${count} 处设置有误`,
     unexpected: '发生了 etcd-ops 未预料的错误',
     unexpectedRemedy: '请重试；若反复出现，请反馈以上内容。已保存的内容未被改动。',

@@ -48,6 +48,12 @@ export function reportFailure(
     return UNEXPECTED_EXIT_CODE;
   }
   const { message, why, remedy } = describeFailure(error, language);
+  if (error.facts['isStep'] !== undefined) {
+    // A repair that waits for the operator has not failed. Its exit code still tells scripts that it is not finished.
+    const cause = error.cause === undefined ? [] : [texts.why(why)];
+    output.write(report(texts.step(message), [...cause, texts.remedy(remedy), texts.waits(error.exitCode)]));
+    return error.exitCode;
+  }
   const lines = [texts.why(why), texts.remedy(remedy), ...texts.original(originalText(error))];
   output.write(report(message, [...lines, texts.end(error.code, error.exitCode)]));
   return error.exitCode;

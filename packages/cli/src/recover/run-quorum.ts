@@ -1,7 +1,7 @@
 import {
   applyQuorumRecovery,
   awaitNewCluster,
-  hostStepsOf,
+  writeHostScripts,
   onHostsResult,
   planQuorumRecovery,
   type OnHostsResult,
@@ -22,8 +22,8 @@ import { startsOf, writeFiles } from '../restore/start-files.ts';
 import { runRecovery, type RecoverOptions } from './run-recover.ts';
 
 /**
- * Rebuilds a cluster that lost its quorum. The first call backs up the last state of a live member, and fails until every old member is
- * stopped. The next call restores the newest state for all members, prints what is to be done on their hosts, waits until they run, and
+ * Rebuilds a cluster that lost its quorum. The first call backs up the last state of a live member, and asks the operator to stop
+ * every old member. The next call restores the newest state for all members, writes a script for each host, waits until they run, and
  * compares them.
  * @throws EtcdOpsError NOTHING_TO_DO, DATA_DIR_IN_USE while an old member runs, NO_BACKUP, USAGE, ETCD_UNREACHABLE when members are not
  * started in time, PROOF_FAILED when they differ, CANCELLED.
@@ -60,7 +60,7 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
     const record = await makeData(plan, context, options);
     // A program reads where the data is, and starts the members itself.
     if (options.output === 'json' && plan.kind !== 'compare') return;
-    tell(hostStepsOf(record, plan.request));
+    tell(await writeHostScripts(record, plan.request, context));
     const result = await awaitNewCluster(record, plan.request, context);
     if (options.output === 'json') emitJson(result);
   });

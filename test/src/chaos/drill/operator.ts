@@ -173,7 +173,7 @@ export class Operator {
         const [, toldName] =
           new RegExp(String.raw`On the host of (\S+) \(${new URL(host.peerUrl).host}\)`).exec(printed) ?? [];
         const settings = join(valueOf('--start-files'), toldName ?? host.name, 'etcd.conf.yml');
-        const isTold = toldName !== undefined || printed.includes(`# ${host.name}\n  ssh`);
+        const isTold = toldName !== undefined || printed.includes(`/${host.name}.sh\n`);
         if (!isTold || !existsSync(settings)) continue;
         waiting.delete(host);
         await this.#startAnew(
