@@ -93,7 +93,10 @@ describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : u
     expect(cut.members[1]!.reason).toBe('the time window is over');
 
     const phases: string[] = [];
-    const report = await defragCluster(cluster, options({ onProgress: (phase) => phases.push(phase.split(' ')[0]!) }));
+    const report = await defragCluster(
+      cluster,
+      options({ onProgress: (phase) => phases.push(phase.en.split(' ')[0]!) }),
+    );
 
     expect(phases).toEqual(['defragmenting', 'moving', 'defragmenting']);
     expect(report.leaderMoves).toHaveLength(1);

@@ -77,7 +77,7 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
         clock: context.clock,
         logger: logger.child({ cluster: spec.name }),
         signal,
-        onProgress: (phase) => taskContext.progress({ phase: phase.slice(0, 64), bytesDone: 0 }),
+        onProgress: ({ en }) => taskContext.progress({ phase: en.slice(0, 64), bytesDone: 0 }),
       });
       metrics.note(spec.name, report);
       return {

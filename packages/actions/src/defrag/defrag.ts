@@ -1,9 +1,11 @@
 import { describeError, EtcdOpsError } from '@etcd-ops/core';
 import type { EtcdAccess, EtcdCluster } from '@etcd-ops/etcd-client';
 import { isRetriable, type Clock, type Logger } from '@etcd-ops/service-kit';
+import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { MemberReader } from '../health/read-members.ts';
 import { readClusterView, type ClusterView, type MemberView } from './cluster-view.ts';
 import { hasNoSpace, healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
+import { defragmentMember } from './defragment-member.ts';
 
 export interface DefragOptions {
   limits: DefragLimits;
@@ -18,8 +20,7 @@ export interface DefragOptions {
   startBeforeMs?: number | undefined;
   /** Checked between members: a running defragmentation is always awaited. */
   signal: AbortSignal;
-  /** With the phase in English and Chinese. */
-  onProgress?: (phase: string, zh: string) => void;
+  onProgress?: (phase: LocalizedText) => void;
 }
 
 export interface MemberResult {
@@ -102,10 +103,18 @@ class DefragRun {
 
   async #defragment(member: MemberView): Promise<void> {
     const { clock, logger, onProgress, defragTimeoutMs } = this.#options;
-    onProgress?.(`defragmenting ${shown(member)}`, `正在对 ${member.name} 做碎片整理`);
+    const neededBytes = member.status?.dbInUseBytes ?? 0;
+    onProgress?.({
+      en: `defragmenting ${shown(member)}, which needs ${formatBytes(neededBytes)} of free disk`,
+      zh: `正在对 ${member.name} 做碎片整理，需要 ${formatBytes(neededBytes)} 磁盘空间`,
+    });
     const startedMs = clock.now();
     // Without the signal: giving up the call would not stop etcd, and we must know when it has finished.
-    await this.#reader.clientOf(member).defragment({ timeoutMs: defragTimeoutMs });
+    await defragmentMember(
+      this.#reader.clientOf(member),
+      { name: member.name, neededBytes },
+      { timeoutMs: defragTimeoutMs },
+    );
     const durationMs = clock.now() - startedMs;
     this.#done.add(member.id);
     const view = await this.#untilWell(`after defragmenting ${shown(member)}`, () => true);
@@ -126,10 +135,10 @@ class DefragRun {
     if (this.#leaderMoves.some((move) => move.from === shown(from))) {
       throw this.#refused([`the leadership came back to ${shown(from)}`]);
     }
-    this.#options.onProgress?.(
-      `moving the leadership from ${shown(from)} to ${shown(to)}`,
-      `正在将 leader 从 ${from.name} 转移到 ${to.name}`,
-    );
+    this.#options.onProgress?.({
+      en: `moving the leadership from ${shown(from)} to ${shown(to)}`,
+      zh: `正在将 leader 从 ${from.name} 转移到 ${to.name}`,
+    });
     await this.#reader.clientOf(from).moveLeader(to.id, {
       timeoutMs: this.#options.requestTimeoutMs,
       signal: this.#options.signal,

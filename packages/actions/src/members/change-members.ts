@@ -34,7 +34,10 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
   let cluster = await session.look();
   if (change.kind === 'promote' && mayGetName(cluster, change.member)) {
     const { member } = change;
-    await session.tell('waiting', `etcd does not know the name of ${member} yet`, `etcd 尚未获知 ${member} 的名称`);
+    await session.tell('waiting', {
+      en: `etcd does not know the name of ${member} yet`,
+      zh: `etcd 尚未获知 ${member} 的名称`,
+    });
     await until(Math.min(request.timeoutMs, NAME_MS_MAX), context.signal, async () => {
       cluster = await session.look();
       return mayGetName(cluster, member) ? undefined : true;

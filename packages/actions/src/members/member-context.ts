@@ -68,15 +68,18 @@ export class ClusterSession implements Disposable {
     return await pastElection(async () => assessCluster(await this.reader.read({ signal, hash })), signal);
   }
 
-  async tell(kind: 'note' | 'waiting' | 'done', en: string, zh: string): Promise<void> {
-    await this.context.onProgress({ kind, text: { en, zh } });
+  async tell(kind: 'note' | 'waiting' | 'done', text: LocalizedText): Promise<void> {
+    await this.context.onProgress({ kind, text });
   }
 
   /** Takes a full snapshot, from a member of the majority if members differ. */
   async backUp(cluster: Assessment): Promise<TakenFull> {
     const full = await this.context.takeFull({ endpoints: soundEndpoints(cluster) });
     const { revision, place } = full;
-    await this.tell('done', `backed up revision ${revision}: ${place}`, `已备份到 revision ${revision}：${place}`);
+    await this.tell('done', {
+      en: `backed up revision ${revision}: ${place}`,
+      zh: `已备份到 revision ${revision}：${place}`,
+    });
     return full;
   }
 }

@@ -57,7 +57,7 @@ export async function performStep(
       const reasonZh = isUnhealthy
         ? 'etcd 暂不接受变更：健康且连接稳定的成员不足'
         : 'learner 尚未追上 leader，etcd 暂不允许提升';
-      if (error.message !== told) await session.tell('waiting', error.message, reasonZh);
+      if (error.message !== told) await session.tell('waiting', { en: error.message, zh: reasonZh });
       told = error.message;
     }
   }

@@ -1,6 +1,7 @@
 import type { EtcdOpsError } from '@etcd-ops/core';
 import { disarm } from '@etcd-ops/etcd-client';
 import { manual, runCommand } from '../health/advice.ts';
+import { defragmentMember } from '../defrag/defragment-member.ts';
 import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { isAccessFailure } from '../health/member-facts.ts';
@@ -71,7 +72,7 @@ export async function promoteLearner(
   const data = isSound
     ? { en: 'has the data of the majority', zh: '数据与多数成员相同' }
     : { en: `was not compared (${sound.reason.en})`, zh: `未经比较（${sound.reason.zh}）` };
-  await session.tell('done', `${word} ${health.en}, and ${data.en}`, `${word} ${health.zh}，${data.zh}`);
+  await session.tell('done', { en: `${word} ${health.en}, and ${data.en}`, zh: `${word} ${health.zh}，${data.zh}` });
   return cluster;
 }
 
@@ -108,7 +109,7 @@ async function compareLearner(
     if ((lag === 0 && ++count >= 2 * COMPARISONS_MAX) || performance.now() > deadline) {
       throw uncompared(learner, cluster);
     }
-    if (!isTold) await session.tell('waiting', `${word} copies the data`, `${word} 正在同步数据`);
+    if (!isTold) await session.tell('waiting', { en: `${word} copies the data`, zh: `${word} 正在同步数据` });
     await pause(Math.max(500, isCopying ? 0 : REST_FACTOR * (performance.now() - startedMs)), session.context.signal);
   }
 }
@@ -150,16 +151,19 @@ function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment)
  */
 async function shrinkJoined(member: AssessedMember, { members }: Assessment, session: ClusterSession): Promise<void> {
   const { id, word, status, quotaShare = 0 } = member;
-  if (status === undefined || quotaShare < QUOTA_SHARE_HIGH) return;
+  if (quotaShare < QUOTA_SHARE_HIGH) return;
   const { signal, onProgress } = session.context;
   if (fitsAfterDefrag(member, members)) {
-    await session.tell(
-      'note',
-      `defragmenting ${word}, whose file has grown with the copied history`,
-      `${word} 的文件因同步历史而变大，正在整理碎片`,
-    );
+    await session.tell('note', {
+      en: `defragmenting ${word}, whose file has grown with the copied history`,
+      zh: `${word} 的文件因同步历史而变大，正在整理碎片`,
+    });
     const client = session.reader.clientOf(member);
-    await client.defragment({ signal, timeoutMs: DEFRAG_TIMEOUT_MS });
+    await defragmentMember(
+      client,
+      { name: word, neededBytes: status!.dbInUseBytes },
+      { signal, timeoutMs: DEFRAG_TIMEOUT_MS },
+    );
     // It may have raised the alarm while it was still copying.
     const own = (await session.look()).facts.alarms.filter(({ memberId }) => memberId === id);
     await disarm(client, 'NOSPACE', own, { signal });

@@ -9,7 +9,7 @@ export {
   type MemberRecoveryContext,
   type MemberRecoveryPlan,
 } from './recover-member.ts';
-export { applyQuorumRecovery, awaitNewCluster, hostStepsOf, onHostsResult } from './recover-quorum.ts';
+export { applyQuorumRecovery, awaitNewCluster, writeHostScripts, onHostsResult } from './recover-quorum.ts';
 export {
   memberRecoveryResultSchema,
   newClusterResultSchema,
@@ -19,5 +19,4 @@ export {
   type SpaceResult,
 } from './recover-result.ts';
 export { applySpaceRecovery, planSpaceRecovery, spaceResult } from './recover-space.ts';
-export { recoverySteps } from './recovery-order.ts';
 export { describeSalvage } from './directory-texts.ts';

@@ -8,6 +8,7 @@ import type { SpaceResult } from './recover-result.ts';
 export interface SpaceSteps {
   steps: SpaceResult['steps'];
   why: LocalizedText;
+  diskNeeded: SpaceResult['diskNeeded'];
 }
 
 /**
@@ -43,8 +44,13 @@ export function planSpace(cluster: Assessment): SpaceSteps {
     };
     throw new Refusal('DEFRAG_REFUSED', { message, wayOut: obstacle ?? {} });
   }
-  if (isSmall) return { steps: ['disarm', 'prove'], why };
-  return { steps: ['backup', 'compact', 'defragment', ...(isAlarmed ? (['disarm'] as const) : []), 'prove'], why };
+  if (isSmall) return { steps: ['disarm', 'prove'], why, diskNeeded: [] };
+  const diskNeeded = members.map(({ word, status }) => ({ name: word, bytes: status?.dbInUseBytes ?? 0 }));
+  return {
+    steps: ['backup', 'compact', 'defragment', ...(isAlarmed ? (['disarm'] as const) : []), 'prove'],
+    why,
+    diskNeeded,
+  };
 }
 
 /** An unknown quota counts as reached, so that a NOSPACE alarm leads to all steps. */

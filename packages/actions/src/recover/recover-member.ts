@@ -18,12 +18,14 @@ import {
   type SettledMemberRequest,
 } from './recover-request.ts';
 import type { MemberRecoveryResult } from './recover-result.ts';
-import { recoveryStages, type RecoveryStage } from './recovery-order.ts';
+import { recoveryStages, recoverySteps, type RecoveryStage } from './recovery-order.ts';
 
 export interface MemberRecoveryPlan extends MemberSteps {
   request: SettledMemberRequest;
-  /** The look that the plan is based on. */
+  /** The state of the cluster when the plan was made. */
   cluster: Assessment;
+  /** Every single step, in the order in which it is done. */
+  order: ReturnType<typeof recoverySteps>;
 }
 
 /** Without `openBackups`, the alarm of a single member is not disarmed. */
@@ -48,7 +50,7 @@ export async function planMemberRecovery(
   for (const rejoin of planned.rejoins.filter(({ steps }) => steps.includes('start'))) {
     startOf(rejoin, cluster, request);
   }
-  return { ...planned, request, cluster };
+  return { ...planned, request, cluster, order: recoverySteps(planned) };
 }
 
 /**
@@ -244,7 +246,10 @@ class MemberRun {
         ? ({ value: 'unknown', reason: { en: 'there is no backup', zh: '没有备份' } } as const)
         : await compareWithBackups(backups, hashAt, { signal, tempDir });
     if (value === 'yes') {
-      return await this.#session.tell('done', `${member.word}: ${reason.en}`, `${member.word}：${reason.zh}`);
+      return await this.#session.tell('done', {
+        en: `${member.word}: ${reason.en}`,
+        zh: `${member.word}：${reason.zh}`,
+      });
     }
     const trust = manual(
       'choose-data',
@@ -280,11 +285,10 @@ class MemberRun {
       return await this.#context.onProgress({ kind: 'command', text, words: ['recover', 'space'] });
     }
     await proveWrite(client, { signal });
-    await this.#session.tell(
-      'done',
-      'the alarm CORRUPT is disarmed, and etcd takes writes',
-      '已解除 CORRUPT 告警，etcd 可以写入',
-    );
+    await this.#session.tell('done', {
+      en: 'the alarm CORRUPT is disarmed, and etcd takes writes',
+      zh: '已解除 CORRUPT 告警，etcd 可以写入',
+    });
   }
 
   async #look(): Promise<void> {

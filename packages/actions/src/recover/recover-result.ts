@@ -7,6 +7,9 @@ export const spaceResultSchema = z.object({
   isPlan: z.boolean(),
   why: z.string(),
   steps: z.array(z.enum(SPACE_STEPS)).describe(`remaining ones: ${SPACE_STEPS.join(', ')}`),
+  diskNeeded: z
+    .array(z.object({ name: z.string(), bytes: z.int() }))
+    .describe('most free disk that the defragmentation of each member needs'),
   backup: backupResultSchema.optional(),
   compactedTo: z.int().optional(),
   members: z.array(z.object({ name: z.string(), bytesBefore: z.int(), bytesAfter: z.int() })).optional(),

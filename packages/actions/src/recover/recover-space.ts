@@ -14,7 +14,7 @@ import type { SpaceResult } from './recover-result.ts';
 
 export interface SpacePlan extends SpaceSteps {
   request: z.output<typeof spaceRequestSchema>;
-  /** The look that the plan is based on. */
+  /** The state of the cluster when the plan was made. */
   cluster: Assessment;
 }
 
@@ -43,13 +43,12 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
     const { key, revision, captured } = await session.backUp(plan.cluster);
     const compactedTo = safeRevision(revision, captured);
     await compact(session, compactedTo);
-    await session.tell('done', `compacted to revision ${compactedTo}`, `已压缩到 revision ${compactedTo}`);
+    await session.tell('done', { en: `compacted to revision ${compactedTo}`, zh: `已压缩到 revision ${compactedTo}` });
     if (compactedTo < revision) {
-      await session.tell(
-        'note',
-        'the changes after it are not captured yet, so etcd keeps their history; if space is still missing, run this again later',
-        '此后的变更尚未捕获，其历史保留在 etcd 中；若空间仍然不足，请稍后再次执行',
-      );
+      await session.tell('note', {
+        en: 'the changes after it are not captured yet, so etcd keeps their history; if space is still missing, run this again later',
+        zh: '此后的变更尚未捕获，其历史保留在 etcd 中；若空间仍然不足，请稍后再次执行',
+      });
     }
     const { members, reclaimedBytes } = await defragment(plan, session);
     result.backup = { key, revision };
@@ -61,13 +60,13 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
   return result;
 }
 
-export function spaceResult({ why, steps }: SpacePlan, isPlan: boolean): SpaceResult {
-  return { isPlan, why: why.en, steps };
+export function spaceResult({ why, steps, diskNeeded }: SpacePlan, isPlan: boolean): SpaceResult {
+  return { isPlan, why: why.en, steps, diskNeeded };
 }
 
 /**
- * Compacts up to `revision`, unless etcd has compacted more already. etcd answers once the member that was asked has removed the old
- * revisions, so each member is asked, one revision further each time. Members free the pages with their next commit, so each is asked twice.
+ * Compacts up to `revision`, unless etcd has compacted more already. A request returns only when the member that received it has removed the
+ * old revisions, so every member gets one, each for the next revision. A member frees the pages with its next commit, so it gets two.
  */
 async function compact(session: ClusterSession, revision: number): Promise<void> {
   const { members } = await session.look();
@@ -94,10 +93,10 @@ async function defragment({ request }: SpacePlan, session: ClusterSession): Prom
       recoveryTimeoutMs: 60_000,
       requestTimeoutMs: 10_000,
       clock: systemClock,
-      // Its steps are progress events.
+      // The steps reach the user as progress events, so nothing is logged.
       logger: createLogger({ level: 'silent', name: 'etcd-ops' }),
       signal,
-      onProgress: (phase, zh) => void session.tell('note', phase, zh),
+      onProgress: (phase) => void session.tell('note', phase),
     });
   } catch (error) {
     throw isEtcdOpsError(error, 'DEFRAG_REFUSED') && error.facts['isFull'] !== undefined ? stillFull(error) : error;
@@ -114,13 +113,16 @@ async function finish(session: ClusterSession): Promise<void> {
   const client = session.reader.clientOf(members.find(({ readRevision }) => readRevision !== undefined) ?? members[0]!);
   await disarm(client, 'NOSPACE', facts.alarms, { signal });
   if (facts.alarms.some(({ kind }) => kind === 'NOSPACE')) {
-    await session.tell('done', 'the alarm is disarmed', '已解除告警');
+    await session.tell('done', { en: 'the alarm is disarmed', zh: '已解除告警' });
   }
   await proveWrite(client, { signal });
-  await session.tell('done', 'etcd takes writes', 'etcd 可以写入');
+  await session.tell('done', { en: 'etcd takes writes', zh: 'etcd 可以写入' });
   const { value, reason } = (await session.look()).room;
   if (value === 'no') {
-    await session.tell('note', `${reason.en}. ${DELETE_KEYS.text.en}`, `${reason.zh}。${DELETE_KEYS.text.zh}`);
+    await session.tell('note', {
+      en: `${reason.en}. ${DELETE_KEYS.text.en}`,
+      zh: `${reason.zh}。${DELETE_KEYS.text.zh}`,
+    });
   }
 }
 

@@ -1,12 +1,16 @@
-import { recoverySteps, type MemberRecoveryPlan } from '@etcd-ops/actions/recover';
 import { expect, test } from 'vitest';
 import { planLines } from './plan-lines.ts';
 
-test('the plan of a recovery names each step in a sentence, and gives a vote only to the named members', () => {
-  const steps: MemberRecoveryPlan['steps'] = ['backup', 'remove', 'add', 'start', 'promote'];
-  const lost = { peerUrls: [], clientUrls: undefined, member: undefined, steps, why: { en: '', zh: '' } };
-  const plan = { steps, rejoins: [{ ...lost, name: 'm4' }], alsoRemoved: [{ ...lost, name: 'm5' }] };
-  const lines = planLines(recoverySteps(plan));
+test('the plan of a recovery names each step in a sentence', () => {
+  const lines = planLines([
+    { step: 'backup', member: '' },
+    { step: 'remove', member: 'm4' },
+    { step: 'remove', member: 'm5' },
+    { step: 'add', member: 'm4' },
+    { step: 'start', member: 'm4' },
+    { step: 'promote', member: 'm4' },
+    { step: 'add', member: 'm5' },
+  ]);
   expect(lines.map(({ en }) => en)).toEqual([
     '  1. Take a full snapshot.',
     '  2. Remove m4 from the cluster.',
@@ -16,8 +20,5 @@ test('the plan of a recovery names each step in a sentence, and gives a vote onl
     '  6. Give m4 its vote once it has copied the data.',
     '  7. Add m5 as a learner, which has no vote yet.',
   ]);
-  // The member that was not asked for is added last, after the proof that all others are equal.
-  const withAlarm = recoverySteps({ ...plan, steps: [...steps, 'disarm'] });
-  expect(withAlarm.slice(-2).map(({ step }) => step)).toEqual(['disarm', 'add']);
   expect(lines[1]!.zh).toBe('  2. 将 m4 移出集群。');
 });

@@ -1,9 +1,4 @@
-import {
-  applyMemberRecovery,
-  memberRecoveryResult,
-  planMemberRecovery,
-  recoverySteps,
-} from '@etcd-ops/actions/recover';
+import { applyMemberRecovery, memberRecoveryResult, planMemberRecovery } from '@etcd-ops/actions/recover';
 import { ownText, UsageError } from '@etcd-ops/texts';
 import { refuseExistingFiles } from '../members/member-events.ts';
 import { planLines } from '../members/plan-lines.ts';
@@ -30,7 +25,7 @@ export async function runRecoverMember(given: RecoverOptions, members: readonly 
     const { why, rejoins, alsoRemoved } = plan;
     if (options.plan) {
       if (options.output === 'json') return emitJson(memberRecoveryResult(plan, true));
-      return emitText([why, ...planLines(recoverySteps(plan))].map((line) => ownText(line)).join('\n'));
+      return emitText([why, ...planLines(plan.order)].map((line) => ownText(line)).join('\n'));
     }
     // After a member was added, the files of an interrupted call may exist.
     for (const { name, steps: own } of rejoins) if (own.includes('add')) refuseExistingFiles(name, options);

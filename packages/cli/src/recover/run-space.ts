@@ -1,5 +1,5 @@
 import { applySpaceRecovery, planSpaceRecovery, spaceResult, type SpaceResult } from '@etcd-ops/actions/recover';
-import { formatBytes, formatCount, ownText, renderTable } from '@etcd-ops/texts';
+import { formatBytes, formatCount, ownText, renderTable, type LocalizedText } from '@etcd-ops/texts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
@@ -24,14 +24,27 @@ export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
     const plan = await planSpaceRecovery({ defragTimeoutMs: cluster.timeouts.defragMs, hash: options.hash }, context);
     if (options.plan) {
       if (options.output === 'json') return emitJson(spaceResult(plan, true));
-      return emitText([ownText(plan.why), ...plan.steps.map((step) => `  ${step}`)].join('\n'));
+      return emitText(
+        [ownText(plan.why), ...plan.steps.map((step) => `  ${step}`), ...diskNotes(plan).map(ownText)].join('\n'),
+      );
     }
-    say(plan.why);
+    for (const note of [plan.why, ...diskNotes(plan)]) say(note);
     if (plan.steps.includes('backup')) await confirm({ what: QUESTION, yes: options.yes });
     const result = await applySpaceRecovery(plan, context);
     if (options.output === 'json') emitJson(result);
     else report(result);
   });
+}
+
+function diskNotes({ diskNeeded }: Pick<SpaceResult, 'diskNeeded'>): LocalizedText[] {
+  if (diskNeeded.length === 0) return [];
+  const sizes = diskNeeded.map(({ name, bytes }) => `${name} ${formatBytes(bytes)}`).join(', ');
+  return [
+    {
+      en: `a defragmentation writes a second copy of what the compaction leaves, so each member needs room on its disk, at most: ${sizes}`,
+      zh: `碎片整理会把压缩后剩余的数据再写一份，因此每个成员的磁盘都需要空间，最多为：${sizes}`,
+    },
+  ];
 }
 
 function report({ members = [], backup }: SpaceResult): void {

@@ -1,0 +1,35 @@
+import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import type { EtcdMember } from '@etcd-ops/etcd-client';
+import { formatBytes } from '@etcd-ops/texts';
+
+/** etcd passes on the error of its file system as text, without a code. These are Go's words for ENOSPC and EDQUOT. */
+const DISK_FULL = /no space left on device|dis[ck] quota exceeded/;
+
+/**
+ * Defragments one member, which writes a second copy of the pages in use beside its database.
+ * @throws EtcdOpsError ETCD_FAILED, with the room that is needed if the member's disk is full; other ETCD_* of the call.
+ */
+export async function defragmentMember(
+  client: Pick<EtcdMember, 'defragment'>,
+  { name, neededBytes }: { name: string; neededBytes: number },
+  options: { timeoutMs: number; signal?: AbortSignal },
+): Promise<void> {
+  try {
+    await client.defragment(options);
+  } catch (cause) {
+    if (!isEtcdOpsError(cause) || !DISK_FULL.test(describeError(cause))) throw cause;
+    const room = formatBytes(neededBytes);
+    throw new EtcdOpsError('ETCD_FAILED', {
+      message: {
+        en: `The disk of ${name} has no room for the second copy of its database, ${room}, that a defragmentation writes`,
+        zh: `${name} 的磁盘放不下碎片整理要写入的第二份数据库（${room}）`,
+      },
+      // etcd's changelogs of 3.4.35 and 3.5.17 name the fix of that crash.
+      remedy: {
+        en: `Make ${room} free on the disk of its data directory, or enlarge that volume. Then restart etcd on ${name}, because versions before 3.5.17 crash after this failure, and run this again. A higher --quota-backend-bytes needs no second copy.`,
+        zh: `请在其数据目录所在的磁盘上腾出 ${room}，或扩容该卷。然后重启 ${name} 上的 etcd（3.5.17 之前的版本在此失败后会崩溃），再重新执行。调大 --quota-backend-bytes 则不需要第二份副本。`,
+      },
+      cause,
+    });
+  }
+}
