@@ -1,17 +1,29 @@
+import { basename } from 'node:path';
 import type { MissingWrites, Salvage, SalvagedState } from '@etcd-ops/core';
 import { formatNumberOf, shellLine, type LocalizedText } from '@etcd-ops/texts';
 
 const KEYS_SHOWN = 5;
 const KEY_CHARACTERS_SHOWN = 80;
 
-const SOURCES: Readonly<Record<SalvagedState['source']['kind'], (name: string) => LocalizedText>> = {
-  database: (name) => ({ en: `the database ${name}`, zh: `数据库 ${name}` }),
-  'previous-commit': (name) => ({
-    en: `the database ${name} before its last commit`,
-    zh: `数据库 ${name} 最后一次提交之前的状态`,
+const entriesText = (count: number): string => `${count} ${count === 1 ? 'entry' : 'entries'}`;
+
+const SOURCES: Readonly<Record<SalvagedState['source']['kind'], (name: string, entries: number) => LocalizedText>> = {
+  database: (name, entries) => ({
+    en: `${basename(name)} and ${entriesText(entries)} of its log`,
+    zh: `${basename(name)} 及其日志中的 ${entries} 个条目`,
   }),
-  log: () => ({ en: 'an empty database', zh: '空数据库' }),
-  backup: (name) => ({ en: `the backup ${name}`, zh: `备份 ${name}` }),
+  'previous-commit': (name, entries) => ({
+    en: `${basename(name)} before its last commit, and ${entriesText(entries)} of its log`,
+    zh: `${basename(name)} 最后一次提交之前的状态，及其日志中的 ${entries} 个条目`,
+  }),
+  log: (_, entries) => ({
+    en: `the first ${entriesText(entries)} of its log, which begins with the cluster`,
+    zh: `其日志（始于集群创建之时）的前 ${entries} 个条目`,
+  }),
+  backup: (name, entries) => ({
+    en: `the backup ${name} and ${entriesText(entries)} of its log`,
+    zh: `备份 ${name} 及其日志中的 ${entries} 个条目`,
+  }),
 };
 
 /** What `recover quorum` and `ensure` say about the data directories of stopped members. */
@@ -90,10 +102,10 @@ export function describeSalvage(dataDir: string, { state, missing }: Salvage): L
   const gap = missing.lastIndex > missing.appliedIndex ? [describeGap(missing)] : [];
   if (state === undefined) return gap;
   const { info, source, appliedEntries, doubtfulTxns } = state;
-  const base = SOURCES[source.kind](source.name);
+  const from = SOURCES[source.kind](source.name, appliedEntries);
   const proved = {
-    en: `${dataDir} holds revision ${info.revision}: ${base.en}, and ${appliedEntries} ${appliedEntries === 1 ? 'entry' : 'entries'} of the log`,
-    zh: `${dataDir} 含有 revision ${info.revision}：来自${base.zh}，以及日志中的 ${appliedEntries} 个条目`,
+    en: `${dataDir} still holds revision ${info.revision}, from ${from.en}`,
+    zh: `${dataDir} 仍含有 revision ${info.revision}，来源：${from.zh}`,
   };
   const whole = {
     en: `the log was applied up to its last entry, ${missing.lastIndex}, and no file shows a later one`,
