@@ -67,20 +67,21 @@ export const STORE_BEHAVIOURS: Readonly<Record<BehaviourName, Behaviour>> = {
   locks: { isOptional: true, run: extendsLocks },
 };
 
-const no = (en: string, zh: string): Doubt => ({ answer: 'no', seen: { en, zh } });
+const no = (seen: LocalizedText): Doubt => ({ answer: 'no', seen });
 
 async function readsRanges({ store, keyOf }: Trial): Promise<Doubt | undefined> {
   const [key, body] = [keyOf('object'), randomBytes(4096)];
   await store.put(key, body);
   if (!(await store.get(key)).equals(body)) {
-    return no('other bytes were read than were written', '读出的字节与写入的不同');
+    return no({ en: 'other bytes were read than were written', zh: '读出的字节与写入的不同' });
   }
   const [middle, end] = [await store.get(key, { offset: 100, length: 20 }), await store.get(key, { offset: -224 })];
   if (!middle.equals(body.subarray(100, 120)) || !end.equals(body.subarray(-224))) {
-    return no('a range had other bytes than that part of the object', '按范围读出的字节与对象的该部分不同');
+    return no({ en: 'a range had other bytes than that part of the object', zh: '按范围读出的字节与对象的该部分不同' });
   }
   return (
-    (await store.stat(`${key}-missing`)) && no('an object that was never written was found', '找到了从未写入的对象')
+    (await store.stat(`${key}-missing`)) &&
+    no({ en: 'an object that was never written was found', zh: '找到了从未写入的对象' })
   );
 }
 
@@ -91,31 +92,31 @@ async function replacesObjects({ store, keyOf }: Trial): Promise<Doubt | undefin
   await store.put(key, second);
   return (await store.get(key)).equals(second)
     ? undefined
-    : no('the old content was read after the new one was written', '写入新内容后读到的仍是旧内容');
+    : no({ en: 'the old content was read after the new one was written', zh: '写入新内容后读到的仍是旧内容' });
 }
 
 async function honoursConditions({ store, keyOf }: Trial): Promise<Doubt | undefined> {
   // The first conditional put lets the adapter find out whether the server knows the condition.
   await store.put(keyOf('first'), randomBytes(64), { ifAbsent: true });
   if (!store.capabilities.conditionalPut) {
-    return no(
-      'the store ignores or refuses the condition, or it is switched off here',
-      '存储忽略或拒绝该条件，或此处已将其关闭',
-    );
+    return no({
+      en: 'the store ignores or refuses the condition, or it is switched off here',
+      zh: '存储忽略或拒绝该条件，或此处已将其关闭',
+    });
   }
   const key = keyOf('race');
   const bodies = Array.from({ length: RACING_WRITERS }, () => randomBytes(64));
   const outcomes = await Promise.all(bodies.map(async (body) => await store.put(key, body, { ifAbsent: true })));
   const winners = bodies.filter((_, writer) => outcomes[writer] === 'created');
   if (winners.length !== 1) {
-    return no(
-      `${winners.length} of ${RACING_WRITERS} writers at once created the object`,
-      `${RACING_WRITERS} 个并发写入者中有 ${winners.length} 个创建了该对象`,
-    );
+    return no({
+      en: `${winners.length} of ${RACING_WRITERS} writers at once created the object`,
+      zh: `${RACING_WRITERS} 个并发写入者中有 ${winners.length} 个创建了该对象`,
+    });
   }
   return (await store.get(key)).equals(winners[0]!)
     ? undefined
-    : no('a refused put replaced the object', '被拒绝的写入覆盖了对象');
+    : no({ en: 'a refused put replaced the object', zh: '被拒绝的写入覆盖了对象' });
 }
 
 async function listsAtOnce({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
@@ -125,9 +126,9 @@ async function listsAtOnce({ store, folder, keyOf, signal }: Trial): Promise<Dou
   await store.put(key, randomBytes(77));
   const [listed, ...others] = await collect(store.list(folder, { signal }));
   if (listed?.key !== key || others.length > 0) {
-    return no('the listing did not show the object that was just written', '列表中没有显示刚写入的对象');
+    return no({ en: 'the listing did not show the object that was just written', zh: '列表中没有显示刚写入的对象' });
   }
-  return listed.bytes === 77 ? undefined : no('the listing showed another size', '列表中显示的大小不对');
+  return listed.bytes === 77 ? undefined : no({ en: 'the listing showed another size', zh: '列表中显示的大小不对' });
 }
 
 async function deletesObjects({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
@@ -144,11 +145,11 @@ async function deletesObjects({ store, folder, keyOf, signal }: Trial): Promise<
   const listed = (await collect(store.list(folder, { signal }))).map(({ key }) => key);
   for (const key of doomed) {
     if (listed.includes(key) || (await store.stat(key)) !== undefined) {
-      return no('a deleted object was still there', '已删除的对象仍然存在');
+      return no({ en: 'a deleted object was still there', zh: '已删除的对象仍然存在' });
     }
   }
   return (await store.stat(kept)) === undefined
-    ? no('another object was deleted, too', '其他对象也被删除了')
+    ? no({ en: 'another object was deleted, too', zh: '其他对象也被删除了' })
     : undefined;
 }
 
@@ -161,14 +162,14 @@ async function listsInOrder({ store, folder, keyOf, signal }: Trial): Promise<Do
       .map(({ key }) => key)
       .join();
   if ((await keysAfter(undefined)) !== expected.join()) {
-    return no('the keys were not listed in byte order', '键没有按字节顺序列出');
+    return no({ en: 'the keys were not listed in byte order', zh: '键没有按字节顺序列出' });
   }
   if ((await keysAfter(expected[2])) !== expected.slice(3).join()) {
-    return no('a listing did not continue after a given key', '列表没有从指定的键之后继续');
+    return no({ en: 'a listing did not continue after a given key', zh: '列表没有从指定的键之后继续' });
   }
   return (await listFolders(store, folder)).toSorted().join() === 'a,a-b'
     ? undefined
-    : no('not every folder was found', '没有找到全部目录');
+    : no({ en: 'not every folder was found', zh: '没有找到全部目录' });
 }
 
 async function listsAllPages({ store, folder, keyOf, signal }: Trial): Promise<Doubt | undefined> {
@@ -177,10 +178,10 @@ async function listsAllPages({ store, folder, keyOf, signal }: Trial): Promise<D
   await runBounded(writes, { parallel: REQUESTS_PARALLEL, signal });
   const listed = (await collect(store.list(folder, { signal }))).map(({ key }) => key);
   if (listed.join() === keys.join()) return undefined;
-  return no(
-    `${listed.length} keys were listed for ${keys.length} objects`,
-    `${keys.length} 个对象只列出了 ${listed.length} 个键`,
-  );
+  return no({
+    en: `${listed.length} keys were listed for ${keys.length} objects`,
+    zh: `${keys.length} 个对象只列出了 ${listed.length} 个键`,
+  });
 }
 
 async function storesLargeObjects({ store, keyOf, partBytes, signal }: Trial): Promise<Doubt | undefined> {
@@ -196,32 +197,34 @@ async function storesLargeObjects({ store, keyOf, partBytes, signal }: Trial): P
     }
   }
   await store.putStream(key, content(), { bytesMax: bytes, signal });
-  if (wasVisibleEarly) return no('the object was visible before its upload had ended', '上传尚未结束，对象就已可见');
+  if (wasVisibleEarly)
+    return no({ en: 'the object was visible before its upload had ended', zh: '上传尚未结束，对象就已可见' });
   for await (const chunk of store.stream(key, { signal })) read.update(chunk);
   return read.digest().equals(written.digest())
     ? undefined
-    : no('other bytes were read than were written', '读出的字节与写入的不同');
+    : no({ en: 'other bytes were read than were written', zh: '读出的字节与写入的不同' });
 }
 
 async function keepsVersions({ store, keyOf, signal }: Trial): Promise<Doubt | undefined> {
   const { versions } = store;
-  if (versions === undefined) return no('this kind of store has none', '这类存储没有版本');
+  if (versions === undefined) return no({ en: 'this kind of store has none', zh: '这类存储没有版本' });
   const [key, first] = [keyOf('object'), randomBytes(64)];
   await store.put(key, first);
   await store.put(key, randomBytes(65));
   // Azure refuses this while the object is locked, and the replacement has made a version already.
   await store.delete([key]).catch(() => undefined);
   const kept = (await versions.ofKey(key, { signal })).filter(({ isDeleteMarker }) => !isDeleteMarker);
-  if (kept.length < 2) return no('a replaced or deleted object left no version', '被覆盖或删除的对象没有留下版本');
+  if (kept.length < 2)
+    return no({ en: 'a replaced or deleted object left no version', zh: '被覆盖或删除的对象没有留下版本' });
   const read = Buffer.concat(await collect(versions.stream(key, kept[0]!.versionId, { signal })));
   return read.equals(first)
     ? undefined
-    : no('the oldest version had other bytes than were written', '最早的版本与写入的字节不同');
+    : no({ en: 'the oldest version had other bytes than were written', zh: '最早的版本与写入的字节不同' });
 }
 
 async function extendsLocks({ store, keyOf }: Trial): Promise<Doubt | undefined> {
   if (store.extendLock === undefined || store.objectLock === undefined) {
-    return no('this kind of store has none', '这类存储没有锁定');
+    return no({ en: 'this kind of store has none', zh: '这类存储没有锁定' });
   }
   const key = keyOf('object');
   await store.put(key, randomBytes(64));
@@ -231,10 +234,12 @@ async function extendsLocks({ store, keyOf }: Trial): Promise<Doubt | undefined>
   const retainUntilMs = Math.ceil((fromMs + TRIAL_LOCK_MS) / 1000) * 1000;
   await store.extendLock(key, { retainUntilMs, mode: before?.mode ?? 'compliance' });
   if (((await store.objectLock(key))?.retainUntilMs ?? 0) < retainUntilMs) {
-    return no('a lock was accepted, but is not shown', '锁定被接受，却没有显示出来');
+    return no({ en: 'a lock was accepted, but is not shown', zh: '锁定被接受，却没有显示出来' });
   }
   await store.delete([key]).catch(() => undefined);
   const isKept =
     (await store.stat(key)) !== undefined || (await store.versions?.ofKey(key))?.some(({ bytes }) => bytes > 0);
-  return isKept === true ? undefined : no('a locked object was deleted for good', '已锁定的对象被彻底删除了');
+  return isKept === true
+    ? undefined
+    : no({ en: 'a locked object was deleted for good', zh: '已锁定的对象被彻底删除了' });
 }
