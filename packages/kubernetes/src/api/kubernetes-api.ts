@@ -63,7 +63,7 @@ export class KubernetesApi implements Disposable {
     this.#session = session;
     useProxyOfEnvironment(config);
     const { server, proxyUrl = '' } = config.getCurrentCluster()!;
-    const proxyEnv = proxyUrl.startsWith('http') ? { http_proxy: proxyUrl, https_proxy: proxyUrl } : {};
+    const proxyEnv = isHttpProxy(proxyUrl) ? { http_proxy: proxyUrl, https_proxy: proxyUrl } : {};
     const options = { keepAlive: true, maxSockets: SOCKETS_MAX, timeout: 60_000, proxyEnv };
     this.#agent = isPlain(server) ? new PlainAgent(options) : new Agent(options);
   }
@@ -183,15 +183,19 @@ export class KubernetesApi implements Disposable {
         await this.#session?.user.authorize(options);
       }
       // Only the agent of the library speaks SOCKS.
-      if (!proxyUrl.startsWith('socks')) options.agent = this.#agent;
+      if (proxyUrl === '' || isHttpProxy(proxyUrl)) options.agent = this.#agent;
       return await exchange(server + path, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }, content);
     } catch (error) {
       if (error instanceof EtcdOpsError) throw error;
-      // The message of a failed tunnel has the address of the proxy, with its password.
+      // A message about the proxy may have its address, with the password.
       const cause = (error instanceof Error ? error.message : String(error)).replaceAll(/\/\/[^\s/]*@/g, '//');
       throw new KubernetesError(0, `The API server does not answer: ${cause}`);
     }
   }
+}
+
+function isHttpProxy(url: string): boolean {
+  return url.startsWith('http') && URL.canParse(url);
 }
 
 function isPlain(url: string): boolean {

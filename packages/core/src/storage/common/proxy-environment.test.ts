@@ -34,3 +34,9 @@ test('each scheme has its variable, lower case takes precedence, and a proxy wit
   expect(proxyEnvironment('http://s3.example.com', env)).toEqual({ http_proxy: 'http://inner:3128' });
   expect(proxyEnvironment('https://s3.example.com', env)).toEqual({});
 });
+
+test('an invalid proxy loses its password, which the error would quote', () => {
+  expect(proxyEnvironment('https://store.invalid', { HTTPS_PROXY: 'http://me:s3cret@[proxy' })).toEqual({
+    https_proxy: 'http://[proxy',
+  });
+});

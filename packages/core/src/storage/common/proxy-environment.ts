@@ -14,7 +14,9 @@ export function proxyEnvironment(endpoint: string, env: Environment): Record<str
   const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';
   const proxy = (env[name] || env[name.toUpperCase()] || '').trim();
   if (proxy === '' || isDirect(url, env['no_proxy'] || env['NO_PROXY'] || '')) return {};
-  return { [name]: /^[a-z][a-z0-9+.-]*:\/\//i.test(proxy) ? proxy : `http://${proxy}` };
+  const address = /^[a-z][a-z0-9+.-]*:\/\//i.test(proxy) ? proxy : `http://${proxy}`;
+  // Node's error would quote an invalid address with its password.
+  return { [name]: URL.canParse(address) ? address : address.replace(/\/\/.*@/s, '//') };
 }
 
 /** Addresses of this machine and of its link, such as a cloud's metadata service, never use a proxy, which would treat them as its own. */
