@@ -197,8 +197,9 @@ async function storesLargeObjects({ store, keyOf, partBytes, signal }: Trial): P
     }
   }
   await store.putStream(key, content(), { bytesMax: bytes, signal });
-  if (wasVisibleEarly)
+  if (wasVisibleEarly) {
     return no({ en: 'the object was visible before its upload had ended', zh: '上传尚未结束，对象就已可见' });
+  }
   for await (const chunk of store.stream(key, { signal })) read.update(chunk);
   return read.digest().equals(written.digest())
     ? undefined
@@ -214,8 +215,9 @@ async function keepsVersions({ store, keyOf, signal }: Trial): Promise<Doubt | u
   // Azure refuses this while the object is locked, and the replacement has made a version already.
   await store.delete([key]).catch(() => undefined);
   const kept = (await versions.ofKey(key, { signal })).filter(({ isDeleteMarker }) => !isDeleteMarker);
-  if (kept.length < 2)
+  if (kept.length < 2) {
     return no({ en: 'a replaced or deleted object left no version', zh: '被覆盖或删除的对象没有留下版本' });
+  }
   const read = Buffer.concat(await collect(versions.stream(key, kept[0]!.versionId, { signal })));
   return read.equals(first)
     ? undefined
