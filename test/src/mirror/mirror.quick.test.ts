@@ -19,6 +19,8 @@ describe('a mirror', skipFor(missingServers()), () => {
       await source.keys.delete(deleted);
       await mirror.until(isEqual);
       expect((await mirror.stop()).exitCode).toBe(0);
+      // A mirror that misses a change copies everything again, which would hide the fault.
+      expect(mirror.errors()).not.toContain('source-compacted');
       await source.keys.delete(`${deleted}-live`);
       await source.keys.put('/config/stopped', deleted);
     }
