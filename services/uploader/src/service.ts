@@ -1,6 +1,13 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { createTaskService, keepSpec, packingOf, type Service, type ServiceContext } from '@etcd-ops/service-kit';
+import {
+  createTaskService,
+  keepSpec,
+  RepositoryPresence,
+  packingOf,
+  type Service,
+  type ServiceContext,
+} from '@etcd-ops/service-kit';
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { runDeltaTask } from './delta-task.ts';
 import { runFullTask } from './full-task.ts';
@@ -9,8 +16,13 @@ import { createUploaderMetrics, type UploaderMetrics } from './metrics.ts';
 import type { UploaderSettings } from './settings.ts';
 import { Spool } from './spool.ts';
 
+export interface UploaderOptions extends UploaderSettings {
+  /** Set for a single backup that a person has asked for: it begins a lost repository anew. */
+  isOnRequest?: boolean;
+}
+
 /** Stores full and delta snapshots. Stateless: any number of replicas, and a crash at any moment is harmless. */
-export function createUploaderService(context: ServiceContext, settings: UploaderSettings): Service {
+export function createUploaderService(context: ServiceContext, settings: UploaderOptions): Service {
   // Two loops, so that deltas never wait for a full.
   let loops: readonly Service[] = [];
   return {
@@ -42,9 +54,10 @@ export function createUploaderService(context: ServiceContext, settings: Uploade
   };
 }
 
-function createDeltaService(context: ServiceContext, settings: UploaderSettings, metrics: UploaderMetrics): Service {
+function createDeltaService(context: ServiceContext, settings: UploaderOptions, metrics: UploaderMetrics): Service {
   const { bus, openStore, logger, clock } = context;
   const { deltaObjectBytesMax } = settings;
+  const presence = new RepositoryPresence(bus);
   return createTaskService({
     name: 'uploader-delta',
     context,
@@ -56,6 +69,7 @@ function createDeltaService(context: ServiceContext, settings: UploaderSettings,
     async handler(task, { signal, lastDone, attempt }) {
       const spec = specOf(context, task.cluster);
       const store = await openStore(spec.store);
+      if (settings.isOnRequest !== true) await presence.require(spec, store);
       const packing = await packingOf(spec);
       const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
       const options = { bus, store, packing, deltaObjectBytesMax, logger, metrics, clock, review, signal };
@@ -72,12 +86,13 @@ function createDeltaService(context: ServiceContext, settings: UploaderSettings,
 
 function createFullService(
   context: ServiceContext,
-  settings: UploaderSettings,
+  settings: UploaderOptions,
   metrics: UploaderMetrics,
   spool: Spool,
 ): Service {
   const { bus, etcd, openStore, logger, clock } = context;
   const { spoolBytesMax, deltaObjectBytesMax } = settings;
+  const presence = new RepositoryPresence(bus);
   return createTaskService({
     name: 'uploader-full',
     context,
@@ -89,6 +104,8 @@ function createFullService(
     async handler(task, taskContext) {
       const spec = specOf(context, task.cluster);
       const store = await openStore(spec.store);
+      // A full that a person asks for begins a lost repository anew.
+      if (task.cause !== 'request' && settings.isOnRequest !== true) await presence.require(spec, store);
       await using loan = await etcd.borrow(spec, { signal: taskContext.signal });
       const packing = await packingOf(spec);
       const reviewed = { spec, taskId: task.id, context, store, packing, isCatchUp: true, signal: taskContext.signal };
@@ -109,7 +126,9 @@ function createFullService(
       };
       const outcome = await runFullTask(task, { ...options, context: taskContext });
       const alarms = (await review?.alarms({ isRepeated: taskContext.attempt > 1 })) ?? [];
-      return alarms.length === 0 ? outcome : { ...outcome, summary: { ...outcome.summary, alarms } };
+      // The store is recorded so that a later process can tell a lost repository from a new one.
+      const summary = { ...outcome.summary, store: store.description };
+      return { ...outcome, summary: alarms.length === 0 ? summary : { ...summary, alarms } };
     },
   });
 }

@@ -18,7 +18,9 @@ export function clusterState(problems: readonly HealthProblem[], report: FleetLi
     const { id } = cause;
     // Older watchers do not report since when a quorum is lost.
     const seenAt = id === 'no-quorum' || id === 'quorum-unknown' ? report.capture?.etcd?.at : undefined;
-    const failure = report.failures.find(({ of }) => of === failedTask(cause));
+    const failure = report.failures.find(({ of, code }) =>
+      id === 'repository-gone' ? code === 'REPOSITORY_GONE' : of === failedTask(cause),
+    );
     return { state, since: cause.since ?? seenAt, counts: countsOf(cause), failure };
   }
   return { state: 'fine' };

@@ -131,6 +131,11 @@ describe('the state of a cluster', () => {
     ],
     ['a full is an hour late, and there are no deltas', onlyFulls(2 * 3_600), { state: 'fine' }],
     ['the store failed just now', { failures: [failure('full', 5)] }, { state: 'backup-fails' }],
+    [
+      'the repository is gone',
+      { capture: capture({ repositoryGoneSince: ago(9) }) },
+      { state: 'backup-fails', since: ago(9) },
+    ],
     ['nothing is stored yet', { durable: undefined, last: {} }, { state: 'first-backup' }],
     ['a proof failed', { proven: { at: ago(60), verdict: 'failed' } }, { state: 'proof-failed' }],
     ['the quota is near', { capture: capture({ etcd: etcd({ quotaBytes: 1_200 }) }) }, { state: 'almost-full' }],

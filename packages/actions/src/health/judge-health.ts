@@ -97,6 +97,8 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   if (report === undefined) return [...running, ...stored];
   // A daemon with a new state directory knows nothing of the backups that it continues, so the repository decides this.
   const others = running.filter(({ id }) => id !== 'first-backup');
+  const isGone = others.some(({ id }) => id === 'repository-gone');
+  if (isGone && backups.newestFull === undefined) return others;
   if (backups.newestFull === undefined && report.last['full']?.ok !== true) {
     const isFailing = others.some(({ id }) => id === 'backup-fails' || id === 'not-stored');
     return isFailing ? others : [...others, { id: 'first-backup', facts: {} }];

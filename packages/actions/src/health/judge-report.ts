@@ -60,7 +60,10 @@ function judgeCapture(report: FleetLine, nowMs: number): HealthProblem[] {
 }
 
 function judgeStoring(report: FleetLine, nowMs: number): HealthProblem[] {
-  const { last, schedules, failures } = report;
+  const { capture, last, schedules, failures } = report;
+  const refusedAt = failures.find(({ code }) => code === 'REPOSITORY_GONE')?.at;
+  const goneSince = capture?.repositoryGoneSince ?? refusedAt;
+  if (goneSince !== undefined) return [{ id: 'repository-gone', since: goneSince, facts: {} }];
   const failure = failures.find(({ of }) => BACKUP_KINDS.includes(of));
   const storedMs = restorableMs(report);
   if (storedMs === undefined && failure === undefined) return [{ id: 'first-backup', facts: {} }];

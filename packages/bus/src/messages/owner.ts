@@ -80,6 +80,8 @@ export const captureFactsSchema = z.object({
   idle: z.object({ revision: revisionSchema, until: isoTimeSchema }).exactOptional(),
   /** When the first of the sessions failed that have failed in a row. */
   failingSince: isoTimeSchema.exactOptional(),
+  /** When the folder of a local repository was found to have lost all its fulls. */
+  repositoryGoneSince: isoTimeSchema.exactOptional(),
   /** Why the last failed session ended. */
   failure: failureSchema.extend({ at: isoTimeSchema }).exactOptional(),
 });

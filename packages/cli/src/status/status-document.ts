@@ -60,6 +60,7 @@ export const statusSchema = z.object({
                 .describe('the last long time without a change')
                 .optional(),
               failingSince: z.string().optional(),
+              repositoryGoneSince: z.string().optional(),
               failure: z.record(z.string(), z.unknown()).optional(),
             })
             .optional(),

@@ -176,6 +176,13 @@ export const ERROR_CODES = {
     // The other daemon may end.
     retriable: true,
   },
+  REPOSITORY_GONE: {
+    exit: 9,
+    cause: 'The folder of a local store has lost all its backups, as when its disk is no longer mounted.',
+    remedy:
+      'Mount the disk again; new changes wait until then. If the backups are lost for good, begin anew with `etcd-ops snapshot --once` and the flags of the daemon.',
+    retriable: true,
+  },
 
   CLUSTER_SPEC_CHANGED: {
     exit: 10,

@@ -56,8 +56,7 @@ export async function awaitFull(
       if (done.ok && reaches(done, head, cluster)) return done;
       const failure = done.ok ? undefined : asFailure(cluster.name, done);
       // The watcher also notices the fork, begins a new timeline, and requests its full.
-      if (failure !== undefined && failure.code !== 'CLUSTER_FORKED') throw failure;
-      if (failure !== undefined) {
+      if (failure?.code === 'CLUSTER_FORKED') {
         // If the watcher requests no snapshot in time, this call requests one, at most `FORKS_MAX` times.
         const failedMs = forked.get(done.taskId) ?? clock.now();
         const isOverdue = clock.now() - failedMs > FORK_GRACE_MS;
@@ -66,6 +65,9 @@ export async function awaitFull(
           throw EtcdOpsError.relayed(failure.code, { message: failure.message, remedy: IF_FORKED });
         }
         if (isOverdue) accepted = false;
+      } else if (failure !== undefined && failure.code !== 'REPOSITORY_GONE') {
+        // A lost repository refuses only the fulls that the services order themselves, so this request still gets its turn.
+        throw failure;
       }
     }
     if (clock.now() > deadline) {

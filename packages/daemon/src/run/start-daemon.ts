@@ -164,8 +164,8 @@ async function servicesOf(context: ServiceContext, finalDelta: Service, options:
   const { services = 'all', restoreRoots, identityFiles = [] } = options;
   const settings = uploaderSettings.parse({});
   // `--once` is interactive: report the failure after one retry.
-  const impatience = { taskAttemptsMax: ONCE_ATTEMPTS_MAX, spoolFullBackoffMs: settings.taskBackoffMs };
-  const uploader = createUploaderService(context, { ...settings, ...(services === 'all' ? {} : impatience) });
+  const once = { taskAttemptsMax: ONCE_ATTEMPTS_MAX, spoolFullBackoffMs: settings.taskBackoffMs, isOnRequest: true };
+  const uploader = createUploaderService(context, { ...settings, ...(services === 'all' ? {} : once) });
   if (services === 'full') return [uploader, finalDelta];
   const environment = processEnvironment();
   const watcher = createWatcherService(context, {

@@ -28,6 +28,12 @@ export const CAPTURE_EVENTS = {
     'The error names both clusters. Give the second one a `--cluster-name` of its own.',
     'two-clusters-one-repository',
   ],
+  'repository-gone': [
+    'error',
+    'The repository is gone',
+    'Its folder holds no full snapshot any more, as when its disk is not mounted. Nothing is stored until it is back.',
+  ],
+  'repository-back': ['info', 'The repository is back'],
   'writer-record-refused': [
     'warn',
     'Could not store the writer record',

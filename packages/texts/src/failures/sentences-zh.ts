@@ -102,6 +102,12 @@ const IN_USE: FailureSentences = {
 
 const TARGET = {
   REPOSITORY_IN_USE: IN_USE,
+  REPOSITORY_GONE: {
+    what: () => '存储中的备份已消失',
+    why: '本地存储的目录中已没有任何备份，例如其磁盘不再挂载。',
+    remedy:
+      '请重新挂载磁盘，在此之前新的变更会暂存等待。若备份已无法找回，请带上守护进程的参数执行 `etcd-ops snapshot --once` 重新开始。',
+  },
   DELETION_ALARM: {
     what: () => '有删除触发了告警',
     why: '该告警所建的固定点仍然存在。',

@@ -14,6 +14,7 @@ import type { OpeningSlots } from './opening-slots.ts';
 import type { TtlBacklog } from '../leases/ttl-backlog.ts';
 import { WrittenHours } from '../capture/written-hours.ts';
 import { IdleTimes } from './idle-times.ts';
+import { followRepository } from './repository-follower.ts';
 
 export interface ClusterCaptureOptions {
   spec: ClusterSpec;
@@ -50,6 +51,7 @@ export class ClusterCapture {
   #said = '';
   #failure: CaptureFacts['failure'];
   #failingSince: string | undefined;
+  #repositoryGoneSince: string | undefined;
   readonly #written = new WrittenHours();
   readonly #idleTimes = new IdleTimes();
   #etcd: EtcdFacts | undefined;
@@ -90,6 +92,7 @@ export class ClusterCapture {
       ...(written === undefined ? {} : { written }),
       ...(idle === undefined ? {} : { idle }),
       ...(this.#failingSince === undefined ? {} : { failingSince: this.#failingSince }),
+      ...(this.#repositoryGoneSince === undefined ? {} : { repositoryGoneSince: this.#repositoryGoneSince }),
       ...(this.#failure === undefined ? {} : { failure: this.#failure }),
     };
   }
@@ -113,12 +116,15 @@ export class ClusterCapture {
       onDiverged,
       watched: () => this.#watched?.endpoint,
     });
+    const onChange = (goneSince: string | undefined): void => void (this.#repositoryGoneSince = goneSince);
+    const repository = followRepository({ spec, context, logger, signal: beside, onChange });
     try {
       await this.#sessions(signal);
     } finally {
       stop.abort();
       await auth;
       await health;
+      await repository;
       await keeping;
       await claim.leave({ isLast: isLast() });
     }

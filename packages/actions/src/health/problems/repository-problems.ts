@@ -43,7 +43,7 @@ export const REPOSITORY_PROBLEMS = {
 
   'no-backup': problemKind({
     severity: 'critical',
-    page: 'monitoring.md#backups-stand-still',
+    page: 'monitoring.md#the-backups-are-gone',
     describe: () => ({
       message: {
         en: 'The store holds no full snapshot of this cluster, so nothing can be restored.',

@@ -1,5 +1,6 @@
 import type { Failure, StandingFailure } from '@etcd-ops/bus';
 import { formatCount, formatNumberOf, formatSpan, type LocalizedText } from '@etcd-ops/texts';
+import { generalTexts } from '@etcd-ops/texts/failures';
 import { describeCause, problemKind, type ProblemTexts } from './problem-kind.ts';
 
 const STILL_PAGE = 'monitoring.md#backups-stand-still';
@@ -99,6 +100,23 @@ export const SERVICE_PROBLEMS = {
       },
       command: ['status'],
     }),
+  }),
+
+  'repository-gone': problemKind({
+    severity: 'critical',
+    state: 'backup-fails',
+    page: 'monitoring.md#the-backups-are-gone',
+    describe: () => {
+      const { remedy } = generalTexts('REPOSITORY_GONE');
+      return {
+        message: {
+          en: 'The backups are gone from their folder, so nothing can be restored and nothing new is stored.',
+          zh: '备份已从其目录中消失，因此无法恢复，也不会保存新的备份。',
+        },
+        advice: { en: `${remedy.en} ${CHECK.en}`, zh: `${remedy.zh}${CHECK.zh}` },
+        command: ['check'],
+      };
+    },
   }),
 
   'not-captured': problemKind<{ failure?: FailedTask }>({

@@ -22,6 +22,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'no-daemon': {},
   'service-missing': { service: 'uploader' },
   'services-unknown': { services: ['maintainer'] },
+  'repository-gone': {},
   'not-captured': { failure },
   'not-stored': {},
   'backup-fails': { failure },

@@ -1,0 +1,62 @@
+import { failureSchema, lastDone, lastDoneKey, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { clusterPrefix, EtcdOpsError, parseObjectKey, type ObjectStore } from '@etcd-ops/core';
+
+/**
+ * Notices that a local repository has gone. When its disk is unmounted, the empty mount point still takes every write, so no write fails.
+ * A remote store that goes away fails its requests by itself.
+ */
+export class RepositoryPresence {
+  readonly #bus: Bus;
+  /** The key of a full that was seen, by store and cluster. While it exists, a check costs one `stat`. */
+  readonly #seen = new Map<string, string>();
+
+  constructor(bus: Bus) {
+    this.#bus = bus;
+  }
+
+  /**
+   * Refuses to go on in a repository that has lost all its fulls, also when that happened before this process started.
+   * @throws EtcdOpsError REPOSITORY_GONE; STORE_....
+   */
+  async require(spec: ClusterSpec, store: ObjectStore): Promise<void> {
+    if (await this.#holdsFull(spec, store)) return;
+    const summary = await this.#lastFull(spec);
+    const wasRefused = failureSchema.safeParse(summary['failure']).data;
+    const lastStore = wasRefused?.code === 'REPOSITORY_GONE' ? wasRefused.facts?.['store'] : summary['store'];
+    // A cluster that was given another store begins there with an empty folder.
+    if (this.#seen.has(placeOf(spec, store)) || lastStore === store.description) throw repositoryGone(spec, store);
+  }
+
+  async #holdsFull(spec: ClusterSpec, store: ObjectStore): Promise<boolean> {
+    if (spec.store.provider !== 'Local') return true;
+    const place = placeOf(spec, store);
+    const known = this.#seen.get(place) ?? (await this.#lastFull(spec))['key'];
+    let found = typeof known === 'string' && (await store.stat(known)) !== undefined ? known : undefined;
+    // Retention removes each full in its time.
+    found ??= await newestFullKey(store, spec.name);
+    if (found !== undefined) this.#seen.set(place, found);
+    return found !== undefined;
+  }
+
+  async #lastFull({ name }: ClusterSpec): Promise<Record<string, unknown>> {
+    return (await lastDone(this.#bus).get(lastDoneKey('full', name)))?.value.summary ?? {};
+  }
+}
+
+function repositoryGone({ name }: ClusterSpec, { description: store }: ObjectStore): EtcdOpsError {
+  return new EtcdOpsError('REPOSITORY_GONE', {
+    message: `The backups of ${name} are gone from ${store}`,
+    facts: { store },
+  });
+}
+
+function placeOf({ name }: ClusterSpec, { description }: ObjectStore): string {
+  return `${description}\n${name}`;
+}
+
+async function newestFullKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
+  let newest: string | undefined;
+  for await (const { key } of store.list(clusterPrefix(cluster)))
+    if (parseObjectKey(key)?.kind === 'full') newest = key;
+  return newest;
+}

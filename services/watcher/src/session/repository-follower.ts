@@ -1,0 +1,40 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { RepositoryPresence, type Logger, type ServiceContext } from '@etcd-ops/service-kit';
+
+const CHECK_MS = 10_000;
+
+export interface RepositoryFollowerOptions {
+  spec: ClusterSpec;
+  context: ServiceContext;
+  logger: Logger;
+  signal: AbortSignal;
+  /** Gets the time at which the repository was found gone, and undefined when it is back. */
+  onChange: (goneSince: string | undefined) => void;
+}
+
+/** Notices that a local repository has gone, also while the cluster is idle and no task would meet that. */
+export async function followRepository(options: RepositoryFollowerOptions): Promise<void> {
+  const { spec, context, logger, signal, onChange } = options;
+  if (spec.store.provider !== 'Local') return;
+  const presence = new RepositoryPresence(context.bus);
+  let wasGone = false;
+  while (!signal.aborted) {
+    try {
+      await presence.require(spec, await context.openStore(spec.store));
+      if (wasGone) {
+        logger.info({}, 'The repository is back');
+        onChange(undefined);
+      }
+      wasGone = false;
+    } catch (error) {
+      // Other failures of the store are reported by the tasks that use it.
+      if (!wasGone && isEtcdOpsError(error, 'REPOSITORY_GONE')) {
+        logger.error({ error }, 'The repository is gone');
+        onChange(new Date(context.clock.now()).toISOString());
+        wasGone = true;
+      }
+    }
+    await context.clock.sleep(CHECK_MS, signal).catch(() => undefined);
+  }
+}

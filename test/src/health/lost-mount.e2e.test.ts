@@ -1,0 +1,61 @@
+import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import type { DescribedProblem } from '@etcd-ops/actions/health';
+import { callApi, statusAnswerSchema } from '@etcd-ops/bus';
+import { eventually, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { Keys, runCli, runCliOk, startDaemon, type Daemon } from '../fixture/index.ts';
+
+/** Orders a task, and waits until it was refused. Returns its end, which comes with a later attempt. */
+async function refused({ tasks }: Daemon, kind: 'delta' | 'full'): Promise<{ ended: Promise<unknown> }> {
+  const ended = tasks.order(kind, kind === 'full' ? { cause: 'schedule' } : {}).catch(() => undefined);
+  await eventually(async () => {
+    const { clusters } = await callApi(tasks.bus, 'status', {}, { answer: statusAnswerSchema });
+    expect(clusters[0]!.failures).toContainEqual(expect.objectContaining({ of: kind, code: 'REPOSITORY_GONE' }));
+  });
+  return { ended };
+}
+
+test('a daemon stores nothing in the empty folder that a lost mount leaves', skipFor(missingServers()), async () => {
+  await using scratch = tempDir();
+  await using etcd = await startEtcd();
+  const keys = new Keys(etcd);
+  const [bucket, disk, stateDir] = [scratch.file('mount'), scratch.file('disk'), scratch.file('state')];
+  const repository = ['--bucket', bucket, '--cluster-name', 'prod'];
+  const flags = [...repository, '--state-dir', stateDir, '--endpoints', etcd.endpoint];
+  const backupsThere = (): string[] =>
+    readdirSync(bucket, { recursive: true, encoding: 'utf8' }).filter((name) => /\.(db|delta)$/.test(name));
+  const unmount = (): void => {
+    renameSync(bucket, disk);
+    mkdirSync(bucket);
+  };
+  const stored = async (key: string): Promise<string> => (await runCliOk(['get', key, ...repository])).stdout;
+  await runCliOk(['snapshot', '--once', ...flags]);
+
+  {
+    await using daemon = await startDaemon(flags, { stateDir });
+    unmount();
+    // The cluster is idle, so no task meets the empty folder.
+    await daemon.until(() => daemon.errors().includes('The repository is gone'));
+    await daemon.tasks.captured(await keys.put('meanwhile', 'waited'));
+    const tasks = await Promise.all([refused(daemon, 'delta'), refused(daemon, 'full')]);
+    expect(backupsThere()).toEqual([]);
+    rmSync(bucket, { recursive: true });
+    renameSync(disk, bucket);
+    await Promise.all(tasks.map(({ ended }) => ended));
+    await daemon.tasks.order('delta');
+    await daemon.tasks.order('full');
+    expect(await stored('meanwhile')).toContain('waited');
+    expect(backupsThere().filter((name) => name.endsWith('.delta'))).toHaveLength(1);
+  }
+
+  // The disk is missing at the start, as after a reboot.
+  unmount();
+  await using daemon = await startDaemon(flags, { stateDir });
+  await daemon.tasks.captured(await keys.put('after', 'anew'));
+  await refused(daemon, 'delta');
+  const status = await runCli(['status', ...repository, '--state-dir', stateDir, '-o', 'json']);
+  const [cluster] = (JSON.parse(status.stdout) as { clusters: { problems: DescribedProblem[] }[] }).clusters;
+  expect([cluster!.problems.map(({ id }) => id), backupsThere()]).toEqual([['repository-gone'], []]);
+  await runCliOk(['snapshot', '--once', ...flags]);
+  expect(await stored('after')).toContain('anew');
+});
