@@ -118,7 +118,8 @@ test('a later role whose folder cannot be written gets no user, an earlier one i
 
 test('mistakes are reported before anything is written', async () => {
   await using dir = tempDir();
-  const write = (more: Partial<NatsConfigOptions>): Promise<void> => writeNatsConfig({ ...options(dir.path), ...more });
+  const write = (more: Partial<NatsConfigOptions>): Promise<unknown> =>
+    writeNatsConfig({ ...options(dir.path), ...more });
   await expect(write({ node: ['n1'] })).rejects.toMatchObject({ code: 'USAGE' });
   await expect(write({ rotate: ['nobody'] })).rejects.toMatchObject({ code: 'USAGE' });
   await expect(write({ tlsCa: '/ca.pem' })).rejects.toMatchObject({ code: 'USAGE' });

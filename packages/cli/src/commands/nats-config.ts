@@ -70,7 +70,7 @@ export const natsConfigCommand = defineCommand({
   ],
   exitCodes: [10, 12],
   run: async (options) => {
-    const { writeNatsConfig } = await import('../fleet/write-nats-config.ts');
-    await writeNatsConfig(options);
+    const { runNatsConfig } = await import('../fleet/run-nats-config.ts');
+    await runNatsConfig(options);
   },
 });

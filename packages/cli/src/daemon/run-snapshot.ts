@@ -1,14 +1,5 @@
-import type { ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, exitProcess, readRecipients } from '@etcd-ops/core';
-import { parseEndpoint } from '@etcd-ops/etcd-client';
-import {
-  createLogger,
-  listenForSignals,
-  processEnvironment,
-  type Logger,
-  type LogLevel,
-  type MetricsCompat,
-} from '@etcd-ops/service-kit';
+import { readRecipients } from '@etcd-ops/core';
+import { createLogger, processEnvironment, type LogLevel, type MetricsCompat } from '@etcd-ops/service-kit';
 import type { NotifyOptions } from '../options/alarm-options.ts';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
 import { type IdentityOptions } from '../options/packing-options.ts';
@@ -26,7 +17,6 @@ import {
   startLastingDaemon,
   stateDirectory,
   warnOfV2Keys,
-  type RegisteredDaemon,
   HostFilesBackup,
   runOnceFromMajority,
   runWhenElected,
@@ -36,6 +26,9 @@ import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.
 import { emitFull } from './emit-full.ts';
 import { notificationsFromOptions } from './notifications-from-options.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
+import { parseAddress } from './http-address.ts';
+import { ALONE, runUntilSignal } from './run-until-signal.ts';
+import { warnOfPlainText } from './warn-of-plain-text.ts';
 
 export interface SnapshotOptions
   extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NotifyOptions, NatsOptions {
@@ -50,15 +43,6 @@ export interface SnapshotOptions
   logLevel?: LogLevel;
   verbose?: boolean;
 }
-
-/** Runs something else, such as the console, for as long as `run` lasts. */
-export type Beside = (
-  daemon: Daemon,
-  place: Pick<RegisteredDaemon, 'stateDir' | 'nats' | 'identityFiles'>,
-  run: () => Promise<void>,
-) => Promise<void>;
-
-export const ALONE: Beside = async (_daemon, _place, run) => await run();
 
 /** Runs the daemon until SIGTERM or SIGINT; a second signal forces the exit. */
 export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Promise<void> {
@@ -128,61 +112,4 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
     );
   if (options.standby !== true) return await run(await start());
   await runWhenElected({ cluster, stateDir, http, logger, addMetrics, start, run, cancelOnSignal });
-}
-
-export interface RunOptions {
-  logger: Logger;
-  /** Fields of the log line that reports the daemon as running. */
-  announce: object;
-}
-
-/** Runs until a signal arrives; a second one forces the exit. */
-export async function runUntilSignal(
-  daemon: Pick<Daemon, 'ended' | 'httpPort' | 'stop'>,
-  { logger, announce }: RunOptions,
-): Promise<void> {
-  const stopListening = listenForSignals({
-    onDrain: (signal) => {
-      logger.info({ signal }, 'Draining; storing the last delta');
-      void daemon.stop();
-    },
-    onForce: (_, exitCode) => exitProcess(exitCode),
-  });
-  // Only after the listeners are set: a script may wait for this line and send the signal at once.
-  logger.info({ ...announce, httpPort: daemon.httpPort }, 'Backing up');
-  try {
-    await daemon.ended;
-  } finally {
-    await daemon.stop();
-    stopListening();
-  }
-}
-
-/** Endpoints without a scheme use TLS if certificates are given; without certificates, everything is sent unencrypted. */
-export function warnOfPlainText(cluster: ClusterSpec, logger: Logger): void {
-  const plain = cluster.endpoints.filter((endpoint) => !parseEndpoint(endpoint, cluster.tls).secure);
-  if (plain.every(isLoopback)) return;
-  logger.warn(
-    { cluster: cluster.name, endpoints: plain },
-    'The connection to etcd is not encrypted: write https:// or give --cacert, --cert and --key',
-  );
-}
-
-function isLoopback(endpoint: string): boolean {
-  return /^(?:http:\/\/)?(?:localhost|127\.[\d.]+|\[::1\])(?::|$)/.test(endpoint);
-}
-
-export function parseAddress(address: string): { host: string; port: number } {
-  const separator = address.lastIndexOf(':');
-  const port = Number(address.slice(separator + 1));
-  if (separator < 1 || !Number.isInteger(port) || port < 0 || port > 65_535) {
-    throw new EtcdOpsError('USAGE', {
-      message: { en: `--http ${address} is not host:port`, zh: `--http ${address} 不是 host:port 的形式` },
-      remedy: {
-        en: 'Write it as 127.0.0.1:9100; port 0 takes any that is free.',
-        zh: '请写成 127.0.0.1:9100；端口 0 表示任一空闲端口。',
-      },
-    });
-  }
-  return { host: address.slice(0, separator).replace(/^\[(.*)\]$/, '$1'), port };
 }

@@ -1,21 +1,15 @@
 import { basename, dirname, resolve } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
-import { clusterKey, clusterSpecs, ensureEventStream, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { describeStoreSpec, EtcdOpsError, readRecipients } from '@etcd-ops/core';
+import type { Bus, ClusterSpec } from '@etcd-ops/bus';
+import { readRecipients } from '@etcd-ops/core';
 import {
   checkSpec,
   connectFleet,
-  editSpec,
-  etcdWarnings,
   hasLabels,
   labelsOf,
   type NatsOptions,
   parseClusters,
   readSpecs,
-  replicasOf,
-  sharedEndpoints,
   specOf,
-  type StoredSpec,
 } from '@etcd-ops/daemon';
 import { readSettingsText } from '@etcd-ops/service-kit/settings-files';
 import { type LocalizedText, ownText, UsageError } from '@etcd-ops/texts';
@@ -27,6 +21,7 @@ import { renderClusters, renderSpec } from './render-clusters.ts';
 import { say } from '../output/say.ts';
 import { withEnglishWarnings } from '../output/own-warnings.ts';
 import type { PresetName } from '@etcd-ops/texts/parse';
+import { addClusters, editCluster, removeCluster, type ClusterChange } from './change-clusters.ts';
 
 export type ClusterAction = 'add' | 'edit' | 'remove' | 'list' | 'show';
 
@@ -44,17 +39,6 @@ export interface ClusterCommandOptions extends Omit<ClusterOptions, 'clusterName
   output: 'table' | 'json';
 }
 
-/** A change, or with --dry-run a planned one. */
-interface Changed {
-  cluster: string;
-  action: 'added' | 'edited' | 'removed' | 'unchanged';
-  /** Revision of the spec; absent when nothing was written. */
-  revision?: number;
-  /** Location of the backups. */
-  backups: string;
-  warnings: LocalizedText[];
-}
-
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
@@ -69,11 +53,11 @@ export async function runCluster(options: ClusterCommandOptions, action: Cluster
   await using bus = await connectFleet(options);
   switch (action) {
     case 'add':
-      return tell(await addAll(bus, wanted, options), options);
+      return report(await addClusters(bus, wanted, options), options);
     case 'edit':
-      return tell([await edit(bus, name, options)], options);
+      return report([await edit(bus, name, options)], options);
     case 'remove':
-      return tell([await remove(bus, name, options)], options);
+      return report([await remove(bus, name, options)], options);
     case 'list': {
       const stored = (await readSpecs(bus)).filter(({ spec }) => hasLabels(spec, labels));
       if (options.output === 'json') return emitJson({ clusters: stored });
@@ -137,49 +121,8 @@ function nameOf({ clusterName }: ClusterCommandOptions, action: ClusterAction): 
   ]);
 }
 
-/** NATS cannot write several keys atomically. So all specs are validated, and their names checked for conflicts, before the first write. */
-async function addAll(bus: Bus, wanted: readonly ClusterSpec[], options: ClusterCommandOptions): Promise<Changed[]> {
-  const known = await readSpecs(bus);
-  const taken = wanted.filter(({ name }) => known.some((one) => one.name === name));
-  if (taken.length > 0) throw isThere(taken.map(({ name }) => name));
-  const others = [...known.flatMap(({ spec }) => spec ?? []), ...wanted];
-  const warned = await Promise.all(
-    wanted.map(async (spec) => [...sharedEndpoints(spec, others), ...(await etcdWarnings(spec, options))]),
-  );
-  const replicas = await replicasOf(bus);
-  const changes: Changed[] = [];
-  for (const [index, spec] of wanted.entries()) {
-    const change = { cluster: spec.name, action: 'added' as const, backups: placeOf(spec), warnings: warned[index]! };
-    if (options.dryRun) changes.push(change);
-    else changes.push({ ...change, revision: await create(bus, spec, replicas) });
-  }
-  return changes;
-}
-
-/** @throws EtcdOpsError CONFIG_INVALID when the name is taken. */
-export async function create(bus: Bus, spec: ClusterSpec, replicas: number): Promise<number> {
-  // Create the stream first, so that it exists when a watcher finds the cluster.
-  await ensureEventStream(bus, spec.name, { bytesMax: spec.eventBytesMax, replicas });
-  const revision = await clusterSpecs(bus).create(clusterKey(spec.name), spec);
-  if (revision === undefined) throw isThere([spec.name]);
-  return revision;
-}
-
-function isThere(names: readonly string[]): EtcdOpsError {
-  return new EtcdOpsError('CONFIG_INVALID', {
-    message: { en: `There is a cluster ${names.join(', ')} already`, zh: `集群 ${names.join('、')} 已存在` },
-    cause: new Error(
-      'The name is also the name of the repository, and two clusters in one repository would damage the backups of each other.',
-    ),
-    remedy: {
-      en: 'Give the new one another name, or change the one that is there with `etcd-ops cluster edit`.',
-      zh: '请为新集群换一个名称，或用 `etcd-ops cluster edit` 修改已有的集群。',
-    },
-  });
-}
-
-async function edit(bus: Bus, name: string, options: ClusterCommandOptions): Promise<Changed> {
-  const { file, set = [], unset = [], revision } = options;
+async function edit(bus: Bus, name: string, options: ClusterCommandOptions): Promise<ClusterChange> {
+  const { file, set = [], unset = [] } = options;
   if (file === undefined && set.length + unset.length === 0) {
     throw new UsageError([
       {
@@ -188,32 +131,11 @@ async function edit(bus: Bus, name: string, options: ClusterCommandOptions): Pro
       },
     ]);
   }
-  const stored = await specOf(bus, name);
-  if (revision !== undefined && revision !== stored.revision) throw changed(name, stored.revision);
-  const base =
-    file === undefined ? stored.spec : { ...replacement(await readClusters(file), name), ...ownerOf(stored) };
-  const spec = editSpec(base, { set, unset }, '.');
-  if (spec.encryption !== undefined) await readRecipients(spec.encryption);
-  const others = (await readSpecs(bus)).flatMap((one) => one.spec ?? []);
-  const warnings = [
-    ...sharedEndpoints(spec, others),
-    ...(await etcdWarnings(spec, options)),
-    ...fileWarning(stored.spec),
-    ...unknownWarning(stored),
-  ];
-  const change = { cluster: name, action: 'edited' as const, backups: placeOf(spec), warnings };
-  if (isDeepStrictEqual(spec, stored.spec)) return { ...change, action: 'unchanged', revision: stored.revision };
-  if (options.dryRun) return change;
-  if (spec.eventBytesMax !== stored.spec.eventBytesMax) {
-    await ensureEventStream(bus, name, { bytesMax: spec.eventBytesMax, replicas: await replicasOf(bus) });
-  }
-  const before = { value: stored.spec, unknown: stored.unknown ?? [] };
-  const written = await clusterSpecs(bus).update(clusterKey(name), spec, stored.revision, before);
-  if (written === undefined) throw changed(name);
-  return { ...change, revision: written };
+  const replacement = file === undefined ? undefined : clusterNamed(await readClusters(file), name);
+  return await editCluster(bus, name, { ...options, replacement });
 }
 
-function replacement(specs: readonly ClusterSpec[], name: string): ClusterSpec {
+function clusterNamed(specs: readonly ClusterSpec[], name: string): ClusterSpec {
   const found = specs.find((spec) => spec.name === name);
   if (found !== undefined) return found;
   throw new UsageError([
@@ -227,78 +149,37 @@ function replacement(specs: readonly ClusterSpec[], name: string): ClusterSpec {
   ]);
 }
 
-function ownerOf({ spec: { managedBy } }: StoredSpec): Pick<ClusterSpec, 'managedBy'> {
-  return managedBy === undefined ? {} : { managedBy };
+async function remove(bus: Bus, name: string, options: ClusterCommandOptions): Promise<ClusterChange> {
+  const ask = async (backups: string): Promise<void> => {
+    await confirm({
+      what: {
+        en: `The cluster ${name} is no longer backed up. Its backups stay in ${backups}.`,
+        zh: `将不再备份集群 ${name}。其备份仍保留在 ${backups}。`,
+      },
+      yes: options.yes,
+    });
+  };
+  return await removeCluster(bus, name, { ...options, confirm: ask });
 }
 
-function changed(name: string, revision?: number): EtcdOpsError {
-  return new EtcdOpsError('CLUSTER_SPEC_CHANGED', {
-    message: `The cluster ${name} was changed in the meantime${revision === undefined ? '' : `: it is at revision ${revision}`}; nothing was written`,
-    facts: { cluster: name },
-  });
-}
-
-async function remove(bus: Bus, name: string, options: ClusterCommandOptions): Promise<Changed> {
-  const { spec, revision } = await specOf(bus, name);
-  if (options.revision !== undefined && options.revision !== revision) throw changed(name, revision);
-  const backups = placeOf(spec);
-  const change = { cluster: name, action: 'removed' as const, backups, warnings: fileWarning(spec) };
-  if (options.dryRun) return change;
-  await confirm({
-    what: {
-      en: `The cluster ${name} is no longer backed up. Its backups stay in ${backups}.`,
-      zh: `将不再备份集群 ${name}。其备份仍保留在 ${backups}。`,
-    },
-    yes: options.yes,
-  });
-  if (!(await clusterSpecs(bus).delete(clusterKey(name), revision))) throw changed(name);
-  return change;
-}
-
-function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
-  if (managedBy === 'operator') return [];
-  return [
-    {
-      en: `${name} comes from a file: change it there, too, because the next \`apply\` of the file overwrites this change`,
-      zh: `${name} 来自配置文件：请同时修改该文件，否则下次 \`apply\` 会覆盖这次更改`,
-    },
-  ];
-}
-
-/** Warns about fields that a later version has added: they are neither shown nor used, but kept. */
-function unknownWarning({ name, unknown = [] }: StoredSpec): LocalizedText[] {
-  if (unknown.length === 0) return [];
-  const fields = unknown.map(({ path }) => path.map(String).join('.')).join(', ');
-  return [
-    {
-      en: `${name} has fields that this version cannot read: ${fields}`,
-      zh: `${name} 含有本版本无法读取的字段：${fields}`,
-    },
-  ];
-}
-
-function placeOf({ store, name }: ClusterSpec): string {
-  return `${describeStoreSpec(store)}, repository ${name}`;
-}
-
-const ACTIONS_ZH: Record<Changed['action'], string> = {
-  added: '添加',
-  edited: '修改',
-  removed: '移除',
-  unchanged: '未改变',
+const ACTIONS: Record<ClusterChange['action'], { done: LocalizedText; planned: LocalizedText }> = {
+  added: { done: { en: 'added', zh: '已添加' }, planned: { en: 'would be added', zh: '将添加' } },
+  edited: { done: { en: 'edited', zh: '已修改' }, planned: { en: 'would be edited', zh: '将修改' } },
+  removed: { done: { en: 'removed', zh: '已移除' }, planned: { en: 'would be removed', zh: '将移除' } },
+  unchanged: { done: { en: 'unchanged', zh: '未改变' }, planned: { en: 'unchanged', zh: '未改变' } },
 };
 
-function tell(changes: readonly Changed[], { output, dryRun }: ClusterCommandOptions): void {
+function report(changes: readonly ClusterChange[], { output, dryRun }: ClusterCommandOptions): void {
   for (const { cluster, warnings } of changes) {
     for (const { en, zh } of warnings) say({ en: `${cluster}: ${en}`, zh: `${cluster}：${zh}` });
   }
   if (output === 'json') return emitJson({ dryRun, changes: changes.map(withEnglishWarnings) });
   const lines = changes.map(({ cluster, action, revision, backups }) => {
-    const said = dryRun && action !== 'unchanged' ? `would be ${action}` : action;
+    const { en, zh } = ACTIONS[action][dryRun ? 'planned' : 'done'];
     const at = revision === undefined ? '' : ` (revision ${revision})`;
     return ownText({
-      en: `${cluster}: ${said}${at}; backups in ${backups}`,
-      zh: `${cluster}：${action === 'unchanged' ? '' : dryRun ? '将' : '已'}${ACTIONS_ZH[action]}${at}；备份位于 ${backups}`,
+      en: `${cluster}: ${en}${at}; backups in ${backups}`,
+      zh: `${cluster}：${zh}${at}；备份位于 ${backups}`,
     });
   });
   emitText(lines.join('\n'));

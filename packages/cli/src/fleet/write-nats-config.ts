@@ -13,8 +13,7 @@ import {
   type TlsFiles,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { ownText, UsageError } from '@etcd-ops/texts';
-import { emitText } from '../output/emit.ts';
+import { UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { replaceFile, secretsInFolder, type NatsSecrets } from './nats-secrets.ts';
 
 export interface NatsConfigOptions {
@@ -46,9 +45,13 @@ const COMMENT = [
 /**
  * Writes the configuration for nats-server, and one secret for each role. Existing secrets stay, so that a second run after an update
  * changes only the permissions.
+ * @param onRefused Gets each role that is left out, because this installation has no place for its secret.
  * @throws EtcdOpsError USAGE, DISK_FAILED, NATS_SECRETS_FAILED.
  */
-export async function writeNatsConfig(options: NatsConfigOptions): Promise<void> {
+export async function writeNatsConfig(
+  options: NatsConfigOptions,
+  onRefused: (role: string, reason: LocalizedText) => void = () => undefined,
+): Promise<{ servers: number; users: number }> {
   const { dir, auth, rotate = [] } = options;
   const nodes = (options.node ?? ['nats=127.0.0.1']).map(parseNode);
   const tls = tlsOf(options);
@@ -70,12 +73,7 @@ export async function writeNatsConfig(options: NatsConfigOptions): Promise<void>
     } catch (error) {
       const refusal = ROLES_OF_FIRST_VERSION.has(role.name) ? undefined : secrets.refusalOf(role.name, error);
       if (refusal === undefined) throw error;
-      process.stderr.write(
-        ownText({
-          en: `etcd-ops: no user ${role.name}: ${refusal.en}\n`,
-          zh: `etcd-ops: 未创建用户 ${role.name}：${refusal.zh}\n`,
-        }),
-      );
+      onRefused(role.name, refusal);
     }
   }
   const hasRoutePassword = options.routePassword === true && nodes.length > 1;
@@ -100,12 +98,7 @@ export async function writeNatsConfig(options: NatsConfigOptions): Promise<void>
     const file = nodes.length === 1 ? 'nats-server.conf' : `${node.name}.conf`;
     await replaceFile(join(dir, file), server, hasRoutePassword ? 0o600 : 0o644);
   }
-  emitText(
-    ownText({
-      en: `${dir}: ${nodes.length === 1 ? 'one server' : `${nodes.length} servers`}, ${credentials.size} users (${auth})`,
-      zh: `${dir}：${nodes.length} 个服务器，${credentials.size} 个用户（${auth}）`,
-    }),
-  );
+  return { servers: nodes.length, users: credentials.size };
 }
 
 interface Node {

@@ -12,7 +12,7 @@ import {
   type ScheduledComparisonOptions,
 } from '@etcd-ops/mirror';
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
-import { parseAddress } from '../daemon/run-snapshot.ts';
+import { parseAddress } from '../daemon/http-address.ts';
 import { openRepository } from '../moments/open-repository.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';

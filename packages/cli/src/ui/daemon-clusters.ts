@@ -2,29 +2,29 @@ import { backupsInStore } from '@etcd-ops/actions/undelete';
 import { LiveCluster, type Live, type OwnBackups } from '@etcd-ops/actions/live';
 import { snapshotDownloads } from '@etcd-ops/actions/restore';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { nearestName, openStore, readInventory, type MomentCacheOptions } from '@etcd-ops/core';
+import { nearestName, openStore, readInventory, type Identities, type MomentCacheOptions } from '@etcd-ops/core';
 import { LocalReads, RepositorySource, type NearbyClusters } from '@etcd-ops/gateway';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { UsageError } from '@etcd-ops/texts';
-import { momentCacheOf } from '../moments/cache-env.ts';
-import type { ConsoleOptions } from '../options/console-options.ts';
-import { cacheFlags } from '../options/keys-options.ts';
-import { identitiesOf } from '../options/packing-options.ts';
-import { writerAccess } from '../daemon/writer-access.ts';
-import { optionsOfEtcd } from '../options/etcd-spec.ts';
-import { optionsOfStore } from '../store/options-of-store.ts';
-import { etcdFlagsOf, repairEtcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
+import type { EtcdAccess } from '@etcd-ops/etcd-client';
 
-export interface DaemonClustersOptions extends Pick<
-  ConsoleOptions,
-  'allowWrites' | 'writeClusters' | 'writeUsername' | 'writePasswordFile'
-> {
+/** What the command that opens a console contributes: what its flags allow, and the flags of the commands that the pages offer. */
+export interface ClusterAccess {
+  /** Whether the pages may write to a cluster. */
+  mayWrite: (cluster: string) => boolean;
+  /** Returns the login of the user for writing, if one is named. Its password file may end with `opened`. */
+  writerAuth: (spec: ClusterSpec, opened: AsyncDisposableStack) => Promise<EtcdAccess['auth']>;
+  /** Returns the flags with which a command reads the backups of a cluster, writes its keys, or repairs it. */
+  commandFlags: (spec: ClusterSpec) => { store: string[]; etcd: string[]; repair: string[] };
+  identities: () => Promise<Identities | undefined>;
+  cache: MomentCacheOptions;
+}
+
+export interface DaemonClustersOptions extends ClusterAccess {
   /** Certificates and passwords go where these settings say, so they must come from the daemon of the same user. */
   specOf: (cluster: string) => Promise<ClusterSpec | undefined>;
   /** Whether the pages show a running cluster. */
   reaches: (cluster: string) => boolean;
-  identityFiles?: readonly string[] | undefined;
-  cache?: MomentCacheOptions | undefined;
 }
 
 interface Known {
@@ -42,7 +42,6 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   readonly #options: DaemonClustersOptions;
   readonly #known = new Map<string, Known>();
   readonly #readings = new Map<string, { atMs: number; done: Promise<void> }>();
-  readonly #cache: MomentCacheOptions;
   readonly #files: LocalReads;
 
   readonly snapshots: NearbyClusters['snapshots'] = {
@@ -54,11 +53,8 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   readonly #withSource = new WeakSet<Known>();
 
   constructor(options: DaemonClustersOptions) {
-    const { cacheSize, cacheAge } = cacheFlags;
     this.#options = options;
-    this.#cache =
-      options.cache ?? momentCacheOf({ cacheSize: cacheSize.defaultValue!, cacheAge: cacheAge.defaultValue! });
-    this.#files = new LocalReads([], this.#cache);
+    this.#files = new LocalReads([], options.cache);
   }
 
   async prepare(cluster: string): Promise<void> {
@@ -100,43 +96,22 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   }
 
   async #open(spec: ClusterSpec): Promise<Known> {
-    const {
-      allowWrites = false,
-      writeClusters,
-      writeUsername,
-      writePasswordFile,
-      identityFiles,
-      reaches,
-    } = this.#options;
-    const mayWrite = writeClusters?.includes(spec.name) ?? (allowWrites || writeUsername !== undefined);
-    const writer =
-      mayWrite && writeUsername !== undefined
-        ? { writeUsername, ...(writePasswordFile && { writePasswordFile }) }
-        : undefined;
-    const [store, etcd] = [optionsOfStore(spec.store), optionsOfEtcd(spec)];
-    const flags = {
-      store: storeFlagsOf({ ...store, identityFile: identityFiles }),
-      etcd: etcdFlagsOf({ ...etcd, ...writer }),
-    };
+    const { reaches, writerAuth, commandFlags, identities, cache } = this.#options;
+    const mayWrite = this.#options.mayWrite(spec.name);
+    const { repair: repairFlags, ...flags } = commandFlags(spec);
     const opened = new AsyncDisposableStack();
     if (!reaches(spec.name)) return { spec, flags, live: undefined, opened };
     const read = etcdAccess(spec);
     const { maintenanceAuth: _, ...reach } = read;
-    const write =
-      writer === undefined
-        ? read
-        : { ...reach, auth: opened.use(await writerAccess({ endpoints: spec.endpoints, ...writer })).value.auth! };
+    const auth = mayWrite ? await writerAuth(spec, opened) : undefined;
+    const write = auth === undefined ? read : { ...reach, auth };
     const backups: OwnBackups = {
       open: (cluster, scope) => {
-        const reachStore = async () => ({
-          store: await openStore(spec.store),
-          identities: await identitiesOf({ identityFile: [...(identityFiles ?? [])] }),
-        });
-        return backupsInStore({ cluster, reach: reachStore, cache: this.#cache }, scope);
+        const reachStore = async () => ({ store: await openStore(spec.store), identities: await identities() });
+        return backupsInStore({ cluster, reach: reachStore, cache }, scope);
       },
       flags: (cluster) => ['--cluster-name', cluster, ...flags.store],
     };
-    const repairFlags = ['--cluster-name', spec.name, ...repositoryFlagsOf(store), ...repairEtcdFlagsOf(etcd)];
     const options = { read, write: mayWrite ? write : undefined, repairFlags };
     const live = opened.use(await LiveCluster.open(options, flags.etcd, backups));
     return { spec, flags, live, opened };
@@ -145,10 +120,7 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   async #filesOf(name: string): Promise<LocalReads> {
     const known = this.#known.get(name);
     if (known === undefined || this.#withSource.has(known)) return this.#files;
-    const [store, identities] = await Promise.all([
-      openStore(known.spec.store),
-      identitiesOf({ identityFile: [...(this.#options.identityFiles ?? [])] }),
-    ]);
+    const [store, identities] = await Promise.all([openStore(known.spec.store), this.#options.identities()]);
     this.#files.add(
       new RepositorySource({
         name,

@@ -27,6 +27,7 @@ import { type RepositoryOptions, repositoryFlags } from '../options/repository-o
 import { DaemonClusters, refuseUnknownClusters } from './daemon-clusters.ts';
 import { mayWrite, type LiveOptions } from './open-live.ts';
 import { fleetFlagsOf, flagsOf, natsReachOf } from './source-flags.ts';
+import { clusterAccess } from './cluster-access.ts';
 
 export interface FleetOptions extends RemoteReadOptions, RepositoryOptions, IdentityOptions, LiveOptions, CacheOptions {
   writeClusters?: string[];
@@ -87,13 +88,15 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
   const allowed = !mayWrite(options) || endpoints !== undefined ? [] : isNamed ? [clusterName] : undefined;
   const writeClusters = options.writeClusters ?? allowed;
   const daemon = registeredDaemons(processEnvironment()).find((one) => one.stateDir === resolve(stateDir));
-  return new DaemonClusters({
+  const writing = {
     allowWrites: true,
     ...(writeClusters && { writeClusters }),
     ...(writeUsername && { writeUsername }),
     ...(writePasswordFile && { writePasswordFile }),
-    identityFiles: options.identityFile ?? daemon?.identityFiles,
-    cache: momentCacheOf(options),
+  };
+  const identityFiles = options.identityFile ?? daemon?.identityFiles;
+  return new DaemonClusters({
+    ...clusterAccess(writing, { identityFiles, cache: momentCacheOf(options) }),
     // A console for other people shows a running cluster only if its own flags say so.
     reaches: (cluster) => accessFile === undefined || writeClusters?.includes(cluster) !== false,
     specOf: async (cluster) => {

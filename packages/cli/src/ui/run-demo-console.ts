@@ -3,7 +3,7 @@ import { runDayDemo } from '@etcd-ops/demo';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { cacheFlags } from '../options/keys-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { serveBesideDaemon } from './serve-beside-daemon.ts';
+import { serveConsoleOf } from './with-console.ts';
 
 /** `etcd-ops demo --ui`: serves the console of a prepared cluster until a signal ends it. */
 export async function runDemoConsole(options: { etcdVersion?: string; seed: number }): Promise<void> {
@@ -18,7 +18,7 @@ export async function runDemoConsole(options: { etcdVersion?: string; seed: numb
         cacheSize: cacheFlags.cacheSize.defaultValue!,
         cacheAge: cacheFlags.cacheAge.defaultValue!,
       });
-      await serveBesideDaemon(daemon, { allowWrites: true }, { stateDir, cache, signal });
+      await serveConsoleOf(daemon, { allowWrites: true }, { stateDir, cache, signal });
     },
   });
 }

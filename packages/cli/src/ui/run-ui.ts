@@ -54,6 +54,7 @@ export async function runUi(options: UiOptions): Promise<void> {
       isDaemon: fleet?.isDaemon === true,
       port: options.port,
       accessFile: options.accessFile,
+      onFailure: (error) => void reportFailure(error, process.stderr),
     },
     opened,
   );

@@ -1,20 +1,22 @@
 import { connectBus, connectToDaemon } from '@etcd-ops/bus';
-import type { MomentCacheOptions } from '@etcd-ops/core';
 import type { Daemon, NatsAccess } from '@etcd-ops/daemon';
 import { FleetLines, RemoteReads } from '@etcd-ops/gateway';
-import { shellLine } from '@etcd-ops/texts';
 import { retry, whenAborted } from '@etcd-ops/service-kit';
-import type { ConsoleOptions } from '../options/console-options.ts';
-import { say } from '../output/say.ts';
-import { DaemonClusters, refuseUnknownClusters } from './daemon-clusters.ts';
+import { DaemonClusters, refuseUnknownClusters, type ClusterAccess } from './daemon-clusters.ts';
 import { serveConsole } from './serve-console.ts';
 
-export interface DaemonPlace {
+export interface BesideDaemonOptions {
   stateDir: string;
   /** An existing NATS instead of the private one. */
   nats?: NatsAccess | undefined;
-  identityFiles?: readonly string[] | undefined;
-  cache?: MomentCacheOptions;
+  access: ClusterAccess;
+  /** The names of `--write-clusters`, which must be those of the daemon's clusters. */
+  writeClusters: readonly string[] | undefined;
+  port: number;
+  accessFile: string | undefined;
+  /** Gets the address of the pages. Without users, `another` has the flags with which `etcd-ops ui` opens a further console. */
+  onServed: (link: string, another: string[] | undefined) => void;
+  onFailure: (error: unknown) => void;
   signal: AbortSignal;
 }
 
@@ -22,12 +24,8 @@ export interface DaemonPlace {
 const START_MS = 60_000;
 
 /** Serves the console in the process of a daemon, until the signal ends it. */
-export async function serveBesideDaemon(
-  daemon: Pick<Daemon, 'specOf'>,
-  options: ConsoleOptions,
-  place: DaemonPlace,
-): Promise<void> {
-  const { stateDir, nats, identityFiles, cache, signal } = place;
+export async function serveBesideDaemon(daemon: Pick<Daemon, 'specOf'>, options: BesideDaemonOptions): Promise<void> {
+  const { stateDir, nats, access, port, accessFile, onFailure, signal } = options;
   await using opened = new AsyncDisposableStack();
   const name = 'etcd-ops ui';
   const bus = opened.use(
@@ -46,9 +44,7 @@ export async function serveBesideDaemon(
   );
   const nearby = opened.use(
     new DaemonClusters({
-      ...options,
-      identityFiles,
-      cache,
+      ...access,
       specOf: async (cluster) => daemon.specOf(cluster),
       reaches: () => true,
     }),
@@ -58,17 +54,10 @@ export async function serveBesideDaemon(
   const fleet = { bus, lines, flags, nats: nats === undefined ? undefined : { servers: [server] }, nearby };
   const reads = new RemoteReads({ ...fleet, place: stateDir });
   const { link, hasUsers } = await serveConsole(
-    { reads, fleet, isDaemon: nats === undefined, port: options.uiPort ?? 0, accessFile: options.uiAccessFile },
+    { reads, fleet, isDaemon: nats === undefined, port, accessFile, onFailure },
     opened,
   );
-  process.stdout.write(`\n  ${link()}\n\n`);
-  if (!hasUsers) {
-    // Enter prints no further link here: a daemon in the background that reads its terminal is stopped by the shell.
-    const another = shellLine(['etcd-ops', 'ui', ...(nats === undefined ? ['--state-dir', stateDir] : flags)]);
-    say({
-      en: `Open this link in a browser on this machine. It works once; \`${another}\` opens another console.`,
-      zh: `请在本机浏览器中打开此链接。链接仅可使用一次；\`${another}\` 可另开一个控制台。`,
-    });
-  }
+  const another = nats === undefined ? ['--state-dir', stateDir] : flags;
+  options.onServed(link(), hasUsers ? undefined : another);
   await whenAborted(signal);
 }

@@ -4,13 +4,14 @@ import { auditLog, openSignIn } from '@etcd-ops/daemon';
 import { createGateway, listenFor, listenLocally, type GatewayOptions } from '@etcd-ops/gateway';
 import { etcdOpsVersion } from '@etcd-ops/service-kit';
 import { describeFailure, describeFailureIn } from '@etcd-ops/texts/failures';
-import { reportFailure } from '../failure/failure.ts';
 
 interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' | 'kubeTarget'> {
   /** The fleet is a daemon on this machine. */
   isDaemon: boolean;
   port: number;
   accessFile: string | undefined;
+  /** Gets the failures that no request is answered with. */
+  onFailure: (error: unknown) => void;
 }
 
 /**
@@ -19,7 +20,7 @@ interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' 
  * @throws EtcdOpsError CONFIG_INVALID; USAGE when the port is taken.
  */
 export async function serveConsole(
-  { isDaemon, port, accessFile, ...served }: ServedConsole,
+  { isDaemon, port, accessFile, onFailure, ...served }: ServedConsole,
   opened: AsyncDisposableStack,
 ): Promise<{ link: () => string; hasUsers: boolean }> {
   const bus = served.fleet?.bus;
@@ -32,8 +33,8 @@ export async function serveConsole(
       version: etcdOpsVersion(),
       pages: consolePages(),
       describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
-      onFault: (error) => void reportFailure(error, process.stderr),
-      onCertificateFailure: (error) => void reportFailure(error, process.stderr),
+      onFault: onFailure,
+      onCertificateFailure: onFailure,
     }),
   );
   const listening = signIn === undefined ? listenLocally(gateway, port) : listenFor(gateway, signIn.config);

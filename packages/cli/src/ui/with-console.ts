@@ -1,4 +1,9 @@
-import type { Beside } from '../daemon/run-snapshot.ts';
+import type { MomentCacheOptions } from '@etcd-ops/core';
+import { shellLine } from '@etcd-ops/texts';
+import type { Beside } from '../daemon/run-until-signal.ts';
+import { reportFailure } from '../failure/failure.ts';
+import { say } from '../output/say.ts';
+import { clusterAccess } from './cluster-access.ts';
 import type { ConsoleOptions } from '../options/console-options.ts';
 import { serveBesideDaemon } from './serve-beside-daemon.ts';
 
@@ -6,7 +11,7 @@ import { serveBesideDaemon } from './serve-beside-daemon.ts';
 export function withConsole(options: ConsoleOptions): Beside {
   return async (daemon, place, run) => {
     const ended = new AbortController();
-    const served = serveBesideDaemon(daemon, options, { ...place, signal: ended.signal });
+    const served = serveConsoleOf(daemon, options, { ...place, signal: ended.signal });
     served.catch(() => void daemon.stop());
     try {
       await run();
@@ -15,4 +20,32 @@ export function withConsole(options: ConsoleOptions): Beside {
     }
     await served;
   };
+}
+
+/** Serves the console of a daemon as the flags say, and prints its link. */
+export async function serveConsoleOf(
+  daemon: Parameters<typeof serveBesideDaemon>[0],
+  options: ConsoleOptions,
+  place: Parameters<Beside>[1] & { cache?: MomentCacheOptions; signal: AbortSignal },
+): Promise<void> {
+  await serveBesideDaemon(daemon, {
+    ...place,
+    access: clusterAccess(options, place),
+    writeClusters: options.writeClusters,
+    port: options.uiPort ?? 0,
+    accessFile: options.uiAccessFile,
+    onServed: printLink,
+    onFailure: (error) => void reportFailure(error, process.stderr),
+  });
+}
+
+/** Enter prints no further link here, because the shell stops a daemon in the background that reads its terminal. */
+function printLink(link: string, flags: readonly string[] | undefined): void {
+  process.stdout.write(`\n  ${link}\n\n`);
+  if (flags === undefined) return;
+  const another = shellLine(['etcd-ops', 'ui', ...flags]);
+  say({
+    en: `Open this link in a browser on this machine. It works once; \`${another}\` opens another console.`,
+    zh: `请在本机浏览器中打开此链接。链接仅可使用一次；\`${another}\` 可另开一个控制台。`,
+  });
 }

@@ -1,7 +1,7 @@
 import { createLogger } from '@etcd-ops/service-kit';
 import { Writable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { runUntilSignal } from './run-snapshot.ts';
+import { runUntilSignal } from './run-until-signal.ts';
 
 test('the daemon can be stopped as soon as it logs that it is backing up', async () => {
   const { promise: ended, resolve } = Promise.withResolvers<void>();

@@ -1,0 +1,40 @@
+import { exitProcess } from '@etcd-ops/core';
+import type { Daemon, RegisteredDaemon } from '@etcd-ops/daemon';
+import { listenForSignals, type Logger } from '@etcd-ops/service-kit';
+
+/** Runs something else, such as the console, for as long as `run` lasts. */
+export type Beside = (
+  daemon: Daemon,
+  place: Pick<RegisteredDaemon, 'stateDir' | 'nats' | 'identityFiles'>,
+  run: () => Promise<void>,
+) => Promise<void>;
+
+export const ALONE: Beside = async (_daemon, _place, run) => await run();
+
+export interface RunOptions {
+  logger: Logger;
+  /** Fields of the log line that reports the daemon as running. */
+  announce: object;
+}
+
+/** Runs until a signal arrives; a second one forces the exit. */
+export async function runUntilSignal(
+  daemon: Pick<Daemon, 'ended' | 'httpPort' | 'stop'>,
+  { logger, announce }: RunOptions,
+): Promise<void> {
+  const stopListening = listenForSignals({
+    onDrain: (signal) => {
+      logger.info({ signal }, 'Draining; storing the last delta');
+      void daemon.stop();
+    },
+    onForce: (_, exitCode) => exitProcess(exitCode),
+  });
+  // Only after the listeners are set: a script may wait for this line and send the signal at once.
+  logger.info({ ...announce, httpPort: daemon.httpPort }, 'Backing up');
+  try {
+    await daemon.ended;
+  } finally {
+    await daemon.stop();
+    stopListening();
+  }
+}

@@ -1,0 +1,164 @@
+import { isDeepStrictEqual } from 'node:util';
+import { clusterKey, clusterSpecs, ensureEventStream, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { describeStoreSpec, EtcdOpsError, readRecipients } from '@etcd-ops/core';
+import {
+  editSpec,
+  etcdWarnings,
+  readSpecs,
+  replicasOf,
+  sharedEndpoints,
+  specOf,
+  type StoredSpec,
+} from '@etcd-ops/daemon';
+import type { LocalizedText } from '@etcd-ops/texts';
+
+export interface ChangeOptions {
+  /** Whether an etcd that does not answer is a failure instead of a warning. */
+  check: boolean;
+  dryRun: boolean;
+  /** The revision that the spec must still have. */
+  revision?: number;
+}
+
+export interface EditOptions extends ChangeOptions {
+  /** Takes the place of the stored spec, before `set` and `unset` apply. */
+  replacement?: ClusterSpec | undefined;
+  set?: string[];
+  unset?: string[];
+}
+
+/** A change, or in a dry run a planned one. */
+export interface ClusterChange {
+  cluster: string;
+  action: 'added' | 'edited' | 'removed' | 'unchanged';
+  /** Revision of the spec; absent when nothing was written. */
+  revision?: number;
+  /** Location of the backups. */
+  backups: string;
+  warnings: LocalizedText[];
+}
+
+/** NATS cannot write several keys atomically. So all specs are validated, and their names checked for conflicts, before the first write. */
+export async function addClusters(
+  bus: Bus,
+  wanted: readonly ClusterSpec[],
+  options: ChangeOptions,
+): Promise<ClusterChange[]> {
+  const known = await readSpecs(bus);
+  const taken = wanted.filter(({ name }) => known.some((one) => one.name === name));
+  if (taken.length > 0) throw nameTaken(taken.map(({ name }) => name));
+  const others = [...known.flatMap(({ spec }) => spec ?? []), ...wanted];
+  const warned = await Promise.all(
+    wanted.map(async (spec) => [...sharedEndpoints(spec, others), ...(await etcdWarnings(spec, options))]),
+  );
+  const replicas = await replicasOf(bus);
+  const changes: ClusterChange[] = [];
+  for (const [index, spec] of wanted.entries()) {
+    const change = { cluster: spec.name, action: 'added' as const, backups: placeOf(spec), warnings: warned[index]! };
+    if (options.dryRun) changes.push(change);
+    else changes.push({ ...change, revision: await registerCluster(bus, spec, replicas) });
+  }
+  return changes;
+}
+
+/** @throws EtcdOpsError CONFIG_INVALID when the name is taken. */
+export async function registerCluster(bus: Bus, spec: ClusterSpec, replicas: number): Promise<number> {
+  // Create the stream first, so that it exists when a watcher finds the cluster.
+  await ensureEventStream(bus, spec.name, { bytesMax: spec.eventBytesMax, replicas });
+  const revision = await clusterSpecs(bus).create(clusterKey(spec.name), spec);
+  if (revision === undefined) throw nameTaken([spec.name]);
+  return revision;
+}
+
+function nameTaken(names: readonly string[]): EtcdOpsError {
+  return new EtcdOpsError('CONFIG_INVALID', {
+    message: { en: `There is a cluster ${names.join(', ')} already`, zh: `集群 ${names.join('、')} 已存在` },
+    cause: new Error(
+      'The name is also the name of the repository, and two clusters in one repository would damage the backups of each other.',
+    ),
+    remedy: {
+      en: 'Give the new one another name, or change the one that is there with `etcd-ops cluster edit`.',
+      zh: '请为新集群换一个名称，或用 `etcd-ops cluster edit` 修改已有的集群。',
+    },
+  });
+}
+
+/** @throws EtcdOpsError CLUSTER_SPEC_CHANGED when another writer was faster. */
+export async function editCluster(bus: Bus, name: string, options: EditOptions): Promise<ClusterChange> {
+  const { replacement, set = [], unset = [], revision } = options;
+  const stored = await specOf(bus, name);
+  if (revision !== undefined && revision !== stored.revision) throw changedMeanwhile(name, stored.revision);
+  const base = replacement === undefined ? stored.spec : { ...replacement, ...ownerOf(stored) };
+  const spec = editSpec(base, { set, unset }, '.');
+  if (spec.encryption !== undefined) await readRecipients(spec.encryption);
+  const others = (await readSpecs(bus)).flatMap((one) => one.spec ?? []);
+  const warnings = [
+    ...sharedEndpoints(spec, others),
+    ...(await etcdWarnings(spec, options)),
+    ...fileWarning(stored.spec),
+    ...unknownWarning(stored),
+  ];
+  const change = { cluster: name, action: 'edited' as const, backups: placeOf(spec), warnings };
+  if (isDeepStrictEqual(spec, stored.spec)) return { ...change, action: 'unchanged', revision: stored.revision };
+  if (options.dryRun) return change;
+  if (spec.eventBytesMax !== stored.spec.eventBytesMax) {
+    await ensureEventStream(bus, name, { bytesMax: spec.eventBytesMax, replicas: await replicasOf(bus) });
+  }
+  const before = { value: stored.spec, unknown: stored.unknown ?? [] };
+  const written = await clusterSpecs(bus).update(clusterKey(name), spec, stored.revision, before);
+  if (written === undefined) throw changedMeanwhile(name);
+  return { ...change, revision: written };
+}
+
+function ownerOf({ spec: { managedBy } }: StoredSpec): Pick<ClusterSpec, 'managedBy'> {
+  return managedBy === undefined ? {} : { managedBy };
+}
+
+function changedMeanwhile(name: string, revision?: number): EtcdOpsError {
+  return new EtcdOpsError('CLUSTER_SPEC_CHANGED', {
+    message: `The cluster ${name} was changed in the meantime${revision === undefined ? '' : `: it is at revision ${revision}`}; nothing was written`,
+    facts: { cluster: name },
+  });
+}
+
+/** Ends the backups of a cluster, and leaves those that exist. `confirm` gets their location, and throws to refuse. */
+export async function removeCluster(
+  bus: Bus,
+  name: string,
+  options: ChangeOptions & { confirm: (backups: string) => Promise<void> },
+): Promise<ClusterChange> {
+  const { spec, revision } = await specOf(bus, name);
+  if (options.revision !== undefined && options.revision !== revision) throw changedMeanwhile(name, revision);
+  const backups = placeOf(spec);
+  const change = { cluster: name, action: 'removed' as const, backups, warnings: fileWarning(spec) };
+  if (options.dryRun) return change;
+  await options.confirm(backups);
+  if (!(await clusterSpecs(bus).delete(clusterKey(name), revision))) throw changedMeanwhile(name);
+  return change;
+}
+
+function fileWarning({ name, managedBy }: ClusterSpec): LocalizedText[] {
+  if (managedBy === 'operator') return [];
+  return [
+    {
+      en: `${name} comes from a file: change it there, too, because the next \`apply\` of the file overwrites this change`,
+      zh: `${name} 来自配置文件：请同时修改该文件，否则下次 \`apply\` 会覆盖这次更改`,
+    },
+  ];
+}
+
+/** Warns about fields that a later version has added: they are neither shown nor used, but kept. */
+function unknownWarning({ name, unknown = [] }: StoredSpec): LocalizedText[] {
+  if (unknown.length === 0) return [];
+  const fields = unknown.map(({ path }) => path.map(String).join('.')).join(', ');
+  return [
+    {
+      en: `${name} has fields that this version cannot read: ${fields}`,
+      zh: `${name} 含有本版本无法读取的字段：${fields}`,
+    },
+  ];
+}
+
+function placeOf({ store, name }: ClusterSpec): string {
+  return `${describeStoreSpec(store)}, repository ${name}`;
+}

@@ -1,0 +1,103 @@
+import { CLUSTERS_BUCKET, connectBus, ensureTopology, inboxPrefix, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { describeStoreSpec } from '@etcd-ops/core';
+import {
+  natsAccess,
+  opsOptions,
+  readSpecs,
+  requestOptions,
+  sharedEndpoints,
+  type NatsOptions,
+  type OpsOptions,
+} from '@etcd-ops/daemon';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { isSamePlace, type StoredConfiguration } from '../store/stored-specs.ts';
+
+export interface RebuildOptions extends NatsOptions, OpsOptions {
+  /** Whether the clusters store where their records were found, whatever those say. */
+  thisStore: boolean;
+  dryRun: boolean;
+  replicas: number;
+}
+
+/** A cluster that NATS lacks is added, a known one is left unchanged, and an unreadable one must be added by hand. */
+export interface RebuildStep {
+  cluster: string;
+  action: 'add' | 'known' | 'unreadable';
+  spec?: ClusterSpec;
+  specAt?: string;
+  warnings: LocalizedText[];
+}
+
+/**
+ * Compares the configurations in a store with the clusters that NATS knows. Unless it is a dry run, it first creates the streams and
+ * buckets that a NATS without data lacks.
+ */
+export async function planRebuild(
+  bus: Bus,
+  found: { stored: readonly StoredConfiguration[]; place: ClusterSpec['store'] },
+  options: RebuildOptions,
+): Promise<RebuildStep[]> {
+  if (!options.dryRun) await prepare(bus, options);
+  const known = (await hasBuckets(bus)) ? await readSpecs(bus) : [];
+  const others = known.flatMap(({ spec }) => spec ?? []);
+  const context = { known: known.map(({ name }) => name), others, place: found.place, options };
+  return found.stored.map((one) => planStep(one, context));
+}
+
+function planStep(
+  { cluster, spec, specAt, problem, unknown = [] }: StoredConfiguration,
+  context: {
+    known: readonly string[];
+    others: readonly ClusterSpec[];
+    place: ClusterSpec['store'];
+    options: RebuildOptions;
+  },
+): RebuildStep {
+  const { known, others, place, options } = context;
+  if (known.includes(cluster)) return { cluster, action: 'known', warnings: [] };
+  if (spec === undefined) {
+    return {
+      cluster,
+      action: 'unreadable',
+      warnings: [{ en: problem ?? 'it cannot be read', zh: `无法读取${problem === undefined ? '' : `：${problem}`}` }],
+    };
+  }
+  const warnings = sharedEndpoints(spec, others);
+  if (unknown.length > 0) {
+    warnings.push({
+      en: `a newer version wrote fields that are ignored: ${unknown.join(', ')}`,
+      zh: `较新版本写入的字段将被忽略：${unknown.join('、')}`,
+    });
+  }
+  if (!options.thisStore && !isSamePlace(spec.store, place)) {
+    warnings.push({
+      en: `it stores in ${describeStoreSpec(spec.store)}, not where its record was found; see --this-store`,
+      zh: `它的备份位于 ${describeStoreSpec(spec.store)}，而非找到其记录的位置；参见 --this-store`,
+    });
+  }
+  const rebuilt: ClusterSpec = { ...spec, ...(options.thisStore ? { store: place } : {}), managedBy: 'operator' };
+  return { cluster, action: 'add', spec: rebuilt, ...(specAt === undefined ? {} : { specAt }), warnings };
+}
+
+async function prepare(bus: Bus, options: RebuildOptions): Promise<void> {
+  const asked = opsOptions(options);
+  if (asked !== undefined) {
+    const access = natsAccess(requestOptions(options));
+    if (access !== undefined) {
+      await using ops = await connectBus({
+        ...access,
+        name: 'etcd-ops fleet',
+        inboxPrefix: inboxPrefix('operator-ops'),
+      });
+      await ensureTopology(ops, { part: 'ops', replicas: options.replicas });
+    }
+  }
+  if (await hasBuckets(bus)) return;
+  await ensureTopology(bus, { part: asked === undefined ? 'all' : 'core', replicas: options.replicas });
+}
+
+async function hasBuckets(bus: Bus): Promise<boolean> {
+  const jsm = await bus.slowJsm();
+  for await (const name of jsm.streams.names()) if (name === `KV_${CLUSTERS_BUCKET}`) return true;
+  return false;
+}

@@ -1,0 +1,39 @@
+import type { MomentCacheOptions } from '@etcd-ops/core';
+import { writerAccess } from '../daemon/writer-access.ts';
+import { momentCacheOf } from '../moments/cache-env.ts';
+import type { ConsoleOptions } from '../options/console-options.ts';
+import { optionsOfEtcd } from '../options/etcd-spec.ts';
+import { cacheFlags } from '../options/keys-options.ts';
+import { identitiesOf } from '../options/packing-options.ts';
+import { optionsOfStore } from '../store/options-of-store.ts';
+import type { ClusterAccess } from './daemon-clusters.ts';
+import { etcdFlagsOf, repairEtcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
+
+type WriteOptions = Pick<ConsoleOptions, 'allowWrites' | 'writeClusters' | 'writeUsername' | 'writePasswordFile'>;
+
+/** Returns what the flags of a console allow in the clusters of a daemon, and the flags of the commands that its pages offer. */
+export function clusterAccess(
+  { allowWrites = false, writeClusters, writeUsername, writePasswordFile }: WriteOptions,
+  { identityFiles, cache }: { identityFiles?: readonly string[] | undefined; cache?: MomentCacheOptions | undefined },
+): ClusterAccess {
+  const { cacheSize, cacheAge } = cacheFlags;
+  const mayWrite = (cluster: string): boolean =>
+    writeClusters?.includes(cluster) ?? (allowWrites || writeUsername !== undefined);
+  const writer =
+    writeUsername === undefined ? undefined : { writeUsername, ...(writePasswordFile && { writePasswordFile }) };
+  return {
+    mayWrite,
+    writerAuth: async ({ endpoints }, opened) =>
+      writer && opened.use(await writerAccess({ endpoints, ...writer })).value.auth,
+    commandFlags: (spec) => {
+      const [store, etcd] = [optionsOfStore(spec.store), optionsOfEtcd(spec)];
+      return {
+        store: storeFlagsOf({ ...store, identityFile: identityFiles }),
+        etcd: etcdFlagsOf({ ...etcd, ...(mayWrite(spec.name) ? writer : {}) }),
+        repair: ['--cluster-name', spec.name, ...repositoryFlagsOf(store), ...repairEtcdFlagsOf(etcd)],
+      };
+    },
+    identities: async () => await identitiesOf({ identityFile: [...(identityFiles ?? [])] }),
+    cache: cache ?? momentCacheOf({ cacheSize: cacheSize.defaultValue!, cacheAge: cacheAge.defaultValue! }),
+  };
+}

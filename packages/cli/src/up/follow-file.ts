@@ -1,0 +1,50 @@
+import { unwatchFile, watchFile } from 'node:fs';
+import { describeError } from '@etcd-ops/core';
+import { readFleetFile, type Daemon, type Fleet } from '@etcd-ops/daemon';
+import type { Logger } from '@etcd-ops/service-kit';
+import { UsageError } from '@etcd-ops/texts';
+import type { PresetName } from '@etcd-ops/texts/parse';
+
+const POLL_MS = 1_000;
+
+interface Followed {
+  daemon: Daemon;
+  logger: Logger;
+  preset: PresetName | undefined;
+  /** Returns the names of settings that differ from those at the start. */
+  needRestart: (found: Fleet['settings']) => string[];
+}
+
+/** Applies the clusters of the file when it changes; an invalid file is reported and changes nothing. */
+export function followFile(path: string, followed: Followed): Disposable {
+  let applying: Promise<void> = Promise.resolve();
+  const again = (cause: string): void => {
+    applying = applying.then(() => reload(path, cause, followed));
+  };
+  const onSignal = (): void => again('SIGHUP');
+  // The file is polled, because editors, ConfigMaps and rsync replace a file in different ways, and a watch on the old one would miss the change.
+  watchFile(path, { interval: POLL_MS, persistent: false }, (now, before) => {
+    if (now.mtimeMs !== before.mtimeMs || now.ino !== before.ino || now.size !== before.size) again('the file changed');
+  });
+  process.on('SIGHUP', onSignal);
+  return {
+    [Symbol.dispose]: () => {
+      process.off('SIGHUP', onSignal);
+      unwatchFile(path);
+    },
+  };
+}
+
+async function reload(path: string, cause: string, { daemon, logger, preset, needRestart }: Followed): Promise<void> {
+  try {
+    const { clusters, settings } = await readFleetFile(path, { preset });
+    const changed = needRestart(settings);
+    if (changed.length > 0) logger.warn({ cause, settings: changed }, 'Changed settings need a restart to take effect');
+    const changes = await daemon.apply(clusters);
+    logger.info({ cause, ...changes }, 'Configuration of the clusters reloaded');
+  } catch (error) {
+    const problems =
+      error instanceof UsageError ? error.problems.map(({ message }) => message) : [describeError(error)];
+    logger.error({ cause, path, problems }, 'The clusters were not changed: the file is invalid');
+  }
+}

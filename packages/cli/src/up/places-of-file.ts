@@ -1,0 +1,27 @@
+import { join, resolve } from 'node:path';
+import { encodeClusterName } from '@etcd-ops/core';
+import { natsAccess, type Fleet, type NatsAccess } from '@etcd-ops/daemon';
+
+/** Returns the access to the NATS that a file of clusters names, if it names one. */
+export function natsOfFile({ settings: { nats } }: Fleet): NatsAccess | undefined {
+  if (nats === undefined) return undefined;
+  const { url, tokenFile, user, passwordFile, nkeyFile, credsFile, caFile, certFile, keyFile } = nats;
+  return natsAccess({
+    nats: typeof url === 'string' ? [url] : url,
+    ...(tokenFile === undefined ? {} : { natsTokenFile: tokenFile }),
+    ...(user === undefined ? {} : { natsUser: user }),
+    ...(passwordFile === undefined ? {} : { natsPasswordFile: passwordFile }),
+    ...(nkeyFile === undefined ? {} : { natsNkey: nkeyFile }),
+    ...(credsFile === undefined ? {} : { natsCreds: credsFile }),
+    ...(caFile === undefined ? {} : { natsCacert: caFile }),
+    ...(certFile === undefined ? {} : { natsCert: certFile }),
+    ...(keyFile === undefined ? {} : { natsKey: keyFile }),
+  });
+}
+
+/** The state directory lies beside the first local repository, as that of `snapshot` does. */
+export function defaultStateDir({ clusters }: Fleet): string {
+  const local = clusters.map(({ store }) => store).find(({ provider }) => provider === 'Local');
+  const root = local === undefined ? resolve('.') : local.bucket;
+  return join(root, '.etcd-ops', encodeClusterName('up'));
+}
