@@ -426,9 +426,6 @@ importers:
       '@etcd-ops/texts':
         specifier: workspace:*
         version: link:../texts
-      '@kubernetes/client-node':
-        specifier: 'catalog:'
-        version: 2.0.2(bare-buffer@3.7.4)
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
@@ -609,6 +606,9 @@ importers:
       '@etcd-ops/gateway':
         specifier: workspace:*
         version: link:../../services/gateway
+      '@etcd-ops/kubernetes':
+        specifier: workspace:*
+        version: link:../kubernetes
       '@etcd-ops/maintainer':
         specifier: workspace:*
         version: link:../../services/maintainer
@@ -633,6 +633,9 @@ importers:
       '@etcd-ops/watcher':
         specifier: workspace:*
         version: link:../../services/watcher
+      '@kubernetes/client-node':
+        specifier: 'catalog:'
+        version: 2.0.2(bare-buffer@3.7.4)
       yaml:
         specifier: 'catalog:'
         version: 2.9.1

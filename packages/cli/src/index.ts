@@ -8,5 +8,4 @@ export { type Command, TASKS, type TaskName } from './options/define-command.ts'
 export { flagsOf, settingsByName, spellings, writtenDefault, type NamedFlag } from './options/flag-index.ts';
 export { type SectionName, SECTION_NAMES, SECTIONS } from './options/sections.ts';
 export { version } from './version.ts';
-export { writeNatsConfig, type NatsConfigOptions } from './fleet/write-nats-config.ts';
 export { JSON_DOCUMENTS } from './commands/json-documents.ts';

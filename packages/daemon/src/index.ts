@@ -1,29 +1,24 @@
 export { changedSettings } from './fleet/changed-settings.ts';
-export { etcdWarnings, sharedEndpoints } from './fleet/cluster-warnings.ts';
+export { sharedEndpoints } from './fleet/cluster-warnings.ts';
 export { clusterFileWarnings, settingsFileWarnings } from './fleet/file-warnings.ts';
-export { withFleetDefaults } from './fleet/fleet-defaults.ts';
 export { parseClusters, readFleetFile, type Fleet, parseFleet } from './fleet/fleet-file.ts';
-export { resolveSpec } from './fleet/resolve-spec.ts';
-export { readWrittenSpec } from './fleet/written-spec.ts';
 export { backupFirst, type BackupFirstOptions } from './once/backup-first.ts';
 export { runOnceFromMajority } from './once/once-from-majority.ts';
 export { connectRequests, connectTo } from './run/connect-requests.ts';
-export { applyClusters, type ClusterChanges } from './run/apply-clusters.ts';
+export { type ClusterChanges } from './run/apply-clusters.ts';
 export { checkEtcd } from './run/check-etcd.ts';
-export { registerDaemon, registeredDaemons, type RegisteredDaemon } from './run/daemon-register.ts';
-export { createFinalDelta, flush } from './run/final-delta.ts';
+export { registerDaemon, registeredDaemons } from './run/daemon-register.ts';
+export { flush } from './run/final-delta.ts';
 export { startLastingDaemon } from './run/lasting-daemon.ts';
 export { localDaemon } from './run/local-daemon.ts';
 export { natsAccess, natsOptionsOf, type NatsOptions, inboxRole } from './run/nats-access.ts';
-export { type OpsOptions, requestOptions, opsOptions } from './run/ops-options.ts';
-export { faultsOf, readSpecOrFaults, type ReadSpec } from './run/spec-faults.ts';
-export { startDaemon, type Daemon, type DaemonOptions, type NatsAccess, type ServiceSet } from './run/start-daemon.ts';
+export { type OpsOptions, requestOptions } from './run/ops-options.ts';
+export { faultsOf, readSpecOrFaults } from './run/spec-faults.ts';
+export { startDaemon, type Daemon, type DaemonOptions, type NatsAccess } from './run/start-daemon.ts';
 export { warnOfV2Keys } from './run/v2-keys.ts';
 export { runService } from './run/run-service.ts';
 export { createHostFilesMetrics, HostFilesAlert, readHostFilesFailures } from './run/host-files-alert.ts';
-export { auditLog } from './console/audit-log.ts';
-export { openSignIn } from './console/open-sign-in.ts';
-export { checkSpec, editSpec } from './fleet/edit-spec.ts';
+export { checkSpec } from './fleet/edit-spec.ts';
 export { connectFleet, replicasOf } from './fleet/fleet-bus.ts';
 export { hasLabels, labelsOf } from './fleet/labels.ts';
 export { specOf, type ListedSpec, type StoredSpec, readSpecs } from './fleet/read-specs.ts';
@@ -32,3 +27,17 @@ export { HostFilesBackup, type StoredHostFiles } from './run/host-files.ts';
 export { runWhenElected } from './run/stand-by.ts';
 export { announceDefaultStorage } from './run/storage-estimate.ts';
 export { fleetFileSchema } from './fleet/fleet-schema.ts';
+export { applyFleet, type ApplyFleetOptions } from './fleet/apply-fleet.ts';
+export {
+  addClusters,
+  editCluster,
+  registerCluster,
+  removeCluster,
+  type ClusterChange,
+} from './fleet/change-clusters.ts';
+export { defaultStateDir, natsOfFile } from './fleet/places-of-file.ts';
+export { planRebuild, type RebuildOptions, type RebuildStep } from './fleet/plan-rebuild.ts';
+export { followFile } from './run/follow-file.ts';
+export { parseAddress } from './run/http-address.ts';
+export { ALONE, runUntilSignal, type Beside } from './run/run-until-signal.ts';
+export { warnOfPlainText } from './run/warn-of-plain-text.ts';

@@ -5,7 +5,7 @@ import { createUserKey, ROLES, ROLES_OF_FIRST_VERSION } from '@etcd-ops/bus';
 import { findBinary, missingBinary, NATS_VERSIONS, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { natsFiles } from '@etcd-ops/docs';
-import { writeNatsConfig, type NatsConfigOptions } from '@etcd-ops/cli';
+import { writeNatsConfig, type NatsConfigOptions } from '@etcd-ops/daemon/nats-config';
 
 const DEPLOY = join(import.meta.dirname, '..', '..', '..', 'deploy', 'nats');
 /** As released. */

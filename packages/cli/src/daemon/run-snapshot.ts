@@ -6,29 +6,30 @@ import { type IdentityOptions } from '../options/packing-options.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
-import {
-  announceDefaultStorage,
-  checkEtcd,
-  type Daemon,
-  HostFilesAlert,
-  natsAccess,
-  type NatsOptions,
-  registerDaemon,
-  startLastingDaemon,
-  stateDirectory,
-  warnOfV2Keys,
-  HostFilesBackup,
-  runOnceFromMajority,
-  runWhenElected,
-} from '@etcd-ops/daemon';
 import { identitiesAtStart } from './identities-at-start.ts';
 import { clusterFromOptions, type ClusterOptions } from './cluster-from-options.ts';
 import { emitFull } from './emit-full.ts';
 import { notificationsFromOptions } from './notifications-from-options.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
-import { parseAddress } from './http-address.ts';
-import { ALONE, runUntilSignal } from './run-until-signal.ts';
-import { warnOfPlainText } from './warn-of-plain-text.ts';
+import {
+  ALONE,
+  announceDefaultStorage,
+  checkEtcd,
+  HostFilesAlert,
+  HostFilesBackup,
+  natsAccess,
+  parseAddress,
+  registerDaemon,
+  runOnceFromMajority,
+  runUntilSignal,
+  runWhenElected,
+  startLastingDaemon,
+  stateDirectory,
+  warnOfPlainText,
+  warnOfV2Keys,
+  type Daemon,
+  type NatsOptions,
+} from '@etcd-ops/daemon';
 
 export interface SnapshotOptions
   extends RehearsalOptions, ClusterOptions, IdentityOptions, WithFilesOptions, NotifyOptions, NatsOptions {

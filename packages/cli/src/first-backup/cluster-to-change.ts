@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { withEtcdctlVariables } from '../daemon/etcdctl-variables.ts';
-import { connectFleet, type NatsOptions, specOf } from '@etcd-ops/daemon';
 import { passwordFileOf } from '../daemon/password-file.ts';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
@@ -10,7 +9,8 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
-import { readStoredSpec } from '../store/stored-specs.ts';
+import { connectFleet, specOf, type NatsOptions } from '@etcd-ops/daemon';
+import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 
 type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions;
 

@@ -1,12 +1,11 @@
 import { retry, type EtcdOpsError } from '@etcd-ops/core';
-import { readFleetFile, type ClusterChanges, type Fleet } from '@etcd-ops/daemon';
 import { numberOf, ownText } from '@etcd-ops/texts';
 import { describeFailure } from '@etcd-ops/texts/failures';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
 import { reportCheck } from '../up/check-fleet.ts';
-import { applyFleet, type ApplyFleetOptions } from './apply-fleet.ts';
 import type { PresetName } from '@etcd-ops/texts/parse';
+import { applyFleet, readFleetFile, type ApplyFleetOptions, type ClusterChanges, type Fleet } from '@etcd-ops/daemon';
 
 export interface ApplyOptions extends ApplyFleetOptions {
   config: string;

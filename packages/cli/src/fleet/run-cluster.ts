@@ -1,16 +1,6 @@
 import { basename, dirname, resolve } from 'node:path';
 import type { Bus, ClusterSpec } from '@etcd-ops/bus';
 import { readRecipients } from '@etcd-ops/core';
-import {
-  checkSpec,
-  connectFleet,
-  hasLabels,
-  labelsOf,
-  type NatsOptions,
-  parseClusters,
-  readSpecs,
-  specOf,
-} from '@etcd-ops/daemon';
 import { readSettingsText } from '@etcd-ops/service-kit/settings-files';
 import { type LocalizedText, ownText, UsageError } from '@etcd-ops/texts';
 import { clusterFromOptions, type ClusterOptions } from '../daemon/cluster-from-options.ts';
@@ -21,7 +11,20 @@ import { renderClusters, renderSpec } from './render-clusters.ts';
 import { say } from '../output/say.ts';
 import { withEnglishWarnings } from '../output/own-warnings.ts';
 import type { PresetName } from '@etcd-ops/texts/parse';
-import { addClusters, editCluster, removeCluster, type ClusterChange } from './change-clusters.ts';
+import {
+  addClusters,
+  checkSpec,
+  connectFleet,
+  editCluster,
+  hasLabels,
+  labelsOf,
+  parseClusters,
+  readSpecs,
+  removeCluster,
+  specOf,
+  type ClusterChange,
+  type NatsOptions,
+} from '@etcd-ops/daemon';
 
 export type ClusterAction = 'add' | 'edit' | 'remove' | 'list' | 'show';
 

@@ -1,7 +1,7 @@
 import { ownText } from '@etcd-ops/texts';
+import { writeNatsConfig, type NatsConfigOptions } from '@etcd-ops/daemon/nats-config';
 import { emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
-import { writeNatsConfig, type NatsConfigOptions } from './write-nats-config.ts';
 
 export async function runNatsConfig(options: NatsConfigOptions): Promise<void> {
   const { dir, auth } = options;

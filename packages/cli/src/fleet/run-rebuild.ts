@@ -1,13 +1,11 @@
 import { describeStoreSpec, EtcdOpsError } from '@etcd-ops/core';
-import { connectFleet } from '@etcd-ops/daemon';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownText, renderTable } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
-import { registerCluster } from './change-clusters.ts';
-import { planRebuild, type RebuildOptions, type RebuildStep } from './plan-rebuild.ts';
-import { readStoredSpecs, type StoredConfiguration } from '../store/stored-specs.ts';
+import { connectFleet, planRebuild, registerCluster, type RebuildOptions, type RebuildStep } from '@etcd-ops/daemon';
+import { readStoredSpecs, type StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { withEnglishWarnings } from '../output/own-warnings.ts';

@@ -1,5 +1,4 @@
 import { systemClock } from '@etcd-ops/core';
-import { stateDirectory } from '@etcd-ops/daemon';
 import { BACKGROUND_SHARE } from '@etcd-ops/etcd-client/mirror-records';
 import {
   ComparedCluster,
@@ -12,7 +11,6 @@ import {
   type ScheduledComparisonOptions,
 } from '@etcd-ops/mirror';
 import { createLogger, createMetrics, startHealthServer, type Service } from '@etcd-ops/service-kit';
-import { parseAddress } from '../daemon/http-address.ts';
 import { openRepository } from '../moments/open-repository.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { ProgressLine } from '../output/progress-line.ts';
@@ -24,6 +22,7 @@ import { mappingOf, openSource, openTarget } from './open-target.ts';
 import { emitMirrored } from './show-mirror.ts';
 import { MirrorReporter, type ReportedMirror } from './report-mirror.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
+import { parseAddress, stateDirectory } from '@etcd-ops/daemon';
 
 type Helpers = Omit<ReportedMirror, 'signal' | 'checkpoint'> & Omit<ScheduledComparisonOptions, 'clock' | 'signal'>;
 

@@ -1,5 +1,5 @@
 import type { ObjectStore } from '@etcd-ops/core';
-import { readStoredSpec } from '../store/stored-specs.ts';
+import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 
 /**
  * Returns the time zone in which retention counts hours to years: from the flag, else from the configuration stored with the backups, else

@@ -27,7 +27,10 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   const first = storeSpec(options);
   if (name === undefined) return first;
   // Loaded only for --destination, because the bus schemas are half of what a command loads.
-  const [{ readStoredSpec }, { storeOf }] = await Promise.all([import('./stored-specs.ts'), import('@etcd-ops/bus')]);
+  const [{ readStoredSpec }, { storeOf }] = await Promise.all([
+    import('@etcd-ops/daemon/stored-specs'),
+    import('@etcd-ops/bus'),
+  ]);
   // The record may have been deleted or forged as well. A first store without versions can only be read as it is.
   const store = await openGivenStore(first, options).catch(async (error: unknown) => {
     if (!isEtcdOpsError(error, 'CONFIG_INVALID')) throw error;

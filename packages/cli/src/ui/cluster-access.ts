@@ -1,4 +1,5 @@
 import type { MomentCacheOptions } from '@etcd-ops/core';
+import type { ClusterAccess } from '@etcd-ops/daemon/console';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import type { ConsoleOptions } from '../options/console-options.ts';
@@ -6,7 +7,6 @@ import { optionsOfEtcd } from '../options/etcd-spec.ts';
 import { cacheFlags } from '../options/keys-options.ts';
 import { identitiesOf } from '../options/packing-options.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import type { ClusterAccess } from './daemon-clusters.ts';
 import { etcdFlagsOf, repairEtcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 type WriteOptions = Pick<ConsoleOptions, 'allowWrites' | 'writeClusters' | 'writeUsername' | 'writePasswordFile'>;

@@ -9,22 +9,22 @@ import {
 } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { FleetLines, RemoteReads, type FleetConnection } from '@etcd-ops/gateway';
-import {
-  inboxRole,
-  localDaemon,
-  natsAccess,
-  requestOptions,
-  stateDirectory,
-  specOf,
-  registeredDaemons,
-} from '@etcd-ops/daemon';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import type { CacheOptions } from '../options/keys-options.ts';
 import type { IdentityOptions } from '../options/packing-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { type RepositoryOptions, repositoryFlags } from '../options/repository-options.ts';
-import { DaemonClusters, refuseUnknownClusters } from './daemon-clusters.ts';
+import {
+  inboxRole,
+  localDaemon,
+  natsAccess,
+  registeredDaemons,
+  requestOptions,
+  specOf,
+  stateDirectory,
+} from '@etcd-ops/daemon';
+import { DaemonClusters, refuseUnknownClusters } from '@etcd-ops/daemon/console';
 import { mayWrite, type LiveOptions } from './open-live.ts';
 import { fleetFlagsOf, flagsOf, natsReachOf } from './source-flags.ts';
 import { clusterAccess } from './cluster-access.ts';

@@ -4,6 +4,7 @@ import { isEtcdOpsError, noBackup, openFileMoment, readInventory, type MomentCac
 import { FileSource, LocalReads, RepositorySource, type ClusterSource } from '@etcd-ops/gateway';
 import { startHeapCollector } from '@etcd-ops/service-kit';
 import { localize, type LocalizedText, terminalLanguage } from '@etcd-ops/texts';
+import { serveConsole } from '@etcd-ops/daemon/console';
 import { reportFailure } from '../failure/failure.ts';
 import { momentCacheOf } from '../moments/cache-env.ts';
 import { namesFile, openDatabaseFile } from '../moments/database-file.ts';
@@ -16,7 +17,6 @@ import { openFleet, type FleetOptions } from './open-fleet.ts';
 import { openKubeTarget, type KubeTargetFlags } from './open-kube-target.ts';
 import { openLive, type OpenedLive } from './open-live.ts';
 import { reachFleet } from './reach-fleet.ts';
-import { serveConsole } from './serve-console.ts';
 import { etcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from './source-flags.ts';
 
 export interface UiOptions

@@ -1,11 +1,11 @@
 import type { MomentCacheOptions } from '@etcd-ops/core';
 import { shellLine } from '@etcd-ops/texts';
-import type { Beside } from '../daemon/run-until-signal.ts';
 import { reportFailure } from '../failure/failure.ts';
 import { say } from '../output/say.ts';
 import { clusterAccess } from './cluster-access.ts';
 import type { ConsoleOptions } from '../options/console-options.ts';
-import { serveBesideDaemon } from './serve-beside-daemon.ts';
+import type { Beside } from '@etcd-ops/daemon';
+import { serveBesideDaemon } from '@etcd-ops/daemon/console';
 
 /** Serves the console of `--ui` while a daemon runs. A console that cannot start ends the daemon, which first stores its last delta. */
 export function withConsole(options: ConsoleOptions): Beside {

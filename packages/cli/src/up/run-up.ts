@@ -1,26 +1,28 @@
 import { readRecipients } from '@etcd-ops/core';
 import { createLogger, processEnvironment, type LogLevel, type MetricsCompat } from '@etcd-ops/service-kit';
-import {
-  announceDefaultStorage,
-  changedSettings,
-  type Fleet,
-  natsAccess,
-  registerDaemon,
-  type NatsOptions,
-  readFleetFile,
-  startLastingDaemon,
-} from '@etcd-ops/daemon';
-import { parseAddress } from '../daemon/http-address.ts';
-import { ALONE, runUntilSignal } from '../daemon/run-until-signal.ts';
-import { warnOfPlainText } from '../daemon/warn-of-plain-text.ts';
-import { followFile } from './follow-file.ts';
-import { defaultStateDir, natsOfFile } from './places-of-file.ts';
 import type { RehearsalOptions } from '../options/rehearsal-options.ts';
 import { identitiesAtStart } from '../daemon/identities-at-start.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import { terminalLanguage } from '@etcd-ops/texts';
 import { reportCheck } from './check-fleet.ts';
 import type { PresetName } from '@etcd-ops/texts/parse';
+import {
+  ALONE,
+  announceDefaultStorage,
+  changedSettings,
+  defaultStateDir,
+  followFile,
+  natsAccess,
+  natsOfFile,
+  parseAddress,
+  readFleetFile,
+  registerDaemon,
+  runUntilSignal,
+  startLastingDaemon,
+  warnOfPlainText,
+  type Fleet,
+  type NatsOptions,
+} from '@etcd-ops/daemon';
 
 export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOptions {
   config: string;

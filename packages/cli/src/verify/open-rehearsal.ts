@@ -1,8 +1,8 @@
 import { findEtcds, rehearseRecovery } from '@etcd-ops/actions/verify';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
+import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import type { ProgressLine } from '../output/progress-line.ts';
-import { readStoredSpec } from '../store/stored-specs.ts';
 
 export interface BootOptions {
   clusterName: string;

@@ -1,6 +1,8 @@
 import { join, resolve } from 'node:path';
 import { encodeClusterName } from '@etcd-ops/core';
-import { natsAccess, type Fleet, type NatsAccess } from '@etcd-ops/daemon';
+import { natsAccess } from '../run/nats-access.ts';
+import type { Fleet } from './fleet-file.ts';
+import type { NatsAccess } from '../run/start-daemon.ts';
 
 /** Returns the access to the NATS that a file of clusters names, if it names one. */
 export function natsOfFile({ settings: { nats } }: Fleet): NatsAccess | undefined {

@@ -1,16 +1,11 @@
 import { CLUSTERS_BUCKET, connectBus, ensureTopology, inboxPrefix, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
-import {
-  natsAccess,
-  opsOptions,
-  readSpecs,
-  requestOptions,
-  sharedEndpoints,
-  type NatsOptions,
-  type OpsOptions,
-} from '@etcd-ops/daemon';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { isSamePlace, type StoredConfiguration } from '../store/stored-specs.ts';
+import { isSamePlace, type StoredConfiguration } from '../stored-specs/stored-specs.ts';
+import { natsAccess, type NatsOptions } from '../run/nats-access.ts';
+import { opsOptions, requestOptions, type OpsOptions } from '../run/ops-options.ts';
+import { readSpecs } from './read-specs.ts';
+import { sharedEndpoints } from './cluster-warnings.ts';
 
 export interface RebuildOptions extends NatsOptions, OpsOptions {
   /** Whether the clusters store where their records were found, whatever those say. */

@@ -7,17 +7,12 @@ import {
   type ClusterSpec,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import {
-  applyClusters,
-  natsAccess,
-  opsOptions,
-  type ClusterChanges,
-  type Fleet,
-  type NatsOptions,
-  type OpsOptions,
-} from '@etcd-ops/daemon';
 import { backupOfCluster } from '@etcd-ops/service-kit';
-import { natsOfFile } from '../up/places-of-file.ts';
+import { natsOfFile } from './places-of-file.ts';
+import { applyClusters, type ClusterChanges } from '../run/apply-clusters.ts';
+import { natsAccess, type NatsOptions } from '../run/nats-access.ts';
+import { opsOptions, type OpsOptions } from '../run/ops-options.ts';
+import type { Fleet } from './fleet-file.ts';
 
 export interface ApplyFleetOptions extends NatsOptions, OpsOptions {
   replicas: number;

@@ -1,6 +1,7 @@
 import { exitProcess } from '@etcd-ops/core';
-import type { Daemon, RegisteredDaemon } from '@etcd-ops/daemon';
 import { listenForSignals, type Logger } from '@etcd-ops/service-kit';
+import type { Daemon } from './start-daemon.ts';
+import type { RegisteredDaemon } from './daemon-register.ts';
 
 /** Runs something else, such as the console, for as long as `run` lasts. */
 export type Beside = (

@@ -1,9 +1,9 @@
 import { connectBus, connectToDaemon } from '@etcd-ops/bus';
-import type { Daemon, NatsAccess } from '@etcd-ops/daemon';
 import { FleetLines, RemoteReads } from '@etcd-ops/gateway';
 import { retry, whenAborted } from '@etcd-ops/service-kit';
 import { DaemonClusters, refuseUnknownClusters, type ClusterAccess } from './daemon-clusters.ts';
 import { serveConsole } from './serve-console.ts';
+import type { Daemon, NatsAccess } from '../run/start-daemon.ts';
 
 export interface BesideDaemonOptions {
   stateDir: string;

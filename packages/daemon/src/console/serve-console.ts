@@ -1,9 +1,10 @@
 import { consolePages } from '@etcd-ops/console';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { auditLog, openSignIn } from '@etcd-ops/daemon';
 import { createGateway, listenFor, listenLocally, type GatewayOptions } from '@etcd-ops/gateway';
 import { etcdOpsVersion } from '@etcd-ops/service-kit';
 import { describeFailure, describeFailureIn } from '@etcd-ops/texts/failures';
+import { auditLog } from './audit-log.ts';
+import { openSignIn } from './open-sign-in.ts';
 
 interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' | 'kubeTarget'> {
   /** The fleet is a daemon on this machine. */

@@ -1,9 +1,10 @@
 import { unwatchFile, watchFile } from 'node:fs';
 import { describeError } from '@etcd-ops/core';
-import { readFleetFile, type Daemon, type Fleet } from '@etcd-ops/daemon';
 import type { Logger } from '@etcd-ops/service-kit';
 import { UsageError } from '@etcd-ops/texts';
 import type { PresetName } from '@etcd-ops/texts/parse';
+import { readFleetFile, type Fleet } from '../fleet/fleet-file.ts';
+import type { Daemon } from './start-daemon.ts';
 
 const POLL_MS = 1_000;
 

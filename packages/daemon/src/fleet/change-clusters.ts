@@ -1,16 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import { clusterKey, clusterSpecs, ensureEventStream, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { describeStoreSpec, EtcdOpsError, readRecipients } from '@etcd-ops/core';
-import {
-  editSpec,
-  etcdWarnings,
-  readSpecs,
-  replicasOf,
-  sharedEndpoints,
-  specOf,
-  type StoredSpec,
-} from '@etcd-ops/daemon';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { editSpec } from './edit-spec.ts';
+import { etcdWarnings, sharedEndpoints } from './cluster-warnings.ts';
+import { readSpecs, specOf, type StoredSpec } from './read-specs.ts';
+import { replicasOf } from './fleet-bus.ts';
 
 export interface ChangeOptions {
   /** Whether an etcd that does not answer is a failure instead of a warning. */

@@ -1,0 +1,1 @@
+export { writeNatsConfig, type NatsConfigOptions } from './write-nats-config.ts';

@@ -1,0 +1,1 @@
+export { readStoredSpec, readStoredSpecs, type StoredConfiguration } from './stored-specs.ts';
