@@ -129,6 +129,9 @@ catalogs:
     kubernetes-models:
       specifier: 5.1.0
       version: 5.1.0
+    markdown-to-jsx:
+      specifier: 9.12.0
+      version: 9.12.0
     nats:
       specifier: 2.29.3
       version: 2.29.3
@@ -502,6 +505,9 @@ importers:
       diff:
         specifier: 'catalog:'
         version: 9.0.0
+      markdown-to-jsx:
+        specifier: 'catalog:'
+        version: 9.12.0(react@19.3.1)
       react:
         specifier: 'catalog:'
         version: 19.3.1
@@ -1204,6 +1210,9 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@etcd-ops/daemon':
+        specifier: workspace:*
+        version: link:../packages/daemon
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../packages/etcd-client
@@ -3389,6 +3398,24 @@ packages:
 
   magicast@0.5.5:
     resolution: {integrity: sha512-UicdXN8zQ3JHlxVq+28afMXPr1z7WNY6+7EJnzTdQWkTAlMLF5fNCCKxJHBQwGaNGR11581EiQmQzx73+MvszA==}
+
+  markdown-to-jsx@9.12.0:
+    resolution: {integrity: sha512-upUECuzdP44guR5v3Nbz8/i8Tbi5yWISIE+5QPJ2g5MM/Fa2xVUr3dAHLIOEhm/wQOlrUmRoelJbS10K0nLnyQ==}
+    engines: {node: '>= 18'}
+    peerDependencies:
+      react: '>= 16.0.0'
+      react-native: '*'
+      solid-js: '>=1.0.0'
+      vue: '>=3.0.0'
+    peerDependenciesMeta:
+      react:
+        optional: true
+      react-native:
+        optional: true
+      solid-js:
+        optional: true
+      vue:
+        optional: true
 
   math-intrinsics@1.1.0:
     resolution: {integrity: sha512-/IXtbwEk5HTPyEwyKX6hGkYXxM9nbj64B+ilVJnC/R6B0pH5G4V3b0pVbL7DBj4tkhBAppbQUlf6F6Xl9LHu1g==}
@@ -6064,6 +6091,10 @@ snapshots:
       '@babel/parser': 7.29.21
       '@babel/types': 7.29.20
       source-map-js: 1.3.0
+
+  markdown-to-jsx@9.12.0(react@19.3.1):
+    optionalDependencies:
+      react: 19.3.1
 
   math-intrinsics@1.1.0: {}
 

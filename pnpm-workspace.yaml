@@ -48,6 +48,7 @@ catalog:
   fastify: 5.12.8
   google-auth-library: 11.4.1
   kubernetes-models: 5.1.0
+  markdown-to-jsx: 9.12.0
   nats: 2.29.3
   node-cron: 4.6.0
   oidc-provider: 9.13.3

@@ -19,6 +19,8 @@ RUN --mount=type=cache,id=etcd-ops-pnpm,target=/pnpm pnpm fetch --prod --store-d
 COPY packages packages
 COPY services services
 COPY tsconfig.base.json ./
+# The console has the runbooks built in.
+COPY docs/operations docs/operations
 # The lockfile links the packages to these two, which only their tests use.
 COPY test/kit/package.json test/kit/
 COPY test/servers/package.json test/servers/

@@ -48,7 +48,7 @@ const openDeletionSchema = z.object({
   others: z.int().describe('Older alarms that are open, too'),
 });
 
-const healthProblemSchema = z.object({
+export const healthProblemSchema = z.object({
   id: z.string().describe('As in `status -o json`'),
   severity: z.enum(['critical', 'warning']),
   since: timeSchema.exactOptional().describe('When it began or was first seen, if known'),
@@ -57,6 +57,7 @@ const healthProblemSchema = z.object({
   command: z.array(z.string()),
   manual: z.string().describe('The section of the manual'),
 });
+export type HealthProblem = z.infer<typeof healthProblemSchema>;
 
 export const fleetClusterSchema = z.object({
   name: z.string(),

@@ -79,6 +79,7 @@ export {
   CLUSTER_STATES,
   clusterStateSchema,
   type ClusterState,
+  type HealthProblem,
   describedFailureSchema,
   type DescribedFailure,
   fleetClusterSchema,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { keySchema, revisionSchema, timeSchema } from './common.ts';
 import { memberSchema } from './fleet-cluster.ts';
+import { healthProblemSchema } from './fleet.ts';
 
 const leaseIdSchema = z
   .string()
@@ -106,6 +107,10 @@ export const liveMembersSchema = z.object({
     .array(z.object({ problem: z.string(), en: z.string(), zh: z.string() }))
     .exactOptional()
     .describe('What is wrong and what to do, the most urgent first'),
+  problems: z
+    .object({ en: z.array(healthProblemSchema), zh: z.array(healthProblemSchema) })
+    .exactOptional()
+    .describe('The problems of the running cluster in each language, the most urgent first'),
   alarms: z.array(z.object({ kind: z.string(), member: z.string().exactOptional() })),
   quotaBytes: z.number().exactOptional(),
 });

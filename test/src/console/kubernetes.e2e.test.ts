@@ -183,7 +183,7 @@ async function checkLostPage(
   await page.context().setOffline(true);
   await goTo(page, path, words);
   await page
-    .getByText(/does not answer|No answer since|connection/i)
+    .getByText(/does not answer|No answer|connection/i)
     .first()
     .waitFor();
   // All pages have the same notice, so the other theme is checked once.

@@ -7,8 +7,10 @@ import { eventually, missingServers, skipFor, startEtcd, tempDir, type TestEtcd 
 import { describe, expect, test } from 'vitest';
 import { startWithUi, type RunningUi } from '../console/start-ui.ts';
 import { beforeSuite, Keys, runCli } from '../fixture/index.ts';
+import { checkPage } from '../console/check-pages.ts';
+import { missingBrowser, openBrowser } from '../console/open-browser.ts';
 
-/** A watcher asks the members every 10 to 20 s while one of them is in trouble. */
+/** A watcher asks the members every 5 to 10 s. */
 const WAIT = { timeoutMs: 120_000 };
 
 describe('status, check, the console and the operator name the same problems', skipFor(missingServers()), () => {
@@ -88,4 +90,40 @@ describe('status, check, the console and the operator name the same problems', s
     await etcd.members[1]!.kill();
     await expectProblems(['no-quorum', 'refuses-writes', 'deletion'], 'NoQuorum');
   });
+
+  test(
+    'in the pages, with the command, the runbook, and no word of a running cluster',
+    skipFor(missingBrowser()),
+    async () => {
+      await using browser = await openBrowser();
+      const page = await daemon.open(browser, '#/', { viewport: { width: 1440, height: 900 } });
+      await page.getByRole('row', { name: /has no quorum.*refuses writes.*below \/config\// }).waitFor();
+      await checkPage(page, 'problems-list', { inOneTheme: true });
+      await page.getByRole('link', { name: 'What to do: prod' }).click();
+      const problems = page.getByRole('list', { name: 'Problems' }).locator('> li');
+      await problems.nth(2).getByRole('button', { name: 'Copy' }).waitFor();
+      expect(await problems.locator('.problem-command code').allTextContents()).toEqual([
+        'etcd-ops recover quorum --cluster-name prod',
+        'etcd-ops recover space --cluster-name prod',
+        expect.stringMatching(/^etcd-ops undelete --deletion \S+ --cluster-name prod$/),
+      ]);
+      await problems.nth(1).getByText('Runbook').click();
+      await problems.nth(1).getByText('database space exceeded').first().waitFor();
+      await checkPage(page, 'problems-cluster', { inOneTheme: true });
+
+      await page.getByRole('link', { name: 'Restore', exact: true }).click();
+      await page.getByText(/^Only m1 still answers/).waitFor();
+      await page.getByRole('heading', { name: 'The same as a command' }).waitFor();
+      await page.getByText('etcd-ops recover quorum --cluster-name prod').first().waitFor();
+      expect(await page.getByText('still runs').count()).toBe(0);
+      await checkPage(page, 'problems-restore', { inOneTheme: true });
+
+      const narrow = { locale: 'zh-CN', viewport: { width: 390, height: 800 } };
+      const chinese = await daemon.open(browser, '#/members?cluster=prod', narrow);
+      await chinese.getByText('etcd 不足法定人数，无法写入：3 个成员中有 1 个响应。').waitFor();
+      await chinese.getByText('处理手册').first().click();
+      await chinese.locator('.runbook').getByText('现象').first().waitFor();
+      await checkPage(chinese, 'problems-members', { inOneTheme: true });
+    },
+  );
 });

@@ -3,7 +3,7 @@ const DAY_MS = 24 * 60 * MINUTE_MS;
 
 /** The watcher renews its facts every few seconds; in a large fleet, every half minute. */
 export const WATCHER_SILENT_MS = 2 * MINUTE_MS;
-/** The watcher asks the members every one to two minutes, and reports within half a minute. */
+/** The watcher of a large fleet asks the members every one to two minutes, and reports within half a minute. */
 export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
 /** Changes may wait this long for a slow store, beyond three periods of deltas. */
 export const UNSTORED_MS = 5 * MINUTE_MS;

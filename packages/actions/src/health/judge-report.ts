@@ -20,7 +20,7 @@ export function judgeReport(report: FleetLine, nowMs: number): HealthProblem[] {
 export function currentEtcd(capture: FleetLine['capture'], nowMs: number): EtcdFacts | undefined {
   const { etcd, watching, failure } = capture ?? {};
   if (etcd === undefined || nowMs - Date.parse(etcd.at) >= MEMBERS_SILENT_MS) return undefined;
-  // While members are in trouble, they are asked every 10 to 20 s: those facts are newer than the failure, or soon will be.
+  // While members are in trouble, they are asked at least every 20 s: those facts are newer than the failure, or soon will be.
   const wasWell = etcd.members.every(({ version }) => version !== undefined) && etcd.verdict?.quorum !== 'no';
   const isLost =
     watching === false && failure?.code === 'ETCD_UNREACHABLE' && Date.parse(failure.at) > Date.parse(etcd.at);

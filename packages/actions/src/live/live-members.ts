@@ -1,10 +1,13 @@
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { ClusterMember, LiveMembers } from '@etcd-ops/http-api';
+import type { Language } from '@etcd-ops/texts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { lowestQuota } from '../health/health-result.ts';
 import { readMembers } from '../health/read-members.ts';
 import { describeAdvice } from '../health/way-out.ts';
+import { describeProblem } from '../health/describe-problem.ts';
+import { judgeHealth } from '../health/judge-health.ts';
 
 /** Assesses the cluster for the console. The page asks every few seconds, so the members are compared by revision only. */
 export async function liveMembers(access: EtcdAccess, flags: readonly string[]): Promise<LiveMembers> {
@@ -14,7 +17,10 @@ export async function liveMembers(access: EtcdAccess, flags: readonly string[]):
 /** @param flags With which a repair reaches the cluster. */
 export function describeMembers(cluster: Assessment, flags: readonly string[] = []): LiveMembers {
   const isUnasked = ({ endpoint, state }: AssessedMember): boolean => endpoint === undefined && state === 'unreachable';
+  const problems = judgeHealth({ members: cluster }, { nowMs: cluster.facts.atMs });
+  const inWords = (language: Language) => problems.map((one) => describeProblem(one, { language, flags: () => flags }));
   return {
+    problems: { en: inWords('en'), zh: inWords('zh') },
     members: cluster.members.filter((member) => !isUnasked(member)).map(describeMember),
     unasked: cluster.members.filter(isUnasked).map(({ word }) => word),
     alarms: cluster.alarms,

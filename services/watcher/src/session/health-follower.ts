@@ -13,10 +13,13 @@ import type { Logger, ServiceContext } from '@etcd-ops/service-kit';
 import type { HealthMetrics } from '../health-metrics.ts';
 
 /** A capture that begins has more urgent requests. */
-const FIRST_LOOK_MS = 5_000;
-const LOOK_MS = 60_000;
-/** Sooner, while something is wrong. */
-const TROUBLE_LOOK_MS = 10_000;
+const FIRST_PAUSE_MS = 5_000;
+/** The pause between two readings grows with the fleet, so that a few clusters are seen within seconds and a thousand cost little. */
+const PAUSE_MS_EACH = 1_000;
+const PAUSE_MS_MIN = 5_000;
+const PAUSE_MS_MAX = 60_000;
+/** The pause is at most this long while something is wrong. */
+const TROUBLE_PAUSE_MS = 10_000;
 /** Before 3.6, the quota is only in the metrics, which are large. */
 const QUOTA_MS = 3_600_000;
 const CERTIFICATES_MS = 600_000;
@@ -47,7 +50,7 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
   let certificatesAtMs = -Infinity;
   let peersAtMs = -Infinity;
   let [ownEnds, peerEnds]: [CertificateEnd[], CertificateEnd[]] = [[], []];
-  let pauseMs = FIRST_LOOK_MS;
+  let pauseMs = FIRST_PAUSE_MS;
   let facts: EtcdFacts | undefined;
   while (!signal.aborted) {
     // The random part spreads the clusters of a watcher that takes over a hundred of them at once.
@@ -82,13 +85,13 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
         metrics.certificates(spec.name, [...ownEnds, ...peerEnds]);
       }
       const isWell = cluster.writable.value === 'yes' && cluster.facts.endpoints.every(({ failure }) => !failure);
-      pauseMs = isWell ? LOOK_MS : TROUBLE_LOOK_MS;
+      pauseMs = pauseFor(context.clusters.size, isWell);
     } catch (error) {
       if (signal.aborted) return;
       metrics.assessed(spec.name, undefined);
       // Outages are reported by the capture.
       logger.debug({ reason: describeError(error) }, 'Could not read the state of the members');
-      pauseMs = TROUBLE_LOOK_MS;
+      pauseMs = pauseFor(context.clusters.size, false);
     }
   }
 }
@@ -98,6 +101,10 @@ export function divergedEndpoints({ members, facts }: Assessment, watched: strin
   const others = facts.sides?.filter((side) => !side.members.some(({ endpoint }) => endpoint === watched));
   const diverged = others?.flatMap((side) => side.members) ?? members.filter(({ sound }) => sound.value === 'no');
   return diverged.flatMap(({ endpoint }) => endpoint ?? []);
+}
+
+function pauseFor(clusters: number, isWell: boolean): number {
+  return Math.min(Math.max(PAUSE_MS_MIN, clusters * PAUSE_MS_EACH), isWell ? PAUSE_MS_MAX : TROUBLE_PAUSE_MS);
 }
 
 /** Adds to each silent member when it last answered. */

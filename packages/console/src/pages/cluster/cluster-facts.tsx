@@ -5,11 +5,7 @@ import { ask, clusterPath } from '../base/api.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useRepeated, type Repeated } from '../base/use-repeated.ts';
 import { Stale } from '../fleet/fleet-page.tsx';
-import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
-import { reasonOf } from '../fleet/state-words.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
-import { Icon } from '../parts/icon.tsx';
-import { Prose } from '../parts/prose.tsx';
 import { Health } from './health.tsx';
 import { Mirrors } from './mirrors.tsx';
 import { Pins } from './pins.tsx';
@@ -54,31 +50,5 @@ export function ClusterFacts(props: { cluster: string; timeline: Timeline; momen
         <Settings cluster={cluster} />
       </div>
     </>
-  );
-}
-
-/** What is wrong with the cluster, why, and what to do. */
-export function Trouble({ details: { cluster } }: { details: ClusterDetails }): ReactNode {
-  const texts = useFleetTexts();
-  const { language } = usePreferences();
-  const { state, urgency, failure } = cluster;
-  if (urgency === 'fine') return null;
-  return (
-    <section className="trouble" role="status">
-      <span className={`state-word ${urgency}`}>
-        <Icon sign={urgency === 'bad' ? 'bad' : 'warn'} />
-        {texts.states[state]}
-      </span>
-      <div>
-        <strong>{reasonOf(cluster, texts, language)}</strong>
-        {failure !== undefined && <p>{failure.title}</p>}
-        {failure !== undefined && failure.detail !== failure.title && <p>{failure.detail}</p>}
-        {failure !== undefined && (
-          <p>
-            <Prose text={failure.remedy} />
-          </p>
-        )}
-      </div>
-    </section>
   );
 }

@@ -2,8 +2,9 @@ import type { Moment, Timeline } from '@etcd-ops/http-api';
 import type { ReactNode } from 'react';
 import type { ClusterPlace } from '../base/place.ts';
 import { isDown } from '../fleet/state-words.ts';
+import { Problems } from '../problems/problems.tsx';
 import { TimelinePage } from '../timeline/timeline-page.tsx';
-import { ClusterFacts, Trouble, useClusterState } from './cluster-facts.tsx';
+import { ClusterFacts, useClusterState } from './cluster-facts.tsx';
 
 /** The timeline of a cluster of a fleet, with its state. */
 export function ClusterPage(props: {
@@ -16,7 +17,7 @@ export function ClusterPage(props: {
   // The notice stands above the timeline, and would push it down if it came later.
   const isAnswered = data !== undefined || error !== null;
   // A daemon with a new state directory knows nothing of the backups that it continues.
-  const continuesBackups = data?.cluster.state === 'first-backup' && timeline?.newest !== undefined;
+  const problems = data?.cluster.problems.filter(({ id }) => id !== 'first-backup' || timeline?.newest === undefined);
   return (
     <TimelinePage
       place={place}
@@ -24,7 +25,7 @@ export function ClusterPage(props: {
       timeline={isAnswered ? timeline : undefined}
       restorableTo={data?.cluster.restorableTo}
       isDown={data !== undefined && isDown(data.cluster)}
-      notice={data !== undefined && !continuesBackups && <Trouble details={data} />}
+      notice={<Problems problems={problems ?? []} />}
     >
       {timeline !== undefined && <ClusterFacts cluster={place.cluster} timeline={timeline} moment={moment} />}
     </TimelinePage>

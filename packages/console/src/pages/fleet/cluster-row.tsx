@@ -6,10 +6,11 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { formatBytes } from '../base/sizes.ts';
 import { age, clockTime, DAY_MS, dayTime, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
+import { readable } from '../keys/readable.ts';
 import { Icon } from '../parts/icon.tsx';
 import { placesOfDeletion } from './deletion-places.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
-import { isDown, provenWords, reasonsOf, wordOf } from './state-words.ts';
+import { isDown, provenWords, wordOf } from './state-words.ts';
 import { barsPath } from '../timeline/view.ts';
 
 const HEIGHT = 20;
@@ -36,6 +37,8 @@ export const COLUMNS = [
   'labels',
   'step',
 ] as const;
+/** The page of the cluster has all of them. */
+const PROBLEMS_MAX = 4;
 const LATE_MS = 5 * 60_000;
 const SIGNS = { bad: 'bad', look: 'warn', fine: 'dot' } as const;
 
@@ -55,7 +58,7 @@ export function ClusterRow(props: {
   const { cluster, place, isCurrent, onFocus } = props;
   const texts = useFleetTexts();
   const { language } = usePreferences();
-  const { name, state, urgency, proof, behind, labels, written, lastFull, nextFull } = cluster;
+  const { name, state, urgency, problems, proof, behind, labels, written, lastFull, nextFull } = cluster;
   return (
     <div role="row" className={`board-row ${urgency}`} {...place}>
       <span role="cell" className={`cell state-word ${urgency}`}>
@@ -66,11 +69,12 @@ export function ClusterRow(props: {
         <a href={hrefOf({ page: 'timeline', cluster: name })} tabIndex={isCurrent ? 0 : -1} onFocus={onFocus}>
           {name}
         </a>
-        {reasonsOf(cluster, texts, language).map((reason) => (
-          <small key={reason} title={reason}>
-            {reason}
+        {problems.slice(0, PROBLEMS_MAX).map(({ message }, index) => (
+          <small key={index} title={readable(message)}>
+            {readable(message)}
           </small>
         ))}
+        {problems.length > PROBLEMS_MAX && <small>{texts.moreProblems(problems.length - PROBLEMS_MAX)}</small>}
       </span>
       <Restorable cluster={cluster} />
       <span role="cell" className="cell c-proof">
@@ -177,8 +181,8 @@ function Size({ cluster: { databaseBytes, quotaBytes, isAlmostFull } }: { cluste
 
 function NextStep({ cluster, isCurrent }: { cluster: FleetCluster; isCurrent: boolean }): ReactNode {
   const texts = useFleetTexts();
-  const { name, state, urgency, since, deletion } = cluster;
-  if (urgency === 'fine') return null;
+  const { name, state, problems, since, deletion } = cluster;
+  if (problems.length === 0) return null;
   const step = (words: string, place: Place, className?: string): ReactNode => (
     <a
       className={className}
@@ -189,17 +193,14 @@ function NextStep({ cluster, isCurrent }: { cluster: FleetCluster; isCurrent: bo
       {words}
     </a>
   );
-  if (isDown(cluster)) return step(texts.restore, { page: 'restore' }, 'button main');
-  if (deletion !== undefined) {
-    const { keys, undelete } = placesOfDeletion(name, deletion);
-    return (
-      <>
-        {step(texts.undelete, undelete, 'urgent')}
-        {step(texts.seeThen, keys)}
-      </>
-    );
-  }
-  return state === 'keys-lost'
-    ? step(texts.seeThen, { page: 'keys', lost: since ?? '' })
-    : step(texts.seeCause, { page: 'timeline' });
+  const places = deletion && placesOfDeletion(name, deletion);
+  const hasOthers = problems.some(({ id }) => id !== 'deletion');
+  return (
+    <>
+      {hasOthers && step(texts.seeRepair, { page: 'timeline' }, isDown(cluster) ? 'button main' : undefined)}
+      {places && step(texts.undelete, places.undelete, 'urgent')}
+      {places && step(texts.seeThen, places.keys)}
+      {places === undefined && state === 'keys-lost' && step(texts.seeThen, { page: 'keys', lost: since ?? '' })}
+    </>
+  );
 }

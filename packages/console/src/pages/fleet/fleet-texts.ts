@@ -6,9 +6,12 @@ const many = (value: number, one: string, others = `${one}s`): string =>
 
 const EN = {
   clusters: 'Clusters',
-  needYou: (bad: number, all: number) => `${bad} of ${many(all, 'cluster')} ${bad === 1 ? 'needs' : 'need'} you`,
+  needYou: (bad: number, all: number) =>
+    all === 1 ? 'Your cluster needs you' : `${bad} of ${many(all, 'cluster')} ${bad === 1 ? 'needs' : 'need'} you`,
   worthALook: (look: number, all: number) =>
-    `${look} of ${many(all, 'cluster')} ${look === 1 ? 'is' : 'are'} worth a look`,
+    all === 1
+      ? 'Your cluster is worth a look'
+      : `${look} of ${many(all, 'cluster')} ${look === 1 ? 'is' : 'are'} worth a look`,
   allFine: (all: number) => (all === 1 ? 'Your cluster is fine' : `All ${grouped(all)} clusters are fine`),
   restorable: (fresh: number, all: number) =>
     fresh === all
@@ -64,46 +67,21 @@ const EN = {
     'first-backup': 'First backup',
     fine: 'Fine',
   } satisfies Record<ClusterState, string>,
-  membersAnswer: (some: number, all: number) =>
-    `${some} of ${many(all, 'member')} ${some === 1 ? 'answers' : 'answer'}`,
-  keysLeft: (now: string, before: string) => `${now} keys left of ${before}`,
-  membersDiffer: 'An alarm says that its members hold different data',
-  quotaReached: 'Its database has reached the quota',
-  noWatcher: 'No watcher captures it',
-  waitsForStore: 'Newer changes are not in the store yet',
   shownOf: (time: string) => `What is shown here is of ${time}`,
-  proofDiffers: 'A restore would not give a working copy of the cluster',
-  shareOfQuota: (percent: number) => `${percent} % of its quota is used`,
-  noProofSince: (time: string) => `No proof since ${time}`,
-  noFullYet: 'The services have stored no backup of it yet',
-  causes: {
-    ETCD_UNREACHABLE: 'No member can be reached',
-    ETCD_TIMEOUT: 'etcd does not answer in time',
-    ETCD_TLS: 'A certificate is refused',
-    ETCD_AUTH: 'etcd refuses the user',
-    ETCD_NO_LEADER: 'etcd has no leader',
-    ETCD_WRONG_CLUSTER: 'Another cluster answers there',
-    REPOSITORY_IN_USE: 'Another daemon has its backups',
-    DISK_FAILED: 'A disk cannot be written',
-  } as Record<string, string>,
-  storeFails: 'The store of its backups fails',
-  failedAt: (what: string, time: string) => `${what} failed at ${time}`,
-  capture: 'Capture',
+  moreProblems: (count: number) => `and ${many(count, 'more problem')}`,
   restore: 'Restore…',
   deleted: 'Keys deleted',
-  deletedAt: (what: string, time: string, others: number) =>
-    `Deleted at ${time}: ${what}${others === 0 ? '' : `, and ${grouped(others)} more`}`,
   undelete: 'Undelete…',
   seeThen: 'See what was there',
-  seeCause: 'See the cause',
+  seeRepair: 'What to do',
 };
 
 export type FleetTexts = typeof EN;
 
 const ZH: FleetTexts = {
   clusters: '集群',
-  needYou: (bad, all) => `${all} 个集群中有 ${bad} 个需要处理`,
-  worthALook: (look, all) => `${all} 个集群中有 ${look} 个值得留意`,
+  needYou: (bad, all) => (all === 1 ? '集群需要处理' : `${all} 个集群中有 ${bad} 个需要处理`),
+  worthALook: (look, all) => (all === 1 ? '集群值得留意' : `${all} 个集群中有 ${look} 个值得留意`),
   allFine: (all) => `全部 ${all} 个集群正常`,
   restorable: (fresh, all) =>
     fresh === all ? '均可恢复至一分钟以内。' : `${all} 个中有 ${fresh} 个可恢复至一分钟以内。`,
@@ -140,14 +118,14 @@ const ZH: FleetTexts = {
   noCluster: '要备份哪个 etcd？',
   noClusterWhy: '指定其中一个成员即可，首次全量备份会在一分钟内保存。',
   states: {
-    'no-quorum': '失去仲裁',
+    'no-quorum': '不足法定人数',
     corrupt: '数据不一致',
     'refuses-writes': '拒绝写入',
     'keys-lost': '大部分 key 消失',
     'not-captured': '未在捕获',
     'not-stored': '备份滞后',
     'backup-fails': '备份失败',
-    'quorum-unknown': '仲裁状态未知',
+    'quorum-unknown': '法定人数未知',
     'no-answer': '无响应',
     'proof-failed': '验证失败',
     'member-down': '成员无响应',
@@ -157,36 +135,13 @@ const ZH: FleetTexts = {
     'first-backup': '首次备份',
     fine: '正常',
   },
-  membersAnswer: (some, all) => `${all} 个成员中有 ${some} 个响应`,
-  keysLeft: (now, before) => `原有 ${before} 个 key，现剩 ${now} 个`,
-  membersDiffer: '告警显示各成员的数据不同',
-  quotaReached: '数据库已达到配额',
-  noWatcher: '没有 watcher 在捕获它',
-  waitsForStore: '较新的更改尚未写入存储',
   shownOf: (time) => `此处显示的是 ${time} 的数据`,
-  proofDiffers: '恢复结果与集群不符或无法使用',
-  shareOfQuota: (percent) => `已使用配额的 ${percent}%`,
-  noProofSince: (time) => `自 ${time} 起未验证`,
-  noFullYet: '各服务尚未为其保存备份',
-  causes: {
-    ETCD_UNREACHABLE: '无法访问任何成员',
-    ETCD_TIMEOUT: 'etcd 未及时响应',
-    ETCD_TLS: '证书被拒绝',
-    ETCD_AUTH: 'etcd 拒绝了该用户',
-    ETCD_NO_LEADER: 'etcd 没有 leader',
-    ETCD_WRONG_CLUSTER: '该地址上是另一个集群',
-    REPOSITORY_IN_USE: '另一个守护进程占用其备份',
-    DISK_FAILED: '磁盘无法写入',
-  },
-  storeFails: '其备份存储出错',
-  failedAt: (what, time) => `${what}于 ${time} 失败`,
-  capture: '捕获',
+  moreProblems: (count) => `另有 ${count} 个问题`,
   restore: '恢复…',
   deleted: 'key 被删除',
-  deletedAt: (what, time, others) => `${time} 删除了：${what}${others === 0 ? '' : `，另有 ${others} 次`}`,
   undelete: '找回…',
   seeThen: '查看当时的内容',
-  seeCause: '查看原因',
+  seeRepair: '如何处理',
 };
 
 export const FLEET_TEXTS = { en: EN, zh: ZH };

@@ -1,39 +1,7 @@
 import type { ClusterState, FleetCluster } from '@etcd-ops/http-api';
-import { deletionInWords } from '@etcd-ops/texts';
-import { grouped } from '../base/grouped.ts';
 import type { Language } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
-import { TASK_NAMES } from '../cluster/task-names.ts';
-import { readableKey } from '../keys/readable.ts';
 import type { FleetTexts } from './fleet-texts.ts';
-
-type Told = Pick<FleetCluster, 'state' | 'since' | 'counts' | 'failure'>;
-
-/** Returns the sentence that explains the state of a cluster; undefined when there is nothing to explain. */
-export function reasonOf(cluster: Told, texts: FleetTexts, language: Language): string | undefined {
-  const { state, since, counts: [some, all] = [0, 0], failure } = cluster;
-  const time = since === undefined ? '' : shortTime(Date.parse(since), language);
-  const cause = failure && causeOf(failure, texts, language);
-  const reasons: Record<ClusterState, () => string | undefined> = {
-    'no-quorum': () => texts.membersAnswer(some, all),
-    corrupt: () => texts.membersDiffer,
-    'refuses-writes': () => texts.quotaReached,
-    'keys-lost': () => texts.keysLeft(grouped(some), grouped(all)),
-    'not-captured': () => cause ?? texts.noWatcher,
-    'not-stored': () => cause ?? texts.waitsForStore,
-    'backup-fails': () => cause,
-    'quorum-unknown': () => texts.membersAnswer(some, all),
-    'no-answer': () => texts.shownOf(time),
-    'proof-failed': () => texts.proofDiffers,
-    'member-down': () => texts.membersAnswer(some, all),
-    'almost-full': () => texts.shareOfQuota(Math.floor((some / Math.max(1, all)) * 100)),
-    'task-fails': () => cause,
-    'not-proven': () => texts.noProofSince(time),
-    'first-backup': () => texts.noFullYet,
-    fine: () => undefined,
-  };
-  return reasons[state]();
-}
 
 /** These states come before a deletion: keys cannot be undeleted, or most of them are gone. */
 const BEFORE_DELETION: ReadonlySet<ClusterState> = new Set([
@@ -49,21 +17,6 @@ export function wordOf({ state, deletion }: Pick<FleetCluster, 'state' | 'deleti
   return deletion === undefined || BEFORE_DELETION.has(state) ? texts.states[state] : texts.deleted;
 }
 
-/** Returns what the list says below the name of a cluster: its deletion, its state, or both. */
-export function reasonsOf(
-  cluster: Told & Pick<FleetCluster, 'deletion'>,
-  texts: FleetTexts,
-  language: Language,
-): string[] {
-  const { state, deletion } = cluster;
-  const reason = reasonOf(cluster, texts, language);
-  const ofState = reason === undefined ? [] : [reason];
-  if (deletion === undefined) return ofState;
-  const what = deletionInWords({ ...deletion, name: readableKey(deletion.name) })[language];
-  const deleted = texts.deletedAt(what, shortTime(Date.parse(deletion.at), language), deletion.others);
-  return BEFORE_DELETION.has(state) ? [...ofState, deleted] : [deleted, ...ofState];
-}
-
 /** Returns when a restore was proven. A proof that failed, or had nothing to compare with, has proven nothing. */
 export function provenWords(proof: FleetCluster['proof'], texts: FleetTexts, language: Language): string {
   if (proof === undefined) return texts.never;
@@ -71,15 +24,6 @@ export function provenWords(proof: FleetCluster['proof'], texts: FleetTexts, lan
   return proof.verdict === 'ok' || proof.revision !== undefined
     ? shortTime(Date.parse(proof.at), language)
     : texts.proofOpen;
-}
-
-/** One short sentence. The page of the cluster has the whole message. */
-function causeOf({ code, of, at }: NonNullable<Told['failure']>, texts: FleetTexts, language: Language): string {
-  const what = of === 'capture' ? texts.capture : (TASK_NAMES[language][of.split('.')[0]!] ?? of);
-  return (
-    texts.causes[code] ??
-    (code.startsWith('STORE_') ? texts.storeFails : texts.failedAt(what, shortTime(Date.parse(at), language)))
-  );
 }
 
 /** Whether the cluster serves no clients, and its backups could replace it. */

@@ -7,9 +7,22 @@ import { useClusterState } from '../cluster/cluster-facts.tsx';
 import { useClusterTexts } from '../cluster/cluster-texts.ts';
 import { MemberTable, Sizes, Asked } from '../cluster/health.tsx';
 import { Failure, PendingPage } from '../parts/failure.tsx';
+import { Prose } from '../parts/prose.tsx';
+import { Problems } from '../problems/problems.tsx';
 import { withLastAnswers } from './last-answers.ts';
 import { useAdminTexts } from './texts/use-admin-texts.ts';
 import { useMembers } from './use-members.ts';
+
+/** The advice that says more than the problems do. */
+const BESIDE_PROBLEMS = new Set([
+  'access',
+  'split',
+  'not-listed',
+  'learner',
+  'member-foreign',
+  'member-unreachable',
+  'endpoint-unused',
+]);
 
 /** The members of the running cluster, its alarms and its size. */
 export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
@@ -24,6 +37,9 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
   if (data === undefined) return <PendingPage title={texts.members} error={error} onRetry={() => void refetch()} />;
   const members = withLastAnswers(data.members, watched);
   const { unasked, alarms, quotaBytes, advice = [] } = data;
+  const problems = data.problems?.[language] ?? [];
+  // An older restorer sends only advice.
+  const notes = advice.filter(({ problem }) => data.problems === undefined || BESIDE_PROBLEMS.has(problem));
   const silent = members.filter(({ answers }) => !answers).length;
   const sizes = members.flatMap((member) => member.databaseBytes ?? []);
   const databaseBytes = sizes.length === 0 ? undefined : Math.max(...sizes);
@@ -33,13 +49,14 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
         {error !== null
           ? clusterTexts.silentSince(shortTime(dataUpdatedAt, language))
           : silent === 0
-            ? texts.allAnswer(members.length)
+            ? (problems.length === 0 ? texts.allAnswer : texts.answerWithProblem)(members.length)
             : texts.silentMembers(silent, members.length)}
       </h1>
       {error !== null && <Failure error={error} onRetry={() => void refetch()} />}
-      {advice.map((one) => (
+      <Problems problems={problems} />
+      {notes.map((one) => (
         <p key={one.en}>
-          {one[language].split('`').map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>))}
+          <Prose text={one[language]} />
         </p>
       ))}
       <Asked atMs={dataUpdatedAt} />

@@ -4,16 +4,36 @@ import type { ReactNode } from 'react';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { useRestoreTexts } from './restore-texts.ts';
+import { Problems } from '../problems/problems.tsx';
+import { usePresentMembers } from '../problems/use-present-members.ts';
 
-/** Warns that members of the old cluster answer. */
-export function StillRuns({ plan: { answering } }: { plan: Pick<RestorePlan, 'answering'> }): ReactNode {
+/** Warns that the old cluster still serves. */
+export function StillRuns({ cluster }: { cluster: string }): ReactNode {
   const texts = useRestoreTexts();
-  if (answering === undefined) return null;
+  const { answering, outages } = usePresentMembers(cluster);
+  if (answering.length === 0 || outages.length > 0) return null;
   return (
     <p className="plan-warning">
       <Icon sign="warn" />
       <span>{texts.stillRuns(answering)}</span>
     </p>
+  );
+}
+
+/** Offers the repair of a cluster that does not serve, because a restore would lose the writes that only its survivors have. */
+export function RepairFirst({ cluster }: { cluster: string }): ReactNode {
+  const texts = useRestoreTexts();
+  const { answering, outages } = usePresentMembers(cluster);
+  return (
+    <>
+      <Problems problems={outages} />
+      {outages.some(({ id }) => id === 'no-quorum') && answering.length > 0 && (
+        <p className="plan-warning">
+          <Icon sign="warn" />
+          <span>{texts.survivors(answering)}</span>
+        </p>
+      )}
+    </>
   );
 }
 

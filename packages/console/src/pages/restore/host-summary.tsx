@@ -36,7 +36,7 @@ export function HostSummary(props: {
         {shown !== undefined && error === null && (
           <>
             <PlanFacts plan={shown} write={(bytes) => texts.directories(starts.length, bytes)} />
-            {begun === undefined && <StillRuns plan={shown} />}
+            {begun === undefined && <StillRuns cluster={cluster} />}
             <ul className="host-restores">
               {starts.map(({ host, ...outcome }) => (
                 <li key={host.member}>

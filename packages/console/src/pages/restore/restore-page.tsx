@@ -9,6 +9,7 @@ import { useSettings } from '../cluster/settings.tsx';
 import { Field } from '../live/field.tsx';
 import { PendingPage, Waiting } from '../parts/failure.tsx';
 import { lazily } from '../parts/lazily.tsx';
+import { RepairFirst } from './after-restore.tsx';
 import { Directories } from './directories.tsx';
 import { useHostRestores } from './host-restores.ts';
 import { HostSummary } from './host-summary.tsx';
@@ -44,12 +45,7 @@ export function RestorePage(props: RestoreProps): ReactNode {
   return (
     <Suspense fallback={<PendingPage title={texts.restore} error={null} />}>
       {isStored ? (
-        <StoredRestorePage
-          {...props}
-          answering={state.members.filter(({ answers }) => answers && state.isSilent !== true).map(({ name }) => name)}
-          timeline={timeline}
-          peers={writePeers(votersOf(state.members)) || undefined}
-        />
+        <StoredRestorePage {...props} timeline={timeline} peers={writePeers(votersOf(state.members)) || undefined} />
       ) : (
         <Wizard key={round} {...props} newest={hasDownloads ? timeline?.newest : undefined} onAnother={beginAnew} />
       )}
@@ -105,6 +101,7 @@ function Wizard({
     <main className="page restore">
       <div>
         <h1>{texts.title(cluster)}</h1>
+        <RepairFirst cluster={cluster} />
         <p className="soft">{texts.promise}</p>
         <WhichMoment
           place={place}

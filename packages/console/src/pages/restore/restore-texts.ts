@@ -78,6 +78,8 @@ const EN = {
   done: 'Restored',
   doneWhy: 'The directories are complete. Stop the old members before you start etcd from them.',
   goesOn: 'It continues if you close this page.',
+  survivors: (members: readonly string[]) =>
+    `Only ${members.join(', ')} still ${members.length === 1 ? 'answers' : 'answer'}. Prefer the command above: it keeps the writes there that the backups lack, and a restore does not.`,
   stillRuns: (members: readonly string[]) =>
     `The cluster still runs (${members.join(', ')}). A restore makes a second one, without its later writes. If only keys were deleted, undelete them in the running cluster instead.`,
   start: (member: string) => `Start ${member}`,
@@ -160,6 +162,8 @@ const ZH: RestoreTexts = {
   done: '已恢复',
   doneWhy: '目录已完整。启动 etcd 之前请先停止旧成员。',
   goesOn: '关闭本页后仍会继续。',
+  survivors: (members) =>
+    `只有 ${members.join('、')} 仍有响应。请优先使用上面的命令：它会保留这些成员上尚未备份的写入，而从备份恢复不会。`,
   stillRuns: (members) =>
     `该集群仍在运行（${members.join('、')}）。恢复会生成第二个集群，且不含此后的写入。若要把 key 放回运行中的集群，请改用找回。`,
   start: (member) => `启动 ${member}`,

@@ -8,7 +8,7 @@ import { Field } from '../live/field.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { shellCommand } from '@etcd-ops/texts';
-import { StillRuns } from './after-restore.tsx';
+import { RepairFirst, StillRuns } from './after-restore.tsx';
 import { PlanFacts } from './plan-facts.tsx';
 import { Choice, Question, WhichMoment, WhoWatches } from './question.tsx';
 import { directoriesCommand } from './restore-order.ts';
@@ -22,12 +22,10 @@ interface StoredRestoreProps {
   moment: Moment | undefined;
   /** As for --initial-cluster, if they are known. */
   peers?: string | undefined;
-  /** Members that still run. */
-  answering?: string[];
 }
 
 /** Restores from a repository that this server reads itself: a snapshot file here, data directories by a command. */
-export function StoredRestorePage({ place, timeline, moment, peers, answering = [] }: StoredRestoreProps): ReactNode {
+export function StoredRestorePage({ place, timeline, moment, peers }: StoredRestoreProps): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
   const nameOf = useMomentName();
@@ -49,6 +47,7 @@ export function StoredRestorePage({ place, timeline, moment, peers, answering = 
     <main className="page restore">
       <div>
         <h1>{texts.title(cluster)}</h1>
+        <RepairFirst cluster={cluster} />
         <p className="soft">{texts.promise}</p>
         <WhichMoment
           place={place}
@@ -71,7 +70,7 @@ export function StoredRestorePage({ place, timeline, moment, peers, answering = 
             </div>
           )}
         </Question>
-        {!isFile && answering.length > 0 && <StillRuns plan={{ answering }} />}
+        {!isFile && <StillRuns cluster={cluster} />}
         <WhoWatches safeBump={safeBump} setSafeBump={setSafeBump} />
       </div>
       <Happens

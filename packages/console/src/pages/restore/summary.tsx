@@ -57,7 +57,7 @@ export function Summary({ cluster, order, wanted, restore, isRunning, isReady, o
                 wanted === 'file' ? texts.fileOf(bytes) : texts.directories(order.members.length, bytes)
               }
             />
-            {begun === undefined && <StillRuns plan={data} />}
+            {begun === undefined && <StillRuns cluster={cluster} />}
             {begun !== undefined ? (
               <>
                 <Course cluster={cluster} id={begun.id} starts={data.starts} onAgain={reset} />

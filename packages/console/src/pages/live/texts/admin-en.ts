@@ -5,6 +5,8 @@ const count = (value: number, one: string, many = `${one}s`): string =>
 export const ADMIN_EN = {
   members: 'Members',
   allAnswer: (all: number) => (all === 1 ? 'The member answers' : `All ${all} members answer`),
+  answerWithProblem: (all: number) =>
+    `${all === 1 ? 'The member answers' : `All ${all} members answer`}, but the cluster has a problem`,
   silentMembers: (silent: number, all: number) =>
     `${silent} of ${all} members ${silent === 1 ? 'does' : 'do'} not answer`,
   unasked: (names: string) => `Not asked: ${names}. Name their addresses, too, with --endpoints.`,

@@ -5,6 +5,7 @@ const number = (value: number): string => value.toLocaleString('zh-CN');
 export const ADMIN_ZH: AdminTexts = {
   members: '成员',
   allAnswer: (all) => `全部 ${all} 个成员均有响应`,
+  answerWithProblem: (all) => `全部 ${all} 个成员均有响应，但集群存在问题`,
   silentMembers: (silent, all) => `${all} 个成员中有 ${silent} 个无响应`,
   unasked: (names) => `未查询：${names}。请用 --endpoints 一并指定其地址。`,
   watchTitle: '实时更改',

@@ -1,0 +1,84 @@
+import type { HealthProblem } from '@etcd-ops/http-api';
+import { shellLine } from '@etcd-ops/texts';
+import { Suspense, useState, type ReactNode } from 'react';
+import { usePreferences, useTexts } from '../base/preferences.ts';
+import { age } from '../base/times.ts';
+import { useClock } from '../base/use-clock.ts';
+import { readable } from '../keys/readable.ts';
+import { CopyButton } from '../parts/copy-button.tsx';
+import { Waiting } from '../parts/failure.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { lazily } from '../parts/lazily.tsx';
+import { Prose } from '../parts/prose.tsx';
+
+const Runbook = lazily(async () => (await import('./runbook.tsx')).Runbook);
+
+const EN = {
+  problems: 'Problems',
+  severities: { critical: 'Critical', warning: 'Warning' },
+  began: (ago: string) => `Began ${ago}`,
+  runbook: 'Runbook',
+};
+const ZH: typeof EN = {
+  problems: '问题',
+  severities: { critical: '严重', warning: '警告' },
+  began: (ago) => `始于 ${ago}`,
+  runbook: '处理手册',
+};
+const TEXTS = { en: EN, zh: ZH };
+const SIGNS = { critical: 'bad', warning: 'warn' } as const;
+const URGENCIES = { critical: 'bad', warning: 'look' } as const;
+
+/** Shows every problem of a cluster with its command and its runbook, the most urgent first. */
+export function Problems({ problems }: { problems: readonly HealthProblem[] }): ReactNode {
+  const texts = TEXTS[usePreferences().language];
+  if (problems.length === 0) return null;
+  return (
+    <ul className="problems" aria-label={texts.problems}>
+      {problems.map((problem, index) => {
+        const nth = problems.slice(0, index).filter(({ id }) => id === problem.id).length;
+        return <Problem key={`${problem.id} ${nth}`} problem={problem} />;
+      })}
+    </ul>
+  );
+}
+
+function Problem({ problem }: { problem: HealthProblem }): ReactNode {
+  const { severity, since, message, advice, manual } = problem;
+  const texts = TEXTS[usePreferences().language];
+  const common = useTexts();
+  const nowMs = useClock();
+  const [isOpen, setIsOpen] = useState(false);
+  const command = shellLine(problem.command);
+  return (
+    <li>
+      <span className={`state-word ${URGENCIES[severity]}`}>
+        <Icon sign={SIGNS[severity]} />
+        {texts.severities[severity]}
+      </span>
+      <div>
+        <p>
+          <strong role="status">{readable(message)}</strong>{' '}
+          {since !== undefined && (
+            <span className="quiet">{texts.began(common.ago(age(nowMs - Date.parse(since), common)))}</span>
+          )}
+        </p>
+        <p>
+          <Prose text={advice} />
+        </p>
+        <div className="problem-command">
+          <code>{command}</code>
+          <CopyButton text={command} />
+        </div>
+        <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
+          <summary>{texts.runbook}</summary>
+          {isOpen && (
+            <Suspense fallback={<Waiting>{common.loading}</Waiting>}>
+              <Runbook manual={manual} />
+            </Suspense>
+          )}
+        </details>
+      </div>
+    </li>
+  );
+}

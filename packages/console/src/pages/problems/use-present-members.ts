@@ -1,0 +1,31 @@
+import type { HealthProblem } from '@etcd-ops/http-api';
+import { usePreferences } from '../base/preferences.ts';
+import { useClusterState } from '../cluster/cluster-facts.tsx';
+import { useClusters } from '../base/queries.ts';
+import { useLive } from '../live/use-live.ts';
+import { useMembers } from '../live/use-members.ts';
+
+const OUTAGES = new Set(['split', 'no-quorum', 'quorum-unknown', 'etcd-unreachable']);
+
+export interface PresentMembers {
+  /** The names of the members that answer. */
+  answering: string[];
+  /** The problems that keep the cluster from serving. */
+  outages: HealthProblem[];
+}
+
+/** Returns what the members say now. Where the server does not reach them, it returns what their watcher saw last. */
+export function usePresentMembers(cluster: string): PresentMembers {
+  const { language } = usePreferences();
+  const isWatched = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';
+  const { data: watched } = useClusterState(cluster, isWatched);
+  const state = useLive(cluster).data?.state;
+  const { data: asked, error } = useMembers(cluster, state !== undefined && state !== 'none');
+  const live = error === null ? asked : undefined;
+  const members = live?.members ?? (error !== null || watched?.isSilent === true ? [] : watched?.members) ?? [];
+  const problems = live?.problems?.[language] ?? watched?.cluster.problems ?? [];
+  return {
+    answering: members.filter(({ answers }) => answers).map(({ name }) => name),
+    outages: problems.filter(({ id }) => OUTAGES.has(id)),
+  };
+}
