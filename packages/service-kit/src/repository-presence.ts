@@ -56,7 +56,8 @@ function placeOf({ name }: ClusterSpec, { description }: ObjectStore): string {
 
 async function newestFullKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
   let newest: string | undefined;
-  for await (const { key } of store.list(clusterPrefix(cluster)))
+  for await (const { key } of store.list(clusterPrefix(cluster))) {
     if (parseObjectKey(key)?.kind === 'full') newest = key;
+  }
   return newest;
 }

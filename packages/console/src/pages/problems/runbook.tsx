@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
-import Markdown from 'markdown-to-jsx/react';
+import { Markdown } from 'markdown-to-jsx/react';
 import type { ReactNode } from 'react';
 import { manualSection } from './manual-section.ts';
 
