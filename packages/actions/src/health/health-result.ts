@@ -10,7 +10,7 @@ import {
   type Assessment,
   type Fact,
 } from './assessment.ts';
-import { memberName } from './member-facts.ts';
+import { outlineOf } from './split-advice.ts';
 import { isHealthy } from './votes.ts';
 
 const factSchema = z.object({
@@ -149,13 +149,7 @@ export function verdictResult(cluster: Assessment, options: ResultOptions): Verd
       room: fact(cluster.room),
       writable: fact(cluster.writable),
     },
-    sides: cluster.facts.sides?.map(({ clusterId, members, revision, hasQuorum, writes }) => ({
-      clusterId: clusterId.toString(16),
-      members: members.map(memberName),
-      revision,
-      hasQuorum,
-      writes,
-    })),
+    sides: cluster.facts.sides?.map((side) => ({ clusterId: side.clusterId.toString(16), ...outlineOf(side) })),
     advice: cluster.advice.map(({ problem, members, message, manual, command, choices }) => ({
       problem,
       members,

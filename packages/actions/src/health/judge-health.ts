@@ -10,6 +10,7 @@ import { currentEtcd, judgeReport } from './judge-report.ts';
 import { judgeProofs, judgeRepository, type LiveHead } from './judge-repository.ts';
 import { accessFailureOf } from './need-facts.ts';
 import { mostUrgentFirst, type HealthProblem, type ProblemId } from './problems/problem.ts';
+import { outlineOf } from './split-advice.ts';
 
 /** What is known of one cluster. Each caller gives the sources that it reaches, and an absent source causes no problem. */
 export interface HealthFacts {
@@ -63,7 +64,11 @@ function judgeEtcd({ report, members }: HealthFacts, reported: HealthProblem[], 
   const endpoints = asked?.facts.endpoints ?? [];
   if (endpoints.some(({ status }) => status !== undefined)) {
     const { problemsSince = {} } = report?.capture?.etcd ?? {};
-    return judgeMembers({ ...describeEtcd(asked!), problemsSince });
+    // A watcher reports only the names of the sides.
+    const states = asked!.facts.sides?.map(outlineOf) ?? [];
+    return judgeMembers({ ...describeEtcd(asked!), problemsSince }).map((problem) =>
+      problem.id === 'split' ? { ...problem, facts: { ...problem.facts, states } } : problem,
+    );
   }
   const problems = watched === undefined ? [] : judgeMembers(watched);
   const lostCapture = reported.find((one) => one.id === 'not-captured' && SILENCE_CODES.includes(failureCode(one)));

@@ -18,7 +18,7 @@ export function describeSplit(sides: readonly Side[]): LocalizedText {
 /** Returns a sentence that names the split, and one about each side. */
 export function splitSentences(sides: readonly Side[]): LocalizedText[] {
   const { en, zh } = describeSplit(sides);
-  return [{ en: `${en}.`, zh: `${zh}。` }, ...sides.map(describeSide)];
+  return [{ en: `${en}.`, zh: `${zh}。` }, ...sides.map(outlineOf).map(describeSide)];
 }
 
 /** Neither a majority of members nor the higher revision shows which writes matter, so each side is offered alike. */
@@ -39,8 +39,15 @@ export function splitAdvice(sides: readonly Side[]): Advice {
   };
 }
 
-function describeSide({ members, revision, hasQuorum, writes }: Side): LocalizedText {
-  const name = members.map(memberName).join('+');
+/** A side with the names of its members. */
+export type SideOutline = Pick<Side, 'revision' | 'hasQuorum' | 'writes'> & { members: string[] };
+
+export function outlineOf({ members, revision, hasQuorum, writes }: Side): SideOutline {
+  return { members: members.map(memberName), revision, hasQuorum, ...(writes && { writes }) };
+}
+
+export function describeSide({ members, revision, hasQuorum, writes }: SideOutline): LocalizedText {
+  const name = members.join('+');
   const head = formatCount(revision);
   const state = hasQuorum
     ? { en: `${name} takes writes, is at revision ${head}`, zh: `${name} 可以写入，revision 为 ${head}` }

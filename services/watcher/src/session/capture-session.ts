@@ -43,6 +43,8 @@ export interface SessionOptions {
   head: ResponseHeader;
   /** For work that can wait until other captures are open. */
   later: Pace;
+  /** Called when the member does not continue what was captured. Throws to end the session before a new history begins. */
+  beforeNewHistory: () => Promise<void>;
   /** Called when rows are being captured. */
   onWatching: () => void;
   /** Called when rows are not being captured: the reason, in one line for display. */
@@ -80,6 +82,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
   try {
     const seen = { ...options.head, headRevision: options.head.revision, members: () => membersOf(options.member) };
     let next = await firstStep(tools, side, { ...tail, seen });
+    if (!('watch' in next) && next.cause !== 'first') await options.beforeNewHistory();
     await options.claim.enter(next, seen, signal);
     if ('watch' in next) next.sayResumed?.();
     for (;;) {

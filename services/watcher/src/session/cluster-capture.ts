@@ -1,6 +1,7 @@
+import { readMembers } from '@etcd-ops/actions/health';
 import { failureOf, type CaptureFacts, type ClusterSpec, type EtcdFacts } from '@etcd-ops/bus';
 import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import type { EtcdMember } from '@etcd-ops/etcd-client';
+import type { EtcdCluster, EtcdMember } from '@etcd-ops/etcd-client';
 import { retryDelayMs, type Pace, type ServiceContext } from '@etcd-ops/service-kit';
 import { followAuth } from './auth-follower.ts';
 import { followHealth } from './health-follower.ts';
@@ -36,6 +37,8 @@ export interface ClusterCaptureOptions {
 const HEAD_LOOK_MS = 2_000;
 /** The same interval while everything is captured and the watch is open: the query is then needed only to detect a dead watch. */
 const CALM_HEAD_LOOK_MS = 10_000;
+/** A member that is slower than this must not delay the capture after a restore. */
+const SIDES_MS = 2_000;
 /** Maximum length that the owner's key accepts. */
 const DETAIL_LENGTH_MAX = 4_096;
 /** A session that captured for this long counts as successful: the next retry starts with the shortest pause again. */
@@ -57,6 +60,8 @@ export class ClusterCapture {
   #etcd: EtcdFacts | undefined;
   /** The endpoints to watch while members differ. */
   #among: readonly string[] | undefined;
+  /** The endpoints that did not continue what was captured, since the last capture. */
+  readonly #refuted = new Set<string>();
   #watched: { endpoint: string; leave: AbortController } | undefined;
 
   constructor(options: ClusterCaptureOptions) {
@@ -139,6 +144,32 @@ export class ClusterCapture {
     leave?.abort(new EtcdOpsError('PROOF_FAILED', { message: `${endpoint} holds other data than the majority` }));
   }
 
+  /**
+   * When the members have split, the first one to answer may be on the other side. A new history begins only if no side continues the old one.
+   * @throws EtcdOpsError ETCD_WRONG_CLUSTER while a side has not been tried.
+   */
+  async #tryOtherSides(cluster: EtcdCluster, endpoint: string, signal: AbortSignal): Promise<void> {
+    if (cluster.members().length === 1) return;
+    this.#refuted.add(endpoint);
+    const look = {
+      signal,
+      hash: 'never',
+      timeoutMs: SIDES_MS,
+      electionMs: 0,
+      isGivenOnly: true,
+      quotas: false,
+    } as const;
+    const facts = await readMembers(cluster, { ...look, split: 'sides' }).catch(() => undefined);
+    const untried = (facts?.sides ?? [])
+      .map(({ members }) => members.flatMap((member) => member.endpoint ?? []))
+      .find((endpoints) => !endpoints.some((one) => this.#refuted.has(one)));
+    if (untried === undefined) return;
+    this.#among = untried;
+    throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
+      message: `The members have split, and ${endpoint} does not continue what was captured: trying ${untried.join(', ')}`,
+    });
+  }
+
   async #sessions(signal: AbortSignal): Promise<void> {
     const { context, settings } = this.#options;
     for (let attempt = 1; !signal.aborted; attempt++) {
@@ -177,7 +208,9 @@ export class ClusterCapture {
         member,
         head,
         later,
+        beforeNewHistory: () => this.#tryOtherSides(loan.cluster, member.endpoint, signal),
         onWatching: () => {
+          this.#refuted.clear();
           slot[Symbol.dispose]();
           this.#setWatching(true, 'watching');
           this.#said = '';

@@ -1,3 +1,4 @@
+import { describeSide, type SideOutline } from '../split-advice.ts';
 import { formatCount, type LocalizedText } from '@etcd-ops/texts';
 import { problemKind } from './problem-kind.ts';
 
@@ -27,16 +28,17 @@ function answers({ answering, voters }: Voters): LocalizedText {
 /** The problems of the running cluster, in the order in which they can be solved. */
 export const ETCD_PROBLEMS = {
   /** Each side has the names of its members. */
-  split: problemKind<{ sides: string[][] }>({
+  split: problemKind<{ sides: string[][]; states?: SideOutline[] }>({
     severity: 'critical',
     state: 'corrupt',
     page: 'maintenance.md#the-members-have-split',
-    describe: ({ sides }) => {
+    describe: ({ sides, states = [] }) => {
       const names = sides.map((members) => members.join('+'));
+      const wrote = states.map(describeSide);
       return {
         message: {
-          en: `The members have split into ${sides.length} clusters: ${names.join(' and ')}.`,
-          zh: `成员已分裂为 ${sides.length} 个集群：${names.join(' 和 ')}。`,
+          en: `The members have split into ${sides.length} clusters: ${names.join(' and ')}.${wrote.map(({ en }) => ` ${en}`).join('')}`,
+          zh: `成员已分裂为 ${sides.length} 个集群：${names.join(' 和 ')}。${wrote.map(({ zh }) => zh).join('')}`,
         },
         advice: {
           en: 'Only you can decide which side to keep. See what each has written, and the command for each choice:',
