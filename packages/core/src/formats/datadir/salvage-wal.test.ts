@@ -56,6 +56,11 @@ test.each([
   expect(await salvage(logOf(records))).toMatchObject({ shown, clusterId: 9n, hasCleanEnd: true, isRestored: false });
 });
 
+test('a commit counts as synced only once another batch follows it', async () => {
+  expect(await salvage(logOf('e2.1 c2.1 !e2.2 e2.3 e2.4 c2.4'))).toMatchObject({ commit: 4, syncedCommit: 1 });
+  expect(await salvage(logOf('e2.1 c2.1 !e2.2 e2.3 e2.4 c2.4 e2.5'))).toMatchObject({ syncedCommit: 4 });
+});
+
 test('tells the log of a restore, and an end that is cut off', async () => {
   const bytes = logOf('e1.1 c1.1 s1.1 e2.2 e2.3');
   expect(await salvage(bytes.subarray(0, -70))).toMatchObject({

@@ -25,6 +25,8 @@ export interface SalvagedWal {
   runs: LogEntry[][];
   /** The highest index that a record shows as committed. */
   commit: number;
+  /** The same without the last batch of entries, which a power failure may tear. etcd syncs a batch before it writes the next. */
+  syncedCommit: number;
   /** The log was written by a restore, so it begins with a database that was not empty. */
   isRestored: boolean;
   /** Only the zeros that etcd preallocates follow the last record, so nothing suggests that the log went on. */
@@ -135,6 +137,7 @@ class RunBuilder {
   #runs: LogEntry[][] = [];
   #clusterId: bigint | undefined;
   #commit = 0;
+  #syncedCommit = 0;
   #isRestored = false;
   /** The committed index at the point where the sequence of entries was interrupted, until the next entry. */
   #interruptedAt: number | undefined;
@@ -164,7 +167,13 @@ class RunBuilder {
   }
 
   finish(): Omit<SalvagedWal, 'hasCleanEnd'> {
-    return { clusterId: this.#clusterId, runs: this.#runs, commit: this.#commit, isRestored: this.#isRestored };
+    return {
+      clusterId: this.#clusterId,
+      runs: this.#runs,
+      commit: this.#commit,
+      syncedCommit: this.#syncedCommit,
+      isRestored: this.#isRestored,
+    };
   }
 
   get #last(): LogEntry | undefined {
@@ -188,6 +197,7 @@ class RunBuilder {
 
   #addEntry(entry: LogEntry): void {
     const last = this.#last;
+    this.#syncedCommit = this.#commit;
     if (last !== undefined && entry.index > last.index + 1) this.interrupt();
     const isInterrupted = this.#interruptedAt !== undefined;
     // One leader never replaces its own entries, so nothing that matters was between these two.

@@ -195,7 +195,7 @@ async function compareWithLog(
   { segments, info, lastIndex }: { segments: readonly WalSegment[]; info: StoreInfo; lastIndex: number },
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const { runs, commit } = await salvageWal(segmentsFrom(segments, Number(info.consistentIndex)), signal);
+  const { runs, syncedCommit: commit } = await salvageWal(segmentsFrom(segments, Number(info.consistentIndex)), signal);
   if (commit > lastIndex) {
     throw new Broken(`the log breaks off after entry ${lastIndex}, and goes on to the committed entry ${commit}`);
   }

@@ -171,6 +171,22 @@ test.for(versions.filter((_, at) => at === 0 || at === versions.length - 1))(
   },
 );
 
+test.for(versions.slice(0, 1))(
+  'a put that etcd %s refused under an alarm is not taken for a lost write',
+  async (version) => {
+    await using etcd = await startEtcd({ version, extraFlags: fast });
+    const store = LiveStore.of(etcd);
+    await store.put('key', 'value');
+    await store.ask('maintenance/alarm', { action: 'ACTIVATE', memberID: '1', alarm: 'NOSPACE' });
+    await expect(store.put('key', 'refused')).rejects.toThrow(/space exceeded/);
+    await etcd.etcdctl('del', 'key');
+    await etcd.etcdctl('alarm', 'disarm');
+    await store.ask('maintenance/hash', {});
+    await etcd.kill();
+    expect(await inspectDataDir({ dataDir: etcd.dataDir })).toMatchObject({ kind: 'healthy' });
+  },
+);
+
 /** Changes a byte wherever a text stands in a file. */
 function spoil(path: string, text: string): void {
   const bytes = readFileSync(path);

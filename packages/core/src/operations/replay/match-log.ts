@@ -40,12 +40,14 @@ export function matchLog(file: BoltFile, runs: readonly (readonly LogEntry[])[])
     rows.get(revision) ?? rows.set(revision, readRows(file, revision)).get(revision)!;
   // Each alignment is the newest revision that is not explained yet.
   let alignments = [info.revision];
-  let areRulesKnown = info.alarms.length === 0;
+  const applied = Number(info.consistentIndex);
+  // etcd 3.4, which stores no term, advances its index only with a write, so its database may show the effect of later requests.
+  let areRulesKnown = info.alarms.length === 0 && (info.term !== undefined || !changesRulesAfter(runs, applied));
   let hasWrites = false;
-  for (const { index, data } of newestApplied(runs, Number(info.consistentIndex))) {
+  for (const { index, data } of newestApplied(runs, applied)) {
     if (alignments.length > ALIGNMENTS_MAX || alignments.some((revision) => revision <= info.compactRevision)) break;
     const request = decodeRaftRequest(data);
-    if (request.kind === 'alarm' || request.kind === 'auth') areRulesKnown = false;
+    if (changesRules(request)) areRulesKnown = false;
     hasWrites ||= writesOf(request).length > 0;
     const explained = alignments.filter((revision) => canWrite(request, rowsAt(revision))).map((one) => one - 1);
     alignments = areRulesKnown && cannotFail(request, rules) ? explained : [...new Set([...alignments, ...explained])];
@@ -73,10 +75,20 @@ function newestApplied(runs: readonly (readonly LogEntry[])[], index: number): {
   return requests.map((entry) => ({ index: entry.index, data: reader.read(entry) })).toReversed();
 }
 
+function changesRules({ kind }: RaftRequest): boolean {
+  return kind === 'alarm' || kind === 'auth';
+}
+
+function changesRulesAfter(runs: readonly (readonly LogEntry[])[], index: number): boolean {
+  using reader = new EntryReader();
+  const later = runs.flatMap((run) => run.filter((entry) => entry.isRequest && entry.index > index));
+  return later.slice(0, ENTRIES_MAX).some((entry) => changesRules(decodeRaftRequest(reader.read(entry))));
+}
+
+/** Only the permission of root is certain, because some releases of etcd refuse other users after a restart (etcd-io/etcd#14355). */
 function cannotFail(request: RaftRequest, rules: AuthRules): boolean {
   if (request.kind !== 'put' || request.lease !== 0n || request.ignoreValue || request.ignoreLease) return false;
-  const { caller, key, prevKv } = request;
-  return rules.allows(caller, 'write', key) && (!prevKv || rules.allows(caller, 'read', key));
+  return rules.isRoot(request.caller) && rules.allows(request.caller, 'write', request.key);
 }
 
 function canWrite(request: RaftRequest, rows: readonly Row[]): boolean {
