@@ -15,3 +15,4 @@ export { missingMinio, startMinio, type LocalMinio, type MinioUser } from './sta
 export { findVersitygw, startVersitygw, type LocalS3Gateway } from './start-versitygw.ts';
 export { skipFor } from './skip-for.ts';
 export { findBuiltFile } from './start-emulator.ts';
+export { withoutRoot } from './without-root.ts';

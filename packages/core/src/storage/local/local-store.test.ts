@@ -13,6 +13,7 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import { withoutRoot } from '@etcd-ops/test-servers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { collect } from '../common/collect.ts';
 import { storeError } from '../common/local-errors.ts';
@@ -166,13 +167,13 @@ test('errors of the file system are reported with a remedy', async () => {
   expect(failure('ENAMETOOLONG')).toMatchObject({ code: 'STORE_KEY_INVALID' });
 });
 
-test('a directory without permissions gives STORE_FAILED', async (context) => {
-  context.skip(process.getuid?.() === 0, 'root may write everywhere');
+test('a directory without permissions gives STORE_FAILED', async () => {
   const root = join(folder, 'forbidden');
-  await mkdir(root, { mode: 0o500 });
+  await mkdir(root, { mode: 0o555 });
+  await chmod(folder, 0o755);
+  using _ = withoutRoot();
   await expect(new LocalStore(root).put('a/b', Buffer.from('x'))).rejects.toMatchObject({
     code: 'STORE_FAILED',
     message: expect.stringContaining('EACCES'),
   });
-  await chmod(root, 0o700);
 });

@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:http';
 import { chmod, writeFile } from 'node:fs/promises';
-import { OssServer } from '@etcd-ops/test-servers';
+import { OssServer, withoutRoot } from '@etcd-ops/test-servers';
 import { tempDir } from '@etcd-ops/local-servers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { describeError } from '../../base/errors.ts';
@@ -108,10 +108,11 @@ describe('files', () => {
     expect(describeError(failure)).not.toContain(key.accessKeySecret);
   });
 
-  it('an unreadable file is named with the reason', async ({ skip }) => {
-    if (process.getuid?.() === 0) skip('root may read everything');
+  it('an unreadable file is named with the reason', async () => {
     await write({ accessKeyID: 'LTAI', accessKeySecret: 'x' });
     await chmod(directory.file('accessKeySecret'), 0o000);
+    await chmod(directory.path, 0o755);
+    using _ = withoutRoot();
     await expect(read(ossCredentialSources({ directory: directory.path }, {}))).rejects.toThrow(
       /accessKeySecret.*EACCES/,
     );
