@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { drawRound, FAULT_KINDS } from './draw-round.ts';
+import { drawRound, FAULT_KINDS, MISTAKES } from './draw-round.ts';
 import type { Host } from './host.ts';
 import type { Truth } from './truth.ts';
 import { contradictions, type Verdict } from './verdict.ts';
@@ -45,7 +45,9 @@ test('the judge finds what is called well or lost and is not, and accepts what i
 
 test('200 rounds have every fault, size and version, and a seed repeats its round', () => {
   const rounds = Array.from({ length: 200 }, (_, seed) => drawRound(seed, ['3.4', '3.7']));
-  expect(new Set(rounds.flatMap(({ faults }) => faults.map(({ kind }) => kind)))).toEqual(new Set(FAULT_KINDS));
+  expect(new Set(rounds.flatMap(({ faults }) => faults.map(({ kind }) => kind)))).toEqual(
+    new Set([...FAULT_KINDS, ...MISTAKES]),
+  );
   expect(new Set(rounds.map(({ size, version }) => `${size} ${version}`)).size).toBe(6);
   expect(drawRound(7, ['3.4', '3.7'])).toEqual(rounds[7]);
 });
