@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { copyRepository } from '../operations/copy/copy-repository.ts';
-import { CopyWorld } from '../operations/copy/testing/copy-world.ts';
+import { TwoStores } from '../operations/copy/testing/two-stores.ts';
 import { removeObsoleteEvidence } from '../operations/verify/obsolete-evidence.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { readClusterFacts, type ClusterFacts } from './cluster-facts.ts';
@@ -37,8 +37,8 @@ async function factsAt(store: ObjectStore, revision: number): Promise<ClusterFac
 }
 
 test('bounds the compaction by the samples on both sides, and skips a damaged record', async () => {
-  await using world = await CopyWorld.make([{ revision: 10, manifest: recorded }], [{ first: 11, last: 90 }]);
-  const { source } = world;
+  await using service = await TwoStores.make([{ revision: 10, manifest: recorded }], [{ first: 11, last: 90 }]);
+  const { source } = service;
   await putFacts(source, [20, -1, 700]);
   const second = await putFacts(source, [40, -1, 800], [50, 45, 300]);
   expect(await factsAt(source, 15)).toMatchObject({ quotaBytes: 5_000, settings: flags });
@@ -56,11 +56,11 @@ test('bounds the compaction by the samples on both sides, and skips a damaged re
 });
 
 test('knows no compaction for revisions that an older version captured', async () => {
-  await using world = await CopyWorld.make([{ revision: 10 }, { revision: 60 }], [{ first: 11, last: 90 }]);
-  expect(await factsAt(world.source, 70)).toEqual({});
-  await putFacts(world.source, [20, 15, 700]);
-  expect(await factsAt(world.source, 30)).toMatchObject({ compactRevision: 15 });
-  for (const revision of [12, 70]) expect(await factsAt(world.source, revision)).toEqual({});
+  await using service = await TwoStores.make([{ revision: 10 }, { revision: 60 }], [{ first: 11, last: 90 }]);
+  expect(await factsAt(service.source, 70)).toEqual({});
+  await putFacts(service.source, [20, 15, 700]);
+  expect(await factsAt(service.source, 30)).toMatchObject({ compactRevision: 15 });
+  for (const revision of [12, 70]) expect(await factsAt(service.source, revision)).toEqual({});
 });
 
 test('copies and retention keep the facts of every restorable revision, and no older ones', async () => {
@@ -68,8 +68,8 @@ test('copies and retention keep the facts of every restorable revision, and no o
     { revision: 10, manifest: recorded },
     { revision: 50, compact: 45, manifest: recorded },
   ];
-  await using world = await CopyWorld.make([old, kept], [{ first: 11, last: 70 }]);
-  const { source, target } = world;
+  await using service = await TwoStores.make([old, kept], [{ first: 11, last: 70 }]);
+  const { source, target } = service;
   const keys = [];
   for (const revision of [20, 30, 40, 60, 80, 90]) {
     keys.push(await putFacts(source, [revision, revision - 5, revision]));

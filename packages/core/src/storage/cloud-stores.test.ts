@@ -6,19 +6,19 @@ import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { collect } from './common/collect.ts';
 import type { ObjectStore } from './common/object-store.ts';
 import { storeAsOf } from './common/store-as-of.ts';
-import { azureWorld, gcsWorld, hurriedClock, type CloudWorld } from './testing/cloud-worlds.ts';
+import { imitateAzure, imitateGcs, hurriedClock, type ImitatedCloud } from './testing/imitated-clouds.ts';
 import { describeLocks, describeVersions } from './testing/versions-conformance.ts';
 
 const MEBIBYTE = 1024 * 1024;
 const LARGE = randomBytes(11 * MEBIBYTE + 777);
 
-type World = CloudWorld<AzureServer | GcsServer>;
+type World = ImitatedCloud<AzureServer | GcsServer>;
 
 /** The names of the operations at each imitation, and the words of its refusals. */
 const CLOUDS = [
   {
     name: 'ABS',
-    start: azureWorld as () => Promise<World>,
+    start: imitateAzure as () => Promise<World>,
     deletions: 'unrecorded',
     put: 'PutBlob',
     read: 'GetBlob',
@@ -36,7 +36,7 @@ const CLOUDS = [
   },
   {
     name: 'GCS',
-    start: gcsWorld as () => Promise<World>,
+    start: imitateGcs as () => Promise<World>,
     deletions: 'time',
     put: 'insert',
     read: 'download',
@@ -57,32 +57,34 @@ const BUSY: ServerFaultEffect = { kind: 'refuse', status: 503, code: 'ServerBusy
 
 describe.for(CLOUDS)('$name, imitated', (cloud) => {
   const versioned: World[] = [];
-  afterAll(async () => void (await Promise.all(versioned.map(async (world) => await world[Symbol.asyncDispose]()))));
+  afterAll(
+    async () => void (await Promise.all(versioned.map(async (service) => await service[Symbol.asyncDispose]()))),
+  );
   const openVersioned = async (): Promise<ObjectStore> => {
-    const world = await cloud.start();
-    versioned.push(world);
-    world.server.objects.keepsVersions = true;
-    world.server.pageSize = 10;
-    return await world.open({ prefix: 'a/folder' });
+    const service = await cloud.start();
+    versioned.push(service);
+    service.server.objects.keepsVersions = true;
+    service.server.pageSize = 10;
+    return await service.open({ prefix: 'a/folder' });
   };
   describeVersions(cloud.name, openVersioned, { deletions: cloud.deletions, pageVersions: 10 });
   describeLocks(cloud.name, openVersioned);
 
   describe('with faults', () => {
-    let world: World;
+    let service: World;
     let store: ObjectStore;
     let waitsMs: number[];
     beforeEach(async () => {
-      world = await cloud.start();
+      service = await cloud.start();
       waitsMs = [];
-      store = await world.open({}, { clock: hurriedClock(waitsMs) });
+      store = await service.open({}, { clock: hurriedClock(waitsMs) });
     });
-    afterEach(async () => await world[Symbol.asyncDispose]());
+    afterEach(async () => await service[Symbol.asyncDispose]());
     const fail = (operation: string, effect: ServerFaultEffect, times = 1): void =>
-      world.server.faults.add({ operation, effect, times });
+      service.server.faults.add({ operation, effect, times });
     const uploadFile = async (): Promise<void> => {
-      await writeFile(world.directory.file('large'), LARGE);
-      await store.putFile('large', world.directory.file('large'));
+      await writeFile(service.directory.file('large'), LARGE);
+      await store.putFile('large', service.directory.file('large'));
     };
     const uploadStream = async (): Promise<void> => void (await store.putStream('large', Readable.from([LARGE])));
 
@@ -95,8 +97,8 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
         for (const effect of [BUSY, { kind: 'lose-answer' } as const]) fail(operation, effect);
       }
       await upload();
-      expect(world.server.faults.left).toBe(0);
-      expect(world.server.objects.find('large')!.body.equals(LARGE)).toBe(true);
+      expect(service.server.faults.left).toBe(0);
+      expect(service.server.objects.find('large')!.body.equals(LARGE)).toBe(true);
     });
 
     test('an upload that is denied shows nothing', async () => {
@@ -123,7 +125,7 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
     });
 
     test('a missing bucket is neither empty nor a missing object', async () => {
-      const other = await world.open({ bucket: 'other' });
+      const other = await service.open({ bucket: 'other' });
       const calls = [
         () => collect(other.list('')),
         () => other.stat('a'),
@@ -138,17 +140,17 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
       await store.put('a', Buffer.from('second'));
       const open = async (): Promise<ObjectStore> => {
         fail('bucket', { kind: 'refuse', status: 403, code: 'forbidden' });
-        if ('allowsVersionLocks' in world.server) world.server.allowsVersionLocks = false;
-        return await storeAsOf(await world.open(), Date.now());
+        if ('allowsVersionLocks' in service.server) service.server.allowsVersionLocks = false;
+        return await storeAsOf(await service.open(), Date.now());
       };
       await expect(open()).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
-      world.server.objects.keepsVersions = true;
+      service.server.objects.keepsVersions = true;
       await store.delete(['a']);
       await expect(open()).resolves.toMatchObject({ asOfMs: expect.any(Number) });
     });
 
     test('a store that is gone is unreachable', async () => {
-      await world.server.close();
+      await service.server.close();
       await expect(store.stat('a')).rejects.toMatchObject({ code: 'STORE_UNREACHABLE', retriable: true });
     });
 
@@ -168,27 +170,27 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
 
     test('content that does not fit the stored checksum is refused', async () => {
       await store.put('a', Buffer.from('right'));
-      world.server.objects.find('a')!.body = Buffer.from('wrong');
+      service.server.objects.find('a')!.body = Buffer.from('wrong');
       await expect(store.get('a')).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
     });
 
     test('a store that stays silent is asked again', async () => {
       await store.put('a', Buffer.from('x'));
       fail(cloud.read, { kind: 'hold', until: new Promise(() => {}) });
-      const impatient = await world.open({ requestTimeoutMs: 1000 }, { clock: hurriedClock() });
+      const impatient = await service.open({ requestTimeoutMs: 1000 }, { clock: hurriedClock() });
       expect((await impatient.get('a')).toString()).toBe('x');
-      expect(world.server.faults.left).toBe(0);
+      expect(service.server.faults.left).toBe(0);
     });
 
     test('a long list is read in stretches, and a failed page is asked for again', async () => {
       const keys = Array.from({ length: 900 }, (_, index) => `list/${String(index).padStart(5, '0')}`);
-      for (const key of keys) world.server.objects.write({ key, body: Buffer.from('x') }, 1);
-      world.server.pageSize = 25;
+      for (const key of keys) service.server.objects.write({ key, body: Buffer.from('x') }, 1);
+      service.server.pageSize = 25;
       for (const effect of [{ kind: 'half-answer' } as const, BUSY]) {
-        world.server.faults.add({ operation: cloud.list, effect, every: 5, times: 3 });
+        service.server.faults.add({ operation: cloud.list, effect, every: 5, times: 3 });
       }
       expect((await collect(store.list('list/'))).map(({ key }) => key)).toEqual(keys);
-      expect(world.server.seen.some(({ url }) => /start(?:From|Offset)=/.test(url))).toBe(true);
+      expect(service.server.seen.some(({ url }) => /start(?:From|Offset)=/.test(url))).toBe(true);
     });
 
     test('a conditional put whose answer was lost recognises its own object, and no other', async () => {
@@ -202,7 +204,7 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
 
     test('a deletion outlasts faults, and a locked object does not keep the others', async () => {
       const keys = Array.from({ length: 40 }, (_, index) => `k${index}`);
-      for (const key of keys) world.server.objects.write({ key, body: Buffer.from('x') }, 1);
+      for (const key of keys) service.server.objects.write({ key, body: Buffer.from('x') }, 1);
       await store.extendLock!('k3', { retainUntilMs: Date.UTC(2200, 0), mode: 'governance' });
       for (const effect of [BUSY, { kind: 'lose-answer' } as const]) fail(cloud.delete, effect);
       await expect(store.delete(keys)).rejects.toMatchObject({
@@ -223,7 +225,7 @@ describe.for(CLOUDS)('$name, imitated', (cloud) => {
       ...pages.map(([name, answer]) => [`${name} with 404`, { ...answer, status: 404 }] as const),
     ];
     test.for(foreign)('%s passes for no success, no empty list and no missing object', async ([, answer]) => {
-      world.server.faults.add({ times: 1000, effect: { kind: 'foreign-answer', answer } });
+      service.server.faults.add({ times: 1000, effect: { kind: 'foreign-answer', answer } });
       const calls = [
         () => store.put('a', Buffer.from('x')),
         () => store.get('a'),

@@ -8,7 +8,7 @@ import { proxiedFetch } from './common/proxied-fetch.ts';
 import { tokenSource } from './gcs/gcs-tokens.ts';
 import { oidcRoleSource } from './oss/oss-role-credentials.ts';
 import { S3Bucket } from './s3/s3-bucket.ts';
-import { S3World } from './testing/s3-world.ts';
+import { ImitatedS3 } from './testing/imitated-s3.ts';
 
 let asked: string[];
 let proxyUrl: string;
@@ -78,10 +78,10 @@ test("Google's STS is asked by the same rules, where its library would take HTTP
 });
 
 test("Amazon's STS is asked through the proxy, although the bucket is reached directly", async () => {
-  await using world = await S3World.start();
-  await world.writeCredentials({ roleARN: 'arn:aws:iam::1:role/backups', tokenPath: tokenFile, region: 'eu-west-1' });
+  await using service = await ImitatedS3.start();
+  await service.writeCredentials({ roleARN: 'arn:aws:iam::1:role/backups', tokenPath: tokenFile, region: 'eu-west-1' });
   vi.stubEnv('AWS_ENDPOINT_URL_STS', 'https://sts.invalid');
-  const bucket = new S3Bucket(world.spec(), { https_proxy: proxyUrl, AWS_ENDPOINT_URL_STS: 'https://sts.invalid' });
+  const bucket = new S3Bucket(service.spec(), { https_proxy: proxyUrl, AWS_ENDPOINT_URL_STS: 'https://sts.invalid' });
   await expect(bucket.stat('a', {})).rejects.toThrow('Reading a failed');
   expect(new Set(asked)).toEqual(new Set(['CONNECT sts.invalid:443']));
   bucket.close();

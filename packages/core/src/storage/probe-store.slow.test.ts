@@ -5,7 +5,7 @@ import { probeStore } from './probe/probe-store.ts';
 import type { BehaviourName } from './probe/store-behaviours.ts';
 import type { PartReceipt, RemoteBucket } from './remote/remote-bucket.ts';
 import { RemoteStore } from './remote/remote-store.ts';
-import { azureWorld, hurriedClock } from './testing/cloud-worlds.ts';
+import { imitateAzure, hurriedClock } from './testing/imitated-clouds.ts';
 import { MemoryVersions } from './testing/memory-versions.ts';
 
 const PART_BYTES = 2 ** 20;
@@ -131,9 +131,9 @@ test('an outage, and a permission that backups do not need, leave the answer unk
 });
 
 test('a locked container of Azure has no fault, and is not filled with objects that must stay', async () => {
-  await using world = await azureWorld();
-  Object.assign(world.server.objects, { keepsVersions: true, defaultLock: { days: 30, isLocked: true } });
-  const store = await world.open();
+  await using service = await imitateAzure();
+  Object.assign(service.server.objects, { keepsVersions: true, defaultLock: { days: 30, isLocked: true } });
+  const store = await service.open();
   const { results, isClean } = await probeStore(store, { prefix: 'probe/' });
   expect(results.filter(({ answer }) => answer !== 'yes')).toMatchObject([
     { name: 'deletion', answer: 'unknown' },

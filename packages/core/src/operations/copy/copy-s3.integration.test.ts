@@ -8,19 +8,19 @@ import { encodeManifest } from '../../repository/full-manifest.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import { manifestKey } from '../../repository/object-key.ts';
 import { fullEntry, SAMPLE_CLUSTER, sampleManifest } from '../../repository/testing/repository-samples.ts';
-import { S3World } from '../../storage/testing/s3-world.ts';
+import { ImitatedS3 } from '../../storage/testing/imitated-s3.ts';
 import { copyRepository } from './copy-repository.ts';
-import { contentOf, CopyWorld } from './testing/copy-world.ts';
+import { contentOf, TwoStores } from './testing/two-stores.ts';
 
 const CLUSTER = SAMPLE_CLUSTER;
 const LARGE_BYTES = 11_000_000;
 
 describe('from a directory to S3', () => {
-  let world: CopyWorld;
-  let s3: S3World;
+  let fixture: TwoStores;
+  let s3: ImitatedS3;
   beforeEach(async () => {
-    s3 = await S3World.start();
-    world = await CopyWorld.make(
+    s3 = await ImitatedS3.start();
+    fixture = await TwoStores.make(
       [{ revision: 10 }],
       [
         { first: 11, last: 20 },
@@ -29,16 +29,16 @@ describe('from a directory to S3', () => {
     );
     const full = { revision: 30 };
     const bytes = randomBytes(LARGE_BYTES);
-    await world.source.put(fullEntry(full).key, bytes);
-    await world.source.put(manifestKey(fullEntry(full).key), encodeManifest(sampleManifest(full, bytes)));
+    await fixture.source.put(fullEntry(full).key, bytes);
+    await fixture.source.put(manifestKey(fullEntry(full).key), encodeManifest(sampleManifest(full, bytes)));
   });
   afterEach(async () => {
     await s3[Symbol.asyncDispose]();
-    await world[Symbol.asyncDispose]();
+    await fixture[Symbol.asyncDispose]();
   });
 
   test('resumes after an interruption at every write; in the end, everything is copied once', async () => {
-    const expected = await contentOf(world.source);
+    const expected = await contentOf(fixture.source);
     // No retries: the store stays unavailable.
     const target = await s3.open({ retryDeadlineMs: 0, partsInFlightMax: 1 });
     let done = 0;
@@ -50,7 +50,7 @@ describe('from a directory to S3', () => {
         times: 1_000,
         effect: { kind: 'refuse', status: 403, code: 'AccessDenied' },
       });
-      const copying = copyRepository({ source: world.source, target, cluster: CLUSTER, parallel: 1 });
+      const copying = copyRepository({ source: fixture.source, target, cluster: CLUSTER, parallel: 1 });
       const failure: unknown = await copying.then(
         () => undefined,
         (error: unknown) => error,
@@ -64,7 +64,7 @@ describe('from a directory to S3', () => {
     expect(done).toBeGreaterThan(3);
     expect(await contentOf(target)).toEqual(expected);
     s3.server.faults.clear();
-    const { copied, present } = await copyRepository({ source: world.source, target, cluster: CLUSTER });
+    const { copied, present } = await copyRepository({ source: fixture.source, target, cluster: CLUSTER });
     expect([copied.objects, present.objects]).toEqual([0, expected.size]);
     expect(s3.server.bucket('backups').uploads.size).toBe(0);
   });
@@ -79,7 +79,7 @@ describe('from a directory to S3', () => {
         matches: () => (arrived = true),
         effect: { kind: 'hold', until: held.promise },
       });
-      const specs = [{ provider: 'Local', bucket: world.source.root }, s3.spec()].map((spec) => JSON.stringify(spec));
+      const specs = [{ provider: 'Local', bucket: fixture.source.root }, s3.spec()].map((spec) => JSON.stringify(spec));
       const child = spawn(process.execPath, [join(import.meta.dirname, 'testing', 'copier.ts'), CLUSTER, ...specs], {
         stdio: ['ignore', 'pipe', 'inherit'],
       });
@@ -95,17 +95,17 @@ describe('from a directory to S3', () => {
       const { incomplete, damaged } = await readInventory(target, CLUSTER);
       expect(damaged).toEqual([]);
       expect(incomplete.filter(({ missing }) => missing === 'data')).toEqual([]);
-      await copyRepository({ source: world.source, target, cluster: CLUSTER });
+      await copyRepository({ source: fixture.source, target, cluster: CLUSTER });
       const copied = await contentOf(target);
       const isHold = ([key]: [string, string]): boolean => key.includes('/hold/');
-      expect(copied).toEqual(new Map([...(await contentOf(world.source))].filter((one) => !isHold(one))));
+      expect(copied).toEqual(new Map([...(await contentOf(fixture.source))].filter((one) => !isHold(one))));
     },
   );
 
   test('and back to a directory', async () => {
     const target = await s3.open();
-    await copyRepository({ source: world.source, target, cluster: CLUSTER });
-    await copyRepository({ source: target, target: world.target, cluster: CLUSTER });
-    expect(await contentOf(world.target)).toEqual(await contentOf(world.source));
+    await copyRepository({ source: fixture.source, target, cluster: CLUSTER });
+    await copyRepository({ source: target, target: fixture.target, cluster: CLUSTER });
+    expect(await contentOf(fixture.target)).toEqual(await contentOf(fixture.source));
   });
 });

@@ -20,10 +20,10 @@ import { holdObjects } from '../retention/hold.ts';
 import { createPin } from '../retention/pin.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { copyRepository, type CopyOptions, type CopyReport } from './copy-repository.ts';
-import { contentOf, CopyWorld, failingAfter, MemoryStore } from './testing/copy-world.ts';
+import { contentOf, TwoStores, failingAfter, MemoryStore } from './testing/two-stores.ts';
 
-let world: CopyWorld;
-afterEach(async () => await world[Symbol.asyncDispose]());
+let fixture: TwoStores;
+afterEach(async () => await fixture[Symbol.asyncDispose]());
 
 const HISTORY = [
   [{ revision: 10 }, { revision: 20 }, { revision: 30 }],
@@ -37,7 +37,7 @@ const HISTORY = [
 ] as const;
 
 async function copy(options: Partial<CopyOptions> = {}): Promise<CopyReport> {
-  return await copyRepository({ source: world.source, target: world.target, cluster: SAMPLE_CLUSTER, ...options });
+  return await copyRepository({ source: fixture.source, target: fixture.target, cluster: SAMPLE_CLUSTER, ...options });
 }
 
 async function revisions(store: ObjectStore): Promise<{ fulls: number[]; deltas: string[] }> {
@@ -51,11 +51,11 @@ async function revisions(store: ObjectStore): Promise<{ fulls: number[]; deltas:
 async function putRecords(beganMinute = 0): Promise<void> {
   const at = new Date(minute(beganMinute)).toISOString();
   const clusterId = SAMPLE_CLUSTER_ID;
-  await world.source.put(
+  await fixture.source.put(
     clusterRecordKey(SAMPLE_CLUSTER),
     encodeClusterRecord({ version: 1, kind: 'cluster', cluster: SAMPLE_CLUSTER, clusterId, createdAt: at }),
   );
-  await world.source.put(
+  await fixture.source.put(
     timelineRecordKey(SAMPLE_CLUSTER, 1),
     encodeTimelineRecord({
       version: 1,
@@ -71,20 +71,20 @@ async function putRecords(beganMinute = 0): Promise<void> {
 
 async function pin(untilMs: number): Promise<void> {
   const target = { kind: 'revision', revision: 12 } as const;
-  await createPin(world.source, { cluster: SAMPLE_CLUSTER, target, reason: 'audit', untilMs, nowMs: Date.now() });
+  await createPin(fixture.source, { cluster: SAMPLE_CLUSTER, target, reason: 'audit', untilMs, nowMs: Date.now() });
 }
 
 describe('a whole repository', () => {
   test('is copied byte for byte, without temporary records and foreign files; a second run copies nothing', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     await putRecords();
     await pin(Date.now() + 3_600_000);
-    const wanted = await contentOf(world.source);
-    await world.source.put(`${SAMPLE_CLUSTER}/readme.txt`, Buffer.from('of a user'));
-    await using _hold = await holdObjects(world.source, { cluster: SAMPLE_CLUSTER, purpose: 'restore' });
+    const wanted = await contentOf(fixture.source);
+    await fixture.source.put(`${SAMPLE_CLUSTER}/readme.txt`, Buffer.from('of a user'));
+    await using _hold = await holdObjects(fixture.source, { cluster: SAMPLE_CLUSTER, purpose: 'restore' });
 
     const report = await copy();
-    expect(await contentOf(world.target)).toEqual(wanted);
+    expect(await contentOf(fixture.target)).toEqual(wanted);
     expect(report).toMatchObject({ present: { objects: 0 }, damaged: [], gone: [], foreign: 1 });
     expect(report.copied.objects).toBe(wanted.size);
     expect(report.copied).toEqual(report.planned);
@@ -95,26 +95,26 @@ describe('a whole repository', () => {
   });
 
   test('if the cluster record changes meanwhile, the copy keeps its own and continues', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     await putRecords();
     await copy();
     const key = clusterRecordKey(SAMPLE_CLUSTER);
-    const first = await world.target.get(key);
+    const first = await fixture.target.get(key);
     const record = decodeClusterRecord(first);
-    await world.source.put(key, encodeClusterRecord({ ...record, spec: { name: SAMPLE_CLUSTER } }));
+    await fixture.source.put(key, encodeClusterRecord({ ...record, spec: { name: SAMPLE_CLUSTER } }));
     expect((await copy()).copied).toEqual({ objects: 0, bytes: 0 });
-    expect(await world.target.get(key)).toEqual(first);
+    expect(await fixture.target.get(key)).toEqual(first);
   });
 
   test('two clusters with one name and id never share a target, whichever copy came first or was interrupted', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     await putRecords();
-    const other = await CopyWorld.make([{ revision: 12 }], []);
+    const other = await TwoStores.make([{ revision: 12 }], []);
     await using _ = other;
-    const [one, two] = [world, other];
-    world = other;
+    const [one, two] = [fixture, other];
+    fixture = other;
     await putRecords(1);
-    world = one;
+    fixture = one;
     const ofOther = (options: Partial<CopyOptions> = {}): Promise<CopyReport> =>
       copy({ source: two.source, target: one.target, ...options });
     // The first copy ends before it has stored a full.
@@ -130,28 +130,28 @@ describe('a whole repository', () => {
   });
 
   test('a dry run reports the plan and copies nothing', async () => {
-    world = await CopyWorld.make(...HISTORY);
-    const before = await contentOf(world.source);
+    fixture = await TwoStores.make(...HISTORY);
+    const before = await contentOf(fixture.source);
     const { planned, copied } = await copy({ dryRun: true });
     expect([planned.objects, copied.objects]).toEqual([11, 0]);
-    expect((await contentOf(world.target)).size).toBe(0);
-    expect(await contentOf(world.source)).toEqual(before);
+    expect((await contentOf(fixture.target)).size).toBe(0);
+    expect(await contentOf(fixture.source)).toEqual(before);
   });
 
   test('starts with the newest chain, and copies a full before its manifest and its deltas', async () => {
-    world = await CopyWorld.make(...HISTORY);
-    await expect(copy({ target: failingAfter(world.target, 2), parallel: 1 })).rejects.toMatchObject({
+    fixture = await TwoStores.make(...HISTORY);
+    await expect(copy({ target: failingAfter(fixture.target, 2), parallel: 1 })).rejects.toMatchObject({
       code: 'STORE_UNREACHABLE',
     });
-    expect(await revisions(world.target)).toEqual({ fulls: [30], deltas: [] });
-    await expect(copy({ target: failingAfter(world.target, 4), parallel: 1 })).rejects.toMatchObject({
+    expect(await revisions(fixture.target)).toEqual({ fulls: [30], deltas: [] });
+    await expect(copy({ target: failingAfter(fixture.target, 4), parallel: 1 })).rejects.toMatchObject({
       code: 'STORE_UNREACHABLE',
     });
-    expect(await revisions(world.target)).toEqual({ fulls: [20, 30], deltas: ['31-35', '36-40'] });
+    expect(await revisions(fixture.target)).toEqual({ fulls: [20, 30], deltas: ['31-35', '36-40'] });
   });
 
   test('skips small deltas that a larger one replaces', async () => {
-    world = await CopyWorld.make(
+    fixture = await TwoStores.make(
       [{ revision: 10 }],
       [
         { first: 11, last: 15, lastObservedMs: minute(15) },
@@ -160,64 +160,64 @@ describe('a whole repository', () => {
       ],
     );
     await copy();
-    expect((await revisions(world.target)).deltas).toEqual(['11-20']);
+    expect((await revisions(fixture.target)).deltas).toEqual(['11-20']);
   });
 
   test('a source without a backup is an error', async () => {
-    world = await CopyWorld.make();
+    fixture = await TwoStores.make();
     await expect(copy()).rejects.toMatchObject({ code: 'NO_BACKUP' });
   });
 
   test('does not copy expired pins', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     await pin(Date.now() + 60_000);
     const late: Clock = { now: () => Date.now() + 120_000, sleep: async () => undefined };
     await copy({ clock: late });
-    expect([...(await contentOf(world.target)).keys()].filter((key) => key.includes('/pin/'))).toEqual([]);
+    expect([...(await contentOf(fixture.target)).keys()].filter((key) => key.includes('/pin/'))).toEqual([]);
     await copy({ pins: false });
-    expect([...(await contentOf(world.target)).keys()].filter((key) => key.includes('/pin/'))).toEqual([]);
+    expect([...(await contentOf(fixture.target)).keys()].filter((key) => key.includes('/pin/'))).toEqual([]);
     await copy();
-    expect([...(await contentOf(world.target)).keys()].filter((key) => key.includes('/pin/'))).toHaveLength(1);
+    expect([...(await contentOf(fixture.target)).keys()].filter((key) => key.includes('/pin/'))).toHaveLength(1);
   });
 });
 
 describe('a part', () => {
   test('one chain', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     await copy({ scope: { kind: 'snapshot', key: fullEntry({ revision: 20 }).key } });
-    expect(await revisions(world.target)).toEqual({ fulls: [20], deltas: ['21-30', '31-35', '36-40'] });
+    expect(await revisions(fixture.target)).toEqual({ fulls: [20], deltas: ['21-30', '31-35', '36-40'] });
   });
 
   test('the newest chain', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     await copy({ scope: { kind: 'newest' } });
-    expect(await revisions(world.target)).toEqual({ fulls: [30], deltas: ['31-35', '36-40'] });
+    expect(await revisions(fixture.target)).toEqual({ fulls: [30], deltas: ['31-35', '36-40'] });
   });
 
   test('the newest chain, when more was captured than can be restored: only with allowOlder', async () => {
     const [fulls, deltas] = HISTORY;
-    world = await CopyWorld.make(fulls, [...deltas, { first: 46, last: 50 }]);
+    fixture = await TwoStores.make(fulls, [...deltas, { first: 46, last: 50 }]);
     await expect(copy({ scope: { kind: 'newest' } })).rejects.toMatchObject({ code: 'NEWEST_NOT_RESTORABLE' });
-    expect((await contentOf(world.target)).size).toBe(0);
+    expect((await contentOf(fixture.target)).size).toBe(0);
     const { warnings } = await copy({ scope: { kind: 'newest', allowOlder: true } });
     expect(warnings.map(String)).toEqual([expect.stringContaining('revisions 41 to 45 are missing')]);
-    expect(await revisions(world.target)).toEqual({ fulls: [30], deltas: ['31-35', '36-40'] });
+    expect(await revisions(fixture.target)).toEqual({ fulls: [30], deltas: ['31-35', '36-40'] });
   });
 
   test('since a time: includes the full for its first moment', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     await copy({ scope: { kind: 'since', timeMs: minute(25) } });
-    expect(await revisions(world.target)).toEqual({ fulls: [20, 30], deltas: ['21-30', '31-35', '36-40'] });
+    expect(await revisions(fixture.target)).toEqual({ fulls: [20, 30], deltas: ['21-30', '31-35', '36-40'] });
   });
 
   test('since a time without later changes: the state at that time', async () => {
-    world = await CopyWorld.make([...HISTORY[0], { timeline: 2, revision: 5 }], HISTORY[1]);
+    fixture = await TwoStores.make([...HISTORY[0], { timeline: 2, revision: 5 }], HISTORY[1]);
     await copy({ scope: { kind: 'since', timeMs: minute(5000) } });
-    expect(await revisions(world.target)).toEqual({ fulls: [5], deltas: [] });
+    expect(await revisions(fixture.target)).toEqual({ fulls: [5], deltas: [] });
   });
 
   test('a full that does not exist', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     const scope = { kind: 'snapshot', key: fullEntry({ revision: 21 }).key } as const;
     await expect(copy({ scope })).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
   });
@@ -228,72 +228,72 @@ describe('an existing object with the same key', () => {
     [
       'a delta of another size',
       async () =>
-        void (await putDelta(world.target, { first: 11, last: 15 }, [
+        void (await putDelta(fixture.target, { first: 11, last: 15 }, [
           [12, minute(1)],
           [15, minute(15)],
         ])),
     ],
     [
       'the data of a full of another size',
-      async () => void (await world.target.put(fullEntry({ revision: 20 }).key, Buffer.from('strange'))),
+      async () => void (await fixture.target.put(fullEntry({ revision: 20 }).key, Buffer.from('strange'))),
     ],
     [
       'the data of a full with other bytes',
-      async () => void (await world.target.put(fullEntry({ revision: 20 }).key, Buffer.from('a databasE'))),
+      async () => void (await fixture.target.put(fullEntry({ revision: 20 }).key, Buffer.from('a databasE'))),
     ],
     [
       'a manifest that cannot be read',
-      async () => void (await world.target.put(manifestKey(fullEntry({ revision: 20 }).key), Buffer.from('{}'))),
+      async () => void (await fixture.target.put(manifestKey(fullEntry({ revision: 20 }).key), Buffer.from('{}'))),
     ],
   ])('%s is never overwritten', async (_name, prepare) => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     await prepare();
-    const before = await contentOf(world.target);
+    const before = await contentOf(fixture.target);
     await expect(copy()).rejects.toMatchObject({ code: 'STORE_EXISTS' });
-    const after = await contentOf(world.target);
+    const after = await contentOf(fixture.target);
     for (const [key, bytes] of before) expect(after.get(key)).toBe(bytes);
   });
 
   test('the data of a full without a manifest is reused when it is the same', async () => {
-    world = await CopyWorld.make(...HISTORY);
-    await world.target.put(fullEntry({ revision: 20 }).key, Buffer.from('a database'));
+    fixture = await TwoStores.make(...HISTORY);
+    await fixture.target.put(fullEntry({ revision: 20 }).key, Buffer.from('a database'));
     const { copied, present } = await copy();
     expect([copied.objects, present.objects]).toEqual([10, 1]);
-    expect(await contentOf(world.target)).toEqual(await contentOf(world.source));
+    expect(await contentOf(fixture.target)).toEqual(await contentOf(fixture.source));
   });
 });
 
 describe('a damaged source', () => {
   test('reports a damaged full and a damaged delta by name, and copies the rest', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     const { key } = fullEntry({ revision: 20 });
-    await world.source.put(key, Buffer.from('a databasE'));
-    const [first] = (await readInventory(world.source, SAMPLE_CLUSTER)).timelines[0]!.deltas;
-    const bytes = await world.source.get(first!.key);
+    await fixture.source.put(key, Buffer.from('a databasE'));
+    const [first] = (await readInventory(fixture.source, SAMPLE_CLUSTER)).timelines[0]!.deltas;
+    const bytes = await fixture.source.get(first!.key);
     bytes[40]! ^= 1;
-    await world.source.put(first!.key, bytes);
+    await fixture.source.put(first!.key, bytes);
     const { damaged, copied } = await copy();
     expect(damaged.map((one) => one.key).toSorted()).toEqual([first!.key, key].toSorted());
     expect(copied.objects).toBe(8);
-    expect(await revisions(world.target)).toEqual({ fulls: [10, 30], deltas: ['16-20', '21-30', '31-35', '36-40'] });
-    expect((await readInventory(world.target, SAMPLE_CLUSTER)).incomplete).toEqual([]);
+    expect(await revisions(fixture.target)).toEqual({ fulls: [10, 30], deltas: ['16-20', '21-30', '31-35', '36-40'] });
+    expect((await readInventory(fixture.target, SAMPLE_CLUSTER)).incomplete).toEqual([]);
   });
 
   test('copies small deltas when the larger one that contains them is damaged', async () => {
-    world = await CopyWorld.make(...HISTORY);
-    const merged = await putDelta(world.source, { first: 11, last: 20, lastObservedMs: minute(20) + 1 });
-    const largest = await putDelta(world.source, { first: 11, last: 30, lastObservedMs: minute(30) + 1 });
+    fixture = await TwoStores.make(...HISTORY);
+    const merged = await putDelta(fixture.source, { first: 11, last: 20, lastObservedMs: minute(20) + 1 });
+    const largest = await putDelta(fixture.source, { first: 11, last: 30, lastObservedMs: minute(30) + 1 });
     for (const { key } of [merged, largest]) {
-      const bytes = await world.source.get(key);
+      const bytes = await fixture.source.get(key);
       bytes[40]! ^= 1;
-      await world.source.put(key, bytes);
+      await fixture.source.put(key, bytes);
     }
     const totals: number[][] = [];
     const { damaged, copied } = await copy({
       onProgress: ({ objects, objectsTotal }) => totals.push([objects, objectsTotal]),
     });
     expect(damaged.map(({ key }) => key).toSorted()).toEqual([merged.key, largest.key].toSorted());
-    const { deltas } = await revisions(world.target);
+    const { deltas } = await revisions(fixture.target);
     expect(deltas).toEqual(['11-15', '16-20', '21-30', '31-35', '36-40']);
     expect(copied.objects).toBe(11);
     expect(totals.at(-1)![0]).toBe(totals.at(-1)![1]);
@@ -302,30 +302,30 @@ describe('a damaged source', () => {
   });
 
   test('does not copy an incomplete full', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     const { key } = fullEntry({ revision: 30 });
-    await world.source.delete([manifestKey(key)]);
+    await fixture.source.delete([manifestKey(key)]);
     const { incomplete } = await copy();
     expect(incomplete).toMatchObject([{ key, missing: 'manifest' }]);
-    expect((await contentOf(world.target)).has(key)).toBe(false);
+    expect((await contentOf(fixture.target)).has(key)).toBe(false);
   });
 
   test('reports objects that were removed during the copy', async () => {
-    world = await CopyWorld.make(...HISTORY);
+    fixture = await TwoStores.make(...HISTORY);
     const { key } = fullEntry({ revision: 10 });
     const report = await copy({
       exclude: async () => {
-        await world.source.delete([manifestKey(key), key]);
+        await fixture.source.delete([manifestKey(key), key]);
         return new Set();
       },
     });
     expect(report.gone).toEqual([key]);
-    expect((await revisions(world.target)).fulls).toEqual([20, 30]);
+    expect((await revisions(fixture.target)).fulls).toEqual([20, 30]);
   });
 });
 
 test('holds the source while it reads, and releases it afterwards', async () => {
-  world = await CopyWorld.make(...HISTORY);
+  fixture = await TwoStores.make(...HISTORY);
   let held: Inventory | undefined;
   await copy({
     onProgress: () => undefined,
@@ -335,11 +335,11 @@ test('holds the source while it reads, and releases it afterwards', async () => 
     },
   });
   expect(held?.retention?.holds.map(({ record }) => record.purpose)).toEqual(['copy']);
-  expect((await readInventory(world.source, SAMPLE_CLUSTER)).retention?.holds).toEqual([]);
+  expect((await readInventory(fixture.source, SAMPLE_CLUSTER)).retention?.holds).toEqual([]);
 });
 
 test('respects the bandwidth limit', async () => {
-  world = await CopyWorld.make(...HISTORY);
+  fixture = await TwoStores.make(...HISTORY);
   let nowMs = 0;
   const clock: Clock = {
     now: () => nowMs,
@@ -350,7 +350,7 @@ test('respects the bandwidth limit', async () => {
 });
 
 test('the last progress report contains everything', async () => {
-  world = await CopyWorld.make(...HISTORY);
+  fixture = await TwoStores.make(...HISTORY);
   const told: number[] = [];
   let last: unknown;
   await copy({
@@ -364,7 +364,7 @@ test('the last progress report contains everything', async () => {
 });
 
 test('stops when cancelled, and releases its hold', async () => {
-  world = await CopyWorld.make(...HISTORY);
+  fixture = await TwoStores.make(...HISTORY);
   const abort = new AbortController();
   const copying = copy({
     signal: abort.signal,
@@ -372,22 +372,22 @@ test('stops when cancelled, and releases its hold', async () => {
     onProgress: ({ objects }) => void (objects === 3 && abort.abort()),
   });
   await expect(copying).rejects.toMatchObject({ code: 'CANCELLED' });
-  expect((await readInventory(world.source, SAMPLE_CLUSTER)).retention?.holds).toEqual([]);
+  expect((await readInventory(fixture.source, SAMPLE_CLUSTER)).retention?.holds).toEqual([]);
   await copy();
-  expect(await contentOf(world.target)).toEqual(await contentOf(world.source));
+  expect(await contentOf(fixture.target)).toEqual(await contentOf(fixture.source));
 });
 
 test('reports a target that refuses writes, without trying other objects', async () => {
-  world = await CopyWorld.make(...HISTORY);
+  fixture = await TwoStores.make(...HISTORY);
   let tried = 0;
   const refuse = async (): Promise<never> => {
     tried++;
     throw new EtcdOpsError('STORE_DENIED', { message: 'no' });
   };
-  const target = Object.assign(Object.create(world.target) as ObjectStore, {
+  const target = Object.assign(Object.create(fixture.target) as ObjectStore, {
     put: refuse,
     putStream: refuse,
-    list: world.target.list.bind(world.target),
+    list: fixture.target.list.bind(fixture.target),
   });
   await expect(copy({ target })).rejects.toMatchObject({ code: 'STORE_DENIED' });
   expect(tried).toBe(1);
@@ -395,7 +395,7 @@ test('reports a target that refuses writes, without trying other objects', async
 
 describe('for any repository, interrupted at any point', () => {
   test('the target is valid, restores nothing that the source does not, and is complete in the end', async () => {
-    world = await CopyWorld.make();
+    fixture = await TwoStores.make();
     await fc.assert(
       fc.asyncProperty(
         repository,

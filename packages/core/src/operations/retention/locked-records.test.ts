@@ -7,7 +7,7 @@ import {
   SAMPLE_START_MS,
 } from '../../repository/testing/repository-samples.ts';
 import { collect } from '../../storage/common/collect.ts';
-import { azureWorld } from '../../storage/testing/cloud-worlds.ts';
+import { imitateAzure } from '../../storage/testing/imitated-clouds.ts';
 import { extendLocks, lockFailure, planLocks } from '../versions/extend-locks.ts';
 import { findForeignChanges } from '../versions/find-foreign-changes.ts';
 import { readProtection } from '../versions/locked-points.ts';
@@ -23,9 +23,9 @@ const DAY_MS = 86_400_000;
 async function lockedContainer() {
   let nowMs = SAMPLE_START_MS;
   const now = (): number => nowMs;
-  const world = await azureWorld(now);
-  Object.assign(world.server.objects, { keepsVersions: true, defaultLock: { days: 10, isLocked: true } });
-  const store = await world.open();
+  const service = await imitateAzure(now);
+  Object.assign(service.server.objects, { keepsVersions: true, defaultLock: { days: 10, isLocked: true } });
+  const store = await service.open();
   await putFull(store, { revision: 10, compact: 10 });
   await putDelta(store, { first: 11, last: 20 });
   await putFull(store, { revision: 30, compact: 30 });
@@ -38,7 +38,7 @@ async function lockedContainer() {
     now,
   };
   return {
-    ...world,
+    ...service,
     store,
     now,
     passDays: (days: number) => void (nowMs += days * DAY_MS),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { tempDir } from '@etcd-ops/local-servers';
 import { afterAll, expect, test } from 'vitest';
 import type { Environment } from '../common/proxy-environment.ts';
-import { AZURE_KEY as KEY } from '../testing/cloud-worlds.ts';
+import { AZURE_KEY as KEY } from '../testing/imitated-clouds.ts';
 import { AzureSettingsSource, type AzureSettings, type AzureSpec } from './azure-settings.ts';
 
 const scratch = tempDir();

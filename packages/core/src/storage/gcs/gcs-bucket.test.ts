@@ -3,28 +3,28 @@ import { writeFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import type { GcsServer } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { gcsWorld, hurriedClock, type CloudWorld } from '../testing/cloud-worlds.ts';
+import { imitateGcs, hurriedClock, type ImitatedCloud } from '../testing/imitated-clouds.ts';
 
 const MEBIBYTE = 1024 * 1024;
 const LARGE = randomBytes(15 * MEBIBYTE + 777);
 
-let world: CloudWorld<GcsServer>;
+let service: ImitatedCloud<GcsServer>;
 beforeEach(async () => {
-  world = await gcsWorld();
+  service = await imitateGcs();
 });
-afterEach(async () => await world[Symbol.asyncDispose]());
+afterEach(async () => await service[Symbol.asyncDispose]());
 
 describe('a resumable upload', () => {
   const upload = async (content: Buffer, as: 'file' | 'stream', spec = {}): Promise<void> => {
-    const store = await world.open({ partsInFlightMax: 1, ...spec }, { clock: hurriedClock() });
-    await writeFile(world.directory.file('large'), content);
-    if (as === 'file') await store.putFile('large', world.directory.file('large'));
+    const store = await service.open({ partsInFlightMax: 1, ...spec }, { clock: hurriedClock() });
+    await writeFile(service.directory.file('large'), content);
+    if (as === 'file') await store.putFile('large', service.directory.file('large'));
     else await store.putStream('large', Readable.from([content]));
-    expect(world.server.objects.find('large')!.body.equals(content)).toBe(true);
+    expect(service.server.objects.find('large')!.body.equals(content)).toBe(true);
   };
   /** The first byte of each request, in MiB. */
   const offsets = (): number[] =>
-    world.server.seen
+    service.server.seen
       .flatMap(({ headers }) => /^bytes (\d+)/.exec(headers['content-range'] ?? '')?.[1] ?? [])
       .map((at) => Number(at) / MEBIBYTE);
 
@@ -36,14 +36,14 @@ describe('a resumable upload', () => {
   });
 
   test('skips what a broken request has delivered', async () => {
-    world.server.keptBytesMax = 12 * MEBIBYTE;
-    world.server.faults.add({ operation: 'append', effect: { kind: 'lose-answer' } });
+    service.server.keptBytesMax = 12 * MEBIBYTE;
+    service.server.faults.add({ operation: 'append', effect: { kind: 'lose-answer' } });
     await upload(LARGE, 'file');
     expect(offsets()).toEqual([0, 0, 12, 15]);
   });
 
   test('sends again what the store did not keep', async () => {
-    world.server.keptBytesMax = 3 * MEBIBYTE;
+    service.server.keptBytesMax = 3 * MEBIBYTE;
     await upload(LARGE.subarray(0, 10 * MEBIBYTE + 1), 'stream');
     expect(offsets()).toEqual([0, 3, 5, 8, 10]);
   });
@@ -51,24 +51,24 @@ describe('a resumable upload', () => {
   test('ends a stream at the edge of a piece, and rounds a part size that Google would refuse', async () => {
     await upload(LARGE.subarray(0, 12 * MEBIBYTE), 'stream', { partBytes: 6_000_000 });
     expect(offsets()).toEqual([0, 6]);
-    expect(world.server.seen.at(-1)!.headers['content-range']).toBe(`bytes */${12 * MEBIBYTE}`);
+    expect(service.server.seen.at(-1)!.headers['content-range']).toBe(`bytes */${12 * MEBIBYTE}`);
   });
 
   test('is cancelled when the store keeps nothing', async () => {
-    world.server.keptBytesMax = 0;
+    service.server.keptBytesMax = 0;
     await expect(upload(LARGE, 'stream')).rejects.toMatchObject({ code: 'STORE_FAILED' });
-    expect(world.server.sessions.size).toBe(0);
+    expect(service.server.sessions.size).toBe(0);
   });
 
   test('that the store has lost may be tried again, and an older object does not pass for it', async () => {
-    world.server.objects.write({ key: 'large', body: Buffer.alloc(LARGE.length) }, 1);
-    world.server.faults.add({ operation: 'append', effect: { kind: 'refuse', status: 410, code: 'gone' } });
+    service.server.objects.write({ key: 'large', body: Buffer.alloc(LARGE.length) }, 1);
+    service.server.faults.add({ operation: 'append', effect: { kind: 'refuse', status: 410, code: 'gone' } });
     await expect(upload(LARGE, 'file')).rejects.toMatchObject({ code: 'STORE_FAILED', retriable: true });
   });
 });
 
 test('the settings of a bucket show its policy, and the rules that can meet backups', async () => {
-  world.server.settings = {
+  service.server.settings = {
     retentionPolicy: { retentionPeriod: '604800', isLocked: true },
     lifecycle: {
       rule: [
@@ -78,7 +78,7 @@ test('the settings of a bucket show its policy, and the rules that can meet back
       ],
     },
   };
-  expect(await (await world.open()).bucketFacts!()).toMatchObject({
+  expect(await (await service.open()).bucketFacts!()).toMatchObject({
     versioning: 'off',
     objectLock: { enabled: true, defaultMode: 'compliance', defaultDays: 7 },
     lifecycle: [
@@ -96,22 +96,22 @@ test.for([
     { mode: 'governance', ofBucket: false },
   ],
 ] as const)('the policy of a bucket with %j is a lock with %j', async ([settings, expected]) => {
-  world.server.settings = settings;
-  world.server.objectFields = { retentionExpirationTime: '2027-01-01T00:00:00Z', temporaryHold: true };
-  world.server.objects.write({ key: 'a', body: Buffer.from('x') }, 1);
-  const store = await world.open();
+  service.server.settings = settings;
+  service.server.objectFields = { retentionExpirationTime: '2027-01-01T00:00:00Z', temporaryHold: true };
+  service.server.objects.write({ key: 'a', body: Buffer.from('x') }, 1);
+  const store = await service.open();
   for (const lock of await Promise.all([store.objectLock!('a'), store.objectLock!('a')])) {
     expect(lock).toEqual({ ...expected, retainUntilMs: Date.UTC(2027, 0), legalHold: true });
   }
-  expect(world.server.count('bucket')).toBe(1);
+  expect(service.server.count('bucket')).toBe(1);
 });
 
 test.for(['orgPolicyConstraintFailed', 'conditionNotMet'])(
   'a 412 %s does not pass for an object that exists',
   async (code) => {
     const effect = { kind: 'refuse', status: 412, code, message: 'Request violates a constraint.' } as const;
-    world.server.faults.add({ operation: 'insert', effect });
-    await expect((await world.open()).put('a', Buffer.from('x'), { ifAbsent: true })).rejects.toMatchObject({
+    service.server.faults.add({ operation: 'insert', effect });
+    await expect((await service.open()).put('a', Buffer.from('x'), { ifAbsent: true })).rejects.toMatchObject({
       code: 'STORE_REFUSED',
       message: expect.stringContaining(code),
       cause: { message: expect.stringContaining('violates a constraint') },

@@ -2,34 +2,38 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FOREIGN_ANSWERS } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ACCOUNT, BUCKET, S3World } from '../testing/s3-world.ts';
+import { ACCOUNT, BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
 import { S3Bucket } from './s3-bucket.ts';
 import { findPlace } from './s3-find-place.ts';
 
 const HOST = 'minio.example.invalid';
-let world: S3World;
-beforeEach(async () => (world = await S3World.start()));
-afterEach(async () => await world[Symbol.asyncDispose]());
+let service: ImitatedS3;
+beforeEach(async () => (service = await ImitatedS3.start()));
+afterEach(async () => await service[Symbol.asyncDispose]());
 
 /** The server is its own proxy, so that it is reachable under any name. */
-function bucketAt(endpoint: string, { server } = world): S3Bucket {
-  return new S3Bucket({ ...world.spec(), endpoint }, { HTTP_PROXY: server.endpoint });
+function bucketAt(endpoint: string, { server } = service): S3Bucket {
+  return new S3Bucket({ ...service.spec(), endpoint }, { HTTP_PROXY: server.endpoint });
 }
 
 /** The requests as `host path`, without their query. */
-const asked = ({ server } = world): string[] =>
+const asked = ({ server } = service): string[] =>
   server.seen.map(({ headers, url }) => `${headers['host']} ${url.replace(/^http:\/\/[^/]+|\?.*/g, '')}`);
 
 test('a server that supports only path style is detected by one read before any write', async () => {
   const bucket = bucketAt(`http://${HOST}:9000`);
   expect(await bucket.put('a', Buffer.from('x'), {})).toBe('created');
   expect((await bucket.listPage('', {})).objects).toHaveLength(1);
-  expect(world.server.seen.map(({ operation }) => operation)).toEqual(['ListObjectsV2', 'PutObject', 'ListObjectsV2']);
+  expect(service.server.seen.map(({ operation }) => operation)).toEqual([
+    'ListObjectsV2',
+    'PutObject',
+    'ListObjectsV2',
+  ]);
   expect(asked()[1]).toBe(`${HOST}:9000 /${BUCKET}/a`);
 });
 
 test('a server that supports only host style is detected as well', async () => {
-  await using other = await S3World.start({ domain: HOST });
+  await using other = await ImitatedS3.start({ domain: HOST });
   // With path style, this server refuses the bucket.
   const missing = { kind: 'refuse', status: 403, code: 'SecondLevelDomainForbidden' } as const;
   other.server.faults.add({ matches: ({ headers }) => headers['host'] === HOST, times: Infinity, effect: missing });
@@ -38,7 +42,7 @@ test('a server that supports only host style is detected as well', async () => {
 });
 
 test("an endpoint that begins with the bucket's name works, whether that part is the bucket or the host's own name", async () => {
-  await using other = await S3World.start({ domain: HOST });
+  await using other = await ImitatedS3.start({ domain: HOST });
   await bucketAt(`http://${BUCKET}.${HOST}`, other).put('a', Buffer.from('x'), {});
   expect(asked(other)).toEqual([`${BUCKET}.${HOST} /`, `${BUCKET}.${HOST} /a`]);
   await bucketAt(`http://${BUCKET}.${HOST}`).put('a', Buffer.from('x'), {});
@@ -46,11 +50,11 @@ test("an endpoint that begins with the bucket's name works, whether that part is
 });
 
 test('after a refusal no other style is tried, and a key without list permission can write', async () => {
-  world.server.accounts = [{ ...ACCOUNT, denied: ['ListObjectsV2'] }];
+  service.server.accounts = [{ ...ACCOUNT, denied: ['ListObjectsV2'] }];
   await bucketAt(`http://${HOST}`).put('a', Buffer.from('x'), {});
   expect(asked()).toEqual([`${HOST} /${BUCKET}/`, `${HOST} /${BUCKET}/a`]);
-  world.server.accounts = [{ ...ACCOUNT, secretAccessKey: 'another' }];
-  world.server.seen.length = 0;
+  service.server.accounts = [{ ...ACCOUNT, secretAccessKey: 'another' }];
+  service.server.seen.length = 0;
   await expect(bucketAt(`http://${HOST}`).listPage('', {})).rejects.toMatchObject({ code: 'STORE_CREDENTIALS' });
   expect(asked()).toEqual([`${HOST} /${BUCKET}/`]);
 });
@@ -69,24 +73,24 @@ test('after a timeout no other style is tried', async () => {
 
 test('if no style gets an answer of S3, the error names both, and the bucket never seems empty', async () => {
   const answer = FOREIGN_ANSWERS['a sign-in page']!;
-  world.server.faults.add({ times: Infinity, effect: { kind: 'foreign-answer', answer } });
+  service.server.faults.add({ times: Infinity, effect: { kind: 'foreign-answer', answer } });
   await expect(bucketAt(`http://${HOST}`).listPage('', {})).rejects.toMatchObject({
     code: 'STORE_FAILED',
     message: expect.stringMatching(/in the path: a web page .*; .*in the host name: a web page /),
   });
-  world.server.faults.clear();
+  service.server.faults.clear();
   await bucketAt(`http://${HOST}`).put('a', Buffer.from('x'), {});
 });
 
 test('a missing bucket is reported as such', async () => {
-  const spec = { ...world.spec(), endpoint: `http://${HOST}`, bucket: 'nowhere' };
-  const bucket = new S3Bucket(spec, { HTTP_PROXY: world.server.endpoint });
+  const spec = { ...service.spec(), endpoint: `http://${HOST}`, bucket: 'nowhere' };
+  const bucket = new S3Bucket(spec, { HTTP_PROXY: service.server.endpoint });
   await expect(bucket.listPage('', {})).rejects.toMatchObject({ code: 'STORE_NO_BUCKET' });
-  expect(world.server.seen).toHaveLength(1);
+  expect(service.server.seen).toHaveLength(1);
 });
 
 test('a store that the proxy cannot reach is reached directly', async () => {
-  await using proxy = await S3World.start();
+  await using proxy = await ImitatedS3.start();
   const denied = {
     status: 503,
     headers: { 'content-type': 'text/html' },
@@ -94,14 +98,14 @@ test('a store that the proxy cannot reach is reached directly', async () => {
   };
   proxy.server.faults.add({ times: Infinity, effect: { kind: 'foreign-answer', answer: denied } });
   // An address of this machine that is not recognised as one, so the proxy is tried first.
-  const endpoint = `http://0.0.0.0:${world.server.port}`;
-  const bucket = new S3Bucket({ ...world.spec(), endpoint }, { HTTP_PROXY: proxy.server.endpoint });
+  const endpoint = `http://0.0.0.0:${service.server.port}`;
+  const bucket = new S3Bucket({ ...service.spec(), endpoint }, { HTTP_PROXY: proxy.server.endpoint });
   await bucket.put('a', Buffer.from('x'), {});
-  expect([proxy.server.seen.length, world.server.seen.length]).toEqual([1, 2]);
+  expect([proxy.server.seen.length, service.server.seen.length]).toEqual([1, 2]);
 });
 
 test('endpoint and region come from the variables, then from the named profile', async () => {
-  const config = join(world.directory, 'aws');
+  const config = join(service.directory, 'aws');
   await mkdir(config);
   const { accessKeyId, secretAccessKey } = ACCOUNT;
   const keys = `aws_access_key_id = ${accessKeyId}\naws_secret_access_key = ${secretAccessKey}\n`;

@@ -11,7 +11,7 @@ import { collect } from '../common/collect.ts';
 import { describeObjectStore } from '../testing/object-store-conformance.ts';
 import { openStore } from '../open-store.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
-import { BUCKET, S3World } from '../testing/s3-world.ts';
+import { BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
 
 const reason = findVersitygw() === undefined ? missingBinary('versitygw', '1') : undefined;
 
@@ -63,15 +63,15 @@ describe('a real S3 server', skipFor(reason), () => {
 });
 
 describe('an uploader killed in the middle of a large object', () => {
-  let world: S3World;
+  let service: ImitatedS3;
   beforeEach(async () => {
-    world = await S3World.start();
-    await writeFile(join(world.directory, 'large'), randomBytes(40_000_000));
+    service = await ImitatedS3.start();
+    await writeFile(join(service.directory, 'large'), randomBytes(40_000_000));
   });
-  afterEach(async () => await world[Symbol.asyncDispose]());
+  afterEach(async () => await service[Symbol.asyncDispose]());
 
   test.each([1, 4, 8])('at part %i leaves nothing visible, and the sweep removes its parts', async (partNumber) => {
-    const { server, directory } = world;
+    const { server, directory } = service;
     const held = Promise.withResolvers<void>();
     let arrived = false;
     server.faults.add({
@@ -83,7 +83,7 @@ describe('an uploader killed in the middle of a large object', () => {
       process.execPath,
       [
         join(import.meta.dirname, '..', 'testing', 's3-uploader.ts'),
-        JSON.stringify(world.spec({ partsInFlightMax: 2 })),
+        JSON.stringify(service.spec({ partsInFlightMax: 2 })),
         join(directory, 'large'),
       ],
       { stdio: ['ignore', 'pipe', 'inherit'] },
@@ -95,7 +95,7 @@ describe('an uploader killed in the middle of a large object', () => {
     await once(child, 'close');
     held.resolve();
     expect(told).toBe('');
-    const store = await world.open();
+    const store = await service.open();
     expect(await collect(store.list(''))).toEqual([]);
     const nowMs = Date.now();
     expect(await store.sweepAbandoned!('prod/', { olderThanMs: 3_600_000, nowMs })).toBe(0);

@@ -2,21 +2,23 @@ import { FOREIGN_ANSWERS } from '@etcd-ops/test-servers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { collect } from '../common/collect.ts';
 import type { ObjectStore } from '../common/object-store.ts';
-import { BUCKET, S3World } from '../testing/s3-world.ts';
+import { BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
 
 /** Two parts. */
 const LARGE = Buffer.alloc(5 * 1024 * 1024 + 1, 7);
 const DAY_MS = 86_400_000;
 
-let world: S3World;
+let service: ImitatedS3;
 let store: ObjectStore;
 beforeEach(async () => {
-  world = await S3World.start();
-  store = await world.open({}, { clock: { now: () => 0, sleep: () => Promise.resolve() } });
+  service = await ImitatedS3.start();
+  store = await service.open({}, { clock: { now: () => 0, sleep: () => Promise.resolve() } });
   await store.put('there', Buffer.from('x'));
-  world.server.bucket(BUCKET).uploads.set('left', { uploadId: 'left', key: 'left', startedAtMs: 0, parts: new Map() });
+  service.server
+    .bucket(BUCKET)
+    .uploads.set('left', { uploadId: 'left', key: 'left', startedAtMs: 0, parts: new Map() });
 });
-afterEach(async () => await world[Symbol.asyncDispose]());
+afterEach(async () => await service[Symbol.asyncDispose]());
 
 const upload = async (): Promise<unknown> =>
   await store.putStream(
@@ -47,8 +49,8 @@ const REQUESTS: Readonly<Record<string, () => Promise<unknown>>> = {
 describe.each(Object.keys(REQUESTS))('%s', (operation) => {
   test.each(Object.keys(FOREIGN_ANSWERS))('does not accept %s as an answer of S3', async (name) => {
     const effect = { kind: 'foreign-answer', answer: FOREIGN_ANSWERS[name]! } as const;
-    world.server.faults.add({ operation, times: Infinity, effect });
-    world.server.seen.length = 0;
+    service.server.faults.add({ operation, times: Infinity, effect });
+    service.server.seen.length = 0;
     await expect(REQUESTS[operation]!()).rejects.toMatchObject({
       code: 'STORE_FAILED',
       message: expect.stringMatching(
@@ -56,27 +58,27 @@ describe.each(Object.keys(REQUESTS))('%s', (operation) => {
       ),
     });
     // A wrong address is reported soon, after a few attempts in case a gateway is being restarted.
-    expect(world.server.count(operation)).toBeGreaterThanOrEqual(3);
-    expect(world.server.count(operation)).toBeLessThanOrEqual(operation === 'UploadPart' ? 6 : 3);
-    world.server.faults.clear();
+    expect(service.server.count(operation)).toBeGreaterThanOrEqual(3);
+    expect(service.server.count(operation)).toBeLessThanOrEqual(operation === 'UploadPart' ? 6 : 3);
+    service.server.faults.clear();
     expect((await collect(store.list(''))).map(({ key }) => key)).toEqual(['there']);
   });
 
   test('continues after one foreign answer among its own', async () => {
     for (const answer of Object.values(FOREIGN_ANSWERS)) {
-      world.server.faults.add({ operation, effect: { kind: 'foreign-answer', answer } });
+      service.server.faults.add({ operation, effect: { kind: 'foreign-answer', answer } });
       await REQUESTS[operation]!();
       await store.put('there', Buffer.from('x'));
-      world.server
+      service.server
         .bucket(BUCKET)
         .uploads.set('left', { uploadId: 'left', key: 'left', startedAtMs: 0, parts: new Map() });
     }
-    expect(world.server.faults.left).toBe(0);
+    expect(service.server.faults.left).toBe(0);
   });
 });
 
 test.each(['PutObject', 'UploadPart', 'GetObject', 'HeadObject'])('%s fails without an ETag', async (operation) => {
-  world.server.faults.add({ operation, times: Infinity, effect: { kind: 'without-header', name: 'etag' } });
+  service.server.faults.add({ operation, times: Infinity, effect: { kind: 'without-header', name: 'etag' } });
   await expect(REQUESTS[operation]!()).rejects.toMatchObject({
     code: 'STORE_FAILED',
     message: expect.stringContaining('without the header etag'),
@@ -87,23 +89,23 @@ test('a foreign answer gives no bucket settings', async () => {
   const operations = ['GetBucketVersioning', 'GetObjectLockConfiguration', 'GetBucketLifecycleConfiguration'];
   for (const answer of Object.values(FOREIGN_ANSWERS)) {
     for (const operation of operations) {
-      world.server.faults.add({ operation, times: 3, effect: { kind: 'foreign-answer', answer } });
+      service.server.faults.add({ operation, times: 3, effect: { kind: 'foreign-answer', answer } });
     }
     const { unreadable, clockAheadMs: _, ...facts } = await store.bucketFacts!();
     expect(facts).toEqual({});
     expect(unreadable).toHaveLength(3);
-    world.server.faults.clear();
+    service.server.faults.clear();
   }
 });
 
 test('a 404 web page does not mean a missing object, nor a redirection a bucket in another region', async () => {
   const html = { 'content-type': 'text/html' };
   const notFound = { status: 404, headers: html, body: Buffer.from('default backend - 404') };
-  world.server.faults.add({ operation: 'GetObject', times: 3, effect: { kind: 'foreign-answer', answer: notFound } });
+  service.server.faults.add({ operation: 'GetObject', times: 3, effect: { kind: 'foreign-answer', answer: notFound } });
   await expect(store.get('there')).rejects.toMatchObject({ code: 'STORE_FAILED' });
   const headers = { location: 'https://sso.example.com/login?token=secret' };
   const signIn = { status: 302, headers, body: Buffer.alloc(0) };
-  world.server.faults.add({ times: 3, effect: { kind: 'foreign-answer', answer: signIn } });
+  service.server.faults.add({ times: 3, effect: { kind: 'foreign-answer', answer: signIn } });
   await expect(store.get('there')).rejects.toMatchObject({
     code: 'STORE_FAILED',
     message: expect.stringMatching(/a redirection to https:\/\/sso\.example\.com$/),

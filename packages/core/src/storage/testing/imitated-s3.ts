@@ -11,7 +11,7 @@ export const ACCOUNT: S3Account = { accessKeyId: 'AKIDOFTHETESTS', secretAccessK
 export const BUCKET = 'backups';
 
 /** A server and a folder with matching credentials. */
-export class S3World implements AsyncDisposable {
+export class ImitatedS3 implements AsyncDisposable {
   readonly server: S3Server;
   /** Folder with one file per value, as in the older etcd-ops. */
   readonly credentials: string;
@@ -23,11 +23,11 @@ export class S3World implements AsyncDisposable {
     this.credentials = join(directory, 'credentials');
   }
 
-  static async start(options: Partial<S3ServerOptions> = {}): Promise<S3World> {
+  static async start(options: Partial<S3ServerOptions> = {}): Promise<ImitatedS3> {
     const server = await S3Server.start({ accounts: [ACCOUNT], buckets: [BUCKET], ...options });
-    const world = new S3World(server, await mkdtemp(join(tmpdir(), 's3-world-')));
-    await world.writeCredentials({ accessKeyID: ACCOUNT.accessKeyId, secretAccessKey: ACCOUNT.secretAccessKey });
-    return world;
+    const service = new ImitatedS3(server, await mkdtemp(join(tmpdir(), 'imitated-s3-')));
+    await service.writeCredentials({ accessKeyID: ACCOUNT.accessKeyId, secretAccessKey: ACCOUNT.secretAccessKey });
+    return service;
   }
 
   async writeCredentials(values: Readonly<Record<string, string>>): Promise<void> {

@@ -9,17 +9,17 @@ import { openStore } from '../open-store.ts';
 export const AZURE_KEY = Buffer.from('the key of the account in these tests').toString('base64');
 
 /** An imitation of Azure or Google, with the settings that lead to it. */
-export interface CloudWorld<Server extends AzureServer | GcsServer> extends AsyncDisposable {
+export interface ImitatedCloud<Server extends AzureServer | GcsServer> extends AsyncDisposable {
   server: Server;
   directory: TempDir;
   open(spec?: Partial<Omit<SpecOf<'GCS'>, 'provider'>>, options?: OpenStoreOptions): Promise<ObjectStore>;
 }
 
-export async function azureWorld(clock = Date.now): Promise<CloudWorld<AzureServer>> {
+export async function imitateAzure(clock = Date.now): Promise<ImitatedCloud<AzureServer>> {
   const [server, directory] = [await AzureServer.start({ clock }), tempDir()];
   const file = directory.file('azure.json');
   await writeFile(file, JSON.stringify({ storageAccount: 'account', storageKey: AZURE_KEY }));
-  return worldOf(server, directory, {
+  return describeImitation(server, directory, {
     provider: 'ABS',
     bucket: 'backups',
     endpoint: server.endpoint,
@@ -27,16 +27,16 @@ export async function azureWorld(clock = Date.now): Promise<CloudWorld<AzureServ
   });
 }
 
-export async function gcsWorld(): Promise<CloudWorld<GcsServer>> {
+export async function imitateGcs(): Promise<ImitatedCloud<GcsServer>> {
   const server = await GcsServer.start();
-  return worldOf(server, tempDir(), { provider: 'GCS', bucket: 'backups', endpoint: server.endpoint });
+  return describeImitation(server, tempDir(), { provider: 'GCS', bucket: 'backups', endpoint: server.endpoint });
 }
 
-function worldOf<Server extends AzureServer | GcsServer>(
+function describeImitation<Server extends AzureServer | GcsServer>(
   server: Server,
   directory: TempDir,
   base: SpecOf<'ABS'> | SpecOf<'GCS'>,
-): CloudWorld<Server> {
+): ImitatedCloud<Server> {
   return {
     server,
     directory,

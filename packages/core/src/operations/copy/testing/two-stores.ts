@@ -13,7 +13,7 @@ import { LocalStore } from '../../../storage/local/local-store.ts';
 import type { ObjectInfo, ObjectStore } from '../../../storage/common/object-store.ts';
 
 /** Two local stores in a temporary directory. For tests. */
-export class CopyWorld implements AsyncDisposable {
+export class TwoStores implements AsyncDisposable {
   readonly directory: string;
   readonly source: LocalStore;
   readonly target: LocalStore;
@@ -24,11 +24,11 @@ export class CopyWorld implements AsyncDisposable {
     this.target = new LocalStore(join(directory, 'target'));
   }
 
-  static async make(fulls: readonly SampleFull[] = [], deltas: readonly SampleDeltaName[] = []): Promise<CopyWorld> {
-    const world = new CopyWorld(await mkdtemp(join(tmpdir(), 'copy-')));
-    for (const full of fulls) await putFull(world.source, full);
-    for (const delta of deltas) await putDelta(world.source, delta);
-    return world;
+  static async make(fulls: readonly SampleFull[] = [], deltas: readonly SampleDeltaName[] = []): Promise<TwoStores> {
+    const fixture = new TwoStores(await mkdtemp(join(tmpdir(), 'copy-')));
+    for (const full of fulls) await putFull(fixture.source, full);
+    for (const delta of deltas) await putDelta(fixture.source, delta);
+    return fixture;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
