@@ -22,6 +22,7 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
       const pages = keys.scan(prefix, { keysOnly, valuesMax: PAGE_VALUES_MAX });
       for await (const page of rested(pages, clock)) yield byName(page);
     },
+    // Unlike `scan`, this builds no map of each page, because a plan may list hundreds of thousands of names.
     names: async (prefix) => {
       const names: Buffer[] = [];
       for await (const page of rested(keys.scan(prefix, { keysOnly: true }), clock)) {

@@ -10,6 +10,7 @@ const EN = {
   expired: 'lease expired',
   notRestorable: 'no backup has the state before',
   pinned: 'pinned',
+  withNotes: (what: string, notes: readonly string[]) => `${what} (${notes.join('; ')})`,
   none: (since: string, until: string) => `No deletion was found from ${since} to the newest backup, of ${until}.`,
   span: (shown: number, total: number, since: string, until: string) =>
     `${shown < total ? `${formatCount(shown)} of ` : ''}${formatCount(total)} ${total === 1 ? 'deletion' : 'deletions'} from ${since} to the newest backup, of ${until}.`,
@@ -28,6 +29,7 @@ const ZH: typeof EN = {
   expired: '租约过期',
   notRestorable: '备份中没有删除前的状态',
   pinned: '已固定',
+  withNotes: (what, notes) => `${what}（${notes.join('；')}）`,
   none: (since, until) => `从 ${since} 到最新备份（${until}）未发现删除。`,
   span: (shown, total, since, until) =>
     `从 ${since} 到最新备份（${until}）共 ${formatCount(total)} 次删除${shown < total ? `，列出 ${formatCount(shown)} 次` : ''}。`,
@@ -37,11 +39,13 @@ const ZH: typeof EN = {
   undo: (id) => `要撤销其中一次，请带上相同的参数执行：etcd-ops undelete --deletion ${id}`,
 };
 
+const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
+
 export function renderDeleted(
   { deletions, total, gaps, since, until }: DeletedList,
   { language, withRoutine }: { language: Language; withRoutine: boolean },
 ): string {
-  const texts = language === 'zh' ? ZH : EN;
+  const texts = TEXTS[language];
   const span = [formatTime(since), formatTime(until)] as const;
   const rows = deletions.map((one) => [
     one.id,
@@ -73,6 +77,5 @@ function whatOf(deletion: ListedDeletionFacts, language: Language, texts: typeof
     ...(pinnedUntil === undefined ? [] : [texts.pinned]),
   ];
   const what = deletionInWords(deletion)[language];
-  if (notes.length === 0) return what;
-  return language === 'zh' ? `${what}（${notes.join('；')}）` : `${what} (${notes.join('; ')})`;
+  return notes.length === 0 ? what : texts.withNotes(what, notes);
 }

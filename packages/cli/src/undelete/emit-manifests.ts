@@ -27,6 +27,8 @@ const OMITTED: Readonly<Record<ManifestOmission, LocalizedText>> = {
   },
 };
 
+const COLON: LocalizedText = { en: ':', zh: '：' };
+
 const omittedEvents = (count: number): LocalizedText => ({
   en: `Omitted: ${formatNumberOf(count, 'event')}`,
   zh: `已省略 ${formatCount(count)} 个事件`,
@@ -66,8 +68,7 @@ export async function emitManifests(past: readonly ReadPastKey[], options: { gen
   };
   const tell = <Reason extends string>(notes: ManifestNote<Reason>[], texts: Record<Reason, LocalizedText>): void => {
     for (const [reason, group] of Map.groupBy(notes, (note) => note.reason)) {
-      const colon = language === 'zh' ? '：' : ':';
-      process.stderr.write(`etcd-ops: ${texts[reason][language]}${colon}\n${group.map(lineOf).join('')}`);
+      process.stderr.write(`etcd-ops: ${texts[reason][language]}${COLON[language]}\n${group.map(lineOf).join('')}`);
     }
   };
   process.stdout.write(joinYaml(manifests.map(renderYaml)));

@@ -36,7 +36,7 @@ export interface ScannerOptions {
   remembers: boolean;
   /** Limits memory: of further tombstones, only a sample is kept, and those of namespaces and definitions. */
   eventsMax?: number;
-  /** Lists the tombstones of queues in `ofQueues` instead of `events`, up to twice `eventsMax`, so that a review can skip them. */
+  /** Lists the tombstones of queues in `queueTombstones` instead of `events`, up to twice `eventsMax`, so that a review can skip them. */
   setsQueuesApart?: boolean;
 }
 
@@ -52,7 +52,7 @@ export class ChangeScanner {
   readonly #marked = new Set<string>();
   readonly #queues: QueueFolders | undefined;
   #events: KeyEvent[] = [];
-  #ofQueues: KeyEvent[] = [];
+  #queueTombstones: KeyEvent[] = [];
   #omitted = new Map<string, number>();
   /** The newest tombstone of the sample, and how many were left out since. */
   #sample = { key: '', skipped: 0, skips: 0 };
@@ -77,7 +77,8 @@ export class ChangeScanner {
       key.find(data, offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES), end);
       if (key.start === key.end) continue;
       if (!isTombstone) this.#addPut(block, row, end);
-      else if (this.#isOfQueue(block, row)) this.#ofQueues.push({ revision: block.main(row), key: this.#name(data) });
+      else if (this.#isQueueTombstone(block, row))
+        this.#queueTombstones.push({ revision: block.main(row), key: this.#name(data) });
       else if (this.#events.length < this.#eventsMax || namesContainer(data, key.start, key.end)) {
         this.#addTombstone(block.main(row), this.#name(data));
       } else if (this.#sample.skipped < this.#sample.skips) this.#sample.skipped++;
@@ -90,10 +91,10 @@ export class ChangeScanner {
    * @param times Those of the rows, after the last one that is known before them.
    */
   take(first: Revision, last: Revision, times: readonly ObservedTime[]): ChangeSummary {
-    const [events, ofQueues] = [this.#events, this.#ofQueues];
+    const [events, queueTombstones] = [this.#events, this.#queueTombstones];
     const seen = new Map<Revision, RevisionTime>();
     let previous: RevisionTime | undefined;
-    for (const { revision } of events.concat(ofQueues)) {
+    for (const { revision } of events.concat(queueTombstones)) {
       const time = revision < first || seen.has(revision) ? undefined : timeAmong(times, revision);
       if (time === undefined) continue;
       // The revisions of one frame share an object.
@@ -106,19 +107,19 @@ export class ChangeScanner {
     this.#endSample('', 0);
     const omitted = events.length < this.#eventsMax ? undefined : this.#omitted;
     this.#events = [];
-    this.#ofQueues = [];
+    this.#queueTombstones = [];
     this.#queues?.clear();
     this.#omitted = new Map();
     this.#samples = 0;
     this.#marked.clear();
     this.#creationBytes = 0;
     const registries = this.#registries.learned;
-    return { first, last, events, ofQueues, times: seen, creations, registries, ...(omitted && { omitted }) };
+    return { first, last, events, queueTombstones, times: seen, creations, registries, ...(omitted && { omitted }) };
   }
 
   /** Several tombstones of one revision are the deletion of a range, or the end of a lease. */
-  #isOfQueue(block: RowBlock, row: number): boolean {
-    if (this.#queues === undefined || this.#ofQueues.length >= 2 * this.#eventsMax) return false;
+  #isQueueTombstone(block: RowBlock, row: number): boolean {
+    if (this.#queues === undefined || this.#queueTombstones.length >= 2 * this.#eventsMax) return false;
     const isAlone = !isTombstoneBeside(block, row, row - 1) && !isTombstoneBeside(block, row, row + 1);
     return isAlone && this.#queues.deleted(block.data, this.#key);
   }

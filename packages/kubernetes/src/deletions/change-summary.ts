@@ -27,8 +27,11 @@ export interface ChangeSummary {
   last: Revision;
   /** A write may be older than `first`. */
   events: KeyEvent[];
-  /** Tombstones that a scanner kept out of `events`, because new keys of their folder make up for them. They are stored as events. */
-  ofQueues?: KeyEvent[] | undefined;
+  /**
+   * The deletions in folders that get new keys as fast as they lose them, such as work queues. They never raise an alarm, so they are kept
+   * out of `events`, which spares the review most of its work on such a cluster. A stored summary has them among its events.
+   */
+  queueTombstones?: KeyEvent[] | undefined;
   /** When the revisions of tombstones and deletionTimestamps were seen. */
   times: Map<Revision, RevisionTime>;
   /** The keys that were created, `CREATION_BYTES` each. */

@@ -77,7 +77,7 @@ export function undeleteRoutes(services: UndeleteServices): FastifyPluginAsyncZo
       },
       async (request, reply) => {
         const { params: place, body, session } = request;
-        await answerWithProgress(request, reply, auditFacts(body), (send) =>
+        await answerWithProgress(request, reply, { overwrite: 'false', ...auditFacts(body) }, (send) =>
           apply(services, { place, body, writer: { user: session.user } }, send),
         );
         return await reply;

@@ -76,7 +76,7 @@ export function noteUndeleted(
   const allAwaited = alarms.flatMap(({ awaited }) => awaited);
   if (createdAmong(allAwaited, changes, 0).size === 0) return alarms;
   const events = changes.events
-    .concat(changes.ofQueues ?? [])
+    .concat(changes.queueTombstones ?? [])
     .toSorted((left, right) => left.revision - right.revision);
   const removed = new Map(
     events.flatMap(({ key, revision, write }) => (write ? [] : [[hashOfKey(key), revision] as const])),

@@ -177,7 +177,7 @@ function summarize(
 ): { summary?: ChangeSummary; pending?: DeletionWatch['pending'] } {
   // Readers read the deltas instead.
   if (changes.omitted !== undefined) return {};
-  const events = reviewed.concat(changes.ofQueues ?? []);
+  const events = reviewed.concat(changes.queueTombstones ?? []);
   const first = earlier?.first ?? changes.first;
   const creations = Buffer.concat([Buffer.from(earlier?.creations ?? '', 'base64'), changes.creations]);
   const size = { deltas: (earlier?.deltas ?? 0) + 1, bytes: (earlier?.bytes ?? 0) + bytes };
