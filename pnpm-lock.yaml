@@ -313,9 +313,6 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../etcd-client
-      '@etcd-ops/http-api':
-        specifier: workspace:*
-        version: link:../http-api
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../kubernetes
@@ -741,6 +738,9 @@ importers:
 
   packages/http-api:
     dependencies:
+      '@etcd-ops/actions':
+        specifier: workspace:*
+        version: link:../actions
       '@etcd-ops/bus':
         specifier: workspace:*
         version: link:../bus
@@ -1062,9 +1062,6 @@ importers:
       '@etcd-ops/etcd-client':
         specifier: workspace:*
         version: link:../../packages/etcd-client
-      '@etcd-ops/http-api':
-        specifier: workspace:*
-        version: link:../../packages/http-api
       '@etcd-ops/kubernetes':
         specifier: workspace:*
         version: link:../../packages/kubernetes

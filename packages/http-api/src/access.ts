@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { timeSchema } from './common.ts';
+import { timeSchema } from '@etcd-ops/actions/browse/schemas';
 
 /**
  * What a request needs: `see` covers states, names of keys and sizes, `read` values, `read-secrets` values of Kubernetes Secrets, `operate`

@@ -1,25 +1,8 @@
 import { z } from 'zod';
-import { clusterPathSchema, revisionSchema, timeSchema } from './common.ts';
+import { memberSchema } from '@etcd-ops/actions/live/schemas';
+import { clusterPathSchema } from './common.ts';
+import { revisionSchema, timeSchema, warningsShape } from '@etcd-ops/actions/browse/schemas';
 import { describedFailureSchema, fleetClusterSchema } from './fleet.ts';
-import { warningsShape } from './warnings-shape.ts';
-
-export const memberSchema = z.object({
-  name: z.string(),
-  answers: z.boolean(),
-  state: z.string().exactOptional().describe('healthy, waiting, cut-off, behind, unreachable, lost or unstarted'),
-  differs: z.literal(true).exactOptional().describe('Its data is not that of the majority'),
-  isLeader: z.boolean(),
-  isLearner: z.boolean(),
-  version: z.string().exactOptional(),
-  databaseBytes: z.number().exactOptional(),
-  inUseBytes: z.number().exactOptional(),
-  raftLag: z.number().exactOptional().describe('Raft entries that it still has to apply'),
-  latencyMs: z.number().exactOptional().describe('Duration of a consistent read through it'),
-  peerUrl: z.string().exactOptional(),
-  clientUrl: z.string().exactOptional(),
-  answeredAt: timeSchema.exactOptional().describe('Of a member that does not answer: its last answer, if known'),
-});
-export type ClusterMember = z.infer<typeof memberSchema>;
 
 export const taskSchema = z.object({
   kind: z.string(),

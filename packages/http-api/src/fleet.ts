@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { revisionSchema, timeSchema } from './common.ts';
+import { revisionSchema, timeSchema } from '@etcd-ops/actions/browse/schemas';
+import { healthProblemSchema } from '@etcd-ops/actions/live/schemas';
 
 /** States of a cluster, the worst first. */
 export const CLUSTER_STATES = {
@@ -47,17 +48,6 @@ const openDeletionSchema = z.object({
   revision: revisionSchema.describe('The last one before it'),
   others: z.int().describe('Older alarms that are open, too'),
 });
-
-export const healthProblemSchema = z.object({
-  id: z.string().describe('As in `status -o json`'),
-  severity: z.enum(['critical', 'warning']),
-  since: timeSchema.exactOptional().describe('When it began or was first seen, if known'),
-  message: z.string().describe('One sentence'),
-  advice: z.string().describe('What to do; it leads to the command'),
-  command: z.array(z.string()),
-  manual: z.string().describe('The section of the manual'),
-});
-export type HealthProblem = z.infer<typeof healthProblemSchema>;
 
 export const fleetClusterSchema = z.object({
   name: z.string(),

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { revisionSchema } from './common.ts';
+import { revisionSchema } from '@etcd-ops/actions/browse/schemas';
 import { clusterTokenSchema, restoreOrderSchema, restorePlanSchema } from './fleet-cluster.ts';
 
 const hostSchema = z.strictObject({

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { timeSchema } from './common.ts';
+import { timeSchema } from '@etcd-ops/actions/browse/schemas';
 import { taskSchema } from './fleet-cluster.ts';
 
 export const fleetTasksSchema = z.object({

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { rollbackOptionsShape, rollbackRequestSchema } from '@etcd-ops/bus';
-import { planRequestSchema, undeleteOrderSchema, undeleteSummarySchema } from './values.ts';
+import { planRequestSchema, undeleteSummarySchema } from '@etcd-ops/actions/browse/schemas';
+import { undeleteOrderSchema } from './undelete.ts';
 
 const guardedSchema = rollbackOptionsShape.keep.unwrap().element;
 export type GuardedDeletion = z.infer<typeof guardedSchema>;

@@ -25,7 +25,7 @@ import type {
   ValueSearchQuery,
   SnapshotPlan,
   SnapshotState,
-} from '@etcd-ops/http-api';
+} from '@etcd-ops/actions/browse/schemas';
 import type { MomentPlace, Reads, PageBackups, RunningKeys, SnapshotChoice } from '@etcd-ops/actions/browse';
 import { receivePast, type SentPast } from '@etcd-ops/actions/undelete';
 import type { NearbyClusters } from './fleet/nearby-clusters.ts';

@@ -16,8 +16,8 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
   'etcd-client': ['core', 'kubernetes', 'texts'],
   bus: ['core', 'kubernetes'],
   'service-kit': ['core', 'kubernetes', 'texts', 'bus', 'etcd-client'],
-  'http-api': ['bus'],
-  actions: ['core', 'kubernetes', 'bus', 'etcd-client', 'service-kit', 'http-api', 'texts', 'local-servers'],
+  actions: ['core', 'kubernetes', 'bus', 'etcd-client', 'service-kit', 'texts', 'local-servers'],
+  'http-api': ['bus', 'actions'],
   console: ['http-api', 'texts'],
 };
 const belowServices = [...(belowPackages['actions'] ?? []), 'actions', 'http-api'];

@@ -1,30 +1,20 @@
 import { EtcdOpsError, keyBytes, type MomentCacheOptions, sendWarnings, type StoredMoment } from '@etcd-ops/core';
+import type { Activity, ActivityQuery, Cluster, Timeline } from './schemas/timeline.ts';
+import type { Deleted, DeletedQuery } from './schemas/deleted.ts';
 import type {
-  Activity,
-  ActivityQuery,
-  Cluster,
-  Deleted,
-  DeletedQuery,
   FindMomentQuery,
-  History,
-  HistoryQuery,
   Moment,
   Opening,
-  PlanRequest,
   SearchPage,
   SearchQuery,
-  SnapshotPlan,
-  SnapshotState,
-  Timeline,
   TreePage,
   TreeQuery,
-  UndeleteSummary,
-  Usage,
-  UsageQuery,
-  Value,
-  ValueQuery,
   ValueSearchQuery,
-} from '@etcd-ops/http-api';
+} from './schemas/moments.ts';
+import type { History, HistoryQuery, Value, ValueQuery } from './schemas/values.ts';
+import type { PlanRequest, UndeleteSummary } from './schemas/undelete-plan.ts';
+import type { SnapshotPlan, SnapshotState } from './schemas/snapshots.ts';
+import type { Usage, UsageQuery } from './schemas/usage.ts';
 import { fieldChanges } from '@etcd-ops/kubernetes/objects';
 import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
 import { describeHistory } from './keys/describe-history.ts';

@@ -1,30 +1,20 @@
 import type { Readable } from 'node:stream';
+import type { Activity, ActivityQuery, Cluster, Timeline } from './schemas/timeline.ts';
+import type { UndeleteSummary, PlanRequest } from './schemas/undelete-plan.ts';
+import type { Deleted, DeletedQuery } from './schemas/deleted.ts';
 import type {
-  Activity,
-  ActivityQuery,
-  UndeleteSummary,
-  Cluster,
-  Deleted,
-  DeletedQuery,
   FindMomentQuery,
-  History,
-  HistoryQuery,
   Moment,
   Opening,
-  PlanRequest,
   SearchPage,
   SearchQuery,
-  SnapshotPlan,
-  SnapshotState,
-  Timeline,
   TreePage,
   TreeQuery,
-  Usage,
-  UsageQuery,
-  Value,
-  ValueQuery,
   ValueSearchQuery,
-} from '@etcd-ops/http-api';
+} from './schemas/moments.ts';
+import type { History, HistoryQuery, Value, ValueQuery } from './schemas/values.ts';
+import type { SnapshotPlan, SnapshotState } from './schemas/snapshots.ts';
+import type { Usage, UsageQuery } from './schemas/usage.ts';
 import type { RunningKeys } from './sources/continued-timeline.ts';
 import type { Past } from '../undelete/read-past.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';

@@ -1,5 +1,5 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
-import type { LiveValue } from '@etcd-ops/http-api';
+import type { LiveValue } from './schemas/live.ts';
 import { describeLocation, locateIn, OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { LiveEtcd } from './live-etcd.ts';
 import { OtherRegistries } from './other-registries.ts';

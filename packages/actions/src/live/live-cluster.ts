@@ -1,4 +1,4 @@
-import type { LiveMembers } from '@etcd-ops/http-api';
+import type { LiveMembers } from './schemas/live-admin.ts';
 import type { RunningKeys } from '../browse/sources/continued-timeline.ts';
 import { LiveRefusal } from './live-refusal.ts';
 import { KeyOwners } from './key-owner.ts';

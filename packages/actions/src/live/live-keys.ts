@@ -2,15 +2,13 @@ import { isEtcdOpsError, keyBytes, keyText, prefixRange, type HistoryEntry } fro
 import type {
   LiveHistory,
   LiveSearchQuery,
-  LiveState,
+  ReachedState,
   LiveTreeQuery,
-  LiveUsageQuery,
   LiveValue,
   LiveValueQuery,
-  SearchPage,
-  TreePage,
-  Usage,
-} from '@etcd-ops/http-api';
+} from './schemas/live.ts';
+import type { LiveUsageQuery, Usage } from '../browse/schemas/usage.ts';
+import type { SearchPage, TreePage } from '../browse/schemas/moments.ts';
 import { OPENSHIFT_PREFIXES, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { describeHistory } from '../browse/keys/describe-history.ts';
 import { isSecretKey } from '../browse/keys/secret-keys.ts';
@@ -40,7 +38,7 @@ export class LiveKeys {
     this.#owners = owners;
   }
 
-  async state(): Promise<LiveState> {
+  async state(): Promise<ReachedState> {
     const [revision, registries] = await Promise.all([this.#etcd.revision(), this.#owners.registries()]);
     const { endpoints, canWrite } = this.#etcd;
     const hasObjects = registries.length > 0;

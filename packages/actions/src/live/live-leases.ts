@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { keyText } from '@etcd-ops/core';
-import type { LeaseAction, LiveLeases } from '@etcd-ops/http-api';
+import type { LeaseAction, LiveLeases } from './schemas/live-admin.ts';
 import type { ILeaseKeepAliveResponse } from 'etcd3';
 import { LiveRefusal } from './live-refusal.ts';
 import type { KeyOwners } from './key-owner.ts';

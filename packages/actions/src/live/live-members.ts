@@ -1,6 +1,6 @@
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
-import type { ClusterMember, LiveMembers } from '@etcd-ops/http-api';
 import type { Language } from '@etcd-ops/texts';
+import type { ClusterMember, LiveMembers } from './schemas/live-admin.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { lowestQuota } from '../health/health-result.ts';

@@ -1,17 +1,15 @@
 import type { LiveCall, LiveOutcome } from '@etcd-ops/bus';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import { leaseActionSchema, liveWatchQuerySchema, userActionSchema } from './schemas/live-admin.ts';
 import {
-  leaseActionSchema,
   livePrefixDeletionSchema,
   livePrefixQuerySchema,
   liveSearchQuerySchema,
   liveTreeQuerySchema,
-  liveUsageQuerySchema,
   liveValueQuerySchema,
-  liveWatchQuerySchema,
   liveWriteRequestSchema,
-  userActionSchema,
-} from '@etcd-ops/http-api';
+} from './schemas/live.ts';
+import { liveUsageQuerySchema } from '../browse/schemas/usage.ts';
 import { z } from 'zod';
 import { LiveRefusal } from './live-refusal.ts';
 import type { ChangesEvent, Live } from './live.ts';

@@ -1,5 +1,6 @@
 import { EtcdOpsError, type HistoryEntry, type StoredMoment } from '@etcd-ops/core';
-import type { Activity, ActivityQuery, Cluster, Moment, Timeline } from '@etcd-ops/http-api';
+import type { Activity, ActivityQuery, Cluster, Timeline } from '../browse/schemas/timeline.ts';
+import type { Moment } from '../browse/schemas/moments.ts';
 import { type ClusterSource } from '../browse/sources/cluster-source.ts';
 
 /** A cluster without backups: it has no moments, only a present. */

@@ -1,5 +1,5 @@
 import { keyAfter, prefixRange, type KeyRange } from '@etcd-ops/core';
-import type { TreePage } from '@etcd-ops/http-api';
+import type { TreePage } from '../browse/schemas/moments.ts';
 import { type Child, childOf, endOfChild, itemOf, type TreeOptions } from '../browse/keys/key-tree.ts';
 
 /** After this many keys of one folder, etcd counts the rest. */

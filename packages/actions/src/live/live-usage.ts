@@ -1,5 +1,5 @@
 import type { KeyRange, KeyValue } from '@etcd-ops/core';
-import type { Usage } from '@etcd-ops/http-api';
+import type { Usage } from '../browse/schemas/usage.ts';
 import type { LevelPart, UsageLevel } from '../browse/keys/usage-level.ts';
 import { EvenSample } from './even-sample.ts';
 

@@ -1,5 +1,5 @@
 import { isEtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
-import type { LivePermission, LiveUsers, userActionSchema } from '@etcd-ops/http-api';
+import type { LivePermission, LiveUsers, userActionSchema } from './schemas/live-admin.ts';
 import type { CallOptions } from '@grpc/grpc-js';
 import type { Etcd3, IPermission } from 'etcd3';
 import type { z } from 'zod';

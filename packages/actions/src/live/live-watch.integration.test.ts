@@ -1,4 +1,4 @@
-import type { LiveChanges } from '@etcd-ops/http-api';
+import type { LiveChanges } from './schemas/live-admin.ts';
 import { startEtcd } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { LiveCluster } from './live-cluster.ts';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { asText, isEtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
-import type { LiveChanges } from '@etcd-ops/http-api';
+import type { LiveChanges } from './schemas/live-admin.ts';
 import type { IEvent, IWatchResponse, Watcher } from 'etcd3';
 import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
 import type { ChangesEvent, WatchStart } from './live.ts';

@@ -6,7 +6,7 @@ import {
   type LivePrefixDeleted,
   type LivePrefixDeletion,
   type LiveWriteAnswer,
-} from '@etcd-ops/http-api';
+} from './schemas/live.ts';
 import type { ICompare, IKeyValue, IRequestOp } from 'etcd3';
 import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
 import { LiveRefusal } from './live-refusal.ts';

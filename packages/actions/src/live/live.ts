@@ -1,4 +1,4 @@
-import type { LiveChanges, LiveMembers } from '@etcd-ops/http-api';
+import type { LiveChanges, LiveMembers } from './schemas/live-admin.ts';
 import type { RunningKeys } from '../browse/sources/continued-timeline.ts';
 import type { LiveKeys } from './live-keys.ts';
 import type { LeaseAdmin } from './live-leases.ts';

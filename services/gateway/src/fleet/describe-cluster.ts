@@ -1,7 +1,8 @@
 import { currentEtcd } from '@etcd-ops/actions/health';
 import type { FleetLine, MirrorReport, Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import type { ClusterDetails, ClusterMember, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';
+import type { ClusterDetails, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';
+import type { ClusterMember } from '@etcd-ops/actions/live/schemas';
 import { describeLine, describeStanding, type Describe, type Wording } from './describe-fleet.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
 

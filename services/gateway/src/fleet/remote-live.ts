@@ -1,6 +1,6 @@
 import { isNotServed, liveOutcomeSchema, type Bus, type LiveCall } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import type { LiveMembers } from '@etcd-ops/http-api';
+import type { LiveMembers } from '@etcd-ops/actions/live/schemas';
 import type { RunningKeys } from '@etcd-ops/actions/browse';
 import type { EventStreamStart } from '../http/event-stream.ts';
 import { isRefusalCode, Refusal } from '../http/refusal.ts';
@@ -104,8 +104,7 @@ export class RemoteLive implements Live {
   }
 
   async #revision(): Promise<number> {
-    const state = await this.keys.state();
-    return state.state === 'live' ? state.revision : 0;
+    return (await this.keys.state()).revision;
   }
 
   /** The HTTP API checks the answer. */

@@ -5,9 +5,9 @@ import {
   liveMembersSchema,
   liveUsersSchema,
   liveWatchQuerySchema,
-  problemSchema,
   userActionSchema,
-} from '@etcd-ops/http-api';
+} from '@etcd-ops/actions/live/schemas';
+import { problemSchema } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
 import { clusterAnswer } from './answers.ts';

@@ -5,19 +5,15 @@ import {
   livePrefixQuerySchema,
   livePrefixSchema,
   liveSearchQuerySchema,
-  liveStateSchema,
   liveTimelineSchema,
   liveTreeQuerySchema,
-  liveUsageQuerySchema,
   liveValueQuerySchema,
   liveValueSchema,
   liveWriteAnswerSchema,
   liveWriteRequestSchema,
-  searchPageSchema,
-  treePageSchema,
-  usageSchema,
-  type LiveState,
-} from '@etcd-ops/http-api';
+} from '@etcd-ops/actions/live/schemas';
+import { liveStateSchema, type LiveState } from '@etcd-ops/http-api';
+import { liveUsageQuerySchema, searchPageSchema, treePageSchema, usageSchema } from '@etcd-ops/actions/browse/schemas';
 import type { Reads } from '@etcd-ops/actions/browse';
 import type { FastifyRequest } from 'fastify';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
@@ -139,7 +135,7 @@ async function stateIn(
 ): Promise<LiveState> {
   try {
     const state = await liveIn(clusters, request.params).keys.state();
-    if (state.state === 'none' || state.canWrite) return state;
+    if (state.canWrite) return state;
     return { ...state, hindrance: request.problemOf(new Refusal('WRITES_OFF')) };
   } catch (error) {
     if (error instanceof Refusal) return { state: 'none', hindrance: request.problemOf(error) };

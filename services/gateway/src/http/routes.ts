@@ -2,14 +2,12 @@ import { keyBytes } from '@etcd-ops/core';
 import {
   activityQuerySchema,
   activitySchema,
-  clusterPathSchema,
   clusterSchema,
   deletedQuerySchema,
   deletedSchema,
   findMomentQuerySchema,
   historyQuerySchema,
   historySchema,
-  momentPathSchema,
   momentSchema,
   openingSchema,
   searchPageSchema,
@@ -24,7 +22,8 @@ import {
   type History,
   type TreePage,
   type Value,
-} from '@etcd-ops/http-api';
+} from '@etcd-ops/actions/browse/schemas';
+import { clusterPathSchema, momentPathSchema } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';
 import { isSecretKey, type Reads, withoutContent } from '@etcd-ops/actions/browse';

@@ -1,11 +1,10 @@
+import { momentPathSchema, problemSchema } from '@etcd-ops/http-api';
 import {
-  momentPathSchema,
-  problemSchema,
   snapshotPlanSchema,
   snapshotQuerySchema,
   snapshotStateSchema,
   type SnapshotQuery,
-} from '@etcd-ops/http-api';
+} from '@etcd-ops/actions/browse/schemas';
 import type { MomentPlace, Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { z } from 'zod';

@@ -9,16 +9,18 @@ import {
 } from '@etcd-ops/actions/undelete';
 import {
   momentPathSchema,
-  planRequestSchema,
   problemSchema,
   undeleteOrderSchema,
-  undeleteSummarySchema,
-  type PlanRequest,
   type UndeleteDone,
   type UndeleteLine,
   type UndeleteOrder,
-  type UndeleteSummary,
 } from '@etcd-ops/http-api';
+import {
+  planRequestSchema,
+  undeleteSummarySchema,
+  type PlanRequest,
+  type UndeleteSummary,
+} from '@etcd-ops/actions/browse/schemas';
 import { SERVICE_PLANS } from '@etcd-ops/kubernetes/undelete';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { kubeTargetName, type KubeTarget } from '../undo/kube-target.ts';

@@ -1,4 +1,5 @@
-import { planRequestSchema, rollbackPlanRequestSchema } from '@etcd-ops/http-api';
+import { planRequestSchema } from '@etcd-ops/actions/browse/schemas';
+import { rollbackPlanRequestSchema } from '@etcd-ops/http-api';
 import { expect, test } from 'vitest';
 import type { Session } from '../access/session.ts';
 import { auditFacts, checkSelector } from './undo-requests.ts';

@@ -12,7 +12,7 @@ import {
   usageQuerySchema,
   valueQuerySchema,
   valueSearchQuerySchema,
-} from '@etcd-ops/http-api';
+} from '@etcd-ops/actions/browse/schemas';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { LocalReads, RepositorySource } from '@etcd-ops/actions/browse';
 import type { z } from 'zod';

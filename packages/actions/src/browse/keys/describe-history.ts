@@ -1,5 +1,5 @@
 import type { HistoryEntry } from '@etcd-ops/core';
-import type { History } from '@etcd-ops/http-api';
+import type { History } from '../schemas/values.ts';
 import { changedFields, fieldChanges, managersOf, type JsonObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
 import { isoTime } from '../sources/cluster-source.ts';
 import { readValue } from './show-value.ts';

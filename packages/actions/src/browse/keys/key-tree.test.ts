@@ -1,5 +1,5 @@
 import type { KeyRange, Moment } from '@etcd-ops/core';
-import type { TreeItem } from '@etcd-ops/http-api';
+import type { TreeItem } from '../schemas/moments.ts';
 import { expect, test } from 'vitest';
 import { keyTree } from './key-tree.ts';
 

@@ -7,7 +7,7 @@ import {
   type Moment,
   type KeyValue,
 } from '@etcd-ops/core';
-import type { TreeItem, TreePage } from '@etcd-ops/http-api';
+import type { TreeItem, TreePage } from '../schemas/moments.ts';
 
 const SLASH = '/';
 

@@ -1,5 +1,5 @@
 import { LargestFirst, usageItems, usageOf, type Moment, type StoredMoment, type UsageItem } from '@etcd-ops/core';
-import type { Usage, UsageAmounts } from '@etcd-ops/http-api';
+import type { Usage, UsageAmounts } from '../schemas/usage.ts';
 import type { LevelPart, UsageLevel } from './usage-level.ts';
 
 type Sum = Pick<UsageItem, 'keys' | 'liveBytes' | 'keysBefore' | 'liveBytesBefore'>;

@@ -1,5 +1,5 @@
 import type { KeyRange, Moment } from '@etcd-ops/core';
-import { treeQuerySchema, type TreePage } from '@etcd-ops/http-api';
+import { treeQuerySchema, type TreePage } from '../schemas/moments.ts';
 import { expect, test } from 'vitest';
 import { MomentTrees } from './moment-trees.ts';
 

@@ -1,5 +1,5 @@
 import type { Moment } from '@etcd-ops/core';
-import type { TreePage, TreeQuery } from '@etcd-ops/http-api';
+import type { TreePage, TreeQuery } from '../schemas/moments.ts';
 import { KeptAnswers } from './kept-answers.ts';
 import { endOfFolder, keyTree } from './key-tree.ts';
 import {

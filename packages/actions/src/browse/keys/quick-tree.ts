@@ -1,5 +1,5 @@
 import type { KeyRange, Moment } from '@etcd-ops/core';
-import type { TreePage } from '@etcd-ops/http-api';
+import type { TreePage } from '../schemas/moments.ts';
 import { NO_COUNTS } from './key-tree.ts';
 
 /** Reading this many keys takes about 50 ms, and to count a million takes seconds. */

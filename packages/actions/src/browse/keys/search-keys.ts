@@ -1,5 +1,5 @@
 import { keyAfter, keyBytes, keyText, type KeyValue, type Moment } from '@etcd-ops/core';
-import type { SearchPage, SearchQuery, ValueSearchQuery } from '@etcd-ops/http-api';
+import type { SearchPage, SearchQuery, ValueSearchQuery } from '../schemas/moments.ts';
 import { isSecretKey, isSecretValue } from './secret-keys.ts';
 import { readValue } from './show-value.ts';
 

@@ -1,5 +1,5 @@
 import { asText, type KeyValue } from '@etcd-ops/core';
-import type { ShownValue } from '@etcd-ops/http-api';
+import type { ShownValue } from '../schemas/values.ts';
 import { formatJson, parseJson, readStoredObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
 import { formatYaml, withWrittenNumbers } from './written-json.ts';
 

@@ -1,5 +1,5 @@
 import { EtcdOpsError, prefixRange, type KeyRange, type Moment } from '@etcd-ops/core';
-import type { Usage, UsagePart, UsageQuery } from '@etcd-ops/http-api';
+import type { Usage, UsagePart, UsageQuery } from '../schemas/usage.ts';
 import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { childOf, itemOf } from './key-tree.ts';
 import { onceForFolder } from './once-for-folder.ts';

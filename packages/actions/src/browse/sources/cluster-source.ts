@@ -1,12 +1,6 @@
-import type {
-  Activity,
-  ActivityQuery,
-  Cluster,
-  FindMomentQuery,
-  Moment,
-  SnapshotPlan,
-  Timeline,
-} from '@etcd-ops/http-api';
+import type { Activity, ActivityQuery, Cluster, Timeline } from '../schemas/timeline.ts';
+import type { FindMomentQuery, Moment } from '../schemas/moments.ts';
+import type { SnapshotPlan } from '../schemas/snapshots.ts';
 import type {
   HistoryEntry,
   Identities,

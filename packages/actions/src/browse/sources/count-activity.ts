@@ -1,5 +1,5 @@
 import { openStoredDelta, type Identities, type Inventory, type ObjectStore } from '@etcd-ops/core';
-import type { Activity, ActivityQuery } from '@etcd-ops/http-api';
+import type { Activity, ActivityQuery } from '../schemas/timeline.ts';
 import { largeDeletions } from './large-deletions.ts';
 
 type Timeline = Inventory['timelines'][number];

@@ -8,7 +8,7 @@ import {
   type Proofs,
   type RetentionPolicy,
 } from '@etcd-ops/core';
-import type { Point, Timeline } from '@etcd-ops/http-api';
+import type { Point, Timeline } from '../schemas/timeline.ts';
 import { isoTime } from './cluster-source.ts';
 
 /** The rules by which old backups are removed. */

@@ -7,7 +7,8 @@ import {
   type HistoryEntry,
   type StoredMoment,
 } from '@etcd-ops/core';
-import type { Activity, ActivityQuery, Cluster, FindMomentQuery, Moment, Timeline } from '@etcd-ops/http-api';
+import type { Activity, ActivityQuery, Cluster, Timeline } from '../schemas/timeline.ts';
+import type { FindMomentQuery, Moment } from '../schemas/moments.ts';
 import { momentId, type ClusterSource, type OpenOptions, type StateId } from './cluster-source.ts';
 
 export interface FileSourceOptions {

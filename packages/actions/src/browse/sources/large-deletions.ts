@@ -6,7 +6,8 @@ import {
   type ObjectStore,
   isEtcdOpsError,
 } from '@etcd-ops/core';
-import type { Activity, Selection } from '@etcd-ops/http-api';
+import type { Activity } from '../schemas/timeline.ts';
+import type { Selection } from '../schemas/moments.ts';
 import { commonFolder, deletionsSince, isContainer, type ListedDeletion } from '@etcd-ops/kubernetes/deletions';
 
 type Timeline = Inventory['timelines'][number];

@@ -13,7 +13,8 @@ import {
   sendWarnings,
   type StoredMoment,
 } from '@etcd-ops/core';
-import type { Activity, ActivityQuery, Cluster, FindMomentQuery, Moment, Timeline } from '@etcd-ops/http-api';
+import type { Activity, ActivityQuery, Cluster, Timeline } from '../schemas/timeline.ts';
+import type { FindMomentQuery, Moment } from '../schemas/moments.ts';
 import { findBeforeDelete } from '@etcd-ops/kubernetes/deletions';
 import {
   type ClusterSource,

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { EtcdOpsError, fileDigest, MomentCache, type MomentCacheOptions, type ScratchDirectory } from '@etcd-ops/core';
-import type { SnapshotPlan, SnapshotState } from '@etcd-ops/http-api';
+import type { SnapshotPlan, SnapshotState } from '../schemas/snapshots.ts';
 import { parseMomentId, type ClusterSource } from './cluster-source.ts';
 
 export interface WantedSnapshot {

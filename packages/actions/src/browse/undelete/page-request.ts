@@ -1,4 +1,4 @@
-import type { PlanRequest } from '@etcd-ops/http-api';
+import type { PlanRequest } from '../schemas/undelete-plan.ts';
 import { requestFields, type UndeleteRequest } from '../../undelete/undelete-request.ts';
 import type { MomentPlace } from '../reads.ts';
 import { parseMomentId } from '../sources/cluster-source.ts';

@@ -1,5 +1,5 @@
 import { keyBytes, keyText } from '@etcd-ops/core';
-import type { UndeleteSummary } from '@etcd-ops/http-api';
+import type { UndeleteSummary } from '../schemas/undelete-plan.ts';
 import { keyNamer, type UndeleteResult } from '../../undelete/undelete-result.ts';
 
 const EXAMPLES_MAX = 12;

@@ -1,23 +1,16 @@
 import { z } from 'zod';
-import { keySchema, problemSchema, revisionSchema } from './common.ts';
-import { searchQuerySchema, treeQuerySchema } from './moments.ts';
-import { historySchema, shownValueSchema } from './values.ts';
+import { keySchema, revisionSchema } from '../../browse/schemas/common.ts';
+import { searchQuerySchema, treeQuerySchema } from '../../browse/schemas/moments.ts';
+import { historySchema, shownValueSchema } from '../../browse/schemas/values.ts';
 
-const hindranceSchema = problemSchema.exactOptional().describe('Why nothing can be written here, and what allows it');
-
-/** The running cluster, as far as the server has access to it. */
-export const liveStateSchema = z.discriminatedUnion('state', [
-  z.object({ state: z.literal('none'), hindrance: hindranceSchema }),
-  z.object({
-    state: z.literal('live'),
-    revision: revisionSchema.describe('The newest'),
-    endpoints: z.array(z.string()),
-    hasObjects: z.boolean().describe('It holds objects of Kubernetes'),
-    canWrite: z.boolean().describe('The server has a credential for writing'),
-    hindrance: hindranceSchema,
-  }),
-]);
-export type LiveState = z.infer<typeof liveStateSchema>;
+export const reachedStateSchema = z.object({
+  state: z.literal('live'),
+  revision: revisionSchema.describe('The newest'),
+  endpoints: z.array(z.string()),
+  hasObjects: z.boolean().describe('It holds objects of Kubernetes'),
+  canWrite: z.boolean().describe('The server has a credential for writing'),
+});
+export type ReachedState = z.infer<typeof reachedStateSchema>;
 
 const atRevision = z.coerce
   .number()

@@ -1,7 +1,5 @@
 import { z } from 'zod';
-import { keySchema, revisionSchema, timeSchema } from './common.ts';
-import { memberSchema } from './fleet-cluster.ts';
-import { healthProblemSchema } from './fleet.ts';
+import { keySchema, revisionSchema, timeSchema } from '../../browse/schemas/common.ts';
 
 const leaseIdSchema = z
   .string()
@@ -99,6 +97,35 @@ export const liveChangesSchema = z.object({
   isGap: z.boolean().describe('etcd compacted what happened before these'),
 });
 export type LiveChanges = z.infer<typeof liveChangesSchema>;
+
+export const memberSchema = z.object({
+  name: z.string(),
+  answers: z.boolean(),
+  state: z.string().exactOptional().describe('healthy, waiting, cut-off, behind, unreachable, lost or unstarted'),
+  differs: z.literal(true).exactOptional().describe('Its data is not that of the majority'),
+  isLeader: z.boolean(),
+  isLearner: z.boolean(),
+  version: z.string().exactOptional(),
+  databaseBytes: z.number().exactOptional(),
+  inUseBytes: z.number().exactOptional(),
+  raftLag: z.number().exactOptional().describe('Raft entries that it still has to apply'),
+  latencyMs: z.number().exactOptional().describe('Duration of a consistent read through it'),
+  peerUrl: z.string().exactOptional(),
+  clientUrl: z.string().exactOptional(),
+  answeredAt: timeSchema.exactOptional().describe('Of a member that does not answer: its last answer, if known'),
+});
+export type ClusterMember = z.infer<typeof memberSchema>;
+
+export const healthProblemSchema = z.object({
+  id: z.string().describe('As in `status -o json`'),
+  severity: z.enum(['critical', 'warning']),
+  since: timeSchema.exactOptional().describe('When it began or was first seen, if known'),
+  message: z.string().describe('One sentence'),
+  advice: z.string().describe('What to do; it leads to the command'),
+  command: z.array(z.string()),
+  manual: z.string().describe('The section of the manual'),
+});
+export type HealthProblem = z.infer<typeof healthProblemSchema>;
 
 export const liveMembersSchema = z.object({
   members: z.array(memberSchema),
