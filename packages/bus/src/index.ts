@@ -168,6 +168,7 @@ export { type CaptureFacts, type EtcdFacts, type Owner } from './messages/owner.
 export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest } from './messages/plan-api.ts';
 export {
   kubeTargetSchema,
+  deletionsShape,
   undeleteAnswerSchema,
   undeleteOptionsShape,
   undeleteRequestSchema,

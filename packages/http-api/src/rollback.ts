@@ -10,7 +10,7 @@ const { select, registryPrefix } = planRequestSchema.shape;
 const { release, lastChange } = rollbackRequestSchema.shape;
 
 export const rollbackPlanRequestSchema = z.strictObject({
-  select: select.refine(({ deletion }) => deletion === undefined, 'A deletion is undone by undelete'),
+  select: select.refine(({ deletion, since }) => (deletion ?? since) === undefined, 'A deletion is undone by undelete'),
   release: release.describe('Only this Helm release of the selected namespace'),
   lastChange: lastChange.describe('Undoes the newest change of the one key; the moment of the path is ignored'),
   registryPrefix,

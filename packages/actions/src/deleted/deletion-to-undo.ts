@@ -11,7 +11,7 @@ import {
 import { locateIn, OPENSHIFT_PREFIXES } from '@etcd-ops/kubernetes/objects';
 import { backupsReach, type FoundDeletions, type SearchContext } from '../undelete/search-deletions.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
-import { namesMoment, type UndeleteRequest } from '../undelete/undelete-request.ts';
+import type { UndeleteRequest } from '../undelete/undelete-request.ts';
 import { nameDeletion } from './describe-deletion.ts';
 import { givenRegistries, selectedAmong } from './select-deleted.ts';
 
@@ -27,7 +27,6 @@ export async function deletionToUndo(
   context: SearchContext,
   opened: AsyncDisposableStack,
 ): Promise<FoundDeletions> {
-  if (namesMoment(request)) throw twoMoments();
   const head = await context.cluster?.head();
   let found = await findById(request, context, opened);
   const { repository, history } = found;
@@ -139,15 +138,5 @@ function unknownId(id: string): EtcdOpsError {
       en: '`etcd-ops deleted` lists the ids of this cluster. They look like 48213-a3f9.',
       zh: '`etcd-ops deleted` 可列出该集群的 ID，形如 48213-a3f9。',
     },
-  });
-}
-
-function twoMoments(): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message: {
-      en: 'A deletion is undone from the moment before it, but another moment is named as well',
-      zh: '撤销删除时使用的是删除之前的时刻，却又指定了另一个时刻',
-    },
-    remedy: { en: 'Name either the deletion or the moment.', zh: '请只指定其中之一。' },
   });
 }

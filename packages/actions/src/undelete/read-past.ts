@@ -28,6 +28,7 @@ import {
 import { clusterIdsOf } from './undelete-backups.ts';
 import { namesMoment, wantsGenerated, type UndeleteRequest } from './undelete-request.ts';
 import type { ReportedDeletion, UndeleteResult } from './undelete-result.ts';
+import { deletionIds } from '../deleted/deletion-ids.ts';
 
 /** The selected keys as they were, with all that a plan needs to know of the backups. */
 export interface Past {
@@ -58,8 +59,57 @@ export interface ReadPastContext extends SearchContext {
  */
 export async function readPast(request: UndeleteRequest, context: ReadPastContext): Promise<Past> {
   await using opened = new AsyncDisposableStack();
-  const isNamed = namesMoment(request) && request.deletion === undefined;
-  return await (isNamed ? readNamedMoment : readBeforeDeletions)(request, context, opened);
+  if ((request.deletion ?? request.since) === undefined) {
+    return await (namesMoment(request) ? readNamedMoment : readBeforeDeletions)(request, context, opened);
+  }
+  const parts: Past[] = [];
+  for (const deletion of await deletionIds(request, context)) {
+    parts.push(await readBeforeDeletions({ ...request, deletion }, context, opened));
+  }
+  return parts.length === 1 ? parts[0]! : joined(parts);
+}
+
+/** The reasons for reading a key, from the weakest to the strongest. Without a role, the key was selected. */
+const ROLES = ['context', 'suspected', 'doubtful', 'outside', 'implied', undefined] as const;
+
+/**
+ * Joins the keys of several deletions. A key that more than one has comes from the newest deletion that removed it.
+ * @throws EtcdOpsError USAGE for the objects of different API servers, which one plan cannot tell apart.
+ */
+function joined(parts: readonly Past[]): Past {
+  const order = ({ moment: { facts } }: Past): [number, number] => [facts.timeline ?? 0, facts.revision];
+  const newestFirst = parts.toSorted(
+    (left, right) => order(right)[0] - order(left)[0] || order(right)[1] - order(left)[1],
+  );
+  const keys = new Map<string, ReadPastKey>();
+  for (const one of newestFirst.flatMap((part) => part.keys)) {
+    const known = keys.get(one.key.toString('latin1'));
+    if (known === undefined || ROLES.indexOf(one.role) > ROLES.indexOf(known.role))
+      keys.set(one.key.toString('latin1'), one);
+  }
+  const withObjects = parts.filter((part) => part.keys.some(({ location }) => location !== undefined));
+  const registries = new Set(withObjects.map(({ registryPrefixes }) => registryPrefixes.join(', ')));
+  if (registries.size > 1) throw severalRegistries([...registries]);
+  return {
+    ...newestFirst[0]!,
+    keys: [...keys.values()],
+    registryPrefixes: (withObjects[0] ?? newestFirst[0]!).registryPrefixes,
+    deletions: newestFirst.flatMap(({ deletions = [] }) => deletions),
+    leaseTtls: new Map(newestFirst.toReversed().flatMap(({ leaseTtls }) => [...leaseTtls])),
+  };
+}
+
+function severalRegistries(registries: readonly string[]): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: {
+      en: `These deletions belong to different API servers: ${registries.join(' and ')}`,
+      zh: `这些删除属于不同的 API server：${registries.join(' 与 ')}`,
+    },
+    remedy: {
+      en: 'Undo those of each on their own. Name their ids with --deletion, or narrow them with --prefix.',
+      zh: '请分别撤销：用 --deletion 指定各自的 ID，或用 --prefix 缩小范围。',
+    },
+  });
 }
 
 export type PastDescription = Pick<

@@ -1,4 +1,4 @@
-import { EtcdOpsError, keyText, systemClock } from '@etcd-ops/core';
+import { EtcdOpsError, keyText, systemClock, type TimelineInventory } from '@etcd-ops/core';
 import {
   BackupHistory as History,
   findDeletions,
@@ -193,7 +193,7 @@ async function firstMissing(
 /** Waits until the backups have a revision; false when they do not soon. */
 export async function backupsReach(
   revision: number,
-  { history }: FoundDeletions,
+  { history }: { history: { timeline: TimelineInventory } },
   { backups, signal, onProgress }: SearchContext,
 ): Promise<boolean> {
   // Without deltas, no daemon is at work.

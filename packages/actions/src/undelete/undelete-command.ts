@@ -1,4 +1,4 @@
-import { readMomentShape, undeleteOptionsShape, undoSelectionShape } from '@etcd-ops/bus';
+import { deletionsShape, readMomentShape, undeleteOptionsShape, undoSelectionShape } from '@etcd-ops/bus';
 import { asHex, keyBytes } from '@etcd-ops/core';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { UndeleteRequest } from './undelete-request.ts';
@@ -30,7 +30,7 @@ export function undeleteCommand(request: UndeleteRequest, flags: readonly string
     'undelete',
     ...words(...Object.keys(undoSelectionShape)),
     ...flags,
-    ...words('deletion', ...Object.keys(readMomentShape), ...Object.keys(undeleteOptionsShape)),
+    ...words(...Object.keys(deletionsShape), ...Object.keys(readMomentShape), ...Object.keys(undeleteOptionsShape)),
   ];
 }
 

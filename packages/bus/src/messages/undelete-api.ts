@@ -1,8 +1,7 @@
 import { ACCEPTABLE } from '@etcd-ops/kubernetes/undelete';
 import { z } from 'zod';
-import { deletionIdSchema } from './deleted-api.ts';
 import { keysShape, keyTextSchema, momentFactsSchema, pageShape, readMomentShape } from './read-api.ts';
-import { digestSchema, nameSchema } from './task-base.ts';
+import { digestSchema, isoTimeSchema, nameSchema } from './task-base.ts';
 import { undeleteReportShape } from './undelete-report.ts';
 
 const { key: _key, ...selectionShape } = keysShape;
@@ -64,6 +63,19 @@ export const undeleteOptionsShape = {
 };
 export type UndeleteRequestOptions = z.infer<z.ZodObject<typeof undeleteOptionsShape>>;
 
+/** Names deletions instead of a moment. A selection then narrows them. */
+export const deletionsShape = {
+  deletion: z
+    .string()
+    .min(1)
+    .max(4_096)
+    .exactOptional()
+    .describe(
+      'Undoes the deletion with this id, or several whose ids are separated by commas. A selection narrows them.',
+    ),
+  since: isoTimeSchema.exactOptional().describe('Undoes all deletions from this time on, except routine ones.'),
+};
+
 /** The fields with which a client has a plan written. */
 export const writeShape = {
   /** The `plan` of an earlier answer: writes it, if the cluster still gives the same plan. Without it, nothing is written. */
@@ -77,8 +89,7 @@ export const undeleteRequestSchema = z.strictObject({
   cluster: nameSchema,
   ...undoSelectionShape,
   ...readMomentShape,
-  /** The id of a deletion, instead of a moment. A selection then narrows it. */
-  deletion: deletionIdSchema.exactOptional(),
+  ...deletionsShape,
   ...undeleteOptionsShape,
   ...writeShape,
 });

@@ -1,6 +1,6 @@
 import type { UndeleteRequestOptions } from '@etcd-ops/bus';
 import { defineCommand, type FlagsFor } from '../options/define-command.ts';
-import { boolean, choice, duration, file, text } from '../options/flag.ts';
+import { boolean, choice, duration, file, list, text, time } from '../options/flag.ts';
 import { liveWriteFlags } from '../options/live-write-options.ts';
 import type { ConvertedOption } from '../undelete/undelete-options.ts';
 
@@ -21,11 +21,16 @@ export const undeleteCommand = defineCommand({
     zh: '一个或多个 key，或按 kubectl 的写法给出的对象；非文本字节写作 \\x2f，与 `etcdctl get --hex` 的输出相同',
   },
   flags: {
-    deletion: text({
-      notRepeatable: true,
+    deletion: list({
       value: 'id',
-      en: 'undo this deletion, as `etcd-ops deleted` or an alarm names it; a selection narrows it',
-      zh: '撤销这一次删除，ID 来自 `etcd-ops deleted` 或告警；可再指定 key 或对象以缩小范围',
+      en: 'undo this deletion, as `etcd-ops deleted` or an alarm names it; repeat it for several; a selection narrows them',
+      zh: '撤销这一次删除，ID 来自 `etcd-ops deleted` 或告警；可重复指定多个；可再指定 key 或对象以缩小范围',
+    }),
+    since: time({
+      lineOnly: true,
+      conflicts: ['deletion'],
+      en: 'undo all deletions from this time on, such as 10m, except routine ones',
+      zh: '撤销该时间（如 10m）之后的所有删除，例行删除除外',
     }),
     plan: boolean({
       aliases: ['dry-run'],
@@ -97,7 +102,7 @@ export const undeleteCommand = defineCommand({
       en: 'Writes deleted keys back into the running cluster, as they were just before the deletion. It shows a plan and asks first. Keys that exist now stay as they are.',
       zh: '把被删除的 key 按删除前一刻的样子写回运行中的集群。先显示计划并请求确认。现存的 key 保持不变。',
     },
-    flags: ['prefix', 'namespace', 'deletion', 'plan', 'overwrite', 'yes'],
+    flags: ['prefix', 'namespace', 'deletion', 'since', 'plan', 'overwrite', 'yes'],
     instead: [
       { command: 'deleted', en: 'to find out what was deleted', zh: '想知道删除了什么' },
       { command: 'rollback', en: 'when keys were also changed or created by mistake', zh: '还有 key 被误改或误建时' },

@@ -3,7 +3,7 @@ import { undeleteOptionsShape, type UndeleteRequestOptions, type UndoRequestOpti
 import { ACCEPTABLE, isAcceptedRisk, type AcceptedRisk } from '@etcd-ops/kubernetes/undelete';
 import { UsageError } from '@etcd-ops/texts';
 import type { SourceOptions } from '../moments/open-source.ts';
-import { momentFields } from '../moments/remote-reads.ts';
+import { isoTime, momentFields } from '../moments/remote-reads.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
@@ -32,7 +32,8 @@ export interface UndoCommandOptions
 }
 
 export interface UndeleteCommandOptions extends UndoCommandOptions, Omit<UndeleteRequestOptions, ConvertedOption> {
-  deletion?: string;
+  deletion?: string[];
+  since?: number;
   kubeconfig?: string;
   context?: string;
   output: 'table' | 'json' | 'yaml';
@@ -43,10 +44,11 @@ export interface UndeleteCommandOptions extends UndoCommandOptions, Omit<Undelet
  * @throws UsageError
  */
 export function undeleteRequestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {
-  const { prefix, namespace, kind, objectName, selector, deletion } = options;
+  const { prefix, namespace, kind, objectName, selector } = options;
+  const deletions = requestFields({ deletion: options.deletion?.join(','), since: isoTime(options.since) });
   const ways = [words[0], prefix, namespace ?? kind ?? objectName ?? selector].filter((way) => way !== undefined);
-  if (ways.length > 1 || (ways.length === 0 && deletion === undefined)) throw ambiguous();
-  return sharedRequestOf(options, words, ['deletion', ...Object.keys(undeleteOptionsShape)]);
+  if (ways.length > 1 || (ways.length === 0 && Object.keys(deletions).length === 0)) throw ambiguous();
+  return { ...sharedRequestOf(options, words, Object.keys(undeleteOptionsShape)), ...deletions };
 }
 
 /**
@@ -92,8 +94,8 @@ function ambiguous(): UsageError {
     {
       message: { en: 'Nothing is selected to undelete', zh: '未明确要恢复的内容' },
       remedy: {
-        en: 'Name keys, or --prefix P, or objects by --namespace, --kind and --object-name. `etcd-ops deleted` lists ids for --deletion.',
-        zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象。`etcd-ops deleted` 可列出 --deletion 所用的 ID。',
+        en: 'Name keys, or --prefix P, or objects by --namespace, --kind and --object-name. `etcd-ops deleted` lists ids for --deletion, and --since 10m undoes all recent deletions.',
+        zh: '请给出 key，或 --prefix P，或用 --namespace、--kind、--object-name 指定对象。`etcd-ops deleted` 可列出 --deletion 所用的 ID；--since 10m 可撤销最近的所有删除。',
       },
     },
   ]);

@@ -1,4 +1,4 @@
-import { rollbackOptionsShape, undeleteOptionsShape, undeleteRequestSchema, undoSelectionShape } from '@etcd-ops/bus';
+import { rollbackOptionsShape, undeleteOptionsShape, deletionsShape, undoSelectionShape } from '@etcd-ops/bus';
 import { z } from 'zod';
 import {
   conditionsSchema,
@@ -53,13 +53,12 @@ const { allowOtherCluster: _rollBackElsewhere, ...rollbackOptions } = rollbackOp
 const undeleteSchema = z
   .object({
     ...selectionShape,
-    deletion: undeleteRequestSchema.shape.deletion.describe(
-      'Undoes the deletion with this id, which an alarm names. A selection narrows it.',
-    ),
+    deletion: deletionsShape.deletion,
+    since: timeSchema.optional().describe(deletionsShape.since.description!),
     from: momentSchema.optional().describe('Default: just before the newest deletion of what is selected.'),
     ...undeleteOptions,
   })
-  .meta(rules([`${countOf(...SELECTING, 'deletion')} > 0`, `${SELECT}, or name a deletion`]));
+  .meta(rules([`${countOf(...SELECTING, 'deletion', 'since')} > 0`, `${SELECT}, or name a deletion`]));
 
 const rollbackSchema = z
   .object({

@@ -11,12 +11,14 @@ import { momentFields } from './moments.ts';
 
 /** Returns the selection and the options of a task as a request. Only the lists of objects and the registry have other names there. */
 export function requestOfTask(spec: Omit<NonNullable<TaskSpec['undelete']>, 'from'>): UndeleteRequest {
-  const { namespaces, kinds, names, registryPrefix, ...fields } = spec;
+  const { namespaces, kinds, names, registryPrefix, since, ...fields } = spec;
   return requestFields({
     ...fields,
     namespace: namespaces,
     kind: kinds,
     objectName: names,
+    // A request takes times in UTC only.
+    since: since && new Date(since).toISOString(),
     registryPrefix: registryPrefix && [registryPrefix],
   });
 }

@@ -1,4 +1,4 @@
-import { undeleteOptionsShape, undeleteRequestSchema, undoSelectionShape } from '@etcd-ops/bus';
+import { undeleteOptionsShape, deletionsShape, undoSelectionShape } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { keySchema, momentIdSchema, revisionSchema, timeSchema } from './common.ts';
 
@@ -12,13 +12,13 @@ export const requestSelectionSchema = z
     selector: selectionShape.selector.describe('Labels, as for `kubectl -l`; needs the right to read values'),
     key: keySchema.exactOptional().describe('Instead of `keys`'),
     kinds: selectionShape.kind.describe('Instead of `kind`'),
-    deletion: undeleteRequestSchema.shape.deletion.describe('Its id, for undelete; the other fields narrow it'),
+    ...deletionsShape,
   })
-  .refine(({ key, keys, prefix, namespace, kind, kinds, objectName, selector, deletion }) => {
+  .refine(({ key, keys, prefix, namespace, kind, kinds, objectName, selector, deletion, since }) => {
     const ways = [key, keys, prefix, namespace ?? kind ?? kinds ?? objectName ?? selector].filter(
       (way) => way !== undefined,
     );
-    return (ways.length === 1 || (ways.length === 0 && deletion !== undefined)) && !(kind && kinds);
+    return (ways.length === 1 || (ways.length === 0 && (deletion ?? since) !== undefined)) && !(kind && kinds);
   }, 'Select keys, a prefix or objects in one way, or name a deletion');
 
 export const planRequestSchema = z.strictObject({

@@ -14,7 +14,7 @@ export function undeleteRequestAt(place: MomentPlace, body: PlanRequest & { plan
     kind,
     namespace: typeof namespace === 'string' ? [namespace] : namespace,
     // A deletion names its own moment, and a file has no timelines.
-    revision: selection.deletion === undefined ? revision : undefined,
+    revision: (selection.deletion ?? selection.since) === undefined ? revision : undefined,
     timeline: timeline === 0 ? undefined : timeline,
     ...options,
   });

@@ -1,0 +1,110 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { backupsReach, type SearchContext } from '../undelete/search-deletions.ts';
+import { clusterIdsOf } from '../undelete/undelete-backups.ts';
+import { namesMoment, type UndeleteRequest } from '../undelete/undelete-request.ts';
+import { listDeleted } from './list-deleted.ts';
+
+/** Each deletion is read from a moment of its own. */
+const DELETIONS_MAX = 200;
+
+/**
+ * Returns the ids of the deletions that a request names by `deletion` or `since`, newest first.
+ * @throws EtcdOpsError USAGE for none, and for a request that also names a moment; as `idsSince`.
+ */
+export async function deletionIds(request: UndeleteRequest, context: SearchContext): Promise<string[]> {
+  const { deletion, since } = request;
+  if (namesMoment(request) || (deletion !== undefined && since !== undefined)) throw twoMoments();
+  const named = deletion?.split(',').map((id) => id.trim().toLowerCase());
+  // An id begins with its revision. A later moment usually contains the earlier ones, so it is opened first.
+  const ids =
+    named?.toSorted((left, right) => Number.parseInt(right, 10) - Number.parseInt(left, 10)) ??
+    (await idsSince(request, context));
+  if (ids.length > DELETIONS_MAX) throw tooMany(ids.length);
+  return [...new Set(ids)];
+}
+
+/**
+ * Returns the deletions since a time that are neither routine nor undone.
+ * @throws EtcdOpsError NEWEST_NOT_RESTORABLE or REVISION_NOT_RESTORABLE when the backups do not show all that was deleted since then.
+ */
+async function idsSince(request: UndeleteRequest, context: SearchContext): Promise<string[]> {
+  const { backups, cluster, encryption, signal } = context;
+  const head = await cluster?.head();
+  const list = async () => {
+    const repository = (await backups.repository(true))!;
+    return { repository, ...(await listDeleted({ ...request, limit: 0 }, repository, { encryption, signal })) };
+  };
+  let found = await list();
+  const timeline = found.repository.inventory.timelines.at(-1)!;
+  const isBehind =
+    head !== undefined &&
+    head.revision > found.revision &&
+    timeline.timeline === found.timeline &&
+    clusterIdsOf(found.repository, found.timeline).includes(head.clusterId);
+  if (isBehind) {
+    if (!(await backupsReach(head.revision, { history: { timeline } }, context))) {
+      throw unknownRevisions('NEWEST_NOT_RESTORABLE', { first: found.revision + 1, last: head.revision });
+    }
+    found = await list();
+  }
+  const [gap] = found.gaps;
+  if (gap !== undefined) throw unknownRevisions('REVISION_NOT_RESTORABLE', gap);
+  if (found.deletions.length === 0) throw noneSince(found.since);
+  // A key that is back may have been changed since on purpose. If all are back, the plan of the newest deletion says so.
+  const open = found.deletions.filter(({ state }) => state !== 'back');
+  return (open.length === 0 ? found.deletions.slice(0, 1) : open).map(({ id }) => id);
+}
+
+const NAME_THEM = {
+  en: '`etcd-ops deleted` lists the known deletions. Name those to undo with --deletion.',
+  zh: '`etcd-ops deleted` 可列出已知的删除。请用 --deletion 指定要撤销的那些。',
+};
+
+function unknownRevisions(
+  code: 'NEWEST_NOT_RESTORABLE' | 'REVISION_NOT_RESTORABLE',
+  { first, last }: { first: number; last: number },
+): EtcdOpsError {
+  return new EtcdOpsError(code, {
+    message: {
+      en: `No readable delta has the revisions ${first} to ${last}, so it is not known what they deleted; nothing was written`,
+      zh: `revision ${first} 至 ${last} 没有可读的增量备份，无法得知其间删除了什么；未写入任何内容`,
+    },
+    remedy: NAME_THEM,
+  });
+}
+
+function noneSince(since: string): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: {
+      en: `Nothing that is selected was deleted since ${since}, apart from routine`,
+      zh: `${since} 之后，所选范围内除例行删除外没有任何删除`,
+    },
+    remedy: {
+      en: 'Name an earlier time. `etcd-ops deleted --since 7d` lists the deletions of a week.',
+      zh: '请指定更早的时间。`etcd-ops deleted --since 7d` 可列出一周内的删除。',
+    },
+  });
+}
+
+function tooMany(count: number): EtcdOpsError {
+  return new EtcdOpsError('LIMIT_EXCEEDED', {
+    message: {
+      en: `These are ${count} deletions, and one undelete takes at most ${DELETIONS_MAX}`,
+      zh: `共有 ${count} 次删除，而一次 undelete 最多撤销 ${DELETIONS_MAX} 次`,
+    },
+    remedy: {
+      en: 'Narrow them with --namespace or --prefix, or name the moment before them with --time.',
+      zh: '请用 --namespace 或 --prefix 缩小范围，或用 --time 指定这些删除之前的时刻。',
+    },
+  });
+}
+
+function twoMoments(): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
+    message: {
+      en: 'A deletion is undone from the moment before it, but another moment is named as well',
+      zh: '撤销删除时使用的是删除之前的时刻，却又指定了另一个时刻',
+    },
+    remedy: { en: 'Name either the deletion or the moment.', zh: '请只指定其中之一。' },
+  });
+}
