@@ -32,8 +32,8 @@ import { isoTime, momentId, type ClusterSource } from './sources/cluster-source.
 import { continuedTimeline, type RunningKeys } from './sources/continued-timeline.ts';
 import { SnapshotFiles, type WantedSnapshot } from './sources/snapshot-files.ts';
 import { listDeleted } from '../deleted/list-deleted.ts';
-import { readPast } from '../undelete/read-past.ts';
-import { sendPast, type SentPast } from '../undelete/sent-past.ts';
+import { readPast } from '../undelete/read-saved-keys.ts';
+import { sendPast, type SentPast } from '../undelete/sent-keys.ts';
 import type { BackupRepository } from '../reads/read-context.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 import { undeleteCommand } from '../undelete/undelete-command.ts';

@@ -16,7 +16,7 @@ import type { History, HistoryQuery, Value, ValueQuery } from './schemas/values.
 import type { SnapshotPlan, SnapshotState } from './schemas/snapshots.ts';
 import type { Usage, UsageQuery } from './schemas/usage.ts';
 import type { RunningKeys } from './sources/continued-timeline.ts';
-import type { Past } from '../undelete/read-past.ts';
+import type { Past } from '../undelete/read-saved-keys.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 
 export interface SnapshotChoice {

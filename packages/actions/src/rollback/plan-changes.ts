@@ -15,7 +15,7 @@ import { SelectionError } from '../selection/selection-error.ts';
 import { keysThatChange } from '../undelete/changing-keys.ts';
 import { confirmationFrom, stepsOfBusyKeys } from '../undelete/confirm-plan.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-in-etcd.ts';
-import { describePast } from '../undelete/read-past.ts';
+import { describePast } from '../undelete/read-saved-keys.ts';
 import { selectionOf } from '../undelete/search-deletions.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, plannerOptions } from '../undelete/undelete-request.ts';
 import { diffOfStep } from './describe-diff.ts';

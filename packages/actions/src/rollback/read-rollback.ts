@@ -3,7 +3,7 @@ import type { LeftOutKey, LiveKey } from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { SeenRevision } from '../undelete/changing-keys.ts';
 import { planOutdated } from '../undelete/confirm-plan.ts';
-import { readPast, readSelected, type Past } from '../undelete/read-past.ts';
+import { readPast, readSelected, type Past } from '../undelete/read-saved-keys.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { awaitBackups, endOfBackups, type BackupsEnd } from './await-backups.ts';
 import { pastSelectionOf, readLive, type KeyScope } from './key-scope.ts';

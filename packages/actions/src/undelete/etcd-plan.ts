@@ -1,5 +1,5 @@
 import type { UndeleteStep } from '@etcd-ops/kubernetes/undelete';
-import type { Past } from './read-past.ts';
+import type { Past } from './read-saved-keys.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 

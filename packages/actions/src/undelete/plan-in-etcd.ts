@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/kubernetes/undelete';
 import { keysThatChange } from './changing-keys.ts';
 import { confirmationOf } from './confirm-plan.ts';
-import { describePast, type Past } from './read-past.ts';
+import { describePast, type Past } from './read-saved-keys.ts';
 import { relocate } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, plannerOptions, type UndeleteRequest } from './undelete-request.ts';

@@ -2,7 +2,7 @@ import { keyText, retry, systemClock } from '@etcd-ops/core';
 import { containerKeys } from '@etcd-ops/kubernetes/deletions';
 import { hasDeletionTimestamp, isDefaultAccount, ownersOf, readLifecycle } from '@etcd-ops/kubernetes/objects';
 import type { TargetStore, UndeleteOptions, UndeleteStep } from '@etcd-ops/kubernetes/undelete';
-import type { Past } from './read-past.ts';
+import type { Past } from './read-saved-keys.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
 

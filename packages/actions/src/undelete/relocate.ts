@@ -7,7 +7,7 @@ import {
   type UndeleteOptions,
 } from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
-import type { Past } from './read-past.ts';
+import type { Past } from './read-saved-keys.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 
 /** A label of RFC 1123, as Kubernetes demands of a namespace. */

@@ -8,7 +8,7 @@ import { undeleteOverNats } from './ask-restorers.ts';
 import { planOutdated, withoutBusyKeys } from './confirm-plan.ts';
 import { planInEtcd } from './plan-in-etcd.ts';
 import { type EtcdPlan } from './etcd-plan.ts';
-import { assertHasKeys, readPast, type Past, type ReadPastContext } from './read-past.ts';
+import { assertHasKeys, readPast, type Past, type ReadPastContext } from './read-saved-keys.ts';
 import { assertNoKubeTarget, checkDestination } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteBackups } from './undelete-backups.ts';

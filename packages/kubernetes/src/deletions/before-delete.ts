@@ -1,5 +1,5 @@
 import type { Identities, Inventory, ObjectStore, Revision } from '@etcd-ops/core';
-import type { PastWords } from '../undelete/past-selection.ts';
+import type { PastWords } from '../undelete/resolve-selection.ts';
 
 /** The deletion that a restore is to undo. */
 export interface BeforeDelete {

@@ -1,6 +1,6 @@
 import { keyBytes, prefixRange, type KeyRange } from '@etcd-ops/core';
 import { locateIn, normalPrefix, type ObjectLocation } from '../objects/object-key.ts';
-import type { SelectedPast } from '../undelete/past-selection.ts';
+import type { SelectedPast } from '../undelete/resolve-selection.ts';
 import { nameOfKey } from '../undelete/undelete-types.ts';
 import type { DeletionScope } from './deletion-types.ts';
 

@@ -3,7 +3,7 @@ import { rowsOfHistory, Scratch, TestRepository, writeModelStore, type Operation
 import { afterAll, describe, expect, test } from 'vitest';
 import type { JsonObject } from '../objects/stored-object.ts';
 import { settleRegistries } from '../undelete/find-registries.ts';
-import { selectPast, type PastWords } from '../undelete/past-selection.ts';
+import { selectPast, type PastWords } from '../undelete/resolve-selection.ts';
 import { BackupHistory } from './backup-history.ts';
 import { scopeOf } from './deletion-scope.ts';
 import { findDeletions, type FindOptions } from './find-deletions.ts';

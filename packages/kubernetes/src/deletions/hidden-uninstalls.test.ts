@@ -1,6 +1,6 @@
 import type { KeyValue, Moment } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { readPastKey } from '../undelete/read-past.ts';
+import { readPastKey } from '../undelete/decode-key.ts';
 import type { Deletion } from './deletion-types.ts';
 import { beforeHiddenUninstalls } from './hidden-uninstalls.ts';
 

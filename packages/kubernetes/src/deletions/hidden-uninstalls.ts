@@ -1,7 +1,7 @@
 import { prefixRange, type KeyValue, type Moment } from '@etcd-ops/core';
 import { isDeleteHook, releaseRecordOf } from '../objects/helm-release.ts';
 import { readStoredObject } from '../objects/read-stored-object.ts';
-import { rootOf, type PastObject, type ReadPastKey } from '../undelete/read-past.ts';
+import { rootOf, type PastObject, type ReadPastKey } from '../undelete/decode-key.ts';
 import { nameOfKey } from '../undelete/undelete-types.ts';
 import type { DeletedKey, Deletion } from './deletion-types.ts';
 import type { TimeOf } from './group-removals.ts';

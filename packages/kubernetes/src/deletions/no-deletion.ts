@@ -1,5 +1,5 @@
 import { EtcdOpsError, timelineLeftOut, type Lineage } from '@etcd-ops/core';
-import type { PastWords } from '../undelete/past-selection.ts';
+import type { PastWords } from '../undelete/resolve-selection.ts';
 
 /** The failure of a search that found no deletion. */
 export function noDeletion(words: Partial<PastWords>, lineage: Lineage): EtcdOpsError {

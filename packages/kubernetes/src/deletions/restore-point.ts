@@ -1,6 +1,6 @@
 import { EtcdOpsError, KeyHash, KeyTable, type Inventory, type ObjectStore, type Revision } from '@etcd-ops/core';
 import { settleRegistries } from '../undelete/find-registries.ts';
-import { selectPast, type PastWords } from '../undelete/past-selection.ts';
+import { selectPast, type PastWords } from '../undelete/resolve-selection.ts';
 import { BackupHistory } from './backup-history.ts';
 import type { BeforeDelete, BeforeDeleteOptions, WantedDeletion } from './before-delete.ts';
 import { scopeOf } from './deletion-scope.ts';

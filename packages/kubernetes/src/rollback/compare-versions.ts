@@ -4,7 +4,7 @@ import { factsOf, fieldAt, isBeingDeleted, listIn, objectIn } from '../objects/o
 import type { JsonObject } from '../objects/stored-object.ts';
 import { compareWithLive, obstacleOf, VOLUME_KINDS, type Comparison } from '../undelete/compare-live.ts';
 import { adopterOf } from '../undelete/generated-objects.ts';
-import { openValue, plainValue, type PastObject } from '../undelete/read-past.ts';
+import { openValue, plainValue, type PastObject } from '../undelete/decode-key.ts';
 import type { LiveKey, Refusal, UndeleteOptions } from '../undelete/undelete-types.ts';
 import { hasSameContent, isPlainData, ownerNamesOf } from './object-content.ts';
 

@@ -2,7 +2,7 @@ import { factsOf, isBeingDeleted, type OwnerReference } from '../objects/object-
 import { locateIn, normalPrefix, type ObjectLocation } from '../objects/object-key.ts';
 import { DEFINITIONS_PATH, definitionKeyOf } from '../undelete/definitions.ts';
 import { ownerKeysOf } from '../undelete/gather-evidence.ts';
-import { openValue, rootOf } from '../undelete/read-past.ts';
+import { openValue, rootOf } from '../undelete/decode-key.ts';
 import type { TargetStore } from '../undelete/target-store.ts';
 import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete/undelete-types.ts';
 import { guardOf } from './plan-removals.ts';

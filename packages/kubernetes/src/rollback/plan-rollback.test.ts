@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../objects/stored-object.ts';
-import { collectPast } from '../undelete/collect-past.ts';
-import { OPTIONS, ownedBy } from '../undelete/testing/past-objects.ts';
+import { collectPast } from '../undelete/collect-keys.ts';
+import { OPTIONS, ownedBy } from '../undelete/testing/saved-objects.ts';
 import { bytesOf, momentOf, storeOf, type Objects } from '../undelete/testing/plan-against.ts';
 import { planRollback, type RollbackInput } from './plan-rollback.ts';
 import { rebaseStep } from './rebase-step.ts';

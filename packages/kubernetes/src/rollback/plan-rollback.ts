@@ -5,7 +5,7 @@ import type { StoredObject } from '../objects/stored-object.ts';
 import { definitionKeyOf } from '../undelete/definitions.ts';
 import { gatherEvidence } from '../undelete/gather-evidence.ts';
 import { planUndelete } from '../undelete/plan-undelete.ts';
-import { openValue, readPastKey, type PastObject, type ReadPastKey } from '../undelete/read-past.ts';
+import { openValue, readPastKey, type PastObject, type ReadPastKey } from '../undelete/decode-key.ts';
 import type { TargetStore } from '../undelete/target-store.ts';
 import { nameOfKey, type LiveKey, type PastKey } from '../undelete/undelete-types.ts';
 import { byNeed } from '../undelete/write-order.ts';

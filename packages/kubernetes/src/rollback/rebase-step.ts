@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { replaceContent, type OldPart } from '../objects/edit-stored.ts';
 import { factsOf } from '../objects/object-facts.ts';
-import { openValue, plainValue } from '../undelete/read-past.ts';
+import { openValue, plainValue } from '../undelete/decode-key.ts';
 import type { LiveKey, UndeleteOptions } from '../undelete/undelete-types.ts';
 import { hasSameContent } from './object-content.ts';
 import { deletionValue } from './plan-removals.ts';

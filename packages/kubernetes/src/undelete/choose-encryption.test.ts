@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { encryptValue, type EncryptionKey } from '../encryption/ciphers.ts';
 import { EncryptionConfig, type Transformer } from '../encryption/encryption-config.ts';
 import type { JsonObject } from '../objects/stored-object.ts';
-import { ownedBy } from './testing/past-objects.ts';
+import { ownedBy } from './testing/saved-objects.ts';
 import { bytesOf, planAgainst, type Objects } from './testing/plan-against.ts';
 
 const keyOf = (name: string, byte: number): EncryptionKey => ({

@@ -1,7 +1,7 @@
 import type { EncryptionKey } from '../encryption/ciphers.ts';
 import type { EncryptionConfig } from '../encryption/encryption-config.ts';
 import { encryptionOf, keyNameOf, PLAIN, type ClusterEvidence, type LiveForms } from './cluster-evidence.ts';
-import type { PastObject } from './read-past.ts';
+import type { PastObject } from './decode-key.ts';
 import type { UndeleteOptions } from './undelete-types.ts';
 
 /** A key to encrypt with; `plain`: without encryption; `as-it-is`: the ciphertext of the past. */

@@ -1,6 +1,6 @@
 import { factsOf, fieldAt, objectIn, textIn } from '../objects/object-facts.ts';
 import type { StoredObject } from '../objects/stored-object.ts';
-import type { PastObject } from './read-past.ts';
+import type { PastObject } from './decode-key.ts';
 import type { ClaimData, ClaimVolume } from './undelete-types.ts';
 
 const CLAIMS_PATH = 'persistentvolumeclaims/';

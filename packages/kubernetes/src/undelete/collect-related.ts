@@ -4,7 +4,7 @@ import { fieldAt } from '../objects/object-facts.ts';
 import { normalPrefix } from '../objects/object-key.ts';
 import { volumeKeyOf } from './claim-volumes.ts';
 import { DEFINITIONS_PATH, resourcesPrefixOf } from './definitions.ts';
-import { rootOf, type PastObject, type PastRole, type ReadPastKey } from './read-past.ts';
+import { rootOf, type PastObject, type PastRole, type ReadPastKey } from './decode-key.ts';
 
 /** The built-in cluster-wide kinds that charts install. */
 const CHART_PATHS = [

@@ -6,7 +6,7 @@ import { factsOf, fieldAt, isBeingDeleted, objectIn } from '../objects/object-fa
 import type { JsonObject, StoredObject } from '../objects/stored-object.ts';
 import { isCustom } from './definitions.ts';
 import { adopterOf } from './generated-objects.ts';
-import { openValue, plainValue, type PastObject } from './read-past.ts';
+import { openValue, plainValue, type PastObject } from './decode-key.ts';
 import type { LiveKey, Refusal, UndeleteOptions } from './undelete-types.ts';
 
 /** Their binding and size describe a disk, which no write to etcd changes. */

@@ -3,7 +3,7 @@ import { locateIn, type ObjectLocation } from '../objects/object-key.ts';
 import type { StoredObject } from '../objects/stored-object.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { definitionKeyOf, versionsOf } from './definitions.ts';
-import { openValue, type PastObject } from './read-past.ts';
+import { openValue, type PastObject } from './decode-key.ts';
 import { nameOfKey, type LiveKey, type Refusal, type UndeleteOptions } from './undelete-types.ts';
 
 /** True for namespaces and definitions: other objects cannot exist without them. */

@@ -1,7 +1,7 @@
 import { EtcdOpsError, keyBytes, prefixRange, type Moment } from '@etcd-ops/core';
 import { locateObject, normalPrefix } from '../objects/object-key.ts';
 import { isStoredNamespace, NAMESPACE_KEY, prefixesOfCluster, REGISTRY_PREFIX } from '../objects/registry-prefixes.ts';
-import type { PastWords } from './past-selection.ts';
+import type { PastWords } from './resolve-selection.ts';
 import { nameOfKey } from './undelete-types.ts';
 
 /** Prefixes are seldom more than one folder: `/registry`, `/tenants/a`. */

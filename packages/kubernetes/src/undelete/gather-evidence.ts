@@ -7,7 +7,7 @@ import { volumeKeyOf } from './claim-volumes.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { DEFINITIONS_PATH, definitionKeyOf, isCustom } from './definitions.ts';
 import { gatherForms, isAsThen, type Scope } from './gather-forms.ts';
-import { openValue, type PastObject, type ReadPastKey } from './read-past.ts';
+import { openValue, type PastObject, type ReadPastKey } from './decode-key.ts';
 import type { TargetStore } from './target-store.ts';
 import { nameOfKey, type LiveKey } from './undelete-types.ts';
 

@@ -4,7 +4,7 @@ import type { EncryptionConfig } from '../encryption/encryption-config.ts';
 import { locateObject } from '../objects/object-key.ts';
 import { readEncryption } from '../objects/read-stored-object.ts';
 import { encryptionOf, PLAIN, type ClusterEvidence, type LiveForms } from './cluster-evidence.ts';
-import { openValue, rootOf, type PastObject } from './read-past.ts';
+import { openValue, rootOf, type PastObject } from './decode-key.ts';
 import type { TargetStore } from './target-store.ts';
 
 export interface Scope {

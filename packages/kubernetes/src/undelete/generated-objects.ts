@@ -1,7 +1,7 @@
 import { isDeleteHook } from '../objects/helm-release.ts';
 import { factsOf, fieldAt, objectIn, textIn } from '../objects/object-facts.ts';
 import type { ObjectLocation } from '../objects/object-key.ts';
-import type { PastObject, ReadPastKey } from './read-past.ts';
+import type { PastObject, ReadPastKey } from './decode-key.ts';
 import type { LeftOutReason } from './undelete-types.ts';
 
 /** Heartbeats of API servers. */

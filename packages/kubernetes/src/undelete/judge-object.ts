@@ -1,6 +1,6 @@
 import { addressesOf, splitApiVersion } from '../objects/object-facts.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
-import type { PastObject } from './read-past.ts';
+import type { PastObject } from './decode-key.ts';
 import type { AcceptedRisk, Refusal } from './undelete-types.ts';
 
 /** API servers store their own two JSON kinds in these versions, which none has served since 1.22. */

@@ -6,7 +6,7 @@ import type { JsonObject } from '../objects/stored-object.ts';
 import { isRetained, volumeKeyOf } from './claim-volumes.ts';
 import { encryptionOf } from './cluster-evidence.ts';
 import { GeneratedObjects, internalReason, isPublishedCa } from './generated-objects.ts';
-import type { PastObject, ReadPastKey } from './read-past.ts';
+import type { PastObject, ReadPastKey } from './decode-key.ts';
 import { nameOfKey } from './undelete-types.ts';
 import { byNeed } from './write-order.ts';
 import { isDefaultAccount } from '../objects/default-account.ts';

@@ -1,8 +1,8 @@
 import { expect, test, describe } from 'vitest';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { planUndelete } from './plan-undelete.ts';
-import type { ReadPastKey } from './read-past.ts';
-import { evidenceOf, liveForms, liveOf, OPTIONS, ownedBy, pastKey, pastObject } from './testing/past-objects.ts';
+import type { ReadPastKey } from './decode-key.ts';
+import { evidenceOf, liveForms, liveOf, OPTIONS, ownedBy, pastKey, pastObject } from './testing/saved-objects.ts';
 import type { LiveKey, UndeleteOptions, UndeletePlan } from './undelete-types.ts';
 
 /** The plan as short text: `create 0 key`, and the reasons for keys left out. */

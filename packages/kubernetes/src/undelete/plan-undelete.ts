@@ -8,7 +8,7 @@ import { compareWithLive } from './compare-live.ts';
 import { Containers, isContainer } from './containers.ts';
 import { adopterOf, GeneratedObjects, internalReason, isHistory, isPublishedCa } from './generated-objects.ts';
 import { firstRisk } from './judge-object.ts';
-import { openValue, plainValue, type PastObject, type ReadPastKey } from './read-past.ts';
+import { openValue, plainValue, type PastObject, type ReadPastKey } from './decode-key.ts';
 import { resolveOwners, type Candidate, type Returning } from './resolve-owners.ts';
 import {
   nameOfKey,

@@ -5,7 +5,7 @@ import type { ObjectLocation } from '../objects/object-key.ts';
 import type { JsonObject } from '../objects/stored-object.ts';
 import { adopterOf } from './generated-objects.ts';
 import { planManifests, type ManifestOmission } from './plan-manifests.ts';
-import type { PastObject, ReadPastKey } from './read-past.ts';
+import type { PastObject, ReadPastKey } from './decode-key.ts';
 import type { LeftOutKey, LeftOutReason } from './undelete-types.ts';
 
 /** A past object as a manifest, from which a new object with a new uid is made. */

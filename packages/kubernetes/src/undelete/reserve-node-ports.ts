@@ -1,7 +1,7 @@
 import { withBytesField } from '../objects/edit-stored.ts';
 import { addressesOf, textIn } from '../objects/object-facts.ts';
 import { normalPrefix } from '../objects/object-key.ts';
-import { openValue, plainValue, rootOf } from './read-past.ts';
+import { openValue, plainValue, rootOf } from './decode-key.ts';
 import type { TargetStore } from './target-store.ts';
 import { nameOfKey, type UndeleteOptions, type UndeleteStep } from './undelete-types.ts';
 

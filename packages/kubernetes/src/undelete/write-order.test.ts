@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { planUndelete } from './plan-undelete.ts';
-import { evidenceOf, liveForms, liveOf, OPTIONS, ownedBy, pastKey, pastObject } from './testing/past-objects.ts';
+import { evidenceOf, liveForms, liveOf, OPTIONS, ownedBy, pastKey, pastObject } from './testing/saved-objects.ts';
 
 const secret = (name: string) => pastKey(`/registry/secrets/shop/${name}`, 'k8s:enc:aescbc:v1:key1:x');
 

@@ -18,7 +18,7 @@ import {
   type UndeleteOptions,
 } from '@etcd-ops/kubernetes/undelete';
 import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
-import { describePast, type Past } from '../read-past.ts';
+import { describePast, type Past } from '../read-saved-keys.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from '../undelete-result.ts';
 import { eachOf, findOwner, objectPath, refusalInPlan, type ServedObject } from './object-paths.ts';

@@ -1,12 +1,12 @@
 import type { KeyRange, KeyValue } from '@etcd-ops/core';
 import type { JsonObject } from '../../objects/stored-object.ts';
-import { collectPast, type PastMoment } from '../collect-past.ts';
+import { collectPast, type PastMoment } from '../collect-keys.ts';
 import { gatherEvidence } from '../gather-evidence.ts';
 import { planUndelete } from '../plan-undelete.ts';
-import type { ReadPastKey } from '../read-past.ts';
+import type { ReadPastKey } from '../decode-key.ts';
 import type { TargetStore } from '../target-store.ts';
 import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete-types.ts';
-import { OPTIONS } from './past-objects.ts';
+import { OPTIONS } from './saved-objects.ts';
 
 /** Values by their key below `/registry/`. An object gets the name of its key, and by default the version v1 and a uid. */
 export type Objects = Readonly<Record<string, JsonObject | Buffer>>;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { collectPast, type PastMoment, type PastSelection } from './collect-past.ts';
+import { collectPast, type PastMoment, type PastSelection } from './collect-keys.ts';
 import { PlanMemory, type PlanShare } from './plan-memory.ts';
 
 const MIB = 1024 ** 2;

@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { readPastKey, type ReadPastKey } from '@etcd-ops/kubernetes/undelete';
-import type { Past } from './read-past.ts';
+import type { Past } from './read-saved-keys.ts';
 
 /** The answer is in memory three times while a restorer encodes it. */
 const SENT_BYTES_MAX = 64 * 1024 ** 2;

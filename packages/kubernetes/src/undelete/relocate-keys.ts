@@ -7,7 +7,7 @@ import { readEncryption } from '../objects/read-stored-object.ts';
 import { isStoredNamespace, OPENSHIFT_PREFIXES, REGISTRY_WITNESS } from '../objects/registry-prefixes.ts';
 import { isProtectedKey } from './protected-keys.ts';
 import { oldUidOf, oldVolumeOf, portableObjects, type PortableObject } from './portable-objects.ts';
-import { readPastKey, type ReadPastKey } from './read-past.ts';
+import { readPastKey, type ReadPastKey } from './decode-key.ts';
 import type { TargetStore } from './target-store.ts';
 import { nameOfKey, type ClaimVolume, type LeftOutKey, type UndeleteOptions } from './undelete-types.ts';
 

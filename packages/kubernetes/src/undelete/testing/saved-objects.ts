@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../objects/stored-object.ts';
 import { NO_EVIDENCE, type ClusterEvidence, type LiveForms } from '../cluster-evidence.ts';
-import { readPastKey, type ReadPastKey } from '../read-past.ts';
+import { readPastKey, type ReadPastKey } from '../decode-key.ts';
 import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete-types.ts';
 
 export const OPTIONS: UndeleteOptions = {

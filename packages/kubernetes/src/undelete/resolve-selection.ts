@@ -1,7 +1,7 @@
 import { keyAfter, keyBytes, prefixRange } from '@etcd-ops/core';
 import { selectObjects } from '../objects/select-objects.ts';
 import { selectionOfObjects } from '../objects/selection-of-objects.ts';
-import type { PastSelection } from './collect-past.ts';
+import type { PastSelection } from './collect-keys.ts';
 
 /** The selection of what to restore, as given in a command line or request. */
 export interface PastWords {

@@ -4,7 +4,7 @@ import { isUninstalling } from '../objects/helm-release.ts';
 import { isBeingDeleted } from '../objects/object-facts.ts';
 import { relatedKeys } from './collect-related.ts';
 import type { PlanShare } from './plan-memory.ts';
-import { readPastKey, type PastRole, type ReadPastKey } from './read-past.ts';
+import { readPastKey, type PastRole, type ReadPastKey } from './decode-key.ts';
 import { nameOfKey } from './undelete-types.ts';
 
 /** Limit for the selected keys and values, which are all held in memory. */
