@@ -27,7 +27,7 @@ import type {
   SnapshotState,
 } from '@etcd-ops/actions/browse/schemas';
 import type { MomentPlace, Reads, PageBackups, RunningKeys, SnapshotChoice } from '@etcd-ops/actions/browse';
-import { receivePast, type SentPast } from '@etcd-ops/actions/undelete';
+import { receiveKeys, type SentKeys } from '@etcd-ops/actions/undelete';
 import type { NearbyClusters } from './fleet/nearby-clusters.ts';
 import { commandReach } from './http/fleet-routes.ts';
 import { Refusal } from './http/refusal.ts';
@@ -133,9 +133,9 @@ export class RemoteReads implements Reads {
     { select, generated, registryPrefix }: PlanRequest,
     use: (opened: PageBackups) => Promise<Result>,
   ): Promise<Result> {
-    const sent = await this.#ask<SentPast>({ ...place, view: 'past', query: { select, generated, registryPrefix } });
+    const sent = await this.#ask<SentKeys>({ ...place, view: 'past', query: { select, generated, registryPrefix } });
     const flags = ['--cluster-name', place.cluster, ...commandReach(this.#options, place.cluster).flags];
-    return await use({ backups: receivePast(sent), flags });
+    return await use({ backups: receiveKeys(sent), flags });
   }
 
   async planSnapshot(place: MomentPlace, choice: SnapshotChoice): Promise<SnapshotPlan> {

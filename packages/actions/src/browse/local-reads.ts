@@ -32,8 +32,8 @@ import { isoTime, momentId, type ClusterSource } from './sources/cluster-source.
 import { continuedTimeline, type RunningKeys } from './sources/continued-timeline.ts';
 import { SnapshotFiles, type WantedSnapshot } from './sources/snapshot-files.ts';
 import { listDeleted } from '../deleted/list-deleted.ts';
-import { readPast } from '../undelete/read-saved-keys.ts';
-import { sendPast, type SentPast } from '../undelete/sent-keys.ts';
+import { readSavedKeys } from '../undelete/read-saved-keys.ts';
+import { sendKeys, type SentKeys } from '../undelete/sent-keys.ts';
 import type { BackupRepository } from '../reads/read-context.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 import { undeleteCommand } from '../undelete/undelete-command.ts';
@@ -196,10 +196,10 @@ export class LocalReads implements Reads {
   }
 
   /** Returns the selected keys with their values, for a console that reaches the running cluster but not the backups. */
-  async keysToUndelete(place: MomentPlace, body: PlanRequest): Promise<SentPast> {
+  async keysToUndelete(place: MomentPlace, body: PlanRequest): Promise<SentKeys> {
     using memory = SERVICE_PLANS.begin();
     return await this.withBackups(place, body, async ({ backups }) =>
-      sendPast(await readPast(undeleteRequestAt(place, body), { backups, memory })),
+      sendKeys(await readSavedKeys(undeleteRequestAt(place, body), { backups, memory })),
     );
   }
 

@@ -16,7 +16,7 @@ import type { History, HistoryQuery, Value, ValueQuery } from './schemas/values.
 import type { SnapshotPlan, SnapshotState } from './schemas/snapshots.ts';
 import type { Usage, UsageQuery } from './schemas/usage.ts';
 import type { RunningKeys } from './sources/continued-timeline.ts';
-import type { Past } from '../undelete/read-saved-keys.ts';
+import type { SavedKeys } from '../undelete/read-saved-keys.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 
 export interface SnapshotChoice {
@@ -27,7 +27,7 @@ export interface SnapshotChoice {
 /** What an undelete of a page reads. */
 export interface PageBackups {
   /** The backups, or the selected keys that a restorer has read from them. */
-  backups: UndeleteBackups | Past;
+  backups: UndeleteBackups | SavedKeys;
   /** The flags with which a command reaches the same backups. */
   flags: readonly string[];
 }

@@ -1,4 +1,4 @@
-/** Why a running cluster was not changed. Each front door has its own words for it. */
+/** Says by a code why a running cluster was not changed. The caller has the text for it. */
 export class LiveRefusal extends Error {
   readonly code: 'WRITES_OFF' | 'KEY_OWNED' | 'LEASE_CHANGED';
 

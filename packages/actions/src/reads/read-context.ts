@@ -10,7 +10,7 @@ import type {
   StoredMoment,
 } from '@etcd-ops/core';
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
-import type { PastWords } from '@etcd-ops/kubernetes/undelete';
+import type { SelectionWords } from '@etcd-ops/kubernetes/undelete';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { Restorers } from './restorers.ts';
 
@@ -30,7 +30,7 @@ export type MomentPoint = Pick<
 /** A moment that a read opens. */
 export interface ReadPoint extends MomentPoint {
   /** The moment is the one before the newest deletion of these objects. */
-  beforeDeleteObjects?: Partial<PastWords>;
+  beforeDeleteObjects?: Partial<SelectionWords>;
 }
 
 export interface BackupRepository {

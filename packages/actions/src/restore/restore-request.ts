@@ -1,6 +1,6 @@
 import type { RestoreTask } from '@etcd-ops/bus';
 import type { ForeignRepository, Identities, Inventory, MemberSettings, ObjectStore } from '@etcd-ops/core';
-import type { PastWords } from '@etcd-ops/kubernetes/undelete';
+import type { SelectionWords } from '@etcd-ops/kubernetes/undelete';
 import type { WantedChanges } from './restore-changes.ts';
 
 type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers'>;
@@ -8,7 +8,7 @@ type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'ma
 /** The moments of a task, and the deletion of selected objects, which no task names. */
 export type WantedMoment =
   | RestoreTask['to']
-  | { kind: 'before-delete-objects'; objects: Partial<PastWords>; timeline?: number };
+  | { kind: 'before-delete-objects'; objects: Partial<SelectionWords>; timeline?: number };
 
 /** What to restore, and what to change in it. The fields are those of `restoreTaskSchema`, which is the one schema of a restore. */
 export type RestoreWish = { to: WantedMoment } & {

@@ -1,6 +1,6 @@
 import type { Identities, Inventory, ObjectStore, RestoreTarget as CoreTarget } from '@etcd-ops/core';
 import { findBeforeDelete, type BeforeDelete } from '@etcd-ops/kubernetes/deletions';
-import type { PastWords } from '@etcd-ops/kubernetes/undelete';
+import type { SelectionWords } from '@etcd-ops/kubernetes/undelete';
 import type { KeysRequest } from '../selection/select-keys.ts';
 import type { WantedMoment } from './restore-request.ts';
 
@@ -32,7 +32,7 @@ export function isBeforeDelete(
 /** Returns the objects whose deletion is meant. `labelled`: the keys that the request's selector has matched. */
 export function deletedObjectsOf(
   request: KeysRequest & { labelled?: ReadonlySet<string> | undefined },
-): Partial<PastWords> {
+): Partial<SelectionWords> {
   const { namespace: namespaces, kind: kinds, objectName: names, labelled, registryPrefix } = request;
   return { namespaces, kinds, names, labelled, ...(registryPrefix && { registryPrefixes: registryPrefix }) };
 }

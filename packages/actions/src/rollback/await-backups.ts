@@ -34,13 +34,13 @@ export async function awaitBackups(
   context: LocalRollbackContext,
 ): Promise<BackupsEnd> {
   const { backups, signal, onProgress } = context;
-  const look = async (): Promise<BackupsEnd> => endOfBackups((await backups.repository(true))!);
-  let end = await look();
+  const readEnd = async (): Promise<BackupsEnd> => endOfBackups((await backups.repository(true))!);
+  let end = await readEnd();
   const endsMs = Date.now() + Math.min(waitMsOf(request), end.hasDeltas ? Infinity : FIRST_DELTA_MS);
   if (end.revision < revision) onProgress?.({ phase: 'await-backups' });
   while (end.revision < revision && Date.now() < endsMs) {
     await systemClock.sleep(POLL_MS, signal);
-    end = await look();
+    end = await readEnd();
   }
   return end;
 }

@@ -1,5 +1,5 @@
 import { EtcdOpsError, keyAfter, prefixRange, type Moment } from '@etcd-ops/core';
-import type { LiveKey, PastSelection } from '@etcd-ops/kubernetes/undelete';
+import type { LiveKey, RangeSelection } from '@etcd-ops/kubernetes/undelete';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import type { LocalRollbackContext } from './rollback-request.ts';
 
@@ -20,18 +20,18 @@ export interface KeyScope {
 /** The revision of each key's last write, by its name. */
 export type KeyVersions = Map<string, number>;
 
-export function pastSelectionOf({
+export function rangeSelection({
   prefixes,
   isSelected = () => true,
   keys,
   registryPrefixes,
-}: KeyScope): PastSelection {
+}: KeyScope): RangeSelection {
   const ranges = [...prefixes.map(prefixRange), ...keys.map((from) => ({ from, to: keyAfter(from) }))];
   return { ranges, isSelected, registryPrefixes };
 }
 
 export async function versionsIn(moment: Pick<Moment, 'keys'>, scope: KeyScope): Promise<KeyVersions> {
-  const { ranges, isSelected } = pastSelectionOf(scope);
+  const { ranges, isSelected } = rangeSelection(scope);
   const versions: KeyVersions = new Map();
   for (const range of ranges) {
     for await (const { key, modRevision } of moment.keys(range)) {

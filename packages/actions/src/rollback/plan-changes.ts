@@ -15,7 +15,7 @@ import { SelectionError } from '../selection/selection-error.ts';
 import { keysThatChange } from '../undelete/changing-keys.ts';
 import { confirmationFrom, stepsOfBusyKeys } from '../undelete/confirm-plan.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-in-etcd.ts';
-import { describePast } from '../undelete/read-saved-keys.ts';
+import { describeChosenMoment } from '../undelete/read-saved-keys.ts';
 import { selectionOf } from '../undelete/search-deletions.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, plannerOptions } from '../undelete/undelete-request.ts';
 import { diffOfStep } from './describe-diff.ts';
@@ -24,7 +24,7 @@ import { readRollback, type RollbackSides } from './read-rollback.ts';
 import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 import type { RollbackChange, RollbackResult } from './rollback-result.ts';
 
-export interface PlannedChanges extends PlannedScope, Pick<RollbackSides, 'past' | 'unfinished'> {
+export interface PlannedChanges extends PlannedScope, Pick<RollbackSides, 'saved' | 'unfinished'> {
   request: RollbackRequest;
   steps: readonly RollbackStep[];
   removals: readonly RollbackRemoval[];
@@ -44,22 +44,22 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
   if (forbidden !== undefined) throw neverWritten(forbidden);
   const { cluster, encryption, signal } = context;
   const { store } = cluster;
-  const { scope, past, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
-  if (past.keys.length + live.size === 0 && unfinished === undefined) {
-    throw await nothingSelected(request, past, context);
+  const { scope, saved, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
+  if (saved.keys.length + live.size === 0 && unfinished === undefined) {
+    throw await nothingSelected(request, saved, context);
   }
   const { keep = [], release, kind, keys } = request;
   const options = {
-    ...plannerOptions(request, past.registryPrefixes),
+    ...plannerOptions(request, saved.registryPrefixes),
     encryption,
     keep,
     isRelease: release !== undefined,
     isNamed: (kind ?? keys) !== undefined,
   };
   const plan = await planSteps({
-    past: past.keys,
+    saved: saved.keys,
     selected: live,
-    moment: past.moment,
+    moment: saved.moment,
     store,
     options,
     nowMs: Date.now(),
@@ -77,22 +77,22 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
     ...unknown,
     ...busy.map(({ key, object }) => ({ key, object, reason: 'busy' as const })),
   ];
-  const changes = await describeChanges({ steps, removals, past }, request, context);
+  const changes = await describeChanges({ steps, removals, saved }, request, context);
   const confirm = GUARDED.filter((word) => changes.some(({ guard }) => guard === word));
-  const { deletions: _, ...moment } = describePast(past);
+  const { deletions: _, ...moment } = describeChosenMoment(saved);
   const result: RollbackResult = {
     ...moment,
     ...(unfinished === undefined ? {} : { continues: unfinished.target.createdAt }),
     ...(isPinnable ? {} : { unpinnable: true }),
     changes,
     ...(confirm.length === 0 ? {} : { confirm }),
-    ...describeGuards({ ...plan, leftOut }, { past, head, notFound: await namesNotFound(request, past, store) }),
+    ...describeGuards({ ...plan, leftOut }, { saved, head, notFound: await namesNotFound(request, saved, store) }),
   };
   const confirmation = confirmationFrom(
-    await hashOf({ steps, removals }, past.moment.facts.revision, context),
+    await hashOf({ steps, removals }, saved.moment.facts.revision, context),
     head.revision,
   );
-  return { request, scope, scopeKeysMax, past, unfinished, steps, removals, result, confirmation };
+  return { request, scope, scopeKeysMax, saved, unfinished, steps, removals, result, confirmation };
 }
 
 type Writes = Pick<PlannedChanges, 'steps' | 'removals'>;
@@ -103,13 +103,13 @@ function without({ steps, removals }: Writes, skipped: readonly RollbackStep[]):
 }
 
 async function describeChanges(
-  { steps, removals, past }: Writes & Pick<PlannedChanges, 'past'>,
+  { steps, removals, saved }: Writes & Pick<PlannedChanges, 'saved'>,
   { diffs = 0, leaseUnknownTtlSeconds }: RollbackRequest,
   { encryption, cluster }: LocalRollbackContext,
 ): Promise<RollbackChange[]> {
   const guessed = new Set<bigint>();
   for (const lease of new Set(leaseUnknownTtlSeconds === undefined ? steps.map((step) => step.lease) : [])) {
-    if (lease !== 0n && !past.leaseTtls.has(lease) && (await cluster.keys.grantedTtl(lease)) === 0) guessed.add(lease);
+    if (lease !== 0n && !saved.leaseTtls.has(lease) && (await cluster.keys.grantedTtl(lease)) === 0) guessed.add(lease);
   }
   const describeRemoval = (removal: RollbackRemoval): RollbackChange => {
     const { key, object, today, guard, goesWith, isPending } = removal;
@@ -205,7 +205,7 @@ function neverWritten(key: string): SelectionError {
 /** Suggests the nearest name of the moment, where one is misspelt. */
 async function nothingSelected(
   request: RollbackRequest,
-  { moment, registryPrefixes }: PlannedChanges['past'],
+  { moment, registryPrefixes }: PlannedChanges['saved'],
   { backups }: LocalRollbackContext,
 ): Promise<SelectionError> {
   const { revision, timeline } = moment.facts;

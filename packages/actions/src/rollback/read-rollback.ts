@@ -3,10 +3,10 @@ import type { LeftOutKey, LiveKey } from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { SeenRevision } from '../undelete/changing-keys.ts';
 import { planOutdated } from '../undelete/confirm-plan.ts';
-import { readPast, readSelected, type Past } from '../undelete/read-saved-keys.ts';
+import { readSavedKeys, readSelected, type SavedKeys } from '../undelete/read-saved-keys.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { awaitBackups, endOfBackups, type BackupsEnd } from './await-backups.ts';
-import { pastSelectionOf, readLive, type KeyScope } from './key-scope.ts';
+import { rangeSelection, readLive, type KeyScope } from './key-scope.ts';
 import { beforeLastChange } from './last-change.ts';
 import { unfinishedRollback, type RollbackPins } from './rollback-pins.ts';
 import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
@@ -16,7 +16,7 @@ import { withReleases } from './select-releases.ts';
 /** Both sides of a rollback. */
 export interface RollbackSides {
   scope: KeyScope;
-  past: Past;
+  saved: SavedKeys;
   live: Map<string, LiveKey>;
   /** Read before the keys: whatever changed later has a higher revision. */
   head: { clusterId: string } & SeenRevision;
@@ -48,7 +48,7 @@ export async function readRollback(request: RollbackRequest, context: LocalRollb
   return { ...facts, ...(await readAt(moment, request, followed, context)) };
 }
 
-type Keys = Pick<RollbackSides, 'scope' | 'past' | 'live' | 'unknown'>;
+type Keys = Pick<RollbackSides, 'scope' | 'saved' | 'live' | 'unknown'>;
 
 /** @param begun The revision of an interrupted rollback, whose own write may be the newest change by now. */
 async function readLastChange(
@@ -66,13 +66,13 @@ async function readLastChange(
     context,
   );
   const revision = begun ?? (await beforeLastChange(scope, request, context));
-  const past =
+  const saved =
     begun !== undefined || revision === undefined ? await beforeDeletion(request, revision, context) : undefined;
-  if (past === undefined) await awaitBackups(revision!, request, context);
+  if (saved === undefined) await awaitBackups(revision!, request, context);
   const keys =
-    past === undefined
+    saved === undefined
       ? await readAt(await backups.open({ revision: revision!, timeline }), request, followed, context)
-      : { scope, past, live: await readLive(scope, context), unknown: [] };
+      : { scope, saved, live: await readLive(scope, context), unknown: [] };
   // A change during the wait for the backups would be undone, too.
   if (begun === undefined && (await beforeLastChange(scope, request, context)) !== revision) {
     throw planOutdated('ROLLBACK_INCOMPLETE');
@@ -91,9 +91,9 @@ async function readAt(
   const { scope: found, unknown } = await withReleases(selected, request, { ...context, moment, isSameHistory });
   const live = await readLive(found, context);
   const scope = { ...found, registryPrefixes: withLiveRegistries(found.registryPrefixes, live) };
-  const selection = { ...pastSelectionOf(scope), kinds: selected.kinds };
-  const past = await readSelected(request, { moment, selection, keepsDeleting: true }, context);
-  return { scope, past, live, unknown };
+  const selection = { ...rangeSelection(scope), kinds: selected.kinds };
+  const saved = await readSelected(request, { moment, selection, keepsDeleting: true }, context);
+  return { scope, saved, live, unknown };
 }
 
 /** The backups are seconds behind the cluster. A moment in those seconds is awaited, because an older one would undo too much. */
@@ -123,12 +123,12 @@ async function beforeDeletion(
   request: RollbackRequest,
   revision: number | undefined,
   context: LocalRollbackContext,
-): Promise<Past | undefined> {
+): Promise<SavedKeys | undefined> {
   try {
-    const past = await readPast(request, context);
-    if (revision !== undefined && past.moment.facts.revision !== revision) return undefined;
-    await awaitBackups(past.moment.facts.revision, request, context);
-    return past;
+    const saved = await readSavedKeys(request, context);
+    if (revision !== undefined && saved.moment.facts.revision !== revision) return undefined;
+    await awaitBackups(saved.moment.facts.revision, request, context);
+    return saved;
   } catch (error) {
     const hasNone = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || isEtcdOpsError(error, 'USAGE');
     if (revision === undefined || !hasNone) throw error;

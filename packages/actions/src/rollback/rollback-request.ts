@@ -16,7 +16,7 @@ export interface LocalRollbackContext extends UndoContext<RollbackResult> {
   cluster: TargetCluster;
   /** The keys of the API server. */
   encryption?: UndeleteOptions['encryption'];
-  /** For a process that also serves other requests. */
+  /** A process that also serves other requests limits the memory of all plans with this. */
   memory?: { take: (bytes: number) => void } | undefined;
 }
 

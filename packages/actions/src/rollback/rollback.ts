@@ -44,12 +44,12 @@ export async function applyRollback(
 }
 
 function hold(plan: PlannedChanges, context: LocalRollbackContext): HeldPlan<RollbackRequest, RollbackResult> {
-  const { request, result, confirmation, past } = plan;
+  const { request, result, confirmation, saved } = plan;
   return {
     request,
     result,
     confirmation,
-    moment: describeMoment(past.moment.facts),
+    moment: describeMoment(saved.moment.facts),
     asApproved: async (approved) => hold(await withoutBusyChanges(plan, approved, context), context),
     write: () => writeChanges(plan, context),
   };

@@ -16,12 +16,12 @@ import type { RollbackResult } from './rollback-result.ts';
  * @throws EtcdOpsError as `pinPresent` with nothing written, and ETCD_... with some keys written.
  */
 export async function writeChanges(plan: PlannedChanges, context: LocalRollbackContext): Promise<RollbackResult> {
-  const { request, scope, past, steps, removals, unfinished } = plan;
+  const { request, scope, saved, steps, removals, unfinished } = plan;
   const { cluster, encryption, signal, onProgress } = context;
   const { store } = cluster;
   const needsPin = request.withoutPin !== true && steps.length > 0;
   const pins = needsPin
-    ? await pinPresent({ request, scope, moment: past.moment.facts, unfinished }, context)
+    ? await pinPresent({ request, scope, moment: saved.moment.facts, unfinished }, context)
     : unfinished;
   const undo = pins && undoPointOf(pins);
   if (undo !== undefined) onProgress?.({ phase: 'pinned', undo });
@@ -29,11 +29,11 @@ export async function writeChanges(plan: PlannedChanges, context: LocalRollbackC
   const puts = steps.filter(isPut);
   const byKey = new Map(steps.map((step) => [step.key, step]));
   const toWrite = (step: RollbackStep) => ({ ...step, isDeletion: step.action === 'delete' });
-  await reserveNodePorts(puts, { store, registryPrefixes: past.registryPrefixes, encryption });
+  await reserveNodePorts(puts, { store, registryPrefixes: saved.registryPrefixes, encryption });
   const report = await writeSteps(steps.map(toWrite), {
     store,
     signal,
-    ttlOf: ttlsOf(request, past),
+    ttlOf: ttlsOf(request, saved),
     beforeStage: await collectorPause(puts, { encryption, signal, onProgress }),
     liveLeases: await leasesThatLive(plan, context),
     rebase: (key, today) => {
@@ -60,7 +60,7 @@ export async function writeChanges(plan: PlannedChanges, context: LocalRollbackC
   };
   const held = await readBack(
     puts.filter(({ key }) => !skipped.has(key)),
-    { cluster, past, encryption, signal, isOverwritten, store: plannedKeys(plan, cluster.store) },
+    { cluster, saved, encryption, signal, isOverwritten, store: plannedKeys(plan, cluster.store) },
   );
   if (pins !== undefined) await releaseTarget(pins, context);
   return {
@@ -82,13 +82,13 @@ function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
 }
 
 /** A key goes back to a lease that its holder still renews; with a new one, it would expire. Another TTL shows that the id was granted again. */
-async function leasesThatLive({ steps, past }: PlannedChanges, { cluster }: LocalRollbackContext): Promise<bigint[]> {
+async function leasesThatLive({ steps, saved }: PlannedChanges, { cluster }: LocalRollbackContext): Promise<bigint[]> {
   const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));
   const alive: bigint[] = [];
   for (const lease of new Set(steps.map((step) => step.lease))) {
     if (lease === 0n) continue;
     const ttl = await cluster.keys.grantedTtl(lease);
-    if (ttl > 0 && (attached.has(lease) || ttl === (past.leaseTtls.get(lease) ?? ttl))) alive.push(lease);
+    if (ttl > 0 && (attached.has(lease) || ttl === (saved.leaseTtls.get(lease) ?? ttl))) alive.push(lease);
   }
   return alive;
 }

@@ -1,14 +1,14 @@
 import { keyBytes, prefixRange } from '@etcd-ops/core';
-import type { SelectedPast } from '@etcd-ops/kubernetes/undelete';
+import type { ResolvedSelection } from '@etcd-ops/kubernetes/undelete';
 import { isInAny, type KeySource } from './key-sources.ts';
 import { isFailedSearch, NamedKeys } from './named-keys.ts';
 import { didYouMean, SelectionError } from './selection-error.ts';
 
 /**
- * Call it when a selection of past keys gave nothing.
+ * Explains why a selection found no key in the backups.
  * @throws SelectionError for a key, object or namespace that the source does not have, with the nearest one, and for a pattern as a prefix.
  */
-export async function requireNamed(selected: SelectedPast, source: KeySource): Promise<void> {
+export async function requireNamed(selected: ResolvedSelection, source: KeySource): Promise<void> {
   if (selected.by === 'prefix') return await refusePattern(selected.prefix, source);
   const { ranges } = selected;
   const all =

@@ -54,7 +54,7 @@ export async function selectKeys(request: KeysRequest, context: SelectContext): 
 }
 
 /**
- * Returns the objects that a request names, in words that need no further look at the data.
+ * Returns the objects that a request names, with kinds and labels resolved, so that their keys alone decide.
  * @throws SelectionError
  */
 export async function selectObjectWords(

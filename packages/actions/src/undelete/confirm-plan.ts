@@ -14,7 +14,7 @@ const REVISION_DIGITS = 16;
  * The revision in the confirmation tells which of them have changed since.
  */
 export function confirmationOf(
-  { request, past, steps }: Pick<EtcdPlan, 'request' | 'past' | 'steps'>,
+  { request, saved, steps }: Pick<EtcdPlan, 'request' | 'saved' | 'steps'>,
   liveRevision: number,
 ): string {
   const { overwrite = false, orphans = false, accept = [] } = request;
@@ -23,7 +23,7 @@ export function confirmationOf(
     JSON.stringify([overwrite, orphans, accept, ...(place === undefined ? [] : [place])]),
   );
   // Lengths separate the fields, so that different plans never hash the same bytes.
-  for (const { key, value, lease } of past.keys) {
+  for (const { key, value, lease } of saved.keys) {
     hash.update(`${lease} ${key.length} ${value.length} `).update(key).update(value);
   }
   for (const { action, key } of steps) if (action === 'create') hash.update(`create ${key.length} `).update(key);

@@ -1,12 +1,12 @@
 import type { UndeleteStep } from '@etcd-ops/kubernetes/undelete';
-import type { Past } from './read-saved-keys.ts';
+import type { SavedKeys } from './read-saved-keys.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
 /** The writes of an undelete that goes directly to etcd. */
 export interface EtcdPlan {
   request: UndeleteRequest;
-  past: Past;
+  saved: SavedKeys;
   steps: readonly UndeleteStep[];
   result: UndeleteResult;
   /** Identifies the plan for a client that approves it in a second request. */

@@ -26,5 +26,5 @@ export { TargetCluster } from './target-cluster.ts';
 export type { UndeleteBackups } from './undelete-backups.ts';
 
 // These read the selected keys without a cluster: for manifests, and for a console that does not reach the backups.
-export { assertHasKeys, describePast, readPast, type PastDescription } from './read-saved-keys.ts';
-export { receivePast, type SentPast } from './sent-keys.ts';
+export { assertHasKeys, describeChosenMoment, readSavedKeys, type ChosenMoment } from './read-saved-keys.ts';
+export { receiveKeys, type SentKeys } from './sent-keys.ts';

@@ -9,7 +9,7 @@ import {
 } from '@etcd-ops/kubernetes/undelete';
 import { keysThatChange } from './changing-keys.ts';
 import { confirmationOf } from './confirm-plan.ts';
-import { describePast, type Past } from './read-saved-keys.ts';
+import { describeChosenMoment, type SavedKeys } from './read-saved-keys.ts';
 import { relocate } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, plannerOptions, type UndeleteRequest } from './undelete-request.ts';
@@ -23,20 +23,20 @@ interface PlanContext {
   signal?: AbortSignal | undefined;
 }
 
-/** Compares the past with the cluster; writes nothing. */
+/** Compares the saved keys with the cluster; writes nothing. */
 export async function planInEtcd(
   request: UndeleteRequest,
-  past: Past,
+  saved: SavedKeys,
   { cluster, encryption, signal }: PlanContext,
 ): Promise<EtcdPlan> {
   const { store } = cluster;
-  const { registryPrefixes, moment } = past;
+  const { registryPrefixes, moment } = saved;
   // Before the keys are read: whatever changes later has a higher revision.
   const head = 'head' in cluster ? await cluster.head() : undefined;
   const options = { ...plannerOptions(request, registryPrefixes), encryption };
-  const { keys, ...moved } = await relocate(request, past, store, options);
+  const { keys, ...moved } = await relocate(request, saved, store, options);
   const gathered = await gatherEvidence(keys, { store, registryPrefixes, encryption, moment });
-  const plan = planSteps({ past: keys, ...gathered, options });
+  const plan = planSteps({ saved: keys, ...gathered, options });
   const reverts = plan.steps.filter(({ action }) => action === 'revert');
   const busy = new Set(head === undefined ? [] : await keysThatChange(reverts, { store, signal }));
   const steps = plan.steps.filter((step) => !busy.has(step));
@@ -45,20 +45,26 @@ export async function planInEtcd(
     ...plan.leftOut,
     ...[...busy].map(({ key, object }) => ({ key, object, reason: 'busy' as const, detail: undefined })),
   ];
-  const notFound = await namesNotFound(request, past, store);
+  const notFound = await namesNotFound(request, saved, store);
   const isTtlGuessed = (lease: bigint): boolean =>
-    lease !== 0n && !past.leaseTtls.has(lease) && request.leaseUnknownTtlSeconds === undefined;
+    lease !== 0n && !saved.leaseTtls.has(lease) && request.leaseUnknownTtlSeconds === undefined;
   const result: UndeleteResult = {
-    ...describePast(past),
+    ...describeChosenMoment(saved),
     returns: steps.map((step) => ({
       ...describeKey(step),
       action: step.action,
       orphaned: step.isOrphaned,
       ...(isTtlGuessed(step.lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
     })),
-    ...describeGuards({ ...plan, leftOut, claims: moved.claims ?? plan.claims }, { past, head, notFound }),
+    ...describeGuards({ ...plan, leftOut, claims: moved.claims ?? plan.claims }, { saved, head, notFound }),
   };
-  return { request, past, steps, result, confirmation: confirmationOf({ request, past, steps }, head?.revision ?? 0) };
+  return {
+    request,
+    saved,
+    steps,
+    result,
+    confirmation: confirmationOf({ request, saved, steps }, head?.revision ?? 0),
+  };
 }
 
 type GuardFields = 'otherCluster' | 'terminating' | 'present' | 'leftOut' | 'claims' | 'notFound';
@@ -66,16 +72,16 @@ type GuardFields = 'otherCluster' | 'terminating' | 'present' | 'leftOut' | 'cla
 /** Returns the fields of a result that say what is not written, and why. */
 export function describeGuards(
   { leftOut, ...plan }: Omit<CorePlan, 'steps'>,
-  { past, head, notFound }: { past: Past; head: { clusterId: string } | undefined; notFound: string[] },
+  { saved, head, notFound }: { saved: SavedKeys; head: { clusterId: string } | undefined; notFound: string[] },
 ): Pick<UndeleteResult, GuardFields> {
   const claims = plan.claims.map(({ key, volume, data }) => ({
     key: keyText(key),
     ...(volume === undefined ? {} : { volume }),
     data,
   }));
-  const isOther = head !== undefined && past.clusterIds.length > 0 && !past.clusterIds.includes(head.clusterId);
+  const isOther = head !== undefined && saved.clusterIds.length > 0 && !saved.clusterIds.includes(head.clusterId);
   return {
-    ...(isOther ? { otherCluster: { backups: past.clusterIds[0]!, live: head.clusterId } } : {}),
+    ...(isOther ? { otherCluster: { backups: saved.clusterIds[0]!, live: head.clusterId } } : {}),
     ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
     present: plan.present.length,
     leftOut: leftOut.map(({ reason, detail, ...one }) => ({
@@ -92,21 +98,21 @@ export function describeKey({ key, object }: { key: Buffer; object: ObjectLocati
   return { key: keyText(key), kind: object?.kind ?? object?.plural, namespace: object?.namespace, name: object?.name };
 }
 
-/** Returns the keys, objects and namespaces that the request names, and that neither the past nor the cluster has. */
+/** Returns the keys, objects and namespaces that the request names, and that neither the backups nor the cluster has. */
 export async function namesNotFound(
   request: UndeleteRequest,
-  past: Past,
+  saved: SavedKeys,
   store: Pick<TargetStore, 'read' | 'names'>,
 ): Promise<string[]> {
   if (request.keys !== undefined) {
-    const found = new Set(past.keys.map(({ key }) => key.toString('latin1')));
+    const found = new Set(saved.keys.map(({ key }) => key.toString('latin1')));
     const absent = [...new Set(request.keys)].map(keyBytes).filter((key) => !found.has(key.toString('latin1')));
     const live = await store.read(absent);
     return absent.filter((key) => !live.has(key.toString('latin1'))).map(keyText);
   }
   const each = (words: readonly string[] | undefined): (string[] | undefined)[] =>
     words?.map((word) => [word]) ?? [undefined];
-  const { kinds: written = request.kind } = past;
+  const { kinds: written = request.kind } = saved;
   const pairs = written?.every((kind) => kind.includes('/')) === true ? written : undefined;
   const named = each(request.namespace).flatMap((namespaces) =>
     each(request.objectName).flatMap((names) => each(pairs).map((pair) => ({ namespaces, names, pair }))),
@@ -119,11 +125,11 @@ export async function namesNotFound(
       namespaces,
       kinds,
       names,
-      registryPrefixes: past.registryPrefixes,
+      registryPrefixes: saved.registryPrefixes,
       withNamespaceObjects,
     });
     const matches = (key: Buffer): boolean => selector.select(key.toString('latin1')) !== undefined;
-    let isFound = past.keys.some(({ key }) => matches(key));
+    let isFound = saved.keys.some(({ key }) => matches(key));
     for (const prefix of selector.prefixes) isFound ||= (await store.names(Buffer.from(prefix))).some(matches);
     if (!isFound) notFound.push([namespaces, pair, names].flatMap((words) => words ?? []).join('/'));
   }

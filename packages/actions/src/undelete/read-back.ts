@@ -2,7 +2,7 @@ import { keyText, retry, systemClock } from '@etcd-ops/core';
 import { containerKeys } from '@etcd-ops/kubernetes/deletions';
 import { hasDeletionTimestamp, isDefaultAccount, ownersOf, readLifecycle } from '@etcd-ops/kubernetes/objects';
 import type { TargetStore, UndeleteOptions, UndeleteStep } from '@etcd-ops/kubernetes/undelete';
-import type { Past } from './read-saved-keys.ts';
+import type { SavedKeys } from './read-saved-keys.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteResult, VanishedKey } from './undelete-result.ts';
 
@@ -13,7 +13,7 @@ const RETRY_DEADLINE_MS = 60_000;
 
 interface ReadBackContext {
   cluster: TargetCluster;
-  past: Past;
+  saved: SavedKeys;
   encryption: UndeleteOptions['encryption'];
   signal: AbortSignal | undefined;
   /** Reads the written keys. Default: that of the cluster. */
@@ -25,7 +25,7 @@ interface ReadBackContext {
 /** Reads the written keys again, after the controllers have had time for the objects among them. */
 export async function readBack(
   steps: readonly UndeleteStep[],
-  { cluster, past, encryption, signal, store = cluster.store, isOverwritten = () => false }: ReadBackContext,
+  { cluster, saved, encryption, signal, store = cluster.store, isOverwritten = () => false }: ReadBackContext,
 ): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
   // Controllers write to objects all the time; another uid means that ours was deleted. An encrypted value tells neither.
   const isGoing = ({ key, value }: UndeleteStep, today: Buffer): boolean => {
@@ -51,16 +51,16 @@ export async function readBack(
     }
     if (!hasObjects || Date.now() >= endsMs) break;
   }
-  const vanished = await explain([...gone], { cluster, past, encryption });
+  const vanished = await explain([...gone], { cluster, saved, encryption });
   return { verified: steps.length - gone.size - changedAgain.length, vanished, changedAgain };
 }
 
 async function explain(
   gone: readonly UndeleteStep[],
-  { cluster, past, encryption }: Omit<ReadBackContext, 'signal'>,
+  { cluster, saved, encryption }: Omit<ReadBackContext, 'signal'>,
 ): Promise<VanishedKey[]> {
   const containersOf = ({ object }: UndeleteStep): string[] =>
-    object === undefined ? [] : containerKeys(object, past.registryPrefixes);
+    object === undefined ? [] : containerKeys(object, saved.registryPrefixes);
   const live = await cluster.store.read(
     [...new Set(gone.flatMap(containersOf))].map((key) => Buffer.from(key, 'latin1')),
   );

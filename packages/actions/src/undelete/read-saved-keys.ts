@@ -10,11 +10,11 @@ import {
 } from '@etcd-ops/kubernetes/deletions';
 import { hasDeletionTimestamp, locateIn } from '@etcd-ops/kubernetes/objects';
 import {
-  collectPast,
+  collectKeys,
   findRegistries,
-  selectPast,
-  type PastSelection,
-  type ReadPastKey,
+  resolveSelection,
+  type RangeSelection,
+  type DecodedKey,
 } from '@etcd-ops/kubernetes/undelete';
 import { deletionToUndo } from '../deleted/deletion-to-undo.ts';
 import { momentSource } from '../selection/key-sources.ts';
@@ -31,25 +31,25 @@ import type { ReportedDeletion, UndeleteResult } from './undelete-result.ts';
 import { deletionIds } from '../deleted/deletion-ids.ts';
 
 /** The selected keys as they were, with all that a plan needs to know of the backups. */
-export interface Past {
-  /** The moment; the newest one if the keys come from several. */
+export interface SavedKeys {
+  /** If the keys come from several moments, this is the newest one. */
   moment: Pick<Moment, 'get' | 'facts'>;
-  keys: readonly ReadPastKey[];
+  keys: readonly DecodedKey[];
   registryPrefixes: readonly string[];
   /** The kinds of the request, with the short names of custom resources written out. */
   kinds?: readonly string[] | undefined;
   /** When the moment had been reached. */
   time: RevisionTime | undefined;
-  /** Why it is this moment; undefined when the request named it. */
+  /** These deletions decided the moment. There are none if the request named it. */
   deletions: ReportedDeletion[] | undefined;
-  /** In seconds; no entry where no backup has it. */
+  /** The TTLs are in seconds. A lease whose TTL is in no backup has no entry. */
   leaseTtls: ReadonlyMap<bigint, number>;
-  /** As `clusterIdsOf` returns them. */
+  /** The keys may be written to these clusters without a further confirmation. */
   clusterIds: readonly string[];
 }
 
-export interface ReadPastContext extends SearchContext {
-  /** For a process that also serves other requests. */
+export interface ReadKeysContext extends SearchContext {
+  /** A process that also serves other requests limits the memory of all plans with this. */
   memory?: { take: (bytes: number) => void } | undefined;
 }
 
@@ -57,12 +57,12 @@ export interface ReadPastContext extends SearchContext {
  * Reads the selected keys at the moment that a request names, or each as it was before its newest deletion.
  * @throws EtcdOpsError as `searchDeletions`, and what opening a moment throws.
  */
-export async function readPast(request: UndeleteRequest, context: ReadPastContext): Promise<Past> {
+export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
   await using opened = new AsyncDisposableStack();
   if ((request.deletion ?? request.since) === undefined) {
     return await (namesMoment(request) ? readNamedMoment : readBeforeDeletions)(request, context, opened);
   }
-  const parts: Past[] = [];
+  const parts: SavedKeys[] = [];
   for (const deletion of await deletionIds(request, context)) {
     parts.push(await readBeforeDeletions({ ...request, deletion }, context, opened));
   }
@@ -76,12 +76,12 @@ const ROLES = ['context', 'suspected', 'doubtful', 'outside', 'implied', undefin
  * Joins the keys of several deletions. A key that more than one has comes from the newest deletion that removed it.
  * @throws EtcdOpsError USAGE for the objects of different API servers, which one plan cannot tell apart.
  */
-function joined(parts: readonly Past[]): Past {
-  const order = ({ moment: { facts } }: Past): [number, number] => [facts.timeline ?? 0, facts.revision];
+function joined(parts: readonly SavedKeys[]): SavedKeys {
+  const order = ({ moment: { facts } }: SavedKeys): [number, number] => [facts.timeline ?? 0, facts.revision];
   const newestFirst = parts.toSorted(
     (left, right) => order(right)[0] - order(left)[0] || order(right)[1] - order(left)[1],
   );
-  const keys = new Map<string, ReadPastKey>();
+  const keys = new Map<string, DecodedKey>();
   for (const one of newestFirst.flatMap((part) => part.keys)) {
     const known = keys.get(one.key.toString('latin1'));
     if (known === undefined || ROLES.indexOf(one.role) > ROLES.indexOf(known.role))
@@ -112,13 +112,13 @@ function severalRegistries(registries: readonly string[]): EtcdOpsError {
   });
 }
 
-export type PastDescription = Pick<
+export type ChosenMoment = Pick<
   UndeleteResult,
   'revision' | 'timeline' | 'time' | 'before' | 'deletions' | 'registryPrefixes'
 >;
 
 /** Returns the fields of a result that say which moment it is, and why. */
-export function describePast({ moment, time, deletions, registryPrefixes }: Past): PastDescription {
+export function describeChosenMoment({ moment, time, deletions, registryPrefixes }: SavedKeys): ChosenMoment {
   const { revision, timeline } = moment.facts;
   return {
     revision,
@@ -130,7 +130,7 @@ export function describePast({ moment, time, deletions, registryPrefixes }: Past
 }
 
 /** @throws EtcdOpsError USAGE when the moment has none of the selected keys. */
-export function assertHasKeys({ keys, moment }: Past): void {
+export function assertHasKeys({ keys, moment }: SavedKeys): void {
   if (keys.length > 0) return;
   throw new EtcdOpsError('USAGE', {
     message: {
@@ -144,7 +144,7 @@ export function assertHasKeys({ keys, moment }: Past): void {
   });
 }
 
-async function readNamedMoment(request: UndeleteRequest, context: ReadPastContext): Promise<Past> {
+async function readNamedMoment(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
   const { backups, encryption } = context;
   const moment = await backups.open(request);
   const selected = await selectionOf(request, () => findRegistries(moment), {
@@ -157,8 +157,8 @@ async function readNamedMoment(request: UndeleteRequest, context: ReadPastContex
 
 interface SelectedMoment {
   moment: Moment;
-  selection: PastSelection & Pick<Past, 'kinds'>;
-  /** As `collectPast` takes it. */
+  selection: RangeSelection & Pick<SavedKeys, 'kinds'>;
+  /** Objects whose deletion had begun stay as they were then, instead of getting their last value before it. */
   keepsDeleting?: boolean;
 }
 
@@ -166,11 +166,11 @@ interface SelectedMoment {
 export async function readSelected(
   request: UndeleteRequest,
   { moment, selection, keepsDeleting }: SelectedMoment,
-  { backups, memory, encryption, signal }: ReadPastContext,
-): Promise<Past> {
+  { backups, memory, encryption, signal }: ReadKeysContext,
+): Promise<SavedKeys> {
   await using opened = new AsyncDisposableStack();
   const { revision, timeline, observedMs } = moment.facts;
-  const keys = await collectPast(moment, selection, { memory, encryption, keepsDeleting });
+  const keys = await collectKeys(moment, selection, { memory, encryption, keepsDeleting });
   const repository = await backups.repository(false);
   const history =
     repository &&
@@ -193,9 +193,9 @@ export async function readSelected(
 
 async function readBeforeDeletions(
   request: UndeleteRequest,
-  context: ReadPastContext,
+  context: ReadKeysContext,
   opened: AsyncDisposableStack,
-): Promise<Past> {
+): Promise<SavedKeys> {
   const found = await (request.deletion === undefined ? searchDeletions : deletionToUndo)(request, context, opened);
   const { repository, history, selected, byTarget } = found;
   const reader = new DeletedKeysReader(request, found, context);
@@ -222,14 +222,14 @@ async function readBeforeDeletions(
 
 /** Collects the keys of deletions, each from its own moment. */
 class DeletedKeysReader {
-  readonly keys = new Map<string, ReadPastKey>();
+  readonly keys = new Map<string, DecodedKey>();
   readonly leaseTtls = new Map<bigint, number>();
   readonly #request: UndeleteRequest;
   readonly #found: FoundDeletions;
-  readonly #context: ReadPastContext;
+  readonly #context: ReadKeysContext;
   readonly #opened: Moment[] = [];
 
-  constructor(request: UndeleteRequest, found: FoundDeletions, context: ReadPastContext) {
+  constructor(request: UndeleteRequest, found: FoundDeletions, context: ReadKeysContext) {
     this.#request = request;
     this.#found = found;
     this.#context = context;
@@ -260,7 +260,7 @@ class DeletedKeysReader {
     for (const member of members) {
       const object = locateIn(member.key, registryPrefixes);
       if (object?.kind !== 'Namespace') continue;
-      const content = selectPast({ namespaces: [object.name], registryPrefixes })!;
+      const content = resolveSelection({ namespaces: [object.name], registryPrefixes })!;
       await this.#addWhole(member.revision, content, 'implied');
     }
   }
@@ -288,7 +288,7 @@ class DeletedKeysReader {
     for (const key of doubtful) this.keys.set(key, withRole(this.keys.get(key)!, 'doubtful'));
   }
 
-  async #addWhole(revision: number, selection: PastSelection, role?: ReadPastKey['role']): Promise<void> {
+  async #addWhole(revision: number, selection: RangeSelection, role?: DecodedKey['role']): Promise<void> {
     const moment = await this.momentAt(revision);
     const isLive = revision > this.#found.history.newest && this.#found.selected.by === 'objects';
     const collected = await this.#collect(moment, isLive ? await keyByKey(moment, selection) : selection);
@@ -302,7 +302,7 @@ class DeletedKeysReader {
     }
   }
 
-  async #addKeys(keys: readonly DeletedKey[], role?: ReadPastKey['role']): Promise<void> {
+  async #addKeys(keys: readonly DeletedKey[], role?: DecodedKey['role']): Promise<void> {
     const { registryPrefixes } = this.#found.selected;
     const byRevision = [...Map.groupBy(keys, ({ revision }) => revision)].toSorted(([left], [right]) => right - left);
     for (const [revision, own] of byRevision) {
@@ -317,13 +317,13 @@ class DeletedKeysReader {
     }
   }
 
-  #addRelated(name: string, one: ReadPastKey): void {
+  #addRelated(name: string, one: DecodedKey): void {
     if (!this.keys.has(name)) this.keys.set(name, one);
   }
 
-  async #collect(moment: Moment, selection: PastSelection): Promise<ReadPastKey[]> {
+  async #collect(moment: Moment, selection: RangeSelection): Promise<DecodedKey[]> {
     const { memory, encryption, cluster } = this.#context;
-    const keys = await collectPast(moment, selection, { memory, encryption });
+    const keys = await collectKeys(moment, selection, { memory, encryption });
     const leases = leasesOf(keys, this.#request);
     const { history, repository } = this.#found;
     const askCluster = async (): Promise<void> => {
@@ -340,13 +340,13 @@ class DeletedKeysReader {
   }
 }
 
-function withRole(one: ReadPastKey, role: ReadPastKey['role']): ReadPastKey {
+function withRole(one: DecodedKey, role: DecodedKey['role']): DecodedKey {
   return role === undefined ? one : { ...one, role };
 }
 
 /** The live cluster is asked only for the values of selected objects. */
-async function keyByKey(moment: Moment, selection: PastSelection): Promise<PastSelection> {
-  const ranges: PastSelection['ranges'][number][] = [];
+async function keyByKey(moment: Moment, selection: RangeSelection): Promise<RangeSelection> {
+  const ranges: RangeSelection['ranges'][number][] = [];
   for (const range of selection.ranges) {
     for await (const { key } of moment.keys(range)) {
       if (selection.isSelected(key.toString('latin1'))) ranges.push(rangeOfKey(key));
@@ -360,7 +360,7 @@ function rangeOfKey(key: Buffer): { from: Buffer; to: Buffer } {
 }
 
 /** Of objects, only events and heartbeats have leases, and these are seldom written. */
-function leasesOf(keys: readonly ReadPastKey[], request: UndeleteRequest): Set<bigint> {
+function leasesOf(keys: readonly DecodedKey[], request: UndeleteRequest): Set<bigint> {
   const leased = keys.filter(
     ({ lease, location }) => lease !== 0n && (location?.kind !== 'Event' || wantsGenerated(request)),
   );
@@ -405,7 +405,7 @@ function reportOf(
   };
 }
 
-/** `before`, as in the JSON of `history`: it may have been long before. */
+/** A time that may be long after the revision is called `before`, as in the JSON of `history`. */
 function timeFields(time: RevisionTime | undefined): { time?: string; before?: string } {
   return time === undefined ? {} : { [time.isClose ? 'time' : 'before']: new Date(time.ms).toISOString() };
 }

@@ -7,7 +7,7 @@ import {
   type UndeleteOptions,
 } from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
-import type { Past } from './read-saved-keys.ts';
+import type { SavedKeys } from './read-saved-keys.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 
 /** A label of RFC 1123, as Kubernetes demands of a namespace. */
@@ -49,17 +49,17 @@ export function assertNoKubeTarget({ kubeTarget }: UndeleteRequest): void {
   );
 }
 
-/** Returns the keys of the past under the names that the request gives them. */
+/** Returns the saved keys under the names that the request gives them. */
 export async function relocate(
   request: UndeleteRequest,
-  past: Past,
+  saved: SavedKeys,
   store: TargetStore,
   options: UndeleteOptions,
 ): Promise<Relocated> {
   const { prefix = '', toPrefix, toNamespace } = request;
-  if (toNamespace !== undefined) return intoNamespace(past.keys, toNamespace, { ...options, nowMs: Date.now() });
-  if (toPrefix === undefined) return { keys: past.keys, leftOut: [] };
-  return await belowPrefix(past.keys, {
+  if (toNamespace !== undefined) return intoNamespace(saved.keys, toNamespace, { ...options, nowMs: Date.now() });
+  if (toPrefix === undefined) return { keys: saved.keys, leftOut: [] };
+  return await belowPrefix(saved.keys, {
     from: keyBytes(prefix),
     to: keyBytes(toPrefix),
     store,

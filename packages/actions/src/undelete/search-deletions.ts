@@ -9,7 +9,12 @@ import {
   type DeletionScope,
   type TargetDeletions,
 } from '@etcd-ops/kubernetes/deletions';
-import { selectPast, settleRegistries, type SelectedPast, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
+import {
+  resolveSelection,
+  settleRegistries,
+  type ResolvedSelection,
+  type UndeleteOptions,
+} from '@etcd-ops/kubernetes/undelete';
 import { describeFailureIn } from '@etcd-ops/texts/failures';
 import { momentSource, repositorySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
@@ -22,13 +27,13 @@ import { type BackupRepository } from '../reads/read-context.ts';
 import { wordsOf, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress } from './undelete-result.ts';
 
-/** A little more than the default period of deltas. */
+/** The wait for the backups is a little longer than the default period of deltas. */
 const BACKUPS_WAIT_MS = 25_000;
 const BACKUPS_POLL_MS = 1_000;
 
 export interface SearchContext {
   backups: UndeleteBackups;
-  /** Absent: only the backups are searched. */
+  /** Without it, only the backups are searched. */
   cluster?: TargetCluster | undefined;
   /** The keys of the API server. */
   encryption?: UndeleteOptions['encryption'];
@@ -39,7 +44,7 @@ export interface SearchContext {
 export interface FoundDeletions {
   repository: BackupRepository;
   history: BackupHistory;
-  selected: SelectedPast;
+  selected: ResolvedSelection;
   scope: DeletionScope;
   byTarget: Map<string, TargetDeletions>;
 }
@@ -88,11 +93,11 @@ async function searchOnce(
   const history = opened.use(await History.open(store, inventory, { timeline: request.timeline, identities, signal }));
   const { timeline } = history.timeline;
   const latest = momentSource(() => backups.open({ revision: history.newest, timeline }));
-  const past = repositorySource(() => Promise.resolve(repository), { timeline, signal });
+  const everHeld = repositorySource(() => Promise.resolve(repository), { timeline, signal });
   const selected = await selectionOf(request, () => history.registries(), {
-    sources: { moments: [latest], history: past },
+    sources: { moments: [latest], history: everHeld },
     // What is deleted is in no moment, so its labels are those that it had last.
-    labels: { sources: [past], counts: 'last', decrypt: decryptionOf(encryption) },
+    labels: { sources: [everHeld], counts: 'last', decrypt: decryptionOf(encryption) },
   });
   const scope = { ...scopeOf(selected), encryption };
   const isContinued =
@@ -125,7 +130,7 @@ export async function selectionOf(
   request: UndeleteRequest,
   find: () => Promise<string[]>,
   context: SelectContext,
-): Promise<SelectedPast> {
+): Promise<ResolvedSelection> {
   const words = wordsOf(request);
   if (
     [request.keys, request.prefix, namesObjects(request) || undefined].filter((way) => way !== undefined).length !== 1
@@ -141,7 +146,7 @@ export async function selectionOf(
   const objects = namesObjects(request)
     ? await selectObjectWords({ ...request, registryPrefix: registryPrefixes }, context)
     : undefined;
-  return selectPast({ ...words, kinds: objects?.kinds, labelled: objects?.keys, registryPrefixes })!;
+  return resolveSelection({ ...words, kinds: objects?.kinds, labelled: objects?.keys, registryPrefixes })!;
 }
 
 export function decryptionOf(encryption: UndeleteOptions['encryption']): LabelContext['decrypt'] {

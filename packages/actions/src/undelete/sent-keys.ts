@@ -1,13 +1,13 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
-import { readPastKey, type ReadPastKey } from '@etcd-ops/kubernetes/undelete';
-import type { Past } from './read-saved-keys.ts';
+import { decodeKey, type DecodedKey } from '@etcd-ops/kubernetes/undelete';
+import type { SavedKeys } from './read-saved-keys.ts';
 
 /** The answer is in memory three times while a restorer encodes it. */
 const SENT_BYTES_MAX = 64 * 1024 ** 2;
 
-/** A past as JSON, its keys in ascending order. Keys and values are in base64, ids of leases in decimal digits. */
-export interface SentPast {
+/** The saved keys as JSON, in ascending order. Keys and values are in base64, ids of leases in decimal digits. */
+export interface SentKeys {
   facts: { revision: number; timeline?: number };
   keys: {
     key: string;
@@ -15,21 +15,21 @@ export interface SentPast {
     modRevision: number;
     createRevision?: number | undefined;
     lease: string;
-    role?: ReadPastKey['role'];
+    role?: DecodedKey['role'];
   }[];
   /** By lease; absent where no backup has the TTL. */
   ttlSeconds: Record<string, number | undefined>;
   /** Restorers of 0.2 send none of these. */
   registryPrefixes?: readonly string[];
   clusterIds?: readonly string[];
-  time?: Past['time'];
+  time?: SavedKeys['time'];
 }
 
 /**
- * Encodes a past for a console that reaches the live cluster, but not the backups.
+ * Encodes the saved keys for a console that reaches the live cluster, but not the backups.
  * @throws EtcdOpsError LIMIT_EXCEEDED
  */
-export function sendPast({ moment, keys, leaseTtls, registryPrefixes, clusterIds, time }: Past): SentPast {
+export function sendKeys({ moment, keys, leaseTtls, registryPrefixes, clusterIds, time }: SavedKeys): SentKeys {
   if (keys.reduce((sum, { key, value }) => sum + key.length + value.length, 0) > SENT_BYTES_MAX) throw tooLarge();
   const { revision, timeline } = moment.facts;
   return {
@@ -51,10 +51,10 @@ export function sendPast({ moment, keys, leaseTtls, registryPrefixes, clusterIds
   };
 }
 
-/** Decodes it. Its moment has only the keys that were sent. */
-export function receivePast(sent: SentPast): Past {
+/** Decodes what `sendKeys` made. The moment has only the keys that were sent. */
+export function receiveKeys(sent: SentKeys): SavedKeys {
   const { registryPrefixes = [REGISTRY_PREFIX], clusterIds = [], time } = sent;
-  const keys = sent.keys.map(({ key, value, modRevision, createRevision, lease, role }): ReadPastKey => {
+  const keys = sent.keys.map(({ key, value, modRevision, createRevision, lease, role }): DecodedKey => {
     const pair = {
       key: Buffer.from(key, 'base64'),
       value: Buffer.from(value, 'base64'),
@@ -62,7 +62,7 @@ export function receivePast(sent: SentPast): Past {
       createRevision,
       lease: BigInt(lease),
     };
-    return { ...readPastKey(pair, registryPrefixes), ...(role === undefined ? {} : { role }) };
+    return { ...decodeKey(pair, registryPrefixes), ...(role === undefined ? {} : { role }) };
   });
   const byKey = new Map(keys.map((one) => [one.key.toString('latin1'), { ...one, createRevision: 0, version: 0 }]));
   const facts = {

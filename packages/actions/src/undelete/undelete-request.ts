@@ -1,6 +1,6 @@
 import type { UndeleteRequest as UndeleteMessage, UndeleteRequestOptions } from '@etcd-ops/bus';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
-import type { PastWords, UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
+import type { SelectionWords, UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
 import type { MomentPoint } from '../reads/read-context.ts';
 
 /** What to undelete, from when, and how. Its schema is `undeleteRequestSchema` of the bus, without the fields of the envelope. */
@@ -19,7 +19,14 @@ export function namesMoment({
   return (revision ?? time ?? snapshot ?? beforeDelete ?? beforeDeletePrefix ?? beforeDeleteNamespace) !== undefined;
 }
 
-export function wordsOf({ keys, prefix, namespace, kind, objectName, registryPrefix }: UndeleteRequest): PastWords {
+export function wordsOf({
+  keys,
+  prefix,
+  namespace,
+  kind,
+  objectName,
+  registryPrefix,
+}: UndeleteRequest): SelectionWords {
   const registryPrefixes = registryPrefix ?? [REGISTRY_PREFIX];
   return { keys, prefix, namespaces: namespace, kinds: kind, names: objectName, registryPrefixes };
 }

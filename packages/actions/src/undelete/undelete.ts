@@ -8,7 +8,7 @@ import { undeleteOverNats } from './ask-restorers.ts';
 import { planOutdated, withoutBusyKeys } from './confirm-plan.ts';
 import { planInEtcd } from './plan-in-etcd.ts';
 import { type EtcdPlan } from './etcd-plan.ts';
-import { assertHasKeys, readPast, type Past, type ReadPastContext } from './read-saved-keys.ts';
+import { assertHasKeys, readSavedKeys, type SavedKeys, type ReadKeysContext } from './read-saved-keys.ts';
 import { assertNoKubeTarget, checkDestination } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import type { UndeleteBackups } from './undelete-backups.ts';
@@ -33,9 +33,9 @@ export type UndeleteTarget =
   /** A later backup stands in for a cluster that cannot be reached. Such a plan is only shown. */
   | { kind: 'backup'; moment: Moment };
 
-interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadPastContext, 'encryption' | 'memory'> {
+interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadKeysContext, 'encryption' | 'memory'> {
   /** The backups, or the selected keys that another process has read from them. */
-  backups: UndeleteBackups | Past;
+  backups: UndeleteBackups | SavedKeys;
   target: UndeleteTarget;
   /** A moment without any selected key gives an empty plan, and no error. */
   allowsEmpty?: boolean;
@@ -73,27 +73,27 @@ export async function applyUndelete(
 
 function planner(request: UndeleteRequest, context: LocalContext): () => Promise<Held> {
   if (context.target.kind !== 'api-server') assertNoKubeTarget(request);
-  let past: Past | undefined;
+  let saved: SavedKeys | undefined;
   let mustReadAgain = false;
   return async () => {
-    past ??= await readKeys(request, context);
-    let plan = await compare(request, past, context);
+    saved ??= await readKeys(request, context);
+    let plan = await compare(request, saved, context);
     if (mustReadAgain && plan.result.terminating === undefined) {
-      past = await readKeys(request, context);
-      plan = await compare(request, past, context);
+      saved = await readKeys(request, context);
+      plan = await compare(request, saved, context);
     }
     mustReadAgain = predatesNamespace(plan.result);
     return plan;
   };
 }
 
-async function readKeys(request: UndeleteRequest, context: LocalContext): Promise<Past> {
+async function readKeys(request: UndeleteRequest, context: LocalContext): Promise<SavedKeys> {
   const { backups, target, memory, allowsEmpty = false } = context;
   const cluster = target.kind === 'etcd' ? target.cluster : undefined;
-  const past = 'keys' in backups ? backups : await readPast(request, { ...context, backups, cluster });
-  if (past === backups) for (const { key, value } of past.keys) memory?.take(key.length + value.length);
-  if (!allowsEmpty) assertHasKeys(past);
-  return past;
+  const saved = 'keys' in backups ? backups : await readSavedKeys(request, { ...context, backups, cluster });
+  if (saved === backups) for (const { key, value } of saved.keys) memory?.take(key.length + value.length);
+  if (!allowsEmpty) assertHasKeys(saved);
+  return saved;
 }
 
 /**
@@ -105,12 +105,12 @@ function predatesNamespace({ terminating = [], deletions = [] }: UndeleteResult)
   return terminating.length > 0 && deletions.some(({ firstKey }) => !isOfNamespace(firstKey));
 }
 
-async function compare(request: UndeleteRequest, past: Past, context: LocalContext): Promise<Held> {
+async function compare(request: UndeleteRequest, saved: SavedKeys, context: LocalContext): Promise<Held> {
   const { target, encryption, signal, onProgress } = context;
-  const moment = describeMoment(past.moment.facts);
+  const moment = describeMoment(saved.moment.facts);
   if (target.kind === 'api-server') {
     const writing = { api: target.api, encryption, signal, onProgress };
-    const plan = await planThroughApi(request, past, writing);
+    const plan = await planThroughApi(request, saved, writing);
     const { result, confirmation } = plan;
     const held: Held = {
       request,
@@ -135,7 +135,7 @@ async function compare(request: UndeleteRequest, past: Past, context: LocalConte
     write: () => writeToEtcd(plan, { cluster: cluster(), encryption, signal, onProgress }),
   });
   const compared = target.kind === 'etcd' ? target.cluster : { store: readOnlyStore(target.moment) };
-  return hold(await planInEtcd(request, past, { cluster: compared, encryption, signal }));
+  return hold(await planInEtcd(request, saved, { cluster: compared, encryption, signal }));
 }
 
 /** Gives a moment the interface of a running cluster. */

@@ -23,14 +23,14 @@ export async function writeToEtcd(
   plan: EtcdPlan,
   { cluster, encryption, signal, onProgress }: WriteContext,
 ): Promise<UndeleteResult> {
-  const { request, past, steps } = plan;
+  const { request, saved, steps } = plan;
   const { store } = cluster;
   const onWritten = writeProgress(steps, onProgress);
-  await reserveNodePorts(steps, { store, registryPrefixes: past.registryPrefixes, encryption });
+  await reserveNodePorts(steps, { store, registryPrefixes: saved.registryPrefixes, encryption });
   const beforeStage = await collectorPause(steps, { encryption, signal, onProgress });
   const report = await writeSteps(steps, {
     store,
-    ttlOf: ttlsOf(request, past),
+    ttlOf: ttlsOf(request, saved),
     beforeStage,
     signal,
     onProgress: onWritten,
@@ -44,7 +44,7 @@ export async function writeToEtcd(
     changedMeanwhile: steps
       .filter((step) => skipped.has(step.key) && !isRecreatedByControllers(step))
       .map(({ key }) => keyText(key)),
-    ...(await readBack(written, { cluster, past, encryption, signal })),
+    ...(await readBack(written, { cluster, saved, encryption, signal })),
   };
 }
 
@@ -64,8 +64,8 @@ export function writeProgress(
   return onWritten;
 }
 
-export function ttlsOf(request: UndeleteRequest, past: EtcdPlan['past']): (lease: bigint) => number {
-  return (lease) => past.leaseTtls.get(lease) ?? request.leaseUnknownTtlSeconds ?? LEASE_UNKNOWN_TTL_SECONDS;
+export function ttlsOf(request: UndeleteRequest, saved: EtcdPlan['saved']): (lease: bigint) => number {
+  return (lease) => saved.leaseTtls.get(lease) ?? request.leaseUnknownTtlSeconds ?? LEASE_UNKNOWN_TTL_SECONDS;
 }
 
 /** @throws EtcdOpsError `code` for a namespace that is still being deleted; ETCD_WRONG_CLUSTER. */

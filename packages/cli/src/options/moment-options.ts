@@ -1,4 +1,4 @@
-import type { PastWords } from '@etcd-ops/kubernetes/undelete';
+import type { SelectionWords } from '@etcd-ops/kubernetes/undelete';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, duration, text, texts, time, revision } from './flag.ts';
 import { historyFlags } from './history-options.ts';
@@ -123,6 +123,6 @@ export const changeFlags = {
 
 export type MomentOptions = OptionsOf<typeof momentFlags> & {
   /** What --before-delete without a value stands for when objects are selected. */
-  beforeDeleteObjects?: Partial<PastWords>;
+  beforeDeleteObjects?: Partial<SelectionWords>;
 };
 export type ChangeOptions = OptionsOf<typeof changeFlags>;

@@ -1,5 +1,5 @@
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
-import type { ReadPastKey } from '@etcd-ops/kubernetes/undelete';
+import type { DecodedKey } from '@etcd-ops/kubernetes/undelete';
 import { afterEach, expect, test, vi } from 'vitest';
 import { emitManifests } from './emit-manifests.ts';
 
@@ -13,20 +13,20 @@ test('warns of manifests with fields that only a newer Kubernetes knows', async 
       return true;
     });
   }
-  const past = [
+  const saved = [
     priorityClass('known', {}, []),
     priorityClass('status', { status: { '?7': [0] } }, ['status.?7']),
     priorityClass('newer', { '?9': [0] }, ['?9']),
   ];
-  await emitManifests(past, { generated: false });
+  await emitManifests(saved, { generated: false });
   expect(written.stdout.match(/^ {2}name: .+$/gm)).toEqual(['  name: known', '  name: newer', '  name: status']);
   expect(written.stderr).toMatch(/^etcd-ops: kubectl will refuse these, .*\n {2}priorityclasses\/newer \(\?9\)\n$/);
   written.stderr = '';
-  await emitManifests(past.slice(0, 2), { generated: false });
+  await emitManifests(saved.slice(0, 2), { generated: false });
   expect(written.stderr).toBe('');
 });
 
-function priorityClass(name: string, fields: JsonObject, unknownFields: string[]): ReadPastKey {
+function priorityClass(name: string, fields: JsonObject, unknownFields: string[]): DecodedKey {
   const [apiVersion, kind] = ['scheduling.k8s.io/v1', 'PriorityClass'];
   const kindPrefix = '/registry/priorityclasses/';
   return {

@@ -5,7 +5,7 @@ import {
   type ManifestCaveat,
   type ManifestNote,
   type ManifestOmission,
-  type ReadPastKey,
+  type DecodedKey,
 } from '@etcd-ops/kubernetes/undelete';
 import { formatCount, formatNumberOf, oneLine, terminalLanguage, type LocalizedText } from '@etcd-ops/texts';
 import { joinYaml, renderYaml } from '../output/render-object.ts';
@@ -58,8 +58,8 @@ const CAVEATS: Readonly<Record<ManifestCaveat, LocalizedText>> = {
  * Prints the objects as one file for `kubectl apply`, and on stderr all that it omits or changes.
  * @throws EtcdOpsError UNDELETE_INCOMPLETE, after printing, when an object could not be read.
  */
-export async function emitManifests(past: readonly ReadPastKey[], options: { generated: boolean }): Promise<void> {
-  const { manifests, omitted, caveats } = planManifests(past, options);
+export async function emitManifests(saved: readonly DecodedKey[], options: { generated: boolean }): Promise<void> {
+  const { manifests, omitted, caveats } = planManifests(saved, options);
   const language = terminalLanguage();
   const lineOf = ({ key, object, detail }: ManifestNote<string>): string => {
     const name = object === undefined ? keyText(key) : describeLocation(object);

@@ -1,7 +1,7 @@
 import {
   isHarmless,
   keyNamer,
-  type PastDescription,
+  type ChosenMoment,
   type ReportedDeletion,
   type UndeleteResult,
 } from '@etcd-ops/actions/undelete';
@@ -38,7 +38,7 @@ export interface Report extends ReportStyle {
   fullNameOf: (key: string) => string;
 }
 
-export function reportOf(about: PastDescription, style: ReportStyle): Report {
+export function reportOf(about: ChosenMoment, style: ReportStyle): Report {
   const nameOf = keyNamer(about);
   const fullNameOf = (key: string): string => {
     const namespace = locateIn(key, about.registryPrefixes ?? [REGISTRY_PREFIX])?.namespace;
@@ -48,7 +48,7 @@ export function reportOf(about: PastDescription, style: ReportStyle): Report {
 }
 
 /** Says which moment it is, how long ago, and why this one. */
-export function renderMoment(about: PastDescription, style: ReportStyle): string {
+export function renderMoment(about: ChosenMoment, style: ReportStyle): string {
   const report = reportOf(about, style);
   const { texts, showAll } = report;
   const { deletions, registryPrefixes = [REGISTRY_PREFIX] } = about;

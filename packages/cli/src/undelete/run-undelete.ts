@@ -4,9 +4,9 @@ import {
   assertHasKeys,
   assertNoKubeTarget,
   assertWritable,
-  describePast,
+  describeChosenMoment,
   planUndelete,
-  readPast,
+  readSavedKeys,
   TargetCluster,
   undeleteFailure,
   wantsGenerated,
@@ -141,9 +141,9 @@ async function printManifests({ options, request, opened, signal }: UndeleteRun)
     });
   }
   const encryption = await readEncryptionConfig(options.encryptionConfig);
-  const past = await readPast(request, { backups: backupsOfFlags(options, opened, signal), encryption, signal });
-  assertHasKeys(past);
+  const saved = await readSavedKeys(request, { backups: backupsOfFlags(options, opened, signal), encryption, signal });
+  assertHasKeys(saved);
   const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
-  process.stderr.write(`${renderMoment(describePast(past), style)}\n`);
-  await emitManifests(past.keys, { generated: wantsGenerated(request) });
+  process.stderr.write(`${renderMoment(describeChosenMoment(saved), style)}\n`);
+  await emitManifests(saved.keys, { generated: wantsGenerated(request) });
 }

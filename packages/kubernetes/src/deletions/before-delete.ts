@@ -1,5 +1,5 @@
 import type { Identities, Inventory, ObjectStore, Revision } from '@etcd-ops/core';
-import type { PastWords } from '../undelete/resolve-selection.ts';
+import type { SelectionWords } from '../undelete/resolve-selection.ts';
 
 /** The deletion that a restore is to undo. */
 export interface BeforeDelete {
@@ -24,7 +24,7 @@ export interface WantedDeletion {
   key?: string | undefined;
   prefix?: string | undefined;
   namespace?: string | undefined;
-  objects?: Partial<PastWords> | undefined;
+  objects?: Partial<SelectionWords> | undefined;
   timeline?: number | undefined;
 }
 

@@ -1,11 +1,11 @@
 import { keyBytes, prefixRange, type KeyRange } from '@etcd-ops/core';
 import { locateIn, normalPrefix, type ObjectLocation } from '../objects/object-key.ts';
-import type { SelectedPast } from '../undelete/resolve-selection.ts';
+import type { ResolvedSelection } from '../undelete/resolve-selection.ts';
 import { nameOfKey } from '../undelete/undelete-types.ts';
 import type { DeletionScope } from './deletion-types.ts';
 
 /** Each named key, named object and namespace is a target of its own. A prefix is one target, and so are the kinds of a namespace. */
-export function scopeOf(selected: SelectedPast): DeletionScope {
+export function scopeOf(selected: ResolvedSelection): DeletionScope {
   const registries = selected.registryPrefixes.map(normalPrefix);
   const within = (registryPrefixes: readonly string[]): Pick<DeletionScope, 'range' | 'registryPrefixes'> => {
     const roots = registryPrefixes.map((prefix) => prefixRange(Buffer.from(`${prefix}/`)));
@@ -27,7 +27,7 @@ export function scopeOf(selected: SelectedPast): DeletionScope {
 }
 
 function objectTargets(
-  { namespaces, kinds, names, hasLabels, isSelected }: Extract<SelectedPast, { by: 'objects' }>,
+  { namespaces, kinds, names, hasLabels, isSelected }: Extract<ResolvedSelection, { by: 'objects' }>,
   registries: readonly string[],
 ): Pick<DeletionScope, 'targetOf' | 'targetCount' | 'isNamed'> {
   const isNamed = names !== undefined || kinds?.some((kind) => kind.includes('/')) === true;

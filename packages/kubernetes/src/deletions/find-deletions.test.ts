@@ -3,7 +3,7 @@ import { rowsOfHistory, Scratch, TestRepository, writeModelStore, type Operation
 import { afterAll, describe, expect, test } from 'vitest';
 import type { JsonObject } from '../objects/stored-object.ts';
 import { settleRegistries } from '../undelete/find-registries.ts';
-import { selectPast, type PastWords } from '../undelete/resolve-selection.ts';
+import { resolveSelection, type SelectionWords } from '../undelete/resolve-selection.ts';
 import { BackupHistory } from './backup-history.ts';
 import { scopeOf } from './deletion-scope.ts';
 import { findDeletions, type FindOptions } from './find-deletions.ts';
@@ -50,10 +50,10 @@ async function recorded(events: readonly Event[], { hasTimes = true } = {}) {
   }
   if (!hasTimes) await addFull(false);
   const inventory = await repository.inventory();
-  return async (words: Partial<PastWords>, options?: FindOptions) => {
+  return async (words: Partial<SelectionWords>, options?: FindOptions) => {
     await using history = new BackupHistory(repository.store, inventory);
     const registryPrefixes = await settleRegistries(words, () => history.registries());
-    const scope = scopeOf(selectPast({ ...words, registryPrefixes })!);
+    const scope = scopeOf(resolveSelection({ ...words, registryPrefixes })!);
     const found = [...(await findDeletions(history, scope, options))].map(
       ([target, { newest, earlier, expiredSince }]) => {
         const keys = newest.members.map(({ key }) => key).toSorted();

@@ -1,6 +1,6 @@
 import type { KeyValue, Moment } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { readPastKey } from '../undelete/decode-key.ts';
+import { decodeKey } from '../undelete/decode-key.ts';
 import type { Deletion } from './deletion-types.ts';
 import { beforeHiddenUninstalls } from './hidden-uninstalls.ts';
 
@@ -44,7 +44,7 @@ async function judge(writes: readonly number[], job?: { created: number; value: 
     isGuessed: false,
   };
   const registryPrefixes = ['/registry'];
-  const keys = new Map([[RECORD, readPastKey(pair(writes.at(-1)!, writes.length), registryPrefixes)]]);
+  const keys = new Map([[RECORD, decodeKey(pair(writes.at(-1)!, writes.length), registryPrefixes)]]);
   const { older, doubtful } = await beforeHiddenUninstalls(deletion, { keys, moment, registryPrefixes, timeOf });
   return doubtful.length > 0 ? 'doubtful' : older[0]?.revision;
 }

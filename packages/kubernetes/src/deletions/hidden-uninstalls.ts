@@ -1,7 +1,7 @@
 import { prefixRange, type KeyValue, type Moment } from '@etcd-ops/core';
 import { isDeleteHook, releaseRecordOf } from '../objects/helm-release.ts';
 import { readStoredObject } from '../objects/read-stored-object.ts';
-import { rootOf, type PastObject, type ReadPastKey } from '../undelete/decode-key.ts';
+import { rootOf, type SavedObject, type DecodedKey } from '../undelete/decode-key.ts';
 import { nameOfKey } from '../undelete/undelete-types.ts';
 import type { DeletedKey, Deletion } from './deletion-types.ts';
 import type { TimeOf } from './group-removals.ts';
@@ -13,7 +13,7 @@ const UNINSTALL_MS_MAX = 15 * 60_000;
 const INSTALL_WRITES = 2;
 
 interface UninstallContext {
-  keys: ReadonlyMap<string, ReadPastKey>;
+  keys: ReadonlyMap<string, DecodedKey>;
   moment: Pick<Moment, 'versions' | 'range'>;
   registryPrefixes: readonly string[];
   timeOf: TimeOf;
@@ -54,7 +54,7 @@ export async function beforeHiddenUninstalls(deletion: Deletion, context: Uninst
 
 /** The writes that lead up to the deletion without a pause are Helm's marks. The one before is none, unless Helm waited after it. */
 async function unmarkedRevision(
-  record: PastObject,
+  record: SavedObject,
   { revision, time }: Deletion,
   context: UninstallContext,
 ): Promise<number | undefined> {
@@ -82,7 +82,7 @@ async function unmarkedRevision(
 /** Helm waits only for Jobs and Pods, and deletes none of them before the last has ended. */
 async function mayHaveHookAfter(
   { modRevision }: KeyValue,
-  { location }: PastObject,
+  { location }: SavedObject,
   { moment, registryPrefixes }: UninstallContext,
 ): Promise<boolean> {
   for (const plural of ['jobs', 'pods']) {

@@ -1,8 +1,8 @@
 import { EtcdOpsError, timelineLeftOut, type Lineage } from '@etcd-ops/core';
-import type { PastWords } from '../undelete/resolve-selection.ts';
+import type { SelectionWords } from '../undelete/resolve-selection.ts';
 
 /** The failure of a search that found no deletion. */
-export function noDeletion(words: Partial<PastWords>, lineage: Lineage): EtcdOpsError {
+export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): EtcdOpsError {
   const [{ timeline }, older] = [lineage.timeline, timelineLeftOut(lineage)];
   const isByKey = words.prefix !== undefined || (words.keys?.length ?? 0) > 0;
   // Released exit codes: objects without a deletion are a matter of usage, unless they are of one kind.
@@ -26,7 +26,7 @@ export function noDeletion(words: Partial<PastWords>, lineage: Lineage): EtcdOps
   });
 }
 
-function describeSelection({ keys = [], prefix, namespaces, kinds, names }: Partial<PastWords>): string {
+function describeSelection({ keys = [], prefix, namespaces, kinds, names }: Partial<SelectionWords>): string {
   if (prefix !== undefined) return `keys below ${prefix}`;
   if (keys.length > 0) return keys.join(', ');
   const named = names === undefined ? '' : ` named ${names.join(', ')}`;
@@ -34,7 +34,7 @@ function describeSelection({ keys = [], prefix, namespaces, kinds, names }: Part
   return `${kinds?.join(', ') ?? 'objects'}${named}${within}`;
 }
 
-function describeSelectionZh({ keys = [], prefix, namespaces, kinds, names }: Partial<PastWords>): string {
+function describeSelectionZh({ keys = [], prefix, namespaces, kinds, names }: Partial<SelectionWords>): string {
   if (prefix !== undefined) return ` ${prefix} 下的 key`;
   if (keys.length > 0) return ` ${keys.join('、')}`;
   const within = namespaces === undefined ? '' : `命名空间 ${namespaces.join('、')} 中`;

@@ -1,6 +1,6 @@
 import { EtcdOpsError, KeyHash, KeyTable, type Inventory, type ObjectStore, type Revision } from '@etcd-ops/core';
 import { settleRegistries } from '../undelete/find-registries.ts';
-import { selectPast, type PastWords } from '../undelete/resolve-selection.ts';
+import { resolveSelection, type SelectionWords } from '../undelete/resolve-selection.ts';
 import { BackupHistory } from './backup-history.ts';
 import type { BeforeDelete, BeforeDeleteOptions, WantedDeletion } from './before-delete.ts';
 import { scopeOf } from './deletion-scope.ts';
@@ -15,7 +15,7 @@ export async function findRestorePoint(
   { key, prefix, namespace, objects, timeline }: WantedDeletion,
   options: BeforeDeleteOptions,
 ): Promise<BeforeDelete> {
-  const words: Partial<PastWords> = {
+  const words: Partial<SelectionWords> = {
     keys: key === undefined ? undefined : [key],
     prefix,
     namespaces: namespace === undefined ? undefined : [namespace],
@@ -23,7 +23,7 @@ export async function findRestorePoint(
   };
   await using history = await BackupHistory.open(store, inventory, { ...options, timeline });
   const registryPrefixes = await settleRegistries(words, () => history.registries());
-  const selected = selectPast({ ...words, registryPrefixes });
+  const selected = resolveSelection({ ...words, registryPrefixes });
   if (selected === undefined || [key, prefix, namespace].includes('')) {
     throw new EtcdOpsError('USAGE', {
       message: {

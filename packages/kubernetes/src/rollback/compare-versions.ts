@@ -4,7 +4,7 @@ import { factsOf, fieldAt, isBeingDeleted, listIn, objectIn } from '../objects/o
 import type { JsonObject } from '../objects/stored-object.ts';
 import { compareWithLive, obstacleOf, VOLUME_KINDS, type Comparison } from '../undelete/compare-live.ts';
 import { adopterOf } from '../undelete/generated-objects.ts';
-import { openValue, plainValue, type PastObject } from '../undelete/decode-key.ts';
+import { openValue, plainValue, type SavedObject } from '../undelete/decode-key.ts';
 import type { LiveKey, Refusal, UndeleteOptions } from '../undelete/undelete-types.ts';
 import { hasSameContent, isPlainData, ownerNamesOf } from './object-content.ts';
 
@@ -27,28 +27,30 @@ export interface Circumstances {
  * Compares an object with the existing one, and reverts it as an update through the API server would: its generation rises, and its
  * status and finalizers stay. So controllers see an ordinary change.
  */
-export function compareVersions(past: PastObject, today: LiveKey, circumstances: Circumstances): Comparison {
+export function compareVersions(saved: SavedObject, today: LiveKey, circumstances: Circumstances): Comparison {
   const { options, removedUids, withStatus } = circumstances;
-  const live = { value: today.value, ...openValue(past.key, today.value, options.encryption) };
-  if (past.role !== undefined || isBeingDeleted(live.stored)) return compareWithLive(past, today, options);
-  if (!('object' in past.stored && 'object' in live.stored)) {
-    const isEncrypted = past.stored.form === 'encrypted' || live.stored.form === 'encrypted';
-    return isEncrypted && !isPlainData(past.location) ? { reason: 'encrypted' } : compareWithLive(past, today, options);
+  const live = { value: today.value, ...openValue(saved.key, today.value, options.encryption) };
+  if (saved.role !== undefined || isBeingDeleted(live.stored)) return compareWithLive(saved, today, options);
+  if (!('object' in saved.stored && 'object' in live.stored)) {
+    const isEncrypted = saved.stored.form === 'encrypted' || live.stored.form === 'encrypted';
+    return isEncrypted && !isPlainData(saved.location)
+      ? { reason: 'encrypted' }
+      : compareWithLive(saved, today, options);
   }
-  const [old, now] = [past.stored.object, live.stored.object];
+  const [old, now] = [saved.stored.object, live.stored.object];
   const { uid, owners } = factsOf(now);
   const isRecreated = factsOf(old).uid !== uid;
-  const mayLackOwners = owners.length === 0 && (options.orphans || adopterOf(past) !== undefined);
+  const mayLackOwners = owners.length === 0 && (options.orphans || adopterOf(saved) !== undefined);
   const hasOtherOwners = !isRecreated && !mayLackOwners && !isDeepStrictEqual(ownerNamesOf(old), ownerNamesOf(now));
   // The garbage collector would delete it with a new owner.
   const takesOwners = hasOtherOwners || owners.some((owner) => removedUids.has(owner.uid));
   if (!takesOwners && hasSameContent(old, now, withStatus)) return 'present';
-  const refusal = refusalOf(past.location.kind ?? '', { old, now, isRecreated });
+  const refusal = refusalOf(saved.location.kind ?? '', { old, now, isRecreated });
   if (refusal !== undefined) return refusal;
   const parts: OldPart[] = ['managedFields'];
   if (takesOwners) parts.push('ownerReferences');
   if (withStatus) parts.push('status');
-  const plain = replaceContent(plainValue(live), plainValue(past), parts);
+  const plain = replaceContent(plainValue(live), plainValue(saved), parts);
   return plain === undefined ? { reason: isRecreated ? 'identity' : 'immutable', detail: 'apiVersion' } : { plain };
 }
 

@@ -3,7 +3,7 @@ import { isKeptByHelm } from '../objects/helm-release.ts';
 import { factsOf, isBeingDeleted } from '../objects/object-facts.ts';
 import type { ObjectLocation } from '../objects/object-key.ts';
 import { GeneratedObjects } from '../undelete/generated-objects.ts';
-import { openValue, plainValue, type PastObject } from '../undelete/decode-key.ts';
+import { openValue, plainValue, type SavedObject } from '../undelete/decode-key.ts';
 import type { LeftOutKey, LeftOutReason, LiveKey, UndeleteOptions } from '../undelete/undelete-types.ts';
 import { isMadeWithNamespace } from '../undelete/write-order.ts';
 import { isPlainData } from './object-content.ts';
@@ -23,7 +23,7 @@ export function guardOf({ kind = '' }: ObjectLocation): Guarded | undefined {
 }
 
 /** An object of the running cluster that the moment does not have. */
-export interface NewObject extends PastObject {
+export interface NewObject extends SavedObject {
   today: LiveKey;
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { JsonObject } from '../objects/stored-object.ts';
-import { collectPast } from '../undelete/collect-keys.ts';
+import { collectKeys } from '../undelete/collect-keys.ts';
 import { OPTIONS, ownedBy } from '../undelete/testing/saved-objects.ts';
 import { bytesOf, momentOf, storeOf, type Objects } from '../undelete/testing/plan-against.ts';
 import { planRollback, type RollbackInput } from './plan-rollback.ts';
@@ -11,14 +11,14 @@ const NOW_MS = Date.UTC(2026, 10, 20, 6);
 const pathOf = (key: Buffer): string => key.toString().replace('/registry/', '');
 
 async function planOf(
-  past: Objects,
+  saved: Objects,
   live: Objects,
   { selected = /./, ...given }: Partial<RollbackInput['options']> & { selected?: RegExp } = {},
 ) {
-  const [moment, store] = [momentOf({ ...SHOP, ...past }), storeOf({ ...SHOP, ...live })];
+  const [moment, store] = [momentOf({ ...SHOP, ...saved }), storeOf({ ...SHOP, ...live })];
   const isSelected = (key: string): boolean => selected.test(key) && !key.includes('/apiservices/');
   const plan = await planRollback({
-    past: await collectPast(
+    saved: await collectKeys(
       moment,
       { ranges: [{}], isSelected, registryPrefixes: ['/registry'] },
       { keepsDeleting: true },
@@ -202,7 +202,7 @@ test('compact_rev_key and the keys of etcd-ops are never written', async () => {
   const today = { value: Buffer.from('new'), modRevision: 9, lease: 0n };
   const old = (key: string) => ({ key: Buffer.from(key), value: Buffer.from('old'), modRevision: 7, lease: 0n });
   const { steps, leftOut } = await planRollback({
-    past: [old('compact_rev_key'), old('/etcd-ops/mirror/a/checkpoint'), old('/app')],
+    saved: [old('compact_rev_key'), old('/etcd-ops/mirror/a/checkpoint'), old('/app')],
     selected: new Map(['compact_rev_key', '/etcd-ops/mirror/b/checkpoint', '/app'].map((key) => [key, today])),
     moment: momentOf({}),
     store: storeOf({}),

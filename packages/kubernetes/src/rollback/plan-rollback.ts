@@ -5,9 +5,9 @@ import type { StoredObject } from '../objects/stored-object.ts';
 import { definitionKeyOf } from '../undelete/definitions.ts';
 import { gatherEvidence } from '../undelete/gather-evidence.ts';
 import { planUndelete } from '../undelete/plan-undelete.ts';
-import { openValue, readPastKey, type PastObject, type ReadPastKey } from '../undelete/decode-key.ts';
+import { openValue, decodeKey, type SavedObject, type DecodedKey } from '../undelete/decode-key.ts';
 import type { TargetStore } from '../undelete/target-store.ts';
-import { nameOfKey, type LiveKey, type PastKey } from '../undelete/undelete-types.ts';
+import { nameOfKey, type LiveKey, type SavedKey } from '../undelete/undelete-types.ts';
 import { byNeed } from '../undelete/write-order.ts';
 import { compareVersions } from './compare-versions.ts';
 import { containersOf, followCascades } from './follow-cascades.ts';
@@ -18,7 +18,7 @@ import { untouchedReason } from './untouched-keys.ts';
 
 export interface RollbackInput {
   /** The selected keys at the moment, with objects that were being deleted as they were then, and the objects related to them. */
-  past: readonly ReadPastKey[];
+  saved: readonly DecodedKey[];
   /** By `nameOfKey`: the selected keys of the running cluster. */
   selected: ReadonlyMap<string, LiveKey>;
   moment: Pick<Moment, 'get'>;
@@ -51,18 +51,18 @@ class RollbackPlanner {
   async plan(): Promise<RollbackSteps> {
     const { selected, options } = this.#input;
     // An object whose deletion had begun counts as gone.
-    const past = this.#input.past.filter(({ stored }) => stored === undefined || !isBeingDeleted(stored));
-    const [oldObjects, newObjects]: [PastObject[], NewObject[]] = [[], []];
-    for (const one of past) {
+    const saved = this.#input.saved.filter(({ stored }) => stored === undefined || !isBeingDeleted(stored));
+    const [oldObjects, newObjects]: [SavedObject[], NewObject[]] = [[], []];
+    for (const one of saved) {
       const today = selected.get(nameOfKey(one.key));
       if (this.#isUntouched(one, today?.value.equals(one.value) === true)) continue;
       if (one.location === undefined) this.#planOldKey(one, today);
       else oldObjects.push(one);
     }
-    const existed = new Set(past.map(({ key }) => nameOfKey(key)));
+    const existed = new Set(saved.map(({ key }) => nameOfKey(key)));
     for (const [name, today] of selected) {
       if (existed.has(name)) continue;
-      const one = readPastKey(
+      const one = decodeKey(
         { ...today, key: Buffer.from(name, 'latin1') },
         options.registryPrefixes,
         options.encryption,
@@ -77,7 +77,7 @@ class RollbackPlanner {
     return this.#plan;
   }
 
-  #isUntouched({ key, location, role }: ReadPastKey, isEqual: boolean): boolean {
+  #isUntouched({ key, location, role }: DecodedKey, isEqual: boolean): boolean {
     const reason = untouchedReason(nameOfKey(key), location, this.#input.options.isNamed && role === undefined);
     if (reason === undefined) return false;
     if (isEqual) this.#plan.present.push(key);
@@ -85,7 +85,7 @@ class RollbackPlanner {
     return true;
   }
 
-  #planOldKey({ key, value, lease }: PastKey, today: LiveKey | undefined): void {
+  #planOldKey({ key, value, lease }: SavedKey, today: LiveKey | undefined): void {
     const hasLease = [lease, today?.lease ?? 0n].map((one) => one !== 0n);
     if (today?.value.equals(value) === true && hasLease[0] === hasLease[1]) this.#plan.present.push(key);
     else if (hasLease.includes(true) && this.#input.options.leasedKeys === 'leave-out') this.#leaveLeased(key);
@@ -104,7 +104,7 @@ class RollbackPlanner {
     this.#plan.leftOut.push({ key, object: undefined, reason: 'lease' });
   }
 
-  async #planObjects(past: readonly PastObject[], newObjects: readonly NewObject[]): Promise<void> {
+  async #planObjects(saved: readonly SavedObject[], newObjects: readonly NewObject[]): Promise<void> {
     const { store, moment, options, nowMs } = this.#input;
     const judged = judgeNewObjects(newObjects, options);
     const removed = new Set(judged.removals.map(({ key }) => nameOfKey(key)));
@@ -113,16 +113,16 @@ class RollbackPlanner {
         removed.has(nameOfKey(key)) && 'object' in stored ? [factsOf(stored.object).uid] : [],
       ),
     );
-    const { live, evidence } = await gatherEvidence(past, { ...options, store, moment });
+    const { live, evidence } = await gatherEvidence(saved, { ...options, store, moment });
     const definitions = new Map<string, StoredObject | undefined>();
-    const withStatus = ({ location }: Pick<PastObject, 'location'>): boolean => {
+    const withStatus = ({ location }: Pick<SavedObject, 'location'>): boolean => {
       const key = definitionKeyOf(location) ?? '';
       const value = live.get(key)?.value;
       if (!definitions.has(key)) definitions.set(key, value && openValue(key, value, options.encryption).stored);
       return hasOwnStatus(location, definitions.get(key));
     };
     const { steps, present, leftOut, claims, terminatingNamespaces } = planUndelete({
-      past,
+      saved,
       live,
       evidence,
       options: { ...options, overwrite: true },

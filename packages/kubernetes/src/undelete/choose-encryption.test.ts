@@ -22,7 +22,7 @@ function sealed(key: EncryptionKey, path: string, object: JsonObject = SECRET): 
 
 const configOf = (...files: Transformer[][]): EncryptionConfig =>
   new EncryptionConfig(files.map((transformers) => [{ resources: ['secrets'], transformers }]));
-const past = { ...sealed(OLD, PASSWORD), ...sealed(OLD, KEEP) };
+const saved = { ...sealed(OLD, PASSWORD), ...sealed(OLD, KEEP) };
 
 describe('without the keys', () => {
   test('plain objects pass where only Secrets are encrypted, but not under a wildcard', async () => {
@@ -35,7 +35,7 @@ describe('without the keys', () => {
 
   test('a ciphertext passes only beside one that existed then', async () => {
     const outcomeWith = async (key: EncryptionKey) =>
-      (await planAgainst(past, { ...SHOP, ...sealed(key, KEEP) }, { selected })).outcome[PASSWORD];
+      (await planAgainst(saved, { ...SHOP, ...sealed(key, KEEP) }, { selected })).outcome[PASSWORD];
     expect(await outcomeWith(OLD)).toBe('create 0');
     expect(await outcomeWith(NEW)).toBe('encryption-key aesgcm:v1:key1');
     expect(await outcomeWith(NAMESAKE)).toBe('encryption-key aesgcm:v1:key1');
@@ -44,7 +44,7 @@ describe('without the keys', () => {
   test('a key that seems retired is accepted only by its name', async () => {
     const rotated = { ...SHOP, ...sealed(NEW, KEEP) };
     const stepsOf = async (live: Objects, risk: 'encryption-key' | `encryption-key=${string}`) =>
-      (await planAgainst(past, live, { selected, accept: [risk] })).steps.length;
+      (await planAgainst(saved, live, { selected, accept: [risk] })).steps.length;
     expect(await stepsOf(rotated, 'encryption-key')).toBe(0);
     expect(await stepsOf(rotated, 'encryption-key=key2')).toBe(0);
     expect(await stepsOf(rotated, 'encryption-key=key1')).toBe(1);
@@ -64,7 +64,7 @@ describe('without the keys', () => {
 
   test('encrypted objects follow all that could own them, and precede what they own', async () => {
     const objects = {
-      ...past,
+      ...saved,
       ...sealed(OLD, 'secrets/shop/parent'),
       'deployments/shop/web': { kind: 'Deployment' },
       'configmaps/shop/first': { kind: 'ConfigMap', metadata: ownedBy('Deployment', 'deployments/shop/web') },
@@ -100,14 +100,14 @@ describe('with the keys', () => {
     { when: 'for the only Secret', files: [[NEW, OLD]], live: {}, wanted: sealed(NEW, PASSWORD) },
     { when: 'after encryption was turned off', files: [[OLD]], live: { [KEEP]: SECRET }, wanted: plain },
   ])('a Secret gets the form that the cluster reads $when', async ({ files, live, wanted }) => {
-    const plan = await planAgainst(past, { ...SHOP, ...live }, { selected, encryption: configOf(...files) });
+    const plan = await planAgainst(saved, { ...SHOP, ...live }, { selected, encryption: configOf(...files) });
     expect(plan.written(PASSWORD)).toEqual(wanted[PASSWORD]);
   });
 
   test('an outdated file alone writes nothing', async () => {
     for (const key of [NEW, NAMESAKE]) {
       const plan = await planAgainst(
-        past,
+        saved,
         { ...SHOP, ...sealed(key, KEEP) },
         { selected, encryption: configOf([OLD]) },
       );
@@ -117,7 +117,7 @@ describe('with the keys', () => {
 
   test('a Secret that was only encrypted anew is present', async () => {
     const live = { ...SHOP, ...sealed(NEW, PASSWORD) };
-    const plan = await planAgainst(past, live, { selected, encryption: configOf([NEW, OLD]), overwrite: true });
+    const plan = await planAgainst(saved, live, { selected, encryption: configOf([NEW, OLD]), overwrite: true });
     expect([plan.outcome, plan.present.length]).toEqual([{}, 1]);
   });
 });

@@ -1,10 +1,10 @@
 import type { EncryptionKey } from '../encryption/ciphers.ts';
 import type { EncryptionConfig } from '../encryption/encryption-config.ts';
 import { encryptionOf, keyNameOf, PLAIN, type ClusterEvidence, type LiveForms } from './cluster-evidence.ts';
-import type { PastObject } from './decode-key.ts';
+import type { SavedObject } from './decode-key.ts';
 import type { UndeleteOptions } from './undelete-types.ts';
 
-/** A key to encrypt with; `plain`: without encryption; `as-it-is`: the ciphertext of the past. */
+/** A key to encrypt with; `plain`: without encryption; `as-it-is`: the ciphertext that the backup has. */
 export type Sealing = EncryptionKey | 'plain' | 'as-it-is';
 
 /**
@@ -12,32 +12,32 @@ export type Sealing = EncryptionKey | 'plain' | 'as-it-is';
  * @returns undefined when there is no evidence for any.
  */
 export function chooseSealing(
-  past: PastObject,
+  saved: SavedObject,
   evidence: ClusterEvidence,
   { encryption, accept }: UndeleteOptions,
 ): Sealing | undefined {
-  const own = evidence.formsByKind.get(past.location.kindPrefix);
-  const live = own ?? evidence.standInsByKind.get(past.location.kindPrefix);
-  if (encryption !== undefined && past.stored.form !== 'encrypted') {
-    const sealing = configuredSealing(past, live, encryption);
+  const own = evidence.formsByKind.get(saved.location.kindPrefix);
+  const live = own ?? evidence.standInsByKind.get(saved.location.kindPrefix);
+  if (encryption !== undefined && saved.stored.form !== 'encrypted') {
+    const sealing = configuredSealing(saved, live, encryption);
     if (sealing !== undefined) return sealing;
   }
-  const form = encryptionOf(past.value);
+  const form = encryptionOf(saved.value);
   const isReadable = form === PLAIN ? live?.encryptions.has(PLAIN) !== false : live?.unchanged.has(form) === true;
   // Without a key name, the acceptance covers only a lack of evidence, not existing objects that point to a rotation.
   const isAccepted =
     accept.includes(`encryption-key=${keyNameOf(form)}`) || (accept.includes('encryption-key') && own === undefined);
   if (!isReadable && !isAccepted) return undefined;
-  return form === PLAIN ? PLAIN : (past.decrypted?.key ?? 'as-it-is');
+  return form === PLAIN ? PLAIN : (saved.decrypted?.key ?? 'as-it-is');
 }
 
 /** The file may be outdated, as one that is kept for its retired key: what the cluster stores counts more than the order of the keys. */
 function configuredSealing(
-  past: PastObject,
+  saved: SavedObject,
   live: LiveForms | undefined,
   encryption: EncryptionConfig,
 ): Sealing | undefined {
-  const writer = encryption.writerOf(past.location);
+  const writer = encryption.writerOf(saved.location);
   if (live === undefined) return writer === 'kms' ? undefined : writer;
   if (writer === PLAIN ? live.encryptions.has(PLAIN) : writer !== 'kms' && live.keys.has(writer)) {
     return writer as Sealing;
@@ -47,18 +47,18 @@ function configuredSealing(
   const plainRevision = live.encryptions.get(PLAIN);
   if (plainRevision === undefined || live.encryptions.size > 1) return undefined;
   // All existing objects are plain. If one is newer than our ciphertext, encryption was turned off; otherwise it was turned on after them.
-  if (past.decrypted === undefined || plainRevision > past.modRevision) return PLAIN;
+  if (saved.decrypted === undefined || plainRevision > saved.modRevision) return PLAIN;
   return writer === 'kms' ? undefined : writer;
 }
 
 /** Returns the bytes to write for the plain bytes of an object. */
 export function seal(
-  past: PastObject,
+  saved: SavedObject,
   plain: Buffer,
   sealing: Sealing,
   encryption: EncryptionConfig | undefined,
 ): Buffer {
   if (typeof sealing === 'string') return plain;
-  const isSame = past.decrypted?.key === sealing && past.decrypted.plain.equals(plain);
-  return isSame ? past.value : encryption!.encrypt(sealing, past.key, plain);
+  const isSame = saved.decrypted?.key === sealing && saved.decrypted.plain.equals(plain);
+  return isSame ? saved.value : encryption!.encrypt(sealing, saved.key, plain);
 }

@@ -1,26 +1,26 @@
 import { factsOf, fieldAt, objectIn, textIn } from '../objects/object-facts.ts';
 import type { StoredObject } from '../objects/stored-object.ts';
-import type { PastObject } from './decode-key.ts';
+import type { SavedObject } from './decode-key.ts';
 import type { ClaimData, ClaimVolume } from './undelete-types.ts';
 
 const CLAIMS_PATH = 'persistentvolumeclaims/';
 
-function volumeNameOf({ stored }: PastObject): string {
+function volumeNameOf({ stored }: SavedObject): string {
   return 'object' in stored ? textIn(fieldAt(stored.object, 'spec', 'volumeName')) : '';
 }
 
 /** Returns the key of the PersistentVolume of a bound claim. */
-export function volumeKeyOf(claim: PastObject): string | undefined {
+export function volumeKeyOf(claim: SavedObject): string | undefined {
   const { kind, kindPrefix } = claim.location;
   const name = kind === 'PersistentVolumeClaim' ? volumeNameOf(claim) : '';
   return name === '' ? undefined : `${kindPrefix.slice(0, -CLAIMS_PATH.length)}persistentvolumes/${name}`;
 }
 
 /**
- * Tells what became of the data of a past claim.
+ * Tells what became of the data of a claim that the backup has.
  * @param volume the existing PersistentVolume, or `returning` if the plan restores its object.
  */
-export function judgeClaim(claim: PastObject, volume: StoredObject | 'returning' | undefined): ClaimVolume {
+export function judgeClaim(claim: SavedObject, volume: StoredObject | 'returning' | undefined): ClaimVolume {
   const name = volumeNameOf(claim);
   return {
     key: claim.key,
@@ -31,7 +31,7 @@ export function judgeClaim(claim: PastObject, volume: StoredObject | 'returning'
 }
 
 /** Follows syncBoundClaim and syncVolume in kubernetes/pkg/controller/volume/persistentvolume/pv_controller.go. */
-function dataOf(claim: PastObject, volume: StoredObject | 'returning' | undefined): ClaimData {
+function dataOf(claim: SavedObject, volume: StoredObject | 'returning' | undefined): ClaimData {
   if (!('object' in claim.stored)) return 'unknown';
   if (volumeNameOf(claim) === '') return 'unbound';
   if (volume === undefined) return 'gone';

@@ -32,7 +32,7 @@ export const NO_EVIDENCE: ClusterEvidence = {
 export interface LiveForms {
   /** As {@link encryptionOf} names them -> the highest revision of an object in that form. */
   encryptions: ReadonlyMap<string, number>;
-  /** Those of them whose secret is known to be the one of the past. */
+  /** Those of them whose secret is known to be the same as at the time of the backup. */
   unchanged: ReadonlySet<string>;
   /** The given keys that decrypt an existing object -> the highest revision of such an object. */
   keys: ReadonlyMap<EncryptionKey, number>;

@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
-import { collectPast, type PastMoment, type PastSelection } from './collect-keys.ts';
+import { collectKeys, type ReadableMoment, type RangeSelection } from './collect-keys.ts';
 import { PlanMemory, type PlanShare } from './plan-memory.ts';
 
 const MIB = 1024 ** 2;
-const EVERYTHING: PastSelection = { ranges: [{}], isSelected: () => true, registryPrefixes: ['/registry'] };
+const EVERYTHING: RangeSelection = { ranges: [{}], isSelected: () => true, registryPrefixes: ['/registry'] };
 
 const limited = (bytesMax: number): PlanShare => new PlanMemory(bytesMax).begin();
 
 /** A moment of ten keys with the same value, which counts how many were read. */
-function momentOf(value: Buffer, prefix = 'k'): PastMoment & { read: number } {
+function momentOf(value: Buffer, prefix = 'k'): ReadableMoment & { read: number } {
   return {
     read: 0,
     async *range() {
@@ -31,32 +31,32 @@ function momentOf(value: Buffer, prefix = 'k'): PastMoment & { read: number } {
 
 test('reads no more keys than the memory of a service may hold', async () => {
   const moment = momentOf(Buffer.alloc(2 * MIB));
-  await expect(collectPast(moment, EVERYTHING, { memory: limited(5 * MIB) })).rejects.toMatchObject({
+  await expect(collectKeys(moment, EVERYTHING, { memory: limited(5 * MIB) })).rejects.toMatchObject({
     code: 'LIMIT_EXCEEDED',
     message: expect.stringContaining('more than 5 MiB of memory') as string,
     remedy: expect.stringContaining('`etcd-ops undelete` without --nats') as string,
   });
   expect(moment.read).toBe(3);
-  expect(await collectPast(moment, EVERYTHING)).toHaveLength(10);
+  expect(await collectKeys(moment, EVERYTHING)).toHaveLength(10);
 });
 
 test('counts what small keys and decoded objects take besides their bytes', async () => {
-  await expect(collectPast(momentOf(Buffer.alloc(1)), EVERYTHING, { memory: limited(2_000) })).rejects.toThrow(
+  await expect(collectKeys(momentOf(Buffer.alloc(1)), EVERYTHING, { memory: limited(2_000) })).rejects.toThrow(
     'memory',
   );
   const object = Buffer.from(
     JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', data: { text: 'x'.repeat(10_000) } }),
   );
   const memoryMax = 15 * object.length;
-  expect(await collectPast(momentOf(object), EVERYTHING, { memory: limited(memoryMax) })).toHaveLength(10);
+  expect(await collectKeys(momentOf(object), EVERYTHING, { memory: limited(memoryMax) })).toHaveLength(10);
   const objects = momentOf(object, '/registry/configmaps/shop/c');
-  await expect(collectPast(objects, EVERYTHING, { memory: limited(memoryMax) })).rejects.toThrow('memory');
+  await expect(collectKeys(objects, EVERYTHING, { memory: limited(memoryMax) })).rejects.toThrow('memory');
 });
 
 test('takes the record of a Helm release from before `helm uninstall` marked it', async () => {
   const recordOf = (status: string): Buffer =>
     Buffer.from(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { labels: { owner: 'helm', status } } }));
-  const moment: PastMoment = {
+  const moment: ReadableMoment = {
     ...momentOf(recordOf('uninstalling'), '/registry/secrets/shop/sh.helm.release.v1.news.v'),
     async *versions(key) {
       for (const value of ['uninstalling', 'deployed', 'pending-install'].map(recordOf)) {
@@ -64,5 +64,5 @@ test('takes the record of a Helm release from before `helm uninstall` marked it'
       }
     },
   };
-  expect((await collectPast(moment, EVERYTHING))[0]!.value).toEqual(recordOf('deployed'));
+  expect((await collectKeys(moment, EVERYTHING))[0]!.value).toEqual(recordOf('deployed'));
 });

@@ -4,7 +4,7 @@ import { isUninstalling } from '../objects/helm-release.ts';
 import { isBeingDeleted } from '../objects/object-facts.ts';
 import { relatedKeys } from './collect-related.ts';
 import type { PlanShare } from './plan-memory.ts';
-import { readPastKey, type PastRole, type ReadPastKey } from './decode-key.ts';
+import { decodeKey, type KeyRole, type DecodedKey } from './decode-key.ts';
 import { nameOfKey } from './undelete-types.ts';
 
 /** Limit for the selected keys and values, which are all held in memory. */
@@ -14,9 +14,9 @@ const KEY_MEMORY = 300;
 const OBJECT_MEMORY_FACTOR = 3;
 
 /** The part of a moment that undelete reads. */
-export type PastMoment = Pick<Moment, 'get' | 'range' | 'versions'>;
+export type ReadableMoment = Pick<Moment, 'get' | 'range' | 'versions'>;
 
-export interface PastSelection {
+export interface RangeSelection {
   ranges: readonly KeyRange[];
   /** Filters the keys in the ranges; gets the key's bytes as latin1 text. */
   isSelected: (key: string) => boolean;
@@ -35,21 +35,21 @@ interface CollectOptions {
  * Reads the selected keys of a moment, each object as it was before its deletion began, and the objects related to them.
  * @throws EtcdOpsError LIMIT_EXCEEDED or PLANS_BUSY when they do not fit into memory.
  */
-export async function collectPast(
-  moment: PastMoment,
-  selection: PastSelection,
+export async function collectKeys(
+  moment: ReadableMoment,
+  selection: RangeSelection,
   { memory, encryption, keepsDeleting = false }: CollectOptions = {},
-): Promise<ReadPastKey[]> {
+): Promise<DecodedKey[]> {
   const { ranges, isSelected, registryPrefixes } = selection;
-  const past = new Map<string, ReadPastKey>();
+  const saved = new Map<string, DecodedKey>();
   let bytes = 0;
-  const read = ({ key, value, modRevision, createRevision, lease }: KeyValue): ReadPastKey =>
-    readPastKey(
+  const read = ({ key, value, modRevision, createRevision, lease }: KeyValue): DecodedKey =>
+    decodeKey(
       { key: bufferOf(key), value: bufferOf(value), modRevision, createRevision, lease },
       registryPrefixes,
       encryption,
     );
-  const add = async (found: KeyValue, role?: PastRole): Promise<void> => {
+  const add = async (found: KeyValue, role?: KeyRole): Promise<void> => {
     bytes += found.key.length + found.value.length;
     if (bytes > PAST_BYTES_MAX) throw tooMuch();
     const one = read(found);
@@ -57,16 +57,16 @@ export async function collectPast(
     memory?.take(KEY_MEMORY + found.key.length + valueMemory);
     const isKept = keepsDeleting && one.stored !== undefined && isBeingDeleted(one.stored);
     const version = isKept ? one : await beforeDeletion(one, moment, read);
-    past.set(nameOfKey(found.key), role === undefined ? version : { ...version, role });
+    saved.set(nameOfKey(found.key), role === undefined ? version : { ...version, role });
   };
   for (const range of ranges) {
     for await (const found of moment.range(range)) if (isSelected(nameOfKey(found.key))) await add(found);
   }
-  const objects = [...past.values()].filter((one) => one.location !== undefined);
+  const objects = [...saved.values()].filter((one) => one.location !== undefined);
   for await (const [found, role] of relatedKeys(objects, { moment, registryPrefixes, read })) {
-    if (!past.has(nameOfKey(found.key))) await add(found, role);
+    if (!saved.has(nameOfKey(found.key))) await add(found, role);
   }
-  return [...past.values()];
+  return [...saved.values()];
 }
 
 function bufferOf(bytes: Uint8Array): Buffer {
@@ -78,21 +78,21 @@ function bufferOf(bytes: Uint8Array): Buffer {
  * back.
  */
 async function beforeDeletion(
-  past: ReadPastKey,
-  moment: PastMoment,
-  read: (found: KeyValue) => ReadPastKey,
-): Promise<ReadPastKey> {
-  if (!isMarked(past)) return past;
-  for await (const { put } of moment.versions(past.key)) {
+  saved: DecodedKey,
+  moment: ReadableMoment,
+  read: (found: KeyValue) => DecodedKey,
+): Promise<DecodedKey> {
+  if (!isMarked(saved)) return saved;
+  for await (const { put } of moment.versions(saved.key)) {
     // An earlier version belongs to another object of the same name.
     if (put === undefined) break;
     const older = read(put);
     if (!isMarked(older)) return older;
   }
-  return past;
+  return saved;
 }
 
-function isMarked({ stored }: ReadPastKey): boolean {
+function isMarked({ stored }: DecodedKey): boolean {
   return stored !== undefined && (isBeingDeleted(stored) || isUninstalling(stored));
 }
 

@@ -4,7 +4,7 @@ import { fieldAt } from '../objects/object-facts.ts';
 import { normalPrefix } from '../objects/object-key.ts';
 import { volumeKeyOf } from './claim-volumes.ts';
 import { DEFINITIONS_PATH, resourcesPrefixOf } from './definitions.ts';
-import { rootOf, type PastObject, type PastRole, type ReadPastKey } from './decode-key.ts';
+import { rootOf, type SavedObject, type KeyRole, type DecodedKey } from './decode-key.ts';
 
 /** The built-in cluster-wide kinds that charts install. */
 const CHART_PATHS = [
@@ -27,18 +27,18 @@ const CHART_PATHS = [
 interface Collecting {
   moment: Pick<Moment, 'get' | 'range'>;
   registryPrefixes: readonly string[];
-  read: (found: KeyValue) => ReadPastKey;
+  read: (found: KeyValue) => DecodedKey;
 }
 
 /** Finds what the selected objects need or bring along: their namespaces, the resources of definitions, volumes, and parts of releases. */
 export async function* relatedKeys(
-  selected: readonly PastObject[],
+  selected: readonly SavedObject[],
   collecting: Collecting,
-): AsyncGenerator<[KeyValue, PastRole], void, undefined> {
+): AsyncGenerator<[KeyValue, KeyRole], void, undefined> {
   const { moment } = collecting;
   const roots = collecting.registryPrefixes.map(normalPrefix);
   const namespaces = new Set(selected.flatMap(({ location }) => location.namespace ?? []));
-  const single = new Map<string, PastRole>();
+  const single = new Map<string, KeyRole>();
   for (const root of roots) for (const name of namespaces) single.set(`${root}/namespaces/${name}`, 'implied');
   for (const prefix of selected.flatMap(({ location }) => resourcesPrefixOf(location) ?? [])) {
     for await (const found of moment.range(prefixRange(Buffer.from(prefix, 'latin1')))) yield [found, 'implied'];
@@ -52,7 +52,7 @@ export async function* relatedKeys(
 }
 
 async function* partsOfReleases(
-  selected: readonly PastObject[],
+  selected: readonly SavedObject[],
   roots: readonly string[],
   { moment, read }: Collecting,
 ): AsyncGenerator<KeyValue, void, undefined> {

@@ -6,7 +6,7 @@ import { factsOf, fieldAt, isBeingDeleted, objectIn } from '../objects/object-fa
 import type { JsonObject, StoredObject } from '../objects/stored-object.ts';
 import { isCustom } from './definitions.ts';
 import { adopterOf } from './generated-objects.ts';
-import { openValue, plainValue, type PastObject } from './decode-key.ts';
+import { openValue, plainValue, type SavedObject } from './decode-key.ts';
 import type { LiveKey, Refusal, UndeleteOptions } from './undelete-types.ts';
 
 /** Their binding and size describe a disk, which no write to etcd changes. */
@@ -27,32 +27,32 @@ const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
 export type Comparison = 'present' | Refusal | { plain: Buffer };
 
 /** Compares an object with the existing one of the same name, whose bytes differ. */
-export function compareWithLive(past: PastObject, today: LiveKey, options: UndeleteOptions): Comparison {
-  const live = { value: today.value, ...openValue(past.key, today.value, options.encryption) };
-  const kind = past.location.kind ?? '';
-  const old = 'object' in past.stored ? past.stored.object : undefined;
+export function compareWithLive(saved: SavedObject, today: LiveKey, options: UndeleteOptions): Comparison {
+  const live = { value: today.value, ...openValue(saved.key, today.value, options.encryption) };
+  const kind = saved.location.kind ?? '';
+  const old = 'object' in saved.stored ? saved.stored.object : undefined;
   const now = 'object' in live.stored ? live.stored.object : undefined;
   const isOpen = old !== undefined && now !== undefined;
-  const isRecreated = isOpen ? factsOf(old).uid !== factsOf(now).uid : (today.createRevision ?? 0) > past.modRevision;
-  const overwrites = options.overwrite && past.role === undefined;
+  const isRecreated = isOpen ? factsOf(old).uid !== factsOf(now).uid : (today.createRevision ?? 0) > saved.modRevision;
+  const overwrites = options.overwrite && saved.role === undefined;
   if (isBeingDeleted(live.stored)) {
     // Reverting ends a deletion that waits for a finalizer. That of a definition has begun to remove its resources.
     const canEnd = overwrites && !isRecreated && kind !== 'CustomResourceDefinition' && kind !== 'Namespace';
-    return canEnd && !VOLUME_KINDS.has(kind) ? { plain: plainValue(past) } : { reason: 'terminating' };
+    return canEnd && !VOLUME_KINDS.has(kind) ? { plain: plainValue(saved) } : { reason: 'terminating' };
   }
-  if (past.role !== undefined) return 'present';
-  if (isOpen && hasSameContent(past, { old, now, isRecreated, options })) return 'present';
+  if (saved.role !== undefined) return 'present';
+  if (isOpen && hasSameContent(saved, { old, now, isRecreated, options })) return 'present';
   if (VOLUME_KINDS.has(kind)) return { reason: 'volume' };
-  if (!isRecreated) return overwrites ? { plain: plainValue(past) } : { reason: changeOf(past, live.stored) };
+  if (!isRecreated) return overwrites ? { plain: plainValue(saved) } : { reason: changeOf(saved, live.stored) };
   if (!isOpen) return { reason: 'identity', detail: 'encrypted' };
   const obstacle = obstacleOf(kind, old, now);
-  const plain = obstacle === undefined ? replaceContent(plainValue(live), plainValue(past)) : undefined;
+  const plain = obstacle === undefined ? replaceContent(plainValue(live), plainValue(saved)) : undefined;
   if (plain === undefined) return { reason: 'identity', detail: obstacle ?? 'apiVersion' };
   return overwrites ? { plain } : { reason: 'recreated' };
 }
 
 /** A release whose record was marked instead of deleted is not back, although the record exists. */
-function changeOf({ location }: PastObject, live: StoredObject): Refusal['reason'] {
+function changeOf({ location }: SavedObject, live: StoredObject): Refusal['reason'] {
   if (releaseRecordOf(location) === undefined) return 'changed';
   if (live.form === 'encrypted') return 'release-unknown';
   return isUninstalling(live) || isUninstalled(live) ? 'uninstalled' : 'changed';
@@ -76,13 +76,13 @@ interface Versions {
 }
 
 /** Ignores what controllers and the API server write. An orphan of an earlier call counts, too. */
-function hasSameContent(past: PastObject, { old, now, isRecreated, options }: Versions): boolean {
+function hasSameContent(saved: SavedObject, { old, now, isRecreated, options }: Versions): boolean {
   if (!isDeepStrictEqual(cleanManifest(old), cleanManifest(now))) return false;
   if (isRecreated) return true;
   // The status of a custom resource can be its only state, and no controller need restore it.
-  const hasOwnStatus = options.overwrite && isCustom(past.location);
+  const hasOwnStatus = options.overwrite && isCustom(saved.location);
   if (hasOwnStatus && !isDeepStrictEqual(old['status'], now['status'])) return false;
   const [owners, liveOwners] = [old, now].map((object) => objectIn(object['metadata'])['ownerReferences']);
-  const mayLackOwners = options.orphans || adopterOf(past) !== undefined;
+  const mayLackOwners = options.orphans || adopterOf(saved) !== undefined;
   return isDeepStrictEqual(owners, liveOwners) || (mayLackOwners && liveOwners === undefined);
 }

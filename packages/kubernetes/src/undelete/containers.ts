@@ -3,7 +3,7 @@ import { locateIn, type ObjectLocation } from '../objects/object-key.ts';
 import type { StoredObject } from '../objects/stored-object.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { definitionKeyOf, versionsOf } from './definitions.ts';
-import { openValue, type PastObject } from './decode-key.ts';
+import { openValue, type SavedObject } from './decode-key.ts';
 import { nameOfKey, type LiveKey, type Refusal, type UndeleteOptions } from './undelete-types.ts';
 
 /** True for namespaces and definitions: other objects cannot exist without them. */
@@ -40,18 +40,18 @@ export class Containers {
   }
 
   /** Returns the existing key, unless it goes with a namespace that is being deleted: a plan is for the time after that. */
-  outlastingKey({ key, location }: PastObject): LiveKey | undefined {
+  outlastingKey({ key, location }: SavedObject): LiveKey | undefined {
     const namespace = location.kind === 'Namespace' ? location.name : location.namespace;
     return namespace !== undefined && this.#terminating.has(namespace) ? undefined : this.#live.get(nameOfKey(key));
   }
 
   /** Notes an object that the plan writes. */
-  add({ past: { key, location }, stored }: { past: PastObject; stored: StoredObject }): void {
+  add({ saved: { key, location }, stored }: { saved: SavedObject; stored: StoredObject }): void {
     if (location.kind === 'Namespace') this.#namespaces.add(location.name);
     if (location.kind === 'CustomResourceDefinition') this.#definitions.set(nameOfKey(key), placeIn(stored, true));
   }
 
-  placeOf({ location }: PastObject, { extensionGroups }: ClusterEvidence): Place | Refusal {
+  placeOf({ location }: SavedObject, { extensionGroups }: ClusterEvidence): Place | Refusal {
     const { namespace, plural, group } = location;
     if (namespace !== undefined && !this.#namespaces.has(namespace)) {
       return this.#terminating.has(namespace)

@@ -2,7 +2,7 @@ import type { Decrypted, EncryptionConfig } from '../encryption/encryption-confi
 import { locateIn, type ObjectLocation } from '../objects/object-key.ts';
 import { readStoredObject } from '../objects/read-stored-object.ts';
 import type { StoredObject } from '../objects/stored-object.ts';
-import { nameOfKey, type PastKey } from './undelete-types.ts';
+import { nameOfKey, type SavedKey } from './undelete-types.ts';
 
 /** A value below the registry, decoded. */
 export interface OpenedValue {
@@ -19,24 +19,24 @@ export interface OpenedValue {
  * - `doubtful`: an encrypted record of a Helm release that may say `uninstalling`. It is reported if it is missing.
  * - `context`: it tells something about a selected object.
  */
-export type PastRole = 'implied' | 'outside' | 'suspected' | 'doubtful' | 'context';
+export type KeyRole = 'implied' | 'outside' | 'suspected' | 'doubtful' | 'context';
 
-/** A past key in the registry of an API server. */
-export interface PastObject extends PastKey, OpenedValue {
+/** A saved key in the registry of an API server. */
+export interface SavedObject extends SavedKey, OpenedValue {
   location: ObjectLocation;
-  role?: PastRole | undefined;
+  role?: KeyRole | undefined;
 }
 
-/** Any past key; the values of objects are decoded. */
-export type ReadPastKey =
-  | PastObject
-  | (PastKey & { location?: undefined; stored?: undefined; role?: PastRole | undefined });
+/** Any saved key; the values of objects are decoded. */
+export type DecodedKey =
+  | SavedObject
+  | (SavedKey & { location?: undefined; stored?: undefined; role?: KeyRole | undefined });
 
-export function readPastKey(
-  key: PastKey,
+export function decodeKey(
+  key: SavedKey,
   registryPrefixes: readonly string[],
   encryption?: EncryptionConfig,
-): ReadPastKey {
+): DecodedKey {
   const location = locateIn(nameOfKey(key.key), registryPrefixes);
   return location === undefined ? key : { ...key, location, ...openValue(key.key, key.value, encryption) };
 }
@@ -50,7 +50,7 @@ export function openValue(key: Buffer | string, value: Buffer, encryption: Encry
 }
 
 /** The bytes of the object, unless it is still encrypted. */
-export function plainValue({ value, decrypted }: Pick<PastObject, 'value' | 'decrypted'>): Buffer {
+export function plainValue({ value, decrypted }: Pick<SavedObject, 'value' | 'decrypted'>): Buffer {
   return decrypted?.plain ?? value;
 }
 

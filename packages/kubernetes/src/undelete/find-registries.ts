@@ -1,7 +1,7 @@
 import { EtcdOpsError, keyBytes, prefixRange, type Moment } from '@etcd-ops/core';
 import { locateObject, normalPrefix } from '../objects/object-key.ts';
 import { isStoredNamespace, NAMESPACE_KEY, prefixesOfCluster, REGISTRY_PREFIX } from '../objects/registry-prefixes.ts';
-import type { PastWords } from './resolve-selection.ts';
+import type { SelectionWords } from './resolve-selection.ts';
 import { nameOfKey } from './undelete-types.ts';
 
 /** Prefixes are seldom more than one folder: `/registry`, `/tenants/a`. */
@@ -13,7 +13,10 @@ const FOLDERS_MAX = 2_000;
  * @param find Returns the prefixes in the data; called only when they matter.
  * @throws EtcdOpsError USAGE when objects are selected and the data is of several Kubernetes clusters.
  */
-export async function settleRegistries(words: Partial<PastWords>, find: () => Promise<string[]>): Promise<string[]> {
+export async function settleRegistries(
+  words: Partial<SelectionWords>,
+  find: () => Promise<string[]>,
+): Promise<string[]> {
   const given = (words.registryPrefixes ?? [REGISTRY_PREFIX]).map(normalPrefix);
   // Flags and older clients send the default although no user chose it.
   if (given.join() !== REGISTRY_PREFIX) return given;

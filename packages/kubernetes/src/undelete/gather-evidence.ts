@@ -7,7 +7,7 @@ import { volumeKeyOf } from './claim-volumes.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { DEFINITIONS_PATH, definitionKeyOf, isCustom } from './definitions.ts';
 import { gatherForms, isAsThen, type Scope } from './gather-forms.ts';
-import { openValue, type PastObject, type ReadPastKey } from './decode-key.ts';
+import { openValue, type SavedObject, type DecodedKey } from './decode-key.ts';
 import type { TargetStore } from './target-store.ts';
 import { nameOfKey, type LiveKey } from './undelete-types.ts';
 
@@ -22,23 +22,23 @@ export interface GatherOptions {
   store: TargetStore;
   registryPrefixes: readonly string[];
   encryption?: EncryptionConfig | undefined;
-  /** Where `past` was read. Without it, a key name is trusted to stand for the same secret as then. */
+  /** The moment that the saved keys were read from. Without it, a key name is trusted to stand for the same secret as then. */
   moment?: Pick<Moment, 'get'> | undefined;
 }
 
 /** Reads the facts for a plan from the running cluster: the same keys, and what their return depends on. */
 export async function gatherEvidence(
-  past: readonly ReadPastKey[],
+  saved: readonly DecodedKey[],
   { store, registryPrefixes, encryption, moment }: GatherOptions,
 ): Promise<Gathered> {
   const roots = registryPrefixes.map(normalPrefix);
   const scope = { store, roots, encryption, moment };
-  const objects = past
+  const objects = saved
     .filter((one) => one.location !== undefined)
     .filter(({ role }) => role === undefined || role === 'implied' || role === 'outside');
   const needed = new Set(objects.flatMap((one) => neededKeys(one, roots)));
-  if (needed.size > 0) for (const { key } of past) needed.delete(nameOfKey(key));
-  const live = await store.read([...past.map(({ key }) => key), ...keysOf(needed)]);
+  if (needed.size > 0) for (const { key } of saved) needed.delete(nameOfKey(key));
+  const live = await store.read([...saved.map(({ key }) => key), ...keysOf(needed)]);
   return {
     live,
     evidence: {
@@ -55,7 +55,7 @@ function keysOf(names: Iterable<string>): Buffer[] {
 }
 
 /** Returns the keys of an object's namespace, definition and volume. */
-function neededKeys(object: PastObject, roots: readonly string[]): string[] {
+function neededKeys(object: SavedObject, roots: readonly string[]): string[] {
   const { namespace } = object.location;
   const namespaces = namespace === undefined ? [] : roots.map((root) => `${root}/namespaces/${namespace}`);
   return [...namespaces, definitionKeyOf(object.location), volumeKeyOf(object)].filter((key) => key !== undefined);
@@ -63,7 +63,7 @@ function neededKeys(object: PastObject, roots: readonly string[]): string[] {
 
 /** An API server keeps an APIService for each version that it serves (`v1.apps`, `v1.` for the core group). */
 async function readServed(
-  objects: readonly PastObject[],
+  objects: readonly SavedObject[],
   { store, roots, encryption }: Scope,
 ): Promise<Pick<ClusterEvidence, 'servedVersions' | 'extensionGroups'>> {
   const customGroups = new Set(objects.flatMap(({ location }) => (isCustom(location) ? [location.group] : [])));
@@ -87,7 +87,7 @@ async function readServed(
 }
 
 async function readOwners(
-  objects: readonly PastObject[],
+  objects: readonly SavedObject[],
   live: ReadonlyMap<string, LiveKey>,
   scope: Scope,
 ): Promise<Set<string>> {
@@ -160,7 +160,7 @@ async function pathsOf(
 
 /** Reads the addresses of all existing services, but only when a service is to return. */
 async function readAddresses(
-  objects: readonly PastObject[],
+  objects: readonly SavedObject[],
   scope: Scope,
 ): Promise<Pick<ClusterEvidence, 'takenAddresses' | 'hasHiddenAddresses'>> {
   const { store, encryption } = scope;

@@ -4,7 +4,7 @@ import type { EncryptionConfig } from '../encryption/encryption-config.ts';
 import { locateObject } from '../objects/object-key.ts';
 import { readEncryption } from '../objects/read-stored-object.ts';
 import { encryptionOf, PLAIN, type ClusterEvidence, type LiveForms } from './cluster-evidence.ts';
-import { openValue, rootOf, type PastObject } from './decode-key.ts';
+import { openValue, rootOf, type SavedObject } from './decode-key.ts';
 import type { TargetStore } from './target-store.ts';
 
 export interface Scope {
@@ -16,11 +16,11 @@ export interface Scope {
 
 /** Reads how the existing objects of each returning kind are stored. */
 export async function gatherForms(
-  objects: readonly PastObject[],
+  objects: readonly SavedObject[],
   scope: Scope,
 ): Promise<Pick<ClusterEvidence, 'formsByKind' | 'standInsByKind'>> {
   const formsByKind = new Map<string, LiveForms>();
-  const withoutObjects: PastObject[] = [];
+  const withoutObjects: SavedObject[] = [];
   for (const [kindPrefix, ofKind] of Map.groupBy(objects, ({ location }) => location.kindPrefix)) {
     const forms = await readForms(kindPrefix, { wanted: wantedOf(ofKind, scope, true), scope });
     if (forms.encryptions.size > 0) formsByKind.set(kindPrefix, forms);
@@ -39,7 +39,7 @@ export async function gatherForms(
  * Namespaces and cluster roles always exist, and in practice only a wildcard encrypts them, which covers the other kinds, too. With a
  * configuration, its rules tell which kind shares a key.
  */
-function standInOf({ location }: PastObject, { roots, encryption }: Scope): string | undefined {
+function standInOf({ location }: SavedObject, { roots, encryption }: Scope): string | undefined {
   const root = rootOf(location, roots);
   const underWildcard = location.group === '' ? 'namespaces' : 'clusterroles';
   if (encryption === undefined) return `${root}/${underWildcard}/`;
@@ -60,7 +60,7 @@ interface Wanted {
   apiVersions: Set<string>;
 }
 
-function wantedOf(objects: readonly PastObject[], { encryption }: Scope, withVersions: boolean): Wanted {
+function wantedOf(objects: readonly SavedObject[], { encryption }: Scope, withVersions: boolean): Wanted {
   const wanted: Wanted = { encryptions: new Set(), keys: new Set(), apiVersions: new Set() };
   for (const { location, stored, value } of objects) {
     const writer = stored.form === 'encrypted' ? undefined : encryption?.writerOf(location);

@@ -1,7 +1,7 @@
 import { isDeleteHook } from '../objects/helm-release.ts';
 import { factsOf, fieldAt, objectIn, textIn } from '../objects/object-facts.ts';
 import type { ObjectLocation } from '../objects/object-key.ts';
-import type { PastObject, ReadPastKey } from './decode-key.ts';
+import type { SavedObject, DecodedKey } from './decode-key.ts';
 import type { LeftOutReason } from './undelete-types.ts';
 
 /** Heartbeats of API servers. */
@@ -30,33 +30,33 @@ export function internalReason({ kind, group, plural }: ObjectLocation): LeftOut
 
 /** Tells the objects that Kubernetes makes itself from those that people and operators made. */
 export class GeneratedObjects {
-  readonly #past: readonly ReadPastKey[];
+  readonly #saved: readonly DecodedKey[];
   #names: Set<string> | undefined;
 
-  constructor(past: readonly ReadPastKey[]) {
-    this.#past = past;
+  constructor(saved: readonly DecodedKey[]) {
+    this.#saved = saved;
   }
 
   /** Returns why an object returns only on request. */
-  reasonOf(past: PastObject): LeftOutReason | undefined {
-    const { kind } = past.location;
+  reasonOf(saved: SavedObject): LeftOutReason | undefined {
+    const { kind } = saved.location;
     if (kind === 'Lease' || kind === 'LeaseCandidate') return 'ephemeral';
     if (kind === 'Event') return 'event';
-    const isGenerated = past.stored.form === 'encrypted' ? this.#isNamedAfterOwner(past) : isMadeByController(past);
+    const isGenerated = saved.stored.form === 'encrypted' ? this.#isNamedAfterOwner(saved) : isMadeByController(saved);
     return isGenerated ? 'generated' : undefined;
   }
 
   /** Only its name tells that an encrypted object has a controller: `<owner>-<suffix>`. */
-  #isNamedAfterOwner({ location: { kind = '', namespace, name } }: PastObject): boolean {
+  #isNamedAfterOwner({ location: { kind = '', namespace, name } }: SavedObject): boolean {
     const owner = /^(.+)-(?:\d+|[bcdfghjklmnpqrstvwxz2456789]{5,10})$/.exec(name)?.[1];
     if (owner === undefined) return false;
-    this.#names ??= new Set(this.#past.map(({ location: one }) => `${one?.kind}/${one?.namespace}/${one?.name}`));
+    this.#names ??= new Set(this.#saved.map(({ location: one }) => `${one?.kind}/${one?.namespace}/${one?.name}`));
     return NAMED_AFTER[kind]?.some((maker) => this.#names!.has(`${maker}/${namespace}/${owner}`)) === true;
   }
 }
 
 /** True for objects that a controller creates from another object, and creates again when that one returns. */
-function isMadeByController({ location, stored }: PastObject): boolean {
+function isMadeByController({ location, stored }: SavedObject): boolean {
   if (!('object' in stored)) return false;
   const { owners, labels } = factsOf(stored.object);
   const maker = owners.find(({ isController }) => isController)?.kind;
@@ -96,7 +96,7 @@ export function isHistory({ kind }: ObjectLocation): boolean {
 }
 
 /** Returns the uid of the only owner, if its controller would adopt the object. */
-export function adopterOf({ location, stored }: PastObject): string | undefined {
+export function adopterOf({ location, stored }: SavedObject): string | undefined {
   const [owner, ...others] = 'object' in stored ? factsOf(stored.object).owners : [];
   if (owner === undefined || others.length > 0 || !owner.apiVersion.startsWith('apps/')) return undefined;
   return ADOPTERS[location.kind ?? '']?.includes(owner.kind) === true ? owner.uid : undefined;

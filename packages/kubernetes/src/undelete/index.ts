@@ -1,15 +1,15 @@
 export { keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';
-export { collectPast, type PastSelection } from './collect-keys.ts';
+export { collectKeys, type RangeSelection } from './collect-keys.ts';
 export { definitionKeyOf } from './definitions.ts';
 export { findRegistries, settleRegistries } from './find-registries.ts';
 export { gatherEvidence } from './gather-evidence.ts';
-export { selectPast, type PastWords, type SelectedPast } from './resolve-selection.ts';
+export { resolveSelection, type SelectionWords, type ResolvedSelection } from './resolve-selection.ts';
 export { planManifests, type ManifestCaveat, type ManifestNote, type ManifestOmission } from './plan-manifests.ts';
 export { SERVICE_PLANS } from './plan-memory.ts';
 export { planUndelete } from './plan-undelete.ts';
 export { oldUidOf, oldVolumeOf, portableObjects, type PortableObject } from './portable-objects.ts';
 export { isProtectedKey } from './protected-keys.ts';
-export { openValue, readPastKey, type ReadPastKey } from './decode-key.ts';
+export { openValue, decodeKey, type DecodedKey } from './decode-key.ts';
 export { belowPrefix, intoNamespace, type Relocated } from './relocate-keys.ts';
 export { reserveNodePorts } from './reserve-node-ports.ts';
 export { resolveOwners } from './resolve-owners.ts';

@@ -1,6 +1,6 @@
 import { addressesOf, splitApiVersion } from '../objects/object-facts.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
-import type { PastObject } from './decode-key.ts';
+import type { SavedObject } from './decode-key.ts';
 import type { AcceptedRisk, Refusal } from './undelete-types.ts';
 
 /** API servers store their own two JSON kinds in these versions, which none has served since 1.22. */
@@ -15,20 +15,20 @@ interface Circumstances {
 }
 
 /** Returns the risk of an object that the user has not accepted: a version that cannot be decoded, or an address in use. */
-export function firstRisk(past: PastObject, circumstances: Circumstances): Refusal | undefined {
+export function firstRisk(saved: SavedObject, circumstances: Circumstances): Refusal | undefined {
   const { accept } = circumstances;
-  const { stored } = past;
+  const { stored } = saved;
   if (stored.form !== 'encrypted' && !accept.includes('api-version')) {
     const { apiVersion } = stored;
-    if (apiVersion === undefined || !isDecoded(past, apiVersion, circumstances)) {
+    if (apiVersion === undefined || !isDecoded(saved, apiVersion, circumstances)) {
       return { reason: 'api-version', detail: apiVersion ?? ('problem' in stored ? stored.problem : undefined) };
     }
   }
-  if (past.location.kind !== 'Service' || accept.includes('address')) return undefined;
-  return addressRisk(past, circumstances);
+  if (saved.location.kind !== 'Service' || accept.includes('address')) return undefined;
+  return addressRisk(saved, circumstances);
 }
 
-function isDecoded({ location }: PastObject, apiVersion: string, { evidence, versions }: Circumstances): boolean {
+function isDecoded({ location }: SavedObject, apiVersion: string, { evidence, versions }: Circumstances): boolean {
   if (versions !== undefined) return versions === 'unknown' || versions.includes(apiVersion);
   if (ALWAYS_DECODED.has(apiVersion) || evidence.servedVersions.has(apiVersion)) return true;
   if (evidence.formsByKind.get(location.kindPrefix)?.apiVersions.has(apiVersion) === true) return true;
@@ -51,7 +51,7 @@ function rankOf(version: string): number | undefined {
   return Number(major) * 1_000 + (stage === undefined ? 999 : Number(minor));
 }
 
-function addressRisk({ location, stored }: PastObject, { evidence }: Circumstances): Refusal | undefined {
+function addressRisk({ location, stored }: SavedObject, { evidence }: Circumstances): Refusal | undefined {
   if (evidence.hasHiddenAddresses) return { reason: 'address-unknown' };
   if (!('object' in stored)) return undefined;
   const { clusterIps, nodePorts } = addressesOf(stored.object);

@@ -3,7 +3,7 @@ import type { JsonObject } from '../objects/stored-object.ts';
 import { readStoredObject } from '../objects/read-stored-object.ts';
 import { planManifests } from './plan-manifests.ts';
 import { reserveNodePorts } from './reserve-node-ports.ts';
-import { pastOf, planAgainst, storeOf, type Objects } from './testing/plan-against.ts';
+import { savedKeysOf, planAgainst, storeOf, type Objects } from './testing/plan-against.ts';
 
 const SHOP = { 'namespaces/shop': { kind: 'Namespace' } };
 const [WEB, CLAIM, DISK] = ['deployments/shop/web', 'persistentvolumeclaims/shop/data', 'persistentvolumes/disk'];
@@ -75,24 +75,28 @@ test.for<[string, Objects]>([
 
 test('a definition brings its resources along, and they never return without it', async () => {
   const resource = { apiVersion: 'a.io/v1', kind: 'Address' };
-  const past = { [DEFINITION]: definition, 'a.io/ipaddresses/shop/a': resource, 'a.io/ipaddresses/closed/b': resource };
-  expect((await planAgainst(past, SHOP, { selected: /customresourcedefinitions/ })).outcome).toEqual({
+  const saved = {
+    [DEFINITION]: definition,
+    'a.io/ipaddresses/shop/a': resource,
+    'a.io/ipaddresses/closed/b': resource,
+  };
+  expect((await planAgainst(saved, SHOP, { selected: /customresourcedefinitions/ })).outcome).toEqual({
     [DEFINITION]: 'create 0',
     'a.io/ipaddresses/shop/a': 'create 1',
     'a.io/ipaddresses/closed/b': 'no-namespace closed',
   });
-  expect((await planAgainst(past, SHOP, { selected: /shop/, accept: ['api-version'] })).outcome).toEqual({
+  expect((await planAgainst(saved, SHOP, { selected: /shop/, accept: ['api-version'] })).outcome).toEqual({
     'a.io/ipaddresses/shop/a': 'no-definition ipaddresses.a.io',
   });
 });
 
 test('a stored version passes when a later one is served', async () => {
   const outcomeOf = async (stored: string, served: string): Promise<string | undefined> => {
-    const past = {
+    const saved = {
       'resourceclaimtemplates/shop/a': { apiVersion: `resource.k8s.io/${stored}`, kind: 'ResourceClaimTemplate' },
     };
     const live = { ...SHOP, [`apiregistration.k8s.io/apiservices/${served}.resource.k8s.io`]: {} };
-    return (await planAgainst(past, live)).leftOut[0]?.reason;
+    return (await planAgainst(saved, live)).leftOut[0]?.reason;
   };
   expect(await outcomeOf('v1beta2', 'v1')).toBeUndefined();
   expect([await outcomeOf('v1alpha3', 'v1'), await outcomeOf('v1', 'v1beta2')]).toEqual(['api-version', 'api-version']);
@@ -100,19 +104,19 @@ test('a stored version passes when a later one is served', async () => {
 
 test('the history of a workload returns before it, to be adopted; that of an existing one stays out', async () => {
   const [web, history] = [{ [WEB]: { kind: 'Deployment' } }, 'replicasets/shop/web-1'];
-  const past = { ...web, [history]: { kind: 'ReplicaSet', metadata: ownedByWeb } };
-  const plan = await planAgainst(past, SHOP);
+  const saved = { ...web, [history]: { kind: 'ReplicaSet', metadata: ownedByWeb } };
+  const plan = await planAgainst(saved, SHOP);
   expect(plan.outcome).toEqual({ [history]: 'create 0', [WEB]: 'create 1' });
   expect(parsed(plan.written(history))).not.toHaveProperty('metadata.ownerReferences');
-  expect((await planAgainst(past, { ...SHOP, ...web })).outcome).toEqual({ [history]: 'generated' });
+  expect((await planAgainst(saved, { ...SHOP, ...web })).outcome).toEqual({ [history]: 'generated' });
 });
 
 test('nothing returns into a namespace that cannot return', async () => {
-  const past = {
+  const saved = {
     'namespaces/shop': { kind: 'Namespace', metadata: ownedByWeb },
     'configmaps/shop/a': { kind: 'ConfigMap' },
   };
-  expect((await planAgainst(past, {})).outcome).toEqual({
+  expect((await planAgainst(saved, {})).outcome).toEqual({
     'namespaces/shop': 'no-owner Deployment web',
     'configmaps/shop/a': 'no-namespace shop',
   });
@@ -120,24 +124,24 @@ test('nothing returns into a namespace that cannot return', async () => {
 
 test('missing cluster-wide parts of a Helm release return with it', async () => {
   const annotations = { 'meta.helm.sh/release-name': 'news', 'meta.helm.sh/release-namespace': 'shop' };
-  const past = {
+  const saved = {
     'secrets/shop/sh.helm.release.v1.news.v1': { kind: 'Secret' },
     'clusterroles/news': { kind: 'ClusterRole', metadata: { annotations } },
     'clusterroles/other': { kind: 'ClusterRole' },
     'clusterroles/edited': { kind: 'ClusterRole', metadata: { annotations } },
   };
   const live = { ...SHOP, 'clusterroles/edited': { kind: 'ClusterRole', rules: [] } };
-  expect((await planAgainst(past, live, { selected: /shop/, overwrite: true })).outcome).toEqual({
+  expect((await planAgainst(saved, live, { selected: /shop/, overwrite: true })).outcome).toEqual({
     'secrets/shop/sh.helm.release.v1.news.v1': 'create 0',
     'clusterroles/news': 'create 0',
   });
 });
 
 describe('node ports', () => {
-  const past = { 'services/specs/shop/web': serviceOf('TCP') };
+  const saved = { 'services/specs/shop/web': serviceOf('TCP') };
 
   test('collide by number', async () => {
-    const plan = await planAgainst(past, { ...SHOP, 'services/specs/till/dns': serviceOf('UDP') });
+    const plan = await planAgainst(saved, { ...SHOP, 'services/specs/till/dns': serviceOf('UDP') });
     expect(plan.outcome).toEqual({ 'services/specs/shop/web': 'address 30009 by till/dns' });
   });
 
@@ -146,7 +150,7 @@ describe('node ports', () => {
     const type = field(1, field(1, 'v1') + field(2, 'RangeAllocation'));
     const table = Buffer.from(`k8s\0${type}${field(2, field(2, '30000-32767') + field(3, '\u0001'))}`, 'latin1');
     const store = storeOf({ 'ranges/servicenodeports': table });
-    await reserveNodePorts((await planAgainst(past, SHOP)).steps, { store, registryPrefixes: ['/registry'] });
+    await reserveNodePorts((await planAgainst(saved, SHOP)).steps, { store, registryPrefixes: ['/registry'] });
     const [marked] = (await store.read([Buffer.from('/registry/ranges/servicenodeports')])).values();
     const data = Buffer.of(0b10, 0b1).toString('base64');
     expect(readStoredObject(marked!.value)).toMatchObject({ object: { range: '30000-32767', data } });
@@ -154,8 +158,8 @@ describe('node ports', () => {
 });
 
 describe('manifests', () => {
-  const manifestsOf = async (past: Objects, selected = /./) => {
-    const { manifests, omitted, caveats } = planManifests(await pastOf(past, { selected }), { generated: false });
+  const manifestsOf = async (saved: Objects, selected = /./) => {
+    const { manifests, omitted, caveats } = planManifests(await savedKeysOf(saved, { selected }), { generated: false });
     return { manifests, notes: [...omitted, ...caveats].map(({ object, reason }) => `${object?.name} ${reason}`) };
   };
 

@@ -6,7 +6,7 @@ import type { JsonObject } from '../objects/stored-object.ts';
 import { isRetained, volumeKeyOf } from './claim-volumes.ts';
 import { encryptionOf } from './cluster-evidence.ts';
 import { GeneratedObjects, internalReason, isPublishedCa } from './generated-objects.ts';
-import type { PastObject, ReadPastKey } from './decode-key.ts';
+import type { SavedObject, DecodedKey } from './decode-key.ts';
 import { nameOfKey } from './undelete-types.ts';
 import { byNeed } from './write-order.ts';
 import { isDefaultAccount } from '../objects/default-account.ts';
@@ -30,7 +30,7 @@ export interface ManifestPlan {
   /** In the order in which to apply them. */
   manifests: JsonObject[];
   /** The object of each manifest. */
-  sources: PastObject[];
+  sources: SavedObject[];
   omitted: ManifestNote<ManifestOmission>[];
   caveats: ManifestNote<ManifestCaveat>[];
 }
@@ -42,15 +42,15 @@ export interface ManifestOptions {
   keepsDefaultAccount?: boolean;
 }
 
-/** Turns past objects into manifests that are safe to apply, and names all that is omitted or changed. */
+/** Turns saved objects into manifests that are safe to apply, and names all that is omitted or changed. */
 export function planManifests(
-  past: readonly ReadPastKey[],
+  saved: readonly DecodedKey[],
   { generated, keepsDefaultAccount = false }: ManifestOptions,
 ): ManifestPlan {
   const plan: ManifestPlan = { manifests: [], sources: [], omitted: [], caveats: [] };
-  const byKey = new Map(past.map((one) => [nameOfKey(one.key), one]));
-  const made = new GeneratedObjects(past);
-  const placed = past.map((one) => ({ one, key: one.key, object: one.location })).toSorted(byNeed);
+  const byKey = new Map(saved.map((one) => [nameOfKey(one.key), one]));
+  const made = new GeneratedObjects(saved);
+  const placed = saved.map((one) => ({ one, key: one.key, object: one.location })).toSorted(byNeed);
   for (const { one, key, object } of placed) {
     if (one.location === undefined) {
       plan.omitted.push({ key, object, reason: 'unreadable' });
@@ -77,7 +77,7 @@ export function planManifests(
 
 type Finding<Reason> = Pick<ManifestNote<Reason>, 'reason' | 'detail'>;
 
-function omissionOf({ stored, value, location, role }: PastObject): Finding<ManifestOmission> | undefined {
+function omissionOf({ stored, value, location, role }: SavedObject): Finding<ManifestOmission> | undefined {
   if (role === 'suspected') return { reason: 'encrypted' };
   if (stored.form === 'encrypted') return { reason: 'encrypted', detail: encryptionOf(value) };
   if (stored.form === 'unreadable') return { reason: 'unreadable', detail: stored.problem };
@@ -86,7 +86,7 @@ function omissionOf({ stored, value, location, role }: PastObject): Finding<Mani
 }
 
 /** Kubernetes creates it in each new namespace, at the moment at which `kubectl apply` would, and then kubectl fails. */
-function isBareDefaultAccount({ location, stored }: PastObject): boolean {
+function isBareDefaultAccount({ location, stored }: SavedObject): boolean {
   if (!isDefaultAccount(location) || !('object' in stored)) return false;
   const { apiVersion: _version, kind: _kind, metadata, ...settings } = cleanManifest(stored.object);
   const { name: _name, namespace: _namespace, ...marks } = objectIn(metadata);
@@ -103,9 +103,9 @@ function isFinished(kind: string | undefined, object: JsonObject): boolean {
 
 /** A volume with the policy Delete went with its claim. A claim that names a missing volume would stay Pending for ever. */
 function adjustClaim(
-  claim: PastObject,
+  claim: SavedObject,
   manifest: JsonObject,
-  volume: ReadPastKey | undefined,
+  volume: DecodedKey | undefined,
 ): Finding<ManifestCaveat>[] {
   if (volumeKeyOf(claim) === undefined) return [];
   const detail = textIn(fieldAt(manifest, 'spec', 'volumeName'));
@@ -117,7 +117,7 @@ function adjustClaim(
   return [{ reason: 'volume-deleted', detail }];
 }
 
-function caveatsOf({ stored, location }: PastObject, manifest: JsonObject): Finding<ManifestCaveat>[] {
+function caveatsOf({ stored, location }: SavedObject, manifest: JsonObject): Finding<ManifestCaveat>[] {
   const caveats: Finding<ManifestCaveat>[] = [];
   if (location.kind === 'Secret' && manifest['type'] === TOKEN_SECRET) caveats.push({ reason: 'token' });
   // Most unknown fields are in the status, which a manifest does not have.

@@ -1,13 +1,13 @@
 import { expect, test, describe } from 'vitest';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { planUndelete } from './plan-undelete.ts';
-import type { ReadPastKey } from './decode-key.ts';
-import { evidenceOf, liveForms, liveOf, OPTIONS, ownedBy, pastKey, pastObject } from './testing/saved-objects.ts';
+import type { DecodedKey } from './decode-key.ts';
+import { evidenceOf, liveForms, liveOf, OPTIONS, ownedBy, savedKey, savedObject } from './testing/saved-objects.ts';
 import type { LiveKey, UndeleteOptions, UndeletePlan } from './undelete-types.ts';
 
 /** The plan as short text: `create 0 key`, and the reasons for keys left out. */
 function plan(
-  past: readonly ReadPastKey[],
+  saved: readonly DecodedKey[],
   given: {
     live?: Map<string, LiveKey>;
     evidence?: Partial<ClusterEvidence>;
@@ -15,7 +15,7 @@ function plan(
   } = {},
 ): UndeletePlan & { shown: { steps: string[]; leftOut: Record<string, string> } } {
   const planned = planUndelete({
-    past,
+    saved,
     live: given.live ?? new Map(),
     evidence: evidenceOf(given.evidence),
     options: { ...OPTIONS, ...given.options },
@@ -34,24 +34,24 @@ function plan(
 }
 
 describe('any keys', () => {
-  const past = [pastKey('a', '1'), pastKey('b', '1'), pastKey('c', '1')];
+  const saved = [savedKey('a', '1'), savedKey('b', '1'), savedKey('c', '1')];
   const live = liveOf(['a', '1'], ['b', '2', 12]);
 
   test('restores missing keys, recognises equal ones, and leaves changed ones alone', () => {
-    const { shown, steps, present } = plan(past, { live });
+    const { shown, steps, present } = plan(saved, { live });
     expect(shown).toEqual({ steps: ['create 0 c'], leftOut: { b: 'changed' } });
     expect(steps[0]).toMatchObject({ expectedModRevision: 0, value: Buffer.from('1') });
     expect(present).toEqual([Buffer.from('a')]);
   });
 
   test('reverts changed keys on request, from the revision that was read', () => {
-    const { shown, steps } = plan(past, { live, options: { overwrite: true } });
+    const { shown, steps } = plan(saved, { live, options: { overwrite: true } });
     expect(shown).toEqual({ steps: ['revert 0 b', 'create 0 c'], leftOut: {} });
     expect(steps[0]).toMatchObject({ expectedModRevision: 12 });
   });
 
   test('keys with a lease return with a new one, or are left out', () => {
-    const leased = [pastKey('a', '1', 5n)];
+    const leased = [savedKey('a', '1', 5n)];
     expect(plan(leased).steps).toMatchObject([{ lease: 5n }]);
     expect(plan(leased, { options: { leasedKeys: 'leave-out' } }).shown).toEqual({
       steps: [],
@@ -61,18 +61,18 @@ describe('any keys', () => {
 });
 
 describe('Kubernetes objects', () => {
-  const namespace = pastObject('namespaces/shop', { kind: 'Namespace' });
+  const namespace = savedObject('namespaces/shop', { kind: 'Namespace' });
   const shop = liveOf(['/registry/namespaces/shop', '{"apiVersion":"v1","kind":"Namespace"}']);
 
   test('come back in order: the namespace, then what others need, and owners before what they own', () => {
-    const deployment = pastObject('deployments/shop/web', { kind: 'Deployment' });
+    const deployment = savedObject('deployments/shop/web', { kind: 'Deployment' });
     const { shown } = plan([
-      pastObject('configmaps/shop/made', { kind: 'ConfigMap', metadata: ownedBy('Oven', 'a.io/ovens/shop/o') }),
-      pastObject('a.io/ovens/shop/o', { kind: 'Oven', metadata: ownedBy('Deployment', 'deployments/shop/web') }),
+      savedObject('configmaps/shop/made', { kind: 'ConfigMap', metadata: ownedBy('Oven', 'a.io/ovens/shop/o') }),
+      savedObject('a.io/ovens/shop/o', { kind: 'Oven', metadata: ownedBy('Deployment', 'deployments/shop/web') }),
       deployment,
-      pastObject('configmaps/shop/kube-root-ca.crt', { kind: 'ConfigMap' }),
+      savedObject('configmaps/shop/kube-root-ca.crt', { kind: 'ConfigMap' }),
       namespace,
-      pastObject('serviceaccounts/shop/default', { kind: 'ServiceAccount' }),
+      savedObject('serviceaccounts/shop/default', { kind: 'ServiceAccount' }),
     ]);
     expect(shown).toEqual({
       steps: [
@@ -90,26 +90,26 @@ describe('Kubernetes objects', () => {
   test('created by controllers, events, leases and allocations are left out by default', () => {
     const made = [
       namespace,
-      pastObject('pods/shop/web-1', { kind: 'Pod', metadata: ownedBy('ReplicaSet', 'replicasets/shop/web') }),
-      pastObject('pods/shop/alone', { kind: 'Pod' }),
-      pastObject('replicasets/shop/web', {
+      savedObject('pods/shop/web-1', { kind: 'Pod', metadata: ownedBy('ReplicaSet', 'replicasets/shop/web') }),
+      savedObject('pods/shop/alone', { kind: 'Pod' }),
+      savedObject('replicasets/shop/web', {
         kind: 'ReplicaSet',
         metadata: ownedBy('Deployment', 'deployments/shop/web'),
       }),
-      pastObject('deployments/shop/web', { kind: 'Deployment' }),
-      pastObject('controllerrevisions/shop/web-1', {
+      savedObject('deployments/shop/web', { kind: 'Deployment' }),
+      savedObject('controllerrevisions/shop/web-1', {
         kind: 'ControllerRevision',
         metadata: ownedBy('StatefulSet', 'statefulsets/shop/web'),
       }),
-      pastObject('events/shop/e', { kind: 'Event' }),
-      pastObject('leases/shop/leader', { kind: 'Lease' }),
-      pastObject('endpointslices/shop/s', {
+      savedObject('events/shop/e', { kind: 'Event' }),
+      savedObject('leases/shop/leader', { kind: 'Lease' }),
+      savedObject('endpointslices/shop/s', {
         kind: 'EndpointSlice',
         metadata: { labels: { 'endpointslice.kubernetes.io/managed-by': 'endpointslice-controller.k8s.io' } },
       }),
-      pastObject('services/endpoints/shop/by-hand', { kind: 'Endpoints' }),
-      pastObject('ranges/servicenodeports', { kind: 'RangeAllocation' }),
-      pastObject('masterleases/10.0.0.1', { kind: 'Endpoints' }),
+      savedObject('services/endpoints/shop/by-hand', { kind: 'Endpoints' }),
+      savedObject('ranges/servicenodeports', { kind: 'RangeAllocation' }),
+      savedObject('masterleases/10.0.0.1', { kind: 'Endpoints' }),
     ];
     expect(plan(made).shown).toEqual({
       steps: [
@@ -139,7 +139,7 @@ describe('Kubernetes objects', () => {
   });
 
   test('need their namespace, wait while it is being deleted, and stay out if they were being deleted', () => {
-    const config = pastObject('configmaps/shop/a', { kind: 'ConfigMap' });
+    const config = savedObject('configmaps/shop/a', { kind: 'ConfigMap' });
     expect(plan([config]).shown.leftOut).toEqual({ 'configmaps/shop/a': 'no-namespace: shop' });
     const going = liveOf([
       '/registry/namespaces/shop',
@@ -151,12 +151,12 @@ describe('Kubernetes objects', () => {
       steps: ['create 0 namespaces/shop', 'create 0 configmaps/shop/a'],
       leftOut: {},
     });
-    const gone = pastObject('configmaps/shop/b', { kind: 'ConfigMap', metadata: { deletionTimestamp: 'x' } });
+    const gone = savedObject('configmaps/shop/b', { kind: 'ConfigMap', metadata: { deletionTimestamp: 'x' } });
     expect(plan([gone], { live: shop }).shown.leftOut).toEqual({ 'configmaps/shop/b': 'deleted-then' });
   });
 
   test('without an owner would be garbage-collected: they are left out, or orphaned', () => {
-    const owned = pastObject('configmaps/shop/a', {
+    const owned = savedObject('configmaps/shop/a', {
       kind: 'ConfigMap',
       metadata: ownedBy('Deployment', 'deployments/shop/web'),
     });
@@ -180,7 +180,7 @@ describe('Kubernetes objects', () => {
 
   test('may own each other in a cycle, or in a chain of 20,000 owners', () => {
     const pair = ['a', 'b'].map((name) =>
-      pastObject(`configmaps/shop/${name}`, {
+      savedObject(`configmaps/shop/${name}`, {
         kind: 'ConfigMap',
         metadata: ownedBy('ConfigMap', `configmaps/shop/${name === 'a' ? 'b' : 'a'}`),
       }),
@@ -190,7 +190,7 @@ describe('Kubernetes objects', () => {
       'create 0 configmaps/shop/b',
     ]);
     const chain = Array.from({ length: 20_000 }, (_, index) =>
-      pastObject(`configmaps/shop/${index}`, {
+      savedObject(`configmaps/shop/${index}`, {
         kind: 'ConfigMap',
         metadata: index === 0 ? {} : ownedBy('ConfigMap', `configmaps/shop/${index - 1}`),
       }),
@@ -199,21 +199,21 @@ describe('Kubernetes objects', () => {
   });
 
   test('that the API server could not decrypt or decode are left out, unless that risk is accepted', () => {
-    const sealed = pastKey('/registry/secrets/shop/db', 'k8s:enc:aescbc:v1:old:xyz');
-    const old = pastObject('deployments/shop/web', { kind: 'Deployment', apiVersion: 'extensions/v1beta1' });
-    const past = [sealed, old];
+    const sealed = savedKey('/registry/secrets/shop/db', 'k8s:enc:aescbc:v1:old:xyz');
+    const old = savedObject('deployments/shop/web', { kind: 'Deployment', apiVersion: 'extensions/v1beta1' });
+    const saved = [sealed, old];
     const kinds = new Map([['/registry/secrets/', liveForms('aescbc:v1:new')]]);
-    const refused = plan(past, { live: shop, evidence: { formsByKind: kinds } });
+    const refused = plan(saved, { live: shop, evidence: { formsByKind: kinds } });
     expect(refused.shown.leftOut).toEqual({
       'secrets/shop/db': 'encryption-key: aescbc:v1:old',
       'deployments/shop/web': 'api-version: extensions/v1beta1',
     });
     const same = new Map([['/registry/secrets/', liveForms('aescbc:v1:new', 'aescbc:v1:old')]]);
     expect(plan([sealed], { live: shop, evidence: { formsByKind: same } }).shown.steps).toHaveLength(1);
-    const accepted = plan(past, { live: shop, options: { accept: ['encryption-key', 'api-version'] } });
+    const accepted = plan(saved, { live: shop, options: { accept: ['encryption-key', 'api-version'] } });
     expect(accepted.shown.steps).toHaveLength(2);
     // Plain text is a separate storage form: an API server that only decrypts cannot read it.
-    const plain = pastObject('secrets/shop/open', { kind: 'Secret' });
+    const plain = savedObject('secrets/shop/open', { kind: 'Secret' });
     expect(plan([plain], { live: shop, evidence: { formsByKind: kinds } }).shown.leftOut).toEqual({
       'secrets/shop/open': 'encryption-key: plain',
     });
@@ -222,7 +222,7 @@ describe('Kubernetes objects', () => {
   });
 
   test('are left out when another service now uses their service IP or node port', () => {
-    const service = pastObject('services/specs/shop/web', {
+    const service = savedObject('services/specs/shop/web', {
       kind: 'Service',
       spec: { clusterIP: '10.0.0.5', ports: [{ nodePort: 30080 }] },
     });

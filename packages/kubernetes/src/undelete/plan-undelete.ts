@@ -8,13 +8,13 @@ import { compareWithLive } from './compare-live.ts';
 import { Containers, isContainer } from './containers.ts';
 import { adopterOf, GeneratedObjects, internalReason, isHistory, isPublishedCa } from './generated-objects.ts';
 import { firstRisk } from './judge-object.ts';
-import { openValue, plainValue, type PastObject, type ReadPastKey } from './decode-key.ts';
+import { openValue, plainValue, type SavedObject, type DecodedKey } from './decode-key.ts';
 import { resolveOwners, type Candidate, type Returning } from './resolve-owners.ts';
 import {
   nameOfKey,
   type ClaimVolume,
   type LiveKey,
-  type PastKey,
+  type SavedKey,
   type Refusal,
   type UndeleteOptions,
   type UndeletePlan,
@@ -27,7 +27,7 @@ const DELAYS_MAX = 2;
 
 export interface PlanInput {
   /** The selected keys at the chosen moment, and the objects related to them. */
-  past: readonly ReadPastKey[];
+  saved: readonly DecodedKey[];
   /** By {@link nameOfKey}: the current state of the same keys, and of the objects that they need; absent keys have no entry. */
   live: ReadonlyMap<string, LiveKey>;
   evidence: ClusterEvidence;
@@ -37,7 +37,7 @@ export interface PlanInput {
 }
 
 interface Wanted extends Candidate {
-  past: PastObject;
+  saved: SavedObject;
   today: LiveKey | undefined;
   sealing: Sealing;
   isGenerated: boolean;
@@ -45,7 +45,7 @@ interface Wanted extends Candidate {
 
 /** Compares the chosen moment with the running cluster and orders the necessary writes. Pure: reads and writes nothing. */
 export function planUndelete(input: PlanInput): UndeletePlan {
-  const ownerless = new Set<PastObject>();
+  const ownerless = new Set<SavedObject>();
   for (;;) {
     // A namespace or definition can turn out to have lost its owner. Its content is then planned again.
     const known = ownerless.size;
@@ -56,22 +56,22 @@ export function planUndelete(input: PlanInput): UndeletePlan {
 
 class Planner {
   readonly #input: PlanInput;
-  readonly #ownerless: Set<PastObject>;
+  readonly #ownerless: Set<SavedObject>;
   readonly #containers: Containers;
   readonly #generated: GeneratedObjects;
   readonly #plan: UndeletePlan = { steps: [], present: [], leftOut: [], claims: [], terminatingNamespaces: [] };
 
-  constructor(input: PlanInput, ownerless: Set<PastObject>) {
+  constructor(input: PlanInput, ownerless: Set<SavedObject>) {
     this.#input = input;
     this.#ownerless = ownerless;
     this.#containers = new Containers(input.live, input.options);
-    this.#generated = new GeneratedObjects(input.past);
+    this.#generated = new GeneratedObjects(input.saved);
   }
 
   plan(): UndeletePlan {
-    const { past, evidence, options } = this.#input;
-    const objects: PastObject[] = [];
-    for (const one of past) {
+    const { saved, evidence, options } = this.#input;
+    const objects: SavedObject[] = [];
+    for (const one of saved) {
       if (one.location === undefined) this.#planKey(one);
       else if (one.role !== 'context') objects.push(one);
     }
@@ -83,8 +83,8 @@ class Planner {
       ({ returning, leftOut } = resolve());
     }
     for (const { candidate, ...refusal } of leftOut) {
-      if (isContainer(candidate.past)) this.#ownerless.add(candidate.past);
-      this.#leaveOut(candidate.past, this.#isUnasked(candidate) ? { reason: 'generated' } : refusal);
+      if (isContainer(candidate.saved)) this.#ownerless.add(candidate.saved);
+      this.#leaveOut(candidate.saved, this.#isUnasked(candidate) ? { reason: 'generated' } : refusal);
     }
     const created = createdUids(returning.map(({ candidate }) => candidate));
     for (const one of returning) this.#plan.steps.push(this.#stepOf(one, created));
@@ -94,82 +94,82 @@ class Planner {
     return this.#plan;
   }
 
-  #planKey(past: PastKey): void {
+  #planKey(saved: SavedKey): void {
     const { live, options } = this.#input;
-    const today = live.get(nameOfKey(past.key));
-    if (today?.value.equals(past.value) === true) this.#plan.present.push(past.key);
-    else if (today !== undefined && !options.overwrite) this.#leaveOut(past, { reason: 'changed' });
-    else if (past.lease !== 0n && options.leasedKeys === 'leave-out') this.#leaveOut(past, { reason: 'lease' });
-    else this.#plan.steps.push(stepOf(past, today));
+    const today = live.get(nameOfKey(saved.key));
+    if (today?.value.equals(saved.value) === true) this.#plan.present.push(saved.key);
+    else if (today !== undefined && !options.overwrite) this.#leaveOut(saved, { reason: 'changed' });
+    else if (saved.lease !== 0n && options.leasedKeys === 'leave-out') this.#leaveOut(saved, { reason: 'lease' });
+    else this.#plan.steps.push(stepOf(saved, today));
   }
 
-  #leaveOut({ key, location }: ReadPastKey, refusal: Refusal): void {
+  #leaveOut({ key, location }: DecodedKey, refusal: Refusal): void {
     this.#plan.leftOut.push({ key, object: location, ...refusal });
   }
 
   /** Judges an object on its own; its owners are checked afterwards. */
-  #consider(past: PastObject): Wanted | undefined {
-    const today = this.#containers.outlastingKey(past);
-    if (past.role === 'doubtful') {
-      if (today === undefined) this.#leaveOut(past, { reason: 'release-unknown' });
+  #consider(saved: SavedObject): Wanted | undefined {
+    const today = this.#containers.outlastingKey(saved);
+    if (saved.role === 'doubtful') {
+      if (today === undefined) this.#leaveOut(saved, { reason: 'release-unknown' });
       return undefined;
     }
-    if (past.role === 'suspected') {
-      const made = isHistory(past.location)
+    if (saved.role === 'suspected') {
+      const made = isHistory(saved.location)
         ? undefined
-        : (internalReason(past.location) ?? this.#generated.reasonOf(past));
-      if (today === undefined) this.#leaveOut(past, { reason: made ?? 'owner-unknown' });
+        : (internalReason(saved.location) ?? this.#generated.reasonOf(saved));
+      if (today === undefined) this.#leaveOut(saved, { reason: made ?? 'owner-unknown' });
       return undefined;
     }
-    const verdict = this.#judge(past, today);
-    if (verdict === 'present') this.#plan.present.push(past.key);
-    else if ('reason' in verdict) this.#leaveOut(past, verdict);
+    const verdict = this.#judge(saved, today);
+    if (verdict === 'present') this.#plan.present.push(saved.key);
+    else if ('reason' in verdict) this.#leaveOut(saved, verdict);
     else {
-      if (!this.#ownerless.has(past)) this.#containers.add(verdict);
+      if (!this.#ownerless.has(saved)) this.#containers.add(verdict);
       return verdict;
     }
     return undefined;
   }
 
-  #judge(past: PastObject, today: LiveKey | undefined): Wanted | Refusal | 'present' {
+  #judge(saved: SavedObject, today: LiveKey | undefined): Wanted | Refusal | 'present' {
     const { evidence, options, compare = compareWithLive } = this.#input;
-    if (today?.value.equals(past.value) === true && !isBeingDeleted(past.stored)) return 'present';
-    const unwanted = this.#unwanted(past, today);
+    if (today?.value.equals(saved.value) === true && !isBeingDeleted(saved.stored)) return 'present';
+    const unwanted = this.#unwanted(saved, today);
     if (unwanted !== undefined) return { reason: unwanted };
-    const compared = today === undefined ? { plain: plainValue(past) } : compare(past, today, options);
+    const compared = today === undefined ? { plain: plainValue(saved) } : compare(saved, today, options);
     if (compared === 'present' || 'reason' in compared) return compared;
-    if (past.lease !== 0n && options.leasedKeys === 'leave-out') return { reason: 'lease' };
-    const place = this.#containers.placeOf(past, evidence);
+    if (saved.lease !== 0n && options.leasedKeys === 'leave-out') return { reason: 'lease' };
+    const place = this.#containers.placeOf(saved, evidence);
     if ('reason' in place) return place;
-    if (isBeingDeleted(past.stored)) return { reason: 'deleted-then' };
-    const sealing = chooseSealing(past, evidence, options);
-    if (sealing === undefined) return { reason: 'encryption-key', detail: encryptionOf(past.value) };
+    if (isBeingDeleted(saved.stored)) return { reason: 'deleted-then' };
+    const sealing = chooseSealing(saved, evidence, options);
+    if (sealing === undefined) return { reason: 'encryption-key', detail: encryptionOf(saved.value) };
     const { accept } = options;
-    const risk = firstRisk(past, { evidence, accept, versions: place.versions });
+    const risk = firstRisk(saved, { evidence, accept, versions: place.versions });
     if (risk !== undefined) return risk;
     const { plain } = compared;
-    const { location } = past;
-    const stored = plain === plainValue(past) ? past.stored : readStoredObject(plain);
+    const { location } = saved;
+    const stored = plain === plainValue(saved) ? saved.stored : readStoredObject(plain);
     // An API server serves a kind a moment after it has seen its definition.
     const earliest = stored.form === 'encrypted' ? earliestEncrypted(location) : Number(place.isNew);
-    const isGenerated = this.#generated.reasonOf(past) !== undefined || isPublishedCa(location);
-    return { past, today, sealing, isGenerated, location, plain, stored, earliest };
+    const isGenerated = this.#generated.reasonOf(saved) !== undefined || isPublishedCa(location);
+    return { saved, today, sealing, isGenerated, location, plain, stored, earliest };
   }
 
-  #unwanted(past: PastObject, today: LiveKey | undefined): Refusal['reason'] | undefined {
-    const { location } = past;
+  #unwanted(saved: SavedObject, today: LiveKey | undefined): Refusal['reason'] | undefined {
+    const { location } = saved;
     const internal = internalReason(location);
-    if (internal !== undefined || this.#isAsked(past)) return internal;
-    if (today === undefined) return isHistory(location) ? undefined : this.#generated.reasonOf(past);
-    return isPublishedCa(location) ? 'generated' : this.#generated.reasonOf(past);
+    if (internal !== undefined || this.#isAsked(saved)) return internal;
+    if (today === undefined) return isHistory(location) ? undefined : this.#generated.reasonOf(saved);
+    return isPublishedCa(location) ? 'generated' : this.#generated.reasonOf(saved);
   }
 
-  #isAsked({ role }: PastObject): boolean {
+  #isAsked({ role }: SavedObject): boolean {
     return this.#input.options.generated && role === undefined;
   }
 
-  #isUnasked({ past, isGenerated }: Wanted): boolean {
-    return isGenerated && isHistory(past.location) && !this.#isAsked(past);
+  #isUnasked({ saved, isGenerated }: Wanted): boolean {
+    return isGenerated && isHistory(saved.location) && !this.#isAsked(saved);
   }
 
   /**
@@ -181,8 +181,9 @@ class Planner {
     const hasEncryptedWorkloads = wanted.some(isNewEncryptedWorkload);
     const kept = wanted.filter((one) => {
       if (!this.#isUnasked(one)) return true;
-      const hasOwner = one.stored.form === 'encrypted' ? hasEncryptedWorkloads : created.has(adopterOf(one.past) ?? '');
-      if (!hasOwner) this.#leaveOut(one.past, { reason: 'generated' });
+      const hasOwner =
+        one.stored.form === 'encrypted' ? hasEncryptedWorkloads : created.has(adopterOf(one.saved) ?? '');
+      if (!hasOwner) this.#leaveOut(one.saved, { reason: 'generated' });
       return hasOwner;
     });
     if (kept.some(({ location }) => isHistory(location) || location.kind === 'PersistentVolumeClaim')) {
@@ -196,22 +197,22 @@ class Planner {
    * delete it before the owner arrives; after the owner, a new one would have taken its name.
    */
   #stepOf({ candidate, plain, isOrphaned, stage }: Returning<Wanted>, created: ReadonlySet<string>): UndeleteStep {
-    const { past, today, sealing, isGenerated, location } = candidate;
-    const isAdopted = today === undefined && created.has(adopterOf(past) ?? '');
+    const { saved, today, sealing, isGenerated, location } = candidate;
+    const isAdopted = today === undefined && created.has(adopterOf(saved) ?? '');
     const value = seal(
-      past,
+      saved,
       isAdopted ? removeOwnerReferences(plain)! : plain,
       sealing,
       this.#input.options.encryption,
     );
     const order = {
       stage: isAdopted ? 0 : stage,
-      ...(past.stored.form === 'encrypted' && { created: past.createRevision }),
+      ...(saved.stored.form === 'encrypted' && { created: saved.createRevision }),
     };
-    return { ...stepOf(past, today), ...order, value, object: location, isOrphaned, isGenerated };
+    return { ...stepOf(saved, today), ...order, value, object: location, isOrphaned, isGenerated };
   }
 
-  #claimsOf(objects: readonly PastObject[]): ClaimVolume[] {
+  #claimsOf(objects: readonly SavedObject[]): ClaimVolume[] {
     const claims = objects.filter(({ location }) => location.kind === 'PersistentVolumeClaim');
     if (claims.length === 0) return [];
     const { live, options } = this.#input;
@@ -239,7 +240,7 @@ function createdUids(wanted: readonly Wanted[]): Set<string> {
   );
 }
 
-function stepOf({ key, value, lease }: PastKey, today: LiveKey | undefined): UndeleteStep {
+function stepOf({ key, value, lease }: SavedKey, today: LiveKey | undefined): UndeleteStep {
   return {
     action: today === undefined ? 'create' : 'revert',
     key,

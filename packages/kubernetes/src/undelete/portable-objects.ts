@@ -5,12 +5,12 @@ import type { ObjectLocation } from '../objects/object-key.ts';
 import type { JsonObject } from '../objects/stored-object.ts';
 import { adopterOf } from './generated-objects.ts';
 import { planManifests, type ManifestOmission } from './plan-manifests.ts';
-import type { PastObject, ReadPastKey } from './decode-key.ts';
+import type { SavedObject, DecodedKey } from './decode-key.ts';
 import type { LeftOutKey, LeftOutReason } from './undelete-types.ts';
 
-/** A past object as a manifest, from which a new object with a new uid is made. */
+/** A saved object as a manifest, from which a new object with a new uid is made. */
 export interface PortableObject {
-  source: PastObject & { stored: { object: JsonObject } };
+  source: SavedObject & { stored: { object: JsonObject } };
   /** Where it goes. */
   key: Buffer;
   location: ObjectLocation;
@@ -28,15 +28,15 @@ const OMISSIONS: Readonly<Record<ManifestOmission, LeftOutReason>> = {
 };
 
 /**
- * Turns past objects into manifests with their owners, for the same namespace or another one.
+ * Turns saved objects into manifests with their owners, for the same namespace or another one.
  * @throws EtcdOpsError USAGE unless the objects for another namespace come from exactly one.
  */
 export function portableObjects(
-  past: readonly ReadPastKey[],
+  saved: readonly DecodedKey[],
   { generated, toNamespace }: { generated: boolean; toNamespace?: string | undefined },
 ): { objects: PortableObject[]; leftOut: LeftOutKey[] } {
   const { manifests, sources, omitted } = planManifests(
-    past.filter(({ role }) => role !== 'context'),
+    saved.filter(({ role }) => role !== 'context'),
     { generated, keepsDefaultAccount: true },
   );
   const leftOut = omitted.map(({ key, object, reason }): LeftOutKey => ({
@@ -56,7 +56,7 @@ export function portableObjects(
     };
   });
   if (toNamespace === undefined) return { objects: all, leftOut };
-  const from = onlyNamespace(past, toNamespace);
+  const from = onlyNamespace(saved, toNamespace);
   const objects: PortableObject[] = [];
   for (const one of all) {
     const { key, location } = one;
@@ -68,10 +68,10 @@ export function portableObjects(
   return { objects, leftOut };
 }
 
-function onlyNamespace(past: readonly ReadPastKey[], to: string): string {
+function onlyNamespace(saved: readonly DecodedKey[], to: string): string {
   const names = [
     ...new Set(
-      past.flatMap(({ location }) => location?.namespace ?? (location?.kind === 'Namespace' ? location.name : [])),
+      saved.flatMap(({ location }) => location?.namespace ?? (location?.kind === 'Namespace' ? location.name : [])),
     ),
   ];
   const [from] = names;

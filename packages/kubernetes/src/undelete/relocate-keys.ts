@@ -7,7 +7,7 @@ import { readEncryption } from '../objects/read-stored-object.ts';
 import { isStoredNamespace, OPENSHIFT_PREFIXES, REGISTRY_WITNESS } from '../objects/registry-prefixes.ts';
 import { isProtectedKey } from './protected-keys.ts';
 import { oldUidOf, oldVolumeOf, portableObjects, type PortableObject } from './portable-objects.ts';
-import { readPastKey, type ReadPastKey } from './decode-key.ts';
+import { decodeKey, type DecodedKey } from './decode-key.ts';
 import type { TargetStore } from './target-store.ts';
 import { nameOfKey, type ClaimVolume, type LeftOutKey, type UndeleteOptions } from './undelete-types.ts';
 
@@ -18,7 +18,7 @@ const COMPLETED_KINDS = new Set<string | undefined>(['Pod', 'Job']);
 
 /** Keys of a backup with their new names, from which a plan is made. */
 export interface Relocated {
-  keys: readonly ReadPastKey[];
+  keys: readonly DecodedKey[];
   /** The keys that cannot be renamed. They have their old names. */
   leftOut: LeftOutKey[];
   /** What becomes of the volumes of renamed claims. If set, the result shows these instead of those that the planner finds. */
@@ -26,12 +26,12 @@ export interface Relocated {
 }
 
 /**
- * Renames keys, and leaves their values as they are. Such copies of objects are only to look at: no API server reads them.
+ * Renames keys, and leaves their values as they are. No API server reads such copies of objects, so they serve only for inspection.
  * @param from The part of each key that `to` replaces.
  * @throws EtcdOpsError USAGE when a copy would land among the originals, the objects of an API server, or our own keys.
  */
 export async function belowPrefix(
-  past: readonly ReadPastKey[],
+  saved: readonly DecodedKey[],
   {
     from,
     to,
@@ -39,9 +39,9 @@ export async function belowPrefix(
     encryption,
   }: { from: Buffer; to: Buffer; store: TargetStore } & Pick<UndeleteOptions, 'encryption'>,
 ): Promise<Relocated> {
-  const relocated = { keys: [] as ReadPastKey[], leftOut: [] as LeftOutKey[] };
-  const originals = new Set(past.map(({ key }) => nameOfKey(key)));
-  for (const one of past.filter(({ role }) => role === undefined)) {
+  const relocated = { keys: [] as DecodedKey[], leftOut: [] as LeftOutKey[] };
+  const originals = new Set(saved.map(({ key }) => nameOfKey(key)));
+  for (const one of saved.filter(({ role }) => role === undefined)) {
     const rest = one.key.subarray(from.length);
     const hasTwoSlashes = from.length === 0 && to.at(-1) === 0x2f && rest[0] === 0x2f;
     const key = Buffer.concat([to, rest.subarray(Number(hasTwoSlashes))]);
@@ -61,7 +61,7 @@ export async function belowPrefix(
 }
 
 /** An object that names another namespace than its key, or bytes that are no object, break the API server's lists. */
-async function refuseRegistries(keys: readonly ReadPastKey[], store: TargetStore): Promise<void> {
+async function refuseRegistries(keys: readonly DecodedKey[], store: TargetStore): Promise<void> {
   // An API server shows itself by the key of one namespace that it always has. This maps each such key to a copy below its prefix.
   const registryKeys = new Map<string, Buffer>();
   for (const { key } of keys) {
@@ -104,13 +104,13 @@ function notBeside(key: Buffer): EtcdOpsError {
  * k8s.io/apiserver, server/storage/storage_codec.go).
  */
 export function intoNamespace(
-  past: readonly ReadPastKey[],
+  saved: readonly DecodedKey[],
   to: string,
   options: UndeleteOptions & { nowMs: number },
 ): Relocated {
   const { generated, registryPrefixes, encryption, nowMs } = options;
-  const { objects, leftOut } = portableObjects(past, { generated, toNamespace: to });
-  const [keys, claims]: [ReadPastKey[], ClaimVolume[]] = [[], []];
+  const { objects, leftOut } = portableObjects(saved, { generated, toNamespace: to });
+  const [keys, claims]: [DecodedKey[], ClaimVolume[]] = [[], []];
   for (const one of objects) {
     const { source, key, location } = one;
     if (needsApiServer(one)) {
@@ -119,7 +119,7 @@ export function intoNamespace(
     }
     const plain = storedForm(one, to, nowMs);
     const value = source.decrypted === undefined ? plain : encryption!.encrypt(source.decrypted.key, key, plain);
-    const copy = readPastKey({ key, value, modRevision: source.modRevision, lease: 0n }, registryPrefixes, encryption);
+    const copy = decodeKey({ key, value, modRevision: source.modRevision, lease: 0n }, registryPrefixes, encryption);
     keys.push(location.kind === 'Namespace' ? { ...copy, role: 'implied' } : copy);
     if (location.kind === 'PersistentVolumeClaim') {
       claims.push({ key, object: location, volume: oldVolumeOf(one), data: 'empty' });

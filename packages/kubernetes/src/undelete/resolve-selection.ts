@@ -1,10 +1,10 @@
 import { keyAfter, keyBytes, prefixRange } from '@etcd-ops/core';
 import { selectObjects } from '../objects/select-objects.ts';
 import { selectionOfObjects } from '../objects/selection-of-objects.ts';
-import type { PastSelection } from './collect-keys.ts';
+import type { RangeSelection } from './collect-keys.ts';
 
 /** The selection of what to restore, as given in a command line or request. */
-export interface PastWords {
+export interface SelectionWords {
   keys?: readonly string[] | undefined;
   prefix?: string | undefined;
   namespaces?: readonly string[] | undefined;
@@ -16,7 +16,7 @@ export interface PastWords {
 }
 
 /** The selected keys, and how they were selected: the search for their deletion depends on it. */
-export type SelectedPast = PastSelection &
+export type ResolvedSelection = RangeSelection &
   (
     | { by: 'keys'; keys: readonly string[] }
     | { by: 'prefix'; prefix: string }
@@ -32,7 +32,7 @@ export type SelectedPast = PastSelection &
   );
 
 /** Returns undefined unless the words select in exactly one way: by keys, by prefix, or as Kubernetes objects. */
-export function selectPast({
+export function resolveSelection({
   keys = [],
   prefix,
   namespaces,
@@ -40,7 +40,7 @@ export function selectPast({
   names,
   labelled,
   registryPrefixes,
-}: PastWords): SelectedPast | undefined {
+}: SelectionWords): ResolvedSelection | undefined {
   const isByObject = (namespaces ?? kinds ?? names ?? labelled) !== undefined;
   if ([keys.length > 0, prefix !== undefined, isByObject].filter(Boolean).length !== 1) return undefined;
   const everything = { registryPrefixes, isSelected: () => true };

@@ -2,7 +2,7 @@ import type { EncryptionConfig } from '../encryption/encryption-config.ts';
 import type { ObjectLocation } from '../objects/object-key.ts';
 
 /** A key as it was at the chosen moment. */
-export interface PastKey {
+export interface SavedKey {
   key: Buffer;
   value: Buffer;
   modRevision: number;

@@ -1,23 +1,23 @@
 import { expect, test } from 'vitest';
 import { planUndelete } from './plan-undelete.ts';
-import { evidenceOf, liveForms, liveOf, OPTIONS, ownedBy, pastKey, pastObject } from './testing/saved-objects.ts';
+import { evidenceOf, liveForms, liveOf, OPTIONS, ownedBy, savedKey, savedObject } from './testing/saved-objects.ts';
 
-const secret = (name: string) => pastKey(`/registry/secrets/shop/${name}`, 'k8s:enc:aescbc:v1:key1:x');
+const secret = (name: string) => savedKey(`/registry/secrets/shop/${name}`, 'k8s:enc:aescbc:v1:key1:x');
 
 test('an encrypted object follows the older ones, which may own it', () => {
-  const owned = pastObject('configmaps/shop/owned', {
+  const owned = savedObject('configmaps/shop/owned', {
     kind: 'ConfigMap',
     metadata: ownedBy('Secret', 'secrets/shop/c'),
   });
   const inCreationOrder = [
-    pastObject('namespaces/shop', { kind: 'Namespace' }),
+    savedObject('namespaces/shop', { kind: 'Namespace' }),
     secret('c'),
     secret('b'),
     owned,
     secret('a'),
   ];
   const { steps } = planUndelete({
-    past: inCreationOrder.map((one, createRevision) => ({ ...one, createRevision })),
+    saved: inCreationOrder.map((one, createRevision) => ({ ...one, createRevision })),
     live: liveOf(),
     evidence: evidenceOf({ formsByKind: new Map([['/registry/secrets/', liveForms('aescbc:v1:key1')]]) }),
     options: OPTIONS,

@@ -3,7 +3,7 @@ import { isContainer } from './containers.ts';
 import { isCustom } from './definitions.ts';
 import { isPublishedCa } from './generated-objects.ts';
 import type { Candidate, Returning } from './resolve-owners.ts';
-import type { PastKey } from './undelete-types.ts';
+import type { SavedKey } from './undelete-types.ts';
 import { isDefaultAccount } from '../objects/default-account.ts';
 
 /**
@@ -69,8 +69,8 @@ export function earliestEncrypted(location: ObjectLocation): number {
  * Delays encrypted objects behind the older, readable ones that wait for an encrypted owner themselves: these may own them. Returns whether
  * any has moved.
  */
-export function delayBehindOwners(returning: readonly Returning<Candidate & { past: PastKey }>[]): boolean {
-  const createdOf = ({ candidate }: (typeof returning)[number]): number => candidate.past.createRevision ?? 0;
+export function delayBehindOwners(returning: readonly Returning<Candidate & { saved: SavedKey }>[]): boolean {
+  const createdOf = ({ candidate }: (typeof returning)[number]): number => candidate.saved.createRevision ?? 0;
   const late = returning.filter(({ stage }) => stage >= TIER);
   const highest = new Map<string, number>();
   let hasMoved = false;

@@ -9,16 +9,16 @@ import {
   oldUidOf,
   oldVolumeOf,
   portableObjects,
-  readPastKey,
+  decodeKey,
   resolveOwners,
   type ClaimVolume,
   type LeftOutKey,
   type PortableObject,
-  type ReadPastKey,
+  type DecodedKey,
   type UndeleteOptions,
 } from '@etcd-ops/kubernetes/undelete';
 import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
-import { describePast, type Past } from '../read-saved-keys.ts';
+import { describeChosenMoment, type SavedKeys } from '../read-saved-keys.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from '../undelete-result.ts';
 import { eachOf, findOwner, objectPath, refusalInPlan, type ServedObject } from './object-paths.ts';
@@ -54,12 +54,16 @@ export interface ApiPlan {
 type Wanted = Pick<ApiStep, keyof PortableObject | 'today' | 'volume'>;
 
 /**
- * Compares the past with what an API server has, which may be that of another cluster; writes nothing.
+ * Compares the saved keys with what an API server has, which may be that of another cluster; writes nothing.
  * @throws EtcdOpsError KUBERNETES_FAILED; SelectionError
  */
-export async function planThroughApi(request: UndeleteRequest, past: Past, context: ApiContext): Promise<ApiPlan> {
+export async function planThroughApi(
+  request: UndeleteRequest,
+  saved: SavedKeys,
+  context: ApiContext,
+): Promise<ApiPlan> {
   try {
-    return await new ApiPlanner(request, past, context).plan();
+    return await new ApiPlanner(request, saved, context).plan();
   } catch (error) {
     throw refusalInPlan(error);
   }
@@ -67,7 +71,7 @@ export async function planThroughApi(request: UndeleteRequest, past: Past, conte
 
 class ApiPlanner {
   readonly #request: UndeleteRequest;
-  readonly #past: Past;
+  readonly #saved: SavedKeys;
   readonly #context: ApiContext;
   readonly #uids = new Map<string, string>();
   readonly #present: Buffer[] = [];
@@ -75,16 +79,16 @@ class ApiPlanner {
   readonly #claims: ClaimVolume[] = [];
   readonly #terminating = new Set<string>();
 
-  constructor(request: UndeleteRequest, past: Past, context: ApiContext) {
+  constructor(request: UndeleteRequest, saved: SavedKeys, context: ApiContext) {
     this.#request = request;
-    this.#past = past;
+    this.#saved = saved;
     this.#context = context;
   }
 
   async plan(): Promise<ApiPlan> {
-    const [request, past] = [this.#request, this.#past];
+    const [request, saved] = [this.#request, this.#saved];
     const generated = wantsGenerated(request);
-    const { objects, leftOut } = portableObjects(past.keys, { generated, toNamespace: request.toNamespace });
+    const { objects, leftOut } = portableObjects(saved.keys, { generated, toNamespace: request.toNamespace });
     const definitions = portableObjects(await this.#definitionsOf(objects), { generated }).objects;
     const wanted: Wanted[] = [];
     const consider = async (one: PortableObject): Promise<void> => void wanted.push(...(await this.#consider(one)));
@@ -123,13 +127,13 @@ class ApiPlanner {
     };
     const nothing = { read: async () => new Map(), names: async () => [] };
     const result: UndeleteResult = {
-      ...describePast(past),
+      ...describeChosenMoment(saved),
       returns: steps.map((step) => ({
         ...describeKey(placed(step)),
         action: step.today === undefined ? 'create' : 'revert',
         orphaned: step.isOrphaned,
       })),
-      ...describeGuards(facts, { past, head: undefined, notFound: await namesNotFound(request, past, nothing) }),
+      ...describeGuards(facts, { saved, head: undefined, notFound: await namesNotFound(request, saved, nothing) }),
     };
     return { request, steps, uids: this.#uids, result, confirmation: this.#confirmationOf(steps) };
   }
@@ -155,16 +159,16 @@ class ApiPlanner {
   }
 
   /** Another cluster may lack the definitions of custom resources. They are created if they are missing, without their other resources. */
-  async #definitionsOf(objects: readonly PortableObject[]): Promise<ReadPastKey[]> {
-    const { moment, registryPrefixes } = this.#past;
+  async #definitionsOf(objects: readonly PortableObject[]): Promise<DecodedKey[]> {
+    const { moment, registryPrefixes } = this.#saved;
     const names = new Set(objects.flatMap(({ location }) => definitionKeyOf(location) ?? []));
     for (const { key } of objects) names.delete(key.toString('latin1'));
-    const definitions: ReadPastKey[] = [];
+    const definitions: DecodedKey[] = [];
     for (const key of [...names].map(keyBytes)) {
       const found = await moment.get(key);
       if (found === undefined) continue;
       const pair = { key, value: Buffer.from(found.value), modRevision: found.modRevision, lease: 0n };
-      definitions.push({ ...readPastKey(pair, registryPrefixes, this.#context.encryption), role: 'implied' });
+      definitions.push({ ...decodeKey(pair, registryPrefixes, this.#context.encryption), role: 'implied' });
     }
     return definitions;
   }
@@ -214,8 +218,8 @@ class ApiPlanner {
   async #isCopy(): Promise<boolean> {
     if (this.#request.toNamespace !== undefined) return true;
     const { api, encryption } = this.#context;
-    const key = Buffer.from(`${this.#past.registryPrefixes[0]}/namespaces/kube-system`);
-    const value = (await this.#past.moment.get(key))?.value;
+    const key = Buffer.from(`${this.#saved.registryPrefixes[0]}/namespaces/kube-system`);
+    const value = (await this.#saved.moment.get(key))?.value;
     const then = value && readLifecycle(encryption?.open(key, value) ?? value);
     const now = await api
       .get<ServedObject>('/api/v1/namespaces/kube-system')
@@ -239,7 +243,7 @@ class ApiPlanner {
     };
     if (this.#request.toNamespace !== undefined) return note('empty');
     if (
-      this.#past.keys.some(
+      this.#saved.keys.some(
         ({ location, role }) => location?.kind === 'PersistentVolume' && location.name === name && role !== 'context',
       )
     ) {

@@ -1,9 +1,9 @@
 import type { KeyRange, KeyValue } from '@etcd-ops/core';
 import type { JsonObject } from '../../objects/stored-object.ts';
-import { collectPast, type PastMoment } from '../collect-keys.ts';
+import { collectKeys, type PastMoment } from '../collect-keys.ts';
 import { gatherEvidence } from '../gather-evidence.ts';
 import { planUndelete } from '../plan-undelete.ts';
-import type { ReadPastKey } from '../decode-key.ts';
+import type { DecodedKey } from '../decode-key.ts';
 import type { TargetStore } from '../target-store.ts';
 import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete-types.ts';
 import { OPTIONS } from './saved-objects.ts';
@@ -72,21 +72,21 @@ export function storeOf(objects: Objects): TargetStore {
 }
 
 interface Given extends Partial<UndeleteOptions> {
-  /** Default: all keys of the past. */
+  /** Default: all saved keys. */
   selected?: RegExp;
 }
 
-export async function pastOf(past: Objects, { selected = /./, encryption }: Given = {}): Promise<ReadPastKey[]> {
+export async function savedKeysOf(saved: Objects, { selected = /./, encryption }: Given = {}): Promise<DecodedKey[]> {
   const selection = { ranges: [{}], isSelected: (key: string) => selected.test(key), registryPrefixes: ['/registry'] };
-  return await collectPast(momentOf(past), selection, { encryption });
+  return await collectKeys(momentOf(saved), selection, { encryption });
 }
 
 /** Collects, gathers and plans. `outcome` has for each key `<action> <stage>`, or why it is left out. */
-export async function planAgainst(past: Objects, live: Objects, given: Given = {}) {
+export async function planAgainst(saved: Objects, live: Objects, given: Given = {}) {
   const options = { ...OPTIONS, ...given };
-  const keys = await pastOf(past, given);
-  const gathered = await gatherEvidence(keys, { ...options, store: storeOf(live), moment: momentOf(past) });
-  const plan = planUndelete({ past: keys, ...gathered, options });
+  const keys = await savedKeysOf(saved, given);
+  const gathered = await gatherEvidence(keys, { ...options, store: storeOf(live), moment: momentOf(saved) });
+  const plan = planUndelete({ saved: keys, ...gathered, options });
   const pathOf = (key: Buffer): string => key.toString().slice('/registry/'.length);
   const outcome: Record<string, string> = Object.fromEntries([
     ...plan.steps.map(({ key, action, stage }) => [pathOf(key), `${action} ${stage}`] as const),

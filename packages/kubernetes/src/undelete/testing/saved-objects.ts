@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../objects/stored-object.ts';
 import { NO_EVIDENCE, type ClusterEvidence, type LiveForms } from '../cluster-evidence.ts';
-import { readPastKey, type ReadPastKey } from '../decode-key.ts';
+import { decodeKey, type DecodedKey } from '../decode-key.ts';
 import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete-types.ts';
 
 export const OPTIONS: UndeleteOptions = {
@@ -12,21 +12,21 @@ export const OPTIONS: UndeleteOptions = {
   registryPrefixes: ['/registry'],
 };
 
-export function pastKey(key: string, value: string | Buffer, lease = 0n): ReadPastKey {
-  return readPastKey(
+export function savedKey(key: string, value: string | Buffer, lease = 0n): DecodedKey {
+  return decodeKey(
     { key: Buffer.from(key), value: Buffer.from(value as string), modRevision: 7, lease },
     OPTIONS.registryPrefixes,
   );
 }
 
 /** An object as an API server with `--storage-media-type application/json` stores it. */
-export function pastObject(key: string, object: JsonObject): ReadPastKey {
+export function savedObject(key: string, object: JsonObject): DecodedKey {
   const metadata = {
     name: key.slice(key.lastIndexOf('/') + 1),
     uid: `uid of ${key}`,
     ...(object['metadata'] as JsonObject),
   };
-  return pastKey(`/registry/${key}`, JSON.stringify({ apiVersion: 'v1', ...object, metadata }));
+  return savedKey(`/registry/${key}`, JSON.stringify({ apiVersion: 'v1', ...object, metadata }));
 }
 
 export function ownedBy(kind: string, key: string, controller = true): JsonObject {
