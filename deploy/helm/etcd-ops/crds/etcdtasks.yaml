@@ -178,10 +178,14 @@ spec:
                       minLength: 1
                       maxLength: 1024
                     deletion:
-                      description: Undoes the deletion with this id, which an alarm names. A selection narrows it.
+                      description: Undoes the deletion with this id, or several whose ids are separated by commas. A selection narrows them.
                       type: string
                       minLength: 1
-                      maxLength: 64
+                      maxLength: 4096
+                    since:
+                      description: Undoes all deletions from this time on, except routine ones.
+                      type: string
+                      format: date-time
                     from:
                       description: "Default: just before the newest deletion of what is selected."
                       type: object
@@ -253,7 +257,7 @@ spec:
                       maximum: 9000000000
                       format: int64
                   x-kubernetes-validations:
-                    - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0) + (has(self.selector) ? 1 : 0) + (has(self.deletion) ? 1 : 0)) > 0"
+                    - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0) + (has(self.selector) ? 1 : 0) + (has(self.deletion) ? 1 : 0) + (has(self.since) ? 1 : 0)) > 0"
                       message: select keys, a prefix, namespaces, kinds or names, or name a deletion
                 rollback:
                   description: Makes a part of the running etcd equal to a past moment.

@@ -89,7 +89,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   task: { schema: taskSchema, hash: '14d45de3eddeec1d' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },
   'undelete-answer': { schema: undeleteAnswerSchema, hash: 'd8c9a78ef616c46d' },
-  'undelete-request': { schema: undeleteRequestSchema, hash: '4879cb422543cd6b' },
+  'undelete-request': { schema: undeleteRequestSchema, hash: '2cb8533544a865d5' },
   'usage-answer': { schema: usageAnswerSchema, hash: 'a004adef62056256' },
   'usage-request': { schema: usageRequestSchema, hash: '3651177e868679a3' },
   'verify-answer': { schema: verifyAnswerSchema, hash: '9bd1771c372cd57a' },
