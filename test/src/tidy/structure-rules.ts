@@ -127,8 +127,9 @@ export const productDeclaresItsImports: Rule = (files) => {
       !isTypeScript(path) ||
       isTestFile(path) ||
       path.includes('/fixtures/')
-    )
+    ) {
       return [];
+    }
     const manifest = manifests.get(`${packageDirectory(path)}/package.json`) ?? '{}';
     const { dependencies = {} } = JSON.parse(manifest) as { dependencies?: object };
     return importsOf(text)

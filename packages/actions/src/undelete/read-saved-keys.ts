@@ -84,8 +84,9 @@ function joined(parts: readonly SavedKeys[]): SavedKeys {
   const keys = new Map<string, DecodedKey>();
   for (const one of newestFirst.flatMap((part) => part.keys)) {
     const known = keys.get(one.key.toString('latin1'));
-    if (known === undefined || ROLES.indexOf(one.role) > ROLES.indexOf(known.role))
+    if (known === undefined || ROLES.indexOf(one.role) > ROLES.indexOf(known.role)) {
       keys.set(one.key.toString('latin1'), one);
+    }
   }
   const withObjects = parts.filter((part) => part.keys.some(({ location }) => location !== undefined));
   const registries = new Set(withObjects.map(({ registryPrefixes }) => registryPrefixes.join(', ')));

@@ -77,9 +77,9 @@ export class ChangeScanner {
       key.find(data, offsets[row]! + (isTombstone ? TOMBSTONE_KEY_BYTES : REVISION_KEY_BYTES), end);
       if (key.start === key.end) continue;
       if (!isTombstone) this.#addPut(block, row, end);
-      else if (this.#isQueueTombstone(block, row))
+      else if (this.#isQueueTombstone(block, row)) {
         this.#queueTombstones.push({ revision: block.main(row), key: this.#name(data) });
-      else if (this.#events.length < this.#eventsMax || namesContainer(data, key.start, key.end)) {
+      } else if (this.#events.length < this.#eventsMax || namesContainer(data, key.start, key.end)) {
         this.#addTombstone(block.main(row), this.#name(data));
       } else if (this.#sample.skipped < this.#sample.skips) this.#sample.skipped++;
       else this.#addSample(block.main(row), this.#name(data));
