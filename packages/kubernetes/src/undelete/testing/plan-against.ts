@@ -1,6 +1,6 @@
 import type { KeyRange, KeyValue } from '@etcd-ops/core';
 import type { JsonObject } from '../../objects/stored-object.ts';
-import { collectKeys, type PastMoment } from '../collect-keys.ts';
+import { collectKeys, type ReadableMoment } from '../collect-keys.ts';
 import { gatherEvidence } from '../gather-evidence.ts';
 import { planUndelete } from '../plan-undelete.ts';
 import type { DecodedKey } from '../decode-key.ts';
@@ -31,7 +31,7 @@ function pairsOf(objects: Objects, revision: number): KeyValue[] {
   }));
 }
 
-export function momentOf(objects: Objects): PastMoment {
+export function momentOf(objects: Objects): ReadableMoment {
   const pairs = pairsOf(objects, PAST_REVISION);
   const isIn = (key: Uint8Array, { from, to }: KeyRange = {}): boolean =>
     (from === undefined || Buffer.compare(key, from) >= 0) && (to === undefined || Buffer.compare(key, to) < 0);
