@@ -9,12 +9,12 @@ import { CHANGES_SINCE, type RestoreChanges } from './restore-changes.ts';
  * else. A task that uses fields added after version 1 therefore has a higher version (`versionOfRestore`); older workers leave it to
  * newer ones.
  */
-export const RESTORE_TASK_VERSION = 4;
+export const RESTORE_TASK_VERSION = 5;
 
 /** Restores into data directories below the worker's configured roots. Contains names only: the store comes from the spec. */
 export const restoreTaskSchema = z.object({
   ...taskBaseShape,
-  version: z.literal([1, 2, 3, RESTORE_TASK_VERSION]),
+  version: z.literal([1, 2, 3, 4, RESTORE_TASK_VERSION]),
   kind: z.literal('restore'),
   requestId: nameSchema,
   to: restoreTargetSchema,
@@ -26,10 +26,11 @@ export type RestoreTask = z.infer<typeof restoreTaskSchema>;
 
 /** Returns the lowest version whose workers do what the task says. */
 export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTask['version'] {
-  const { to, destination, snapshotFile } = task;
+  const { to, destination, snapshotFile, target } = task;
   const isNewMoment = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);
   const changes = (Object.keys(CHANGES_SINCE) as (keyof RestoreChanges)[]).filter((name) => task[name] !== undefined);
   return Math.max(
+    target === '3.8' ? 5 : 1,
     to.kind === 'before-delete-namespace' ? 4 : 1,
     snapshotFile === true ? 3 : 1,
     isNewMoment || destination !== undefined ? 2 : 1,
