@@ -75,6 +75,15 @@ test.each([
   }
 });
 
+test('two clusters with the same peer URLs in different networks are no split', () => {
+  const [one, other] = [link(1, [1, 2, 3], { revision: 9 }), link(2, [1, 2, 3], { revision: 4, clusterId: 5n })];
+  const forwarded = [one, other].map((own, index) => ({
+    ...own,
+    facts: { ...own.facts, endpoint: `http://gate:${index}` },
+  }));
+  expect(sidesOf(forwarded).sides).toEqual([]);
+});
+
 test('of a split, no member is called damaged, and each side is offered with its command', () => {
   const sides = sidesOf(forced).sides.map(({ side }) => side);
   const cluster = assessCluster({ ...facts, sides, members: sides.flatMap(({ members }) => members) });

@@ -76,9 +76,10 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
   const firsts = groups.map(([first]) => first!);
   const [main] = firsts;
   if (main === undefined) return { sides: [], removed: [] };
-  // Clusters with different ids are a split only where one runs at the address of a member of the other.
   const isRival = (one: ListingLink, other: ListingLink): boolean =>
-    isSameId(one, other) ? one !== other && hasServed(one) && hasServed(other) : sharesAddress(one.list, other.list);
+    isSameId(one, other)
+      ? one !== other && hasServed(one) && hasServed(other)
+      : takesPlaceIn(one, other.list) || takesPlaceIn(other, one.list);
   const split = groups.filter(([first]) => firsts.some((other) => isRival(first!, other)));
   if (split.length > 0) {
     const sides = split.map((group) => ({ side: sideOf(group, split), client: group[0]!.client }));
@@ -99,9 +100,7 @@ function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLi
   const [link] = group as [ListingLink];
   const others = all.filter((other) => other !== group).flat();
   const isElsewhere = (info: MemberInfo): boolean =>
-    others.some(({ list, facts }) =>
-      list.some((own) => own.id === facts.status!.memberId && (own.id === info.id || sharesAddress([own], [info]))),
-    );
+    others.some((other) => isListed(other, [info]) || takesPlaceIn(other, [info]));
   const members = link.list.flatMap((info): MemberFacts[] => {
     const own = group.find(({ facts }) => facts.status!.memberId === info.id);
     return own === undefined && isElsewhere(info) ? [] : [{ ...info, ...own?.facts }];
@@ -116,10 +115,17 @@ function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLi
   };
 }
 
-function sharesAddress(some: readonly MemberInfo[], others: readonly MemberInfo[]): boolean {
-  // Unrelated clusters share etcd's default peer URL.
-  const urls = others.flatMap(({ peerUrls }) => peerUrls).filter((url) => url !== 'http://localhost:2380');
-  return some.some(({ peerUrls }) => peerUrls.some((url) => isAmong(url, urls)));
+/**
+ * Whether an etcd runs at the addresses of a listed member. Only then are clusters with different ids a split. The peer URL alone does not
+ * show it, because unrelated clusters often have the same ones, each in its own network.
+ */
+function takesPlaceIn({ list, facts }: ListingLink, others: readonly MemberInfo[]): boolean {
+  const own = list.find(({ id }) => id === facts.status!.memberId);
+  return others.some(
+    ({ peerUrls, clientUrls }) =>
+      own?.peerUrls.some((url) => isAmong(url, peerUrls)) === true &&
+      (clientUrls.length === 0 || isAmong(facts.endpoint, clientUrls)),
+  );
 }
 
 function hasServed({ facts }: Link): boolean {
