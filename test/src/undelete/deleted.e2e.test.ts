@@ -140,7 +140,7 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     await page.getByRole('link', { name: 'All deletions' }).click();
     await page.getByRole('cell', { name: 'No', exact: true }).waitFor();
     await checkPage(page, 'deleted', { inOneTheme: true });
-    await page.getByRole('link', { name: /^Undo the deletion of 100 keys/ }).click();
+    await page.getByRole('link', { name: /^Undelete 100 keys/ }).click();
     await page.getByRole('button', { name: 'Undelete 100 keys', disabled: false }).waitFor();
     expect(await page.locator('main').textContent()).toContain(received[0]!.deletion!.id);
     await page.close();
@@ -165,6 +165,21 @@ describe('an accident in an encrypted repository', skipFor(missingServers()), ()
     await daemon.tasks.store((await keys.readTogether([])).revision);
     expect((await deleted(...remote)).deletions).toMatchObject([{ state: 'back' }]);
     expect(await succeed('status', '--verbose', ...remote)).toContain('it is back');
+  });
+
+  test('is no longer offered or red in the console once its keys are back', skipFor(missingBrowser()), async () => {
+    await using ui = await startUi(...remote);
+    await using browser = await openBrowser();
+    const page = await ui.open(browser, '#/timeline?cluster=prod');
+    await page
+      .locator('.bursts li')
+      .filter({ has: page.locator('strong.back') })
+      .getByText('Back again')
+      .waitFor();
+    await checkPage(page, 'deletion-back', { inOneTheme: true });
+    await page.getByRole('link', { name: 'Deleted', exact: true }).click();
+    await page.getByRole('cell', { name: 'Yes', exact: true }).waitFor();
+    expect(await page.getByRole('link', { name: /^Undelete/ }).count()).toBe(0);
   });
 
   test('`notify test` fails when a robot refuses with status 200', async () => {

@@ -111,7 +111,7 @@ function DeletionRow({ deletion, href }: { deletion: Deletion; href: string }): 
         <details>
           <summary>
             {what}
-            {pinnedUntil !== undefined && <span className="tag alarm">{texts.alarm}</span>}
+            {pinnedUntil !== undefined && <span className={state === 'back' ? 'tag' : 'tag alarm'}>{texts.alarm}</span>}
             {deletion.isRoutine === true && <span className="tag">{texts.isRoutine}</span>}
           </summary>
           <ul>
@@ -132,7 +132,7 @@ function DeletionRow({ deletion, href }: { deletion: Deletion; href: string }): 
         {state === 'partly-back' ? texts.partly(count(back), count(lasting)) : texts.states[state]}
       </td>
       <td>
-        {deletion.isRestorable ? (
+        {state === 'back' ? null : deletion.isRestorable ? (
           <a className="button" href={href} aria-label={texts.undoWhat(what)}>
             {texts.undo}
           </a>

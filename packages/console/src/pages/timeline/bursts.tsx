@@ -19,9 +19,10 @@ export function Bursts(props: {
   cluster: string;
   view: View;
   bursts: readonly Burst[];
+  isBack: (burst: Burst) => boolean;
   onChoose: (id: string) => void;
 }): ReactNode {
-  const { cluster, view, bursts, onChoose } = props;
+  const { cluster, view, bursts, isBack, onChoose } = props;
   const texts = useTexts();
   const { language } = usePreferences();
   const width = useSyncExternalStore(onResize, () => innerWidth);
@@ -43,16 +44,20 @@ export function Bursts(props: {
             style={{ '--at': `${shares[index]! * 100}%` } as CSSProperties}
           >
             <button type="button" title={where} onClick={() => onChoose(`${before.revision}@${before.timeline}`)}>
-              <strong>{texts.burst(deletes, seconds)}</strong>
+              <strong className={isBack(burst) ? 'back' : undefined}>{texts.burst(deletes, seconds)}</strong>
               <span>{where}</span>
             </button>
-            <a
-              className="button"
-              href={hrefOf(placeOfBurst(cluster, 'undelete', burst))}
-              aria-label={`${texts.undeleteShort}: ${where}`}
-            >
-              {texts.undeleteShort}
-            </a>
+            {isBack(burst) ? (
+              <span>{texts.keysBack}</span>
+            ) : (
+              <a
+                className="button"
+                href={hrefOf(placeOfBurst(cluster, 'undelete', burst))}
+                aria-label={`${texts.undeleteShort}: ${where}`}
+              >
+                {texts.undeleteShort}
+              </a>
+            )}
           </li>
         );
       })}

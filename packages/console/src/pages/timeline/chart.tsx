@@ -4,7 +4,9 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, clockTime, dayTime, shortTime, typedTime } from '../base/times.ts';
 import { formatBytes } from '../base/sizes.ts';
 import { Icon } from '../parts/icon.tsx';
+import { useIsBack } from '../deleted/use-deleted.ts';
 import { Bursts } from './bursts.tsx';
+import type { Burst } from './use-activity.ts';
 import {
   barsOfBursts,
   barsPath,
@@ -49,6 +51,7 @@ const DRAG_PX_MIN = 6;
 export function Chart(props: ChartProps): ReactNode {
   const { view, timeline, activity, moment, storedMs, onTime, onDrag } = props;
   const texts = useTexts();
+  const isBack = useIsBack(props.cluster, props.timeline, props.activity?.bursts ?? []);
   const { language } = usePreferences();
   const [hoverMs, setHoverMs] = useState<number>();
   const timeAt = ({ currentTarget, clientX }: MouseEvent): number => {
@@ -123,7 +126,7 @@ export function Chart(props: ChartProps): ReactNode {
                 <span>{texts.notStored}</span>
               </i>
             ))}
-          <Lanes view={view} timeline={timeline} activity={activity} storedMs={storedMs} />
+          <Lanes isBack={isBack} view={view} timeline={timeline} activity={activity} storedMs={storedMs} />
           {draggedFromMs !== undefined && hoverMs !== undefined && (
             <i className="dragged" style={between(view, viewBetween(draggedFromMs, hoverMs))} />
           )}
@@ -142,7 +145,13 @@ export function Chart(props: ChartProps): ReactNode {
             </>
           )}
         </div>
-        <Bursts cluster={props.cluster} view={view} bursts={activity?.bursts ?? []} onChoose={props.choice.byId} />
+        <Bursts
+          cluster={props.cluster}
+          view={view}
+          bursts={activity?.bursts ?? []}
+          isBack={isBack}
+          onChoose={props.choice.byId}
+        />
       </div>
       <p className="quiet small">
         {activity?.isEstimated === true
@@ -216,7 +225,8 @@ function Lanes({
   timeline,
   activity,
   storedMs,
-}: Pick<ChartProps, 'view' | 'timeline' | 'activity' | 'storedMs'>): ReactNode {
+  isBack,
+}: Pick<ChartProps, 'view' | 'timeline' | 'activity' | 'storedMs'> & { isBack: (burst: Burst) => boolean }): ReactNode {
   const texts = useTexts();
   const { language } = usePreferences();
   const { writes = [], deletes = [], bursts = [] } = activity ?? {};
@@ -244,7 +254,14 @@ function Lanes({
           <path d={barsPath(deletes, { most: mostDeletes, height: DELETES_PX, up: false })} />
           <path
             className="many"
-            d={barsPath(barsOfBursts(view, deletes, bursts), { most: mostDeletes, height: DELETES_PX, up: false })}
+            d={barsPath(
+              barsOfBursts(
+                view,
+                deletes,
+                bursts.filter((burst) => !isBack(burst)),
+              ),
+              { most: mostDeletes, height: DELETES_PX, up: false },
+            )}
           />
         </svg>
       </div>

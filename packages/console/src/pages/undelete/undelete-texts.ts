@@ -8,7 +8,7 @@ const EN = {
   emptyClaims: (names: readonly string[]) => `These claims do not get their data back: ${names.join(', ')}.`,
   refused: (value: number) =>
     `The API server refused ${value === 1 ? '1 object' : `${value.toLocaleString('en')} objects`}:`,
-  title: 'Undelete them',
+  title: 'Undelete',
   button: (value: number) => `Undelete ${keys(value)}`,
   typeName: (cluster: string, overwritten: number) => `Type ${cluster} to overwrite ${keys(overwritten)}`,
   how: 'Each key is written only if it is still as in this plan.',
