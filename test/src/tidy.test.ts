@@ -17,6 +17,7 @@ import {
 } from './tidy/structure-rules.ts';
 import {
   disabledLintRulesSayWhy,
+  noCodeBranchesOnLanguage,
   noMachineIsNamed,
   noModuleIsReplaced,
   noPackageServerIsNamed,
@@ -263,6 +264,15 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [file('docs/a.md', '[b](b.md)')],
       [file('docs/a.md', '# One\n[b](#two)')],
       [file('docs/b.md', '# One'), file('docs/a.md', '[b](b.md#two)')],
+    ],
+  },
+  'no code branches on the language': {
+    rule: noCodeBranchesOnLanguage,
+    good: [source('packages/cli/src/a.ts', "const a = { en: 'yes', zh: '是' }[language];")],
+    bad: [
+      [source('packages/cli/src/a.ts', "const a = language === 'zh' ? b : c;")],
+      [source('services/gateway/src/a.ts', "switch (language) { case 'en': }")],
+      [source('packages/actions/src/a.ts', 'function tell(en: string, zh: string) {}')],
     ],
   },
   'guides name real files': {

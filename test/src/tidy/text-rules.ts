@@ -90,3 +90,15 @@ export const disabledLintRulesSayWhy: Rule = (files) =>
   find(files, isTypeScript, /(?:\/\/|\/\*)[ \t]*(?:oxlint|eslint)-disable(?![^\n]* -- \S)[^\n]*/g).map(
     ({ file, found }) => `${file.path}: "${found}" gives no reason; add " -- why"`,
   );
+
+const COMPARES_LANGUAGE = /[!=]== '(?:en|zh)'|'(?:en|zh)' [!=]==|\bcase '(?:en|zh)'/;
+const TAKES_TWO_TEXTS = /\ben: string,\s+zh: string\b/;
+
+/** A text is picked with `text[language]` from a pair or a table, so that a missing translation does not compile. */
+export const noCodeBranchesOnLanguage: Rule = (files) =>
+  files
+    .filter(({ path }) => /^(?:packages|services|tools)\//.test(path) && isTypeScript(path) && !isTestFile(path))
+    .flatMap(({ path, text }) => [
+      ...(COMPARES_LANGUAGE.test(text) ? [`${path} compares the language; pick from { en, zh } or a table`] : []),
+      ...(TAKES_TWO_TEXTS.test(text) ? [`${path} takes the languages as two parameters; take a LocalizedText`] : []),
+    ]);

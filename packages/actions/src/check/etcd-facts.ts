@@ -21,7 +21,7 @@ export async function readEtcdFacts(spec: ClusterSpec, signal: AbortSignal): Pro
   const connectTimeoutMs = Math.min(given.connectTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
   const access: EtcdAccess = { ...given, connectTimeoutMs, requestTimeoutMs: timeoutMs };
   using reader = new MemberReader(access, { timeoutMs: Math.min(timeoutMs, connectTimeoutMs) });
-  const found = await orError(async () => await reader.look({ signal, hash: 'auto' }));
+  const found = await orError(async () => await reader.observe({ signal, hash: 'auto' }));
   if (isEtcdOpsError(found, 'CONFIG_INVALID')) throw found;
   const seen = isEtcdOpsError(found) ? unusable(access, found) : found;
   const heads = [...seen.endpoints, ...seen.members].flatMap(({ readRevision }) => readRevision ?? []);

@@ -24,7 +24,7 @@ export interface ClusterView {
 
 /** @throws EtcdOpsError when the member list cannot be read. */
 export async function readClusterView(reader: MemberReader, signal?: AbortSignal): Promise<ClusterView> {
-  const facts = await reader.look({ signal, hash: 'never' });
+  const facts = await reader.observe({ signal, hash: 'never' });
   if (facts.listFailure !== undefined) throw facts.listFailure;
   const { members, equal } = assessCluster(facts);
   return {

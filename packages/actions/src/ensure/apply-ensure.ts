@@ -56,10 +56,10 @@ export async function applyEnsure(plan: EnsureStep, context: EnsureContext): Pro
 
 async function restore({ request, members, backups, salvaged }: EnsureRestore, { signal, onProgress }: EnsureContext) {
   const { target, allowOlder, changes } = request;
-  const wish = { to: wantedMoment(request), target, allowOlder, ...changes };
+  const wanted = { to: wantedMoment(request), target, allowOlder, ...changes };
   await using planned = await (salvaged?.state === undefined
-    ? planClusterRestore(wish, { backups, signal, onProgress })
-    : planDirectoryRestore(salvaged.state, wish, { inventory: inventoryOf(backups), signal, onProgress }));
+    ? planClusterRestore(wanted, { backups, signal, onProgress })
+    : planDirectoryRestore(salvaged.state, wanted, { inventory: inventoryOf(backups), signal, onProgress }));
   const place = { dataDirs: members.members, initialCluster: members.initialCluster, token: members.token };
   return await applyClusterRestore(planned, place, { signal, onProgress });
 }

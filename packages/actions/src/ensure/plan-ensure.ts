@@ -98,16 +98,16 @@ async function nextStep(
   const owner = request.owner === undefined ? undefined : parseOwner(request.owner);
   const members = planMemberDirectories(request);
   const { dataDir, walDir } = members.members[0]!;
-  const look = { dataDir, walDir, etcdVersion: request.target, checkPages: !request.quick, signal };
+  const reading = { dataDir, walDir, etcdVersion: request.target, checkPages: !request.quick, signal };
   let backups: Repository;
   let backup: NewestBackup | undefined;
   try {
     backups = await context.openBackups();
     backup = await newestBackup(backups, signal);
   } catch (error) {
-    return withoutBackups(error, await inspectDataDir(look), dataDir);
+    return withoutBackups(error, await inspectDataDir(reading), dataDir);
   }
-  const state = await inspectDataDir({ ...look, digestOf: backup?.plan.revision });
+  const state = await inspectDataDir({ ...reading, digestOf: backup?.plan.revision });
   const found = { dataDir, state, warnings: [] };
   if (state.kind === 'missing' && request.initialClusterState === 'existing') return { ...found, action: 'joins' };
   const decision = decide(state, backup, knownClusters(inventoryOf(backups), members));

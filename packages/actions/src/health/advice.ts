@@ -34,34 +34,31 @@ function named(members: readonly AssessedMember[]): LocalizedText & { words: str
   return { en: words.join(', '), zh: words.join('、'), words };
 }
 
-export const manual = (id: (typeof MANUAL_STEPS)[number], en: string, zh: string): NonNullable<WayOut['manual']> => ({
+export const manual = (id: (typeof MANUAL_STEPS)[number], text: LocalizedText): NonNullable<WayOut['manual']> => ({
   id,
-  text: { en, zh },
+  text,
 });
 
-export function runCommand(words: string[], en: string, zh: string): NonNullable<WayOut['command']> {
-  return { lead: { en, zh }, words };
+export function runCommand(words: string[], lead: LocalizedText): NonNullable<WayOut['command']> {
+  return { lead, words };
 }
 
-export const GIVE_ENDPOINTS = manual(
-  'give-endpoints',
-  'Give an address of each member with --endpoints, or run this where their client URLs can be reached.',
-  '请用 --endpoints 给出每个成员的地址，或在能访问其客户端 URL 的主机上执行。',
-);
+export const GIVE_ENDPOINTS = manual('give-endpoints', {
+  en: 'Give an address of each member with --endpoints, or run this where their client URLs can be reached.',
+  zh: '请用 --endpoints 给出每个成员的地址，或在能访问其客户端 URL 的主机上执行。',
+});
 
-const REBUILD = runCommand(
-  ['recover', 'quorum'],
-  'If a majority is lost for good, rebuild the cluster',
-  '若多数成员已无法恢复，请重建集群',
-);
+const REBUILD = runCommand(['recover', 'quorum'], {
+  en: 'If a majority is lost for good, rebuild the cluster',
+  zh: '若多数成员已无法恢复，请重建集群',
+});
 
 /** For a cluster of which no endpoint answers. */
 export const NO_ANSWER: WayOut = {
-  manual: manual(
-    'check-hosts',
-    'Check the endpoints, the network and whether etcd runs.',
-    '请检查 endpoint、网络以及 etcd 是否在运行。',
-  ),
+  manual: manual('check-hosts', {
+    en: 'Check the endpoints, the network and whether etcd runs.',
+    zh: '请检查 endpoint、网络以及 etcd 是否在运行。',
+  }),
   command: REBUILD,
 };
 
@@ -72,7 +69,7 @@ function accessAdvice({ facts: { endpoints }, members }: Assessed): Advice | und
     problem: 'access',
     members: named(members.filter((member) => isAccessFailure(member.failure))).words,
     message: { en: `${failure.message.replace(/\.$/, '')}.`, zh: `证书或登录被拒绝：${failureLine(failure).zh}。` },
-    manual: manual('fix-access', failure.remedy, '请检查 CA、证书、私钥、用户和密码。'),
+    manual: manual('fix-access', { en: failure.remedy, zh: '请检查 CA、证书、私钥、用户和密码。' }),
   };
 }
 
@@ -91,11 +88,10 @@ function quorumAdvice(cluster: Assessed): Advice {
   if (quorum.value === 'unknown') {
     const message = { en: `The quorum is unknown: ${en}.`, zh: `无法确定法定人数：${zh}。` };
     if (voters.length === 0) return { problem: 'quorum-unknown', members: [], message, manual: GIVE_ENDPOINTS };
-    const check = manual(
-      'check-hosts',
-      `Find out on the hosts of ${who.en} whether etcd runs, hangs, or is only hidden from here.`,
-      `请在 ${who.zh} 的主机上确认 etcd 是在运行、已卡住，还是仅仅无法从本机访问。`,
-    );
+    const check = manual('check-hosts', {
+      en: `Find out on the hosts of ${who.en} whether etcd runs, hangs, or is only hidden from here.`,
+      zh: `请在 ${who.zh} 的主机上确认 etcd 是在运行、已卡住，还是仅仅无法从本机访问。`,
+    });
     return { problem: 'quorum-unknown', members: who.words, message, manual: check, command: REBUILD };
   }
   const message = { en: `There is no quorum: ${en}.`, zh: `不足法定人数：${zh}。` };
@@ -104,21 +100,20 @@ function quorumAdvice(cluster: Assessed): Advice {
 }
 
 function startMembers({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
-  return manual('start-members', `Start etcd on the host of ${en}.`, `请在 ${zh} 的主机上启动 etcd。`);
+  return manual('start-members', { en: `Start etcd on the host of ${en}.`, zh: `请在 ${zh} 的主机上启动 etcd。` });
 }
 
 function fixNetwork({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
-  return manual(
-    'fix-network',
-    `Check the network, the peer URLs and the peer certificates of ${en}.`,
-    `请检查 ${zh} 的网络、peer URL 和 peer 证书。`,
-  );
+  return manual('fix-network', {
+    en: `Check the network, the peer URLs and the peer certificates of ${en}.`,
+    zh: `请检查 ${zh} 的网络、peer URL 和 peer 证书。`,
+  });
 }
 
 /** Advice on what runs at the cluster's addresses without being one of its members, and on endpoints that lead to none. */
 function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }: Assessed): Advice[] {
   const stop = (name: string): NonNullable<WayOut['manual']> =>
-    manual('stop-members', `Stop etcd on the host of ${name}.`, `请停止 ${name} 主机上的 etcd。`);
+    manual('stop-members', { en: `Stop etcd on the host of ${name}.`, zh: `请停止 ${name} 主机上的 etcd。` });
   const advice = removed.map((member): Advice => {
     const name = memberName(member);
     return {
@@ -129,7 +124,7 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
         zh: `${name} 已从集群中移除，但仍在 ${member.endpoint} 上运行，客户端可能从那里读到旧数据。`,
       },
       manual: stop(name),
-      command: runCommand(rejoinWords([member], members), 'To let it join again', '若要让其重新加入'),
+      command: runCommand(rejoinWords([member], members), { en: 'To let it join again', zh: '若要让其重新加入' }),
     };
   });
   for (const { word, otherClusterId, peerUrls } of members) {
@@ -142,7 +137,10 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
         en: `The etcd at ${urls} is not the member ${word}: it runs as the cluster ${id}, as after a start without data and with --initial-cluster-state new.`,
         zh: `${urls} 上的 etcd 不是成员 ${word}：它属于集群 ${id}，通常是因为在没有数据时以 --initial-cluster-state new 启动。`,
       },
-      command: runCommand(['recover', 'member', word], 'Get its settings, and let it join', '获取其设置并让其加入'),
+      command: runCommand(['recover', 'member', word], {
+        en: 'Get its settings, and let it join',
+        zh: '获取其设置并让其加入',
+      }),
     });
   }
   // While a member is missing, such an endpoint may be its address.
@@ -159,11 +157,10 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
     en: `Nothing answers at ${urls}, and no member of the cluster is missing.`,
     zh: `${urls} 没有响应，而集群的成员并无缺失。`,
   };
-  const drop = manual(
-    'drop-endpoints',
-    'If that was a member that has been removed, take it out of the endpoints, or add it again with `etcd-ops members add`.',
-    '若那是已被移除的成员，请将其从 endpoints 中去掉，或用 `etcd-ops members add` 重新添加。',
-  );
+  const drop = manual('drop-endpoints', {
+    en: 'If that was a member that has been removed, take it out of the endpoints, or add it again with `etcd-ops members add`.',
+    zh: '若那是已被移除的成员，请将其从 endpoints 中去掉，或用 `etcd-ops members add` 重新添加。',
+  });
   return [...advice, { problem: 'endpoint-unused', members: [], message, manual: drop }];
 }
 
@@ -183,7 +180,7 @@ function memberAdvice({ members }: Assessed): (Advice | undefined)[] {
     ...members.filter(isJoining).map((member) =>
       about('learner', [member], ({ en, zh, words }) => ({
         message: { en: `${en} is a learner, and has no vote.`, zh: `${zh} 是 learner，没有投票权。` },
-        command: runCommand(['members', 'promote', ...words], 'Let it vote', '让其参与投票'),
+        command: runCommand(['members', 'promote', ...words], { en: 'Let it vote', zh: '让其参与投票' }),
       })),
     ),
     ...inState('unstarted').map((member) =>
@@ -192,23 +189,24 @@ function memberAdvice({ members }: Assessed): (Advice | undefined)[] {
           en: `${en} was added at ${member.peerUrls.join(', ')}, and has not been started.`,
           zh: `${zh} 已添加（${member.peerUrls.join('、')}），但尚未启动。`,
         },
-        command: runCommand(
-          ['recover', 'member', ...words],
-          'Get its settings, and let it join',
-          '获取其设置并让其加入',
-        ),
+        command: runCommand(['recover', 'member', ...words], {
+          en: 'Get its settings, and let it join',
+          zh: '获取其设置并让其加入',
+        }),
       })),
     ),
     about('member-lost', lost, (who) => ({
       message: { en: `The cluster has lost ${who.en}.`, zh: `集群已与 ${who.zh} 失去联系。` },
       manual: lost.every(({ peer }) => peer === 'refuses')
         ? startMembers(who)
-        : manual(
-            'check-hosts',
-            `Find out on the host of ${who.en} whether etcd is stopped, hangs, or is cut off.`,
-            `请在 ${who.zh} 的主机上确认 etcd 是已停止、已卡住，还是网络中断。`,
-          ),
-      command: runCommand(['recover', 'member', ...who.words], 'If the data there is gone', '若其数据已丢失'),
+        : manual('check-hosts', {
+            en: `Find out on the host of ${who.en} whether etcd is stopped, hangs, or is cut off.`,
+            zh: `请在 ${who.zh} 的主机上确认 etcd 是已停止、已卡住，还是网络中断。`,
+          }),
+      command: runCommand(['recover', 'member', ...who.words], {
+        en: 'If the data there is gone',
+        zh: '若其数据已丢失',
+      }),
     })),
     about('member-cut-off', inState('cut-off'), (who) => ({
       message: { en: `No leader reaches ${who.en}.`, zh: `leader 无法联系到 ${who.zh}。` },
@@ -216,11 +214,10 @@ function memberAdvice({ members }: Assessed): (Advice | undefined)[] {
     })),
     about('member-behind', inState('behind'), ({ en, zh }) => ({
       message: { en: `Not up to date: ${en}.`, zh: `${zh} 的数据尚未跟上。` },
-      manual: manual(
-        'wait',
-        'Wait; if it lasts, check the disk and the load there.',
-        '请稍候；若持续如此，请检查其磁盘和负载。',
-      ),
+      manual: manual('wait', {
+        en: 'Wait; if it lasts, check the disk and the load there.',
+        zh: '请稍候；若持续如此，请检查其磁盘和负载。',
+      }),
     })),
     about(
       'member-unreachable',
@@ -231,11 +228,10 @@ function memberAdvice({ members }: Assessed): (Advice | undefined)[] {
           zh: `无法从本机访问 ${zh}，但这不表示其已故障。`,
         },
         // The others stay connected to a frozen member for as long as its host accepts their bytes.
-        manual: manual(
-          'give-endpoints',
-          `${GIVE_ENDPOINTS.text.en} If it does not answer on its own host either, etcd hangs there: restart it.`,
-          `${GIVE_ENDPOINTS.text.zh}若在其所在主机上也没有应答，则 etcd 已卡住：请将其重启。`,
-        ),
+        manual: manual('give-endpoints', {
+          en: `${GIVE_ENDPOINTS.text.en} If it does not answer on its own host either, etcd hangs there: restart it.`,
+          zh: `${GIVE_ENDPOINTS.text.zh}若在其所在主机上也没有应答，则 etcd 已卡住：请将其重启。`,
+        }),
       }),
     ),
   ];
@@ -265,20 +261,18 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
       const needed = named([...majority, ...diverged].filter(isHidden)).words;
       return [{ problem: 'member-differs', members: needed, message, manual: GIVE_ENDPOINTS }];
     }
-    const command = runCommand(
-      ['recover', 'member', ...words],
-      'Restore nothing from there, and replace it',
-      '不要用它的数据恢复，请更换它',
-    );
+    const command = runCommand(['recover', 'member', ...words], {
+      en: 'Restore nothing from there, and replace it',
+      zh: '不要用它的数据恢复，请更换它',
+    });
     return [{ problem: 'member-differs', members: words, message, command }];
   }
   if (equal.value === 'no') {
     const message = { en: `The members hold different data, and ${en}.`, zh: `各成员的数据不一致，且${zh}。` };
-    const choose = manual(
-      'choose-data',
-      'Start the members that are down, so that a majority decides. Otherwise stop all members, and rebuild the cluster from the backups with `etcd-ops recover quorum`.',
-      '请启动已停止的成员，由多数成员来判定。否则请停止所有成员，并用 `etcd-ops recover quorum` 从备份重建集群。',
-    );
+    const choose = manual('choose-data', {
+      en: 'Start the members that are down, so that a majority decides. Otherwise stop all members, and rebuild the cluster from the backups with `etcd-ops recover quorum`.',
+      zh: '请启动已停止的成员，由多数成员来判定。否则请停止所有成员，并用 `etcd-ops recover quorum` 从备份重建集群。',
+    });
     return [{ problem: 'members-differ', members: named(members).words, message, manual: choose }];
   }
   const alarm = alarms.find(({ kind }) => kind === 'CORRUPT');
@@ -297,8 +291,8 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   }
   const command =
     voters.length === 1
-      ? runCommand(words, 'Compare it with the backups, and disarm the alarm', '将其与备份比较并解除告警')
-      : runCommand(words, 'Compare them, and disarm the alarm', '比较各成员并解除告警');
+      ? runCommand(words, { en: 'Compare it with the backups, and disarm the alarm', zh: '将其与备份比较并解除告警' })
+      : runCommand(words, { en: 'Compare them, and disarm the alarm', zh: '比较各成员并解除告警' });
   return [{ problem: 'corrupt-alarm', members: [word], message, command }];
 }
 
@@ -313,7 +307,7 @@ function spaceAdvice({ room, alarms, listed }: Assessed): Advice | undefined {
       ? { en: 'NOSPACE: etcd refuses writes.', zh: 'NOSPACE：etcd 拒绝写入。' }
       : { en: `${en}; at 100 % etcd refuses writes.`, zh: `${zh}；达到 100 % 时 etcd 将拒绝写入。` },
     ...(listed.value === 'yes'
-      ? { command: runCommand(['recover', 'space'], 'Make room', '释放空间') }
+      ? { command: runCommand(['recover', 'space'], { en: 'Make room', zh: '释放空间' }) }
       : { manual: GIVE_ENDPOINTS }),
   };
 }

@@ -1,4 +1,5 @@
 import { memberWords } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { adviceFor } from './advice.ts';
 import type { AssessedMember, Assessment, Fact, MemberState } from './assessment.ts';
@@ -71,10 +72,10 @@ export function assessCluster(facts: ClusterFacts): Assessment {
   return { ...assessed, advice: adviceFor(assessed) };
 }
 
-const yes = (en: string, zh: string): Judged => ({ value: 'yes', reason: { en, zh } });
-const no = (en: string, zh: string): Judged => ({ value: 'no', reason: { en, zh } });
-const unknown = (en: string, zh: string): Judged => ({ value: 'unknown', reason: { en, zh } });
-const NOT_LISTED = unknown('the members are not known', '成员列表未知');
+const yes = (reason: LocalizedText): Judged => ({ value: 'yes', reason });
+const no = (reason: LocalizedText): Judged => ({ value: 'no', reason });
+const unknown = (reason: LocalizedText): Judged => ({ value: 'unknown', reason });
+const NOT_LISTED = unknown({ en: 'the members are not known', zh: '成员列表未知' });
 
 /** What is true of each side alone is not true of the cluster. */
 function splitVerdict(split: Fact): Pick<Assessment, 'listed' | 'leader' | 'equal' | 'writable'> {
@@ -82,15 +83,15 @@ function splitVerdict(split: Fact): Pick<Assessment, 'listed' | 'leader' | 'equa
 }
 
 function judgeList({ listFailure }: ClusterFacts): Judged {
-  if (listFailure === undefined) return yes('a member has listed them', '已从成员处获得列表');
-  return unknown(listFailure.message, `无法获得成员列表：${failureLine(listFailure).zh}`);
+  if (listFailure === undefined) return yes({ en: 'a member has listed them', zh: '已从成员处获得列表' });
+  return unknown({ en: listFailure.message, zh: `无法获得成员列表：${failureLine(listFailure).zh}` });
 }
 
 /** A member without a leader shows only that it is in no quorum itself: the members that cannot be asked may have one. */
 function judgeQuorum({ endpoints, members }: ClusterFacts): Judged {
   const served = [...endpoints, ...members].find(({ readRevision }) => readRevision !== undefined);
   if (served !== undefined) {
-    return yes(`${served.endpoint} served a consistent read`, `${served.endpoint} 完成了一致性读`);
+    return yes({ en: `${served.endpoint} served a consistent read`, zh: `${served.endpoint} 完成了一致性读` });
   }
   const refused = [...endpoints, ...members].map(({ failure }) => failure).find(isAccessFailure);
   const voters = members.filter(({ isLearner }) => !isLearner);
@@ -99,20 +100,20 @@ function judgeQuorum({ endpoints, members }: ClusterFacts): Judged {
   );
   if (voters.length > 0 && open.length * 2 <= voters.length) {
     const out = voters.length - open.length;
-    return no(
-      `${out} of ${voters.length} voting members are stopped or know no leader`,
-      `${voters.length} 个投票成员中有 ${out} 个已停止或没有 leader`,
-    );
+    return no({
+      en: `${out} of ${voters.length} voting members are stopped or know no leader`,
+      zh: `${voters.length} 个投票成员中有 ${out} 个已停止或没有 leader`,
+    });
   }
-  if (refused !== undefined) return unknown(refused.message, `访问被拒绝（${refused.message}）`);
+  if (refused !== undefined) return unknown({ en: refused.message, zh: `访问被拒绝（${refused.message}）` });
   const wordOf = memberWords(members);
   const words = open.map(({ id }) => wordOf(id));
   return words.length === 0
-    ? unknown('no endpoint served a consistent read', '没有 endpoint 完成一致性读')
-    : unknown(
-        `no member served a consistent read here, but ${words.join(', ')} may have a quorum`,
-        `本机未能通过任何成员完成一致性读，但 ${words.join('、')} 可能仍构成法定人数`,
-      );
+    ? unknown({ en: 'no endpoint served a consistent read', zh: '没有 endpoint 完成一致性读' })
+    : unknown({
+        en: `no member served a consistent read here, but ${words.join(', ')} may have a quorum`,
+        zh: `本机未能通过任何成员完成一致性读，但 ${words.join('、')} 可能仍构成法定人数`,
+      });
 }
 
 /** Its host refuses connections to the peer port, and nothing has answered on the client port. */
@@ -140,80 +141,93 @@ function judgeLeader({ endpoints, members }: ClusterFacts, quorum: Judged): Judg
     ({ readRevision, status }) => readRevision !== undefined && status?.leaderId,
   )?.status?.leaderId;
   const word = id === undefined ? undefined : memberWords(members)(id);
-  return word === undefined ? quorum : yes(`${word} leads`, `${word} 是 leader`);
+  return word === undefined ? quorum : yes({ en: `${word} leads`, zh: `${word} 是 leader` });
 }
 
 function judgeData(member: MemberFacts, { sound, majority, diverged }: Comparison, facts: ClusterFacts): Judged {
-  if (facts.sides !== undefined) return unknown('the members have split', '成员已分裂');
+  if (facts.sides !== undefined) return unknown({ en: 'the members have split', zh: '成员已分裂' });
   if (diverged.includes(member)) {
     const other = majority.find((one) => revisionsDiffer(member, one));
-    if (other === undefined) return no('its HashKV differs from that of the majority', '其 HashKV 与多数成员不同');
+    if (other === undefined)
+      return no({ en: 'its HashKV differs from that of the majority', zh: '其 HashKV 与多数成员不同' });
     const [own, theirs] = [member.readRevision, other.readRevision];
-    return no(
-      `it has revision ${own} at the raft index at which the majority has ${theirs}`,
-      `在同一 raft index 上，其 revision 为 ${own}，多数成员为 ${theirs}`,
-    );
+    return no({
+      en: `it has revision ${own} at the raft index at which the majority has ${theirs}`,
+      zh: `在同一 raft index 上，其 revision 为 ${own}，多数成员为 ${theirs}`,
+    });
   }
-  if (sound.includes(member)) return yes('its HashKV is that of the majority', '其 HashKV 与多数成员相同');
+  if (sound.includes(member)) return yes({ en: 'its HashKV is that of the majority', zh: '其 HashKV 与多数成员相同' });
   const { hash, hashFailure } = member;
   if (hashFailure?.code === 'ETCD_AUTH') {
-    return unknown('HashKV needs an etcd user with the role root', 'HashKV 需要具有 root 角色的 etcd 用户');
+    return unknown({ en: 'HashKV needs an etcd user with the role root', zh: 'HashKV 需要具有 root 角色的 etcd 用户' });
   }
   if (hashFailure !== undefined) {
-    return unknown(`HashKV failed: ${hashFailure.message}`, `HashKV 失败（${hashFailure.message}）`);
+    return unknown({ en: `HashKV failed: ${hashFailure.message}`, zh: `HashKV 失败（${hashFailure.message}）` });
   }
-  if (!facts.isHashed) return unknown('HashKV was not asked for', '未请求 HashKV');
-  if (hash === undefined) return unknown('it does not answer here', '无法从本机访问');
+  if (!facts.isHashed) return unknown({ en: 'HashKV was not asked for', zh: '未请求 HashKV' });
+  if (hash === undefined) return unknown({ en: 'it does not answer here', zh: '无法从本机访问' });
   return sound.length === 0
-    ? unknown('no majority of the members has one HashKV', '没有多数成员具有相同的 HashKV')
-    : unknown('it is compacted to another revision than the majority', '其压缩到的 revision 与多数成员不同');
+    ? unknown({ en: 'no majority of the members has one HashKV', zh: '没有多数成员具有相同的 HashKV' })
+    : unknown({
+        en: 'it is compacted to another revision than the majority',
+        zh: '其压缩到的 revision 与多数成员不同',
+      });
 }
 
 function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Comparison, facts: ClusterFacts): Judged {
   if (members.length === 0) return NOT_LISTED;
-  const explain = (some: readonly AssessedMember[]): [string, string] => [
-    some.map(({ word, sound }) => `${word}: ${sound.reason.en}`).join('; '),
-    some.map(({ word, sound }) => `${word}：${sound.reason.zh}`).join('；'),
-  ];
+  const explain = (some: readonly AssessedMember[]): LocalizedText => ({
+    en: some.map(({ word, sound }) => `${word}: ${sound.reason.en}`).join('; '),
+    zh: some.map(({ word, sound }) => `${word}：${sound.reason.zh}`).join('；'),
+  });
   if (isDifferent) {
     const diverged = members.filter(({ sound }) => sound.value === 'no');
     return diverged.length > 0
-      ? no(...explain(diverged))
-      : no('no majority shows which member is damaged', '没有多数成员能表明哪一个已损坏');
+      ? no(explain(diverged))
+      : no({ en: 'no majority shows which member is damaged', zh: '没有多数成员能表明哪一个已损坏' });
   }
   const voters = members.filter(({ isLearner }) => !isLearner);
   const open = voters.filter(({ sound }) => sound.value !== 'yes');
   if (open.length === 0) {
     const { revision } = voters[0]!.hash!;
     return voters.length === 1
-      ? yes('there is only one voting member', '只有一个投票成员')
-      : yes(`all have the same HashKV at revision ${revision}`, `各成员在 revision ${revision} 的 HashKV 相同`);
+      ? yes({ en: 'there is only one voting member', zh: '只有一个投票成员' })
+      : yes({
+          en: `all have the same HashKV at revision ${revision}`,
+          zh: `各成员在 revision ${revision} 的 HashKV 相同`,
+        });
   }
   const unhashed = open.filter(({ hash }) => hash === undefined);
   const isAlike = new Set(open.map(({ sound }) => sound.reason.en)).size === 1 && open.length === voters.length;
   if (isAlike || !facts.isHashed) return { value: 'unknown', reason: open[0]!.sound.reason };
-  return unknown(...explain(unhashed.length > 0 ? unhashed : open));
+  return unknown(explain(unhashed.length > 0 ? unhashed : open));
 }
 
 function judgeRoom(members: readonly AssessedMember[], { alarms }: ClusterFacts): Judged {
-  if (alarms.some(({ kind }) => kind === 'NOSPACE')) return no('NOSPACE is raised', '存在 NOSPACE 告警');
+  if (alarms.some(({ kind }) => kind === 'NOSPACE')) return no({ en: 'NOSPACE is raised', zh: '存在 NOSPACE 告警' });
   const [fullest] = members.toSorted((left, right) => (right.quotaShare ?? -1) - (left.quotaShare ?? -1));
   if (fullest === undefined) return NOT_LISTED;
   const percent = Math.floor((fullest.quotaShare ?? 0) * 100);
-  const fills = [`${fullest.word} fills ${percent} % of its quota`, `${fullest.word} 已用配额的 ${percent} %`] as const;
-  if ((fullest.quotaShare ?? 0) >= QUOTA_SHARE_HIGH) return no(...fills);
+  const fills = {
+    en: `${fullest.word} fills ${percent} % of its quota`,
+    zh: `${fullest.word} 已用配额的 ${percent} %`,
+  };
+  if ((fullest.quotaShare ?? 0) >= QUOTA_SHARE_HIGH) return no(fills);
   const open = members.filter(({ quotaShare, state }) => quotaShare === undefined && state !== 'unstarted');
-  if (open.length === 0) return yes(...fills);
+  if (open.length === 0) return yes(fills);
   const words = open.map(({ word }) => word);
-  return unknown(`size or quota of ${words.join(', ')} is not known`, `${words.join('、')} 的大小或配额未知`);
+  return unknown({
+    en: `size or quota of ${words.join(', ')} is not known`,
+    zh: `${words.join('、')} 的大小或配额未知`,
+  });
 }
 
 function judgeWrites({ alarms, failure }: ClusterFacts, quorum: Judged): Judged {
   const [alarm] = alarms;
   if (quorum.value !== 'yes') return quorum;
-  if (alarm !== undefined) return no(`${alarm.kind} is raised`, `存在 ${alarm.kind} 告警`);
-  if (failure !== undefined) return unknown('the alarms are not known', '告警未知');
-  return yes('there is a quorum, and no alarm', '达到法定人数，且没有告警');
+  if (alarm !== undefined) return no({ en: `${alarm.kind} is raised`, zh: `存在 ${alarm.kind} 告警` });
+  if (failure !== undefined) return unknown({ en: 'the alarms are not known', zh: '告警未知' });
+  return yes({ en: 'there is a quorum, and no alarm', zh: '达到法定人数，且没有告警' });
 }
 
 /** Compares the data of the members by their revisions and hashes. Pure. */

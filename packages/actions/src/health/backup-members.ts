@@ -11,7 +11,7 @@ import { describeSplit } from './split-advice.ts';
 import { Refusal } from './way-out.ts';
 
 /** A member that is slower than this is left out of the comparison: it must not delay every backup. */
-const LOOK_MS = 2_000;
+const READ_TIMEOUT_MS = 2_000;
 
 export interface SoundMembers {
   endpoints: string[];
@@ -28,8 +28,14 @@ export async function soundMembersForBackup(
   source: EtcdAccess | EtcdCluster,
   { captured, ...options }: { hash: HashMode; signal: AbortSignal; captured?: number | undefined },
 ): Promise<SoundMembers | undefined> {
-  const look = { ...options, timeoutMs: LOOK_MS, electionMs: 0, quotas: false, isMajorityEnough: true } as const;
-  const facts = await orError(async () => await readMembers(source, { ...look, split: 'sides' }));
+  const reading = {
+    ...options,
+    timeoutMs: READ_TIMEOUT_MS,
+    electionMs: 0,
+    quotas: false,
+    isMajorityEnough: true,
+  } as const;
+  const facts = await orError(async () => await readMembers(source, { ...reading, split: 'sides' }));
   if (isEtcdOpsError(facts)) return undefined;
   if (facts.sides !== undefined) return capturedSide(facts.sides, captured);
   const cluster = assessCluster(facts);

@@ -58,9 +58,9 @@ export interface SideWrites {
   hasMoreKeys: boolean;
 }
 
-/** The observations of one look at a cluster. `assessCluster` says what they mean. */
+/** What was observed when a cluster was read once. `assessCluster` says what they mean. */
 export interface ClusterFacts {
-  /** When the look began. */
+  /** When the reading began. */
   atMs: number;
   clusterId: bigint;
   /** The given endpoints. */

@@ -29,13 +29,13 @@ export interface ReaderOptions {
   timeoutMs?: number;
   /** How long a member without a leader is asked again; default 3 s. */
   electionMs?: number;
-  /** For frequent looks: members are sought at the given endpoints only, and missing ones explained only if an endpoint fails. */
+  /** For frequent readings: members are sought at the given endpoints only, and missing ones explained only if an endpoint fails. */
   isGivenOnly?: boolean;
-  /** Quotas by endpoint, reused by later looks, because the metrics that contain them are large. False: they are not read from there. */
+  /** Quotas by endpoint, reused by later readings, because the metrics that contain them are large. False: they are not read from there. */
   quotas?: Map<string, number | undefined> | false;
 }
 
-export interface LookOptions {
+export interface ObserveOptions {
   signal?: AbortSignal | undefined;
   hash: HashMode;
   /** For a backup: the leader is hashed only if the others do not settle it. A lone member has nothing to be compared with. */
@@ -55,7 +55,7 @@ const ELECTION_MS = 3_000;
 const HASHED_BYTES_MAX = 100_000_000;
 /** New connections to an address before it is taken for that of one member. */
 const DIALS_TO_TELL = 4;
-/** New connections to a load balancer for each member: one that chooses at random then misses a member once in 3,000 looks. */
+/** New connections to a load balancer for each member: one that chooses at random then misses a member once in 3,000 readings. */
 const DIALS_PER_MEMBER = 8;
 
 /**
@@ -64,7 +64,7 @@ const DIALS_PER_MEMBER = 8;
  */
 export async function readMembers(
   access: EtcdAccess | EtcdCluster,
-  options: ReaderOptions & LookOptions,
+  options: ReaderOptions & ObserveOptions,
 ): Promise<ClusterFacts> {
   using reader = new MemberReader(access, options);
   return await reader.read(options);
@@ -100,7 +100,7 @@ export class MemberReader implements Disposable {
     for (const client of this.#opened) client[Symbol.dispose]();
   }
 
-  /** Returns the connection on which that member answered in the last look. */
+  /** Returns the connection on which that member answered in the last reading. */
   clientOf({ id }: Pick<MemberInfo, 'id'>): EtcdMember {
     const client = this.#clients.get(id);
     if (client !== undefined) return client;
@@ -108,8 +108,8 @@ export class MemberReader implements Disposable {
   }
 
   /** @throws EtcdOpsError when no endpoint answers, they belong to different clusters, or the members have split. */
-  async read(options: LookOptions): Promise<ClusterFacts> {
-    const facts = await this.look(options);
+  async read(options: ObserveOptions): Promise<ClusterFacts> {
+    const facts = await this.observe(options);
     if (facts.sides !== undefined && options.split === undefined) throw splitRefusal(facts.sides);
     if (facts.failure !== undefined) throw facts.failure;
     return facts;
@@ -119,7 +119,7 @@ export class MemberReader implements Disposable {
    * As `read`, with the failure among the facts.
    * @throws EtcdOpsError CONFIG_INVALID, ETCD_TLS for files that cannot be read, CANCELLED.
    */
-  async look({ signal, hash, isMajorityEnough = false, split }: LookOptions): Promise<ClusterFacts> {
+  async observe({ signal, hash, isMajorityEnough = false, split }: ObserveOptions): Promise<ClusterFacts> {
     const atMs = Date.now();
     const call = { signal, timeoutMs: this.#timeoutMs };
     const urls = [...new Set(this.#access.endpoints)];

@@ -28,7 +28,7 @@ export interface RefusalDetails {
   cause?: unknown;
 }
 
-/** A failure that knows its way out, so that a front door can add the user's flags to the command. */
+/** A failure that knows its way out, so that the caller can add the user's flags to the command. */
 export class Refusal extends EtcdOpsError {
   readonly details: RefusalDetails;
 

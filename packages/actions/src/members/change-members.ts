@@ -13,7 +13,7 @@ import { promoteLearner } from './promote-learner.ts';
 
 export interface MemberChangePlan extends ChangeSteps {
   request: SettledChangeRequest;
-  /** The look that the plan is based on. */
+  /** The status of the members when the plan was made. */
   cluster: Assessment;
   /** How the member that is added must be started. */
   start?: MemberStart | undefined;
@@ -31,7 +31,7 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
   const { change } = request;
   if (change.kind === 'add') newMember(change.name, change.peerUrls);
   using session = new ClusterSession(context);
-  let cluster = await session.look();
+  let cluster = await session.assess();
   if (change.kind === 'promote' && mayGetName(cluster, change.member)) {
     const { member } = change;
     await session.tell('waiting', {
@@ -39,12 +39,12 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
       zh: `etcd 尚未获知 ${member} 的名称`,
     });
     await until(Math.min(request.timeoutMs, NAME_MS_MAX), context.signal, async () => {
-      cluster = await session.look();
+      cluster = await session.assess();
       return mayGetName(cluster, member) ? undefined : true;
     });
   }
   const hash = hashFor(request, planChange(cluster, change).steps, cluster);
-  if (hash !== 'never') cluster = await session.look(hash);
+  if (hash !== 'never') cluster = await session.assess(hash);
   const planned = planChange(cluster, change);
   const added = change.kind === 'add' ? change : planned.steps.find((step) => step.kind === 'add-learner');
   const others = cluster.members.filter(
@@ -93,7 +93,7 @@ export async function applyMemberChange(plan: MemberChangePlan, context: MemberC
   using session = new ClusterSession(context, plan.cluster);
   const full = request.backup && plan.steps.some(changesVotes) ? await session.backUp(plan.cluster) : undefined;
   // A question or a backup may take long: another member may be lost or lead by now.
-  let cluster = await session.look(
+  let cluster = await session.assess(
     plan.steps.some(({ kind }) => kind === 'move-leader') && plan.cluster.facts.isHashed ? 'always' : 'never',
   );
   for (const step of planChange(cluster, request.change).steps) {

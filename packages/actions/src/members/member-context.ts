@@ -14,7 +14,7 @@ export type MemberEvent =
   /** The member was added: etcd must now be started on its host with these settings and an empty data directory. */
   | { kind: 'start'; start: MemberStart };
 
-export interface FullWish {
+export interface WantedFull {
   /** The only members that may serve it; undefined: any. */
   endpoints?: readonly string[] | undefined;
   /** There is no quorum, and the last state of a member is wanted. */
@@ -32,12 +32,12 @@ export interface TakenFull {
   captured: number | undefined;
 }
 
-/** What the changes and repairs of a cluster need from their front door. */
+/** What the changes and repairs of a cluster need from their caller. */
 export interface MemberContext {
   access: EtcdAccess;
   signal: AbortSignal;
   /** Stores a full snapshot. */
-  takeFull: (wish: FullWish) => Promise<TakenFull>;
+  takeFull: (wanted: WantedFull) => Promise<TakenFull>;
   /** The action goes on when it has returned. */
   onProgress: (event: MemberEvent) => void | Promise<void>;
 }
@@ -46,12 +46,12 @@ const PAUSE_MS = 500;
 /** Two rounds of an election with a timeout of five seconds, as clusters across regions have it. */
 const ELECTION_MS_MAX = 20_000;
 
-/** The connections of one plan or run, and its way to look again. */
+/** The connections of one plan or run, and its way to assess the cluster again. */
 export class ClusterSession implements Disposable {
   readonly context: MemberContext;
   readonly reader: MemberReader;
 
-  /** @param known An earlier look. The members found then are asked, too, because those of the given endpoints may be removed. */
+  /** @param known An earlier assessment. The members found then are asked, too, because those of the given endpoints may be removed. */
   constructor(context: MemberContext, known?: Assessment) {
     const { access } = context;
     const found = known?.members.flatMap(({ endpoint, status }) => (status === undefined ? [] : [endpoint!])) ?? [];
@@ -63,7 +63,7 @@ export class ClusterSession implements Disposable {
     this.reader[Symbol.dispose]();
   }
 
-  async look(hash: HashMode = 'never'): Promise<Assessment> {
+  async assess(hash: HashMode = 'never'): Promise<Assessment> {
     const { signal } = this.context;
     return await pastElection(async () => assessCluster(await this.reader.read({ signal, hash })), signal);
   }
@@ -84,11 +84,11 @@ export class ClusterSession implements Disposable {
   }
 }
 
-/** Looks again while enough members answer to elect a leader: no repair may take an election for a lost quorum. */
-export async function pastElection(look: () => Promise<Assessment>, signal: AbortSignal): Promise<Assessment> {
+/** Reads again while enough members answer to elect a leader: no repair may take an election for a lost quorum. */
+export async function pastElection(read: () => Promise<Assessment>, signal: AbortSignal): Promise<Assessment> {
   const deadline = performance.now() + ELECTION_MS_MAX;
   for (;;) {
-    const cluster = await look();
+    const cluster = await read();
     const { quorum, votes } = cluster;
     if (quorum.value === 'yes' || votes.healthy < votes.needed || performance.now() > deadline) return cluster;
     await pause(PAUSE_MS, signal);
@@ -96,18 +96,18 @@ export async function pastElection(look: () => Promise<Assessment>, signal: Abor
 }
 
 /**
- * Looks again until something is found or the time is over. An election may be in progress, or members may still start, so temporary
+ * Reads again until something is found or the time is over. An election may be in progress, or members may still start, so temporary
  * failures count as nothing found.
  * @throws EtcdOpsError CANCELLED, and any lasting failure.
  */
 export async function until<Found>(
   timeoutMs: number,
   signal: AbortSignal,
-  look: () => Promise<Found | undefined>,
+  read: () => Promise<Found | undefined>,
 ): Promise<Found | undefined> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
-    const found = await look().catch((error: unknown) => {
+    const found = await read().catch((error: unknown) => {
       if (isEtcdOpsError(error) && error.retriable) return undefined;
       throw error;
     });

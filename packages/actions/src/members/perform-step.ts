@@ -28,8 +28,8 @@ export const EFFECT_MS_MAX = 30_000;
 
 /**
  * Makes one change through a member that remains, waits until etcd accepts it, and until the cluster shows it.
- * @param cluster The last look of this session.
- * @returns the look that shows it.
+ * @param cluster The last assessment of this session.
+ * @returns the assessment that shows it.
  */
 export async function performStep(
   step: ChangeStep,
@@ -51,7 +51,7 @@ export async function performStep(
       const isUnhealthy = UNHEALTHY.test(error.message);
       const patienceMs = isUnhealthy ? UNHEALTHY_MS_MAX : NOT_IN_SYNC.test(error.message) ? timeoutMs : 0;
       if (performance.now() - startedMs >= patienceMs) {
-        const lost = isUnhealthy && step.kind === 'add-learner' ? disconnectedVoters(await session.look()) : [];
+        const lost = isUnhealthy && step.kind === 'add-learner' ? disconnectedVoters(await session.assess()) : [];
         throw lost.length > 0 ? notAddable(lost, error) : error;
       }
       const reasonZh = isUnhealthy
@@ -62,7 +62,7 @@ export async function performStep(
     }
   }
   const after = await until(EFFECT_MS_MAX, signal, async () => {
-    const now = await session.look();
+    const now = await session.assess();
     return now.listed.value === 'yes' && isDone(step, now) ? now : undefined;
   });
   if (after === undefined) {

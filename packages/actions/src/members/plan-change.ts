@@ -120,11 +120,10 @@ export function planSoundLeader(cluster: Assessment): ChangeStep[] {
 }
 
 export const UNCOMPARED: WayOut = {
-  manual: manual(
-    'give-endpoints',
-    `${GIVE_ENDPOINTS.text.en} To go on without a comparison, add --hash never.`,
-    `${GIVE_ENDPOINTS.text.zh}若要不做比较而继续，请加上 --hash never。`,
-  ),
+  manual: manual('give-endpoints', {
+    en: `${GIVE_ENDPOINTS.text.en} To go on without a comparison, add --hash never.`,
+    zh: `${GIVE_ENDPOINTS.text.zh}若要不做比较而继续，请加上 --hash never。`,
+  }),
 };
 
 export function leaderOf({ members }: Assessment): AssessedMember | undefined {
@@ -134,9 +133,9 @@ export function leaderOf({ members }: Assessment): AssessedMember | undefined {
 
 function planPromote(cluster: Assessment, member: AssessedMember): ChangeSteps {
   const name = memberName(member);
-  if (!member.isLearner) return done(`${name} is a voting member`, `${name} 已是投票成员`);
+  if (!member.isLearner) return done({ en: `${name} is a voting member`, zh: `${name} 已是投票成员` });
   if (member.name === '') {
-    const start = manual('start-members', 'Start its etcd first.', '请先启动其 etcd。');
+    const start = manual('start-members', { en: 'Start its etcd first.', zh: '请先启动其 etcd。' });
     throw refused({ en: `${name} has not been started yet`, zh: `${name} 尚未启动` }, { manual: start });
   }
   const why = weigh(cluster, { voters: 1, healthy: 1 }, { en: `promoting ${name}`, zh: `提升 ${name} ` });
@@ -169,7 +168,7 @@ export function weighRemoval(cluster: Assessment, members: readonly AssessedMemb
 /** A wrong URL disconnects the member, so the others must have a quorum without it. */
 function planUpdate(cluster: Assessment, member: AssessedMember, peerUrls: readonly string[]): ChangeSteps {
   const name = memberName(member);
-  if (hasUrls(member, peerUrls)) return done(`${name} has this address`, `${name} 已使用该地址`);
+  if (hasUrls(member, peerUrls)) return done({ en: `${name} has this address`, zh: `${name} 已使用该地址` });
   const other = cluster.members.find((one) => one !== member && one.peerUrls.some((url) => peerUrls.includes(url)));
   if (other !== undefined) {
     const owner = memberName(other);
@@ -207,7 +206,10 @@ export function notAddable(lost: readonly AssessedMember[], cause?: unknown): Et
       zh: `与 ${words.join('、')} 的连接中断期间，etcd 不允许添加成员`,
     },
     wayOut: {
-      command: runCommand(['recover', 'member', ...words], 'Start it there, or replace it', '请启动它，或更换它'),
+      command: runCommand(['recover', 'member', ...words], {
+        en: 'Start it there, or replace it',
+        zh: '请启动它，或更换它',
+      }),
     },
     cause,
   });
@@ -220,7 +222,7 @@ function planMoveLeader(cluster: Assessment, word: string | undefined): ChangeSt
     throw refused({ en: 'The leader does not answer here', zh: '无法访问 leader' }, { manual: GIVE_ENDPOINTS });
   }
   const to = word === undefined ? heirOf(members, from) : requireMember(members, word);
-  if (to === from) return done(`${memberName(from)} leads`, `${memberName(from)} 已是 leader`);
+  if (to === from) return done({ en: `${memberName(from)} leads`, zh: `${memberName(from)} 已是 leader` });
   if (to === undefined) {
     throw refused({
       en: 'No other voting member is healthy enough to lead',
@@ -283,8 +285,8 @@ function weigh(cluster: Assessment, change: { voters: number; healthy: number },
   );
 }
 
-function done(en: string, zh: string): ChangeSteps {
-  return { steps: [], why: { en, zh } };
+function done(text: LocalizedText): ChangeSteps {
+  return { steps: [], why: text };
 }
 
 export function refused({ en, zh }: LocalizedText, wayOut: WayOut = {}): EtcdOpsError {

@@ -39,18 +39,18 @@ export async function promoteLearner(
   const { signal } = session.context;
   const find = ({ members }: Assessment): AssessedMember => requireMember(members, id.toString(16));
   const isCompared = options.hash !== 'never';
-  let cluster = await session.look();
+  let cluster = await session.assess();
   if (find(cluster).isLearner) {
     if (isCompared) cluster = await compareLearner(find, session, options);
     await performStep({ kind: 'promote', member: find(cluster) }, cluster, session, options.timeoutMs);
   }
   let isSound = find(cluster).sound.value === 'yes';
   await until(EFFECT_MS_MAX, signal, async () => {
-    cluster = await session.look();
+    cluster = await session.assess();
     // A member whose client URL cannot be reached from here never answers.
     return find(cluster).state === 'healthy' || find(cluster).endpoint === undefined ? true : undefined;
   });
-  if (isCompared && !isSound) cluster = await session.look('always');
+  if (isCompared && !isSound) cluster = await session.assess('always');
   const member = find(cluster);
   const { word, sound, state } = member;
   if (sound.value === 'no' || (!isSound && cluster.equal.value === 'no' && cluster.majority.length === 0)) {
@@ -76,7 +76,7 @@ export async function promoteLearner(
   return cluster;
 }
 
-/** Waits until the learner has the revision at which the others are hashed. Returns the look that decided. */
+/** Waits until the learner has the revision at which the others are hashed. Returns the assessment that decided. */
 async function compareLearner(
   find: (cluster: Assessment) => AssessedMember,
   session: ClusterSession,
@@ -85,8 +85,8 @@ async function compareLearner(
   const deadline = performance.now() + timeoutMs;
   for (let count = 0, isTold = false; ; isTold = true) {
     const startedMs = performance.now();
-    const isCopying = ['behind', 'cut-off'].includes(find(await session.look()).state);
-    const cluster = await session.look(isCopying ? 'never' : 'always');
+    const isCopying = ['behind', 'cut-off'].includes(find(await session.assess()).state);
+    const cluster = await session.assess(isCopying ? 'never' : 'always');
     needChangeable(cluster);
     const learner = find(cluster);
     const { word, sound, hash, hashFailure, lag, state } = learner;
@@ -120,28 +120,28 @@ function differs({ word, sound, isLearner }: AssessedMember): EtcdOpsError {
       en: `${word} holds other data than the other members${isLearner ? ', and gets no vote' : ''}: ${sound.reason.en}`,
       zh: `${word} 的数据与其他成员不同${isLearner ? '，不予投票权' : ''}：${sound.reason.zh}`,
     },
-    wayOut: { command: runCommand(['recover', 'member', word], 'Let it copy the data again', '让其重新同步数据') },
+    wayOut: {
+      command: runCommand(['recover', 'member', word], { en: 'Let it copy the data again', zh: '让其重新同步数据' }),
+    },
   });
 }
 
 function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment): EtcdOpsError {
   if (state === 'behind' || state === 'cut-off') {
-    const wait = manual(
-      'wait',
-      'Run the same command again, with a longer --timeout.',
-      '请加大 --timeout 后重新执行同一命令。',
-    );
+    const wait = manual('wait', {
+      en: 'Run the same command again, with a longer --timeout.',
+      zh: '请加大 --timeout 后重新执行同一命令。',
+    });
     return refused({ en: `${word} has not copied the data yet`, zh: `${word} 尚未完成数据同步` }, { manual: wait });
   }
   const message = {
     en: `${word} could not be compared with the other members (${sound.reason.en})`,
     zh: `无法将 ${word} 与其他成员比较（${sound.reason.zh}）`,
   };
-  const remove = runCommand(
-    ['members', 'remove', word],
-    'Remove it, and repair the others first',
-    '请移除它，并先修复其他成员',
-  );
+  const remove = runCommand(['members', 'remove', word], {
+    en: 'Remove it, and repair the others first',
+    zh: '请移除它，并先修复其他成员',
+  });
   return refused(message, cluster.equal.value === 'no' ? { command: remove } : UNCOMPARED);
 }
 
@@ -151,7 +151,7 @@ function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment)
  */
 async function shrinkJoined(member: AssessedMember, { members }: Assessment, session: ClusterSession): Promise<void> {
   const { id, word, status, quotaShare = 0 } = member;
-  if (quotaShare < QUOTA_SHARE_HIGH) return;
+  if (status === undefined || quotaShare < QUOTA_SHARE_HIGH) return;
   const { signal, onProgress } = session.context;
   if (fitsAfterDefrag(member, members)) {
     await session.tell('note', {
@@ -165,10 +165,10 @@ async function shrinkJoined(member: AssessedMember, { members }: Assessment, ses
       { signal, timeoutMs: DEFRAG_TIMEOUT_MS },
     );
     // It may have raised the alarm while it was still copying.
-    const own = (await session.look()).facts.alarms.filter(({ memberId }) => memberId === id);
+    const own = (await session.assess()).facts.alarms.filter(({ memberId }) => memberId === id);
     await disarm(client, 'NOSPACE', own, { signal });
   }
-  const { room } = await session.look();
+  const { room } = await session.assess();
   if (room.value !== 'no') return;
   await onProgress({ kind: 'command', text: room.reason, words: ['recover', 'space'] });
 }

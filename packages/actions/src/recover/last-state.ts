@@ -1,7 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { describeFailure, describeFailureIn } from '@etcd-ops/texts/failures';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import { orError } from '../health/ask-endpoint.ts';
 import { listeningAddresses } from '../health/ask-peers.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
@@ -11,7 +11,7 @@ import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
 import { readMembers } from '../health/read-members.ts';
 import { describeVotes } from '../health/votes.ts';
 import { Refusal } from '../health/way-out.ts';
-import { pastElection, type FullWish } from '../members/member-context.ts';
+import { pastElection, type WantedFull } from '../members/member-context.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
 
@@ -19,7 +19,7 @@ export interface LastState {
   /** The old cluster, or why no member of it can be asked. */
   cluster: Assessment | EtcdOpsError;
   /** The backup of what its live members still have, or why none is to be taken. */
-  backup: FullWish | LocalizedText;
+  backup: WantedFull | LocalizedText;
 }
 
 /**
@@ -33,7 +33,7 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
     const isRefused = cluster.code === 'ETCD_WRONG_CLUSTER' || isAccessFailure(cluster);
     // TLS files that cannot be read fail also where nothing listens.
     if (isRefused && (await listeningAddresses(access.endpoints)).length > 0) throw cluster;
-    const [en, zh] = [describeFailure(cluster).message, describeFailureIn('zh', cluster)!.message];
+    const { en, zh } = failureTexts(cluster).message;
     return { cluster, backup: { en: `no old member can be asked (${en})`, zh: `无法访问任何旧成员（${zh}）` } };
   }
   const { quorum, equal, majority, votes, alarms, members, facts } = cluster;
@@ -61,15 +61,15 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
  * @returns undefined when none is left.
  */
 export async function withoutDamaged(
-  wish: FullWish,
+  wanted: WantedFull,
   backups: RestoreBackups,
   notes: LocalizedText[],
   context: Omit<BackupsContext, 'openBackups'> & { access: EtcdAccess },
-): Promise<FullWish | undefined> {
+): Promise<WantedFull | undefined> {
   const { access, signal } = context;
   const endpoints: string[] = [];
-  for (const endpoint of wish.endpoints ?? []) {
-    using member = new EtcdMember(endpoint, wish.isWithoutUser === true ? withoutUser(access) : access);
+  for (const endpoint of wanted.endpoints ?? []) {
+    using member = new EtcdMember(endpoint, wanted.isWithoutUser === true ? withoutUser(access) : access);
     const { value, reason } = await compareWithBackups(backups, (at) => member.hashKV(at, { signal }), context);
     if (value !== 'no') {
       endpoints.push(endpoint);
@@ -81,7 +81,7 @@ export async function withoutDamaged(
       zh: `未备份 ${endpoint} 的最后状态：${reason.zh}；若你更信任它，请用 ${command} 保存`,
     });
   }
-  return endpoints.length === 0 ? undefined : { ...wish, endpoints };
+  return endpoints.length === 0 ? undefined : { ...wanted, endpoints };
 }
 
 function withoutUser(access: EtcdAccess): EtcdAccess {

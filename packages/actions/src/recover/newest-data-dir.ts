@@ -171,27 +171,24 @@ async function areEqual(one: DirectoryState, other: DirectoryState, signal: Abor
 function noneUsable(notes: readonly LocalizedText[], newest: BackupsEnd | undefined): EtcdOpsError {
   const next =
     newest === undefined
-      ? manual(
-          'choose-data',
-          'There is no backup either: name the directory of another member, or check --bucket and --cluster-name.',
-          '也没有备份：请给出其他成员的目录，或检查 --bucket 与 --cluster-name。',
-        )
-      : manual(
-          'choose-data',
-          `Name the directory of another member, or omit --from-data-dir to use the backups alone, which end at revision ${newest.revision}.`,
-          `请给出其他成员的目录，或去掉 --from-data-dir 只使用备份（止于 revision ${newest.revision}）。`,
-        );
+      ? manual('choose-data', {
+          en: 'There is no backup either: name the directory of another member, or check --bucket and --cluster-name.',
+          zh: '也没有备份：请给出其他成员的目录，或检查 --bucket 与 --cluster-name。',
+        })
+      : manual('choose-data', {
+          en: `Name the directory of another member, or omit --from-data-dir to use the backups alone, which end at revision ${newest.revision}.`,
+          zh: `请给出其他成员的目录，或去掉 --from-data-dir 只使用备份（止于 revision ${newest.revision}）。`,
+        });
   const message = { en: notes.map(({ en }) => en).join('; '), zh: notes.map(({ zh }) => zh).join('；') };
   return new Refusal('DATA_DIR_BROKEN', { message, wayOut: { manual: next } });
 }
 
 function undecided({ dataDir }: DirectoryState, differing: readonly DirectoryState[]): EtcdOpsError {
   const others = differing.map((one) => one.dataDir).join(', ');
-  const choose = manual(
-    'choose-data',
-    'Compare them with `etcd-ops get --data-dir`, and name only the sound one with --from-data-dir.',
-    '请用 `etcd-ops get --data-dir` 比较它们，并用 --from-data-dir 只指定完好的那一个。',
-  );
+  const choose = manual('choose-data', {
+    en: 'Compare them with `etcd-ops get --data-dir`, and name only the sound one with --from-data-dir.',
+    zh: '请用 `etcd-ops get --data-dir` 比较它们，并用 --from-data-dir 只指定完好的那一个。',
+  });
   const message = {
     en: `${dataDir} holds other data than ${others}, and neither a majority nor the backups show which is damaged`,
     zh: `${dataDir} 与 ${others} 的数据不同，且多数和备份都无法表明哪一个已损坏`,

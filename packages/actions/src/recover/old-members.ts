@@ -90,7 +90,10 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
   const refuse = (message: LocalizedText, step: LocalizedText, words = again()): EtcdOpsError =>
     new Refusal('DATA_DIR_IN_USE', {
       message,
-      wayOut: { manual: manual('check-hosts', step.en, step.zh), command: runCommand(words, 'Then run', '然后执行') },
+      wayOut: {
+        manual: manual('check-hosts', { en: step.en, zh: step.zh }),
+        command: runCommand(words, { en: 'Then run', zh: '然后执行' }),
+      },
       facts: { isStep: 1 },
       cause: old.unsaved,
     });

@@ -221,11 +221,10 @@ function notKnownLost({ word, isConnected }: AssessedMember): EtcdOpsError {
     en: `${word} cannot be reached from here, and it is not known whether it runs`,
     zh: `无法从本机访问 ${word}，也无法确定它是否在运行`,
   };
-  const check = manual(
-    'check-hosts',
-    `Look at its host. If it is off, run the same command with --stopped ${word}.`,
-    `请查看其主机。若已停机，请加上 --stopped ${word} 重新执行同一命令。`,
-  );
+  const check = manual('check-hosts', {
+    en: `Look at its host. If it is off, run the same command with --stopped ${word}.`,
+    zh: `请查看其主机。若已停机，请加上 --stopped ${word} 重新执行同一命令。`,
+  });
   return refused(message, { manual: check });
 }
 
@@ -239,7 +238,7 @@ function refuseOtherLearner({ members }: Assessment, rejoins: readonly Rejoin[])
       en: `etcd accepts one learner at a time, and ${other.word} is one`,
       zh: `etcd 一次只接受一个 learner，而 ${other.word} 已是 learner`,
     },
-    { command: runCommand(words, 'Let it join first', '请先让它加入') },
+    { command: runCommand(words, { en: 'Let it join first', zh: '请先让它加入' }) },
   );
 }
 

@@ -7,7 +7,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
 import { orError } from '../health/ask-endpoint.ts';
 import { Refusal } from '../health/way-out.ts';
-import type { FullWish, MemberContext } from '../members/member-context.ts';
+import type { WantedFull, MemberContext } from '../members/member-context.ts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { writersOf } from '../restore/backup-origin.ts';
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
@@ -48,7 +48,7 @@ export type QuorumStep =
   /** The data is made, and members of the new cluster run. */
   | { kind: 'compare'; record: QuorumRecord }
   /** Old members may run. Applying it stores their last state, and throws the obstacle. */
-  | { kind: 'stop-first'; backup: FullWish | undefined; obstacle: EtcdOpsError }
+  | { kind: 'stop-first'; backup: WantedFull | undefined; obstacle: EtcdOpsError }
   | ({ kind: 'on-hosts'; newest: PlanAnswer; pools: ReadonlyMap<string, string> } & Rebuild)
   | ({ kind: 'here'; restore: PlannedRestore; directories: MemberPlan } & Rebuild);
 
@@ -98,12 +98,12 @@ async function nextStep(
   if (!request.isPreview) {
     const obstacle = obstacleOf(old, await askOldAddresses(old, { clusterId, tls: access.tls }));
     if (obstacle !== undefined) {
-      const wish = 'en' in last.backup ? undefined : last.backup;
+      const wanted = 'en' in last.backup ? undefined : last.backup;
       const isSameCluster = !isEtcdOpsError(last.cluster) && last.cluster.facts.clusterId === clusterId;
-      const isCompared = wish !== undefined && isSameCluster && !isEtcdOpsError(backups);
+      const isCompared = wanted !== undefined && isSameCluster && !isEtcdOpsError(backups);
       return {
         kind: 'stop-first',
-        backup: isCompared ? await withoutDamaged(wish, backups, notes, context) : wish,
+        backup: isCompared ? await withoutDamaged(wanted, backups, notes, context) : wanted,
         obstacle,
       };
     }
@@ -165,8 +165,18 @@ function unnamed(recorded: readonly MemberSpec[]): EtcdOpsError {
   const words = ['recover', 'quorum', '--initial-cluster', initialClusterOf(recorded)];
   const wayOut =
     recorded.length === 0
-      ? { manual: manual('check-hosts', `Give --initial-cluster ${example}.`, `请给出 --initial-cluster ${example}。`) }
-      : { command: runCommand(words, 'With the members that the backups recorded last', '使用备份最后记录的成员') };
+      ? {
+          manual: manual('check-hosts', {
+            en: `Give --initial-cluster ${example}.`,
+            zh: `请给出 --initial-cluster ${example}。`,
+          }),
+        }
+      : {
+          command: runCommand(words, {
+            en: 'With the members that the backups recorded last',
+            zh: '使用备份最后记录的成员',
+          }),
+        };
   return new Refusal('USAGE', { message, wayOut });
 }
 
@@ -225,10 +235,10 @@ async function planNewest(
   context: QuorumContext,
 ): Promise<PlannedRestore | undefined> {
   const { signal, onRestoreProgress: onProgress } = context;
-  const wish = { to: { kind: 'latest' }, clearAlarms: true, safeBump: true, ...request.history } as const;
+  const wanted = { to: { kind: 'latest' }, clearAlarms: true, safeBump: true, ...request.history } as const;
   await using opened = new AsyncDisposableStack();
   const plan = async (): Promise<PlannedRestore> =>
-    opened.use(await planClusterRestore(wish, { backups, signal, onProgress, isPreview: request.isPreview }));
+    opened.use(await planClusterRestore(wanted, { backups, signal, onProgress, isPreview: request.isPreview }));
   const planned = ofRestorers === undefined ? await orError(plan) : undefined;
   if (isEtcdOpsError(planned) && request.fromDataDirs.length === 0) {
     await context.onProgress({ kind: 'note', text: DIRECTORY_TEXTS.noSource });
@@ -252,7 +262,7 @@ async function planNewest(
   notes.push(...more);
   const settings = found && (await ofBackups?.readSettings?.());
   const restore = found
-    ? await planDirectoryRestore(found, wish, { inventory, settings, signal, onProgress })
+    ? await planDirectoryRestore(found, wanted, { inventory, settings, signal, onProgress })
     : ofBackups;
   if (restore === undefined) return undefined;
   const kept = opened.move();

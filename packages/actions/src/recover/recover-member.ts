@@ -44,7 +44,7 @@ export async function planMemberRecovery(
 ): Promise<MemberRecoveryPlan> {
   const request = memberRecoveryRequestSchema.parse(given);
   using session = new ClusterSession(context);
-  const cluster = await session.look(request.hash === 'never' ? 'never' : 'always');
+  const cluster = await session.assess(request.hash === 'never' ? 'never' : 'always');
   const planned = planMembers(cluster, request);
   // Wrong URLs show before a member is removed.
   for (const rejoin of planned.rejoins.filter(({ steps }) => steps.includes('start'))) {
@@ -123,8 +123,8 @@ class MemberRun {
 
   async toEnd(): Promise<void> {
     const { cluster } = this.#plan;
-    // The stage of a backup ends with a look of its own.
-    if (!this.#plan.steps.includes('backup')) await this.#look();
+    // The stage of a backup ends with an assessment of its own.
+    if (!this.#plan.steps.includes('backup')) await this.#assess();
     for (const stage of recoveryStages(this.#plan)) await this.#run(stage);
     const damaged = cluster.members.filter(({ id, sound }) => sound.value === 'no' && this.#find(id) !== undefined);
     if (damaged.length === 0) return;
@@ -137,7 +137,7 @@ class MemberRun {
     switch (stage.kind) {
       case 'backup':
         await this.#session.backUp(this.#plan.cluster);
-        return await this.#look();
+        return await this.#assess();
       case 'remove-lost':
         return await this.#removeLost(stage.lost);
       case 'rejoin':
@@ -170,7 +170,9 @@ class MemberRun {
         zh: `${back.name} 已恢复响应，因此未移除任何成员`,
       };
       if (removed.length === 1) throw new Refusal('NOTHING_TO_DO', { message, wayOut: {} });
-      throw refused(message, { command: runCommand(['members'], 'See what is left to do', '查看还需做什么') });
+      throw refused(message, {
+        command: runCommand(['members'], { en: 'See what is left to do', zh: '查看还需做什么' }),
+      });
     }
     const text = { en: 'if this call is interrupted from here on', zh: '若此后中断，请执行' };
     await this.#context.onProgress({ kind: 'command', text, words: rejoinWords([...rejoins, ...alsoRemoved]) });
@@ -201,7 +203,7 @@ class MemberRun {
     }
     let isSourceSound = steps.includes('add') && this.#soundIds !== undefined;
     const id = await until(request.timeoutMs, signal, async () => {
-      await this.#look();
+      await this.#assess();
       if (await this.#leadSound()) isSourceSound = false;
       const member = memberAt(this.#cluster, peerUrls);
       // A member has a name in the list once it has started, even if its client URL cannot be reached from here.
@@ -226,7 +228,7 @@ class MemberRun {
         en: `${from.word} leads, and no sound member can take over`,
         zh: `${from.word} 是 leader，且没有完好的成员可以接任`,
       };
-      throw refused(message, { command: runCommand(['members'], 'See what is wrong', '查看原因') });
+      throw refused(message, { command: runCommand(['members'], { en: 'See what is wrong', zh: '查看原因' }) });
     }
     await this.#perform({ kind: 'move-leader', from, to });
     return true;
@@ -251,11 +253,10 @@ class MemberRun {
         zh: `${member.word}：${reason.zh}`,
       });
     }
-    const trust = manual(
-      'choose-data',
-      'Check --bucket and --cluster-name. If you trust its data without a proof, end the alarm with `etcdctl alarm disarm`.',
-      '请检查 --bucket 和 --cluster-name。若无需证明即可信任其数据，请用 `etcdctl alarm disarm` 解除告警。',
-    );
+    const trust = manual('choose-data', {
+      en: 'Check --bucket and --cluster-name. If you trust its data without a proof, end the alarm with `etcdctl alarm disarm`.',
+      zh: '请检查 --bucket 和 --cluster-name。若无需证明即可信任其数据，请用 `etcdctl alarm disarm` 解除告警。',
+    });
     throw new Refusal('PROOF_FAILED', {
       message: {
         en: `The alarm CORRUPT of ${member.word} stays, because ${reason.en}`,
@@ -263,7 +264,10 @@ class MemberRun {
       },
       wayOut: {
         ...(value === 'unknown' ? { manual: trust } : {}),
-        command: runCommand(['recover', 'quorum'], 'To rebuild the cluster from the backups', '若要从备份重建集群'),
+        command: runCommand(['recover', 'quorum'], {
+          en: 'To rebuild the cluster from the backups',
+          zh: '若要从备份重建集群',
+        }),
       },
     });
   }
@@ -272,7 +276,7 @@ class MemberRun {
   async #disarm(): Promise<void> {
     const { signal } = this.#context;
     await until(EQUAL_MS_MAX, signal, async () => {
-      this.#cluster = await this.#session.look('always');
+      this.#cluster = await this.#session.assess('always');
       const isHopeless = this.#cluster.members.some(({ state, isLearner }) => state === 'lost' && !isLearner);
       return this.#cluster.equal.value === 'unknown' && !isHopeless ? undefined : true;
     });
@@ -291,8 +295,8 @@ class MemberRun {
     });
   }
 
-  async #look(): Promise<void> {
-    this.#cluster = await this.#session.look();
+  async #assess(): Promise<void> {
+    this.#cluster = await this.#session.assess();
   }
 
   #find(id: bigint) {
@@ -307,12 +311,12 @@ class MemberRun {
 function notStarted(rejoin: Rejoin, timeoutMs: number): EtcdOpsError {
   const { name } = rejoin;
   const seconds = Math.round(timeoutMs / 1_000);
-  const lead = [
-    'Start etcd on its host as printed above, with an empty data directory; then run the same command again',
-    '请按上面的说明在其主机上用空的数据目录启动 etcd，然后重新执行同一命令',
-  ] as const;
+  const lead = {
+    en: 'Start etcd on its host as printed above, with an empty data directory; then run the same command again',
+    zh: '请按上面的说明在其主机上用空的数据目录启动 etcd，然后重新执行同一命令',
+  };
   return new Refusal('ETCD_UNREACHABLE', {
     message: { en: `${name} did not join within ${seconds} s`, zh: `${name} 未在 ${seconds} 秒内加入` },
-    wayOut: { command: runCommand(rejoinWords([rejoin]), ...lead) },
+    wayOut: { command: runCommand(rejoinWords([rejoin]), lead) },
   });
 }

@@ -28,7 +28,7 @@ const RECLAIM_BYTES_MIN = 1024 * 1024;
 export async function planSpaceRecovery(given: SpaceRequest, context: MemberContext): Promise<SpacePlan> {
   const request = spaceRequestSchema.parse(given);
   using session = new ClusterSession(context);
-  const cluster = await session.look(request.hash);
+  const cluster = await session.assess(request.hash);
   return { ...planSpace(cluster), request, cluster };
 }
 
@@ -69,7 +69,7 @@ export function spaceResult({ why, steps, diskNeeded }: SpacePlan, isPlan: boole
  * old revisions, so every member gets one, each for the next revision. A member frees the pages with its next commit, so it gets two.
  */
 async function compact(session: ClusterSession, revision: number): Promise<void> {
-  const { members } = await session.look();
+  const { members } = await session.assess();
   const voters = members.filter(({ status }) => status?.isLearner === false);
   const asked = [...voters, ...voters];
   for (const [index, member] of asked.entries()) {
@@ -106,7 +106,7 @@ async function defragment({ request }: SpacePlan, session: ClusterSession): Prom
 /** Disarms the alarm if there is space again, and tests that the cluster takes writes. */
 async function finish(session: ClusterSession): Promise<void> {
   const { signal } = session.context;
-  const cluster = await session.look();
+  const cluster = await session.assess();
   needQuorum(cluster, 'ETCD_NO_LEADER', { en: 'No write can be tested', zh: '无法测试写入' });
   const { members, facts } = cluster;
   if (members.some(({ quotaShare = 0 }) => quotaShare >= 1)) throw stillFull(undefined);
@@ -117,7 +117,7 @@ async function finish(session: ClusterSession): Promise<void> {
   }
   await proveWrite(client, { signal });
   await session.tell('done', { en: 'etcd takes writes', zh: 'etcd 可以写入' });
-  const { value, reason } = (await session.look()).room;
+  const { value, reason } = (await session.assess()).room;
   if (value === 'no') {
     await session.tell('note', {
       en: `${reason.en}. ${DELETE_KEYS.text.en}`,
@@ -126,11 +126,10 @@ async function finish(session: ClusterSession): Promise<void> {
   }
 }
 
-const DELETE_KEYS = manual(
-  'choose-data',
-  'Find what fills it with `etcd-ops usage`; delete it, or raise --quota-backend-bytes on all members; then run this again.',
-  '请用 `etcd-ops usage` 查看空间被什么占用；删除这些 key，或在所有成员上调大 --quota-backend-bytes，然后再次执行。',
-);
+const DELETE_KEYS = manual('choose-data', {
+  en: 'Find what fills it with `etcd-ops usage`; delete it, or raise --quota-backend-bytes on all members; then run this again.',
+  zh: '请用 `etcd-ops usage` 查看空间被什么占用；删除这些 key，或在所有成员上调大 --quota-backend-bytes，然后再次执行。',
+});
 
 function stillFull(cause: unknown): EtcdOpsError {
   return new Refusal('DEFRAG_REFUSED', {

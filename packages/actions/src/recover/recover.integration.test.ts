@@ -18,7 +18,7 @@ import { assessCluster } from '../health/assess-cluster.ts';
 import { soundMembersForBackup } from '../health/backup-members.ts';
 import { readMembers } from '../health/read-members.ts';
 import { applyMemberChange, planMemberChange } from '../members/change-members.ts';
-import type { FullWish, MemberContext } from '../members/member-context.ts';
+import type { WantedFull, MemberContext } from '../members/member-context.ts';
 import type { Change } from '../members/members-request.ts';
 import { planQuorumRecovery } from './plan-quorum.ts';
 import { applyMemberRecovery, planMemberRecovery } from './recover-member.ts';
@@ -54,14 +54,15 @@ async function startEmpty(member: TestMember): Promise<void> {
   await member.spawn(['--initial-cluster-state=existing']);
 }
 
-function contextOf(etcd: TestEtcd): MemberContext & { wishes: FullWish[]; said: string[] } {
-  const [wishes, said]: [FullWish[], string[]] = [[], []];
+function contextOf(etcd: TestEtcd): MemberContext & { wantedFulls: WantedFull[]; said: string[] } {
+  const [wantedFulls, said]: [WantedFull[], string[]] = [[], []];
   return {
     access: { endpoints: etcd.endpoints },
     signal,
-    wishes,
+    wantedFulls,
     said,
-    takeFull: (wish) => Promise.resolve({ key: `full ${wishes.push(wish)}`, revision: 1, place: 'here', captured: 1 }),
+    takeFull: (wanted) =>
+      Promise.resolve({ key: `full ${wantedFulls.push(wanted)}`, revision: 1, place: 'here', captured: 1 }),
     onProgress: async (event) => {
       if (event.kind === 'start') await startEmpty(etcd.members.find(({ name }) => name === event.start.name)!);
       else said.push(event.text.en);
@@ -117,7 +118,7 @@ describe('without any front door', skipped, () => {
       expect(sound?.endpoints).toEqual(etcd.endpoints.slice(1));
       const result = await applyMemberRecovery(await planMemberRecovery({ members: ['m1'] }, context), context);
       expect(result.steps).toEqual(['backup', 'remove', 'add', 'start', 'promote']);
-      expect(context.wishes).toEqual([{ endpoints: etcd.endpoints.slice(1) }]);
+      expect(context.wantedFulls).toEqual([{ endpoints: etcd.endpoints.slice(1) }]);
       expect(context.said.at(-1)).toBe('m1 answers, and has the data of the majority');
       expect(await assess()).toMatchObject({ equal: { value: 'yes' }, advice: [] });
     },

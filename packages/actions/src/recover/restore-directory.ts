@@ -1,7 +1,7 @@
 import { planSafeBump, type Inventory, type MemberSettings } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
-import type { RestoreContext, RestoreWish } from '../restore/restore-request.ts';
+import type { RestoreContext, WantedRestore } from '../restore/restore-request.ts';
 import { hasNewerUsers, isNewerThanBackups, type BackupsEnd, type DirectoryState } from './directory-states.ts';
 import { DIRECTORY_TEXTS } from './directory-texts.ts';
 
@@ -15,7 +15,7 @@ export interface DirectoryRestoreContext extends Pick<RestoreContext, 'signal' |
 /** Plans the restore of the state of a data directory. A salvaged file is temporary, so the plan and the report name the directory. */
 export async function planDirectoryRestore(
   { dataDir, database, revision, salvage }: DirectoryState,
-  { safeBump, ...wish }: RestoreWish,
+  { safeBump, ...wanted }: WantedRestore,
   { inventory, settings, ...context }: DirectoryRestoreContext,
 ): Promise<PlannedRestore> {
   const bump = safeBump === true && {
@@ -23,7 +23,7 @@ export async function planDirectoryRestore(
     markCompacted: true,
   };
   return await planClusterRestore(
-    { ...wish, ...bump, skipHashCheck: salvage === undefined },
+    { ...wanted, ...bump, skipHashCheck: salvage === undefined },
     { ...context, backups: { kind: 'file', path: database, name: salvage && dataDir, settings } },
   );
 }

@@ -34,7 +34,7 @@ export async function applyClusterRestore(
   { signal, onProgress }: ApplyContext = {},
 ): Promise<RestoreAroundReport> {
   const { safeBump: _, ...changes } = planned.changes;
-  const { target, skipHashCheck = false, maxFetchers } = planned.wish;
+  const { target, skipHashCheck = false, maxFetchers } = planned.wanted;
   const withPlan = <Report extends Pick<RestoreAroundReport, 'warnings'>>(report: Report): Report => ({
     ...report,
     warnings: distinctWarnings(planned.plan.warnings, report.warnings),

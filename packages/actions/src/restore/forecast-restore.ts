@@ -26,14 +26,14 @@ export async function forecastRestore(
   planned: PlannedRestore,
   { isExact = false, tempDir, members = [], signal }: ForecastRestoreOptions = {},
 ): Promise<ForecastRestore> {
-  const { plan, changes, wish, bumped } = planned;
+  const { plan, changes, wanted, bumped } = planned;
   const { keepHistory, onlyPrefix, quotaBackendBytes } = changes;
   const options = {
     keepHistory,
     onlyPrefix,
     quotaBackendBytes,
     bumpRevision: bumped?.by,
-    skipHashCheck: wish.skipHashCheck ?? false,
+    skipHashCheck: wanted.skipHashCheck ?? false,
     signal,
   };
   const terminating = await terminatingWarnings(planned);

@@ -9,7 +9,7 @@ export { type MemberPlan, planMemberDirectories } from './member-directories.ts'
 export { giveTo, missingParents, parseOwner, type AccountFiles, type Owner } from './owner.ts';
 export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './plan-restore.ts';
 export { type SayChange, settleChanges, type StateChanges, type WantedChanges } from './restore-changes.ts';
-export type { RestoreBackups, RestoreWish } from './restore-request.ts';
+export type { RestoreBackups, WantedRestore } from './restore-request.ts';
 export { restorePlanSchema, restoreResultSchema } from './restore-result.ts';
 export { deletedObjectsOf, settleMoment } from './settle-moment.ts';
 export { snapshotDownloads } from './snapshot-downloads.ts';

@@ -29,7 +29,7 @@ import { adoptRepository } from './adopted-repository.ts';
 import { originOf, writersOf, type BackupOrigin } from './backup-origin.ts';
 import { formerNameLines } from './former-name.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
-import type { RestoreBackups, RestoreContext, RestoreWish } from './restore-request.ts';
+import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-request.ts';
 import { isBeforeDelete, settleMoment } from './settle-moment.ts';
 import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-file.ts';
 
@@ -55,7 +55,7 @@ interface Found extends AsyncDisposable {
 
 /** A restore that is ready to be applied. Disposing of it removes converted backups. */
 export interface PlannedRestore extends Omit<Found, 'captured'> {
-  wish: RestoreWish;
+  wanted: WantedRestore;
   changes: StateChanges;
   /** The bump that would be chosen now. */
   safeBump: SafeBump | undefined;
@@ -66,24 +66,30 @@ export interface PlannedRestore extends Omit<Found, 'captured'> {
  * Resolves the wanted moment to a revision, and chooses the objects. Writes nothing but converted backups of other tools.
  * @throws EtcdOpsError USAGE, NO_BACKUP, REVISION_NOT_RESTORABLE, TIME_NOT_RESTORABLE, NEWEST_NOT_RESTORABLE, and what reading throws.
  */
-export async function planClusterRestore(wish: RestoreWish, context: RestoreContext): Promise<PlannedRestore> {
-  const changes = settleChanges(wish);
+export async function planClusterRestore(wanted: WantedRestore, context: RestoreContext): Promise<PlannedRestore> {
+  const changes = settleChanges(wanted);
   const { backups, nowMs = Date.now() } = context;
   const { captured, ...found } = await (backups.kind === 'repository'
-    ? inRepository(wish, backups, context)
+    ? inRepository(wanted, backups, context)
     : backups.kind === 'foreign'
-      ? inForeign(wish, backups, context)
-      : inFile(wish, backups, context));
+      ? inForeign(wanted, backups, context)
+      : inFile(wanted, backups, context));
   const { revision } = found.plan;
   const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;
   const by = safeBump?.by ?? changes.bumpRevision;
-  return { ...found, wish, changes, safeBump, bumped: by === undefined ? undefined : { by, revision: revision + by } };
+  return {
+    ...found,
+    wanted,
+    changes,
+    safeBump,
+    bumped: by === undefined ? undefined : { by, revision: revision + by },
+  };
 }
 
 type Backups<Kind> = Extract<RestoreBackups, { kind: Kind }>;
 
 async function inRepository(
-  { to, allowOlder, safeBump }: RestoreWish,
+  { to, allowOlder, safeBump }: WantedRestore,
   { store, inventory, identities }: Backups<'repository'>,
   { signal }: RestoreContext,
 ): Promise<Found> {
@@ -118,7 +124,7 @@ function fixed(target: RestoreTarget, { revision, timeline }: RestorePlan): Rest
 
 /** Converts the needed part first, so that revisions, times and deletions inside its deltas can be selected as in ours. */
 async function inForeign(
-  { to, allowOlder, safeBump = false }: RestoreWish,
+  { to, allowOlder, safeBump = false }: WantedRestore,
   { store: source, repository, tempDir }: Backups<'foreign'>,
   { signal, onProgress, isPreview }: RestoreContext,
 ): Promise<Found> {
@@ -171,11 +177,11 @@ async function inForeign(
 }
 
 async function inFile(
-  wish: RestoreWish,
+  wanted: WantedRestore,
   { etcdVersion, settings, ...file }: Backups<'file'>,
   { signal, onProgress }: RestoreContext,
 ): Promise<Found> {
-  const { to, skipHashCheck = false } = wish;
+  const { to, skipHashCheck = false } = wanted;
   if (to.kind === 'time' || to.kind === 'snapshot' || to.timeline !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -188,7 +194,7 @@ async function inFile(
       },
     });
   }
-  if (wish.safeBump === true) {
+  if (wanted.safeBump === true) {
     throw new EtcdOpsError('USAGE', {
       message: {
         en: 'A file does not show how far its cluster has advanced since, so no safe bump can be computed',
@@ -246,7 +252,7 @@ type Built = Omit<RestoreAroundReport, 'phaseMs' | 'plan' | 'damaged'>;
 
 export async function beforeDeleteInFile(
   path: string,
-  to: RestoreWish['to'],
+  to: WantedRestore['to'],
   options: { skipHashCheck: boolean; signal: AbortSignal | undefined },
 ): Promise<BeforeDelete | undefined> {
   if (!isBeforeDelete(to)) return undefined;

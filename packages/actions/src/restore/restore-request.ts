@@ -11,7 +11,7 @@ export type WantedMoment =
   | { kind: 'before-delete-objects'; objects: Partial<SelectionWords>; timeline?: number };
 
 /** What to restore, and what to change in it. The fields are those of `restoreTaskSchema`, which is the one schema of a restore. */
-export type RestoreWish = { to: WantedMoment } & {
+export type WantedRestore = { to: WantedMoment } & {
   [Name in keyof Options]?: Options[Name] | undefined;
 } & WantedChanges;
 

@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError, lookBehind, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { describeFailureIn } from '@etcd-ops/texts/failures';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import { describeChanges } from './describe-changes.ts';
 
 /** What a reader meets when objects were deleted or replaced. */
@@ -64,7 +64,7 @@ function withMore(
   error: EtcdOpsError,
   { what, remedy, facts }: { what: LocalizedText; remedy: LocalizedText; facts: EtcdOpsError['facts'] },
 ): EtcdOpsError {
-  const zh = describeFailureIn('zh', error)!.message;
+  const zh = failureTexts(error).message.zh;
   return new EtcdOpsError(error.code, {
     message: { en: `${error.message.replace(/\.$/, '')}. ${what.en}`, zh: `${zh}。${what.zh}` },
     remedy,

@@ -160,14 +160,13 @@ function notesOf({ options, used }: ResolvedOptions, environment: Environment): 
   return [...used.values()].flatMap(({ named: { key, flag }, origin, written, time }) => {
     if (time !== undefined) return understoodTime(`${origin} "${written}"`, time, options)?.[language] ?? [];
     if (flag.kind === 'unneeded') {
-      return [
-        language === 'zh'
-          ? `无需 ${origin}：${flag.zh}。已忽略。`
-          : `${origin} is not needed and has no effect: ${flag.en}.`,
-      ];
+      return {
+        en: `${origin} is not needed and has no effect: ${flag.en}.`,
+        zh: `无需 ${origin}：${flag.zh}。已忽略。`,
+      }[language];
     }
     if (flag.warning === undefined || options[key] === false) return [];
-    return [language === 'zh' ? `注意 ${origin}：${flag.warning.zh}。` : `Beware of ${origin}: ${flag.warning.en}.`];
+    return { en: `Beware of ${origin}: ${flag.warning.en}.`, zh: `注意 ${origin}：${flag.warning.zh}。` }[language];
   });
 }
 
@@ -185,8 +184,10 @@ export async function misspeltVariables(environment: Environment, flags: readonl
   return unknown.flatMap((name) => {
     const nearest = nearestVariable(name, flags);
     if (nearest === undefined) return [];
-    return languageOf(environment) === 'zh'
-      ? [`未知的环境变量 ${name}；是否想写 ${nearest}？`]
-      : [`The variable ${name} is not known; did you mean ${nearest}?`];
+    const hint = {
+      en: `The variable ${name} is not known; did you mean ${nearest}?`,
+      zh: `未知的环境变量 ${name}；是否想写 ${nearest}？`,
+    };
+    return hint[languageOf(environment)];
   });
 }

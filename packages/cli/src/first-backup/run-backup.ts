@@ -1,4 +1,4 @@
-import type { FullWish, TakenFull } from '@etcd-ops/actions/members';
+import type { WantedFull, TakenFull } from '@etcd-ops/actions/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { backupFirst, type BackupFirstOptions } from '@etcd-ops/daemon';
 import { ProgressLine, type ProgressMode } from '../output/progress-line.ts';
@@ -10,10 +10,10 @@ export interface BackupOptions extends Omit<BackupFirstOptions, 'progress'> {
 /** Takes the backup before a change, and shows its progress. A command loads this file only then, because it holds all services. */
 export async function runBackup(
   cluster: ClusterSpec,
-  wish: FullWish,
+  wanted: WantedFull,
   options: BackupOptions,
   signal: AbortSignal,
 ): Promise<TakenFull> {
   const progress = new ProgressLine(process.stderr, options.progress);
-  return await backupFirst(cluster, wish, { ...options, progress }, signal);
+  return await backupFirst(cluster, wanted, { ...options, progress }, signal);
 }

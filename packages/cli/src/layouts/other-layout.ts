@@ -8,7 +8,7 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import { formatTime, fullsAndDeltas, restoreCommandWords, visibleShellWord, type LocalizedText } from '@etcd-ops/texts';
-import { describeFailureIn } from '@etcd-ops/texts/failures';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import { flagWords } from '../options/flag-words.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
 
@@ -88,7 +88,7 @@ export async function orOtherLayout<T>(
       message,
       facts,
       cause,
-      remedy: { en: `${remedy} ${said.en}.`, zh: `${describeFailureIn('zh', error)!.remedy}${said.zh}。` },
+      remedy: { en: `${remedy} ${said.en}.`, zh: `${failureTexts(error).remedy.zh}${said.zh}。` },
     });
   }
 }

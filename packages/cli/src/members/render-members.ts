@@ -10,8 +10,8 @@ import {
   type Role,
 } from '@etcd-ops/actions/health';
 import type { EtcdOpsError } from '@etcd-ops/core';
-import { COLON, formatBytes, formatCount, oneLine, type Language, type LocalizedText } from '@etcd-ops/texts';
-import { describeFailureIn } from '@etcd-ops/texts/failures';
+import { COLON, formatBytes, formatCount, type Language, type LocalizedText } from '@etcd-ops/texts';
+import { describeFailure } from '@etcd-ops/texts/failures';
 import { renderFoldedTable } from '../output/folded-table.ts';
 
 /** A cluster and its assessment, or why its members cannot be read. */
@@ -84,8 +84,7 @@ function rowsOf({ cluster = '', assessment, failure }: NamedCluster, language: L
   if (assessment === undefined) {
     const row = HEADINGS.map(() => '');
     row[0] = cluster;
-    row[row.length - 1] =
-      failure === undefined ? '' : (describeFailureIn(language, failure)?.message ?? oneLine(failure.message));
+    row[row.length - 1] = failure === undefined ? '' : describeFailure(failure, language).message;
     return [row];
   }
   return assessment.members.map((member) => {
@@ -124,7 +123,7 @@ function troublesOf(member: AssessedMember, language: Language): string[] {
     ...alarms,
     ...(sound.value === 'no' ? [{ en: 'data differs', zh: '数据不一致' }[language]] : []),
     ...reported,
-    ...(isNew ? [describeFailureIn(language, failure)?.message ?? oneLine(failure.message)] : []),
+    ...(isNew ? [describeFailure(failure, language).message] : []),
   ];
 }
 

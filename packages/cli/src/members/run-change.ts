@@ -4,7 +4,7 @@ import {
   memberChangeResult,
   planMemberChange,
   type Change,
-  type FullWish,
+  type WantedFull,
   type MemberChangePlan,
   type MemberChangeResult,
   type MemberContext,
@@ -76,7 +76,7 @@ export async function runChange(options: ChangeOptions, action: ChangeAction, wo
   const context: MemberContext = {
     access: target.access,
     signal,
-    takeFull: (wish) => backUp(target, wish, options, signal),
+    takeFull: (wanted) => backUp(target, wanted, options, signal),
     onProgress: showEvent,
   };
   await withReachFlags(async () => {
@@ -104,7 +104,7 @@ export async function runChange(options: ChangeOptions, action: ChangeAction, wo
 
 async function backUp(
   { spec }: Target,
-  wish: FullWish,
+  wanted: WantedFull,
   options: ChangeOptions,
   signal: AbortSignal,
 ): Promise<TakenFull> {
@@ -112,10 +112,10 @@ async function backUp(
   const { clusterName = spec?.name ?? DEFAULT_CLUSTER } = options;
   const named = { ...options, clusterName };
   const stateDir = options.stateDir ?? stateDirectory(named);
-  if (spec !== undefined) return await runBackup(spec, wish, { ...options, stateDir }, signal);
+  if (spec !== undefined) return await runBackup(spec, wanted, { ...options, stateDir }, signal);
   const { clusterToChange } = await import('../first-backup/cluster-to-change.ts');
   await using target = await clusterToChange(named);
-  return await runBackup(target.cluster, wish, { ...options, stateDir }, signal);
+  return await runBackup(target.cluster, wanted, { ...options, stateDir }, signal);
 }
 
 function readChange({ peerUrls }: ChangeOptions, action: ChangeAction, word: string | undefined): Change {

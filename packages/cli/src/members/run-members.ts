@@ -14,7 +14,7 @@ import {
 import { EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { languageOf } from '@etcd-ops/texts';
-import { describeFailureIn } from '@etcd-ops/texts/failures';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { findTargets, type Target, type TargetOptions } from './members-targets.ts';
@@ -112,7 +112,7 @@ function describeMembers({ cluster, assessment, failure, flags = [] }: NamedClus
 
 function withWayOut(failure: EtcdOpsError): EtcdOpsError {
   if (failure.code !== 'ETCD_UNREACHABLE') return failure;
-  const message = { en: failure.message, zh: describeFailureIn('zh', failure)!.message };
+  const message = { en: failure.message, zh: failureTexts(failure).message.zh };
   return new Refusal(
     failure.code,
     { message, wayOut: NO_ANSWER, facts: failure.facts, cause: failure.cause },

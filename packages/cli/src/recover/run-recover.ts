@@ -61,9 +61,9 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
     readsPast: options.storeAsOf !== undefined,
     signal,
     onProgress: (event) => showEvent(event, options),
-    async takeFull(wish) {
+    async takeFull(wanted) {
       const { runBackup } = await import('../first-backup/run-backup.ts');
-      return await runBackup(cluster, wish, { ...options, stateDir }, signal);
+      return await runBackup(cluster, wanted, { ...options, stateDir }, signal);
     },
     async openBackups() {
       const { openBackups } = await import('../restore/restore-source.ts');

@@ -2,7 +2,7 @@ import {
   planClusterRestore,
   type PlannedRestore,
   type RestoreBackups,
-  type RestoreWish,
+  type WantedRestore,
 } from '@etcd-ops/actions/restore';
 import type { EtcdTarget, RestoreTarget } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/kubernetes/deletions';
@@ -29,7 +29,7 @@ export interface SourceOptions
 /** Opens the backups that the flags name, and plans the restore that they ask for. */
 export async function planSource(options: SourceOptions, signal: AbortSignal): Promise<PlannedRestore> {
   const { target, allowOlder, skipHashCheck, maxFetchers, fromFile } = options;
-  const wish = {
+  const wanted = {
     to: wantedMomentOf(options),
     target,
     allowOlder,
@@ -39,7 +39,7 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
   };
   const plan = async (backups: RestoreBackups): Promise<PlannedRestore> =>
     await withProgress(options.progress, (onProgress) =>
-      planClusterRestore(wish, { backups, signal, onProgress, isPreview: options.plan }),
+      planClusterRestore(wanted, { backups, signal, onProgress, isPreview: options.plan }),
     );
   if (fromFile !== undefined) {
     return await plan({ kind: 'file', path: fromFile, etcdVersion: options.fromVersion, tempDir: options.tempDir });
@@ -50,7 +50,7 @@ export async function planSource(options: SourceOptions, signal: AbortSignal): P
 }
 
 /** The moment that the flags name. */
-export function wantedMomentOf(options: MomentOptions): RestoreWish['to'] {
+export function wantedMomentOf(options: MomentOptions): WantedRestore['to'] {
   const {
     beforeDelete: key,
     beforeDeletePrefix: prefix,

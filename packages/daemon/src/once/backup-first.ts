@@ -1,4 +1,4 @@
-import type { FullWish, TakenFull } from '@etcd-ops/actions/members';
+import type { WantedFull, TakenFull } from '@etcd-ops/actions/members';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { openStore, placeOfObject, readInventory } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
@@ -22,12 +22,12 @@ export interface BackupFirstOptions extends NatsOptions, OpsOptions {
  */
 export async function backupFirst(
   given: ClusterSpec,
-  wish: FullWish,
+  wanted: WantedFull,
   options: BackupFirstOptions,
   signal: AbortSignal,
 ): Promise<TakenFull> {
   const { allowStale: _, ...snapshots } = given.snapshots;
-  const { endpoints, allowStale: isStale = false, isWithoutUser = false } = wish;
+  const { endpoints, allowStale: isStale = false, isWithoutUser = false } = wanted;
   const { auth: __, maintenanceAuth: ___, ...withoutUser } = given;
   const cluster: ClusterSpec = {
     ...(isWithoutUser ? withoutUser : given),

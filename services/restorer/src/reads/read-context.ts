@@ -1,4 +1,4 @@
-import { settleMoment, type RestoreWish } from '@etcd-ops/actions/restore';
+import { settleMoment, type WantedRestore } from '@etcd-ops/actions/restore';
 import { storeOf } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
@@ -56,7 +56,7 @@ export async function openRequested(
 }
 
 /** @throws EtcdOpsError USAGE when more than one moment is named. */
-function momentOf(request: ReadPoint): RestoreWish['to'] {
+function momentOf(request: ReadPoint): WantedRestore['to'] {
   const { revision, time, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, timeline, allowOlder } =
     request;
   const named = {

@@ -19,7 +19,7 @@ export class WrittenHours {
       last.to = Math.max(last.to, revision);
       return;
     }
-    // Revisions between two looks belong to the later hour. A new timeline is another history.
+    // Revisions between two checks belong to the later hour. A new timeline is another history.
     const from = last?.timeline === timeline && last.hour === hour - 1 ? last.to : revision;
     this.#hours = [...this.#hours.filter((one) => one.hour > hour - HOURS), { hour, timeline, from, to: revision }];
   }

@@ -215,11 +215,11 @@ export class LeaseTracker {
     });
   }
 
-  async #list(look: () => Promise<void>): Promise<void> {
+  async #list(poll: () => Promise<void>): Promise<void> {
     const startedMs = this.#now();
     this.#listing = true;
     try {
-      await look();
+      await poll();
     } catch (error) {
       this.#onError(error);
     } finally {

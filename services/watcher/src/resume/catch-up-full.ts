@@ -40,21 +40,21 @@ export async function catchUpByFull(
   onWaiting: () => Promise<void>,
 ): Promise<CaughtUp | 'forked'> {
   const { context, spec, telemetry, settings, signal } = tools;
-  const look = async (): Promise<CaughtUp | undefined> =>
+  const poll = async (): Promise<CaughtUp | undefined> =>
     findCaughtUp(await readInventory(await context.openStore(spec.store), spec.name, { signal }), point);
-  const before = await look();
+  const before = await poll();
   if (before !== undefined) return before;
   const delayMs = settings.fullRequestDelayMs;
   let done: LastDone | undefined;
-  const lookWhenDone = async (): Promise<CaughtUp | undefined> => {
+  const pollWhenDone = async (): Promise<CaughtUp | undefined> => {
     const newest = (await lastDone(context.bus).get(lastDoneKey('full', telemetry.cluster)))?.value;
     if (newest === undefined || newest.finishedAt === done?.finishedAt) return undefined;
     done = newest;
-    return await look();
+    return await poll();
   };
   let found: CaughtUp | undefined;
   // The queue may be busy with a full that an earlier session requested.
-  const isThere = async (): Promise<boolean> => (found = await lookWhenDone()) !== undefined;
+  const isThere = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
   const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isThere } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
   const taskId = await withinLimit(limitMs, signal, (limited) =>
@@ -62,7 +62,7 @@ export async function catchUpByFull(
   );
   const deadlineMs = context.clock.now() + limitMs;
   while (context.clock.now() < deadlineMs) {
-    found ??= await lookWhenDone();
+    found ??= await pollWhenDone();
     if (found !== undefined) return found;
     if (done !== undefined && done.taskId === taskId) return notCaughtUp(done);
     await onWaiting();

@@ -57,7 +57,7 @@ test('a restarted daemon renews its writer record soon, however long it takes to
   // The first renewal happens before the cluster is known.
   await clock.advance(RENEW_MS / 20);
   await eventually(() => clock.sleeping === 1);
-  await claim.look(await listWriters(store, CLUSTER), SEEN, stop.signal);
+  await claim.poll(await listWriters(store, CLUSTER), SEEN, stop.signal);
   await clock.advance(RENEW_MS / 10);
   await eventually(async () => (await recorded()) === `writes from ${hostname()}`);
   stop.abort();

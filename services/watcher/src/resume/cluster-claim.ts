@@ -113,7 +113,7 @@ export class ClusterClaim {
   }
 
   /** A session has looked at the repository. `listed`: the writer records there. */
-  async look(listed: readonly ListedWriter[], seen: SeenCluster, signal: AbortSignal): Promise<void> {
+  async poll(listed: readonly ListedWriter[], seen: SeenCluster, signal: AbortSignal): Promise<void> {
     const claim = await this.#open();
     this.noteSeen();
     const clusterId = seen.clusterId.toString(16);

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { CLUSTER, compact, headOf, put, WatcherFixture } from '../testing/watcher-fixture.ts';
 
-/** A frame for each revision, so that a few of them can be taken out; and a look at what is durable whenever a delta was cut. */
+/** A frame for each revision, so that a few of them can be taken out; and a check of what is durable whenever a delta was cut. */
 const SETTINGS = { frameBytesTarget: 1, durabilityCheckMs: 200 };
 const WAIT = { intervalMs: 200 };
 

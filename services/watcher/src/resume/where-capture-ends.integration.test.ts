@@ -77,7 +77,7 @@ class Stage implements AsyncDisposable {
     for (const sequence of sequences) await jsm.streams.deleteMessage(eventsStream(CLUSTER), sequence);
   }
 
-  async look(): Promise<CaptureEnd> {
+  async poll(): Promise<CaptureEnd> {
     const { store, read, bus } = this;
     const spied = new Proxy(store, {
       get: (target, name) => {
@@ -111,7 +111,7 @@ test('object names are enough to accept the end of the stream, where the reposit
   await using stage = await Stage.open(context);
   await stage.name(FULL, manifestKey(FULL), delta(1, 11, 15));
   await stage.position(1, 15);
-  expect(await stage.look()).toMatchObject({
+  expect(await stage.poll()).toMatchObject({
     resume: { revision: 20, timeline: 1, clusterId: CLUSTER_ID, digest: DIGEST, source: 'stream', newestTimeline: 1 },
     state: { revision: 15 },
     repository: 'as-named',
@@ -120,17 +120,17 @@ test('object names are enough to accept the end of the stream, where the reposit
   expect(stage.read).toEqual([]);
   // Trimmed, as after each delta.
   await stage.lose(1, 2, 3, 4, 5, 6);
-  expect(await stage.look()).toMatchObject({ resume: { revision: 20 }, repository: 'as-named' });
+  expect(await stage.poll()).toMatchObject({ resume: { revision: 20 }, repository: 'as-named' });
   expect(stage.read).toEqual([]);
 });
 
 test('a history that has just begun is accepted without a position as well', async (context) => {
   await using stage = await Stage.open(context);
   await stage.name(FULL, manifestKey(FULL));
-  expect(await stage.look()).toMatchObject({ resume: { revision: 20 }, repository: 'as-named' });
+  expect(await stage.poll()).toMatchObject({ resume: { revision: 20 }, repository: 'as-named' });
   // The start of the history is lost, and rows without it connect to nothing.
   await stage.lose(1);
-  expect((await stage.look()).repository).not.toBe('as-named');
+  expect((await stage.poll()).repository).not.toBe('as-named');
 });
 
 test.for([
@@ -145,7 +145,7 @@ test.for([
   await using stage = await Stage.open(context);
   await stage.name(...keys);
   await stage.position(timeline, revision);
-  expect((await stage.look()).repository).not.toBe('as-named');
+  expect((await stage.poll()).repository).not.toBe('as-named');
 });
 
 test('events after a gap never count, whatever the names are', async (context) => {
@@ -154,10 +154,10 @@ test('events after a gap never count, whatever the names are', async (context) =
   await stage.position(1, 12);
   // Revision 17.
   await stage.lose(8);
-  expect((await stage.look()).resume).toMatchObject({ revision: 16, source: 'stream' });
+  expect((await stage.poll()).resume).toMatchObject({ revision: 16, source: 'stream' });
   // All up to revision 15: the stream begins behind what is durable.
   await stage.lose(1, 2, 3, 4, 5, 6);
-  const { repository, resume } = await stage.look();
+  const { repository, resume } = await stage.poll();
   expect(repository).not.toBe('as-named');
   expect(resume).toMatchObject({ revision: 12, source: 'state' });
 });

@@ -34,7 +34,7 @@ export interface CaptureEnd {
 type Tools = Pick<SessionTools, 'context' | 'spec' | 'telemetry' | 'memory' | 'writer' | 'signal'>;
 
 /** The uploader stores and trims meanwhile, so the state may change between two reads. */
-const LOOKS_MAX = 5;
+const POLLS_MAX = 5;
 
 /**
  * Finds L: the end of the stream if readers can reach it from durable data, else the point that they reach. Messages after a hole never
@@ -74,7 +74,7 @@ async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): 
 async function findByContent(last: LastEvent | undefined, tools: Tools): Promise<CaptureEnd> {
   const { context, spec, telemetry, memory, writer, signal } = tools;
   const { cluster, logger } = telemetry;
-  for (let look = 1; ; look++) {
+  for (let poll = 1; ; poll++) {
     const state = await readDurablePoint(context.bus, cluster);
     const repository = await readRepositoryPoint(context, spec);
     const writers = await listWriters(await context.openStore(spec.store), spec.name, { signal });
@@ -87,7 +87,7 @@ async function findByContent(last: LastEvent | undefined, tools: Tools): Promise
     if (isReached(connection, stream)) return { ...found, resume: findResumePoint({ stream, state, repository }) };
     // A part that was trimmed meanwhile is no hole.
     const after = await readDurablePoint(context.bus, cluster);
-    if (after?.revision !== state?.revision && look < LOOKS_MAX) continue;
+    if (after?.revision !== state?.revision && poll < POLLS_MAX) continue;
     const reached = connection.last === undefined ? state : pointOfEvent(connection.last);
     logger.error(
       { captured: stream.revision, durable: durable?.revision, reached: reached?.revision },

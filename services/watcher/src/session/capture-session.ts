@@ -120,7 +120,7 @@ async function firstStep(
   const { context, spec, memory, claim } = tools;
   const { last, beginning } = tail;
   const { resume, state, repository, revisionBytes, writers } = await whereCaptureEnds(tail, tools);
-  await claim.look(writers, seen, tools.signal);
+  await claim.poll(writers, seen, tools.signal);
   memory.hintRevisionBytes(revisionBytes);
   if (resume === undefined) return { cause: 'first', timeline: 1 };
   side.run((signal) => askMissedLeases(last, resume.revision, tools, signal));

@@ -34,9 +34,9 @@ export interface ClusterCaptureOptions {
 }
 
 /** Interval for querying etcd's head: a watch that is paused or not open does not report it. */
-const HEAD_LOOK_MS = 2_000;
+const HEAD_POLL_MS = 2_000;
 /** The same interval while everything is captured and the watch is open: the query is then needed only to detect a dead watch. */
-const CALM_HEAD_LOOK_MS = 10_000;
+const CALM_HEAD_POLL_MS = 10_000;
 /** A member that is slower than this must not delay the capture after a restore. */
 const SIDES_MS = 2_000;
 /** Maximum length that the owner's key accepts. */
@@ -151,7 +151,7 @@ export class ClusterCapture {
   async #tryOtherSides(cluster: EtcdCluster, endpoint: string, signal: AbortSignal): Promise<void> {
     if (cluster.members().length === 1) return;
     this.#refuted.add(endpoint);
-    const look = {
+    const poll = {
       signal,
       hash: 'never',
       timeoutMs: SIDES_MS,
@@ -159,7 +159,7 @@ export class ClusterCapture {
       isGivenOnly: true,
       quotas: false,
     } as const;
-    const facts = await readMembers(cluster, { ...look, split: 'sides' }).catch(() => undefined);
+    const facts = await readMembers(cluster, { ...poll, split: 'sides' }).catch(() => undefined);
     const untried = (facts?.sides ?? [])
       .map(({ members }) => members.flatMap((member) => member.endpoint ?? []))
       .find((endpoints) => !endpoints.some((one) => this.#refuted.has(one)));
@@ -245,7 +245,7 @@ export class ClusterCapture {
   #followHead(member: EtcdMember): Disposable {
     const labels = { cluster: this.#telemetry.cluster };
     const { metrics } = this.#telemetry;
-    const look = async (): Promise<void> => {
+    const poll = async (): Promise<void> => {
       const { revision } = await member.linearizableRead();
       this.#options.claim.noteSeen();
       this.#memory.headRevision = revision;
@@ -262,7 +262,7 @@ export class ClusterCapture {
       const again = (): void => {
         if (!isEnded) wait();
       };
-      timer = setTimeout(() => void look().then(again, again), isCalm ? CALM_HEAD_LOOK_MS : HEAD_LOOK_MS);
+      timer = setTimeout(() => void poll().then(again, again), isCalm ? CALM_HEAD_POLL_MS : HEAD_POLL_MS);
     };
     wait();
     return {

@@ -38,11 +38,11 @@ export class DurabilityCheck {
 
   async #run(): Promise<void> {
     const { context, telemetry, periodMs } = this.#options;
-    let before: Look | undefined;
+    let before: Poll | undefined;
     while (!this.#stop.signal.aborted) {
       try {
         await context.clock.sleep(periodMs, this.#stop.signal);
-        const now = await this.#look();
+        const now = await this.#poll();
         if (before !== undefined && isStuck(before, now) && (await this.#hasHole(before.captured))) {
           this.#options.watch.giveUp('hole');
           return;
@@ -59,7 +59,7 @@ export class DurabilityCheck {
     }
   }
 
-  async #look(): Promise<Look> {
+  async #poll(): Promise<Poll> {
     const { context, telemetry, publisher } = this.#options;
     const captured = publisher.point;
     const [durable, delta] = await Promise.all([
@@ -86,7 +86,7 @@ interface Point {
   revision: number;
 }
 
-interface Look {
+interface Poll {
   captured: Point;
   durable: Point | undefined;
   /** When a delta task last succeeded. */
@@ -94,7 +94,7 @@ interface Look {
 }
 
 /** True when a delta was cut since the last check, there were captured events to store, and the durable position has not changed. */
-function isStuck(before: Look, { durable, cut }: Look): boolean {
+function isStuck(before: Poll, { durable, cut }: Poll): boolean {
   const isCut = cut !== undefined && cut !== before.cut;
   const isSame = durable?.revision === before.durable?.revision && durable?.timeline === before.durable?.timeline;
   const isBehind =

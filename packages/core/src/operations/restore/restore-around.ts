@@ -21,14 +21,14 @@ export interface RestoreAroundOptions extends Omit<
   /** `latest` means the newest restorable state, even if the listing shows that more was captured. */
   allowOlder?: boolean | undefined;
   /** Bump the revision far enough that no watcher of the old cluster can be ahead of it; excludes `bumpRevision`. */
-  safeBump?: boolean | SafeBumpWish | undefined;
+  safeBump?: boolean | WantedSafeBump | undefined;
   /** Called before anything is read. The plan's `revision` is final, whatever damage is bypassed later. */
   onPlan?: ((plan: RestorePlan) => void) | undefined;
   /** As for `restore`, plus what was chosen here. */
   receipt?: WantedReceipt<Omit<RestoreAroundReport, 'phaseMs'>> | undefined;
 }
 
-export interface SafeBumpWish {
+export interface WantedSafeBump {
   lagMsMin?: number;
   nowMs?: number;
   /** Everything that was ever captured, if `inventory` is only the part that a restore needs. */
@@ -124,7 +124,7 @@ function bumpFor(
   revision: number,
 ): SafeBump | undefined {
   if (wanted === undefined || wanted === false) return undefined;
-  const { lagMsMin, nowMs = Date.now(), captured = inventory }: SafeBumpWish = wanted === true ? {} : wanted;
+  const { lagMsMin, nowMs = Date.now(), captured = inventory }: WantedSafeBump = wanted === true ? {} : wanted;
   return planSafeBump(captured, { revision, nowMs, lagMsMin });
 }
 
