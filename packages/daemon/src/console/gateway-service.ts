@@ -20,7 +20,7 @@ import {
   type Service,
   type ServiceContext,
 } from '@etcd-ops/service-kit';
-import { describeFailure, describeFailureIn } from '@etcd-ops/texts/failures';
+import { describeFailure } from '@etcd-ops/texts/failures';
 import { addWriter } from './add-writer.ts';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
@@ -64,7 +64,7 @@ function createGatewayService(
           pages: consolePages(),
           reads: new RemoteReads({ bus, lines, place, flags }),
           fleet,
-          describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
+          describeFailure: (language, error) => describeFailure(error, language),
           onFault: (error) => logger.warn({ error }, 'A request of the console failed'),
           onCertificateFailure: (error) =>
             logger.warn({ error }, 'Could not use the renewed certificate of the console; the old one stays in use'),

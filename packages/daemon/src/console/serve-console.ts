@@ -2,7 +2,7 @@ import { consolePages } from '@etcd-ops/console';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { createGateway, listenFor, listenLocally, type GatewayOptions } from '@etcd-ops/gateway';
 import { etcdOpsVersion } from '@etcd-ops/service-kit';
-import { describeFailure, describeFailureIn } from '@etcd-ops/texts/failures';
+import { describeFailure } from '@etcd-ops/texts/failures';
 import { auditLog } from './audit-log.ts';
 import { openSignIn } from './open-sign-in.ts';
 
@@ -33,7 +33,7 @@ export async function serveConsole(
       audit: auditLog({ hasUsers: signIn !== undefined, bus }),
       version: etcdOpsVersion(),
       pages: consolePages(),
-      describeFailure: (language, error) => describeFailureIn(language, error) ?? describeFailure(error),
+      describeFailure: (language, error) => describeFailure(error, language),
       onFault: onFailure,
       onCertificateFailure: onFailure,
     }),

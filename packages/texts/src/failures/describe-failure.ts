@@ -48,11 +48,6 @@ export function generalTexts(code: ErrorCode): Omit<FailureTexts, 'message'> {
   return { why: { en: cause, zh: translated.why }, remedy: { en: remedy, zh: say(translated.remedy, {}) } };
 }
 
-/** Like `describeFailure`, but returns undefined for English. */
-export function describeFailureIn(language: Language, error: EtcdOpsError): FailureDescription | undefined {
-  return language === 'en' ? undefined : describeFailure(error, language);
-}
-
 /** The message in both languages, for a line of a report. Details that have no translation follow in English. */
 export function failureLine(error: EtcdOpsError): LocalizedText {
   const message = failureTexts(error).message.zh;

@@ -1,6 +1,5 @@
 export {
   describeFailure,
-  describeFailureIn,
   failureInLanguage,
   failureLine,
   failureTexts,

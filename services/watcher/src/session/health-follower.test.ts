@@ -49,12 +49,12 @@ test('leaves out a member that was not asked', () => {
 });
 
 test('a silent member keeps the time of its last answer', () => {
-  const look = (at: string, answers: boolean) => ({
+  const poll = (at: string, answers: boolean) => ({
     at,
     alarms: [],
     members: [{ name: 'm1', ...(answers && { version: '3.5.16' }) }],
   });
-  const silent = withLastAnswers(look('later', false), withLastAnswers(look('next', false), look('first', true)));
+  const silent = withLastAnswers(poll('later', false), withLastAnswers(poll('next', false), poll('first', true)));
   expect(silent.members).toEqual([{ name: 'm1', answeredAt: 'first' }]);
-  expect(withLastAnswers(look('last', true), silent)).toEqual(look('last', true));
+  expect(withLastAnswers(poll('last', true), silent)).toEqual(poll('last', true));
 });

@@ -34,7 +34,7 @@ export interface HealthFollowerOptions {
   metrics: HealthMetrics;
   signal: AbortSignal;
   onFacts: (facts: EtcdFacts) => void;
-  /** Gets the endpoints of the members whose data is not that of the majority, after each look. */
+  /** Gets the endpoints of the members whose data is not that of the majority, after each check. */
   onDiverged: (endpoints: string[]) => void;
   /** Returns the endpoint that the capture uses. */
   watched: () => string | undefined;
@@ -68,8 +68,8 @@ export async function followHealth(options: HealthFollowerOptions): Promise<void
         quotas.clear();
         quotasAtMs = clock.now();
       }
-      const look = { signal, hash: 'never', timeoutMs: TIMEOUT_MS, isGivenOnly: true, quotas, split: 'sides' } as const;
-      const cluster = assessCluster({ ...(await readMembers(loan.cluster, look)), atMs: clock.now() });
+      const poll = { signal, hash: 'never', timeoutMs: TIMEOUT_MS, isGivenOnly: true, quotas, split: 'sides' } as const;
+      const cluster = assessCluster({ ...(await readMembers(loan.cluster, poll)), atMs: clock.now() });
       metrics.assessed(spec.name, cluster);
       facts = withProblemTimes(withLastAnswers(describeEtcd(cluster), facts), facts);
       onFacts(facts);

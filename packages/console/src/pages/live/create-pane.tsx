@@ -4,7 +4,7 @@ import { Waiting } from '../parts/failure.tsx';
 import { Editor } from './edit-pane.tsx';
 import { Field } from './field.tsx';
 import { LeaseFields, useNewLease } from './lease-fields.tsx';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import type { Writes } from './use-writes.ts';
 
 export interface NewKey {

@@ -7,7 +7,7 @@ import { Failure, Waiting } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Warning } from './edit-pane.tsx';
 import { Field } from './field.tsx';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';
 import { useModal } from './use-modal.ts';

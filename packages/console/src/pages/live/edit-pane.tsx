@@ -9,7 +9,7 @@ import { Icon } from '../parts/icon.tsx';
 import { lazily } from '../parts/lazily.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { contentOf, isJson, putOf, type Content } from './edit-content.ts';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import type { Writes } from './use-writes.ts';
 
 export const Editor = lazily(async () => (await import('./text-editor.tsx')).TextEditor);

@@ -4,7 +4,7 @@ import { ask } from '../base/api.ts';
 import { Failure } from '../parts/failure.tsx';
 import { Warning } from './edit-pane.tsx';
 import { Field } from './field.tsx';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';
 

@@ -8,7 +8,7 @@ import { VersionRow, type Version, HistoryEnd } from '../keys/history-pane.tsx';
 import { useHistory, type StoredVersions } from '../keys/use-history.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { LastChangeLink } from '../rollback/rollback-link.tsx';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import { livePath } from './use-live.ts';
 
 /** Only a restore changes the timeline. */

@@ -13,7 +13,7 @@ import { LiveTreePane } from './live-tree-pane.tsx';
 import { LiveValuePanes } from './live-value-pane.tsx';
 import { NoWrites } from './no-writes.tsx';
 import { NowStrip } from './now-strip.tsx';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import { type Live } from './use-live.ts';
 import { useWrites, type Writes } from './use-writes.ts';
 

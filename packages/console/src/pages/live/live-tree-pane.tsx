@@ -7,7 +7,7 @@ import { KeyTree } from '../keys/key-tree.tsx';
 import { SearchResults } from '../keys/search-results.tsx';
 import type { TreeRow } from '../keys/tree-data.ts';
 import { TreeTools } from '../keys/tree-tools.tsx';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import { livePath, type Live } from './use-live.ts';
 
 interface LiveTreeProps {

@@ -21,7 +21,7 @@ import { contentOf } from './edit-content.ts';
 import { EditPane } from './edit-pane.tsx';
 import { LiveHistoryPane } from './live-history.tsx';
 import { NoWrites } from './no-writes.tsx';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import { LIVE_MS, livePath } from './use-live.ts';
 import type { Writes } from './use-writes.ts';
 

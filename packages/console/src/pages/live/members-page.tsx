@@ -10,7 +10,7 @@ import { Failure, PendingPage } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Problems } from '../problems/problems.tsx';
 import { withLastAnswers } from './last-answers.ts';
-import { useAdminTexts } from './texts/use-admin-texts.ts';
+import { useAdminTexts } from './admin-texts.ts';
 import { useMembers } from './use-members.ts';
 
 /** The advice that says more than the problems do. */

@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { Prose } from '../parts/prose.tsx';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 
 /** Says why the pages cannot change the running cluster. */
 export function NoWrites({ cluster }: { cluster: string }): ReactNode {

@@ -9,7 +9,7 @@ import { useClusterTexts } from '../cluster/cluster-texts.ts';
 import { Icon } from '../parts/icon.tsx';
 import { MomentSwitch } from '../parts/moment-switch.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 import { useLive } from './use-live.ts';
 
 /** Shows that the page is about now, with the way to a moment of the backups. */

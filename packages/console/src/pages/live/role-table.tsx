@@ -3,8 +3,7 @@ import { useState, type ReactNode } from 'react';
 import { readableKey } from '../keys/readable.ts';
 import type { ActProps } from './act-props.ts';
 import { Field } from './field.tsx';
-import type { AdminTexts } from './texts/admin-en.ts';
-import { useAdminTexts } from './texts/use-admin-texts.ts';
+import { useAdminTexts, type AdminTexts } from './admin-texts.ts';
 
 type Role = LiveUsers['roles'][number];
 

@@ -1,6 +1,6 @@
 import { useState, type ReactNode } from 'react';
 import { Field } from './field.tsx';
-import { useAdminTexts } from './texts/use-admin-texts.ts';
+import { useAdminTexts } from './admin-texts.ts';
 import { useModal } from './use-modal.ts';
 
 /** Asks for a word to be typed before something is deleted for good. */

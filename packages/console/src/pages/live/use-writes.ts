@@ -6,7 +6,7 @@ import { useKept } from '../base/use-kept.ts';
 import { requestsOf } from './change-requests.ts';
 import { useActing } from './use-acting.ts';
 import { livePath, refreshLive } from './use-live.ts';
-import { useLiveTexts } from './texts/use-live-texts.ts';
+import { useLiveTexts } from './live-texts.ts';
 
 /** What was written last, and how to undo it. */
 export interface Notice {

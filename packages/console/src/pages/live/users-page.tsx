@@ -10,7 +10,7 @@ import type { ActProps } from './act-props.ts';
 import { Field } from './field.tsx';
 import { NoWrites } from './no-writes.tsx';
 import { RoleTable } from './role-table.tsx';
-import { useAdminTexts } from './texts/use-admin-texts.ts';
+import { useAdminTexts } from './admin-texts.ts';
 import { TypedDialog } from './typed-dialog.tsx';
 import { useActing } from './use-acting.ts';
 import { livePath } from './use-live.ts';

@@ -8,7 +8,7 @@ import { readable, readableKey } from '../keys/readable.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Warning } from './edit-pane.tsx';
 import { Field } from './field.tsx';
-import { useAdminTexts } from './texts/use-admin-texts.ts';
+import { useAdminTexts } from './admin-texts.ts';
 import { livePath } from './use-live.ts';
 import { EMPTY_LOG, withChanges, withWaiting, type LoggedChange, type WatchLog } from './watch-log.ts';
 

@@ -1,8 +1,10 @@
+import { textsHook } from '../base/preferences.ts';
+
 const count = (value: number, one: string, many = `${one}s`): string =>
   `${value.toLocaleString('en')} ${value === 1 ? one : many}`;
 
-/** Texts of the pages for watching, leases and users; `admin-zh.ts` has the Chinese ones. */
-export const ADMIN_EN = {
+/** Texts of the pages for watching, leases and users. */
+const EN = {
   members: 'Members',
   allAnswer: (all: number) => (all === 1 ? 'The member answers' : `All ${all} members answer`),
   answerWithProblem: (all: number) =>
@@ -79,4 +81,81 @@ export const ADMIN_EN = {
   cancel: 'Cancel',
 };
 
-export type AdminTexts = typeof ADMIN_EN;
+export type AdminTexts = typeof EN;
+
+const number = (value: number): string => value.toLocaleString('zh-CN');
+
+const ZH: AdminTexts = {
+  members: '成员',
+  allAnswer: (all) => `全部 ${all} 个成员均有响应`,
+  answerWithProblem: (all) => `全部 ${all} 个成员均有响应，但集群存在问题`,
+  silentMembers: (silent, all) => `${all} 个成员中有 ${silent} 个无响应`,
+  unasked: (names) => `未查询：${names}。请用 --endpoints 一并指定其地址。`,
+  watchTitle: '实时更改',
+  watchPrefix: 'Key 前缀',
+  watchAllKeys: '全部 key',
+  connecting: '正在连接集群',
+  waiting: (revision) => `自 revision ${revision} 以来没有更改。`,
+  reconnecting: '连接已断开，正在自动重连，不会遗漏更改。',
+  pause: '暂停',
+  resume: (value) => (value === 0 ? '继续' : `继续，有 ${number(value)} 处更改`),
+  clear: '清空',
+  lost: (value) => `更改过快，有 ${number(value)} 处未显示。`,
+  gap: '部分尚未读取的更改已被 etcd 压缩，此处可能有缺失。',
+  revision: 'Revision',
+  key: 'Key',
+  whatHappened: '更改',
+  seenAt: '收到时间',
+  value: 'Value',
+  actions: { created: '创建', changed: '更改', deleted: '删除' },
+  change: 'Key、更改与 value',
+
+  leasesTitle: (value) => (value === 0 ? '没有租约' : `${number(value)} 个租约`),
+  leasesWhy: '租约到期后，etcd 会删除其 key。',
+  asOf: (time) => `截至 ${time}`,
+  moreLeases: (value) => `另有 ${number(value)} 个未列出。`,
+  lease: '租约',
+  endsIn: '剩余',
+  of: (seconds) => `共 ${seconds}`,
+  itsKeys: 'Key',
+  renew: '续期',
+  revoke: '撤销',
+  revokeTitle: (id) => `撤销租约 ${id}`,
+  revokeWhy: (value) => (value === 0 ? '它没有 key。' : `这会删除 ${number(value)} 个 key，且无法在此恢复。`),
+  typeCount: (value) => `输入 ${value} 以确认`,
+  grant: '新建租约',
+  grantSeconds: '秒数',
+  granted: (id) => `已新建租约 ${id}。新建 key 时可使用它。`,
+
+  usersTitle: 'etcd 的用户与角色',
+  enforced: 'etcd 要求登录。',
+  notEnforced: 'etcd 不要求登录：能访问它的任何人都可执行一切操作。可用 `etcdctl auth enable` 启用登录。',
+  users: '用户',
+  roles: '角色',
+  role: '角色',
+  permissions: '权限',
+  noUsers: '没有用户。',
+  noRoles: '没有角色。',
+  everything: '全部',
+  newUser: '新建用户',
+  newRole: '新建角色',
+  name: '名称',
+  password: '密码',
+  passwordHint: '留空：使用证书登录',
+  setPassword: '设置密码',
+  giveRole: '授予角色',
+  add: '添加',
+  remove: '删除',
+  removeNamed: (name) => `删除 ${name}`,
+  takeNamed: (what, from) => `从 ${from} 收回 ${what}`,
+  permit: '授权',
+  accessOf: { Read: '读', Write: '写', Readwrite: '读写' },
+  kinds: { key: '单个 key', prefix: '前缀', range: '范围' },
+  whichKeys: '范围',
+  upTo: (end) => (end === '' ? '直至末尾' : `至 ${end}`),
+  choose: '请选择',
+  confirmName: (name) => `输入 ${name} 以确认`,
+  cancel: '取消',
+};
+
+export const useAdminTexts = textsHook({ en: EN, zh: ZH });
