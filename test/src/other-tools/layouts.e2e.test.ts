@@ -193,6 +193,7 @@ describe('our backups in the format of other tools', () => {
 
 test("etcdbrctl's backup of a running etcd is restored: every row, lease and HashKV", async (context) => {
   if (version === undefined) return context.skip(missingBinary('etcd', '3.5'));
+  if (findBinary('nats-server') === undefined) return context.skip(missingBinary('nats-server'));
   if (etcdbrctl === undefined) return context.skip(NO_ETCDBRCTL);
   await using scratch = tempDir();
   await using etcd = await startEtcd({ version });
@@ -237,7 +238,6 @@ test("etcdbrctl's backup of a running etcd is restored: every row, lease and Has
   expect(kvs.some(({ lease }) => lease !== undefined)).toBe(true);
 
   // Migration: capture continues from the imported backup, without a gap and in the same timeline.
-  if (findBinary('nats-server') === undefined) return;
   const into = ['--bucket', scratch.file('ours'), '--cluster-name', 'prod'];
   const fields = await etcd.etcdctl('endpoint', 'status', '--write-out=fields');
   const clusterId = /"ClusterID"\s*:\s*(\d+)/.exec(fields)?.[1];
