@@ -15,7 +15,7 @@ import {
   type ResolvedSelection,
   type UndeleteOptions,
 } from '@etcd-ops/kubernetes/undelete';
-import { describeFailureIn } from '@etcd-ops/texts/failures';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import { momentSource, repositorySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { namesObjects, selectObjectWords, type SelectContext } from '../selection/select-keys.ts';
@@ -170,7 +170,7 @@ async function withSuggestion(
     const { code, message, facts } = error;
     const remedy = {
       en: `${found.message}. ${found.remedy} ${error.remedy}`,
-      zh: `${found.said.message.zh}。${found.said.remedy.zh}${describeFailureIn('zh', error)!.remedy}`,
+      zh: `${found.said.message.zh}。${found.said.remedy.zh}${failureTexts(error).remedy.zh}`,
     };
     return EtcdOpsError.relayed(code, { message, facts, remedy });
   }
