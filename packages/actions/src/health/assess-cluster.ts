@@ -148,8 +148,9 @@ function judgeData(member: MemberFacts, { sound, majority, diverged }: Compariso
   if (facts.sides !== undefined) return unknown({ en: 'the members have split', zh: '成员已分裂' });
   if (diverged.includes(member)) {
     const other = majority.find((one) => revisionsDiffer(member, one));
-    if (other === undefined)
+    if (other === undefined) {
       return no({ en: 'its HashKV differs from that of the majority', zh: '其 HashKV 与多数成员不同' });
+    }
     const [own, theirs] = [member.readRevision, other.readRevision];
     return no({
       en: `it has revision ${own} at the raft index at which the majority has ${theirs}`,

@@ -151,7 +151,7 @@ function uncompared({ word, sound, state }: AssessedMember, cluster: Assessment)
  */
 async function shrinkJoined(member: AssessedMember, { members }: Assessment, session: ClusterSession): Promise<void> {
   const { id, word, status, quotaShare = 0 } = member;
-  if (status === undefined || quotaShare < QUOTA_SHARE_HIGH) return;
+  if (quotaShare < QUOTA_SHARE_HIGH) return;
   const { signal, onProgress } = session.context;
   if (fitsAfterDefrag(member, members)) {
     await session.tell('note', {

@@ -78,8 +78,9 @@ async function compareInRepository(
   const [before, after] = [await planFor(from), await planFor(to)];
   const opening = new Map<RestorePlan | undefined, Promise<Moment>>();
   const open = (plan: RestorePlan | undefined): Promise<Moment> => {
-    if (!opening.has(plan))
+    if (!opening.has(plan)) {
       opening.set(plan, plan === undefined ? context.cluster!.moment() : backups.openPlanned(plan));
+    }
     return opening.get(plan)!;
   };
   const { selection, explainMissing } = await selectInBoth(request, [() => open(after), () => open(before)], context);

@@ -11,7 +11,7 @@ test.each(recordedReleases())('messages, subjects, routes, variables, events and
 
 test('the records cover every kind of interface', () => {
   const places = recordedReleases().flatMap((release) => Object.keys(readRecorded(release)));
-  const kinds = new Set(places.map((place) => place.split(' ')[0]));
+  const kinds = new Set(places.map((place) => place.split(' ')[0]!));
   expect([...kinds].toSorted()).toEqual([
     'exit',
     'log',
