@@ -107,8 +107,9 @@ async function readCandidates(
     }
     if (found.kind === 'broken') {
       notes.push(TEXTS.damaged(dataDir, found.reason), ...describeSalvage(dataDir, salvage!));
-    } else if (found.warnings.some(({ id }) => id === 'logEndTorn'))
+    } else if (found.warnings.some(({ id }) => id === 'logEndTorn')) {
       notes.push(TEXTS.tornLog(dataDir, state!.revision));
+    }
     if (state !== undefined && (isNamed || clusterId !== undefined)) candidates.push(state);
     else notes.push(TEXTS.notUsed(dataDir, state === undefined ? TEXTS.nothingProved : TEXTS.unknownCluster));
   }
