@@ -119,11 +119,11 @@ describe('status, check, the console and the operator name the same problems', s
       await checkPage(page, 'problems-restore', { inOneTheme: true });
 
       const narrow = { locale: 'zh-CN', viewport: { width: 390, height: 800 } };
-      const chinese = await daemon.open(browser, '#/members?cluster=prod', narrow);
+      const chinese = await daemon.open(browser, '#/timeline?cluster=prod', narrow);
       await chinese.getByText('etcd 不足法定人数，无法写入：3 个成员中有 1 个响应。').waitFor();
       await chinese.getByText('处理手册').first().click();
       await chinese.locator('.runbook').getByText('现象').first().waitFor();
-      await checkPage(chinese, 'problems-members', { inOneTheme: true });
+      await checkPage(chinese, 'problems-narrow', { inOneTheme: true });
     },
   );
 });

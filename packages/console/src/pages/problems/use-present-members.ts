@@ -1,4 +1,5 @@
 import type { HealthProblem } from '@etcd-ops/http-api';
+import { ApiProblem } from '../base/api.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { useClusterState } from '../cluster/cluster-facts.tsx';
 import { useClusters } from '../base/queries.ts';
@@ -19,8 +20,10 @@ export function usePresentMembers(cluster: string): PresentMembers {
   const { language } = usePreferences();
   const isWatched = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';
   const { data: watched } = useClusterState(cluster, isWatched);
-  const state = useLive(cluster).data?.state;
-  const { data: asked, error } = useMembers(cluster, state !== undefined && state !== 'none');
+  // Without a quorum, the request for the state of the cluster fails, but its members can still be asked.
+  const reach = useLive(cluster);
+  const isReached = reach.data === undefined ? reach.error instanceof ApiProblem : reach.data.state !== 'none';
+  const { data: asked, error } = useMembers(cluster, isReached);
   const live = error === null ? asked : undefined;
   const members = live?.members ?? (error !== null || watched?.isSilent === true ? [] : watched?.members) ?? [];
   const problems = live?.problems?.[language] ?? watched?.cluster.problems ?? [];
