@@ -148,8 +148,8 @@ function notStarted(missing: readonly string[], timeoutMs: number): EtcdOpsError
       zh: `${names} 未在 ${Math.round(timeoutMs / 1_000)} 秒内启动`,
     },
     remedy: {
-      en: 'Run the printed commands for each host; then run the same command again: it compares the members.',
-      zh: '请在每台主机上执行输出的命令，然后重新执行同一命令：它会比较各成员。',
+      en: 'Run the script for each host; then run the same command again: it compares the members.',
+      zh: '请为每台主机执行其脚本，然后重新执行同一命令：它会比较各成员。',
     },
   });
 }
@@ -158,8 +158,8 @@ function besideOld(cause: EtcdOpsError): EtcdOpsError {
   return new EtcdOpsError('DATA_DIR_IN_USE', {
     message: { en: `An old member runs beside the new cluster: ${cause.message}`, zh: '有旧成员与新集群同时在运行' },
     remedy: {
-      en: 'Stop etcd on its host, and run the printed command for that host; then run the same command again.',
-      zh: '请在其主机上停止 etcd，并执行为该主机输出的命令；然后重新执行同一命令。',
+      en: 'Stop etcd on its host, and run the script for that host; then run the same command again.',
+      zh: '请在其主机上停止 etcd，并执行该主机的脚本；然后重新执行同一命令。',
     },
   });
 }
@@ -171,8 +171,8 @@ function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
       zh: `${peerUrls.join('、')} 上有 etcd 在运行，但它不响应客户端，也无法确定它属于旧集群还是新集群`,
     },
     remedy: {
-      en: 'Stop an old member. New ones answer once most of them run: start the others with the printed commands. Then run the same command again.',
-      zh: '若是旧成员，请停止它。新成员要在多数启动之后才会响应：请用输出的命令启动其余成员，然后重新执行同一命令。',
+      en: 'Stop an old member. New ones answer once most of them run: start the others with their scripts. Then run the same command again.',
+      zh: '若是旧成员，请停止它。新成员要在多数启动之后才会响应：请用各自的脚本启动其余成员，然后重新执行同一命令。',
     },
   });
 }
@@ -187,8 +187,8 @@ function oldRuns(members: readonly MemberFacts[]): EtcdOpsError {
       zh: `旧成员又在 ${endpoints.join('、')} 上运行：它可能与其他旧成员组成第二个集群`,
     },
     remedy: {
-      en: 'Stop etcd there, and run the printed command for that host; then run the same command again.',
-      zh: '请停止那里的 etcd，并执行为该主机输出的命令；然后重新执行同一命令。',
+      en: 'Stop etcd there, and run the script for that host; then run the same command again.',
+      zh: '请停止那里的 etcd，并执行该主机的脚本；然后重新执行同一命令。',
     },
   });
 }

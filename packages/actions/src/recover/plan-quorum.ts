@@ -1,7 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { callApi, planAnswerSchema, poolsWithoutRestorer, type Bus, type PlanAnswer } from '@etcd-ops/bus';
-import { EtcdOpsError, isEtcdOpsError, parseInitialCluster, type Inventory, type MemberSpec } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  parseInitialCluster,
+  planRestore,
+  type Inventory,
+  type MemberSpec,
+} from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
@@ -246,8 +253,12 @@ async function planNewest(
   }
   const ofBackups = isEtcdOpsError(planned) ? undefined : planned;
   const inventory = inventoryOf(backups)!;
-  const end = ofRestorers ?? ofBackups?.plan;
-  const full = ofBackups?.plan.full ?? inventory.timelines.at(-1)?.fulls.at(-1);
+  // Where the newest state cannot be restored, a directory must still be newer than the one that can.
+  const older = async () => planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
+  const restorable = isEtcdOpsError(planned) ? await orError(older) : planned?.plan;
+  const usable = isEtcdOpsError(restorable) ? undefined : restorable;
+  const end = ofRestorers ?? usable;
+  const full = usable?.full ?? inventory.timelines.at(-1)?.fulls.at(-1);
   const placesOf = (path: string): string[] =>
     [...old.members, ...old.oldMembers].map(({ name }) => placeOf(path, name));
   const { found, notes: more } = await newestDataDir(
@@ -259,6 +270,7 @@ async function planNewest(
     },
     signal,
   );
+  if (found === undefined && isEtcdOpsError(planned)) throw planned;
   notes.push(...more);
   const settings = found && (await ofBackups?.readSettings?.());
   const restore = found
@@ -322,7 +334,7 @@ function recordFor(
 ): Pick<Rebuild, 'record' | 'isContinued'> {
   const initialCluster = initialClusterOf(old.members);
   if (earlier?.initialCluster === initialCluster && earlier.isOnHosts === wanted.isOnHosts) {
-    // The directory from which the data was made has been moved aside by the printed commands.
+    // The directory from which the data was made has been moved aside by the scripts for the hosts.
     const lead = earlier.revision - wanted.revision || Number(wanted.isFromDataDir !== true);
     const isNewer = earlier.isFromDataDir === true && earlier.startRevision !== undefined && lead > 0;
     const isSame =
