@@ -124,6 +124,9 @@ describe('status, check, the console and the operator name the same problems', s
       await chinese.getByText('处理手册').first().click();
       await chinese.locator('.runbook').getByText('现象').first().waitFor();
       await checkPage(chinese, 'problems-narrow', { inOneTheme: true });
+      await chinese.getByRole('link', { name: '成员', exact: true }).click();
+      await chinese.getByRole('heading', { name: '3 个成员中有 2 个无响应' }).waitFor();
+      await chinese.getByText(/^etcd-ops recover quorum --cluster-name prod/).waitFor();
     },
   );
 });

@@ -60,13 +60,13 @@ interface ClusterProps {
 /** What stays when another cluster is chosen: the choice keeps the focus, so that arrow keys go on to the next one. */
 function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
   const { cluster } = wanted;
-  const { data: live } = useLive(cluster);
+  const { data: live, error } = useLive(cluster);
   const dialog = useRef<HTMLDialogElement>(null);
   const showShortcuts = (): void => dialog.current?.showModal();
   useShortcuts({ '?': showShortcuts });
   // A cluster that the server does not reach has no such pages.
   const place = live?.state === 'none' && LIVE_PAGES.has(wanted.page) ? { ...wanted, page: 'keys' as const } : wanted;
-  const isLive = live !== undefined && live.state !== 'none';
+  const isLive = live === undefined ? error instanceof ApiProblem : live.state !== 'none';
   const isFleet = clusters.some(({ source }) => source === 'fleet');
   const canRestore = canRestoreFrom(clusters.find(({ name }) => name === cluster)?.source);
   return (

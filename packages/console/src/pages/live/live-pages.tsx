@@ -28,6 +28,15 @@ export function LivePages(props: {
   const { isLimited } = useRoleLimit('write', place.cluster);
   const { data, error, refetch } = useLive(place.cluster);
   const strip = <NowStrip place={place} timeline={timeline} last={last} />;
+  // The members can be asked also while the cluster has no quorum, which is when they matter most.
+  if (place.page === 'members') {
+    return (
+      <>
+        {strip}
+        <MembersPage place={place} />
+      </>
+    );
+  }
   if (data?.state !== 'live') {
     return (
       <>
@@ -49,7 +58,6 @@ export function LivePages(props: {
     <>
       {strip}
       {place.page === 'usage' && <UsagePage place={place} timeline={timeline} live={live} />}
-      {place.page === 'members' && <MembersPage place={place} />}
       {place.page === 'watch' && <WatchPage place={place} />}
       {place.page === 'leases' && <LeasesPage place={place} canWrite={canWrite} />}
       {place.page === 'users' && <UsersPage place={place} canWrite={canWrite} />}
