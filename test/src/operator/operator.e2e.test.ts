@@ -298,7 +298,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     expect(await node.get('/shop/routes/a')).toBe('');
   });
 
-  test('a rollback reverts and deletes', async () => {
+  test('a rollback reverts and deletes, and plans again when etcd has changed', async () => {
     const revision = await node.put('/shop/flags/old', 'on');
     await node.put('/shop/flags/old', 'off');
     await node.put('/shop/flags/new', 'on');
@@ -306,12 +306,15 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     // An equal plan has another id, so that no approval counts twice.
     const { plan: lost } = await chart.untilPhase(taskAt('flags'), 'AwaitingApproval');
     await chart.rewind(taskAt('flags'), undefined);
+    const { plan: outdated } = await chart.until(taskAt('flags'), ({ plan }) => (plan?.id ?? lost!.id) !== lost!.id);
+    await node.put('/shop/flags/newer', 'on');
     expect((await chart.approve(taskAt('flags'), lost!.id)).plan!.changes.toSorted()).toEqual([
       'delete /shop/flags/new',
       'revert /shop/flags/old',
     ]);
+    expect((await chart.approve(taskAt('flags'), outdated!.id)).plan!.changes).toContain('delete /shop/flags/newer');
     expect((await chart.untilPhase(taskAt('flags'), 'Succeeded')).message).toContain(
-      `A rollback to revision ${revision + 2} undoes this.`,
+      `A rollback to revision ${revision + 3} undoes this.`,
     );
     expect([await node.get('/shop/flags/old'), await node.get('/shop/flags/new')]).toEqual(['on', '']);
   });
