@@ -39,7 +39,8 @@ test('a killed watcher is replaced within 10 s, a stopped one at once', async (c
     const known = audit.epochs.size;
     const begunMs = performance.now();
     end(owner);
-    await eventually(() => audit.epochs.size > known, { timeoutMs: WAIT_MS });
+    // The default interval grows, which would add to the measured time.
+    await eventually(() => audit.epochs.size > known, { timeoutMs: WAIT_MS, intervalMs: 20 });
     const tookMs = performance.now() - begunMs;
     await eventually(() => !owner.running, { timeoutMs: WAIT_MS });
     await world.heal();
