@@ -42,7 +42,7 @@ export async function runHistory(options: HistoryOptions, words: readonly string
   const context = await openReadContext(options, { opened, signal: cancel.signal, encryption: decryption?.config });
   const settled = await settleWords(options, words, 'backups' in context ? historyOfBackups(context) : undefined);
   const span = given({ since: isoTime(since), time: isoTime(time), revision, timeline, destination, live });
-  const detail = given({ values: diff || undefined, fields: fields && undefined });
+  const detail = given({ values: diff || undefined, fields: fields ? undefined : false });
   const needsEarlier = diff && output === 'table';
   const history = await readHistory({ ...requestOf(settled), ...span, ...detail, needsEarlier }, context);
   await printHistory({ ...history, entries: explained(history, context) }, { diff, output, decryption });
