@@ -33,6 +33,11 @@ export async function seenOf(fleet: SecretFleet): Promise<Seen[]> {
   seen.push(['log of nats-server', fleet.nats.log()], ['log of etcd', fleet.etcd.log()]);
 
   for (const recording of fleet.natsTraffic.recordings()) {
+    // A client can give up a connection before it logs in.
+    if (!recording.up.includes('\r\n')) {
+      seen.push(['to NATS', recording.up], ['from NATS', recording.down]);
+      continue;
+    }
     const { login, rest } = splitLogin(recording);
     seen.push([`${login.name} to NATS`, rest], [`NATS to ${login.name}`, recording.down]);
   }
