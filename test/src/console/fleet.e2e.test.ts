@@ -169,7 +169,7 @@ describe('the console beside a daemon', skipFor(reason), () => {
       select: { prefix: 'jobs/' },
     });
     expect(plan).toMatchObject({ equal: 2 });
-    expect(plan.command.slice(-2)).toEqual(['--endpoints', etcd.endpoint]);
+    expect(plan.command[plan.command.indexOf('--endpoints') + 1]).toBe(etcd.endpoint);
 
     await etcd.etcdctl('put', 'jobs/plain', 'broken');
     await etcd.etcdctl('put', 'jobs/new', 'waits');
