@@ -32,6 +32,7 @@ export const CAPTURE_EVENTS = {
     'error',
     'The repository is gone',
     'Its folder holds no full snapshot any more, as when its disk is not mounted. Nothing is stored until it is back.',
+    'the-backups-are-gone',
   ],
   'repository-back': ['info', 'The repository is back'],
   'writer-record-refused': [

@@ -14,7 +14,7 @@ import { UsagePage } from '../usage/usage-page.tsx';
 import { UsersPage } from './users-page.tsx';
 import { WatchPage } from './watch-page.tsx';
 
-const TITLES = ['usage', 'watch', 'leases', 'users', 'members'] as const;
+const TITLES = ['usage', 'watch', 'leases', 'users'] as const;
 
 /** The pages of a running cluster. */
 export function LivePages(props: {
