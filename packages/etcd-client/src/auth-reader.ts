@@ -26,8 +26,9 @@ export class AuthReader {
   async read(member: EtcdMember, version: string, options: CallOptions): Promise<AuthAnswer> {
     this.#hasAuthStatus = !version.startsWith('3.4.') && (this.#hasAuthStatus || (await this.#isUpgraded(member)));
     const status = this.#hasAuthStatus ? await member.authStatus(options) : undefined;
-    if (status !== undefined)
+    if (status !== undefined) {
       return { authRevision: status.authRevision, authEnabled: status.enabled, isProposal: true };
+    }
     const revision = Number(AUTH_REVISION.exec(await this.#get(member, '/metrics'))?.[1]);
     return {
       authRevision: Number.isSafeInteger(revision) ? revision : undefined,

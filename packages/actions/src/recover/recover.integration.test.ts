@@ -70,7 +70,7 @@ function contextOf(etcd: TestEtcd): MemberContext & { wantedFulls: WantedFull[];
   };
 }
 
-describe('without any front door', skipped, () => {
+describe('without any command or service', skipped, () => {
   test.each(oldestAndNewest)(
     'etcd %s: damage gets no further vote, and a damaged member is replaced',
     async (version) => {

@@ -60,11 +60,12 @@ function backupsOfFlags(options: ReadOptions, { opened, signal }: Scope, line: P
   const open: ReadBackups['open'] = (point) => {
     const at = momentOptionsAt(point, source);
     const name = JSON.stringify(at, (_name, value: unknown) => (value instanceof Set ? [...value] : value));
-    if (!moments.has(name))
+    if (!moments.has(name)) {
       moments.set(
         name,
         openSource(at, signal).then((moment) => opened.use(moment)),
       );
+    }
     return moments.get(name)!;
   };
   if (namesFile(options)) {

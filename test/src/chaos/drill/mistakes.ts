@@ -15,11 +15,12 @@ const PATIENCE = { timeoutMs: 120_000, intervalMs: 300 };
 /** Does what a person may do to a member by hand. */
 export async function makeMistakes(site: Site): Promise<void> {
   for (const kind of MISTAKES) {
-    for (const name of struckBy(site.round, kind))
+    for (const name of struckBy(site.round, kind)) {
       await MAKE[kind](
         site.hosts.find((host) => host.name === name)!,
         site,
       );
+    }
   }
 }
 
