@@ -22,7 +22,7 @@ test.for(['en', 'zh'] as const)(
     if (all.error !== undefined) return context.skip('no groff here');
     expect(all.stderr).toBe('');
     expect(groff(pages.get('etcd-ops-snapshot.1')!).stdout).toContain(
-      '    etcd-ops snapshot --endpoints https://10.0.0.1:2379',
+      '    etcd-ops snapshot --preset recommended --bucket /var/backups/etcd',
     );
   },
 );
