@@ -74,3 +74,21 @@ test.each([
   using connection = new EtcdConnection(endpoint, { endpoints: [endpoint], auth: ROOT, requestTimeoutMs: 1_500 });
   await expect(connection.unary(RANGE, Buffer.alloc(0))).rejects.toMatchObject({ code });
 });
+
+test('a login that the end of an election failed is made again', async () => {
+  const server = createServer();
+  server.on('session', (session) => void session.on('error', () => undefined));
+  const calls: string[] = [];
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
+    stream.on('error', () => undefined).resume();
+    calls.push(String(headers[':path']).split('/').at(-1)!);
+    const changed = { 'grpc-status': '14', 'grpc-message': 'etcdserver: leader changed' };
+    if (calls.length === 1) respond(stream, changed, Buffer.alloc(0));
+    else respond(stream, OK, prefixed(new ByteWriter().bytes(2, 'root').finish()));
+  });
+  const endpoint = `http://127.0.0.1:${await listen(server)}`;
+  await using _server = { [Symbol.asyncDispose]: () => close(server) };
+  using connection = new EtcdConnection(endpoint, { endpoints: [endpoint], auth: ROOT });
+  await connection.unary(RANGE, Buffer.alloc(0));
+  expect(calls).toEqual(['Authenticate', 'Authenticate', 'Range']);
+});

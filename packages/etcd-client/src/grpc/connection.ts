@@ -221,6 +221,10 @@ export class EtcdConnection implements Disposable {
       await delay(ELECTION_PAUSE_MS);
       answer = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, REQUIRE_LEADER);
     }
+    // The end of an election fails the logins that waited for the old leader; the new one answers.
+    if (!answer.ok && answer.failure.details.includes('leader changed')) {
+      answer = await this.#attempt(AUTHENTICATE, request, NO_TOKEN, REQUIRE_LEADER);
+    }
     if (answer.ok) return decodeToken(answer.message);
     // Credentials for a cluster whose auth is (still) off are no failure.
     if (answer.failure.details.includes('authentication is not enabled')) return undefined;
