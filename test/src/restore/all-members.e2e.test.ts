@@ -162,13 +162,13 @@ test('a file of etcdctl and a copied db are restored as in the runbooks, with th
 });
 
 /** Stores a full, and after it a delta of transactions and leases. */
-async function record({ etcd, order, store, daemon }: BackedUpEtcd): Promise<{ revision: number; keys: number }> {
+async function record({ etcd, order, daemon }: BackedUpEtcd): Promise<{ revision: number; keys: number }> {
   const load = { endpoints: etcd.endpoints, valueBytesMax: 20_000, without: ['leaseExpire', 'compact'] } as const;
   await hardLoad({ ...load, seed: 31, operations: 60 });
   await order('full');
   await hardLoad({ ...load, seed: 32, operations: 120 });
-  await store();
-  await daemon.stop();
+  // A stop stores the last changes, and waits for the TTLs of their leases.
+  expect((await daemon.stop()).exitCode).toBe(0);
   const { revision, keys } = await factsOf(etcd, etcd.endpoint);
   return { revision, keys: keys.length };
 }
