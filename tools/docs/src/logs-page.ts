@@ -7,7 +7,7 @@ const HEAD = `# Log lines
 
 Each event is one line of JSON on standard error: \`level\`, \`time\`, \`name\` (the process), \`event\`, \`msg\`, and fields such as \`cluster\`, \`kind\`, \`taskId\`, \`key\` and \`revision\`. \`msg\` says what happened; below are causes, effects and what to do. Search and count by \`event\`, because sentences may change. Secrets are never logged.
 
-On a terminal, \`snapshot\`, \`up\` and \`mirror\` print short lines for people instead, and leave out routine steps such as each delta. \`--verbose\` shows every event there with its fields.
+On a terminal, \`snapshot\`, \`up\` and \`mirror\` print short lines for people instead, and leave out routine steps such as each delta. With \`--verbose\` or a \`--log-level\`, they print the events there with all their fields.
 `;
 
 type Named = readonly [name: string, event: LogEvents[string]];

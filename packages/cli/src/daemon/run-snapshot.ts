@@ -55,7 +55,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
     level: options.logLevel ?? (isInteractive ? 'warn' : 'info'),
     name: 'etcd-ops',
     pretty: process.stderr.isTTY,
-    forPeople: options.verbose === true ? undefined : terminalLanguage(),
+    forPeople: options.verbose === true || options.logLevel !== undefined ? undefined : terminalLanguage(),
     stream: isInteractive ? line.aside() : process.stderr,
   });
   warnOfPlainText(cluster, logger);

@@ -62,7 +62,7 @@ export async function runMirror(options: MirrorCommandOptions, { isSilent = fals
     level: options.logLevel ?? (isQuiet ? 'warn' : 'info'),
     name: 'mirror',
     pretty: process.stderr.isTTY,
-    forPeople: options.verbose === true ? undefined : terminalLanguage(),
+    forPeople: options.verbose === true || options.logLevel !== undefined ? undefined : terminalLanguage(),
     stream: isQuiet ? line.aside() : process.stderr,
   });
   const metrics = createMetrics('mirror');

@@ -52,7 +52,7 @@ export const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error'] as const;
 
 const logLevel = { section: 'general', en: 'log level', zh: '日志级别' } as const;
 
-export const logFlags = { logLevel: choice(LOG_LEVELS, { ...logLevel, default: 'info' }) };
+export const logFlags = { logLevel: choice(LOG_LEVELS, { ...logLevel, defaultText: { en: 'info', zh: 'info' } }) };
 
 /** For a command that may be a single step on a terminal, where a progress line is enough. */
 export const onceLogFlags = {

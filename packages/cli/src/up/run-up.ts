@@ -32,7 +32,7 @@ export interface UpOptions extends RehearsalOptions, IdentityOptions, NatsOption
   restoreRoot?: string[];
   metricsCompat?: MetricsCompat;
   check: boolean;
-  logLevel: LogLevel;
+  logLevel?: LogLevel;
   verbose?: boolean;
 }
 
@@ -48,10 +48,10 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   }
   const { http, nats, identityFiles } = await startSettings(options, fleet);
   const logger = createLogger({
-    level: options.logLevel,
+    level: options.logLevel ?? 'info',
     name: 'etcd-ops',
     pretty: process.stderr.isTTY,
-    forPeople: options.verbose === true ? undefined : terminalLanguage(),
+    forPeople: options.verbose === true || options.logLevel !== undefined ? undefined : terminalLanguage(),
     stream: process.stderr,
   });
   for (const cluster of clusters) warnOfPlainText(cluster, logger);
