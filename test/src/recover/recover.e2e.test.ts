@@ -196,7 +196,8 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
   });
 
   test('a full database takes writes again, although the command is killed midway', async () => {
-    await writer.fill();
+    using member = new EtcdMember(etcd.endpoints[0]!, access);
+    await writer.fill(member);
     const fulls = async (): Promise<number> => (await inventory()).timelines.flatMap((one) => one.fulls).length;
     const before = await fulls();
     await killWhen(['space'], async () => (await fulls()) > before);

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { openEtcd3, type EtcdAccess } from '@etcd-ops/etcd-client';
+import { openEtcd3, type EtcdAccess, type EtcdMember } from '@etcd-ops/etcd-client';
 import { eventually } from '@etcd-ops/test-kit';
 
 const PAUSE_MS = 50;
@@ -28,20 +28,20 @@ export class Writer implements AsyncDisposable {
     await eventually(() => this.#acknowledged.length > before + 1);
   }
 
-  /** Overwrites a large value until etcd refuses writes for lack of space. */
-  async fill(): Promise<void> {
+  /**
+   * Overwrites a large value until the member reports the alarm NOSPACE. The error of a write is no sure sign of it, because etcd3 then
+   * opens its circuit breaker and fails with that instead.
+   */
+  async fill(member: EtcdMember): Promise<void> {
     const value = 'x'.repeat(700_000);
-    await eventually(
-      async () =>
-        await this.#client
-          .put('large')
-          .value(value)
-          .options({ deadline: Date.now() + PUT_MS_MAX })
-          .then(
-            () => false,
-            (error: unknown) => String(error).includes('space exceeded'),
-          ),
-    );
+    await eventually(async () => {
+      await this.#client
+        .put('large')
+        .value(value)
+        .options({ deadline: Date.now() + PUT_MS_MAX })
+        .catch(() => undefined);
+      return (await member.alarmList()).some(({ kind }) => kind === 'NOSPACE');
+    });
   }
 
   /** Returns the keys of all acknowledged writes. */
