@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import {
   chmod,
@@ -33,7 +34,11 @@ let home = '';
 beforeEach(async () => {
   home = await mkdtemp(join(tmpdir(), 'host-files-'));
 });
-afterEach(async () => await rm(home, { recursive: true, force: true }));
+afterEach(async () => {
+  // Only root can empty a folder without the right to write.
+  execFileSync('chmod', ['-R', 'u+rwX', home]);
+  await rm(home, { recursive: true, force: true });
+});
 
 /** Like a control plane, with all that names, modes and links may be. */
 async function makeFiles(): Promise<string> {
