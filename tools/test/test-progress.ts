@@ -73,7 +73,7 @@ interface Failure {
 const CLEAR_LINE = '\r\u001B[K';
 
 /** Returns the command that runs one test again, with the seed of this run. */
-export function repeatCommand(file: string, test: string | undefined): string {
+function repeatCommand(file: string, test: string | undefined): string {
   const seed = process.env['ETCD_OPS_TEST_SEED'];
   const command = `${seed === undefined ? '' : `ETCD_OPS_TEST_SEED=${seed} `}bin/test ${file}`;
   if (test === undefined) return command;

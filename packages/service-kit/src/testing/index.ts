@@ -1,1 +1,1 @@
-export { ServiceFixture, testLogger, type FixtureOptions, type FixtureParts } from './service-fixture.ts';
+export { ServiceFixture, testLogger, type FixtureOptions } from './service-fixture.ts';

@@ -71,10 +71,6 @@ export class ServiceFixture implements AsyncDisposable {
     this.owned = owned;
   }
 
-  static async start(options: FixtureOptions): Promise<ServiceFixture> {
-    return new ServiceFixture(await ServiceFixture.startParts(options));
-  }
-
   protected static async startParts(options: FixtureOptions): Promise<FixtureParts> {
     const { natsVersion: version, eventBytesMax = EVENT_BYTES } = options;
     await using owned = new AsyncDisposableStack();
