@@ -6,7 +6,7 @@ import { guidesNameRealFiles, linksLeadSomewhere } from './tidy/link-rules.ts';
 import { noPollStartsProcess } from './tidy/poll-rules.ts';
 import { readRepository, type RepositoryFile } from './tidy/repository-files.ts';
 import {
-  actionsKnowNoFrontDoor,
+  actionsUseNoTerminalOrHttp,
   arrowsPointDown,
   noLiteralIsSpread,
   packagesListTheirExports,
@@ -113,8 +113,8 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [...services, manifest('services/watcher', { dependencies: { '@etcd-ops/uploader': '' } })],
     ],
   },
-  'actions know no front door': {
-    rule: actionsKnowNoFrontDoor,
+  'actions use neither a terminal nor HTTP': {
+    rule: actionsUseNoTerminalOrHttp,
     good: [source('packages/cli/src/a.ts', 'process.stdout.write(a);')],
     bad: [
       [source('packages/actions/src/a.ts', 'process.stderr.write(a);')],

@@ -159,11 +159,13 @@ export const testsAreFound: Rule = (files) =>
         `${path} is never run: tests are src/**/name[.quick|.slow|.integration|.e2e|.chaos].test.ts of a package`,
     );
 
-const FRONT_DOORS =
+const TERMINAL_OR_HTTP =
   /\bprocess\.(?:stdout|stderr|stdin|exit)|\bconsole\.\w+\(|from '(?:node:(?:readline|tty)[^']*|fastify|@fastify\/[^']+)'/;
 
-/** Every front door calls the same actions, so they know neither a terminal nor an HTTP server. */
-export const actionsKnowNoFrontDoor: Rule = (files) =>
+/** The command, NATS and HTTP call the same actions, so these use neither a terminal nor an HTTP server. */
+export const actionsUseNoTerminalOrHttp: Rule = (files) =>
   files
-    .filter(({ path, text }) => path.startsWith('packages/actions/') && !isTestFile(path) && FRONT_DOORS.test(text))
+    .filter(
+      ({ path, text }) => path.startsWith('packages/actions/') && !isTestFile(path) && TERMINAL_OR_HTTP.test(text),
+    )
     .map(({ path }) => `${path} uses the terminal or HTTP; return a result or report progress instead`);

@@ -37,13 +37,13 @@ function objectOf(key: string, kind: string, metadata: object = {}): [string, st
 }
 
 /** The command, NATS and HTTP must give the same plans. The cluster has the two registry prefixes of OpenShift. */
-describe('undelete through every door', skipFor(reason), () => {
+describe('undelete through the command, NATS and HTTP', skipFor(reason), () => {
   const opened = new AsyncDisposableStack();
   let scratch: TempDir;
   let etcd: TestEtcd;
   let keys: EtcdKeys;
   let repository: string[];
-  let doors: Record<'command' | 'nats', string[]>;
+  let sources: Record<'command' | 'nats', string[]>;
   let consoles: RunningUi[];
   /** The revision before the accidents. */
   let whole: number;
@@ -109,7 +109,7 @@ describe('undelete through every door', skipFor(reason), () => {
         ETCD_OPS_UNDELETE_AUTH_DIR: scratch.file('writers'),
       }),
     );
-    doors = {
+    sources = {
       command: [...repository, '--endpoints', etcd.endpoint],
       nats: ['--nats', nats.url, '--cluster-name', 'prod'],
     };
@@ -117,9 +117,9 @@ describe('undelete through every door', skipFor(reason), () => {
     await tasks.untilStatus(() => true);
     // The console reads the backups itself or through restorers, and writes itself or through restorers.
     const variants = [
-      [...doors.command, '--cache-dir', scratch.file('cache')],
+      [...sources.command, '--cache-dir', scratch.file('cache')],
       ['--nats', nats.url],
-      [...doors.nats, '--endpoints', etcd.endpoint],
+      [...sources.nats, '--endpoints', etcd.endpoint],
     ];
     consoles = await Promise.all(variants.map(async (flags) => opened.use(await startUi(...flags, '--allow-writes'))));
   });
@@ -127,9 +127,9 @@ describe('undelete through every door', skipFor(reason), () => {
 
   async function plansOf(args: readonly string[]): Promise<UndeleteResult> {
     const [local, remote] = await Promise.all(
-      [doors.command, doors.nats].map(
-        async (door) =>
-          JSON.parse(await succeed(['undelete', ...args, ...door, '--plan', '-o', 'json'])) as UndeleteResult,
+      [sources.command, sources.nats].map(
+        async (source) =>
+          JSON.parse(await succeed(['undelete', ...args, ...source, '--plan', '-o', 'json'])) as UndeleteResult,
       ),
     );
     expect(remote).toEqual(local);
@@ -175,8 +175,8 @@ describe('undelete through every door', skipFor(reason), () => {
     const since = new Date().toISOString();
     await write(['/late', 'first line\nbad']);
     await backUp();
-    for (const door of [repository, doors.nats]) {
-      expect(await succeed(['history', '/late', '--diff', '--since', since, ...door])).toMatch(
+    for (const source of [repository, sources.nats]) {
+      expect(await succeed(['history', '/late', '--diff', '--since', since, ...source])).toMatch(
         / {2}first line\n +- good\n +\+ bad\n/,
       );
     }
@@ -196,9 +196,9 @@ describe('undelete through every door', skipFor(reason), () => {
     }
     const moment = await consoles[0]!.ask('clusters/prod/moments?beforeDelete=/kubernetes.io/configmaps/shop/');
     expect(moment).toMatchObject({ revision: whole });
-    for (const door of [repository, doors.nats]) {
+    for (const source of [repository, sources.nats]) {
       const object = ['-n', 'shop', '--kind', 'cm', '--object-name', 'settings', '--registry-prefix', '/kubernetes.io'];
-      expect(await succeed(['get', ...object, '--before-delete', '--keys-only', ...door])).toContain(SETTINGS);
+      expect(await succeed(['get', ...object, '--before-delete', '--keys-only', ...source])).toContain(SETTINGS);
       expect(
         await succeed([
           'get',
@@ -209,14 +209,14 @@ describe('undelete through every door', skipFor(reason), () => {
           '/kubernetes.io',
           '--before-delete',
           '--keys-only',
-          ...door,
+          ...source,
         ]),
       ).toContain(SETTINGS);
     }
   });
 
   test('the plan begins with its moment and the reason, in English and Chinese', async () => {
-    const plan = ['undelete', '-n', 'shop', '--plan', ...doors.command];
+    const plan = ['undelete', '-n', 'shop', '--plan', ...sources.command];
     expect(await succeed(plan)).toMatch(
       /^As of \d{4}-.* ago\).*, revision \d+: just before namespaces\/shop was deleted/,
     );
@@ -225,8 +225,8 @@ describe('undelete through every door', skipFor(reason), () => {
 
   test('the exit code says when something that was asked for is not back', async () => {
     const incomplete = { code: 'UNDELETE_INCOMPLETE', exitCode: 8 };
-    expectFailure(await run(['undelete', '-n', 'ops', '--yes', ...doors.nats]), { ...incomplete, says: /orphan/ });
-    expectFailure(await run(['undelete', '/app/a', '/app/never', '--yes', ...doors.command]), {
+    expectFailure(await run(['undelete', '-n', 'ops', '--yes', ...sources.nats]), { ...incomplete, says: /orphan/ });
+    expectFailure(await run(['undelete', '/app/a', '/app/never', '--yes', ...sources.command]), {
       ...incomplete,
       says: /never/,
     });
@@ -247,7 +247,7 @@ describe('undelete through every door', skipFor(reason), () => {
       '--yes',
       '-o',
       'json',
-      ...doors.nats,
+      ...sources.nats,
     ]);
     stop.abort();
     await controller;
@@ -276,14 +276,14 @@ describe('undelete through every door', skipFor(reason), () => {
 
   test('a deletion after the newest backup is the newest one, with the value that no backup has', async () => {
     // Without deltas, the command does not wait for a daemon.
-    const door = ['--bucket', scratch.file('once'), '--endpoints', etcd.endpoint];
-    await succeed(['snapshot', '--once', ...door]);
+    const source = ['--bucket', scratch.file('once'), '--endpoints', etcd.endpoint];
+    await succeed(['snapshot', '--once', ...source]);
     await write(['/app/b', 'rotated']);
     await write(['/app/b']);
-    await succeed(['undelete', '/app/b', '--yes', ...door]);
+    await succeed(['undelete', '/app/b', '--yes', ...source]);
     expect(await etcd.etcdctl('get', '--print-value-only', '/app/b')).toBe('rotated\n');
     await etcd.etcdctl('compact', String(await write(['/app/edited'])));
-    expectFailure(await run(['undelete', '/app/edited', '--yes', ...door]), {
+    expectFailure(await run(['undelete', '/app/edited', '--yes', ...source]), {
       code: 'NEWEST_NOT_RESTORABLE',
       exitCode: 5,
       remedy: /--revision/,
@@ -297,7 +297,14 @@ describe('undelete through every door', skipFor(reason), () => {
     await write(objectOf(key, 'ConfigMap', { labels: { version: 'new' } }));
     await write(objectOf(namespace, 'Namespace', { deletionTimestamp: '2026-11-20T06:00:00Z' }));
     await backUp();
-    await using command = startCli(['undelete', key, '--yes', '--cache-dir', scratch.file('cache'), ...doors.command]);
+    await using command = startCli([
+      'undelete',
+      key,
+      '--yes',
+      '--cache-dir',
+      scratch.file('cache'),
+      ...sources.command,
+    ]);
     await eventually(() => command.errors().includes('waiting until late'), PATIENCE);
     await write([key]);
     await write([namespace]);
@@ -312,10 +319,10 @@ describe('undelete through every door', skipFor(reason), () => {
     await backUp();
     const undelete = ['undelete', '/locks/one', '--yes'];
     expect(summarizePlan(await plansOf(['/locks/one']))).toMatchObject({ guessedTtl: { keys: 1, seconds: 60 } });
-    const { exitCode, stdout } = await run([...undelete, ...doors.command]);
+    const { exitCode, stdout } = await run([...undelete, ...sources.command]);
     expect([exitCode, stdout]).toEqual([8, expect.stringContaining('60 s is a guess')]);
     await write(['/locks/one']);
-    await succeed([...undelete, '--lease-unknown-ttl', '900s', ...doors.command]);
+    await succeed([...undelete, '--lease-unknown-ttl', '900s', ...sources.command]);
     // Its lease has the guessed TTL of the one before, and its end would add a revision during a later test.
     await write(['/locks/one']);
   });
@@ -343,10 +350,10 @@ describe('undelete through every door', skipFor(reason), () => {
     await backUp();
     const moment = ['--revision', String(revision)];
     const copy = ['undelete', '--prefix', '/solo/', ...moment, '--yes', '--to-prefix'];
-    await succeed([...copy, '/old/solo/', ...doors.nats]);
+    await succeed([...copy, '/old/solo/', ...sources.nats]);
     expect(await valuesOf('/old/')).toEqual({ '/old/solo/a': 'old', '/old/solo/b': 'old' });
     expect(await valuesOf('/solo/')).toEqual({ '/solo/a': 'new' });
-    const amongObjects = await run([...copy, '/kubernetes.io/configmaps/ops/', ...doors.command]);
+    const amongObjects = await run([...copy, '/kubernetes.io/configmaps/ops/', ...sources.command]);
     expectFailure(amongObjects, { code: 'USAGE', exitCode: 2, says: /among the objects of the API server/ });
 
     const { timelines } = await readInventory(new LocalStore(scratch.file('store')), 'prod');
@@ -428,7 +435,7 @@ describe('undelete through every door', skipFor(reason), () => {
       const now = await valuesOf('/tenant/');
       const args = ['rollback', '--prefix', '/tenant/', '--revision', String(revision), '-o', 'json'];
       const [local, remote] = await Promise.all(
-        [doors.command, doors.nats].map((door) => succeed([...args, ...door, '--plan'])),
+        [sources.command, sources.nats].map((source) => succeed([...args, ...source, '--plan'])),
       );
       expect(JSON.parse(remote!)).toEqual(JSON.parse(local!));
       expect((JSON.parse(local!) as RollbackResult).changes).toEqual([
@@ -438,12 +445,12 @@ describe('undelete through every door', skipFor(reason), () => {
         { key: '/tenant/secrets/db', action: 'revert' },
       ]);
 
-      const refused = await run([...args, ...doors.nats, '--yes', '--wait', '0s', '-o', 'table']);
+      const refused = await run([...args, ...sources.nats, '--yes', '--wait', '0s', '-o', 'table']);
       expectFailure(refused, { code: 'ROLLBACK_INCOMPLETE', exitCode: 8, says: /could not be undone/ });
       expect(await valuesOf('/tenant/')).toEqual(now);
 
       await backUp();
-      const result = JSON.parse(await succeed([...args, ...doors.nats, '--yes'])) as RollbackResult;
+      const result = JSON.parse(await succeed([...args, ...sources.nats, '--yes'])) as RollbackResult;
       expect(undescribedPaths('rollback', result)).toEqual([]);
       expect(await valuesOf('/tenant/')).toEqual(then);
       const { pins } = await readRetentionRecords(new LocalStore(scratch.file('store')), 'prod');
