@@ -229,6 +229,7 @@ export { growingPause, runTasks, type RunTasksOptions } from './tasks/run-tasks.
 export { type TaskEvent } from './tasks/task-events.ts';
 export type { TaskContext, TaskOutcome } from './tasks/task-handler.ts';
 
+export { awaitJob } from './services/await-job.ts';
 export { callApi, isNotServed } from './services/call-api.ts';
 export { apiEndpoint, serveApi, type ApiEndpoint, type ServeApiOptions } from './services/serve-api.ts';
 

@@ -7,7 +7,14 @@ export { SyncBehind } from './base/file-copy/sync-behind.ts';
 export { RunSummer, type RunChecksums } from './base/run-checksums.ts';
 export { newFileSink } from './base/new-file-sink.ts';
 export { writeFully } from './base/write-fully.ts';
-export { describeError, EtcdOpsError, isEtcdOpsError, type FailureFacts, type SpecificCode } from './base/errors.ts';
+export {
+  describeError,
+  EtcdOpsError,
+  isEtcdOpsError,
+  orError,
+  type FailureFacts,
+  type SpecificCode,
+} from './base/errors.ts';
 export { joinTexts, type LocalizedText } from './base/localized-text.ts';
 export type { MirrorFailure } from './base/mirror-failures.ts';
 export { brokenRule, issueText, issueTexts, rule } from './base/schema-issues.ts';
@@ -105,7 +112,7 @@ export { replayLog, type ReplayedLog } from './operations/replay/replay-log.ts';
 export { readV2Keys } from './operations/v2-store/read-v2-keys.ts';
 export { type V2Key } from './operations/v2-store/v2-tree.ts';
 export { LocalStore } from './storage/local/local-store.ts';
-export { cancelled, steadyClock, systemClock, type Clock } from './base/clock.ts';
+export { cancelled, pause, steadyClock, systemClock, type Clock } from './base/clock.ts';
 export {
   isRetriable,
   retry,

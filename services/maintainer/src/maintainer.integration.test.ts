@@ -1,7 +1,7 @@
 import {
+  defragAndDisarm,
   defragCluster,
   readClusterView,
-  reclaimableBytes,
   type DefragOptions,
   type DefragReport,
 } from '@etcd-ops/actions/defrag';
@@ -39,7 +39,6 @@ import {
   type TestEtcd,
 } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
-import { defragAndDisarm } from './defrag-and-disarm.ts';
 import { createMaintainerService } from './service.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });
@@ -72,7 +71,7 @@ async function makeHoles(etcd: TestEtcd): Promise<void> {
     // Pages that a transaction frees are free for others only once the next one has begun.
     await etcd.etcdctl('put', 'k2', 'x');
     const view = await readClusterView(new MemberReader(cluster));
-    for (const member of view.members) expect(reclaimableBytes(member)).toBeGreaterThan(1_000 * KIB);
+    for (const { status } of view.members) expect(status!.dbBytes - status!.dbInUseBytes).toBeGreaterThan(1_000 * KIB);
   });
 }
 

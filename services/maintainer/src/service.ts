@@ -1,4 +1,4 @@
-import type { DefragReport } from '@etcd-ops/actions/defrag';
+import { defragAndDisarm, type DefragReport } from '@etcd-ops/actions/defrag';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import {
@@ -9,7 +9,6 @@ import {
   type ServiceContext,
 } from '@etcd-ops/service-kit';
 import { compactHistory } from './compact-history.ts';
-import { defragAndDisarm } from './defrag-and-disarm.ts';
 import { ATTEMPTS_MAX, attemptsWithin, FIRST_PAUSE_MS, pauseAfter, windowEndOf } from './defrag-window.ts';
 import { createWitnessMetrics, runWitnessTask } from './witness-task.ts';
 import { maintainerSettings, type MaintainerSettings } from './settings.ts';

@@ -2,6 +2,7 @@ import type { ClusterSpec, FleetLine } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   lookBehind,
+  orError,
   readInventory,
   readProofs,
   readProtection,
@@ -10,7 +11,6 @@ import {
   type ObjectStore,
   type StoreSpec,
 } from '@etcd-ops/core';
-import { orError } from '../health/ask-endpoint.ts';
 import { alarmPins, readBackupFacts, type BackupFacts } from '../health/backup-facts.ts';
 import type { AgeLimits } from '../health/health-limits.ts';
 import { judgeHealth, liveHead } from '../health/judge-health.ts';

@@ -1,9 +1,8 @@
 import { assessCluster } from '../health/assess-cluster.ts';
 import { MemberReader } from '../health/read-members.ts';
-import { orError } from '../health/ask-endpoint.ts';
 import { type ClusterFacts, type EndpointFacts } from '../health/member-facts.ts';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, orError, type EtcdOpsError } from '@etcd-ops/core';
 import { EtcdCluster, EtcdMember, type EtcdAccess, getFromEtcd, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import type { EtcdFacts } from './judge-etcd.ts';

@@ -1,10 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
-import { readDiskRoom, clusterPrefix, isLockedNow, probeStore, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
+import {
+  clusterPrefix,
+  isLockedNow,
+  orError,
+  probeStore,
+  readDiskRoom,
+  type ObjectStore,
+  type StoreSpec,
+} from '@etcd-ops/core';
 import type { BehaviourFacts } from './judge-behaviours.ts';
 import { listOldProbes, probePrefix, removeOldProbes } from './old-probes.ts';
 import type { ProbeFacts, StoreFacts } from './judge-store.ts';
-import { orError } from '../health/ask-endpoint.ts';
 
 export interface LookOptions {
   cluster: string;

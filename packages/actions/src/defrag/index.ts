@@ -1,3 +1,3 @@
 export { readClusterView, type MemberView } from './cluster-view.ts';
-export { NOSPACE_RECLAIM_BYTES_MIN, reclaimableBytes } from './defrag-plan.ts';
+export { defragAndDisarm } from './defrag-and-disarm.ts';
 export { defragCluster, type DefragReport, type DefragOptions } from './defrag.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import type { CallOptions, EtcdMember } from '@etcd-ops/etcd-client';
 import type { EndpointFacts } from './member-facts.ts';
 
@@ -9,16 +9,6 @@ const ELECTION_PAUSE_MS = 250;
 export interface Link {
   client: EtcdMember;
   facts: EndpointFacts;
-}
-
-/** Returns a failure as a value; only cancellation and bugs are thrown. */
-export async function orError<T>(work: () => Promise<T>): Promise<T | EtcdOpsError> {
-  try {
-    return await work();
-  } catch (error) {
-    if (isEtcdOpsError(error) && error.code !== 'CANCELLED') return error;
-    throw error;
-  }
 }
 
 /** Asks for a status and a consistent read. No member serves reads during an election, so they are repeated for `electionMs`. */

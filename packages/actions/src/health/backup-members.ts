@@ -1,7 +1,6 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import type { EtcdAccess, EtcdCluster } from '@etcd-ops/etcd-client';
 import { GIVE_ENDPOINTS } from './advice.ts';
-import { orError } from './ask-endpoint.ts';
 import { assessCluster } from './assess-cluster.ts';
 import type { Assessment } from './assessment.ts';
 import type { Side } from './member-facts.ts';

@@ -1,6 +1,6 @@
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { listMembers, type CallOptions, type EtcdMember, type MemberInfo } from '@etcd-ops/etcd-client';
-import { orError, type Link } from './ask-endpoint.ts';
+import { type Link } from './ask-endpoint.ts';
 import { memberName, type MemberFacts, type Side } from './member-facts.ts';
 import { isAmong } from './member-urls.ts';
 

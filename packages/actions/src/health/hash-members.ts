@@ -1,6 +1,5 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { hashOfPeer, type EtcdAccess, type EtcdMember, type HashKv } from '@etcd-ops/etcd-client';
-import { orError } from './ask-endpoint.ts';
 import { memberName, revisionsDiffer, type MemberFacts } from './member-facts.ts';
 import { urlsFromHere } from './member-urls.ts';
 

@@ -1,5 +1,4 @@
 export { NO_ANSWER } from './advice.ts';
-export { orError } from './ask-endpoint.ts';
 export { assessCluster, QUOTA_SHARE_HIGH } from './assess-cluster.ts';
 export type { Advice, AssessedMember, Assessment, Fact, MemberState, Problem, WayOut } from './assessment.ts';
 export {

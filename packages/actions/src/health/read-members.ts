@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import {
   alarmsInStatus,
   connectionsOf,
@@ -11,7 +11,7 @@ import {
   type EtcdCluster,
   type MemberInfo,
 } from '@etcd-ops/etcd-client';
-import { askEndpoint, orError, type Link } from './ask-endpoint.ts';
+import { askEndpoint, type Link } from './ask-endpoint.ts';
 import { askAddresses, clusterOfPeer, hangs } from './ask-peers.ts';
 import { byName, findSides, ranked, type FoundSides } from './find-sides.ts';
 import { withHashes } from './hash-members.ts';

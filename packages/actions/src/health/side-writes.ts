@@ -1,7 +1,6 @@
 import { createHash, type Hash } from 'node:crypto';
-import { isEtcdOpsError, keyText, scanKeyValue } from '@etcd-ops/core';
+import { isEtcdOpsError, keyText, orError, scanKeyValue } from '@etcd-ops/core';
 import { findCompactRevision, type CallOptions, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
-import { orError } from './ask-endpoint.ts';
 import type { SideWrites } from './member-facts.ts';
 
 /** Revisions that are compared, counted down from the newest one of the side that has fewest. */

@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, steadyClock, type Clock } from '@etcd-ops/core';
+import { isEtcdOpsError, pause } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { assessCluster } from '../health/assess-cluster.ts';
@@ -114,11 +114,4 @@ export async function until<Found>(
     if (found !== undefined || performance.now() > deadline) return found;
     await pause(PAUSE_MS, signal);
   }
-}
-
-/** @throws EtcdOpsError CANCELLED */
-export async function pause(ms: number, signal: AbortSignal, clock: Clock = steadyClock): Promise<void> {
-  await clock.sleep(ms, signal).catch(() => {
-    throw new EtcdOpsError('CANCELLED', { message: 'It was interrupted; the same command continues it' });
-  });
 }

@@ -1,11 +1,11 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, pause } from '@etcd-ops/core';
 import { changeMembers, type EtcdMember } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { memberName } from '../health/member-facts.ts';
 import { isAmong } from '../health/member-urls.ts';
 import { isHealthy } from '../health/votes.ts';
-import { pause, until, type ClusterSession } from './member-context.ts';
+import { until, type ClusterSession } from './member-context.ts';
 import { disconnectedVoters, leaderOf, notAddable, type ChangeStep } from './plan-change.ts';
 
 const PAUSE_MS = 500;

@@ -1,4 +1,4 @@
-import type { EtcdOpsError } from '@etcd-ops/core';
+import { pause, type EtcdOpsError } from '@etcd-ops/core';
 import { disarm } from '@etcd-ops/etcd-client';
 import { manual, runCommand } from '../health/advice.ts';
 import { defragmentMember } from '../defrag/defragment-member.ts';
@@ -10,7 +10,7 @@ import type { HashMode } from '../health/read-members.ts';
 import { Refusal } from '../health/way-out.ts';
 import { requireMember } from './find-member.ts';
 import { fitsAfterDefrag } from './fits-after-defrag.ts';
-import { pause, until, type ClusterSession } from './member-context.ts';
+import { until, type ClusterSession } from './member-context.ts';
 import { DEFRAG_TIMEOUT_MS } from './members-request.ts';
 import { EFFECT_MS_MAX, performStep } from './perform-step.ts';
 import { needChangeable, refused, UNCOMPARED } from './plan-change.ts';

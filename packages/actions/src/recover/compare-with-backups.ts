@@ -1,7 +1,13 @@
 import { tmpdir } from 'node:os';
 import { resolve } from 'node:path';
-import { isEtcdOpsError, makeScratch, restorableRanges, verifyRepository, type HashKVResult } from '@etcd-ops/core';
-import { orError } from '../health/ask-endpoint.ts';
+import {
+  isEtcdOpsError,
+  makeScratch,
+  orError,
+  restorableRanges,
+  verifyRepository,
+  type HashKVResult,
+} from '@etcd-ops/core';
 import type { Fact } from '../health/assessment.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 

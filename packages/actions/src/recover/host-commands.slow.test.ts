@@ -5,7 +5,8 @@ import { RECEIPT_NAME } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import type { MemberStart } from '../start-files/member-start.ts';
-import { hostCommands, hostScript, placeOf } from './host-commands.ts';
+import { rejoinCommands } from '../start-files/rejoin-commands.ts';
+import { hostScript, placeOf } from './host-commands.ts';
 
 const member = { name: 'm1', peerUrls: ['https://10.0.0.1:2380'] };
 
@@ -22,7 +23,7 @@ test('a member that rejoins keeps its old data beside an empty place, in its own
   await using scratch = tempDir();
   const dataDir = scratch.file("host's etcd");
   mkdirSync(join(dataDir, 'member', 'old'), { recursive: true });
-  const { en } = hostCommands(
+  const { en } = rejoinCommands(
     { name: 'm1', dataDir, advertisePeerUrls: ['https://10.0.0.1:2380'] } as MemberStart,
     'start/m1',
   );

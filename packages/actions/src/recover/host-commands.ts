@@ -1,25 +1,6 @@
 import { RECEIPT_NAME, type MemberSpec } from '@etcd-ops/core';
 import { shellWord, type LocalizedText } from '@etcd-ops/texts';
 import { fileName } from '../start-files/member-file-name.ts';
-import type { MemberStart } from '../start-files/member-start.ts';
-import { renderEnvironment } from '../start-files/render.ts';
-
-/**
- * Returns the commands for the host of a member that rejoins. They move the old data aside and never delete it, because it may be the last
- * copy. The data directory stays: it may be a mounted disk, and belongs to the user who runs etcd.
- */
-export function hostCommands(start: MemberStart, files: string | undefined): LocalizedText {
-  const { name, dataDir } = start;
-  // A member that never started has only its id for a name.
-  const address = new URL(start.advertisePeerUrls[0]!).host;
-  const settings = files ?? '/etc/etcd/etcd.env';
-  const lines = (hint: string): string => `  systemctl stop etcd  # ${hint}\n  ${moveAside(dataDir)}`;
-  const environment = files === undefined ? `\n\n${renderEnvironment(start).trimEnd()}\n` : '';
-  return {
-    en: `On the host of ${name} (${address}):\n${lines('as a static pod: move its manifest away')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
-    zh: `在 ${name} 的主机（${address}）上执行：\n${lines('若为静态 Pod：移走其清单')}\n  # 然后用 ${settings} 中的设置启动 etcd${files === undefined ? '：' : ''}${environment}`,
-  };
-}
 
 export interface RestoredMember {
   member: MemberSpec;
@@ -94,9 +75,4 @@ export function stepsWithoutData(members: readonly string[]): LocalizedText {
 
 export function placeOf(path: string, member: string): string {
   return path.replaceAll('{name}', fileName(member));
-}
-
-function moveAside(dataDir: string): string {
-  const data = shellWord(`${dataDir}/member`);
-  return `mv ${data} ${data}.lost-$(date +%Y%m%dT%H%M%S)`;
 }

@@ -1,5 +1,3 @@
-export { awaitJob } from './await-job.ts';
-export { hostCommands } from './host-commands.ts';
 export { planQuorumRecovery, type QuorumContext, type QuorumPlan } from './plan-quorum.ts';
 export { clusterIdOf, readRecord, writeRecord, type QuorumRecord } from './quorum-record.ts';
 export {

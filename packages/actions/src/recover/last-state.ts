@@ -1,8 +1,7 @@
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
-import { orError } from '../health/ask-endpoint.ts';
 import { listeningAddresses } from '../health/ask-peers.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { Assessment } from '../health/assessment.ts';

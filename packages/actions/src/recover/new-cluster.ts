@@ -1,6 +1,5 @@
-import { EtcdOpsError, isEtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, orError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess, type EtcdTlsAccess, type MemberStatus } from '@etcd-ops/etcd-client';
-import { orError } from '../health/ask-endpoint.ts';
 import { clusterOfPeer, listeningAddresses } from '../health/ask-peers.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { Assessment } from '../health/assessment.ts';

@@ -4,6 +4,7 @@ import { callApi, planAnswerSchema, poolsWithoutRestorer, type Bus, type PlanAns
 import {
   EtcdOpsError,
   isEtcdOpsError,
+  orError,
   parseInitialCluster,
   planRestore,
   type Inventory,
@@ -12,7 +13,6 @@ import {
 import { memberWords } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
-import { orError } from '../health/ask-endpoint.ts';
 import { Refusal } from '../health/way-out.ts';
 import type { WantedFull, MemberContext } from '../members/member-context.ts';
 import { DATA_DIR } from '../members/plan-join.ts';

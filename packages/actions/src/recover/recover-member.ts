@@ -1,7 +1,6 @@
-import { isEtcdOpsError, type EtcdOpsError, type MemberSettings } from '@etcd-ops/core';
+import { isEtcdOpsError, orError, type EtcdOpsError, type MemberSettings } from '@etcd-ops/core';
 import { disarm, proveWrite } from '@etcd-ops/etcd-client';
 import { manual, runCommand } from '../health/advice.ts';
-import { orError } from '../health/ask-endpoint.ts';
 import type { Assessment } from '../health/assessment.ts';
 import { Refusal } from '../health/way-out.ts';
 import { ClusterSession, until, type MemberContext } from '../members/member-context.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { callApi, hostRestoreRequest, restoreAnswerSchema, type Bus } from '@etcd-ops/bus';
+import { awaitJob, callApi, hostRestoreRequest, restoreAnswerSchema, type Bus } from '@etcd-ops/bus';
 import {
   finishKilledRestore,
   isEtcdOpsError,
@@ -14,7 +14,6 @@ import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';
 import { giveMembersTo, missingParents, parseOwner } from '../restore/owner.ts';
 import { fileName } from '../start-files/member-file-name.ts';
-import { awaitJob } from './await-job.ts';
 import { hostScript, nextSteps, placeOf, stepsWithoutData } from './host-commands.ts';
 import { compareNewMembers, newClusterOf } from './new-cluster.ts';
 import type { QuorumContext, QuorumPlan } from './plan-quorum.ts';

@@ -1,6 +1,5 @@
-import { orError } from '@etcd-ops/actions/health';
 import type { FleetLine } from '@etcd-ops/bus';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, orError } from '@etcd-ops/core';
 import { natsAccess, type NatsOptions } from '@etcd-ops/daemon';
 import { askServices, reportOf } from '../status/ask-services.ts';
 

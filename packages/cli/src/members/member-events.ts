@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { MemberEvent } from '@etcd-ops/actions/members';
-import { hostCommands } from '@etcd-ops/actions/recover';
-import { fileName, settingsNotes, writeStartFiles } from '@etcd-ops/actions/start-files';
+import { fileName, rejoinCommands, settingsNotes, writeStartFiles } from '@etcd-ops/actions/start-files';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { shellLine } from '@etcd-ops/texts';
 import { say, tell } from '../output/say.ts';
@@ -24,7 +23,7 @@ export async function showEvent(event: MemberEvent, { startFiles, etcdImage }: S
     for (const note of settingsNotes(start)) say(note);
     const files =
       startFiles === undefined ? [] : await writeStartFiles([start], { directory: startFiles, image: etcdImage });
-    return tell(hostCommands(start, files[0]?.directory));
+    return tell(rejoinCommands(start, files[0]?.directory));
   }
   const { en, zh } = event.text;
   if (event.kind !== 'command') {

@@ -5,13 +5,12 @@ import {
   describeVotes,
   healthResult,
   NO_ANSWER,
-  orError,
   readMembers,
   Refusal,
   wayOutOf,
   type HashMode,
 } from '@etcd-ops/actions/health';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, orError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { languageOf } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';

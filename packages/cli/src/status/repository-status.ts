@@ -1,8 +1,9 @@
 import {
   describeError,
-  gaps,
   EtcdOpsError,
+  gaps,
   lostStates,
+  orError,
   readInventory,
   readProofs,
   restorableRanges,
@@ -12,7 +13,7 @@ import {
   type ProvenChain,
   type StoreSpec,
 } from '@etcd-ops/core';
-import { newestSeen, orError, readBackupFacts, type BackupFacts } from '@etcd-ops/actions/health';
+import { newestSeen, readBackupFacts, type BackupFacts } from '@etcd-ops/actions/health';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from '../store/store-spec.ts';

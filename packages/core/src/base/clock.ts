@@ -40,3 +40,13 @@ export function cancelled(cause?: unknown): EtcdOpsError {
     ...(cause === undefined ? {} : { cause }),
   });
 }
+
+/**
+ * Sleeps between two polls of a command that can be continued.
+ * @throws EtcdOpsError CANCELLED, which says how to continue.
+ */
+export async function pause(ms: number, signal: AbortSignal, clock: Clock = steadyClock): Promise<void> {
+  await clock.sleep(ms, signal).catch(() => {
+    throw new EtcdOpsError('CANCELLED', { message: 'It was interrupted; the same command continues it' });
+  });
+}

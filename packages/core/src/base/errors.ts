@@ -102,6 +102,16 @@ export function isEtcdOpsError(error: unknown, code?: ErrorCode): error is EtcdO
   return error instanceof EtcdOpsError && (code === undefined || error.code === code);
 }
 
+/** Returns a failure as a value; only cancellation and bugs are thrown. */
+export async function orError<T>(work: () => Promise<T>): Promise<T | EtcdOpsError> {
+  try {
+    return await work();
+  } catch (error) {
+    if (isEtcdOpsError(error) && error.code !== 'CANCELLED') return error;
+    throw error;
+  }
+}
+
 /** Returns the text of any thrown value, including its causes. */
 export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);

@@ -1,7 +1,5 @@
-import { pause } from '@etcd-ops/actions/members';
-import { awaitJob } from '@etcd-ops/actions/recover';
-import { callApi, snapshotAnswerSchema, statusAnswerSchema, type Bus, type ClusterSpec } from '@etcd-ops/bus';
-import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { awaitJob, callApi, snapshotAnswerSchema, statusAnswerSchema, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError, isEtcdOpsError, pause } from '@etcd-ops/core';
 import type { FullProgress } from './follow-progress.ts';
 
 const PAUSE_MS = 500;

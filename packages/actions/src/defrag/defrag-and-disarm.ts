@@ -1,12 +1,8 @@
-import {
-  defragCluster,
-  type DefragOptions,
-  type DefragReport,
-  NOSPACE_RECLAIM_BYTES_MIN,
-} from '@etcd-ops/actions/defrag';
-import { readMembers } from '@etcd-ops/actions/health';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { disarm, type EtcdCluster } from '@etcd-ops/etcd-client';
+import { readMembers } from '../health/read-members.ts';
+import { NOSPACE_RECLAIM_BYTES_MIN } from './defrag-plan.ts';
+import { defragCluster, type DefragOptions, type DefragReport } from './defrag.ts';
 
 /**
  * Defragments a cluster, and disarms its NOSPACE alarm if there is room again: from this run, from an earlier one that was interrupted, or

@@ -1,6 +1,15 @@
-import { callApi, jobAnswerSchema, type Bus, type JobAnswer } from '@etcd-ops/bus';
-import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, steadyClock, type Clock, type ErrorCode } from '@etcd-ops/core';
-import { pause } from '../members/member-context.ts';
+import {
+  ERROR_CODES,
+  EtcdOpsError,
+  isEtcdOpsError,
+  pause,
+  steadyClock,
+  type Clock,
+  type ErrorCode,
+} from '@etcd-ops/core';
+import type { Bus } from '../connection.ts';
+import { jobAnswerSchema, type JobAnswer } from '../messages/job-api.ts';
+import { callApi } from './call-api.ts';
 
 const PAUSE_MS = 500;
 /** Services that stay away for longer are not about to return. */

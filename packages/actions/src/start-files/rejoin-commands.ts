@@ -1,0 +1,25 @@
+import { shellWord, type LocalizedText } from '@etcd-ops/texts';
+import type { MemberStart } from './member-start.ts';
+import { renderEnvironment } from './render.ts';
+
+/**
+ * Returns the commands for the host of a member that rejoins. They move the old data aside and never delete it, because it may be the last
+ * copy. The data directory stays: it may be a mounted disk, and belongs to the user who runs etcd.
+ */
+export function rejoinCommands(start: MemberStart, files: string | undefined): LocalizedText {
+  const { name, dataDir } = start;
+  // A member that never started has only its id for a name.
+  const address = new URL(start.advertisePeerUrls[0]!).host;
+  const settings = files ?? '/etc/etcd/etcd.env';
+  const lines = (hint: string): string => `  systemctl stop etcd  # ${hint}\n  ${moveAside(dataDir)}`;
+  const environment = files === undefined ? `\n\n${renderEnvironment(start).trimEnd()}\n` : '';
+  return {
+    en: `On the host of ${name} (${address}):\n${lines('as a static pod: move its manifest away')}\n  # then start etcd with the settings in ${settings}${files === undefined ? ':' : ''}${environment}`,
+    zh: `在 ${name} 的主机（${address}）上执行：\n${lines('若为静态 Pod：移走其清单')}\n  # 然后用 ${settings} 中的设置启动 etcd${files === undefined ? '：' : ''}${environment}`,
+  };
+}
+
+function moveAside(dataDir: string): string {
+  const data = shellWord(`${dataDir}/member`);
+  return `mv ${data} ${data}.lost-$(date +%Y%m%dT%H%M%S)`;
+}
