@@ -1,12 +1,4 @@
-export {
-  FileSource,
-  LocalReads,
-  RepositorySource,
-  type ClusterSource,
-  type FileSourceOptions,
-  type Reads,
-  type RepositorySourceOptions,
-} from '@etcd-ops/actions/browse';
+export { FileSource, LocalReads, RepositorySource, type ClusterSource, type Reads } from '@etcd-ops/actions/browse';
 export { createGateway, type Gateway, type GatewayOptions } from './http/gateway.ts';
 export { listenFor, listenLocally } from './http/listen.ts';
 export { type Audit, type AuditLine } from './http/audit.ts';

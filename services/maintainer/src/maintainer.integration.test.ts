@@ -5,7 +5,6 @@ import {
   type DefragOptions,
   type DefragReport,
 } from '@etcd-ops/actions/defrag';
-import { MemberReader } from '@etcd-ops/actions/health';
 import {
   clusterKey,
   clusterSpecs,
@@ -70,7 +69,7 @@ async function makeHoles(etcd: TestEtcd): Promise<void> {
   await eventually(async () => {
     // Pages that a transaction frees are free for others only once the next one has begun.
     await etcd.etcdctl('put', 'k2', 'x');
-    const view = await readClusterView(new MemberReader(cluster));
+    const view = await readClusterView(cluster);
     for (const { status } of view.members) expect(status!.dbBytes - status!.dbInUseBytes).toBeGreaterThan(1_000 * KIB);
   });
 }
@@ -81,7 +80,7 @@ describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : u
     await using etcd = await startEtcd({ version, members: 3, extraFlags: ['--election-timeout=5000'] });
     await makeHoles(etcd);
     await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
-    const before = await readClusterView(new MemberReader(cluster));
+    const before = await readClusterView(cluster);
     const leader = before.members.find(({ status }) => status?.isLeader === true)!;
     // Once the window is over, no further member is begun.
     const late = { ms: 0 };
@@ -103,7 +102,7 @@ describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : u
     expect(all.at(-1)!.name).toBe(leader.name);
     expect(new Set(all.map(({ name }) => name)).size).toBe(3);
     for (const { bytesBefore, bytesAfter } of all) expect(bytesAfter).toBeLessThan(bytesBefore);
-    const after = await readClusterView(new MemberReader(cluster));
+    const after = await readClusterView(cluster);
     expect(after.members.find(({ status }) => status?.isLeader === true)!.id).not.toBe(leader.id);
     expect(cut.reclaimedBytes + report.reclaimedBytes).toBeGreaterThan(3_000 * KIB);
 
@@ -113,9 +112,7 @@ describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : u
     expect(again.leaderMoves).toEqual([]);
 
     // A member that is not well stops everything.
-    const leads = (await readClusterView(new MemberReader(cluster))).members.find(
-      ({ status }) => status?.isLeader === true,
-    )!;
+    const leads = (await readClusterView(cluster)).members.find(({ status }) => status?.isLeader === true)!;
     // The leader of all: until there is another one, not even the question for alarms is answered.
     await etcd.members.find(({ name }) => name === leads.name)!.kill();
     await expect(defragCluster(cluster, options({ requestTimeoutMs: 500 }))).rejects.toMatchObject({

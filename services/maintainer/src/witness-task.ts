@@ -1,5 +1,4 @@
 import { readClusterView, type MemberView } from '@etcd-ops/actions/defrag';
-import { MemberReader } from '@etcd-ops/actions/health';
 import {
   positionKey,
   positions,
@@ -67,13 +66,13 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   const call: CallOptions = { signal, timeoutMs: spec.timeouts.requestMs };
   // The result of the previous task saves a listing of the store.
   const known = knownWitnesses(options.lastDone, timeline);
-  using reader = new MemberReader(etcd, {
+  const { members } = await readClusterView(etcd, {
+    signal,
     timeoutMs: spec.timeouts.requestMs,
     electionMs: 0,
     isGivenOnly: true,
     quotas: false,
   });
-  const { members } = await readClusterView(reader, signal);
   const first = members.find(
     ({ status, failure, isLearner }) => status !== undefined && failure === undefined && !isLearner,
   );

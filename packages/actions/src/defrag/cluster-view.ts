@@ -1,7 +1,7 @@
 import { describeError } from '@etcd-ops/core';
-import type { EtcdAlarm, MemberStatus } from '@etcd-ops/etcd-client';
+import type { EtcdAlarm, EtcdCluster, MemberStatus } from '@etcd-ops/etcd-client';
 import { assessCluster } from '../health/assess-cluster.ts';
-import type { MemberReader } from '../health/read-members.ts';
+import { MemberReader, type ReaderOptions } from '../health/read-members.ts';
 
 /** What maintenance needs of the assessment of one member. */
 export interface MemberView {
@@ -23,7 +23,16 @@ export interface ClusterView {
 }
 
 /** @throws EtcdOpsError when the member list cannot be read. */
-export async function readClusterView(reader: MemberReader, signal?: AbortSignal): Promise<ClusterView> {
+export async function readClusterView(
+  cluster: EtcdCluster,
+  { signal, ...options }: ReaderOptions & { signal?: AbortSignal } = {},
+): Promise<ClusterView> {
+  using reader = new MemberReader(cluster, options);
+  return await observeCluster(reader, signal);
+}
+
+/** As `readClusterView`, with a reader whose connections the caller goes on to use. */
+export async function observeCluster(reader: MemberReader, signal?: AbortSignal): Promise<ClusterView> {
   const facts = await reader.observe({ signal, hash: 'never' });
   if (facts.listFailure !== undefined) throw facts.listFailure;
   const { members, equal } = assessCluster(facts);

@@ -3,7 +3,7 @@ import type { EtcdAccess, EtcdCluster } from '@etcd-ops/etcd-client';
 import { isRetriable, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { MemberReader } from '../health/read-members.ts';
-import { readClusterView, type ClusterView, type MemberView } from './cluster-view.ts';
+import { observeCluster, type ClusterView, type MemberView } from './cluster-view.ts';
 import { hasNoSpace, healthProblems, nextDefragStep, shown, type DefragLimits } from './defrag-plan.ts';
 import { defragmentMember } from './defragment-member.ts';
 
@@ -168,7 +168,7 @@ class DefragRun {
   /** A cluster that does not answer counts as unhealthy; it may recover in a moment. */
   async #judge(lagEntriesMax: number): Promise<{ view?: ClusterView; problems: string[] }> {
     try {
-      const view = await readClusterView(this.#reader, this.#options.signal);
+      const view = await observeCluster(this.#reader, this.#options.signal);
       return { view, problems: healthProblems(view, lagEntriesMax) };
     } catch (error) {
       if (!isRetriable(error)) throw error;

@@ -21,9 +21,28 @@ export function reportFromStatus(
   const { schedules = { timezone: 'UTC', full: '@daily', deltaPeriodMs: 1, gcPeriodMs: 1 } } = status;
   const open = alarmsNotUndone(status.deletions?.alarms ?? [], position?.timeline, nowMs);
   const deletions = summarizeAlarms(open.filter(({ pin }) => pin === undefined || pins?.includes(pin) !== false));
+  return buildReport({ cluster, owner, durable, last, mirrors, deletions, schedules, failures });
+}
+
+type Optional<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
+
+/** What the services have recorded of a cluster. */
+export interface ReportParts
+  extends
+    Pick<FleetLine, 'cluster' | 'schedules' | 'failures'>,
+    Optional<Pick<FleetLine, 'labels' | 'durable' | 'mirrors' | 'deletions'>>,
+    Optional<Pick<StatusAnswer['clusters'][number], 'owner'>> {
+  /** The last finished task of each kind. */
+  last: Readonly<Record<string, LastDone>>;
+}
+
+/** Returns the report of a cluster, from which its health is judged. */
+export function buildReport(parts: ReportParts): FleetLine {
+  const { cluster, labels, owner, durable, last, mirrors, deletions, schedules, failures } = parts;
   const proven = lastProof(last['verify'], last['full'], durable?.timeline);
   return {
     cluster,
+    ...(labels === undefined ? {} : { labels }),
     ...(owner === undefined ? {} : { watcher: owner.watcher }),
     ...(owner?.capture === undefined ? {} : { capture: owner.capture }),
     ...(durable === undefined ? {} : { durable }),

@@ -128,6 +128,7 @@ export const membersResultSchema = z.object({
     }),
   ),
 });
+export type MembersResult = z.infer<typeof membersResultSchema>;
 
 export interface ResultOptions {
   nowMs: number;

@@ -1,25 +1,13 @@
-export { NO_ANSWER } from './advice.ts';
-export { assessCluster, QUOTA_SHARE_HIGH } from './assess-cluster.ts';
-export type { Advice, AssessedMember, Assessment, Fact, MemberState, Problem, WayOut } from './assessment.ts';
-export {
-  fragmentationOf,
-  healthResult,
-  lowestQuota,
-  membersResultSchema,
-  roleOf,
-  verdictResult,
-  verdictResultSchema,
-  type Role,
-  type VerdictResult,
-} from './health-result.ts';
-export { memberName, type ClusterFacts, type EndpointFacts } from './member-facts.ts';
+export { assessCluster } from './assess-cluster.ts';
+export type { AssessedMember, Assessment } from './assessment.ts';
+export { askMembers, describeMembers, type EtcdHealth } from './etcd-health.ts';
+export { membersResultSchema, verdictResultSchema, type Role } from './health-result.ts';
 export {
   alarmsNotUndone,
-  lastProof,
+  buildReport,
   MESSAGE_LENGTH_MAX,
   reportFromStatus,
   summarizeAlarms,
-  summarizeTask,
 } from './cluster-report.ts';
 export { clusterState } from './cluster-state.ts';
 export { describeEtcd } from './describe-etcd.ts';
@@ -28,19 +16,15 @@ export {
   describeProblem,
   problemInOneLine,
   type DescribedProblem,
-  type DescribeOptions,
 } from './describe-problem.ts';
 export { judgeHealth, judgeServices, type HealthFacts } from './judge-health.ts';
 export { databaseBytes, isAlmostFull, withProblemTimes } from './judge-members.ts';
 export { currentEtcd, failedTaskProblem, restorableMs } from './judge-report.ts';
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
 export type { HealthProblem } from './problems/problem.ts';
-export { accessFailureOf, wayOutOf } from './need-facts.ts';
 export { soundMembersForBackup } from './backup-members.ts';
 export { urlsFromHere } from './member-urls.ts';
-export { MemberReader, readMembers, type HashMode } from './read-members.ts';
-export { describeVotes } from './votes.ts';
-export { describeAdvice, describeWayOut, Refusal } from './way-out.ts';
+export { readMembers, type HashMode } from './read-members.ts';
+export { Refusal } from './way-out.ts';
 export { readBackupFacts, type BackupFacts } from './backup-facts.ts';
 export { newestSeen } from './newest-seen.ts';
-export { splitSentences } from './split-advice.ts';

@@ -4,7 +4,12 @@ import { learnSettings } from '../start-files/learn-settings.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
 import { findMember } from './find-member.ts';
 import { ClusterSession, until, type MemberContext } from './member-context.ts';
-import { memberChangeRequestSchema, type MemberChangeRequest, type SettledChangeRequest } from './members-request.ts';
+import {
+  memberChangeRequestSchema,
+  type Change,
+  type MemberChangeRequest,
+  type SettledChangeRequest,
+} from './members-request.ts';
 import type { MemberChangeResult } from './members-result.ts';
 import { performStep, subjectOf } from './perform-step.ts';
 import { planChange, type ChangeStep, type ChangeSteps } from './plan-change.ts';
@@ -17,6 +22,8 @@ export interface MemberChangePlan extends ChangeSteps {
   cluster: Assessment;
   /** How the member that is added must be started. */
   start?: MemberStart | undefined;
+  /** The plan as `--plan` prints it. */
+  result: MemberChangeResult;
 }
 
 /** A member publishes its name once it has joined, some seconds after its start. */
@@ -58,7 +65,7 @@ export async function planMemberChange(given: MemberChangeRequest, context: Memb
       request,
       await learnSettings(others, context.access),
     );
-  return { ...planned, request, cluster, start };
+  return { ...planned, request, cluster, start, result: describePlan(change, planned, start) };
 }
 
 function mayGetName({ members }: Assessment, word: string): boolean {
@@ -88,7 +95,7 @@ function changesVotes(step: ChangeStep): boolean {
  */
 export async function applyMemberChange(plan: MemberChangePlan, context: MemberContext): Promise<MemberChangeResult> {
   const { request } = plan;
-  const result = memberChangeResult(plan, false);
+  const result = { ...plan.result, isPlan: false };
   if (plan.steps.length === 0) return result;
   using session = new ClusterSession(context, plan.cluster);
   const full = request.backup && plan.steps.some(changesVotes) ? await session.backUp(plan.cluster) : undefined;
@@ -105,13 +112,10 @@ export async function applyMemberChange(plan: MemberChangePlan, context: MemberC
   return { ...result, backup: full && { key: full.key, revision: full.revision } };
 }
 
-export function memberChangeResult(
-  { request, why, steps, start }: MemberChangePlan,
-  isPlan: boolean,
-): MemberChangeResult {
+function describePlan(change: Change, { why, steps }: ChangeSteps, start: MemberStart | undefined): MemberChangeResult {
   return {
-    action: request.change.kind,
-    isPlan,
+    action: change.kind,
+    isPlan: true,
     why: why.en,
     steps: steps.map((step) => ({ step: step.kind, member: subjectOf(step) })),
     environment: start && {

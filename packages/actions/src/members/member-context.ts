@@ -9,6 +9,8 @@ import type { MemberStart } from '../start-files/member-start.ts';
 
 export type MemberEvent =
   | { kind: 'note' | 'waiting' | 'done'; text: LocalizedText }
+  /** Steps that the user must take on the members' hosts. */
+  | { kind: 'instructions'; text: LocalizedText }
   /** A command for later; `words` follow `etcd-ops`. */
   | { kind: 'command'; text: LocalizedText; words: string[] }
   /** The member was added: etcd must now be started on its host with these settings and an empty data directory. */

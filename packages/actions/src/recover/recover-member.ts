@@ -25,6 +25,8 @@ export interface MemberRecoveryPlan extends MemberSteps {
   cluster: Assessment;
   /** Every single step, in the order in which it is done. */
   order: ReturnType<typeof recoverySteps>;
+  /** The plan as `--plan` prints it. */
+  result: MemberRecoveryResult;
 }
 
 /** Without `openBackups`, the alarm of a single member is not disarmed. */
@@ -49,7 +51,7 @@ export async function planMemberRecovery(
   for (const rejoin of planned.rejoins.filter(({ steps }) => steps.includes('start'))) {
     startOf(rejoin, cluster, request);
   }
-  return { ...planned, request, cluster, order: recoverySteps(planned) };
+  return { ...planned, request, cluster, order: recoverySteps(planned), result: describePlan(planned) };
 }
 
 /**
@@ -63,13 +65,13 @@ export async function applyMemberRecovery(
 ): Promise<MemberRecoveryResult> {
   using session = new ClusterSession(context, plan.cluster);
   await new MemberRun(plan, session, context).toEnd();
-  return memberRecoveryResult(plan, false);
+  return { ...plan.result, isPlan: false };
 }
 
-export function memberRecoveryResult(plan: MemberRecoveryPlan, isPlan: boolean): MemberRecoveryResult {
+function describePlan(plan: MemberSteps): MemberRecoveryResult {
   const members = plan.rejoins.map(({ name }) => name);
   const alsoRemoved = plan.alsoRemoved.map((one) => ({ name: one.name, command: rejoinWords([one]) }));
-  return { isPlan, member: members[0]!, members, why: plan.why.en, steps: plan.steps, alsoRemoved };
+  return { isPlan: true, member: members[0]!, members, why: plan.why.en, steps: plan.steps, alsoRemoved };
 }
 
 /** The command that lets members join whose addresses the cluster no longer lists. */

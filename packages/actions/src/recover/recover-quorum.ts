@@ -12,6 +12,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';
+import { forecastRestore, type ForecastRestore } from '../restore/forecast-restore.ts';
 import { giveMembersTo, missingParents, parseOwner } from '../restore/owner.ts';
 import { fileName } from '../start-files/member-file-name.ts';
 import { hostScript, nextSteps, placeOf, stepsWithoutData } from './host-commands.ts';
@@ -39,11 +40,30 @@ export interface MadeCluster {
   finished?: Readonly<Record<string, unknown>>;
 }
 
+export interface QuorumApplyContext extends QuorumContext {
+  /** Is called when the data is complete, before the wait for the members, which may take long. */
+  onMade?: ((made: MadeCluster) => Promise<void>) | undefined;
+}
+
 /**
- * Makes the data of all members of the new cluster: through the restorers on their hosts, or here. `awaitNewCluster` follows.
- * @throws EtcdOpsError DATA_DIR_IN_USE while an old member may run, after its last state is stored; those of a restore, BUS_*, CANCELLED.
+ * Makes the data of all members of the new cluster, through the restorers on their hosts or here. Then writes a script for each host, waits
+ * until all members run, and compares them. `compared` is absent when the request asks only for the data.
+ * @throws EtcdOpsError DATA_DIR_IN_USE while an old member may run, after its last state is stored; those of a restore; ETCD_UNREACHABLE
+ * when members are not started in time; PROOF_FAILED when they differ; BUS_*, CANCELLED.
  */
-export async function applyQuorumRecovery(plan: QuorumPlan, context: QuorumContext): Promise<MadeCluster> {
+export async function applyQuorumRecovery(
+  plan: QuorumPlan,
+  context: QuorumApplyContext,
+): Promise<MadeCluster & { compared?: NewClusterResult }> {
+  const { request } = plan;
+  const made = await makeData(plan, context);
+  await context.onMade?.(made);
+  if (request.isDataOnly && plan.kind !== 'compare') return made;
+  await context.onProgress({ kind: 'instructions', text: await writeHostScripts(made.record, request, context) });
+  return { ...made, compared: await awaitNewCluster(made.record, request, context) };
+}
+
+async function makeData(plan: QuorumPlan, context: QuorumContext): Promise<MadeCluster> {
   switch (plan.kind) {
     case 'compare':
       return { record: plan.record };
@@ -88,7 +108,18 @@ async function restoreHere(plan: PlanOf<'here'>, context: QuorumContext): Promis
   return { record: complete, ...made };
 }
 
-export function onHostsResult(plan: PlanOf<'on-hosts'>, isPlan: boolean, record = plan.record): OnHostsResult {
+/** Describes the data that a plan would make, and how long a restore on this host would take. Changes nothing. */
+export async function previewQuorumRecovery(
+  plan: QuorumPlan,
+  { signal }: QuorumContext,
+): Promise<{ onHosts?: OnHostsResult; forecast?: ForecastRestore }> {
+  if (plan.kind === 'on-hosts') return { onHosts: onHostsResult(plan, true) };
+  if (plan.kind !== 'here') return {};
+  const { members } = plan.directories;
+  return { forecast: await forecastRestore(plan.restore, { isExact: true, members, signal }) };
+}
+
+function onHostsResult(plan: PlanOf<'on-hosts'>, isPlan: boolean, record = plan.record): OnHostsResult {
   const { cluster, timeline, revision, latestObserved, bumped } = plan.newest;
   const members = plan.members.map(({ name }) => ({
     name,
@@ -158,7 +189,7 @@ async function awaitRestores(
 }
 
 /** Writes one script for each host beside the record of the recovery, and returns the text that asks to run them. */
-export async function writeHostScripts(
+async function writeHostScripts(
   record: QuorumRecord,
   { startDataDir = DATA_DIR }: SettledQuorumRequest,
   { stateDir }: Pick<QuorumContext, 'stateDir'>,
@@ -178,7 +209,7 @@ export async function writeHostScripts(
  * Waits until all members of the new cluster run, compares them, and ends the recovery.
  * @throws EtcdOpsError ETCD_UNREACHABLE when members are not started in time, PROOF_FAILED when they differ, DATA_DIR_IN_USE, CANCELLED.
  */
-export async function awaitNewCluster(
+async function awaitNewCluster(
   record: QuorumRecord,
   { timeoutMs }: SettledQuorumRequest,
   { access, signal, stateDir, onProgress }: QuorumContext,

@@ -35,6 +35,7 @@ export const quorumRequestSchema = z.object({
   pools: z.array(z.string()).default([]).describe('member=pool of the restorer on its host'),
   owner: joinShape.owner,
   history: restoreChangesSchema.pick({ keepHistory: true, quotaBackendBytes: true }).default({}),
+  isDataOnly: z.boolean().default(false).describe('the caller starts the members itself; a later call compares them'),
   isPreview: z.boolean().default(false).describe('the plan is only shown, also while old members run'),
 });
 export type QuorumRequest = z.input<typeof quorumRequestSchema>;

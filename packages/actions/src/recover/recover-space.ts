@@ -16,6 +16,8 @@ export interface SpacePlan extends SpaceSteps {
   request: z.output<typeof spaceRequestSchema>;
   /** The state of the cluster when the plan was made. */
   cluster: Assessment;
+  /** The plan as `--plan` prints it. */
+  result: SpaceResult;
 }
 
 /** A member is defragmented if that frees at least this much. */
@@ -29,7 +31,9 @@ export async function planSpaceRecovery(given: SpaceRequest, context: MemberCont
   const request = spaceRequestSchema.parse(given);
   using session = new ClusterSession(context);
   const cluster = await session.assess(request.hash);
-  return { ...planSpace(cluster), request, cluster };
+  const planned = planSpace(cluster);
+  const { why, steps, diskNeeded } = planned;
+  return { ...planned, request, cluster, result: { isPlan: true, why: why.en, steps, diskNeeded } };
 }
 
 /**
@@ -37,7 +41,7 @@ export async function planSpaceRecovery(given: SpaceRequest, context: MemberCont
  * @throws EtcdOpsError DEFRAG_REFUSED, ETCD_*, CANCELLED; those of `takeFull`.
  */
 export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext): Promise<SpaceResult> {
-  const result = spaceResult(plan, false);
+  const result = { ...plan.result, isPlan: false };
   using session = new ClusterSession(context, plan.cluster);
   if (plan.steps.includes('backup')) {
     const { key, revision, captured } = await session.backUp(plan.cluster);
@@ -58,10 +62,6 @@ export async function applySpaceRecovery(plan: SpacePlan, context: MemberContext
   }
   await finish(session);
   return result;
-}
-
-export function spaceResult({ why, steps, diskNeeded }: SpacePlan, isPlan: boolean): SpaceResult {
-  return { isPlan, why: why.en, steps, diskNeeded };
 }
 
 /**

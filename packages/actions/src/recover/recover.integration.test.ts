@@ -206,6 +206,7 @@ describe('without any command or service', skipped, () => {
       dataDir: scratch.file('made', '{name}'),
       startDataDir: scratch.file('none'),
       fromDataDirs: etcd.members.map(({ dataDir }) => dataDir),
+      isDataOnly: true,
     };
     const { report, record } = await applyQuorumRecovery(await planQuorumRecovery(request, context), context);
     expect(report?.revision).toBe(header.revision);

@@ -1,12 +1,6 @@
-export {
-  applyUndelete,
-  planUndelete,
-  type UndeleteContext,
-  type UndeletePlan,
-  type UndeleteTarget,
-} from './undelete.ts';
-export type { ApprovedRequest, UndoPlan } from './undo-sequence.ts';
-export { requestFields, wantsGenerated, type UndeleteRequest } from './undelete-request.ts';
+export { applyUndelete, planUndelete, type UndeleteContext, type UndeleteTarget } from './undelete.ts';
+export type { UndoPlan } from './undo-sequence.ts';
+export { requestFields, type UndeleteRequest } from './undelete-request.ts';
 export {
   keyNamer,
   undeleteResultSchema,
@@ -26,5 +20,6 @@ export { TargetCluster } from './target-cluster.ts';
 export type { UndeleteBackups } from './undelete-backups.ts';
 
 // These read the selected keys without a cluster: for manifests, and for a console that does not reach the backups.
-export { assertHasKeys, describeChosenMoment, readSavedKeys, type ChosenMoment } from './read-saved-keys.ts';
+export { readManifests } from './read-manifests.ts';
+export type { ChosenMoment } from './read-saved-keys.ts';
 export { receiveKeys, type SentKeys } from './sent-keys.ts';

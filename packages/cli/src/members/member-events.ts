@@ -25,6 +25,7 @@ export async function showEvent(event: MemberEvent, { startFiles, etcdImage }: S
       startFiles === undefined ? [] : await writeStartFiles([start], { directory: startFiles, image: etcdImage });
     return tell(rejoinCommands(start, files[0]?.directory));
   }
+  if (event.kind === 'instructions') return tell(event.text);
   const { en, zh } = event.text;
   if (event.kind !== 'command') {
     return say(event.kind === 'waiting' ? { en: `waiting: ${en}`, zh: `等待中：${zh}` } : event.text);

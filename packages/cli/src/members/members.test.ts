@@ -1,10 +1,10 @@
 import { hashed, sampleCluster } from '@etcd-ops/actions/health/testing';
+import { membersFailure } from '@etcd-ops/actions/members';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { displayWidth } from '@etcd-ops/texts';
 import { describe, expect, test } from 'vitest';
 import { reportFailure } from '../failure/failure.ts';
 import { renderMembers } from './render-members.ts';
-import { troubleOf } from './run-members.ts';
 
 test('in Chinese, too, the first line of an error names the cluster of a fleet', () => {
   const failure = new EtcdOpsError('ETCD_TIMEOUT', { message: 'no answer', facts: { endpoint: 'a:1' } });
@@ -15,7 +15,7 @@ test('in Chinese, too, the first line of an error names the cluster of a fleet',
     { assessment: sampleCluster([hashed(5), hashed(6)]) },
   ].map((one) => {
     let text = '';
-    const error = troubleOf({ cluster: 'prod', ...one }, 'auto');
+    const error = membersFailure([{ cluster: 'prod', ...one }], 'auto');
     reportFailure(error, { write: (part) => (text += part) }, { language: 'zh', format: 'text' });
     return text.split('\n')[0];
   });
@@ -30,7 +30,7 @@ test('the error of one cluster of a fleet keeps its cause and remedy', () => {
   const cause = new Error('connect ECONNREFUSED 10.0.0.1:2379');
   const details = { message: 'no endpoint answers', remedy: 'Start etcd there.', cause };
   const failure = EtcdOpsError.relayed('ETCD_UNREACHABLE', details);
-  expect(troubleOf({ cluster: 'prod', failure }, 'auto')).toMatchObject({
+  expect(membersFailure([{ cluster: 'prod', failure }], 'auto')).toMatchObject({
     ...details,
     message: 'prod: no endpoint answers',
   });

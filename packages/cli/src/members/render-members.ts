@@ -1,27 +1,8 @@
-import {
-  describeAdvice,
-  describeVotes,
-  fragmentationOf,
-  memberName,
-  roleOf,
-  splitSentences,
-  type AssessedMember,
-  type Assessment,
-  type Role,
-} from '@etcd-ops/actions/health';
-import type { EtcdOpsError } from '@etcd-ops/core';
+import { type AssessedMember, type Role } from '@etcd-ops/actions/health';
+import { describeMember, membersNotes, type ListedCluster } from '@etcd-ops/actions/members';
 import { COLON, formatBytes, formatCount, type Language, type LocalizedText } from '@etcd-ops/texts';
 import { describeFailure } from '@etcd-ops/texts/failures';
 import { renderFoldedTable } from '../output/folded-table.ts';
-
-/** A cluster and its assessment, or why its members cannot be read. */
-export interface NamedCluster {
-  cluster?: string;
-  /** Words that lead a printed command to this cluster. */
-  flags?: readonly string[];
-  assessment?: Assessment;
-  failure?: EtcdOpsError;
-}
 
 const HEADINGS: readonly LocalizedText[] = [
   { en: 'cluster', zh: '集群' },
@@ -59,7 +40,7 @@ const NO_CLUSTER: LocalizedText = {
 
 /** Renders one table of all members, then a sentence about each quorum; with several clusters, only about those with problems. */
 export function renderMembers(
-  clusters: readonly NamedCluster[],
+  clusters: readonly ListedCluster[],
   { language, terminalWidth }: { language: Language; terminalWidth?: number | undefined },
 ): string {
   if (clusters.length === 0) return NO_CLUSTER[language];
@@ -73,14 +54,14 @@ export function renderMembers(
   );
   const notes = clusters.flatMap(({ cluster, assessment, flags }) => {
     if (assessment === undefined) return [];
-    const said = notesOf(assessment, flags).map((note) => note[language]);
+    const said = membersNotes(assessment, flags).map((note) => note[language]);
     if (cluster === undefined) return said;
     return said.length === 1 ? [] : said.map((note) => `${cluster}${COLON[language]}${note}`);
   });
   return [...(rows.length === 0 ? [] : [table]), ...(notes.length === 0 ? [] : [notes.join('\n')])].join('\n\n');
 }
 
-function rowsOf({ cluster = '', assessment, failure }: NamedCluster, language: Language): string[][] {
+function rowsOf({ cluster = '', assessment, failure }: ListedCluster, language: Language): string[][] {
   if (assessment === undefined) {
     const row = HEADINGS.map(() => '');
     row[0] = cluster;
@@ -89,11 +70,10 @@ function rowsOf({ cluster = '', assessment, failure }: NamedCluster, language: L
   }
   return assessment.members.map((member) => {
     const { status, endpoint, clientUrls, latencyMs, quotaBytes, hash, lag, state } = member;
-    const fragmentation = fragmentationOf(member);
-    const role = roleOf(member);
+    const { name, role, fragmentation } = describeMember(member);
     return [
       cluster,
-      memberName(member),
+      name,
       member.id.toString(16),
       (role === 'silent' && state === 'unreachable' ? UNKNOWN_ROLE : ROLES[role])[language],
       endpoint ?? clientUrls[0] ?? '',
@@ -124,19 +104,5 @@ function troublesOf(member: AssessedMember, language: Language): string[] {
     ...(sound.value === 'no' ? [{ en: 'data differs', zh: '数据不一致' }[language]] : []),
     ...reported,
     ...(isNew ? [describeFailure(failure, language).message] : []),
-  ];
-}
-
-function notesOf(cluster: Assessment, flags: readonly string[] | undefined): LocalizedText[] {
-  const { equal, facts, advice, members } = cluster;
-  // The failure that follows the table has the commands.
-  if (facts.sides !== undefined) return splitSentences(facts.sides);
-  const { en, zh } = equal.reason;
-  const hasFailed =
-    facts.isHashed && equal.value === 'unknown' && members.some(({ hash, hashFailure }) => hash ?? hashFailure);
-  return [
-    describeVotes(cluster),
-    ...advice.map((one) => describeAdvice(one, flags)),
-    ...(hasFailed ? [{ en: `Not all members were compared (${en}).`, zh: `未能比较全部成员（${zh}）。` }] : []),
   ];
 }

@@ -1,7 +1,6 @@
 import type { HashMode } from '@etcd-ops/actions/health';
 import {
   applyMemberChange,
-  memberChangeResult,
   planMemberChange,
   type Change,
   type WantedFull,
@@ -83,7 +82,7 @@ export async function runChange(options: ChangeOptions, action: ChangeAction, wo
     const plan = await planMemberChange({ ...options, change, timeoutMs: options.timeout }, context);
     const { start, steps, why } = plan;
     if (start !== undefined) for (const note of settingsNotes(start)) say(note);
-    if (options.plan) return report(memberChangeResult(plan, true), plan, options);
+    if (options.plan) return report(plan.result, plan, options);
     // After the member was added, the files of an interrupted call may exist.
     if (change.kind === 'add' && steps.length > 0) refuseExistingFiles(change.name, options);
     if (change.kind === 'remove') {

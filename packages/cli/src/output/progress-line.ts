@@ -112,11 +112,11 @@ function formatClock(seconds: number): string {
 /** Shows the progress of some work on standard error, and clears the line when the work ends. */
 export async function withProgress<Result>(
   mode: ProgressMode | undefined,
-  work: (onProgress: (phase: string, done: number, total: number) => void) => Promise<Result>,
+  work: (onProgress: (phase: string, done: number, total: number) => void, line: ProgressLine) => Promise<Result>,
 ): Promise<Result> {
   const line = new ProgressLine(process.stderr, mode);
   try {
-    return await work((phase, done, total) => line.update(phase, done, total));
+    return await work((phase, done, total) => line.update(phase, done, total), line);
   } finally {
     line.clear();
   }

@@ -1,4 +1,4 @@
-import { applyMemberRecovery, memberRecoveryResult, planMemberRecovery } from '@etcd-ops/actions/recover';
+import { applyMemberRecovery, planMemberRecovery } from '@etcd-ops/actions/recover';
 import { ownText, UsageError } from '@etcd-ops/texts';
 import { refuseExistingFiles } from '../members/member-events.ts';
 import { planLines } from '../members/plan-lines.ts';
@@ -24,7 +24,7 @@ export async function runRecoverMember(given: RecoverOptions, members: readonly 
     const plan = await planMemberRecovery({ ...options, members: [...members], timeoutMs: options.timeout }, context);
     const { why, rejoins, alsoRemoved } = plan;
     if (options.plan) {
-      if (options.output === 'json') return emitJson(memberRecoveryResult(plan, true));
+      if (options.output === 'json') return emitJson(plan.result);
       return emitText([why, ...planLines(plan.order)].map((line) => ownText(line)).join('\n'));
     }
     // After a member was added, the files of an interrupted call may exist.

@@ -1,22 +1,18 @@
 import {
   applyQuorumRecovery,
-  awaitNewCluster,
-  writeHostScripts,
-  onHostsResult,
   planQuorumRecovery,
+  previewQuorumRecovery,
   type OnHostsResult,
   type QuorumContext,
   type QuorumPlan,
-  type QuorumRecord,
 } from '@etcd-ops/actions/recover';
-import { forecastRestore } from '@etcd-ops/actions/restore';
 import { connectRequests } from '@etcd-ops/daemon';
 import { formatCount } from '@etcd-ops/texts';
 import { wantedHistoryOf } from '../options/history-options.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitFacts, emitJson } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
-import { say, tell } from '../output/say.ts';
+import { say } from '../output/say.ts';
 import { emitFinished, emitPlan, emitReport } from '../restore/report.ts';
 import { startsOf, writeFiles } from '../restore/start-files.ts';
 import { runRecovery, type RecoverOptions } from './run-recover.ts';
@@ -36,37 +32,22 @@ export async function runRecoverQuorum(given: RecoverOptions): Promise<void> {
       timeoutMs: options.timeout,
       fromDataDirs: options.fromDataDir,
       isPreview: options.plan,
+      // A program reads where the data is, and starts the members itself.
+      isDataOnly: options.output === 'json',
       history: wantedHistoryOf(options),
     };
     await using plan = await withProgress(options.progress, (onRestoreProgress) =>
       planQuorumRecovery(request, { ...context, onRestoreProgress }),
     );
     for (const note of plan.notes) say(note);
-    if (options.plan) {
-      if (plan.kind === 'here') {
-        emitPlan(
-          await forecastRestore(plan.restore, {
-            isExact: true,
-            members: plan.directories.members,
-            signal: context.signal,
-          }),
-          plan.directories,
-          options,
-        );
-      }
-      if (plan.kind === 'on-hosts') emitOnHosts(onHostsResult(plan, true), options);
-      return;
-    }
-    const record = await makeData(plan, context, options);
-    // A program reads where the data is, and starts the members itself.
-    if (options.output === 'json' && plan.kind !== 'compare') return;
-    tell(await writeHostScripts(record, plan.request, context));
-    const result = await awaitNewCluster(record, plan.request, context);
-    if (options.output === 'json') emitJson(result);
+    if (!options.plan) return await confirmAndApply(plan, context, options);
+    const { forecast, onHosts } = await previewQuorumRecovery(plan, context);
+    if (forecast !== undefined && plan.kind === 'here') emitPlan(forecast, plan.directories, options);
+    if (onHosts !== undefined) emitOnHosts(onHosts, options);
   });
 }
 
-async function makeData(plan: QuorumPlan, context: QuorumContext, options: RecoverOptions): Promise<QuorumRecord> {
+async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options: RecoverOptions): Promise<void> {
   // The options have the certificates of this client, not those of the nodes.
   const { cacert: _, cert: __, key: ___, clientUrls, output, ...others } = options;
   const files = { startDataDir: '/var/lib/etcd', ...others, ...(clientUrls && { clientUrls: clientUrls.join(',') }) };
@@ -79,16 +60,22 @@ async function makeData(plan: QuorumPlan, context: QuorumContext, options: Recov
     };
     await confirm({ what, yes: options.yes });
   }
-  const { record, onHosts, report, finished } = await withProgress(options.progress, (onRestoreProgress) =>
-    applyQuorumRecovery(plan, { ...context, onRestoreProgress }),
+  const { compared } = await withProgress(options.progress, (onRestoreProgress, line) =>
+    applyQuorumRecovery(plan, {
+      ...context,
+      onRestoreProgress,
+      async onMade({ onHosts, report, finished }) {
+        line.clear();
+        const startFiles = starts.length === 0 ? [] : await writeFiles(starts, files);
+        if (onHosts !== undefined) emitOnHosts(onHosts, options);
+        if (finished !== undefined) emitFinished(finished, startFiles, output);
+        if (report !== undefined && plan.kind === 'here') {
+          emitReport(report, plan.restore, { startFiles, output, verbose: options.verbose });
+        }
+      },
+    }),
   );
-  const startFiles = starts.length === 0 ? [] : await writeFiles(starts, files);
-  if (onHosts !== undefined) emitOnHosts(onHosts, options);
-  if (finished !== undefined) emitFinished(finished, startFiles, output);
-  if (report !== undefined && plan.kind === 'here') {
-    emitReport(report, plan.restore, { startFiles, output, verbose: options.verbose });
-  }
-  return record;
+  if (compared !== undefined && output === 'json') emitJson(compared);
 }
 
 function emitOnHosts(result: OnHostsResult, { output }: RecoverOptions): void {

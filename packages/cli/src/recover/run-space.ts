@@ -1,4 +1,4 @@
-import { applySpaceRecovery, planSpaceRecovery, spaceResult, type SpaceResult } from '@etcd-ops/actions/recover';
+import { applySpaceRecovery, planSpaceRecovery, type SpaceResult } from '@etcd-ops/actions/recover';
 import { formatBytes, formatCount, ownText, renderTable, type LocalizedText } from '@etcd-ops/texts';
 import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
@@ -23,7 +23,7 @@ export async function runRecoverSpace(given: RecoverOptions): Promise<void> {
   await runRecovery(given, async ({ options, cluster, context }) => {
     const plan = await planSpaceRecovery({ defragTimeoutMs: cluster.timeouts.defragMs, hash: options.hash }, context);
     if (options.plan) {
-      if (options.output === 'json') return emitJson(spaceResult(plan, true));
+      if (options.output === 'json') return emitJson(plan.result);
       return emitText(
         [ownText(plan.why), ...plan.steps.map((step) => `  ${step}`), ...diskNotes(plan).map(ownText)].join('\n'),
       );

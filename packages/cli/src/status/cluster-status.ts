@@ -1,8 +1,7 @@
 import type { RunningServices, StandingAlarms, StandingFailure, StatusAnswer } from '@etcd-ops/bus';
 import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { nextTicks, type NextTicks } from '@etcd-ops/service-kit/schedules';
-import type { DescribedProblem } from '@etcd-ops/actions/health';
-import type { EtcdHealth } from './etcd-health.ts';
+import type { DescribedProblem, EtcdHealth } from '@etcd-ops/actions/health';
 import type { RepositoryAnswer } from './repository-status.ts';
 
 /** Status of one cluster as the daemon reports it. */

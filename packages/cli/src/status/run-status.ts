@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { judgeHealth, judgeServices, type HealthFacts } from '@etcd-ops/actions/health';
+import { askMembers, describeMembers, judgeHealth, judgeServices, type HealthFacts } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import {
@@ -17,7 +17,6 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { describeProblems } from '../output/render-problems.ts';
 import { askServices, reportOf, type ServicesAnswer } from './ask-services.ts';
 import { describeCluster, withPinsLeft, type Status } from './cluster-status.ts';
-import { askMembers, describeMembers } from './etcd-health.ts';
 import { renderStatus, type ShownCluster } from './render-status.ts';
 import { readRepository, type RepositoryReading } from './repository-status.ts';
 

@@ -1,18 +1,15 @@
 import { readEncryptionConfig } from '@etcd-ops/actions/selection';
 import {
   applyUndelete,
-  assertHasKeys,
   assertNoKubeTarget,
   assertWritable,
-  describeChosenMoment,
   planUndelete,
-  readSavedKeys,
   TargetCluster,
   undeleteFailure,
-  wantsGenerated,
   type UndeleteContext,
   type UndeleteRequest,
   type UndeleteResult,
+  readManifests,
 } from '@etcd-ops/actions/undelete';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
@@ -141,9 +138,9 @@ async function printManifests({ options, request, opened, signal }: UndeleteRun)
     });
   }
   const encryption = await readEncryptionConfig(options.encryptionConfig);
-  const saved = await readSavedKeys(request, { backups: backupsOfFlags(options, opened, signal), encryption, signal });
-  assertHasKeys(saved);
+  const backups = backupsOfFlags(options, opened, signal);
+  const { moment, keys, generated } = await readManifests(request, { backups, encryption, signal });
   const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
-  process.stderr.write(`${renderMoment(describeChosenMoment(saved), style)}\n`);
-  await emitManifests(saved.keys, { generated: wantsGenerated(request) });
+  process.stderr.write(`${renderMoment(moment, style)}\n`);
+  await emitManifests(keys, { generated });
 }

@@ -19,7 +19,7 @@ import {
   type Stored,
   type TaskKind,
 } from '@etcd-ops/bus';
-import { lastProof, MESSAGE_LENGTH_MAX, summarizeTask } from '@etcd-ops/actions/health';
+import { buildReport, MESSAGE_LENGTH_MAX } from '@etcd-ops/actions/health';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { captureFailure, endedFailures, schedulesOf, standingAttempt } from '../read-status.ts';
@@ -123,21 +123,18 @@ function lineOf(spec: ClusterSpec, known: Known, deletions: FleetLine['deletions
   const failures = [...captureFailure(owner), ...tried, ...endedFailures([...done])];
   const durable = durableState(position, done.get('full'));
   const mirrors = knownMirrors(reports, spec.name, Date.now());
-  const proven = lastProof(done.get('verify'), done.get('full'), durable?.timeline);
-  return {
+  return buildReport({
     cluster: spec.name,
-    ...(spec.labels === undefined ? {} : { labels: spec.labels }),
-    ...(owner === undefined ? {} : { watcher: owner.watcher }),
-    ...(owner?.capture === undefined ? {} : { capture: owner.capture }),
-    ...(durable === undefined ? {} : { durable }),
-    last: Object.fromEntries([...done].map(([kind, one]) => [kind, summarizeTask(one)])),
-    ...(proven === undefined ? {} : { proven }),
-    ...(mirrors.length === 0 ? {} : { mirrors }),
-    ...(deletions === undefined ? {} : { deletions }),
+    labels: spec.labels,
+    owner,
+    durable,
+    last: Object.fromEntries(done),
+    mirrors: mirrors.length === 0 ? undefined : mirrors,
+    deletions,
     schedules: schedulesOf(spec),
     failures: failures
       .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at))
       .slice(0, FAILURES_MAX)
       .map((failure) => ({ ...failure, message: failure.message.slice(0, MESSAGE_LENGTH_MAX) })),
-  };
+  });
 }

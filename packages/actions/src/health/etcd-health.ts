@@ -1,14 +1,10 @@
-import {
-  assessCluster,
-  describeAdvice,
-  lowestQuota,
-  readMembers,
-  verdictResult,
-  type Assessment,
-  type VerdictResult,
-} from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { etcdAccess } from '@etcd-ops/service-kit';
+import { assessCluster } from './assess-cluster.ts';
+import type { Assessment } from './assessment.ts';
+import { lowestQuota, verdictResult, type VerdictResult } from './health-result.ts';
+import { readMembers } from './read-members.ts';
+import { describeAdvice } from './way-out.ts';
 
 /** The assessment of a cluster, as `status -o json` shows it. */
 export interface EtcdHealth extends Partial<VerdictResult> {

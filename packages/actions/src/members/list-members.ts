@@ -1,0 +1,157 @@
+import { EtcdOpsError, orError } from '@etcd-ops/core';
+import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { failureTexts } from '@etcd-ops/texts/failures';
+import { NO_ANSWER } from '../health/advice.ts';
+import { assessCluster } from '../health/assess-cluster.ts';
+import type { AssessedMember, Assessment } from '../health/assessment.ts';
+import { fragmentationOf, healthResult, roleOf, type MembersResult, type Role } from '../health/health-result.ts';
+import { memberName } from '../health/member-facts.ts';
+import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
+import { readMembers, type HashMode, type ObserveOptions, type ReaderOptions } from '../health/read-members.ts';
+import { splitSentences } from '../health/split-advice.ts';
+import { describeVotes } from '../health/votes.ts';
+import { describeAdvice, Refusal } from '../health/way-out.ts';
+
+export interface ClusterToList {
+  /** The name in its fleet. It is absent for a cluster that was given by its endpoints. */
+  cluster?: string | undefined;
+  /** It is absent when the configuration of the cluster cannot be read, and `problem` then says why. */
+  access?: EtcdAccess | undefined;
+  problem?: string | undefined;
+  /** The flags with which an advised command reaches this cluster. */
+  flags: readonly string[];
+}
+
+/** A cluster and its assessment, or why its members cannot be read. */
+export interface ListedCluster {
+  cluster?: string;
+  flags?: readonly string[];
+  assessment?: Assessment;
+  failure?: EtcdOpsError;
+}
+
+/** The number of clusters that are asked in parallel. One that does not answer takes seconds, and holds up only one reader. */
+const CLUSTERS_MAX = 16;
+
+/** Reads and assesses the members of each cluster. The failure of one cluster is part of the result. */
+export async function listMembers(
+  clusters: readonly ClusterToList[],
+  options: ReaderOptions & ObserveOptions,
+): Promise<ListedCluster[]> {
+  const listed: ListedCluster[] = [];
+  const open = clusters.entries();
+  const reader = async (): Promise<void> => {
+    for (const [index, cluster] of open) listed[index] = await listCluster(cluster, options);
+  };
+  await Promise.all(Array.from({ length: CLUSTERS_MAX }, reader));
+  return listed;
+}
+
+async function listCluster(
+  { cluster, access, problem, flags }: ClusterToList,
+  options: ReaderOptions & ObserveOptions,
+): Promise<ListedCluster> {
+  const facts =
+    access === undefined
+      ? new EtcdOpsError('CONFIG_INVALID', {
+          message: { en: problem ?? 'Its configuration cannot be read', zh: '无法读取该集群的配置' },
+        })
+      : await orError(async () => await readMembers(access, options));
+  const named = cluster === undefined ? {} : { cluster };
+  return facts instanceof EtcdOpsError
+    ? { ...named, failure: facts }
+    : { ...named, flags, assessment: assessCluster(facts) };
+}
+
+export function membersResult(listed: readonly ListedCluster[]): MembersResult {
+  const clusters = listed.map(({ cluster, assessment, failure, flags = [] }) => {
+    if (assessment !== undefined) return { cluster, ...healthResult(assessment, { nowMs: Date.now(), flags }) };
+    return { cluster, failure: failure && { code: failure.code, message: failure.message }, members: [] };
+  });
+  return { clusters };
+}
+
+export function describeMember(member: AssessedMember): {
+  name: string;
+  role: Role;
+  fragmentation?: number | undefined;
+} {
+  return { name: memberName(member), role: roleOf(member), fragmentation: fragmentationOf(member) };
+}
+
+/** Returns the sentences below the table of members: the votes, the advice, and what was not compared. */
+export function membersNotes(cluster: Assessment, flags: readonly string[] | undefined): LocalizedText[] {
+  const { equal, facts, advice, members } = cluster;
+  // The failure that follows the table has the commands.
+  if (facts.sides !== undefined) return splitSentences(facts.sides);
+  const { en, zh } = equal.reason;
+  const hasFailed =
+    facts.isHashed && equal.value === 'unknown' && members.some(({ hash, hashFailure }) => hash ?? hashFailure);
+  return [
+    describeVotes(cluster),
+    ...advice.map((one) => describeAdvice(one, flags)),
+    ...(hasFailed ? [{ en: `Not all members were compared (${en}).`, zh: `未能比较全部成员（${zh}）。` }] : []),
+  ];
+}
+
+/** Adds to the failure of a cluster that does not answer what the user can do. */
+export function adviseOnNoAnswer(failure: EtcdOpsError, flags: readonly string[]): EtcdOpsError {
+  if (failure.code !== 'ETCD_UNREACHABLE') return failure;
+  const message = { en: failure.message, zh: failureTexts(failure).message.zh };
+  return new Refusal(failure.code, { message, wayOut: NO_ANSWER, facts: failure.facts, cause: failure.cause }, flags);
+}
+
+/** Returns the failure of the first cluster that does not answer, has no proven quorum, or whose members hold different data. */
+export function membersFailure(clusters: readonly ListedCluster[], hash: HashMode): EtcdOpsError | undefined {
+  return clusters.flatMap((one) => failureOfCluster(one, hash) ?? [])[0];
+}
+
+function failureOfCluster(
+  { cluster, assessment, failure, flags }: ListedCluster,
+  hash: HashMode,
+): EtcdOpsError | undefined {
+  const facts = cluster === undefined ? {} : { ofCluster: cluster };
+  const named = (error: EtcdOpsError | undefined): EtcdOpsError | undefined => {
+    if (cluster === undefined || error === undefined) return error;
+    const { code, message, remedy, cause } = error;
+    return EtcdOpsError.relayed(code, {
+      message: `${cluster}: ${message}`,
+      facts: { ...error.facts, ...facts },
+      remedy,
+      cause,
+    });
+  };
+  if (assessment === undefined) return named(failure);
+  const { sides } = assessment.facts;
+  if (sides !== undefined) {
+    const wayOut = wayOutOf(assessment, 'split');
+    return named(new Refusal('ETCD_WRONG_CLUSTER', { message: assessment.equal.reason, wayOut, facts }, flags));
+  }
+  const refused = accessFailureOf(assessment);
+  if (refused !== undefined) return named(refused);
+  const { quorum, equal, members } = assessment;
+  const name = cluster === undefined ? 'The cluster' : `The cluster ${cluster}`;
+  if (quorum.value !== 'yes') {
+    const votes = describeVotes(assessment).en;
+    const message =
+      quorum.value === 'no'
+        ? { en: `${name} has no quorum: ${votes}`, zh: '集群没有 leader' }
+        : { en: `${name} has no proven quorum: ${votes}`, zh: '无法确定集群是否达到法定人数' };
+    const wayOut = wayOutOf(assessment, 'no-quorum', 'quorum-unknown');
+    return new Refusal('ETCD_NO_LEADER', { message, wayOut, facts }, flags);
+  }
+  if (equal.value === 'no') {
+    const words = members.flatMap(({ word, sound }) => (sound.value === 'no' ? [word] : []));
+    const message = {
+      en: `${name} has members with different data${words.length === 0 ? '' : `: ${words.join(', ')}`}`,
+      zh: `各成员的数据不一致${words.length === 0 ? '' : `：${words.join('、')}`}`,
+    };
+    const wayOut = wayOutOf(assessment, 'member-differs', 'members-differ');
+    return new Refusal('PROOF_FAILED', { message, wayOut, facts }, flags);
+  }
+  const unhashed = members.find(
+    ({ hashFailure, state, isLearner }) => hashFailure && state === 'healthy' && !isLearner,
+  );
+  return hash === 'always' ? named(unhashed?.hashFailure) : undefined;
+}

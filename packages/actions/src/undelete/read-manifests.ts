@@ -1,0 +1,26 @@
+import {
+  assertHasKeys,
+  describeChosenMoment,
+  readSavedKeys,
+  type ChosenMoment,
+  type ReadKeysContext,
+  type SavedKeys,
+} from './read-saved-keys.ts';
+import { wantsGenerated, type UndeleteRequest } from './undelete-request.ts';
+
+export interface KeysForManifests {
+  moment: ChosenMoment;
+  keys: SavedKeys['keys'];
+  /** Whether objects that controllers generate are wanted, too. */
+  generated: boolean;
+}
+
+/**
+ * Reads the keys that an undelete selects, without asking a cluster, so that they can be printed as manifests.
+ * @throws EtcdOpsError USAGE when the request selects no key; those of reading the backups.
+ */
+export async function readManifests(request: UndeleteRequest, context: ReadKeysContext): Promise<KeysForManifests> {
+  const saved = await readSavedKeys(request, context);
+  assertHasKeys(saved);
+  return { moment: describeChosenMoment(saved), keys: saved.keys, generated: wantsGenerated(request) };
+}
