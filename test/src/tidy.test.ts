@@ -280,7 +280,7 @@ const rules: Readonly<Record<string, RuleCase>> = {
     good: [file('packages/core/src/base/a.ts'), file('CONTRIBUTING.md', '`base/a.ts` in `packages/core/src`')],
     bad: [
       [file('packages/core/src/base/ba.ts'), file('CONTRIBUTING.md', '`a.ts`')],
-      [file('docs/ARCHITECTURE.md', '`packages/gone`')],
+      [file('docs/internals/ARCHITECTURE.md', '`packages/gone`')],
     ],
   },
   'no package server is named': {

@@ -35,7 +35,7 @@ const ETCD3_PROTO = 'packages/cli/node_modules/etcd3/proto';
 
 /**
  * Bundles all sources and libraries into the few files that a command loads. It starts in half the time and needs 30 MB less than with
- * six hundred modules (docs/DESIGN.md).
+ * six hundred modules (docs/internals/DESIGN.md).
  *
  * The files are in `<directory>/<name>/lib`, where the name is a hash of their contents: a process that still runs from an older bundle
  * finds the chunks that it has not loaded yet.

@@ -1,6 +1,6 @@
 import { decodeClusterName, encodeClusterName } from '@etcd-ops/core';
 
-/** All subjects, streams, buckets and durable consumers of etcd-ops are named in this file only (docs/MESSAGES.md). */
+/** All subjects, streams, buckets and durable consumers of etcd-ops are named in this file only (docs/internals/MESSAGES.md). */
 
 export const TASK_KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'restore', 'copy'] as const;
 export type TaskKind = (typeof TASK_KINDS)[number];

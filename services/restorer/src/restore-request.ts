@@ -16,8 +16,8 @@ const DEFAULT_PEER_URL = 'http://localhost:2380';
 /** How long a request waits for a restorer of its pool. */
 const START_WITHIN_MS = 15 * 60_000;
 const REMEDY = {
-  en: 'docs/MESSAGES.md lists the fields of each request.',
-  zh: 'docs/MESSAGES.md 列出了各请求的字段。',
+  en: 'docs/internals/MESSAGES.md lists the fields of each request.',
+  zh: 'docs/internals/MESSAGES.md 列出了各请求的字段。',
 };
 
 const { dataDirs: _, initialCluster: __, ...taskOptionsShape } = restoreOptionsShape;

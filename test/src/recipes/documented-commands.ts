@@ -24,6 +24,17 @@ export const RECORDED_BLOCK = /^( *)```(console recorded)\n(.*?)^ *```/gms;
 const PROMPTED = /^ *\$ (?:.*\\\n)*.*$/gm;
 const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
+/** Returns the path of the Chinese twin of an English page. */
+export function twinOf(page: string): string {
+  return page === 'README.md' ? 'README.zh.md' : page.replace('docs/', 'docs/zh/');
+}
+
+/** The editions of the manual. `pathOf` takes the path of an English page. */
+export const EDITIONS = [
+  { language: 'English', locale: 'C', pathOf: (page: string) => page },
+  { language: 'Chinese', locale: 'zh_CN.UTF-8', pathOf: twinOf },
+];
+
 /** A time in a command is another one in each run. */
 export function isSameCommand(left: string, right: string): boolean {
   return left.replaceAll(TIME, '') === right.replaceAll(TIME, '');

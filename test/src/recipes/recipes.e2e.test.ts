@@ -6,6 +6,7 @@ import { findBinary, missingBinary, missingOpenssl, missingServers, tempDir } fr
 import { expect, test } from 'vitest';
 import {
   documentedCommands,
+  EDITIONS,
   exportsOf,
   writeOutputs,
   type DocumentedCommand,
@@ -48,7 +49,7 @@ async function runInWorld(script: string, commands: readonly DocumentedCommand[]
 
 /** bin/refresh-manual runs the pages in each language, and writes what the commands printed into them. */
 const isRefresh = process.env['ETCD_OPS_TEST_REFRESH'] !== undefined;
-const EDITIONS = [{ suffix: '.md', locale: 'C' }, ...(isRefresh ? [{ suffix: '.zh.md', locale: 'zh_CN.UTF-8' }] : [])];
+const editions = isRefresh ? EDITIONS : EDITIONS.slice(0, 1);
 
 function expectAllDone(outcomes: readonly Outcome[], commands: readonly DocumentedCommand[]): void {
   expect(outcomes.filter(({ exitCode }) => exitCode !== 0)).toEqual([]);
@@ -62,10 +63,10 @@ function refreshPages(outcomes: readonly Outcome[], commands: readonly Documente
   }
 }
 
-test.for(EDITIONS)('the tutorial$suffix gets every key back', async ({ suffix, locale }, context) => {
+test.for(editions)('the tutorial in $language gets every key back', async ({ pathOf, locale }, context) => {
   const reason = missing();
   if (reason !== undefined) context.skip(reason);
-  const commands = documentedCommands(repository, `docs/TUTORIAL${suffix}`);
+  const commands = documentedCommands(repository, pathOf('docs/TUTORIAL.md'));
   const outcomes = await runInWorld('run-tutorial.ts', commands, locale);
   expectAllDone(outcomes, commands);
   const config = '/app/config/limits\n250\n/app/config/mode\nstrict\n';
@@ -87,14 +88,25 @@ test('every command of README and RECIPES works as pasted', async (context) => {
   expect(outcomes.map(({ command }) => command).toSorted()).toEqual(commands.map(({ text }) => text).toSorted());
 });
 
+/** The pages that run-runbooks.ts follows, in its order. */
+const RUNBOOKS = [
+  'maintenance',
+  'database-full',
+  'member-lost',
+  'quorum-lost',
+  'cluster-lost',
+  'control-plane-lost',
+  'distributions',
+];
+
 /** Commands with tests of their own: a table that refreshes, and a fleet. */
 const NOT_IN_RUNBOOKS = /members --(?:watch|nats)/;
 
-test.for(EDITIONS)('the runbooks$suffix repair and restore clusters as pasted', async ({ suffix, locale }, context) => {
+test.for(editions)('the runbooks in $language repair clusters as pasted', async ({ pathOf, locale }, context) => {
   const reason = missing();
   if (reason !== undefined) context.skip(reason);
-  const pages = ['maintenance', 'restore', 'distributions'].map((name) => {
-    const page = `docs/operations/${name}${suffix}`;
+  const pages = RUNBOOKS.map((name) => {
+    const page = pathOf(`docs/operations/${name}.md`);
     const exports = exportsOf(repository, page);
     return documentedCommands(repository, page).map((command) => ({ ...command, exports }));
   });
@@ -104,37 +116,4 @@ test.for(EDITIONS)('the runbooks$suffix repair and restore clusters as pasted', 
   // The replaced member has copied the writes that filled the quota.
   expect(outcomes.find(({ command }) => command === 'etcd-ops members')?.output).not.toContain('recover space');
   refreshPages(outcomes, commands);
-});
-
-const IN_BOTH_LANGUAGES = [
-  'README',
-  'docs/CONCEPTS',
-  'docs/TUTORIAL',
-  'docs/operations/undelete',
-  'docs/operations/undelete-kubernetes',
-  'docs/operations/maintenance',
-  'docs/operations/console',
-  'docs/operations/distributions',
-  'docs/operations/mirror',
-  'docs/operations/moments',
-  'docs/operations/restore',
-  'docs/operations/azure',
-  'docs/operations/copies',
-  'docs/operations/encryption',
-  'docs/operations/gcs',
-  'docs/operations/locked-buckets',
-  'docs/operations/recipes',
-  'docs/operations/fleet',
-  'docs/operations/kubernetes',
-  'docs/operations/monitoring',
-  'docs/operations/retention',
-  'docs/operations/storage',
-];
-
-test('pages in both languages have the same commands', () => {
-  const words = (page: string): string[] =>
-    documentedCommands(repository, page).map(({ text }) => text.replace(/ +#.*$/, ''));
-  for (const page of IN_BOTH_LANGUAGES) {
-    expect(words(`${page}.zh.md`)).toEqual(words(`${page}.md`));
-  }
 });

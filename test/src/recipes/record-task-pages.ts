@@ -4,7 +4,14 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { tempDir } from '@etcd-ops/test-kit';
-import { documentedCommands, isSameCommand, RECORDED_BLOCK, withOutputs, type Outcome } from './documented-commands.ts';
+import {
+  documentedCommands,
+  EDITIONS,
+  isSameCommand,
+  RECORDED_BLOCK,
+  withOutputs,
+  type Outcome,
+} from './documented-commands.ts';
 
 /**
  * Part of bin/refresh-manual: runs the scenarios in each language, and writes their output into the blocks `console recorded`. Arguments
@@ -14,10 +21,6 @@ const repository = join(import.meta.dirname, '..', '..', '..');
 const PAGES = 'docs/operations';
 const UNSHARE = ['--map-root-user', '--net', '--mount', '--pid', '--fork', '--kill-child'];
 const SCENARIOS = readdirSync(import.meta.dirname).filter((name) => name.endsWith('-pages.sh'));
-const EDITIONS = [
-  { suffix: '.md', locale: 'C' },
-  { suffix: '.zh.md', locale: 'zh_CN.UTF-8' },
-];
 
 async function runScenario(name: string, locale: string): Promise<(Outcome & { name: string })[]> {
   await using root = tempDir();
@@ -44,9 +47,9 @@ if (unknown !== undefined) throw new Error(`There is no scenario ${unknown}, onl
 const recorded = new Map<string, Outcome[]>();
 for (const scenario of named.length > 0 ? named : SCENARIOS) {
   await Promise.all(
-    EDITIONS.map(async ({ suffix, locale }) => {
+    EDITIONS.map(async ({ pathOf, locale }) => {
       for (const [name, outcomes] of Map.groupBy(await runScenario(scenario, locale), (one) => one.name)) {
-        const page = `${PAGES}/${name}${suffix}`;
+        const page = pathOf(`${PAGES}/${name}.md`);
         const path = join(repository, page);
         writeFileSync(path, withOutputs(readFileSync(path, 'utf8'), outcomes, RECORDED_BLOCK));
         recorded.set(page, [...(recorded.get(page) ?? []), ...outcomes]);

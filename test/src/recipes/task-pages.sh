@@ -75,7 +75,7 @@ show retention 0 'etcd-ops verify --prove --newest'
 show retention 0 'etcd-ops pin 35 --reason "before the upgrade" --until 30d'
 show retention 0 "etcd-ops verify --then 'etcdctl get /config/limits | grep -q .'"
 show retention 11 "etcd-ops verify --then 'etcdctl get /config/timeout | grep -q .'"
-show restore 0 'etcd-ops ensure --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd'
+show ensure 0 'etcd-ops ensure --bucket /var/backups/etcd --cluster-name prod --data-dir /var/lib/etcd'
 
 # The cluster is restored to an earlier revision, and later replaced by an empty one.
 stop $prod && rm -r /var/lib/m1

@@ -269,7 +269,7 @@ describe('damage', () => {
     await flipByte(store, key, 70_000);
     for (const offset of [0, 100, 5_000, -1, -40, -300]) {
       await flipByte(store, deltaKeys[1]!, offset);
-      // No CRC of a large delta covers the last 32 bytes, because they are the SHA-256 itself (docs/FORMAT.md).
+      // No CRC of a large delta covers the last 32 bytes, because they are the SHA-256 itself (docs/internals/FORMAT.md).
       const sha256 = offset === -1;
       const options = { store, plan, sha256, ...into(join(scratch, 'data')) };
       const error = await restore(options).catch((thrown: unknown) => thrown);

@@ -68,11 +68,11 @@ export function commandsPage(commands: readonly Command[]): string {
 /** Pages that explain a command at length. */
 const GUIDES: Readonly<Record<string, string>> = {
   restore: 'operations/restore.md',
-  ensure: 'operations/restore.md#before-etcd-starts-ensure',
+  ensure: 'operations/ensure.md',
   undelete: 'operations/undelete.md',
   rollback: 'operations/rollback.md',
   mirror: 'operations/mirror.md',
-  recover: 'operations/maintenance.md',
+  recover: 'RUNBOOKS.md#the-cluster',
   v2: 'operations/maintenance.md#keys-of-the-old-v2-api-v2',
   members: 'operations/maintenance.md#health-of-all-members-members',
   get: 'operations/moments.md#what-were-the-keys-and-values',

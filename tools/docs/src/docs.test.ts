@@ -50,8 +50,8 @@ test('docs/SETTINGS.md describes every variable of the services', () => {
   expect(settingsPage()).not.toMatch(/^- `[\w, ]+`(?:: ; default.*)?$/m);
 });
 
-test('docs/MESSAGES.md matches the fields and permissions in the code', () => {
-  const page = docs('MESSAGES.md');
+test('docs/internals/MESSAGES.md matches the fields and permissions in the code', () => {
+  const page = docs('internals/MESSAGES.md');
   expect(page === withMessageTables(page), remedy).toBe(true);
 });
 

@@ -9,7 +9,7 @@ const END = '<!-- end of what is made -->';
 /** The page of each language, below docs/. */
 export const FAILURE_PAGES: Readonly<Record<Language, string>> = {
   en: 'operations/failures.md',
-  zh: 'operations/failures.zh.md',
+  zh: 'zh/operations/failures.md',
 };
 
 const HEADINGS: LocalizedText = { en: '| error | what happened | what to do |', zh: '| 错误 | 原因 | 处理 |' };

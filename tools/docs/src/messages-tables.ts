@@ -17,7 +17,7 @@ const SHARED_FIELDS = {
     'revision, time, snapshot, beforeDelete, beforeDeletePrefix, beforeDeleteNamespace, timeline, allowOlder, destination',
 };
 
-/** Returns the part of docs/MESSAGES.md after its marker: the fields of every message, and the permissions of each role. */
+/** Returns the part of docs/internals/MESSAGES.md after its marker: the fields of every message, and the permissions of each role. */
 export function messageTables(): string {
   const lists = new FieldLists();
   const shown = MESSAGES.filter(({ title }) => !DESCRIBED_ELSEWHERE.test(title));
@@ -114,6 +114,8 @@ function markedFields(fields: readonly SchemaField[], usual: ReadonlyMap<string,
 export function withMessageTables(page: string): string {
   const begin = page.indexOf(BEGIN);
   const end = page.indexOf(END);
-  if (begin < 0 || end < begin) throw new Error(`docs/MESSAGES.md has no part between "${BEGIN}" and "${END}"`);
+  if (begin < 0 || end < begin) {
+    throw new Error(`docs/internals/MESSAGES.md has no part between "${BEGIN}" and "${END}"`);
+  }
   return page.slice(0, begin) + messageTables() + page.slice(end + END.length);
 }

@@ -26,7 +26,7 @@ for (const language of ['en', 'zh'] as const) {
 writeFileSync(join(DOCS, 'METRICS.md'), metricsPage());
 writeFileSync(join(DOCS, 'LOGS.md'), logsPage());
 writeFileSync(join(DOCS, 'SETTINGS.md'), settingsPage());
-const messages = join(DOCS, 'MESSAGES.md');
+const messages = join(DOCS, 'internals', 'MESSAGES.md');
 writeFileSync(messages, withMessageTables(readFileSync(messages, 'utf8')));
 for (const [name, text] of Object.entries(natsFiles())) writeFileSync(join(ROOT, 'deploy', 'nats', name), text);
 writeFileSync(join(ROOT, 'deploy', 'helm', 'etcd-ops', 'files', 'nats-secrets.txt'), natsSecretNames());

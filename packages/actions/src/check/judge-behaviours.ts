@@ -85,7 +85,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
     },
     advice: {
       en: 'To survive a stolen key, use a bucket with versioning: docs/operations/locked-buckets.md.',
-      zh: '要防范密钥被盗，请使用开启了版本控制的 bucket，见 docs/operations/locked-buckets.zh.md。',
+      zh: '要防范密钥被盗，请使用开启了版本控制的 bucket，见 docs/zh/operations/locked-buckets.md。',
     },
   },
   locks: {
@@ -93,7 +93,7 @@ const BEHAVIOURS: Record<BehaviourName, BehaviourTexts> = {
     breaks: { en: 'protect and --extend-locks fail', zh: 'protect 和 --extend-locks 会失败' },
     advice: {
       en: 'To protect backups against administrators, use a bucket with locks: docs/operations/locked-buckets.md.',
-      zh: '要防止管理员删除备份，请使用开启了锁定的 bucket，见 docs/operations/locked-buckets.zh.md。',
+      zh: '要防止管理员删除备份，请使用开启了锁定的 bucket，见 docs/zh/operations/locked-buckets.md。',
     },
   },
 };

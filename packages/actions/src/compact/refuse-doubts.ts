@@ -18,7 +18,7 @@ export function refuseDoubts(
     },
     remedy: {
       en: 'Take a full of the running cluster (`etcd-ops snapshot --once`); see "A proof failed" in docs/operations/retention.md.',
-      zh: '请对运行中的集群做一次全量备份（`etcd-ops snapshot --once`）；参见 docs/operations/retention.zh.md。',
+      zh: '请对运行中的集群做一次全量备份（`etcd-ops snapshot --once`）；参见 docs/zh/operations/retention.md。',
     },
   });
 }

@@ -22,7 +22,7 @@ export interface DescribeOptions {
   flags?: ((command: readonly string[]) => readonly string[]) | undefined;
 }
 
-const PAGE_SUFFIXES: Readonly<Record<Language, string>> = { en: '.md', zh: '.zh.md' };
+const PAGE_FOLDERS: Readonly<Record<Language, string>> = { en: 'docs/operations', zh: 'docs/zh/operations' };
 
 /** Puts a problem into words. Every command, page, condition and notification shows these words. */
 export function describeProblem({ id, since, facts }: HealthProblem, options: DescribeOptions): DescribedProblem {
@@ -37,7 +37,7 @@ export function describeProblem({ id, since, facts }: HealthProblem, options: De
     message: message[language],
     advice: advice[language],
     command: ['etcd-ops', ...command, ...name, ...(options.flags?.(command) ?? [])],
-    manual: `docs/operations/${page.replace('.md', PAGE_SUFFIXES[language])}`,
+    manual: `${PAGE_FOLDERS[language]}/${page}`,
   };
 }
 

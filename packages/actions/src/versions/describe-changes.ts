@@ -34,7 +34,7 @@ export function describeChanges({ changes, whole, newest }: ForeignChanges): Des
     },
     remedy: {
       en: `Read the old versions with --store-as-of ${asOf}; \`etcd-ops copy\` rescues them with it. If this was no accident, withdraw the key first: docs/operations/locked-buckets.md.`,
-      zh: `请用 --store-as-of ${asOf} 读取旧版本；\`etcd-ops copy\` 加上该参数即可将其救出。若并非误操作，请先吊销密钥，见 docs/operations/locked-buckets.zh.md。`,
+      zh: `请用 --store-as-of ${asOf} 读取旧版本；\`etcd-ops copy\` 加上该参数即可将其救出。若并非误操作，请先吊销密钥，见 docs/zh/operations/locked-buckets.md。`,
     },
     asOf,
   };

@@ -3,7 +3,7 @@ import { MsgHdrsImpl, type MsgHdrs } from 'nats';
 import { newerVersion } from '../messages/read-tolerantly.ts';
 import { invalid, START_CAUSES, type EventHeaders, type EventMessage } from './event-message.ts';
 
-/** Source of the byte table: docs/MESSAGES.md. */
+/** Source of the byte table: docs/internals/MESSAGES.md. */
 export const EVENT_VERSION = 1;
 const ROW_BLOCK_LENGTH_BYTES = 4;
 /** Maximum payload of an event. A larger one would be a revision of more than a gigabyte, and etcd refuses far smaller requests. */

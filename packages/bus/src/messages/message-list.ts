@@ -34,7 +34,7 @@ import { usageAnswerSchema, usageRequestSchema } from './usage-api.ts';
 import { verifyAnswerSchema, verifyRequestSchema } from './verify-api.ts';
 import { viewAnswerSchema, viewRequestSchema } from './view-api.ts';
 
-/** A message or document and its location; docs/MESSAGES.md is generated from these. */
+/** A message or document and its location; docs/internals/MESSAGES.md is generated from these. */
 export interface MessageDescription {
   title: string;
   schema: z.ZodType;

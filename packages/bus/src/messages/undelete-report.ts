@@ -61,7 +61,7 @@ export const undeleteReportShape = {
   leftOut: z.array(
     z.object({
       key: keyTextSchema,
-      reason: z.string().max(64).describe('such as changed, generated or no-owner; UNDELETE-KUBERNETES.md lists them'),
+      reason: z.string().max(64).describe('such as changed, generated or no-owner; undelete-kubernetes.md lists them'),
       detail: z.string().exactOptional().describe('such as the owner, key name or address'),
     }),
   ),

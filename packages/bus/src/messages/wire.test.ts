@@ -40,7 +40,7 @@ import { viewAnswerSchema, viewRequestSchema } from './view-api.ts';
 /**
  * The current encoding of all messages. Changing a schema makes this test fail, and raises the question whether services of the previous
  * version can still read the new messages, and vice versa. For a new optional field they can: update the hash. For any other change: raise
- * the message's `version`, keep reading the old one, and document it in docs/MESSAGES.md.
+ * the message's `version`, keep reading the old one, and document it in docs/internals/MESSAGES.md.
  */
 const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   attempt: { schema: attemptSchema, hash: 'c08e0ab8aa58ead5' },
@@ -78,7 +78,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   progress: { schema: progressSchema, hash: 'b6bb92d824b1c041' },
   'restore-answer': { schema: restoreAnswerSchema, hash: '271d8085698e28b4' },
   'restore-request': { schema: restoreRequestSchema, hash: 'd1f8b93fb89b0bc4' },
-  'rollback-answer': { schema: rollbackAnswerSchema, hash: '892e177da83d6b94' },
+  'rollback-answer': { schema: rollbackAnswerSchema, hash: '6f903abe2a142563' },
   'rollback-request': { schema: rollbackRequestSchema, hash: '549fac45573068ae' },
   'settings-answer': { schema: settingsAnswerSchema, hash: '3999f553e5119f85' },
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
@@ -88,7 +88,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'status-request': { schema: statusRequestSchema, hash: '818f7d7c05e8a5ff' },
   task: { schema: taskSchema, hash: 'e1455c22df8fc6a4' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },
-  'undelete-answer': { schema: undeleteAnswerSchema, hash: 'd8c9a78ef616c46d' },
+  'undelete-answer': { schema: undeleteAnswerSchema, hash: '606f1a6f680c89d2' },
   'undelete-request': { schema: undeleteRequestSchema, hash: '2cb8533544a865d5' },
   'usage-answer': { schema: usageAnswerSchema, hash: 'a004adef62056256' },
   'usage-request': { schema: usageRequestSchema, hash: '3651177e868679a3' },

@@ -7,7 +7,7 @@ import { connectAs, refusalsOf, twoAccountsOrSkip } from '../testing/two-account
 
 const answer = z.object({ call: z.number() });
 
-/** As documented in docs/MESSAGES.md: this line in the NATS log is no attack. */
+/** As documented in docs/internals/MESSAGES.md: this line in the NATS log is no attack. */
 describe.each(oldestAndNewestNats())('two accounts on nats-server %s', (version) => {
   test('after a restart of NATS, only answers to earlier requests are refused', async (context) => {
     await using server = await twoAccountsOrSkip(context, version);

@@ -21,7 +21,7 @@ export function invalidRequest(
   const first = issues[0] === undefined ? '' : `: ${issues[0].path} ${issues[0].message}`.replace(':  ', ': ');
   const remedy = [
     ...meant(error, request),
-    `docs/MESSAGES.md lists the fields of ${apiSubject(name)}, and \`nats micro info ${service}\` shows their schema.`,
+    `docs/internals/MESSAGES.md lists the fields of ${apiSubject(name)}, and \`nats micro info ${service}\` shows their schema.`,
   ].join(' ');
   return { error: { code: 'USAGE', message: `The request is not valid${first}`, remedy, issues } };
 }

@@ -22,7 +22,7 @@ export const upCommand = defineCommand({
     config: file({
       default: 'etcd-ops.yaml',
       en: 'file of clusters; see docs/operations/fleet.md',
-      zh: '集群配置文件；完整示例见 docs/operations/fleet.md',
+      zh: '集群配置文件；完整示例见 docs/zh/operations/fleet.md',
       notInFile: true,
     }),
     check: boolean({

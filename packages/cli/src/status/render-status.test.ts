@@ -107,7 +107,7 @@ test('problems come first, each with its age, its command and its page', () => {
     'CRITICAL (since 5 min ago): etcd refuses writes, because its database has reached the quota (NOSPACE).',
     '  Make room, and disarm the alarm:',
     '    etcd-ops recover space --cluster-name prod',
-    '  Manual: docs/operations/maintenance.md#the-database-is-full-recover-space',
+    '  Manual: docs/operations/database-full.md',
     '',
     'WARNING (seen just now): m3 is down, and 2 of 3 members keep the quorum.',
   ]);
@@ -222,7 +222,7 @@ test('speaks Chinese as well, with the remedy for the very cause of a failure', 
   expect(text).toMatch(
     /^prod：有 1 个问题\n\n严重（始于 30 秒前）：增量备份失败：存储操作失败：prod\/a.*\n +文件系统是只读的：/,
   );
-  expect(text).toContain('手册：docs/operations/monitoring.zh.md#backups-stand-still');
+  expect(text).toContain('手册：docs/zh/operations/monitoring.md#backups-stand-still');
   expect(text).toMatch(/上次全量备份 +revision 1,700，1\.0 kB，2026-11-20 11:58:20Z（100 秒前）/);
   expect(text).toMatch(/下次备份清理 +2026-11-20 12:01:30Z（90 秒后）/);
   expect(text).toMatch(/错误 +增量备份，.*，已尝试 3 次：/);

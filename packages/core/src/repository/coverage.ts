@@ -4,7 +4,7 @@ import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from './inve
 import { raiseBefore } from './origins.ts';
 
 /**
- * The rule of all planning (docs/FORMAT.md, "What is restorable"). In one timeline:
+ * The rule of all planning (docs/internals/FORMAT.md, "What is restorable"). In one timeline:
  *
  *     restorable(R)  <=>  some full has C <= R <= S,
  *                         or some full has S < R <= D, where deltas cover every revision of (S, D].

@@ -44,7 +44,7 @@ function stamped(document: Record<string, Json>): string {
   return `${JSON.stringify({ ...document, checksum }, undefined, 2)}\n`;
 }
 
-/** docs/FORMAT.md: keys in ascending order, no white space. */
+/** docs/internals/FORMAT.md: keys in ascending order, no white space. */
 function canonical(value: Json): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);

@@ -23,7 +23,7 @@ const SECOND_DOCUMENT = {
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 const CORRECT = {
   en: 'Correct the value; docs/operations/fleet.md shows a whole file.',
-  zh: '请更正该值；完整示例见 docs/operations/fleet.zh.md。',
+  zh: '请更正该值；完整示例见 docs/zh/operations/fleet.md。',
 };
 /** `managedBy` is set by the program that registers a cluster, not by its file. */
 const fileSpecSchema = clusterSpecFields.omit({ managedBy: true }).check(checkClusterSpec);
@@ -162,7 +162,7 @@ class FleetReader {
         { en: 'this is not a cluster', zh: '这不是集群的配置' },
         {
           en: 'Write name, endpoints and store; docs/operations/fleet.md shows it.',
-          zh: '请填写 name、endpoints 和 store；示例见 docs/operations/fleet.zh.md。',
+          zh: '请填写 name、endpoints 和 store；示例见 docs/zh/operations/fleet.md。',
         },
       );
     }
@@ -249,7 +249,7 @@ class FleetReader {
     const problem = ofCluster(merged?.written, { en: `there is no setting '${at}'`, zh: `没有 '${at}' 这项设置` });
     this.#add(path, problem, {
       en: 'Remove it, or correct its spelling; docs/operations/fleet.md shows a whole file.',
-      zh: '请删除该项或更正拼写；完整示例见 docs/operations/fleet.zh.md。',
+      zh: '请删除该项或更正拼写；完整示例见 docs/zh/operations/fleet.md。',
     });
   }
 

@@ -16,7 +16,7 @@ import {
 import { z } from 'zod';
 import { CREATION_BYTES, emptySummary, isEmptySummary, type ChangeSummary, type KeyEvent } from './change-summary.ts';
 
-/** The format: docs/FORMAT.md, "Summary of deletions". */
+/** The format: docs/internals/FORMAT.md, "Summary of deletions". */
 const MAGIC = Buffer.from('\x89EOS\r\n\x1a\n', 'latin1');
 const VERSION = 1;
 const HEADER_BYTES = 16;

@@ -41,7 +41,7 @@ export const STORE_ZH = {
   STORE_REFUSED: {
     what: ({ key }) => `存储不接受该请求${at(key)}`,
     why: '存储拒绝了该请求，重试也不会成功。',
-    remedy: '请查看存储返回的信息；docs/operations/storage.md 列出了各服务的差异。',
+    remedy: '请查看存储返回的信息；docs/zh/operations/storage.md 列出了各服务的差异。',
   },
   STORE_NO_BUCKET: {
     what: 'bucket 不存在',
@@ -51,7 +51,7 @@ export const STORE_ZH = {
   STORE_DENIED: {
     what: ({ key }) => `没有存储权限${at(key)}`,
     why: '凭证有效，但没有执行该请求的权限。',
-    remedy: '请授予 docs/operations/storage.md 所列的权限；对象锁（object lock）会阻止任何用户删除。',
+    remedy: '请授予 docs/zh/operations/storage.md 所列的权限；对象锁（object lock）会阻止任何用户删除。',
   },
   STORE_CREDENTIALS: {
     what: '存储凭证不可用',

@@ -82,7 +82,7 @@ function isNetwork(text: string): boolean {
 const FILE_BYTES_MAX = 1024 * 1024;
 const REMEDY = {
   en: 'docs/operations/console.md lists the settings.',
-  zh: '各项设置见 docs/operations/console.zh.md。',
+  zh: '各项设置见 docs/zh/operations/console.md。',
 };
 
 /**

@@ -34,7 +34,10 @@ export function changesOf({ changes = {} }: Pick<RestoreOrder, 'changes'>): Rest
   const problems = issueTexts(error.issues, (path) => ['changes', ...path].join('.'));
   throw new EtcdOpsError('USAGE', {
     message: joinTexts(problems),
-    remedy: { en: 'docs/MESSAGES.md lists the fields of a restore.', zh: 'docs/MESSAGES.md 列出了恢复请求的字段。' },
+    remedy: {
+      en: 'docs/internals/MESSAGES.md lists the fields of a restore.',
+      zh: 'docs/internals/MESSAGES.md 列出了恢复请求的字段。',
+    },
   });
 }
 

@@ -38,6 +38,9 @@ function noMoment(
 export function wrongRequest(message: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message,
-    remedy: { en: 'docs/MESSAGES.md lists the fields of each request.', zh: 'docs/MESSAGES.md 列出了各请求的字段。' },
+    remedy: {
+      en: 'docs/internals/MESSAGES.md lists the fields of each request.',
+      zh: 'docs/internals/MESSAGES.md 列出了各请求的字段。',
+    },
   });
 }

@@ -21,7 +21,7 @@ export async function readHistory(world: ChaosWorld, after: number): Promise<{ r
 /**
  * Checks that each tick has one task, and that no uploader stores two fulls for it. Delivery is at least once: when NATS is away for longer
  * than the wait for an acknowledgement, a second uploader gets the task that the first still runs, and both store a sound full
- * (docs/MESSAGES.md). An attempt that begins after the full is stored takes none; the uploader's tests of crashes check that.
+ * (docs/internals/MESSAGES.md). An attempt that begins after the full is stored takes none; the uploader's tests of crashes check that.
  */
 export class TickCheck {
   readonly #world: ChaosWorld;

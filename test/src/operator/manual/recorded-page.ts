@@ -4,6 +4,7 @@ import {
   commandsOf,
   documentedCommands,
   RECORDED_BLOCK,
+  twinOf,
   withOutputs,
   type Outcome,
 } from '../../recipes/documented-commands.ts';
@@ -24,10 +25,10 @@ export class RecordedPage {
 
   constructor(repository: string, name: string, shell: Shell) {
     this.#repository = repository;
-    this.#name = `docs/operations/${name}`;
+    this.#name = `docs/operations/${name}.md`;
     this.#shell = shell;
-    const [english, chinese] = ['.md', '.zh.md'].map((suffix) =>
-      documentedCommands(repository, this.#name + suffix, RECORDED_BLOCK).map(({ text }) => text),
+    const [english, chinese] = [this.#name, twinOf(this.#name)].map((page) =>
+      documentedCommands(repository, page, RECORDED_BLOCK).map(({ text }) => text),
     );
     if (english!.join() !== chinese!.join()) throw new Error(`${name}.md and its twin have different commands`);
   }
@@ -36,7 +37,7 @@ export class RecordedPage {
     const blocks = [...this.#textOf(heading).matchAll(RECORDED_BLOCK)];
     return async (variables = {}) => {
       const [, , kind = '', block] = blocks.shift() ?? [];
-      if (block === undefined) throw new Error(`"${heading}" of ${this.#name}.md has no further block`);
+      if (block === undefined) throw new Error(`"${heading}" of ${this.#name} has no further block`);
       let output = '';
       for (const command of commandsOf(kind, block)) {
         output = await this.#shell(command, variables);
@@ -57,16 +58,19 @@ export class RecordedPage {
   }
 
   write(): void {
-    for (const [suffix, outcomes] of Object.entries({ '.md': this.#english, '.zh.md': this.#chinese })) {
-      const path = join(this.#repository, this.#name + suffix);
+    for (const [page, outcomes] of Object.entries({
+      [this.#name]: this.#english,
+      [twinOf(this.#name)]: this.#chinese,
+    })) {
+      const path = join(this.#repository, page);
       writeFileSync(path, withOutputs(readFileSync(path, 'utf8'), outcomes, RECORDED_BLOCK));
     }
   }
 
   #textOf(heading: string): string {
-    const sections = readFileSync(join(this.#repository, `${this.#name}.md`), 'utf8').split(/^## /m);
+    const sections = readFileSync(join(this.#repository, this.#name), 'utf8').split(/^## /m);
     const found = sections.find((section) => section.startsWith(`${heading}\n`));
-    if (found === undefined) throw new Error(`${this.#name}.md has no section "${heading}"`);
+    if (found === undefined) throw new Error(`${this.#name} has no section "${heading}"`);
     return found;
   }
 }

@@ -9,9 +9,9 @@ interface Voters {
   members: string[];
 }
 
-const QUORUM_PAGE = 'maintenance.md#most-are-lost-recover-quorum';
-const MEMBER_PAGE = 'maintenance.md#a-member-is-lost-recover-member';
-const SPACE_PAGE = 'maintenance.md#the-database-is-full-recover-space';
+const QUORUM_PAGE = 'quorum-lost.md';
+const MEMBER_PAGE = 'member-lost.md';
+const SPACE_PAGE = 'database-full.md';
 const MEMBERS_PAGE = 'maintenance.md#health-of-all-members-members';
 
 function listed(members: readonly string[]): LocalizedText {
@@ -31,7 +31,7 @@ export const ETCD_PROBLEMS = {
   split: problemKind<{ sides: string[][]; states?: SideOutline[] }>({
     severity: 'critical',
     state: 'corrupt',
-    page: 'maintenance.md#the-members-have-split',
+    page: 'members-split.md',
     describe: ({ sides, states = [] }) => {
       const names = sides.map((members) => members.join('+'));
       const wrote = states.map(describeSide);

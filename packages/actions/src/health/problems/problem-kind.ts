@@ -43,8 +43,8 @@ export interface ProblemTexts {
 export interface ProblemKind<Facts> {
   severity: Severity;
   state?: ClusterState;
-  /** The section of the manual, as a path below `docs/operations`. The Chinese twin of the page has the same anchor. */
-  page: `${string}.md#${string}`;
+  /** The page or section of the manual, as a path below `docs/operations`. The Chinese twin of the page has the same anchor. */
+  page: `${string}.md${string}`;
   describe: (facts: Facts) => ProblemTexts;
 }
 

@@ -19,3 +19,7 @@ test('a section ends at the next heading of its rank, and a comment in a block o
   expect(manualSection(PAGE, 'next')).toBe('正文');
   expect(manualSection(PAGE, 'a-comment')).toBeUndefined();
 });
+
+test('a page without an anchor is shown whole, below its title', () => {
+  expect(manualSection(PAGE, '')).toMatch(/^\*\*It is full.*正文$/su);
+});

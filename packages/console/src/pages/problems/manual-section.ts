@@ -1,6 +1,6 @@
 const HEADING = /^(#+) (?:<a id="([^"]+)"><\/a>)?(.*)$/;
 
-/** Returns the text below the heading with this anchor, up to the next heading of the same or a higher rank. */
+/** Returns the text below the heading with this anchor, up to the next heading of the same or a higher rank. An empty anchor means the title. */
 export function manualSection(page: string, anchor: string): string | undefined {
   let rank: number | undefined;
   let isCode = false;
@@ -10,7 +10,7 @@ export function manualSection(page: string, anchor: string): string | undefined 
     const [, marks, id, title = ''] = (isCode ? null : HEADING.exec(line)) ?? [];
     if (rank !== undefined && marks !== undefined && marks.length <= rank) break;
     if (rank !== undefined) section.push(marks === undefined ? line : `**${title}**`);
-    else if (marks !== undefined && (id ?? anchorOf(title)) === anchor) rank = marks.length;
+    else if (marks !== undefined && ['', id ?? anchorOf(title)].includes(anchor)) rank = marks.length;
   }
   return rank === undefined ? undefined : section.join('\n').trim();
 }

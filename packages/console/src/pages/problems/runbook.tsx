@@ -5,7 +5,7 @@ import { manualSection } from './manual-section.ts';
 
 /** The runbooks are built into the pages, because a console in an emergency may have no way to the internet. */
 const PAGES = import.meta.glob<string>(
-  '../../../../../docs/operations/{deleted,encryption,maintenance,mirror,monitoring,restore,retention}{,.zh}.md',
+  '../../../../../docs/**/operations/{database-full,deleted,encryption,maintenance,member-lost,members-split,mirror,monitoring,quorum-lost,restore,retention}.md',
   { query: '?raw', import: 'default' },
 );
 

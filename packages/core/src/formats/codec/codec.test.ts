@@ -14,7 +14,7 @@ async function through(codec: Codec, bytes: Buffer, plainBytesMax: number): Prom
   return plain;
 }
 
-test('ids and suffixes match docs/FORMAT.md', () => {
+test('ids and suffixes match docs/internals/FORMAT.md', () => {
   expect(CODECS.map((codec) => [codec, codecId(codec), codecSuffix(codec)])).toEqual([
     ['none', 0, ''],
     ['gzip', 1, '.gz'],

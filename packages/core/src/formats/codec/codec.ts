@@ -4,7 +4,7 @@ export type Codec = (typeof CODECS)[number];
 
 const SUFFIXES: Record<Codec, string> = { none: '', gzip: '.gz', zlib: '.zz', zstd: '.zst' };
 
-/** The id of a codec in binary formats (docs/FORMAT.md). */
+/** The id of a codec in binary formats (docs/internals/FORMAT.md). */
 export function codecId(codec: Codec): number {
   return CODECS.indexOf(codec);
 }

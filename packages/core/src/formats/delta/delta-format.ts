@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { Codec } from '../codec/codec.ts';
 
-/** The delta format, version 1. docs/FORMAT.md holds the byte tables: change both or neither, and only with a new version. */
+/** The delta format, version 1. docs/internals/FORMAT.md holds the byte tables: change both or neither, and only with a new version. */
 export const DELTA_VERSION = 1;
 export const DELTA_HEADER_BYTES = 128;
 export const DELTA_FOOTER_BYTES = 192;

@@ -7,7 +7,7 @@ import { decodeBlock, encodeBlock } from '../delta/delta-block.ts';
 import { assertZero, BLOCK_HEADER_BYTES, readSafeUint64, writeSafeUint64 } from '../delta/delta-format.ts';
 import { decodeLeaseRecords, encodeLeaseRecords, LEASE_RECORD_BYTES, type LeaseRecord } from '../mvcc/lease-record.ts';
 
-/** The format of lease objects, version 1; docs/FORMAT.md holds the byte table. */
+/** The format of lease objects, version 1; docs/internals/FORMAT.md holds the byte table. */
 export const LEASE_OBJECT_VERSION = 1;
 const HEADER_BYTES = 64;
 const CRC_OFFSET = HEADER_BYTES - 4;

@@ -17,7 +17,7 @@ export interface LeaseRecord {
   source: LeaseSource;
 }
 
-/** `id i64 LE | granted TTL u64 LE | asked-at revision u64 LE | source u8 | zeros`, 32 bytes a record (docs/FORMAT.md). */
+/** `id i64 LE | granted TTL u64 LE | asked-at revision u64 LE | source u8 | zeros`, 32 bytes a record (docs/internals/FORMAT.md). */
 export function encodeLeaseRecords(records: readonly LeaseRecord[]): Buffer {
   const bytes = Buffer.alloc(records.length * LEASE_RECORD_BYTES);
   records.forEach((record, index) => {

@@ -6,7 +6,7 @@ import { compareBytes } from '../../base/compare-bytes.ts';
 import { REVISION_KEY_BYTES, readMain, TOMBSTONE_KEY_BYTES, writeRevisionKey, type Revision } from './revision.ts';
 
 /**
- * A row block is a run of rows of etcd's bucket `key`, as the bus carries and a delta stores them (docs/FORMAT.md):
+ * A row block is a run of rows of etcd's bucket `key`, as the bus carries and a delta stores them (docs/internals/FORMAT.md):
  *
  *     count u32 LE | count x (value length << 1 | tombstone) u32 LE | key 0 value 0 key 1 value 1 ...
  *
@@ -206,7 +206,7 @@ export class RowBlock {
 
 /**
  * The digest of one revision's rows: SHA-256 over (key length u32 LE, key, value length u32 LE, value) of each row in order.
- * It is what a resumed watch is compared with, and what tells a fork from a continuation (docs/FORMAT.md).
+ * It is what a resumed watch is compared with, and what tells a fork from a continuation (docs/internals/FORMAT.md).
  */
 export class RevisionDigest {
   readonly #hash: Hash = createHash('sha256');

@@ -42,7 +42,7 @@ export interface ApplyCollectionOptions extends CollectionOptions {
 /**
  * Executes a collection, in two phases over two runs: marks the objects that are not marked yet, and removes those that were marked long
  * enough ago, are still to be removed, and are not being read. The marks are stored before the holds are read, and a reader stores its hold
- * before it reads the marks, so at least one of the two sees the other (docs/DESIGN.md, "Removal in two phases").
+ * before it reads the marks, so at least one of the two sees the other (docs/internals/DESIGN.md, "Removal in two phases").
  *
  * May be interrupted at any moment, and may run concurrently with another one: each run makes a new plan.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, CANCELLED; what was done until then stays done.

@@ -236,7 +236,7 @@ function notLockable({ description }: ObjectStore): EtcdOpsError {
     message: { en: `${description} does not lock objects`, zh: `${description} 未开启对象锁定` },
     remedy: {
       en: 'Use a bucket with object lock: docs/operations/locked-buckets.md.',
-      zh: '请使用已开启对象锁定的 bucket，见 docs/operations/locked-buckets.zh.md。',
+      zh: '请使用已开启对象锁定的 bucket，见 docs/zh/operations/locked-buckets.md。',
     },
   });
 }

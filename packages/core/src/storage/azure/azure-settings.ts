@@ -9,7 +9,7 @@ import type { SpecOf } from '../common/store-spec.ts';
 
 const JSON_REMEDY = {
   en: 'Write one object, as {"storageAccount": "...", "storageKey": "..."}. docs/operations/azure.md has the other fields.',
-  zh: '请写成一个对象，如 {"storageAccount": "...", "storageKey": "..."}。其他字段见 docs/operations/azure.zh.md。',
+  zh: '请写成一个对象，如 {"storageAccount": "...", "storageKey": "..."}。其他字段见 docs/zh/operations/azure.md。',
 };
 
 export type AzureSpec = SpecOf<'ABS'>;
@@ -217,7 +217,7 @@ function unusable(message: string): EtcdOpsError {
     message,
     remedy: {
       en: 'Give storageAccount with storageKey or sasToken, or a workload identity: see docs/operations/azure.md.',
-      zh: '请给出 storageAccount 以及 storageKey 或 sasToken，或使用工作负载身份；参见 docs/operations/azure.md。',
+      zh: '请给出 storageAccount 以及 storageKey 或 sasToken，或使用工作负载身份；参见 docs/zh/operations/azure.md。',
     },
   });
 }

@@ -149,7 +149,7 @@ const REMEDY_OF_REASON: Readonly<Record<string, LocalizedText>> = {
   },
   AuthorizationPermissionMismatch: {
     en: 'Grant the role or the permissions of a SAS that docs/operations/azure.md lists.',
-    zh: '请授予 docs/operations/azure.md 所列的角色或 SAS 权限。',
+    zh: '请授予 docs/zh/operations/azure.md 所列的角色或 SAS 权限。',
   },
   PermanentRedirect: {
     en: 'The bucket is at another endpoint or in another region: correct --store-region or --store-endpoint.',

@@ -144,7 +144,7 @@ function unusable(message: string): EtcdOpsError {
     message,
     remedy: {
       en: "Give the configuration of a workload identity or a service account's key, as gcloud writes them: see docs/operations/gcs.md.",
-      zh: '请给出由 gcloud 生成的工作负载身份配置或服务账号密钥；参见 docs/operations/gcs.md。',
+      zh: '请给出由 gcloud 生成的工作负载身份配置或服务账号密钥；参见 docs/zh/operations/gcs.md。',
     },
   });
 }

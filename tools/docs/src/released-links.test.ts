@@ -1,0 +1,49 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { runbookAddress } from './runbook-pages.ts';
+
+/** The sections of docs/OPERATIONS.md that the alert rules of 0.1 name. Users have deployed those rules. */
+const OF_FIRST_RELEASE = [
+  'exit-codes-and-failures',
+  'ports-and-processes',
+  'runbook-a-proof-failed',
+  'runbook-after-a-restore-the-daemon-reports-a-fork',
+  'runbook-ten-here-a-month-off-site',
+  'seeing-it',
+  'seeing-it-backups-stand-still',
+  'seeing-it-notifications',
+  'upgrading-a-fleet',
+  'what-is-kept-retention',
+  'what-proof-means',
+  'when-capture-falls-behind',
+];
+
+/** The addresses in the alert rules of later releases. */
+const OF_LATER_RELEASES = [
+  'operations/copies.md#off-site-copies',
+  'operations/deleted.md#an-alarm-reports-a-deletion',
+  'operations/failures.md#exit-codes-and-failures',
+  'operations/fleet.md#ports-and-processes',
+  'operations/fleet.md#upgrading-a-fleet',
+  'operations/kubernetes.md#files-of-hosts',
+  'operations/monitoring.md#backups-stand-still',
+  'operations/monitoring.md#capture-falls-behind',
+  'operations/monitoring.md#health-of-the-clusters',
+  'operations/monitoring.md#notifications',
+  'operations/monitoring.md#seeing-it',
+  'operations/restore.md#a-fork-after-a-restore',
+  'operations/restore.md#most-keys-are-gone',
+  'operations/retention.md#a-proof-failed',
+  'operations/retention.md#what-is-kept',
+  'operations/retention.md#what-proof-means',
+];
+
+test.for(OF_FIRST_RELEASE)('OPERATIONS.md#%s stands at a link to a runbook', (anchor) => {
+  const page = readFileSync(join(import.meta.dirname, '../../../docs/OPERATIONS.md'), 'utf8');
+  expect(page).toMatch(new RegExp(`<a id="${anchor}"></a>\\[[^\\]]+\\]\\(operations/\\w+\\.md#`));
+});
+
+test.for(OF_LATER_RELEASES)('%s is still a section', (address) => {
+  expect(runbookAddress(address.split('#')[1]!)).toBe(address);
+});
