@@ -2,36 +2,13 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from '@etcd-ops/test-kit';
-import { connectTasks, Keys, Repository, untilServing } from '../fixture/index.ts';
 import type { DocumentedCommand, Outcome } from './documented-commands.ts';
 
-/** Runs inside world.sh: types the commands of the tutorial into one shell, pauses where a reader would, and prints the result of each. */
+/** Runs inside world.sh: types the commands of the tutorial into one shell, and prints the result of each. The tutorial does all its waiting itself. */
 const [repository, commands] = [process.argv[2]!, JSON.parse(process.argv[3]!) as DocumentedCommand[]];
 const checkout = '/home/node/etcd-ops';
 const WAIT = { timeoutMs: 120_000 };
 const END = /<exit (\d+)>\n$/;
-const ETCD = { endpoint: 'http://127.0.0.1:23790' };
-
-/** What a reader has waited for before he types a command. */
-const PAUSES: readonly [command: RegExp, pause: () => Promise<void>][] = [
-  [/^etcdctl (?:put|get) /, () => untilServing([ETCD.endpoint])],
-  [/^(?:etcd-ops status|etcd-ops deleted|kill -9)/, untilStored],
-];
-
-async function untilStored(): Promise<void> {
-  const { stateDir, cluster } = new Repository(join(await workingDirectory(), 'backups'), 'tutorial');
-  const revision = await new Keys(ETCD).revision();
-  await using tasks = await connectTasks({ stateDir }, cluster);
-  await tasks.done('full');
-  await tasks.store(revision);
-  await tasks.untilStatus(
-    ({ owner }) => owner?.capture?.revision === revision && owner.capture.headRevision === revision,
-  );
-}
-
-async function workingDirectory(): Promise<string> {
-  return (await type('pwd')).output!.trim();
-}
 
 mkdirSync(checkout, { recursive: true });
 symlinkSync(join(repository, 'bin'), join(checkout, 'bin'));
@@ -53,7 +30,6 @@ const exported = new Set<string>();
 for (const { text, exports } of commands) {
   for (const line of exports) if (!exported.has(line)) await type(line);
   for (const line of exports) exported.add(line);
-  await PAUSES.find(([pattern]) => pattern.test(text))?.[1]();
   outcomes.push(await type(text));
   if (outcomes.at(-1)!.exitCode !== 0) break;
 }
