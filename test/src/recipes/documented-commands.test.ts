@@ -6,11 +6,11 @@ const page = (...lines: string[]): string =>
     '\n',
   );
 
-test('each command gets its own output, and one that did not run keeps the old one', () => {
+test('each command gets its own output without progress, and one that did not run keeps the old one', () => {
   const outputs = [
     ['date', 'Monday\n'],
     ['date', 'Tuesday\n'],
-    ['ls -a -l', 'a\nb\n'],
+    ['ls -a -l', 'a\ncompare: 41 kB of 41 kB (100 %), 41 MB/s\nb\n'],
     ['true', ''],
   ];
   const outcomes = outputs.map(([command, output]) => ({

@@ -22,6 +22,8 @@ const BLOCK = /^( *)```(sh|console tested)\n(.*?)^ *```/gms;
 /** A block `console recorded` looks the same. No test runs its commands: record-task-pages.ts runs them for their output. */
 export const RECORDED_BLOCK = /^( *)```(console recorded)\n(.*?)^ *```/gms;
 const PROMPTED = /^ *\$ (?:.*\\\n)*.*$/gm;
+/** A step prints its progress only if it takes long, so these lines would come and go with the load of the machine. */
+const PROGRESS = /^.+ %\), [\d.]+ \w+\/s\n/gm;
 const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
 /** Returns the path of the Chinese twin of an English page. */
@@ -84,7 +86,7 @@ export function withOutputs(page: string, outcomes: readonly Outcome[], blocks =
       const [written] = step.match(PROMPTED)!;
       const outcome = take(commandsOf(kind, written)[0]!);
       if (outcome?.output === undefined) return step;
-      const output = outcome.output.trimEnd();
+      const output = outcome.output.replaceAll(PROGRESS, '').trimEnd();
       const times = [...outcome.command.matchAll(TIME)];
       const typed = written.replaceAll(TIME, () => times.shift()![0]);
       const lines = output === '' ? [] : output.split('\n').map((line) => `${indent}${line}`.trimEnd());
