@@ -78,7 +78,7 @@ const GUIDES: Readonly<Record<string, string>> = {
   get: 'operations/moments.md#what-were-the-keys-and-values',
   history: 'operations/moments.md#what-changed-and-when',
   usage: 'operations/moments.md#what-fills-the-database',
-  ui: 'operations/moments.md#in-the-browser-ui',
+  ui: 'operations/console.md',
   'ui-user': 'operations/console.md',
   check: 'operations/monitoring.md#check-everything-check',
   verify: 'operations/retention.md#what-proof-means',
