@@ -9,7 +9,8 @@ spec:
     matchLabels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: garbage-collector }
   strategy:
     type: RollingUpdate
-    rollingUpdate: { maxUnavailable: 1, maxSurge: 1 }
+    # Otherwise the Deployment would count as available without its only pod.
+    rollingUpdate: { maxUnavailable: 0, maxSurge: 1 }
   template:
     metadata:
       labels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: garbage-collector }

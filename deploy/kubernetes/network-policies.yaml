@@ -46,6 +46,8 @@ spec:
   egress:
     - ports:
         - { port: 2379, protocol: TCP }
+        # Only a refused connection to the peer port proves that a member is stopped, and so that a quorum is lost.
+        - { port: 2380, protocol: TCP }
 ---
 # Services that use the store. Add `scheduler` if it sends notifications to a webhook, and the port of your store if it differs.
 apiVersion: networking.k8s.io/v1

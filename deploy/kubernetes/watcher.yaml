@@ -44,7 +44,9 @@ spec:
           startupProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 2, failureThreshold: 30 }
           livenessProbe:
             { httpGet: { path: /livez, port: http }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
-          readinessProbe: { httpGet: { path: /readyz, port: http }, periodSeconds: 5, timeoutSeconds: 5 }
+          # An etcd that is down must not hold up a rollout or the drain of a node.
+          readinessProbe:
+            { httpGet: { path: '/readyz?exclude=clusters', port: http }, periodSeconds: 5, timeoutSeconds: 5 }
           resources:
             requests: { cpu: 100m, memory: 128Mi }
             limits: { memory: 384Mi }

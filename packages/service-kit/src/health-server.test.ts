@@ -27,6 +27,9 @@ describe('startHealthServer', () => {
       status: 'failing',
       services: [{ service: 'watcher', live: true, ready: false, detail: 'connecting' }],
     });
+    expect((await get('/readyz?exclude=clusters')).status).toBe(503);
+    health = { live: true, ready: false, readyWithoutClusters: true, detail: '1 of 3 clusters wait' };
+    expect([(await get('/readyz')).status, (await get('/readyz?exclude=clusters')).status]).toEqual([503, 200]);
     health = { live: true, ready: true, detail: 'watching 3 clusters' };
     expect((await get('/readyz')).status).toBe(200);
     expect((await get('/healthz?x=1')).status).toBe(200);

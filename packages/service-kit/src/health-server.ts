@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
-import type { Service } from './service.ts';
+import type { Service, ServiceHealth } from './service.ts';
 
 export interface HealthServerOptions {
   /** Default 127.0.0.1, because the daemon of a command is not meant for other hosts. A service process takes ETCD_OPS_HTTP_HOST. */
@@ -28,6 +28,7 @@ const CONNECTIONS_MAX = 100;
 
 /**
  * `/livez` and `/readyz` answer 200 or 503 with one JSON object naming each service; `/healthz` is `/readyz`; `/metrics` is for Prometheus.
+ * `/readyz?exclude=clusters` judges the process alone.
  * @throws EtcdOpsError CONFIG_INVALID when the address cannot be listened on.
  */
 export async function startHealthServer(options: HealthServerOptions): Promise<HealthServer> {
@@ -69,16 +70,20 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
 }
 
 async function answer(request: IncomingMessage, response: ServerResponse, options: HealthServerOptions): Promise<void> {
-  const path = (request.url ?? '/').split('?', 1)[0];
+  const [path, query] = (request.url ?? '/').split('?', 2);
   if (request.method !== 'GET' && request.method !== 'HEAD') {
     return send(response, 405, 'text/plain', 'Only GET and HEAD are understood.\n', { allow: 'GET, HEAD' });
   }
   switch (path) {
     case '/livez':
-      return sendHealth(response, options.services, 'live');
+      return sendHealth(response, options.services, () => true);
     case '/readyz':
-    case '/healthz':
-      return sendHealth(response, options.services, 'ready');
+    case '/healthz': {
+      const isAlone = new URLSearchParams(query).has('exclude', 'clusters');
+      return sendHealth(response, options.services, ({ ready, readyWithoutClusters = ready }) =>
+        isAlone ? readyWithoutClusters : ready,
+      );
+    }
     case '/metrics':
       return await sendMetrics(response, options.metrics);
     default:
@@ -86,9 +91,13 @@ async function answer(request: IncomingMessage, response: ServerResponse, option
   }
 }
 
-function sendHealth(response: ServerResponse, services: readonly Service[], aspect: 'live' | 'ready'): void {
+function sendHealth(
+  response: ServerResponse,
+  services: readonly Service[],
+  passes: (health: ServiceHealth) => boolean,
+): void {
   const reports = services.map((service) => ({ service: service.name, ...service.health() }));
-  const good = reports.every((report) => report.live && (aspect === 'live' || report.ready));
+  const good = reports.every((report) => report.live && passes(report));
   send(
     response,
     good ? 200 : 503,

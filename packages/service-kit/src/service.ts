@@ -4,6 +4,8 @@ export interface ServiceHealth {
   live: boolean;
   /** True: it is doing its work. A service that waits for NATS or etcd is live, but not ready. */
   ready: boolean;
+  /** As `ready`, whatever the state of the clusters that it serves. Default: `ready`. */
+  readyWithoutClusters?: boolean;
   detail: string;
 }
 

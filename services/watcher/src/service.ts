@@ -111,7 +111,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
       await fleet.depart();
       await running;
     },
-    health: () => healthOf(captures),
+    health: () => ({ ...healthOf(captures), readyWithoutClusters: context.bus.connected }),
   };
 }
 

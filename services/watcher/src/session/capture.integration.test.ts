@@ -143,6 +143,7 @@ describe.each(versions.length === 0 ? ['none'] : versions)('watcher on etcd %s',
     await eventually(async () => (await fixture.capturedRevision()) === 11);
     await first[Symbol.asyncDispose]();
     await eventually(() => !watcher.service.health().ready);
+    expect(watcher.service.health().readyWithoutClusters).toBe(true);
     // A new cluster on the same ports, with another token: another cluster id, and a head below L.
     await using second = await startEtcd({
       version,
