@@ -8,8 +8,19 @@ image:
   repository: registry.example.com/etcd-ops
   # Default: the version of the chart.
   tag: ''
+  # sha256:...; it replaces the tag.
+  digest: ''
   pullPolicy: IfNotPresent
 imagePullSecrets: []
+
+# Where the pods of the fleet run: the services, NATS, the operator and the console. Each is the field of a pod with that name.
+nodeSelector: {}
+tolerations: []
+affinity: {}
+priorityClassName: ''
+# For all pods of the chart. They cannot replace its own.
+podLabels: {}
+podAnnotations: {}
 
 # `recommended` suits a new installation: a full each day with zstd, and every revision of a week, as with `--preset recommended`. Without
 # it, 240 daily fulls stay. Set on an existing release, it removes all but the newest 7.
@@ -63,6 +74,11 @@ controlPlane:
     # [age1...]
     recipients: []
   resources: {}
+  # Each replaces the default: the nodes with the label node-role.kubernetes.io/control-plane, any taint, and system-node-critical.
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName: ''
 
 fleet:
   # Default: whether store.bucket or operator.enabled is set. Without store.bucket, the clusters below name their store, and the secret
@@ -95,7 +111,7 @@ fleet:
   replicas: {}
   # Of a service by its name: { uploader: { limits: { memory: 1Gi } } }
   resources: {}
-  # The volume into which the restorer writes restores that are requested over NATS.
+  # The volume into which the restorer writes restores that are requested over NATS. `helm uninstall` keeps it.
   restored: { size: 64Gi, className: '' }
   # API servers through which the restorers may undelete (--kube-target, and the console), by the cluster of the backups and a name. Each
   # is a kubeconfig in a secret, by default in its key `kubeconfig`: { prod: { staging: { secret: staging-admin, key: value } } }.
@@ -103,7 +119,7 @@ fleet:
   kubeTargets: {}
   # For store.podIdentity: { eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/etcd-ops }
   serviceAccountAnnotations: {}
-  # The services may reach DNS, NATS, port 2379, port 443 and the port of store.endpoint.
+  # The services may reach DNS, NATS, etcd's ports 2379 and 2380, port 443 and the port of store.endpoint.
   networkPolicies:
     enabled: true
     # Further rules for all services, such as for an etcd on another port: [{ ports: [{ port: 2479 }] }]
@@ -141,6 +157,8 @@ operator: {}
   # resources: { limits: { memory: 384Mi } }
   # false: a backup can name only Services of its own namespace, and no address or outside host.
   # outsideEndpoints: true
+  # The namespaces that it serves and has rights in, beside its own. They must exist. Default: all.
+  # namespaces: [shop, billing]
 
 # Scraping and alert rules; its kinds must be installed.
 prometheusOperator:

@@ -306,6 +306,54 @@ test('pods with their own identity get what AKS and GKE need for it', NO_HELM, (
   });
 });
 
+test('each pod gets the placement, labels, annotations and digest of the values', NO_HELM, () => {
+  const placement = {
+    nodeSelector: { pool: 'system' },
+    tolerations: [{ key: 'system', operator: 'Exists' }],
+    affinity: { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [] } },
+    priorityClassName: 'platform',
+  };
+  const digest = `sha256:${'a'.repeat(64)}`;
+  const values = {
+    store: { bucket: 'backups', existingSecret: 'mine' },
+    controlPlane: { store: { existingSecret: 'mine' } },
+    image: { digest },
+    podLabels: { team: 'storage', 'app.kubernetes.io/component': 'other' },
+    podAnnotations: { mesh: 'off' },
+  };
+  const workloadsOf = (more: object) =>
+    render({ ...values, ...more }).filter(({ spec }) => spec?.template !== undefined);
+  const jobNames = new Set(workloadsOf({}).flatMap(({ kind, metadata }) => (kind === 'Job' ? metadata.name : [])));
+  for (const profile of ['standard', 'small']) {
+    const workloads = workloadsOf({ ...placement, fleet: { profile, console: { enabled: true } } });
+    expect(new Set(workloads.map(({ kind }) => kind))).toEqual(
+      new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'Job']),
+    );
+    for (const { kind, metadata, spec } of workloads) {
+      expect(spec.template, metadata.name).toMatchObject({
+        metadata: {
+          labels: { team: 'storage', 'app.kubernetes.io/component': expect.not.stringMatching('other') },
+          annotations: { mesh: 'off' },
+        },
+        spec: kind === 'DaemonSet' ? { priorityClassName: 'system-node-critical' } : placement,
+      });
+      expect(spec.template.spec.containers[0]!.image).toBe(`registry.example.com/etcd-ops@${digest}`);
+    }
+  }
+  // A Job cannot be changed, so another placement needs another name.
+  expect(workloadsOf(placement).filter(({ metadata }) => jobNames.has(metadata.name))).toEqual([]);
+});
+
+test('an operator for named namespaces has its rights only there', NO_HELM, () => {
+  const objects = render({ store: { bucket: 'backups', existingSecret: 'mine' }, operator: { namespaces: ['shop'] } });
+  const bindings = objects.filter((one) => (one as { roleRef?: { kind: string } }).roleRef?.kind === 'ClusterRole');
+  expect(bindings.map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? metadata.name}`).toSorted()).toEqual([
+    'ClusterRoleBinding etcd-ops-installation',
+    'RoleBinding mine',
+    'RoleBinding shop',
+  ]);
+});
+
 /** A pod without what a release sets itself. */
 function podOf({ spec }: Rendered): PodSpec {
   const { containers, ...rest } = spec.template.spec;

@@ -10,7 +10,28 @@
 {{- $container := first $pod.containers }}
 {{- $_ := set $container "image" (include "etcd-ops.image" .top) }}
 {{- $_ := set $container "imagePullPolicy" .top.Values.image.pullPolicy }}
+{{- /* The pods of a control plane belong on its nodes, wherever the fleet runs. */}}
+{{- $placement := ternary .top.Values.controlPlane .top.Values (eq $object.kind "DaemonSet") }}
+{{- range $name, $value := include "etcd-ops.placement" $placement | fromYaml }}{{ $_ := set $pod $name $value }}{{ end }}
+{{- $metadata := $object.spec.template.metadata }}
+{{- $_ := set $metadata "labels" (merge $metadata.labels (default dict .top.Values.podLabels)) }}
+{{- with .top.Values.podAnnotations }}{{ $_ := set $metadata "annotations" (merge (default dict $metadata.annotations) .) }}{{ end }}
 {{- end }}
+{{- end }}
+
+{{/* The fields of a pod that these values set for its scheduling, as YAML. */}}
+{{- define "etcd-ops.placement" -}}
+{{- range $name, $value := pick . "nodeSelector" "tolerations" "affinity" "priorityClassName" }}
+{{- if $value }}
+{{ $name }}: {{ toJson $value }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* Adds the annotation .name with .value to the pods of .object. */}}
+{{- define "etcd-ops.annotatePods" -}}
+{{- $metadata := .object.spec.template.metadata }}
+{{- $_ := set $metadata "annotations" (merge (dict .name .value) (default dict $metadata.annotations)) }}
 {{- end }}
 
 {{/*
@@ -73,7 +94,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
 {{- define "etcd-ops.image" -}}
-{{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
+{{ .Values.image.repository }}{{ with .Values.image.digest }}@{{ . }}{{ else }}:{{ default .Chart.AppVersion .Values.image.tag }}{{ end }}
 {{- end }}
 
 {{/* Gives the volume `store` of .pod the secret .secret, or removes it if there is none. */}}

@@ -33,7 +33,7 @@
 {{- if $settings.small }}{{ $_ := set $object.spec "replicas" 1 }}{{ end }}
 {{- if hasKey $top.Values.fleet.replicas $name }}{{ $_ := set $object.spec "replicas" (get $top.Values.fleet.replicas $name) }}{{ end }}
 {{- /* Settings are read at the start: a change replaces the pods. */}}
-{{- $_ := set $object.spec.template.metadata "annotations" (dict "checksum/console" (list $access $settings.natsUrl | toYaml | sha256sum)) }}
+{{- include "etcd-ops.annotatePods" (dict "object" $object "name" "checksum/console" "value" (list $access $settings.natsUrl | toYaml | sha256sum)) }}
 {{- $pod := $object.spec.template.spec }}
 {{- $container := first $pod.containers }}
 {{- with get $top.Values.fleet.resources $name }}{{ $_ := set $container "resources" . }}{{ end }}

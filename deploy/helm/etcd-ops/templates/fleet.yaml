@@ -24,7 +24,8 @@
 {{- $clusters := toYaml $config }}
 {{- $environment := dict "ETCD_OPS_NATS_URL" $settings.natsUrl "NATS_REPLICAS" (toString $settings.natsReplicas) "ETCD_OPS_LOG_LEVEL" $values.logLevel }}
 {{- /* Jobs cannot be changed: with anything that the job uses, the names of the config map and of the job change. */}}
-{{- $hash := list $clusters $environment $values.console.enabled .Values.image .Values.imagePullSecrets .Chart.AppVersion $settings.natsTlsSecret | toJson | sha256sum | trunc 10 }}
+{{- $ofPods := list (include "etcd-ops.placement" .Values) .Values.podLabels .Values.podAnnotations }}
+{{- $hash := list $clusters $environment $values.console.enabled .Values.image .Values.imagePullSecrets .Chart.AppVersion $settings.natsTlsSecret $ofPods | toJson | sha256sum | trunc 10 }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -50,6 +51,8 @@ data:
 {{- else if eq $object.kind "ServiceAccount" }}
 {{- with $values.serviceAccountAnnotations }}{{ $_ := set $object.metadata "annotations" . }}{{ end }}
 {{- else if eq $object.kind "PersistentVolumeClaim" }}
+{{- /* It may hold the only restored copy. A new installation of the same name takes it over. */}}
+{{- $_ := set $object.metadata "annotations" (dict "helm.sh/resource-policy" "keep") }}
 {{- with dig "restored" "size" "" $values }}{{ $_ := set $object.spec.resources.requests "storage" . }}{{ end }}
 {{- with dig "restored" "className" "" $values }}{{ $_ := set $object.spec "storageClassName" . }}{{ end }}
 {{- else if eq $object.kind "PodDisruptionBudget" }}
@@ -72,7 +75,7 @@ data:
 {{- if hasKey $values.replicas $name }}{{ $_ := set $object.spec "replicas" (get $values.replicas $name) }}{{ end }}
 {{- with get $values.resources $name }}{{ $_ := set $container "resources" . }}{{ end }}
 {{- /* Variables are read at the start: a change replaces the pods. */}}
-{{- $_ := set $object.spec.template.metadata "annotations" (dict "checksum/settings" (toYaml $environment | sha256sum)) }}
+{{- include "etcd-ops.annotatePods" (dict "object" $object "name" "checksum/settings" "value" (toYaml $environment | sha256sum)) }}
 {{- $_ := merge $object.spec.template.metadata.labels (include "etcd-ops.identityLabels" $settings | fromJson) }}
 {{- include "etcd-ops.mountStore" (dict "pod" $pod "secret" $settings.storeSecret) }}
 {{- include "etcd-ops.trustNats" (dict "pod" $pod "secret" $settings.natsTlsSecret) }}

@@ -80,8 +80,12 @@ spec:
     matchLabels: { {{ $selector }} }
   template:
     metadata:
-      labels: { {{ $selector }} }
+      labels: {{ merge (printf "{ %s }" $selector | fromYaml) (default dict .Values.podLabels) | toJson }}
+      {{- with .Values.podAnnotations }}
+      annotations: {{ toJson . }}
+      {{- end }}
     spec:
+      {{- include "etcd-ops.placement" .Values | nindent 6 }}
       serviceAccountName: nats
       # Only the init container gets a token.
       automountServiceAccountToken: false

@@ -20,9 +20,10 @@ metadata:
 rules:
   - { apiGroups: [etcd-ops.io], resources: [etcdstores, etcdbackups, etcdtasks], verbs: [get, list, watch] }
   - { apiGroups: [etcd-ops.io], resources: [etcdstores/status, etcdbackups/status, etcdtasks/status], verbs: [patch, update] }
-  # The finalizer of a restore.
-  - { apiGroups: [etcd-ops.io], resources: [etcdtasks], verbs: [patch] }
-  - { apiGroups: [""], resources: [events], verbs: [create] }
+  # The finalizer of a restore, and the time to live of a task.
+  - { apiGroups: [etcd-ops.io], resources: [etcdtasks], verbs: [patch, delete] }
+  # Only an event says why a Job has no pod.
+  - { apiGroups: [""], resources: [events], verbs: [create, list] }
   # It checks the Secrets that resources name, and makes short-lived ones for tasks. It cannot list any.
   - { apiGroups: [""], resources: [secrets], verbs: [get, create, patch, delete] }
   # It passes the right to read a Secret on to the services that need it. Kubernetes lets it grant only what it has.
@@ -30,16 +31,46 @@ rules:
   # The restore of a StatefulSet.
   - { apiGroups: [apps], resources: [statefulsets], verbs: [get] }
   - { apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch] }
-  - { apiGroups: [""], resources: [pods], verbs: [get, list] }
-  - { apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get] }
+  # It tries whether the members' pods would be admitted, and stops and starts those of an OrderedReady StatefulSet together.
+  - { apiGroups: [""], resources: [pods], verbs: [get, list, create, delete] }
+  - { apiGroups: [""], resources: [persistentvolumeclaims, services], verbs: [get] }
   - { apiGroups: [batch], resources: [jobs], verbs: [get, create, delete] }
+{{- $served := dig "namespaces" list (default dict .Values.operator) }}
+{{- /* The empty name stands for all namespaces. */}}
+{{- range $namespace := ternary (list "") (append (default list $served) .Release.Namespace | uniq) (empty $served) }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ ternary "ClusterRoleBinding" "RoleBinding" (empty $namespace) }}
+metadata:
+  {{- if $namespace }}
+  name: etcd-ops-operator-resources
+  namespace: {{ quote $namespace }}
+  {{- else }}
+  name: etcd-ops-operator
+  {{- end }}
+  labels: {{- include "etcd-ops.labels" $ | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: etcd-ops-operator }
+subjects:
+  - { kind: ServiceAccount, name: etcd-ops-operator, namespace: {{ $.Release.Namespace | quote }} }
+{{- end }}
+---
+# What the operator may do outside its namespaces. This role also owns the Roles that the operator makes, so they go with the release.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: etcd-ops-installation
+  labels: {{- include "etcd-ops.labels" . | nindent 4 }}
+rules:
+  - { apiGroups: [rbac.authorization.k8s.io], resources: [clusterroles], resourceNames: [etcd-ops-installation], verbs: [get] }
+  # A host name that ends in the name of a namespace leads into that namespace.
+  - { apiGroups: [""], resources: [namespaces], verbs: [get] }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: etcd-ops-operator
+  name: etcd-ops-installation
   labels: {{- include "etcd-ops.labels" . | nindent 4 }}
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: etcd-ops-operator }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: etcd-ops-installation }
 subjects:
   - { kind: ServiceAccount, name: etcd-ops-operator, namespace: {{ .Release.Namespace | quote }} }
 ---

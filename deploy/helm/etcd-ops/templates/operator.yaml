@@ -17,10 +17,10 @@ spec:
     matchLabels: { app.kubernetes.io/name: etcd-ops, app.kubernetes.io/component: operator }
   template:
     metadata:
-      labels: {{ dict "app.kubernetes.io/name" "etcd-ops" "app.kubernetes.io/component" "operator" | merge (include "etcd-ops.identityLabels" $settings | fromJson) | toJson }}
-      annotations:
-        checksum/settings: {{ list $settings.natsUrl .Values.fleet.logLevel | toJson | sha256sum }}
+      labels: {{ merge (dict "app.kubernetes.io/name" "etcd-ops" "app.kubernetes.io/component" "operator") (include "etcd-ops.identityLabels" $settings | fromJson) (default dict .Values.podLabels) | toJson }}
+      annotations: {{ merge (dict "checksum/settings" (list $settings.natsUrl .Values.fleet.logLevel | toJson | sha256sum)) (default dict .Values.podAnnotations) | toJson }}
     spec:
+      {{- include "etcd-ops.placement" .Values | nindent 6 }}
       serviceAccountName: etcd-ops-operator
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -54,6 +54,9 @@ spec:
             {{- end }}
             - { name: ETCD_OPS_SECRETS_DIR, value: /secrets }
             - { name: ETCD_OPS_OPERATOR_NAMESPACE, value: {{ .Release.Namespace | quote }} }
+            {{- with $values.namespaces }}
+            - { name: ETCD_OPS_OPERATOR_SERVED_NAMESPACES, value: {{ join "," . | quote }} }
+            {{- end }}
             - { name: ETCD_OPS_OPERATOR_IMAGE, value: {{ include "etcd-ops.image" . | quote }} }
             - { name: ETCD_OPS_OPERATOR_URL, value: "https://operator.{{ .Release.Namespace }}.svc:9443" }
             - { name: ETCD_OPS_OPERATOR_OUTSIDE_ENDPOINTS, value: "{{ dig "outsideEndpoints" true $values }}" }
