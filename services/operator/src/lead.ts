@@ -10,6 +10,7 @@ import type { Operator } from './operator.ts';
 import { BACKUPS, type EtcdBackup } from './resources/etcd-backup.ts';
 import { STORES, type EtcdStore } from './resources/etcd-store.ts';
 import { TASKS, type EtcdTask } from './resources/etcd-task.ts';
+import { servedNamespaces } from './settings.ts';
 import { runTasks } from './tasks/run-tasks.ts';
 
 /** Does the work of the leading replica until the signal is aborted. All that it must remember is in the API server and in NATS. */
@@ -21,12 +22,13 @@ export async function lead(
   const { api, context } = given;
   const { logger, clock, clusters } = context;
   const tools = { api, logger, clock, signal };
+  const namespaces = servedNamespaces(given.settings);
   const operator: Operator = {
     ...given,
     signal,
-    stores: new ResourceCache<EtcdStore>(STORES, tools),
-    backups: new ResourceCache<EtcdBackup>(BACKUPS, tools),
-    tasks: new ResourceCache<EtcdTask>(TASKS, tools),
+    stores: new ResourceCache<EtcdStore>(STORES, namespaces, tools),
+    backups: new ResourceCache<EtcdBackup>(BACKUPS, namespaces, tools),
+    tasks: new ResourceCache<EtcdTask>(TASKS, namespaces, tools),
     statuses: new StatusWriter(tools),
     events: new EventRecorder(tools),
   };
@@ -49,7 +51,7 @@ export async function lead(
       registrar.run(),
       observer.run(),
       runStoreChecks(operator),
-      runTasks(operator, (backup) => observer.servedCluster(backup)),
+      runTasks(operator, observer),
     );
     await Promise.all(running);
   } catch (error) {

@@ -8,6 +8,9 @@ const READERS =
 /** The operator's own settings. */
 export const operatorSettings = z.object({
   operatorNamespace: z.string().min(1).max(63).describe('The namespace in which the services run.'),
+  operatorServedNamespaces: listSetting().describe(
+    'The namespaces whose resources it serves, beside that one. Empty: all.',
+  ),
   operatorEtcdReaders: listSetting().describe(READERS),
   operatorStoreReaders: listSetting().describe(READERS),
   operatorRestorers: listSetting().describe(READERS),
@@ -34,3 +37,9 @@ export const operatorSettings = z.object({
 
 export const settingsWithHost = operatorSettings.extend({ httpHost: baseSettings.shape.httpHost });
 export type OperatorSettings = z.output<typeof settingsWithHost>;
+
+/** Returns the namespaces in which the operator lists and watches. Undefined stands for all at once. */
+export function servedNamespaces(settings: OperatorSettings): (string | undefined)[] {
+  const { operatorNamespace: own, operatorServedNamespaces: others } = settings;
+  return others.length === 0 ? [undefined] : [...new Set([own, ...others])];
+}

@@ -133,6 +133,9 @@ describe('the chart on a real API server', skipFor(missingForChart() ?? missingO
     await helm('uninstall', 'etcd-ops', '--namespace', namespace);
     expect(await keysIn(namespace)).toEqual(keys);
     expect(await isStored()).toBe(true);
+    expect(
+      await kubectl('-n', namespace, 'get', 'pvc/restored', '-ojsonpath={.metadata.name}{.metadata.deletionTimestamp}'),
+    ).toBe('restored');
   });
 
   test('one node takes the keys that exist, and replaces only those that were deleted', async () => {
@@ -162,6 +165,8 @@ describe('the chart on a real API server', skipFor(missingForChart() ?? missingO
     const { kubectl } = clients;
     const examples = join(DEPLOY, 'examples');
     await kubectl('apply', '--server-side', '--force-conflicts', '-f', join(DEPLOY, 'helm', 'etcd-ops', 'crds'));
+    // Helm 4 installs them in this way, and fails if the stored ones differ from the files.
+    await kubectl('apply', '--server-side', '--field-manager=helm', '-f', join(DEPLOY, 'helm', 'etcd-ops', 'crds'));
     await kubectl('wait', '--for=condition=Established', 'crd', '--all', '--timeout=120s');
     for (const name of ['shop', 'apisix', 'milvus', 'kamaji-system']) {
       await kubernetes.call('POST', '/api/v1/namespaces', { metadata: { name } });

@@ -46,7 +46,7 @@ export class EtcdNode implements AsyncDisposable {
   }
 
   /** Three members that demand client certificates. The data directory is the root of the volume. */
-  statefulSet(): object {
+  statefulSet(podManagementPolicy: 'Parallel' | 'OrderedReady'): object {
     const [client, peer] = [
       `https://127.0.0.1$(INDEX):${this.#ports[0]}`,
       `http://127.0.0.1$(INDEX):${this.#ports[1]}`,
@@ -83,7 +83,7 @@ export class EtcdNode implements AsyncDisposable {
       metadata: { name: 'etcd', labels: { 'argocd.argoproj.io/instance': 'shop' } },
       spec: {
         replicas: MEMBER_HOSTS.length,
-        podManagementPolicy: 'Parallel',
+        podManagementPolicy,
         selector: { matchLabels: { app: 'etcd' } },
         template: {
           metadata: { labels: { app: 'etcd' }, finalizers: [RUNNING] },
@@ -125,11 +125,16 @@ export class EtcdNode implements AsyncDisposable {
   }
 
   /** Returns the pods of the Jobs of a step, when each member has one. */
-  async jobPods(step: 'fill' | 'swap'): Promise<Pod[]> {
+  async jobPods(step: 'probe' | 'fill' | 'swap'): Promise<Pod[]> {
     return await this.#await(
       'etcd-ops.io/task',
       ({ metadata, spec }) => spec.containers[0]!.name === step && !metadata.deletionTimestamp,
     );
+  }
+
+  /** Lets the Jobs that a restore tries first succeed. */
+  async passProbe(): Promise<void> {
+    await Promise.all((await this.jobPods('probe')).map((pod) => this.complete(pod)));
   }
 
   /** Runs the pod of a Job, and reports its success. */

@@ -70,8 +70,11 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     const subjectAltName = ['127.0.0.1', ...MEMBER_HOSTS].map((host) => `IP:${host}`).join(',');
     client = authority.issue('client');
     node = started.use(await EtcdNode.create(chart, 'shop', authority.issue('member', { subjectAltName })));
-    await chart.apply('shop', node.statefulSet());
+    await chart.apply('shop', node.statefulSet('Parallel'));
     await node.startMembers();
+    // No pod becomes ready here, as without a quorum. So from now on, the controller alone would neither stop nor start all members.
+    await chart.kubectl('shop', 'delete', 'statefulset', 'etcd', '--cascade=orphan');
+    await chart.apply('shop', node.statefulSet('OrderedReady'));
     identity = await generateIdentity();
     backup = manifest('EtcdBackup', 'etcd', {
       etcd: {
@@ -126,7 +129,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
         recoveryTime !== undefined && lag === '0s' && restorable?.toRevision === revision,
     );
     const [head, line] = (await chart.kubectl('shop', 'get', 'etcdbackups')).split('\n');
-    expect(head).toMatch(/^NAME +READY +REASON +FROM +TO +PROVEN +LAG +RECOVERY +AGE$/);
+    expect(head).toMatch(/^NAME +READY +REASON +FROM +TO +PROVEN +LAG +RECOVERY +OBSERVED +AGE$/);
     expect(line).toMatch(new RegExp(`^etcd +True +Current +\\d+ +${revision} .* 0s +[\\d.]+m?s `));
     const events = async (): Promise<string> =>
       JSON.stringify(await chart.kubernetes.call('GET', '/api/v1/namespaces/shop/events'));
@@ -173,11 +176,13 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       manifest('EtcdBackup', 'their-store', { etcd, store: { name: 'shared', namespace: OWN_NAMESPACE } }),
       manifest('EtcdBackup', 'their-secret', { etcd: { ...etcd, tls: { secretName: 'etcd-client' } }, store: own }),
       manifest('EtcdBackup', 'their-service', { etcd: { endpoints: ['etcd.shop.svc:2379'] }, store: own }),
+      manifest('EtcdBackup', 'their-pod', { etcd: { endpoints: ['etcd-0.etcd.shop:2379'] }, store: own }),
       task('their-backup', { snapshot: {} }),
     );
     await chart.untilReady('rival/etcdbackups/their-store', 'StoreUnavailable');
     await chart.untilReady('rival/etcdbackups/their-secret', 'SecretMissing');
     await chart.untilReady('rival/etcdbackups/their-service', 'EndpointNotAllowed');
+    await chart.untilReady('rival/etcdbackups/their-pod', 'EndpointNotAllowed');
     await chart.untilReady('rival/etcdstores/identity', 'IdentityNotAllowed');
     expect(JSON.stringify(await chart.untilReady('rival/etcdstores/own', 'StoreCredentials'))).toContain(
       'has no value for secretAccessKey',
@@ -208,6 +213,7 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await expect(create('EtcdTask', { backupName: 'a', snapshot: {}, prove: {} })).rejects.toThrow(
       'name exactly one of',
     );
+    await expect(create('EtcdBackup', { etcd, schedule: 'daily' })).rejects.toThrow('write five or six cron fields');
     const status = {
       namespace: 'rival',
       verb: 'update',
@@ -319,6 +325,51 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     expect([await node.get('/shop/flags/old'), await node.get('/shop/flags/new')]).toEqual(['on', '']);
   });
 
+  test('a restore that cannot finish, or is for another etcd, stops nothing', async () => {
+    const { kubectl } = chart.clients;
+    const limits = {
+      apiVersion: 'v1',
+      kind: 'LimitRange',
+      spec: { limits: [{ type: 'Container', max: { cpu: '4' } }] },
+    };
+    await chart.kubernetes.call('POST', '/api/v1/namespaces/shop/limitranges', {
+      ...limits,
+      metadata: { name: 'cpu' },
+    });
+    const template = {
+      metadata: { labels: { app: 'locks' } },
+      spec: {
+        containers: [
+          {
+            name: 'etcd',
+            image: 'etcd',
+            args: ['--data-dir=/data'],
+            volumeMounts: [{ name: 'data', mountPath: '/data' }],
+          },
+        ],
+        volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data-etcd-0' } }],
+      },
+    };
+    const locks = { replicas: 0, selector: { matchLabels: { app: 'locks' } }, template };
+    const jobs = { resources: { limits: { cpu: 8 } } };
+    await chart.apply(
+      'shop',
+      { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { name: 'locks' }, spec: locks },
+      task('other', { restore: { statefulSetName: 'locks', replicas: 1 } }),
+      task('limited', { restore: { statefulSetName: 'etcd', jobs } }),
+      task('late', { restore: { statefulSetName: 'typo' }, activeDeadlineSeconds: 1 }),
+      task('brief', { restore: { statefulSetName: 'typo' }, activeDeadlineSeconds: 1, ttlSecondsAfterFinished: 0 }),
+    );
+    await chart.approve(taskAt('limited'));
+    const failureOf = async (name: string) => (await chart.untilPhase(taskAt(name), 'Failed')).message;
+    expect(await failureOf('limited')).toMatch(/has no pod: .*maximum cpu usage .* has not stopped etcd/);
+    expect(await failureOf('other')).toContain('restore.allowOtherCluster');
+    expect(await failureOf('late')).toContain('activeDeadlineSeconds');
+    const listed = async () => JSON.stringify(await chart.kubernetes.call('GET', pathOf('shop/etcdtasks')));
+    await eventually(async () => !(await listed()).includes('"brief"'), WAIT);
+    expect(await kubectl('-n', 'shop', 'get', 'statefulset/etcd', '-ojsonpath={.metadata.generation}')).toBe('1');
+  });
+
   test('a StatefulSet is restored although the operator is killed at each step', async () => {
     const restore = taskAt('back');
     const untilStep = (step: string) => chart.until(restore, (status) => status.step === step);
@@ -330,7 +381,9 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     expect((await chart.approve(restore)).plan).toMatchObject({
       revision,
       pauseFirst: [expect.stringContaining('Argo CD')],
+      target: 'SameCluster',
     });
+    await node.passProbe();
 
     await untilStep('Stop');
     await chart.killOperator(() => chart.rewind(restore, { step: 'Save' }));
@@ -387,11 +440,10 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
 
   test('a restore that is deleted before the swap starts the old etcd again', async () => {
     await node.put('/shop/price', '45');
-    await chart.apply(
-      'shop',
-      task('regret', { restore: { statefulSetName: 'etcd', to: { revision: 2, timeline: 1 } } }),
-    );
-    await chart.approve(taskAt('regret'));
+    const { pin, revision } = (await chart.untilPhase(taskAt('early'), 'Succeeded')).result!;
+    await chart.apply('shop', task('regret', { restore: { statefulSetName: 'etcd', to: { pin } } }));
+    expect((await chart.approve(taskAt('regret'))).plan).toMatchObject({ timeline: 1, revision });
+    await node.passProbe();
     await node.stopMembers();
     await node.complete((await node.jobPods('fill'))[0]!);
     await chart.kubectl('shop', 'delete', 'etcdtask', 'regret', '--timeout=3m');
@@ -425,6 +477,25 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     // The search looks in the right places: the reference is there.
     expect(findSecrets([{ name: 'reference', value: 'secret://shop/etcd-root/password' }], seen).join()).toMatch(
       /KV_etcdops_clusters.*cluster\.json/,
+    );
+  });
+
+  test('a backup moves to another bucket only by consent, and can be suspended', async () => {
+    const patch = (namespace: string, resource: string, spec: object) =>
+      chart.clients.kubectl('-n', namespace, 'patch', resource, '--type=merge', `-p=${JSON.stringify({ spec })}`);
+    await patch(OWN_NAMESPACE, 'etcdstore/shared', { bucket: 'other' });
+    expect(JSON.stringify(await chart.untilReady(BACKUP, 'StoreChanged'))).toMatch(
+      /new-store=s3:..other.*stays in force/,
+    );
+    await patch(OWN_NAMESPACE, 'etcdstore/shared', { bucket: 'backups' });
+    await patch('shop', 'etcdbackup/etcd', { suspend: true });
+    await chart.untilReady(BACKUP, 'Suspended');
+    await eventually(async () => !(await mayRead('watcher', 'shop', 'etcd-root')), WAIT);
+    await patch('shop', 'etcdbackup/etcd', { suspend: false });
+    await chart.until(BACKUP, ({ restorable }) => restorable !== undefined);
+    const owner = '-ojsonpath={.metadata.ownerReferences[0].name}';
+    expect(await chart.clients.kubectl('-n', 'shop', 'get', 'role/etcd-ops-secrets-etcd', owner)).toBe(
+      'etcd-ops-installation',
     );
   });
 

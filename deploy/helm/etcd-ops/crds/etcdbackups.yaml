@@ -42,6 +42,9 @@ spec:
         - name: Recovery
           type: string
           jsonPath: .status.recoveryTime
+        - name: Observed
+          type: date
+          jsonPath: .status.observedAt
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -79,9 +82,13 @@ spec:
                         name:
                           type: string
                           maxLength: 63
-                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                              message: write a name of lower-case letters, digits and dashes
+                          description: The name of the Service.
                         port:
                           default: 2379
+                          description: Its port for clients.
                           type: integer
                           minimum: 1
                           maximum: 65535
@@ -96,7 +103,9 @@ spec:
                       items:
                         type: string
                         maxLength: 300
-                        pattern: ^(https?:\/\/)?[^\s/@?#]+$
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^(https?:\/\/)?[^\s/@?#]+$')
+                            message: write host:port or http(s)://host:port, without a path or credentials
                     tls:
                       description: Turns TLS on. Without any field, the public authorities are trusted.
                       type: object
@@ -105,7 +114,9 @@ spec:
                           description: "A Secret as cert-manager writes it: `ca.crt`, and `tls.crt` with `tls.key`. Absent keys are not used."
                           type: string
                           maxLength: 253
-                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: write a name of lower-case letters, digits, dashes and dots
                         ca:
                           description: The CA of the servers, if it is kept elsewhere.
                           type: object
@@ -113,14 +124,18 @@ spec:
                             secretName:
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: write a name of lower-case letters, digits, dashes and dots
                               description: A Secret in the namespace of this resource.
                             key:
                               default: ca.crt
                               description: The key in that Secret.
                               type: string
                               maxLength: 253
-                              pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                  message: write a key of letters, digits, dashes, underscores and dots
                           required:
                             - secretName
                         cert:
@@ -130,14 +145,18 @@ spec:
                             secretName:
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: write a name of lower-case letters, digits, dashes and dots
                               description: A Secret in the namespace of this resource.
                             key:
                               default: tls.crt
                               description: The key in that Secret.
                               type: string
                               maxLength: 253
-                              pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                  message: write a key of letters, digits, dashes, underscores and dots
                           required:
                             - secretName
                         key:
@@ -147,14 +166,18 @@ spec:
                             secretName:
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: write a name of lower-case letters, digits, dashes and dots
                               description: A Secret in the namespace of this resource.
                             key:
                               default: tls.key
                               description: The key in that Secret.
                               type: string
                               maxLength: 253
-                              pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                  message: write a key of letters, digits, dashes, underscores and dots
                           required:
                             - secretName
                       x-kubernetes-validations:
@@ -166,6 +189,7 @@ spec:
                       properties:
                         username:
                           default: root
+                          description: The name of the user in etcd.
                           type: string
                           minLength: 1
                           maxLength: 256
@@ -175,16 +199,21 @@ spec:
                             secretName:
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: write a name of lower-case letters, digits, dashes and dots
                               description: A Secret in the namespace of this resource.
                             key:
                               default: password
                               description: The key in that Secret.
                               type: string
                               maxLength: 253
-                              pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                  message: write a key of letters, digits, dashes, underscores and dots
                           required:
                             - secretName
+                          description: Where the password of that user is kept.
                       required:
                         - password
                     maintenanceAuth:
@@ -193,6 +222,7 @@ spec:
                       properties:
                         username:
                           default: root
+                          description: The name of the user in etcd.
                           type: string
                           minLength: 1
                           maxLength: 256
@@ -202,16 +232,21 @@ spec:
                             secretName:
                               type: string
                               maxLength: 253
-                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                  message: write a name of lower-case letters, digits, dashes and dots
                               description: A Secret in the namespace of this resource.
                             key:
                               default: password
                               description: The key in that Secret.
                               type: string
                               maxLength: 253
-                              pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                                  message: write a key of letters, digits, dashes, underscores and dots
                           required:
                             - secretName
+                          description: Where the password of that user is kept.
                       required:
                         - password
                   x-kubernetes-validations:
@@ -219,32 +254,44 @@ spec:
                       message: name either service or endpoints
                   description: The etcd to back up.
                 store:
-                  description: "The EtcdStore. Default: the one named `default` in the operator's namespace."
+                  description: "The EtcdStore. Default: the one named `default` in the operator's namespace. Once backups exist, a change needs the annotation etcd-ops.io/new-store."
                   type: object
                   properties:
                     name:
                       type: string
                       maxLength: 253
-                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: write a name of lower-case letters, digits, dashes and dots
+                      description: The name of the EtcdStore.
                     namespace:
                       description: "Default: the namespace of this resource."
                       type: string
                       maxLength: 63
-                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                          message: write a name of lower-case letters, digits and dashes
                   required:
                     - name
+                suspend:
+                  description: Stops backups, maintenance, retention and tasks until it is unset. What is stored stays.
+                  type: boolean
                 schedule:
                   default: "@daily"
-                  description: When full snapshots are taken. The first one is taken at once.
+                  description: When full snapshots are taken, in cron fields or as @daily. The first one is taken at once.
                   type: string
                   maxLength: 256
-                  pattern: ^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$')
+                      message: write five or six cron fields such as "0 3 * * *", or @hourly, @daily, @weekly or "@every 6h"
                 deltaPeriod:
                   default: 10s
                   description: How often changes are stored; `0s` stores only fulls.
                   type: string
                   maxLength: 32
-                  pattern: ^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$')
+                      message: write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y
                 timezone:
                   default: UTC
                   description: The time zone of schedules and retention.
@@ -253,6 +300,7 @@ spec:
                   maxLength: 64
                 compression:
                   default: zstd
+                  description: How fulls and deltas are compressed.
                   type: string
                   enum:
                     - none
@@ -263,15 +311,19 @@ spec:
                   type: object
                   properties:
                     pointInTimeWindow:
-                      description: Every revision younger than this stays restorable.
+                      description: Every revision younger than this, such as 7d, stays restorable.
                       type: string
                       maxLength: 32
-                      pattern: ^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$')
+                          message: write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y
                     keepWithin:
-                      description: Keeps every full younger than this.
+                      description: Keeps every full younger than this, such as 4w.
                       type: string
                       maxLength: 32
-                      pattern: ^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$')
+                          message: write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y
                     keepLast:
                       description: Keeps this number of the newest fulls.
                       type: integer
@@ -309,6 +361,7 @@ spec:
                       maximum: 1000000
                       format: int64
                 maintenance:
+                  description: "What keeps the database of etcd small. Default: nothing."
                   type: object
                   properties:
                     defrag:
@@ -317,18 +370,25 @@ spec:
                       properties:
                         schedule:
                           default: 0 0 */3 * *
+                          description: When, in cron fields or as @weekly.
                           type: string
                           maxLength: 256
-                          pattern: ^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$')
+                              message: write five or six cron fields such as "0 3 * * *", or @hourly, @daily, @weekly or "@every 6h"
                     compaction:
                       description: "Compacts history that is older and already in the store. Absent: never."
                       type: object
                       properties:
                         keep:
+                          description: etcd keeps the history of this time, such as 1h.
                           type: string
                           maxLength: 32
-                          pattern: ^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$')
+                              message: write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y
                         keepRevisions:
+                          description: etcd keeps this number of revisions. With `keep`, the longer counts.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -342,12 +402,17 @@ spec:
                   properties:
                     enabled:
                       default: true
+                      description: Whether proofs run by themselves.
                       type: boolean
                     schedule:
+                      description: "When, in cron fields or as @daily. Default: at 03:17."
                       type: string
                       maxLength: 256
-                      pattern: ^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$')
+                          message: write five or six cron fields such as "0 3 * * *", or @hourly, @daily, @weekly or "@every 6h"
                 encryption:
+                  description: Encrypts the backups before they leave the pods.
                   type: object
                   properties:
                     recipients:
@@ -358,7 +423,9 @@ spec:
                       items:
                         type: string
                         maxLength: 4096
-                        pattern: ^age1[0-9a-z]+$
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^age1[0-9a-z]+$')
+                            message: write a public age key, which begins with age1
                     identity:
                       description: A private age key, with which proofs and tasks open the backups.
                       type: object
@@ -366,30 +433,39 @@ spec:
                         secretName:
                           type: string
                           maxLength: 253
-                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: write a name of lower-case letters, digits, dashes and dots
                           description: A Secret in the namespace of this resource.
                         key:
                           default: identity
                           description: The key in that Secret.
                           type: string
                           maxLength: 253
-                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')
+                              message: write a key of letters, digits, dashes, underscores and dots
                       required:
                         - secretName
               required:
                 - etcd
+              description: What is asked for.
             status:
               type: object
               properties:
                 observedGeneration:
+                  description: The generation of the spec that this describes.
                   type: integer
                   minimum: 0
                   maximum: 9007199254740991
                   format: int64
                 observedAt:
-                  description: When the figures were read. They are written again when they change.
+                  description: When the operator last confirmed this status. It does so every minute, and less often for over 60 backups.
                   type: string
                   format: date-time
+                store:
+                  description: "The place that holds the backups. Absent: none was made yet."
+                  type: string
                 cluster:
                   description: The name of the repository, for `--cluster-name`.
                   type: string
@@ -401,21 +477,26 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
+                      description: The timeline of the range. A new one begins when the history of etcd breaks.
                       format: int64
                     fromRevision:
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
+                      description: The oldest revision.
                       format: int64
                     toRevision:
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
+                      description: The newest revision.
                       format: int64
                     fromTime:
+                      description: The time of the oldest revision.
                       type: string
                       format: date-time
                     toTime:
+                      description: The time of the newest revision.
                       type: string
                       format: date-time
                   required:
@@ -429,6 +510,7 @@ spec:
                   maximum: 9007199254740991
                   format: int64
                 provenAt:
+                  description: When the last proof ended.
                   type: string
                   format: date-time
                 lag:
@@ -444,6 +526,7 @@ spec:
                   description: "How long the last rehearsed restore took. Absent: none was made."
                   type: string
                 lastFullAt:
+                  description: When the last full snapshot was stored.
                   type: string
                   format: date-time
                 conditions:
@@ -454,20 +537,26 @@ spec:
                     properties:
                       type:
                         type: string
+                        description: What the condition is about.
                       status:
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
+                        description: Whether it holds.
                       reason:
                         type: string
+                        description: The cause in one word, for programs.
                       message:
                         type: string
+                        description: The cause, for people.
                       lastTransitionTime:
                         type: string
                         format: date-time
+                        description: When the status last changed.
                       observedGeneration:
+                        description: The generation of the spec that this describes.
                         type: integer
                         minimum: 0
                         maximum: 9007199254740991
@@ -481,6 +570,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+              description: What the operator has observed.
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 63
               message: the name has at most 63 characters

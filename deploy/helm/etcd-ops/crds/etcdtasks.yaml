@@ -62,12 +62,13 @@ spec:
                 backupName:
                   type: string
                   maxLength: 253
-                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                      message: write a name of lower-case letters, digits, dashes and dots
                   description: The EtcdBackup in this namespace.
                 snapshot:
                   description: Takes a full snapshot now.
                   type: object
-                  properties: {}
                 pin:
                   description: Keeps a moment, whatever the retention says.
                   type: object
@@ -82,6 +83,7 @@ spec:
                       type: object
                       properties:
                         revision:
+                          description: This revision of etcd.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -100,15 +102,24 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 4096
+                        pin:
+                          description: The revision of this pin, by its id or the last eight digits of that.
+                          type: string
+                          maxLength: 22
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
+                              message: write the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "Default: the newest one."
+                          description: "The timeline of the moment. Default: the newest one."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                       x-kubernetes-validations:
-                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
-                          message: name one moment
+                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
+                          message: name only one of revision, time, beforeDelete, beforeDeletePrefix, pin
+                        - rule: "!has(self.pin) || !has(self.timeline)"
+                          message: a pin has its own timeline; leave timeline out
                     until:
                       description: "When the pin expires. Default: never."
                       type: string
@@ -191,6 +202,7 @@ spec:
                       type: object
                       properties:
                         revision:
+                          description: This revision of etcd.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -209,15 +221,24 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 4096
+                        pin:
+                          description: The revision of this pin, by its id or the last eight digits of that.
+                          type: string
+                          maxLength: 22
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
+                              message: write the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "Default: the newest one."
+                          description: "The timeline of the moment. Default: the newest one."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                       x-kubernetes-validations:
-                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
-                          message: name one moment
+                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
+                          message: name only one of revision, time, beforeDelete, beforeDeletePrefix, pin
+                        - rule: "!has(self.pin) || !has(self.timeline)"
+                          message: a pin has its own timeline; leave timeline out
                     toPrefix:
                       description: Restores below this prefix, which replaces the selected one or is put before each key.
                       type: string
@@ -243,7 +264,10 @@ spec:
                       type: array
                       items:
                         type: string
-                        pattern: ^((encryption-key|api-version|address)|encryption-key=[\s\S]{1,})$
+                        maxLength: 4096
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^(encryption-key|api-version|address|encryption-key=.+)$')
+                            message: write encryption-key, api-version, address or encryption-key=<name>
                     leasedKeys:
                       description: Keys that had a lease get a new one, which is the default, or are left out.
                       type: string
@@ -323,6 +347,7 @@ spec:
                       type: object
                       properties:
                         revision:
+                          description: This revision of etcd.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -341,15 +366,25 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 4096
+                        pin:
+                          description: The revision of this pin, by its id or the last eight digits of that.
+                          type: string
+                          maxLength: 22
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
+                              message: write the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "Default: the newest one."
+                          description: "The timeline of the moment. Default: the newest one."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                       x-kubernetes-validations:
-                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
-                          message: name one moment
+                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
+                          message: name only one of revision, time, beforeDelete, beforeDeletePrefix, pin
+                        - rule: "!has(self.pin) || !has(self.timeline)"
+                          message: a pin has its own timeline; leave timeline out
+                      description: The moment to go back to.
                     generated:
                       description: Includes what controllers recreate.
                       type: boolean
@@ -362,7 +397,10 @@ spec:
                       type: array
                       items:
                         type: string
-                        pattern: ^((encryption-key|api-version|address)|encryption-key=[\s\S]{1,})$
+                        maxLength: 4096
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^(encryption-key|api-version|address|encryption-key=.+)$')
+                            message: write encryption-key, api-version, address or encryption-key=<name>
                     leasedKeys:
                       description: Keys that had a lease get a new one, which is the default, or are left out.
                       type: string
@@ -419,7 +457,7 @@ spec:
                   x-kubernetes-validations:
                     - rule: "((has(self.keys) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.namespaces) ? 1 : 0) + (has(self.kinds) ? 1 : 0) + (has(self.names) ? 1 : 0) + (has(self.selector) ? 1 : 0)) > 0"
                       message: select keys, a prefix, namespaces, kinds or names
-                    - rule: has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix)
+                    - rule: has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix) || has(self.to.pin)
                       message: name the moment in to
                 restore:
                   description: Stops a StatefulSet, and replaces the data of all its members.
@@ -428,13 +466,16 @@ spec:
                     statefulSetName:
                       type: string
                       maxLength: 253
-                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: write a name of lower-case letters, digits, dashes and dots
                       description: The StatefulSet in this namespace that runs the etcd of the backup.
                     to:
                       description: "Default: the newest state, or the one before etcd started anew within the last day."
                       type: object
                       properties:
                         revision:
+                          description: This revision of etcd.
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
@@ -453,15 +494,78 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 4096
+                        pin:
+                          description: The revision of this pin, by its id or the last eight digits of that.
+                          type: string
+                          maxLength: 22
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
+                              message: write the id of a pin, as in status.result.pin of a task
                         timeline:
-                          description: "Default: the newest one."
+                          description: "The timeline of the moment. Default: the newest one."
                           type: integer
                           minimum: 1
                           maximum: 9007199254740991
                           format: int64
                       x-kubernetes-validations:
-                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0)) <= 1"
-                          message: name one moment
+                        - rule: "((has(self.revision) ? 1 : 0) + (has(self.time) ? 1 : 0) + (has(self.beforeDelete) ? 1 : 0) + (has(self.beforeDeletePrefix) ? 1 : 0) + (has(self.pin) ? 1 : 0)) <= 1"
+                          message: name only one of revision, time, beforeDelete, beforeDeletePrefix, pin
+                        - rule: "!has(self.pin) || !has(self.timeline)"
+                          message: a pin has its own timeline; leave timeline out
+                    allowOtherCluster:
+                      description: Replaces the data of the StatefulSet although it is not the etcd that the backup is taken from.
+                      type: boolean
+                    jobs:
+                      description: The resources and the placement of the Jobs that write the volumes.
+                      type: object
+                      properties:
+                        resources:
+                          description: Replaces the default, which requests 100m of CPU and 128Mi, and is limited to 2 CPUs and 1Gi.
+                          type: object
+                          properties:
+                            requests:
+                              description: "What each Job reserves, such as `cpu: 100m`."
+                              type: object
+                              additionalProperties:
+                                x-kubernetes-int-or-string: true
+                            limits:
+                              description: "What each Job may use, such as `memory: 1Gi`."
+                              type: object
+                              additionalProperties:
+                                x-kubernetes-int-or-string: true
+                        nodeSelector:
+                          description: "As in a pod. Default: that of etcd's pods."
+                          type: object
+                          additionalProperties:
+                            type: string
+                        tolerations:
+                          description: "As in a pod. Default: those of etcd's pods."
+                          maxItems: 100
+                          type: array
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                        affinity:
+                          description: "As in a pod. Default: the node affinity of etcd's pods."
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        priorityClassName:
+                          description: "As in a pod. Default: that of etcd's pods."
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: write a name of lower-case letters, digits, dashes and dots
+                        podLabels:
+                          description: Further labels, such as those that a network policy selects.
+                          type: object
+                          additionalProperties:
+                            type: string
+                        podAnnotations:
+                          description: Annotations, such as one that keeps a sidecar out.
+                          type: object
+                          additionalProperties:
+                            type: string
                     replicas:
                       description: "The number of members. Default: the replicas of the StatefulSet, or at 0 its `--initial-cluster`."
                       type: integer
@@ -472,12 +576,16 @@ spec:
                       description: "Default: the only container, or the one named `etcd`."
                       type: string
                       maxLength: 63
-                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                          message: write a name of lower-case letters, digits and dashes
                     dataDir:
                       description: "etcd's data directory in its container. Default: from its flags or variables."
                       type: string
                       maxLength: 1024
-                      pattern: ^\/
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^\/')
+                          message: write an absolute path
                     memberName:
                       description: "The name of a member; `{pod}` is that of its pod. Default: from its flags or variables."
                       type: string
@@ -487,20 +595,36 @@ spec:
                       description: "Where the other members reach a member, with `{pod}`. Default: from its flags or variables."
                       type: string
                       maxLength: 1024
-                      pattern: ^https?:\/\/[^\s,=]+$
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https?:\/\/[^\s,=]+$')
+                          message: write one URL such as https://{pod}.etcd:2380
                   required:
                     - statefulSetName
+                activeDeadlineSeconds:
+                  description: "The task fails this long after its creation, also while it waits for an approval. A write that has begun is completed. Default: never."
+                  type: integer
+                  minimum: 1
+                  maximum: 2147483647
+                  format: int64
+                ttlSecondsAfterFinished:
+                  description: "The task is deleted this long after its end. Its pins and backups stay. Default: never."
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                  format: int64
               required:
                 - backupName
               x-kubernetes-validations:
                 - rule: "((has(self.snapshot) ? 1 : 0) + (has(self.pin) ? 1 : 0) + (has(self.prove) ? 1 : 0) + (has(self.undelete) ? 1 : 0) + (has(self.rollback) ? 1 : 0) + (has(self.restore) ? 1 : 0)) == 1"
-                  message: name exactly one of snapshot, pin, prove, undelete, rollback, restore
+                  message: "name exactly one of snapshot, pin, prove, undelete, rollback, restore; one without fields is written as snapshot: {}"
                 - rule: self == oldSelf
                   message: a task cannot be changed; create another one
+              description: What is asked for.
             status:
               type: object
               properties:
                 type:
+                  description: Which kind of task the spec names.
                   type: string
                   enum:
                     - snapshot
@@ -510,6 +634,7 @@ spec:
                     - rollback
                     - restore
                 phase:
+                  description: How far the task is.
                   type: string
                   enum:
                     - Pending
@@ -518,8 +643,10 @@ spec:
                     - Succeeded
                     - Failed
                 message:
+                  description: What it does or waits for, or how it ended.
                   type: string
                 plan:
+                  description: What a task that writes will do when it is approved.
                   type: object
                   properties:
                     id:
@@ -527,12 +654,15 @@ spec:
                       description: The value of the annotation etcd-ops.io/approve that approves this plan.
                     summary:
                       type: string
+                      description: The plan in a few sentences.
                     timeline:
+                      description: The timeline of the moment.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
                       format: int64
                     revision:
+                      description: The revision that the task goes back to.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
@@ -543,6 +673,7 @@ spec:
                       items:
                         type: string
                     warnings:
+                      description: What to consider before the approval.
                       type: array
                       items:
                         type: string
@@ -554,50 +685,74 @@ spec:
                     confirmation:
                       description: Identifies the plan for the restorer.
                       type: string
+                    target:
+                      description: Whether the StatefulSet is the etcd that the backup is taken from.
+                      type: string
+                      enum:
+                        - SameCluster
+                        - OtherCluster
+                        - Unknown
                     statefulSetUid:
+                      description: Identifies the StatefulSet that was planned for.
                       type: string
                     wasStopped:
+                      description: Whether it was scaled to 0 before the task.
                       type: boolean
                     clusterToken:
+                      description: The token from which the ids of the restored cluster are made.
                       type: string
                     members:
+                      description: The members that are restored.
                       type: array
                       items:
                         type: object
                         properties:
                           pod:
                             type: string
+                            description: The pod that runs the member.
                           name:
                             type: string
+                            description: The name of the member in etcd.
                           peerUrls:
                             type: array
                             items:
                               type: string
+                            description: Where the other members reach it.
                           data:
                             type: object
                             properties:
                               path:
                                 type: string
+                                description: The directory in etcd's container.
                               claim:
                                 type: string
+                                description: The PersistentVolumeClaim that holds it.
                               mountPath:
                                 type: string
+                                description: Where etcd's container mounts that claim.
                               subPath:
+                                description: The folder of the volume that is mounted there.
                                 type: string
                             required:
                               - path
                               - claim
                               - mountPath
+                            description: Its data directory.
                           wal:
+                            description: The directory of its log, if that is apart.
                             type: object
                             properties:
                               path:
                                 type: string
+                                description: The directory in etcd's container.
                               claim:
                                 type: string
+                                description: The PersistentVolumeClaim that holds it.
                               mountPath:
                                 type: string
+                                description: Where etcd's container mounts that claim.
                               subPath:
+                                description: The folder of the volume that is mounted there.
                                 type: string
                             required:
                               - path
@@ -615,6 +770,7 @@ spec:
                   description: The step of a restore. It continues here after an interruption.
                   type: string
                   enum:
+                    - Probe
                     - Save
                     - Stop
                     - Fill
@@ -623,12 +779,14 @@ spec:
                     - Check
                     - Undo
                 stepStartedAt:
+                  description: When that step began.
                   type: string
                   format: date-time
                 failure:
                   description: Why a restore is being undone.
                   type: string
                 progress:
+                  description: How much of the present step is done.
                   type: string
                 raisedRevision:
                   description: The revision with which the restored etcd starts.
@@ -637,14 +795,17 @@ spec:
                   maximum: 9007199254740991
                   format: int64
                 result:
+                  description: What the task has made.
                   type: object
                   properties:
                     timeline:
+                      description: The timeline of that revision.
                       type: integer
                       minimum: 1
                       maximum: 9007199254740991
                       format: int64
                     revision:
+                      description: The revision that was stored, pinned, proven or restored.
                       type: integer
                       minimum: 0
                       maximum: 9007199254740991
@@ -659,9 +820,11 @@ spec:
                       maximum: 9007199254740991
                       format: int64
                 startedAt:
+                  description: When the work began, after any approval.
                   type: string
                   format: date-time
                 finishedAt:
+                  description: When the task ended.
                   type: string
                   format: date-time
                 conditions:
@@ -672,20 +835,26 @@ spec:
                     properties:
                       type:
                         type: string
+                        description: What the condition is about.
                       status:
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
+                        description: Whether it holds.
                       reason:
                         type: string
+                        description: The cause in one word, for programs.
                       message:
                         type: string
+                        description: The cause, for people.
                       lastTransitionTime:
                         type: string
                         format: date-time
+                        description: When the status last changed.
                       observedGeneration:
+                        description: The generation of the spec that this describes.
                         type: integer
                         minimum: 0
                         maximum: 9007199254740991
@@ -699,6 +868,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+              description: What the operator has observed.
           x-kubernetes-validations:
             - rule: size(self.metadata.name) <= 63
               message: the name has at most 63 characters

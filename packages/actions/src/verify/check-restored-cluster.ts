@@ -1,5 +1,6 @@
 import { EtcdCluster, type EtcdAccess } from '@etcd-ops/etcd-client';
 import { assessCluster } from '../health/assess-cluster.ts';
+import { isAmong } from '../health/member-urls.ts';
 import { readMembers } from '../health/read-members.ts';
 import { writeKey } from './rehearse-recovery.ts';
 
@@ -7,6 +8,8 @@ export interface RestoredCluster {
   /** The revision with which it starts. */
   revision: number;
   members: number;
+  /** For endpoints that may lead to another cluster: nothing is written unless a member has one of these. */
+  peerUrls?: readonly string[];
   /** Members that cannot be reached from here no longer hold the check up. */
   acceptsUnreached: boolean;
   signal: AbortSignal;
@@ -34,6 +37,15 @@ export async function checkRestoredCluster(access: EtcdAccess, expected: Restore
     return { state: 'wrong', why };
   }
   const { members, equal } = assessCluster(await readMembers(cluster, { hash: 'auto', signal }));
+  const { peerUrls } = expected;
+  if (
+    peerUrls &&
+    members.length > 0 &&
+    !members.some((member) => member.peerUrls.some((url) => isAmong(url, peerUrls)))
+  ) {
+    const why = `The etcd at ${access.endpoints.join(', ')} has other members than the restored one, which was not checked.`;
+    return { state: 'wrong', why };
+  }
   if (equal.value === 'no') return { state: 'wrong', why: `The members differ: ${equal.reason.en}.` };
   const lagging = members.filter(
     ({ state }) => state !== 'healthy' && !(state === 'unreachable' && expected.acceptsUnreached),

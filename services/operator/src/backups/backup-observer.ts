@@ -6,6 +6,7 @@ import {
   listAnswerSchema,
   verifyAnswerSchema,
   type ClusterSpec,
+  type EtcdFacts,
   type FleetLine,
 } from '@etcd-ops/bus';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
@@ -26,6 +27,9 @@ const LIST_AGE_MS_MAX = 10 * 60_000;
 /** A range that grows is listed as often as its status is written, but the whole fleet at most four times a second. */
 const LIST_MS_EACH = 250;
 const LISTS_MAX = 2;
+/** An unchanged status is confirmed every minute, but the whole fleet confirms at most one a second. */
+const CONFIRM_MS_MIN = 60_000;
+const CONFIRM_MS_EACH = 1_000;
 
 interface Observed {
   line: FleetLine;
@@ -61,8 +65,13 @@ export class BackupObserver {
   /** Returns the cluster of a backup if its present spec is in force and the restorers know it. */
   servedCluster(backup: EtcdBackup): ClusterSpec | undefined {
     const name = clusterOfBackup(backup.metadata);
-    const isServed = this.#registrar.acceptanceOf(backup)?.status === 'True' && this.#observed.has(name);
+    const isServed = this.#registrar.acceptanceOf(backup)?.reason === 'Registered' && this.#observed.has(name);
     return isServed ? this.#operator.context.clusters.get(name) : undefined;
+  }
+
+  /** Returns the members of a backup's etcd as its watcher last saw them. */
+  reportedMembers({ metadata }: EtcdBackup): EtcdFacts['members'] {
+    return this.#observed.get(clusterOfBackup(metadata))?.line.capture?.etcd?.members ?? [];
   }
 
   async run(): Promise<void> {
@@ -121,7 +130,8 @@ export class BackupObserver {
       onWritten: (written) => {
         const [ready, proven] = [conditionIn(written, 'Ready')!, conditionIn(written, 'Proven')!];
         const isBeginning = ['Starting', 'FirstBackup'].includes(ready.reason);
-        if (!isBeginning) events.recordChange(backup, conditionIn(before, 'Ready'), ready, ready.reason !== 'Current');
+        const isWarning = !['Current', 'Suspended'].includes(ready.reason);
+        if (!isBeginning) events.recordChange(backup, conditionIn(before, 'Ready'), ready, isWarning);
         if (proven.status !== 'Unknown') {
           events.recordChange(backup, conditionIn(before, 'Proven'), proven, proven.status === 'False');
         }
@@ -129,13 +139,13 @@ export class BackupObserver {
     });
   }
 
-  /** Returns undefined if the resource has this status already, or if too little is known to replace the one that it has. */
+  /** Returns undefined if the resource has had this status written recently, or if too little is known to replace the one that it has. */
   #statusOf(backup: EtcdBackup): BackupStatus | undefined {
     const accepted = this.#registrar.acceptanceOf(backup);
     if (accepted === undefined || (accepted.status === 'True' && !this.#hasPolled)) return undefined;
     const cluster = clusterOfBackup(backup.metadata);
     const nowMs = this.#operator.context.clock.now();
-    const observed = accepted.reason === 'NameTaken' ? undefined : this.#observed.get(cluster);
+    const observed = ['NameTaken', 'Suspended'].includes(accepted.reason) ? undefined : this.#observed.get(cluster);
     const { line, storedUntilMs, listed } = observed ?? {};
     const mark = `${accepted.changedAtMs} ${line?.last['full']?.at} ${line?.durable?.timeline}`;
     const isCurrent = listed?.mark === mark;
@@ -151,10 +161,13 @@ export class BackupObserver {
       listed: listed && { ...listed, isCurrent },
     };
     const status = backupStatus(backup, facts, nowMs);
-    const { observedAt: _, ...before } = backup.status ?? {};
+    const { observedAt = '', ...before } = backup.status ?? {};
+    const isRecent = nowMs - Date.parse(observedAt) < Math.max(CONFIRM_MS_MIN, this.#observed.size * CONFIRM_MS_EACH);
     // After a change of the leader, the listing is on its way.
     const isListAwaited = observed?.listing !== undefined && listed === undefined && before.restorable !== undefined;
-    return isListAwaited || isDeepStrictEqual(status, before) ? undefined : { ...status, observedAt: timeOf(nowMs) };
+    return isListAwaited || (isRecent && isDeepStrictEqual(status, before))
+      ? undefined
+      : { ...status, observedAt: timeOf(nowMs) };
   }
 
   #listAgeMsMax({ line, listed }: Observed): number {

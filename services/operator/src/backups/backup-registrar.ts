@@ -2,16 +2,18 @@ import { isDeepStrictEqual } from 'node:util';
 import { clusterKey, clusterSpecs, ensureEventStream, TASKS_STREAM, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { backupOfCluster, clusterOfBackup, readSecret } from '@etcd-ops/service-kit';
+import { shellLine } from '@etcd-ops/texts';
 import { describeThrown, type Finding } from '../control/conditions.ts';
 import { nameOf } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
-import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import { NEW_STORE, type EtcdBackup } from '../resources/etcd-backup.ts';
 import { keyOf } from '../resources/fields.ts';
 import { clusterOf, STORE_LABEL } from './cluster-of.ts';
+import { checkEndpoints } from './endpoints-of.ts';
 import { Refusal } from './refusal.ts';
 import type { SecretGrants } from './secret-grants.ts';
-import { allows, storeNameOf } from './store-of.ts';
+import { allows, placeOf, storeNameOf } from './store-of.ts';
 
 const CONCURRENCY_MAX = 8;
 /** Secrets are not watched, so each backup is looked at again: after this time, and in a large fleet three of them a second. */
@@ -28,6 +30,8 @@ export interface Acceptance extends Finding {
   sinceMs: number;
   /** When this replica changed the cluster's spec; absent if it did not. */
   changedAtMs?: number | undefined;
+  /** The place of the accepted spec's store. */
+  store?: string | undefined;
 }
 
 /** Keeps the clusters in NATS equal to the EtcdBackups. It never touches a store. */
@@ -59,6 +63,11 @@ export class BackupRegistrar {
       work,
     });
     backups.followSpecs(({ metadata }) => queue.add(keyOf(metadata)));
+    // An annotation makes no new generation.
+    backups.follow((backup) => {
+      const isAwaited = this.acceptanceOf(backup)?.reason === 'StoreChanged';
+      if (isAwaited && backup.metadata.annotations?.[NEW_STORE] !== undefined) queue.add(keyOf(backup.metadata));
+    });
     stores.followSpecs(({ metadata }) => {
       for (const backup of backups.list()) {
         if (keyOf(storeNameOf(backup, settings.operatorNamespace)) === keyOf(metadata)) {
@@ -85,8 +94,20 @@ export class BackupRegistrar {
     }
     const againMs = Math.max(AGAIN_MS_MIN, this.#acceptances.size * AGAIN_MS_EACH) * (1 + Math.random() / 2);
     try {
-      const isChanged = await this.#register(await this.#declared(backup));
-      this.#note(backup, { status: 'True', reason: 'Registered', message: 'The services use this spec.' }, isChanged);
+      if (backup.spec.suspend === true) {
+        await this.#unregister(clusterOfBackup(backup.metadata));
+        this.#note(backup, { status: 'True', reason: 'Suspended', message: 'The services leave this etcd alone.' });
+        return undefined;
+      }
+      const spec = await this.#declared(backup);
+      const store = placeOf(spec.store);
+      checkStore(backup, store);
+      const isChanged = await this.#register(spec);
+      this.#note(
+        backup,
+        { status: 'True', reason: 'Registered', message: 'The services use this spec.', store },
+        isChanged,
+      );
       return againMs;
     } catch (error) {
       if (!(error instanceof Refusal)) {
@@ -96,7 +117,7 @@ export class BackupRegistrar {
         }
         throw error;
       }
-      const isKept = await this.#keepOrUnregister(backup);
+      const isKept = await this.#keepOrUnregister(backup, error);
       const message = isKept ? `${error.message} The last accepted spec stays in force.` : error.message;
       const { sinceMs } = this.#note(backup, { status: 'False', reason: error.reason, message });
       const waitedMs = context.clock.now() - sinceMs;
@@ -104,7 +125,7 @@ export class BackupRegistrar {
     }
   }
 
-  #note(backup: EtcdBackup, finding: Finding, isChanged = false): Acceptance {
+  #note(backup: EtcdBackup, finding: Finding & Pick<Acceptance, 'store'>, isChanged = false): Acceptance {
     const { uid, generation } = backup.metadata;
     const [before, nowMs] = [this.acceptanceOf(backup), this.#operator.context.clock.now()];
     const sinceMs = before?.reason === finding.reason ? before.sinceMs : nowMs;
@@ -138,7 +159,14 @@ export class BackupRegistrar {
       read.set(name, secret && [...secret.values].filter(([, value]) => value.length > 0).map(([key]) => key));
       return read.get(name);
     };
-    return await clusterOf({ backup, store, settings, keysOf });
+    return await clusterOf({ backup, store, settings: this.#rules, keysOf });
+  }
+
+  get #rules() {
+    const { api, settings } = this.#operator;
+    const hasNamespace = async (name: string): Promise<boolean> =>
+      (await api.get(`/api/v1/namespaces/${encodeURIComponent(name)}`)) !== undefined;
+    return { ...settings, hasNamespace };
   }
 
   /** Returns whether the spec was written. @throws Refusal */
@@ -175,12 +203,26 @@ export class BackupRegistrar {
     return isChanged;
   }
 
-  /** A typing error stops no backup, but the last spec may only go on in a store that still allows it. Returns whether it does. */
-  async #keepOrUnregister(backup: EtcdBackup): Promise<boolean> {
+  /**
+   * A typing error stops no backup, but the last spec may only go on in a store that still allows it, and with endpoints that are still
+   * allowed. Returns whether it does.
+   */
+  async #keepOrUnregister(backup: EtcdBackup, { reason }: Refusal): Promise<boolean> {
+    const { context, stores } = this.#operator;
+    const { namespace } = backup.metadata;
     const name = clusterOfBackup(backup.metadata);
-    const registered = (await clusterSpecs(this.#operator.context.bus).get(clusterKey(name)))?.value;
-    const store = this.#allowedStore(backup);
-    if (store !== undefined && registered?.labels?.[STORE_LABEL] === store.metadata.uid) return true;
+    const registered = (await clusterSpecs(context.bus).get(clusterKey(name)))?.value;
+    const store = (reason === 'StoreChanged' ? stores.list() : [this.#allowedStore(backup)]).find(
+      (one) => one !== undefined && one.metadata.uid === registered?.labels?.[STORE_LABEL],
+    );
+    if (registered !== undefined && store !== undefined && allows(store, namespace)) {
+      try {
+        await checkEndpoints(registered.endpoints, namespace, this.#rules);
+        return true;
+      } catch (error) {
+        if (!(error instanceof Refusal)) throw error;
+      }
+    }
     await this.#unregister(name);
     return false;
   }
@@ -194,6 +236,26 @@ export class BackupRegistrar {
     }
     await this.#grants.set(name, undefined);
   }
+}
+
+/** In another place, the backups so far would be out of reach for tasks and for retention. @throws Refusal */
+function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, place: string): void {
+  const { store: before = place } = status ?? {};
+  if (before === place || annotations?.[NEW_STORE]?.trim() === place) return;
+  const consent = shellLine([
+    'kubectl',
+    '-n',
+    namespace,
+    'annotate',
+    '--overwrite',
+    'etcdbackup',
+    name,
+    `${NEW_STORE}=${place}`,
+  ]);
+  throw new Refusal(
+    'StoreChanged',
+    `The backups are in ${before}, and the store now means ${place}. Undo the change, or run \`${consent}\` to go on there and leave them behind.`,
+  );
 }
 
 function changedMeanwhile(name: string): EtcdOpsError {

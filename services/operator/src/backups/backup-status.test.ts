@@ -65,8 +65,38 @@ test.for<[Partial<BackupFacts>, string]>([
   [{ listed: { range: undefined, isCurrent: true } }, 'False NothingRestorable'],
   [{ line: { ...LINE, capture: { ...CAPTURE, watching: false }, failures: [FAILURE] } }, 'False NotCaptured'],
   [{ line: { ...LINE, proven: { at: ago(5), verdict: 'failed' } } }, 'False ProofFailed'],
+  [{ accepted: { status: 'True', reason: 'Suspended', message: '' } }, 'False Suspended'],
   [{ accepted: { status: 'False', reason: 'InvalidSpec', message: '' } }, 'False InvalidSpec'],
 ])('Ready is not true for case %#', ([facts, expected]) => {
   const { status, reason } = conditionIn(backupStatus(BACKUP, { ...FACTS, ...facts }, NOW), 'Ready')!;
   expect(`${status} ${reason}`).toBe(expected);
+});
+
+test('a capture that has stopped is not ready, also while the quorum is unknown', () => {
+  const members = [{ name: 'a', version: '3.5.16' }, { name: 'b' }, { name: 'c' }];
+  const etcd = {
+    at: ago(1),
+    members,
+    alarms: [],
+    verdict: { quorum: 'unknown', equal: 'unknown', room: 'yes', voters: 3 },
+  };
+  const readyOf = (line: FleetLine) => conditionIn(backupStatus(BACKUP, { ...FACTS, line }, NOW), 'Ready');
+  expect(readyOf({ ...LINE, capture: { ...CAPTURE, etcd } })).toMatchObject({
+    status: 'Unknown',
+    reason: 'QuorumUnknown',
+  });
+  expect(readyOf({ ...LINE, capture: { ...CAPTURE, etcd, watching: false }, failures: [FAILURE] })).toMatchObject({
+    status: 'False',
+    reason: 'QuorumUnknown',
+  });
+});
+
+test('the place of the backups is remembered until another one holds a backup', () => {
+  const backup = { ...BACKUP, status: { store: 's3://old' } };
+  const accepted = { ...FACTS.accepted, store: 's3://new' };
+  const storeOf = (facts: Partial<BackupFacts>) => backupStatus(backup, { ...FACTS, accepted, ...facts }, NOW).store;
+  expect(storeOf({ listed: { range: undefined, isCurrent: true } })).toBe('s3://old');
+  expect(storeOf({ listed: { ...FACTS.listed!, isCurrent: false } })).toBe('s3://old');
+  expect(storeOf({ line: undefined, listed: undefined })).toBe('s3://old');
+  expect(storeOf({})).toBe('s3://new');
 });

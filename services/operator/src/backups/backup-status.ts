@@ -12,7 +12,7 @@ import type { BackupStatus, EtcdBackup } from '../resources/etcd-backup.ts';
 
 /** What the operator knows of a backup. */
 export interface BackupFacts {
-  accepted: Finding & { changedAtMs?: number | undefined };
+  accepted: Finding & { changedAtMs?: number | undefined; store?: string | undefined };
   /** Absent: the restorers do not know the cluster, or do not answer. */
   line?: FleetLine | undefined;
   /** Why the restorers give no answer. */
@@ -52,6 +52,7 @@ export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: numb
   const status: BackupStatus = {
     observedGeneration: generation,
     cluster: clusterOfBackup(backup.metadata),
+    store: storeOf(backup, facts),
     restorable: restorableOf(facts),
     provenRevision: proven?.verdict === 'failed' ? undefined : proven?.revision,
     provenAt: proven && timeOf(proven.at),
@@ -66,6 +67,9 @@ export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: numb
 
 function readiness({ accepted, line, listed, fleetProblem }: BackupFacts, nowMs: number): Finding {
   if (accepted.status !== 'True') return accepted;
+  if (accepted.reason === 'Suspended') {
+    return { status: 'False', reason: 'Suspended', message: 'Nothing is backed up while suspend is true.' };
+  }
   if (fleetProblem !== undefined) return { status: 'Unknown', reason: 'FleetUnreachable', message: fleetProblem };
   const starting = (message: string): Finding => ({ status: 'Unknown', reason: 'Starting', message });
   if (line === undefined) return starting('The services have not reported on this backup yet.');
@@ -79,7 +83,8 @@ function readiness({ accepted, line, listed, fleetProblem }: BackupFacts, nowMs:
     line.failures.length === 0 &&
     (state === 'fine' || (state === 'not-captured' && durable === undefined));
   const shown = isNew ? 'first-backup' : state;
-  const status = READY[shown];
+  // Whatever is unknown about the members, a capture that has stopped leaves the backups behind.
+  const status = problems.some(({ id }) => id === 'not-captured') ? 'False' : READY[shown];
   if (status === 'True') {
     const isReported = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);
     if (schedules.deltaPeriodMs > 0 && !(isReported && capture.watching)) {
@@ -100,6 +105,11 @@ function readiness({ accepted, line, listed, fleetProblem }: BackupFacts, nowMs:
     problemInOneLine(problem, { language: 'en', cluster: line.cluster }),
   );
   return { status, reason, message: [...(status === 'True' ? ['Backups are current.'] : []), ...sentences].join('\n') };
+}
+
+/** A place counts once it holds a backup, so a typing error in a new store can be corrected without consent. */
+function storeOf({ status }: EtcdBackup, { accepted, listed }: BackupFacts): string | undefined {
+  return (listed?.isCurrent === true && listed.range !== undefined ? accepted.store : undefined) ?? status?.store;
 }
 
 function proofOf(line: FleetLine | undefined): Finding {

@@ -17,7 +17,12 @@ function declare(spec: object, { namespace = 'shop', name = 'etcd', outside = tr
   return clusterOf({
     backup: { metadata, spec: BACKUPS.spec.parse({ etcd: { service: { name: 'etcd' } }, ...spec }) } as EtcdBackup,
     store: { metadata: { ...metadata, namespace: 'etcd-ops' }, spec: STORES.spec.parse(store) } as EtcdStore,
-    settings: { operatorNamespace: 'etcd-ops', operatorOutsideEndpoints: outside, operatorEventBytesMax: 1 << 20 },
+    settings: {
+      operatorNamespace: 'etcd-ops',
+      operatorOutsideEndpoints: outside,
+      operatorEventBytesMax: 1 << 20,
+      hasNamespace: async (one) => ['shop', 'bank', 'local'].includes(one),
+    },
     keysOf: async (secretName) => SECRETS[secretName],
   });
 }
@@ -101,6 +106,13 @@ test.for([
   ['ETCD.Bank.SVC.cluster.local.:2379', false, false],
   ['10-0-0-1.bank.pod:2379', false, false],
   ['etcd.bank:2379', false, false],
+  ['etcd-0.etcd.bank:2379', false, false],
+  ['client.tcp.etcd.bank:2379', false, false],
+  ['etcd-0.shop.svc.bank:2379', false, false],
+  ['etcd-0.shop.svc.bank.svc:2379', false, false],
+  ['etcd-0.etcd.bank.:2379', true, false],
+  ['etcd-0.etcd.shop:2379', true, false],
+  ['etcd.shop.svc.cluster.local:2379', true, true],
   ['nats:4222', false, false],
 ] as const)('%s is allowed: %s; without outside endpoints: %s', async ([endpoint, ...expected]) => {
   const isAllowed = (outside: boolean) =>

@@ -7,7 +7,7 @@ import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdStore } from '../resources/etcd-store.ts';
 import { GROUP, type SecretValue } from '../resources/fields.ts';
 import type { OperatorSettings } from '../settings.ts';
-import { endpointsOf } from './endpoints-of.ts';
+import { endpointsOf, type EndpointRules } from './endpoints-of.ts';
 import { Refusal } from './refusal.ts';
 import { storeSpecOf } from './store-of.ts';
 
@@ -18,6 +18,7 @@ const WEEK_MS = 7 * 86_400_000;
 /** Fields of a cluster's spec that have another name in the resource. */
 const FIELD_NAMES: Readonly<Record<string, string>> = {
   'snapshots.schedule': 'schedule',
+  endpoints: 'etcd.endpoints',
   'snapshots.deltaPeriodMs': 'deltaPeriod',
   'defrag.schedule': 'maintenance.defrag.schedule',
   'compaction.keepMs': 'maintenance.compaction.keep',
@@ -26,7 +27,7 @@ const FIELD_NAMES: Readonly<Record<string, string>> = {
 export interface Declaration {
   backup: EtcdBackup;
   store: EtcdStore;
-  settings: Pick<OperatorSettings, 'operatorNamespace' | 'operatorOutsideEndpoints' | 'operatorEventBytesMax'>;
+  settings: EndpointRules & Pick<OperatorSettings, 'operatorEventBytesMax'>;
   /** Returns the keys that have a value in a Secret of the backup's namespace; undefined if there is none. */
   keysOf: (secretName: string) => Promise<readonly string[] | undefined>;
 }
@@ -43,7 +44,7 @@ export async function clusterOf(declaration: Declaration): Promise<ClusterSpec> 
   const written = {
     version: 1,
     name: clusterOfBackup(backup.metadata),
-    endpoints: endpointsOf(backup, settings),
+    endpoints: await endpointsOf(backup, settings),
     tls: await tlsOf(declaration),
     auth: await userOf(etcd.auth),
     maintenanceAuth: await userOf(etcd.maintenanceAuth),
@@ -120,7 +121,7 @@ function msOf(duration: string | undefined): number | undefined {
 
 function invalid(problems: readonly { path: readonly PropertyKey[]; message: string }[]): Refusal {
   const lines = problems.map(({ path, message }) => {
-    const field = path.map(String).join('.');
+    const field = path.filter((part) => typeof part === 'string').join('.');
     const unit = field.endsWith('Ms') ? ' (in milliseconds)' : '';
     return `${FIELD_NAMES[field] ?? field.replace(/Ms$/, '')}: ${message}${unit}`;
   });

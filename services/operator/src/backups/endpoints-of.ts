@@ -3,47 +3,62 @@ import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { OperatorSettings } from '../settings.ts';
 import { Refusal } from './refusal.ts';
 
-type Rules = Pick<OperatorSettings, 'operatorNamespace' | 'operatorOutsideEndpoints'>;
+export interface EndpointRules extends Pick<OperatorSettings, 'operatorNamespace' | 'operatorOutsideEndpoints'> {
+  hasNamespace: (name: string) => Promise<boolean>;
+}
 
 /** `<service>.<namespace>.svc`, also with a pod before it and the domain of the cluster after it. */
-const IN_CLUSTER = /\.([^.]+)\.(?:svc|pod)(\..*)?$/;
-const USUAL_DOMAINS = new Set([undefined, '.cluster.local', '.cluster.local.']);
+const IN_CLUSTER = /\.([^.]+)(?=\.(?:svc|pod)(?:\.|$))/g;
+const SERVICE = /\.svc(?:\.cluster\.local\.?)?$/;
+/** The longest name below a namespace is `<port>.<protocol>.<service>` ("Kubernetes DNS-Based Service Discovery", 1.1.0). */
+const COMPLETED_LABELS_MAX = 4;
 
 /**
  * Returns the endpoints as the services reach them. Those run in another namespace, and may reach more than the author of the resource.
  * @throws Refusal
  */
-export function endpointsOf({ metadata: { namespace }, spec: { etcd } }: EtcdBackup, rules: Rules): string[] {
+export async function endpointsOf(
+  { metadata: { namespace }, spec: { etcd } }: EtcdBackup,
+  rules: EndpointRules,
+): Promise<string[]> {
   const { service, endpoints = [], tls } = etcd;
   const scheme = tls === undefined ? 'http' : 'https';
   if (service !== undefined) return [`${scheme}://${service.name}.${namespace}.svc:${service.port}`];
-  return endpoints.map((endpoint) => {
+  const urls = endpoints.map((endpoint) => {
     const written = endpoint.includes('://') ? endpoint : `${scheme}://${endpoint}`;
     const url = URL.parse(written);
     if (url === null) throw new Refusal('InvalidSpec', `etcd.endpoints: ${endpoint} is not host:port`);
     if (tls !== undefined && url.protocol === 'http:') {
       throw new Refusal('InvalidSpec', `etcd.endpoints: ${endpoint} would not use the certificates of etcd.tls`);
     }
-    if (namespace !== rules.operatorNamespace) checkHost(url.hostname, namespace, rules);
     return written;
   });
+  await checkEndpoints(urls, namespace, rules);
+  return urls;
 }
 
-function checkHost(host: string, namespace: string, { operatorOutsideEndpoints }: Rules): void {
+/** Refuses URLs that a backup of this namespace may not name. @throws Refusal */
+export async function checkEndpoints(urls: readonly string[], namespace: string, rules: EndpointRules): Promise<void> {
+  if (namespace === rules.operatorNamespace) return;
+  for (const url of urls) await checkHost(new URL(url).hostname, namespace, rules);
+}
+
+/** The resolver of a pod first completes a name by `<own namespace>.svc` and by `svc`, unless it ends with a dot. */
+async function checkHost(host: string, namespace: string, rules: EndpointRules): Promise<void> {
   const refuse = (why: string) => new Refusal('EndpointNotAllowed', `etcd.endpoints: ${host} ${why}`);
-  const [, hostNamespace, domain] = IN_CLUSTER.exec(host) ?? [];
-  if (hostNamespace !== undefined && hostNamespace !== namespace) throw refuse('is in another namespace.');
-  const isAddress = isIP(host.replaceAll(/[[\]]/g, '')) !== 0;
-  // The resolver of a pod tries `<name>.<own namespace>.svc` and `<name>.svc` first.
-  if (!isAddress && host !== 'localhost' && host.split('.').length <= 2) {
-    throw refuse(
-      `would be looked up from another namespace. Write <service>.${namespace}.svc, or end an outside name with a dot.`,
-    );
+  const namespaces = [...host.matchAll(IN_CLUSTER)].map(([, name]) => name);
+  if (namespaces.some((name) => name !== namespace)) throw refuse('is in another namespace.');
+  const isService = namespaces.length > 0 && SERVICE.test(host);
+  const isAddress = isIP(host.replaceAll(/[[\]]/g, '')) !== 0 || host === 'localhost';
+  const labels = host.split('.');
+  const last = labels.at(-1)!;
+  const remedy = `Write <service>.${namespace}.svc, or end an outside name with a dot.`;
+  if (!isAddress && labels.length <= 2) throw refuse(`would be looked up from another namespace. ${remedy}`);
+  const mayBeCompleted = !isAddress && !isService && last !== '' && labels.length <= COMPLETED_LABELS_MAX;
+  if (mayBeCompleted && last !== namespace && (await rules.hasNamespace(last))) {
+    throw refuse(`would be looked up in the namespace ${last}. ${remedy}`);
   }
-  if (
-    !operatorOutsideEndpoints &&
-    (hostNamespace === undefined || !USUAL_DOMAINS.has(domain) || !host.includes('.svc'))
-  ) {
+  if (!rules.operatorOutsideEndpoints && !isService) {
     throw refuse(
       `is not a Service of this namespace, and this installation allows no others. Write <service>.${namespace}.svc.`,
     );

@@ -1,16 +1,20 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { backupOfCluster, secretsOf, type SecretUse } from '@etcd-ops/service-kit';
 import type { Operator } from '../operator.ts';
-import { GROUP } from '../resources/fields.ts';
+import { collectionPath, GROUP, ownerReference, type Resource } from '../resources/fields.ts';
+import { servedNamespaces } from '../settings.ts';
 import { RBAC, SecretAccess } from './secret-access.ts';
 
 const USE_LABEL = `${GROUP}/secrets-for`;
 const USES = ['etcd', 'store', 'identity'] as const satisfies readonly SecretUse[];
 /** How often Roles are compared with the API server, because their namespaces belong to others. */
 const COMPARE_MS = 60_000;
+/** An object of the chart. It owns the Roles, so Kubernetes removes them when the chart is uninstalled. */
+const OWNER_PATH = `/apis/${RBAC}/v1/clusterroles/etcd-ops-installation`;
 
 interface Granted {
-  metadata: { namespace: string; labels: Record<string, string> };
+  metadata: { namespace: string; labels: Record<string, string>; ownerReferences?: { uid: string }[] };
   rules?: { resourceNames?: string[] }[];
   subjects?: { name: string }[];
 }
@@ -35,6 +39,7 @@ export class SecretGrants {
   readonly #grants = new Map<string, Grant>();
   readonly #placesOf = new Map<string, string[]>();
   readonly #compared = Promise.withResolvers<void>();
+  #owner: ReturnType<typeof ownerReference> | undefined;
 
   constructor(operator: Operator) {
     this.#operator = operator;
@@ -90,8 +95,16 @@ export class SecretGrants {
   }
 
   async #read(): Promise<void> {
+    const { api, settings } = this.#operator;
+    const owner = await api.get<Resource<unknown, unknown>>(OWNER_PATH).catch(unlessForbidden);
+    this.#owner = owner && ownerReference(owner);
     const list = async (plural: string) => {
-      const all = await this.#operator.api.list<Granted>(`/apis/${RBAC}/v1/${plural}?labelSelector=${USE_LABEL}`);
+      const lists = servedNamespaces(settings).map((namespace) =>
+        api
+          .list<Granted>(`${collectionPath(`${RBAC}/v1`, plural, namespace)}?labelSelector=${USE_LABEL}`)
+          .catch(unlessForbidden),
+      );
+      const all = (await Promise.all(lists)).flatMap((found) => found ?? []);
       const own = all.filter(({ metadata }) => USES.some((use) => use === metadata.labels[USE_LABEL]));
       return new Map(own.map((one) => [`${one.metadata.namespace}/${one.metadata.labels[USE_LABEL]}`, one]));
     };
@@ -101,9 +114,15 @@ export class SecretGrants {
       // What was written during the listing is newer than the list.
       if (this.#grants.get(place)?.writing !== known.get(place)) continue;
       const [grant, role, binding] = [this.#grantAt(place), roles.get(place), bindings.get(place)];
-      grant.secrets = role && (role.rules?.[0]?.resourceNames ?? []).join();
-      grant.accounts = binding && (binding.subjects ?? []).map(({ name }) => name).join();
+      grant.secrets = role && (this.#isOwned(role) ? (role.rules?.[0]?.resourceNames ?? []).join() : '');
+      grant.accounts =
+        binding && (this.#isOwned(binding) ? (binding.subjects ?? []).map(({ name }) => name).join() : '');
     }
+  }
+
+  /** One that an earlier version has made lacks the owner, and is written again. */
+  #isOwned({ metadata: { ownerReferences = [] } }: Granted): boolean {
+    return this.#owner === undefined || ownerReferences.some(({ uid }) => uid === this.#owner?.uid);
   }
 
   /** One write at a time for a place; each writes what is needed when its turn has come. */
@@ -117,6 +136,7 @@ export class SecretGrants {
         namespace,
         name: `etcd-ops-secrets-${use}`,
         labels: { [USE_LABEL]: use },
+        ownerReferences: this.#owner === undefined ? [] : [this.#owner],
       });
       if (secrets.length === 0) {
         if ((grant.secrets ?? grant.accounts) !== undefined) await access.withdraw();
@@ -138,4 +158,10 @@ export class SecretGrants {
     const { operatorEtcdReaders, operatorStoreReaders, operatorRestorers } = this.#operator.settings;
     return use === 'etcd' ? operatorEtcdReaders : use === 'store' ? operatorStoreReaders : operatorRestorers;
   }
+}
+
+/** A served namespace may have been deleted, and an installation without the chart has no owner. */
+function unlessForbidden(error: unknown): undefined {
+  if (isKubernetesError(error, 403)) return undefined;
+  throw error;
 }

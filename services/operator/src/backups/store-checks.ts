@@ -1,6 +1,6 @@
 import { describeError, isEtcdOpsError, openStore, readRecipients } from '@etcd-ops/core';
 import { withLocalCredentials } from '@etcd-ops/service-kit';
-import { conditionIn, conditionsOf, describeThrown, type Finding } from '../control/conditions.ts';
+import { conditionIn, conditionsOf, describeThrown, timeOf, type Finding } from '../control/conditions.ts';
 import { nameOf } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
@@ -29,10 +29,11 @@ export async function runStoreChecks(operator: Operator): Promise<void> {
     const conditions = conditionsOf({ Ready }, { before: store.status?.conditions, generation, nowMs });
     const ready = conditions[0]!;
     const isWritten = before?.reason === ready.reason && before.observedGeneration === generation;
-    if (!isWritten) {
+    const isRecent = nowMs - Date.parse(store.status?.observedAt ?? '') < READY_AGAIN_MS / 2;
+    if (!isWritten || !isRecent) {
       statuses.offer(STORES, store, {
-        urgency: 'condition',
-        statusNow: () => ({ observedGeneration: generation, conditions }),
+        urgency: isWritten ? 'figures' : 'condition',
+        statusNow: () => ({ observedGeneration: generation, observedAt: timeOf(nowMs), conditions }),
         onWritten: () => events.recordChange(store, before, ready, ready.status !== 'True'),
       });
     }
@@ -72,7 +73,9 @@ async function check(resource: EtcdStore, { settings, context, signal }: Operato
     signal.throwIfAborted();
     if (error instanceof Refusal) return { status: 'False', reason: error.reason, message: error.message };
     if (isEtcdOpsError(error, 'CANCELLED')) {
-      return { status: 'False', reason: 'Timeout', message: 'The store does not answer.' };
+      const { endpoint = "the provider's own endpoint" } = resource.spec;
+      const message = `The store does not answer at ${endpoint}. Check the field endpoint. A port other than 443 may need a rule in fleet.networkPolicies.egress of the chart.`;
+      return { status: 'False', reason: 'Timeout', message };
     }
     // STORE_CREDENTIALS becomes StoreCredentials.
     const code = isEtcdOpsError(error) ? error.code : 'FAILED';

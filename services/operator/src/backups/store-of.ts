@@ -1,5 +1,5 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { storeSpecSchema } from '@etcd-ops/core';
+import { placeOfObject, storeSpecSchema } from '@etcd-ops/core';
 import { secretPath } from '@etcd-ops/service-kit';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdStore } from '../resources/etcd-store.ts';
@@ -35,4 +35,11 @@ export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNam
     'InvalidSpec',
     parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '),
   );
+}
+
+/** Returns where a store keeps its repositories, such as `s3://backups/etcd`. The credentials and the region are no part of that. */
+export function placeOf(store: ClusterSpec['store']): string {
+  const { endpoint, account } = store as { endpoint?: string; account?: string };
+  const server = account ?? endpoint?.replace(/^https?:\/\//, '').replace(/\/$/, '');
+  return `${placeOfObject(store, '').replace(/\/$/, '')}${server === undefined ? '' : `@${server}`}`;
 }

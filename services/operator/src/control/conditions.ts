@@ -1,6 +1,8 @@
 import { failureOf, type Failure } from '@etcd-ops/bus';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
+import { oneLine } from '@etcd-ops/texts';
 import type { Condition } from '../resources/fields.ts';
+import { withFieldNames } from './field-names.ts';
 
 const MESSAGE_LENGTH_MAX = 2_000;
 
@@ -21,7 +23,7 @@ export function conditionsOf(
       type,
       status,
       reason,
-      message: message.slice(0, MESSAGE_LENGTH_MAX),
+      message: withFieldNames(message).slice(0, MESSAGE_LENGTH_MAX),
       lastTransitionTime: old?.status === status ? old.lastTransitionTime : timeOf(nowMs),
       observedGeneration: generation ?? 0,
     };
@@ -41,7 +43,7 @@ export function timeOf(time: number | string): string {
 }
 
 export function describeFailure({ code, message, remedy }: Failure): string {
-  return `${code}: ${message.replace(/\.?$/, '.')}${remedy === undefined ? '' : ` ${remedy}`}`;
+  return `${code}: ${oneLine(message).replace(/\.?$/, '.')}${remedy === undefined ? '' : ` ${remedy}`}`;
 }
 
 /** Only our own messages and those of the API server: others may quote a secret. */

@@ -1,27 +1,33 @@
 import type { ListWatch } from '@kubernetes/client-node';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { cancelled } from '@etcd-ops/service-kit';
-import { pathOf, type Kind, type Metadata, type Resource } from '../resources/fields.ts';
+import { API_VERSION, collectionPath, type Kind, type Metadata, type Resource } from '../resources/fields.ts';
 import type { LoopTools } from './loop-tools.ts';
 
 const RESTART_MS = 2_000;
 
-/** All resources of a kind in the cluster, kept current by a watch. */
+/** All resources of a kind in the namespaces that are served, kept current by watches. */
 export class ResourceCache<One extends Resource<unknown, unknown>> {
   readonly #kind: Kind;
   readonly #tools: LoopTools;
-  /** The library's type of an object has dates where JSON has texts. */
-  readonly #informer: ListWatch<never>;
+  /** By namespace; undefined stands for all. The library's type of an object has dates where JSON has texts. */
+  readonly #informers: Map<string | undefined, ListWatch<never>>;
 
-  constructor(kind: Kind, tools: LoopTools) {
+  constructor(kind: Kind, namespaces: readonly (string | undefined)[], tools: LoopTools) {
     this.#kind = kind;
     this.#tools = tools;
-    this.#informer = tools.api.informer<never>(pathOf(kind));
+    this.#informers = new Map(
+      namespaces.map((one) => [one, tools.api.informer<never>(collectionPath(API_VERSION, kind.plural, one))]),
+    );
   }
 
   /** Resolves when all resources are listed. @throws EtcdOpsError CANCELLED */
   async start(): Promise<void> {
+    await Promise.all([...this.#informers].map(([namespace, informer]) => this.#start(informer, namespace)));
+  }
+
+  async #start(informer: ListWatch<never>, namespace: string | undefined): Promise<void> {
     const { logger, clock, signal } = this.#tools;
-    const informer = this.#informer;
     const listed = Promise.withResolvers<void>();
     const begin = async (): Promise<void> => {
       await informer.start().catch(restart);
@@ -32,7 +38,9 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
     // The informer stops at every error.
     const restart = (error: unknown): void => {
       if (signal.aborted) return;
-      logger.warn({ kind: this.#kind.kind, error }, 'Reopening the watch on a kind of resources');
+      // A namespace that was deleted has taken the operator's rights with it, and must not hold up the others.
+      if (namespace !== undefined && isKubernetesError(error, 403)) listed.resolve();
+      logger.warn({ kind: this.#kind.kind, namespace, error }, 'Reopening the watch on a kind of resources');
       void clock.sleep(RESTART_MS, signal).then(begin, () => undefined);
     };
     informer.on('error', restart);
@@ -52,21 +60,21 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
   }
 
   get({ namespace, name }: Pick<Metadata, 'namespace' | 'name'>): One | undefined {
-    return this.#informer.get(name, namespace);
+    return (this.#informers.get(namespace) ?? this.#informers.get(undefined))?.get(name, namespace);
   }
 
   list(namespace?: string): readonly One[] {
-    return this.#informer.list(namespace);
+    return [...this.#informers.values()].flatMap((informer) => informer.list(namespace));
   }
 
   /** Reports each resource that is there, then each that is added, changed or deleted. */
   follow(listener: (resource: One) => void): void {
     this.list().forEach((one) => listener(one));
-    this.#informer.on('change', listener);
+    for (const informer of this.#informers.values()) informer.on('change', listener);
   }
 
   onDelete(listener: (resource: One) => void): void {
-    this.#informer.on('delete', listener);
+    for (const informer of this.#informers.values()) informer.on('delete', listener);
   }
 
   /** As `follow`, without changes of the status or of labels. */

@@ -45,7 +45,14 @@ export class StatusWriter {
       if (status === undefined) return;
       try {
         const object = { apiVersion, kind: kind.kind, metadata: { namespace, name, uid }, status };
-        await this.#tools.api.apply(`${pathOf(kind, metadata)}/status`, object);
+        const { api } = this.#tools;
+        const path = `${pathOf(kind, metadata)}/status`;
+        await api.apply(path, object).catch(async (error: unknown) => {
+          // The definitions of an earlier version lack some fields. An apply is refused for them, and a replacement drops them.
+          if (!isKubernetesError(error) || !error.message.includes('field not declared in schema')) throw error;
+          const now = await api.get<Resource<unknown, Status>>(path);
+          if (now?.metadata.uid === uid) await api.replace(path, { ...now, status });
+        });
         onWritten(status);
       } catch (error) {
         if (isKubernetesError(error, 404, 409)) return;

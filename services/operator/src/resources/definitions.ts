@@ -22,8 +22,8 @@ function definitionOf({ kind, plural, description, spec, status, columns }: Kind
       apiVersion: { type: 'string' },
       kind: { type: 'string' },
       metadata: { type: 'object' },
-      spec: structuralSchema(spec),
-      status: structuralSchema(status),
+      spec: structuralSchema(spec.describe('What is asked for.')),
+      status: structuralSchema(status.describe('What the operator has observed.')),
     },
     ...SHORT_NAME,
   };
@@ -58,6 +58,10 @@ function structuralSchema(schema: z.ZodType): object {
     override: ({ jsonSchema }) => {
       // The API server knows the format, and zod's pattern for it fills a screen.
       if (jsonSchema.format === 'date-time') delete jsonSchema.pattern;
+      // `textMatching` has made a rule of it.
+      if ('x-kubernetes-validations' in jsonSchema) delete jsonSchema.pattern;
+      // The API server drops an empty map. The file would then differ from the stored definition, which Helm 4 takes for a conflict.
+      if (Object.keys(jsonSchema.properties ?? {}).length === 0) delete jsonSchema.properties;
       if (jsonSchema.type === 'integer') jsonSchema.format = 'int64';
     },
   });

@@ -5,26 +5,34 @@ import {
   countOf,
   countSchema,
   durationSchema,
+  generationSchema,
+  GROUP,
   labelSchema,
   objectNameSchema,
+  OBSERVED_COLUMN,
   recipientsSchema,
   revisionSchema,
   rules,
   secretNameSchema,
   secretValueSchema,
+  textMatching,
   timeSchema,
   type Kind,
   type Resource,
 } from './fields.ts';
 
-const scheduleSchema = z
-  .string()
-  .max(256)
-  .regex(/^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$/);
+/** The annotation that lets a backup go on in another place than `status.store`. Its value is the new place. */
+export const NEW_STORE = `${GROUP}/new-store`;
+
+const scheduleSchema = textMatching(
+  /^\s*((CRON_)?TZ=\S+\s+)?(@\w+(\s+\w+)?|[^@\s]\S*(\s+\S+){4,5})\s*$/,
+  256,
+  'write five or six cron fields such as "0 3 * * *", or @hourly, @daily, @weekly or "@every 6h"',
+);
 
 const userSchema = z.object({
-  username: z.string().min(1).max(256).default('root'),
-  password: secretValueSchema('password'),
+  username: z.string().min(1).max(256).default('root').describe('The name of the user in etcd.'),
+  password: secretValueSchema('password').describe('Where the password of that user is kept.'),
 });
 
 const tlsSchema = z
@@ -43,15 +51,19 @@ const tlsSchema = z
 const etcdSchema = z
   .object({
     service: z
-      .object({ name: labelSchema, port: z.int().min(1).max(65_535).default(2379) })
+      .object({
+        name: labelSchema.describe('The name of the Service.'),
+        port: z.int().min(1).max(65_535).default(2379).describe('Its port for clients.'),
+      })
       .optional()
       .describe('The Service of etcd in this namespace. It is reached as `<name>.<namespace>.svc`.'),
     endpoints: z
       .array(
-        z
-          .string()
-          .max(300)
-          .regex(/^(https?:\/\/)?[^\s/@?#]+$/),
+        textMatching(
+          /^(https?:\/\/)?[^\s/@?#]+$/,
+          300,
+          'write host:port or http(s)://host:port, without a path or credentials',
+        ),
       )
       .min(1)
       .max(16)
@@ -68,8 +80,10 @@ const etcdSchema = z
 const keepSchema = (what: string) => z.int().min(0).max(1_000_000).optional().describe(what);
 
 const retentionSchema = z.object({
-  pointInTimeWindow: durationSchema.optional().describe('Every revision younger than this stays restorable.'),
-  keepWithin: durationSchema.optional().describe('Keeps every full younger than this.'),
+  pointInTimeWindow: durationSchema
+    .optional()
+    .describe('Every revision younger than this, such as 7d, stays restorable.'),
+  keepWithin: durationSchema.optional().describe('Keeps every full younger than this, such as 4w.'),
   keepLast: keepSchema('Keeps this number of the newest fulls.'),
   keepHourly: keepSchema('Keeps the last full of this number of hours.'),
   keepDaily: keepSchema('Keeps the last full of this number of days.'),
@@ -80,11 +94,16 @@ const retentionSchema = z.object({
 
 const maintenanceSchema = z.object({
   defrag: z
-    .object({ schedule: scheduleSchema.default('0 0 */3 * *') })
+    .object({ schedule: scheduleSchema.default('0 0 */3 * *').describe('When, in cron fields or as @weekly.') })
     .optional()
     .describe('Defragments one member after the other. Absent: never.'),
   compaction: z
-    .object({ keep: durationSchema.optional(), keepRevisions: revisionSchema.optional() })
+    .object({
+      keep: durationSchema.optional().describe('etcd keeps the history of this time, such as 1h.'),
+      keepRevisions: revisionSchema
+        .optional()
+        .describe('etcd keeps this number of revisions. With `keep`, the longer counts.'),
+    })
     .meta(rules([`${countOf('keep', 'keepRevisions')} > 0`, 'name keep or keepRevisions']))
     .optional()
     .describe('Compacts history that is older and already in the store. Absent: never.'),
@@ -94,21 +113,32 @@ const specSchema = z.object({
   etcd: etcdSchema.describe('The etcd to back up.'),
   store: z
     .object({
-      name: objectNameSchema,
+      name: objectNameSchema.describe('The name of the EtcdStore.'),
       namespace: labelSchema.optional().describe('Default: the namespace of this resource.'),
     })
     .optional()
-    .describe("The EtcdStore. Default: the one named `default` in the operator's namespace."),
-  schedule: scheduleSchema.default('@daily').describe('When full snapshots are taken. The first one is taken at once.'),
+    .describe(
+      `The EtcdStore. Default: the one named \`default\` in the operator's namespace. Once backups exist, a change needs the annotation ${NEW_STORE}.`,
+    ),
+  suspend: z
+    .boolean()
+    .optional()
+    .describe('Stops backups, maintenance, retention and tasks until it is unset. What is stored stays.'),
+  schedule: scheduleSchema
+    .default('@daily')
+    .describe('When full snapshots are taken, in cron fields or as @daily. The first one is taken at once.'),
   deltaPeriod: durationSchema.default('10s').describe('How often changes are stored; `0s` stores only fulls.'),
   timezone: z.string().min(1).max(64).default('UTC').describe('The time zone of schedules and retention.'),
-  compression: z.enum(['none', 'gzip', 'zstd']).default('zstd'),
+  compression: z.enum(['none', 'gzip', 'zstd']).default('zstd').describe('How fulls and deltas are compressed.'),
   retention: retentionSchema
     .optional()
     .describe('Default: every revision since the oldest of 240 fulls, and that of a week at least.'),
-  maintenance: maintenanceSchema.optional(),
+  maintenance: maintenanceSchema.optional().describe('What keeps the database of etcd small. Default: nothing.'),
   proof: z
-    .object({ enabled: z.boolean().default(true), schedule: scheduleSchema.optional() })
+    .object({
+      enabled: z.boolean().default(true).describe('Whether proofs run by themselves.'),
+      schedule: scheduleSchema.optional().describe('When, in cron fields or as @daily. Default: at 03:17.'),
+    })
     .optional()
     .describe('When a restore is rehearsed and compared with etcd. Default: daily, and after the first fulls.'),
   encryption: z
@@ -118,29 +148,35 @@ const specSchema = z.object({
         .optional()
         .describe('A private age key, with which proofs and tasks open the backups.'),
     })
-    .optional(),
+    .optional()
+    .describe('Encrypts the backups before they leave the pods.'),
 });
 
 const statusSchema = z.object({
-  observedGeneration: countSchema.optional(),
-  observedAt: timeSchema.optional().describe('When the figures were read. They are written again when they change.'),
+  observedGeneration: generationSchema,
+  observedAt: timeSchema
+    .optional()
+    .describe(
+      'When the operator last confirmed this status. It does so every minute, and less often for over 60 backups.',
+    ),
+  store: z.string().optional().describe('The place that holds the backups. Absent: none was made yet.'),
   cluster: z.string().optional().describe('The name of the repository, for `--cluster-name`.'),
   restorable: z
     .object({
-      timeline: revisionSchema,
-      fromRevision: countSchema,
-      toRevision: countSchema,
-      fromTime: timeSchema.optional(),
-      toTime: timeSchema.optional(),
+      timeline: revisionSchema.describe('The timeline of the range. A new one begins when the history of etcd breaks.'),
+      fromRevision: countSchema.describe('The oldest revision.'),
+      toRevision: countSchema.describe('The newest revision.'),
+      fromTime: timeSchema.optional().describe('The time of the oldest revision.'),
+      toTime: timeSchema.optional().describe('The time of the newest revision.'),
     })
     .optional()
     .describe('The newest range in which every revision can be restored.'),
   provenRevision: countSchema.optional().describe('Up to here, a restore gave the hash that etcd had.'),
-  provenAt: timeSchema.optional(),
+  provenAt: timeSchema.optional().describe('When the last proof ended.'),
   lag: z.string().optional().describe('The age of the oldest change that may not be stored. Absent: unknown.'),
   lagRevisions: countSchema.optional().describe('Revisions of etcd that are not stored. Absent: unknown.'),
   recoveryTime: z.string().optional().describe('How long the last rehearsed restore took. Absent: none was made.'),
-  lastFullAt: timeSchema.optional(),
+  lastFullAt: timeSchema.optional().describe('When the last full snapshot was stored.'),
   conditions: conditionsSchema
     .optional()
     .describe('Accepted: this spec is in force. Ready: backups are current. Proven: the last proof succeeded.'),
@@ -163,6 +199,7 @@ export const BACKUPS: Kind = {
     { name: 'Proven', type: 'integer', jsonPath: '.status.provenRevision' },
     { name: 'Lag', type: 'string', jsonPath: '.status.lag' },
     { name: 'Recovery', type: 'string', jsonPath: '.status.recoveryTime' },
+    OBSERVED_COLUMN,
     { name: 'Since', type: 'string', jsonPath: '.status.restorable.fromTime', priority: 1 },
     { ...conditionColumn('Message', 'Ready', 'message'), priority: 1 },
   ],

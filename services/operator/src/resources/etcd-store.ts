@@ -4,10 +4,13 @@ import {
   conditionColumn,
   conditionsSchema,
   countOf,
-  countSchema,
+  generationSchema,
+  OBSERVED_COLUMN,
   recipientsSchema,
   rules,
   secretNameSchema,
+  textMatching,
+  timeSchema,
   type Kind,
   type Resource,
 } from './fields.ts';
@@ -15,31 +18,29 @@ import {
 const specSchema = z
   .object({
     provider: z.enum(REMOTE_PROVIDER_NAMES).describe('The kind of store.'),
-    bucket: z
-      .string()
-      .max(255)
-      .regex(/^[A-Za-z0-9][A-Za-z0-9._-]+$/)
-      .describe('The bucket. It must exist.'),
-    prefix: z
-      .string()
-      .max(512)
-      .regex(/^[A-Za-z0-9_=-][A-Za-z0-9._=-]*(\/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*\/?$/)
+    bucket: textMatching(
+      /^[A-Za-z0-9][A-Za-z0-9._-]+$/,
+      255,
+      'write only the name of the bucket; a folder belongs in prefix',
+    ).describe('The bucket. It must exist.'),
+    prefix: textMatching(
+      /^[A-Za-z0-9_=-][A-Za-z0-9._=-]*(\/[A-Za-z0-9_=-][A-Za-z0-9._=-]*)*\/?$/,
+      512,
+      'write folders such as etcd/prod, of letters, digits and . _ = -, and begin none with a dot or a slash',
+    )
       .optional()
       .describe('The folder in the bucket that contains the repositories.'),
-    endpoint: z
-      .string()
-      .max(1024)
-      .regex(/^(https?:\/\/)?[^\s/@?#]+(\/[a-z0-9/]*)?$/)
+    endpoint: textMatching(
+      /^(https?:\/\/)?[^\s/@?#]+(\/[a-z0-9/]*)?$/,
+      1024,
+      'write host:port or http(s)://host:port, without credentials',
+    )
       .optional()
       .describe("host:port or http(s)://host:port. Default: the provider's own."),
-    region: z
-      .string()
-      .regex(/^[A-Za-z0-9-]{1,64}$/)
+    region: textMatching(/^[A-Za-z0-9-]{1,64}$/, 64, 'write a region such as eu-central-1')
       .optional()
       .describe('The region of the bucket.'),
-    account: z
-      .string()
-      .regex(/^[a-z0-9]{3,24}$/)
+    account: textMatching(/^[a-z0-9]{3,24}$/, 24, 'write 3 to 24 lower-case letters and digits')
       .optional()
       .describe('ABS: the storage account. Default: that of the credentials.'),
     forcePathStyle: z
@@ -47,7 +48,10 @@ const specSchema = z
       .optional()
       .describe('S3: name the bucket in the path and not in the host. Default: found out by a request.'),
     sse: z
-      .object({ mode: z.enum(['AES256', 'KMS']), kmsKeyId: z.string().min(1).max(2048).optional() })
+      .object({
+        mode: z.enum(['AES256', 'KMS']).describe("AES256: the store's own keys. KMS: its key service."),
+        kmsKeyId: z.string().min(1).max(2048).optional().describe("The key for KMS. Default: the provider's own."),
+      })
       .optional()
       .describe('Asks the store to encrypt objects at rest, with its own keys or its key service.'),
     credentials: z
@@ -65,12 +69,7 @@ const specSchema = z
       .optional()
       .describe('Encrypts all backups in this store before they leave the pods.'),
     allowedNamespaces: z
-      .array(
-        z
-          .string()
-          .max(63)
-          .regex(/^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$/),
-      )
+      .array(textMatching(/^(\*|[a-z0-9]([-a-z0-9]*[a-z0-9])?)$/, 63, 'write the name of a namespace, or * for all'))
       .max(2_000)
       .optional()
       .describe('Other namespaces whose backups may use this store; `*` allows all.'),
@@ -83,7 +82,8 @@ const specSchema = z
   );
 
 const statusSchema = z.object({
-  observedGeneration: countSchema.optional(),
+  observedGeneration: generationSchema,
+  observedAt: timeSchema.optional().describe('When the store was last checked, which is done every five minutes.'),
   conditions: conditionsSchema.optional().describe('Ready: the operator could list the store with its credentials.'),
 });
 
@@ -100,6 +100,7 @@ export const STORES: Kind = {
     conditionColumn('Ready', 'Ready', 'status'),
     { name: 'Provider', type: 'string', jsonPath: '.spec.provider' },
     { name: 'Bucket', type: 'string', jsonPath: '.spec.bucket' },
+    OBSERVED_COLUMN,
     { ...conditionColumn('Message', 'Ready', 'message'), priority: 1 },
   ],
 };

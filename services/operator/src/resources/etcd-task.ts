@@ -1,4 +1,5 @@
 import { rollbackOptionsShape, undeleteOptionsShape, deletionsShape, undoSelectionShape } from '@etcd-ops/bus';
+import { ACCEPTABLE } from '@etcd-ops/kubernetes/undelete';
 import { z } from 'zod';
 import {
   conditionsSchema,
@@ -9,6 +10,7 @@ import {
   objectNameSchema,
   revisionSchema,
   rules,
+  textMatching,
   timeSchema,
   type Kind,
   type Resource,
@@ -23,15 +25,24 @@ export type TaskType = (typeof TASK_TYPES)[number];
 const keySchema = z.string().min(1).max(4096);
 const wordsSchema = z.array(z.string().min(1).max(253)).min(1).max(100);
 
+const MOMENTS = ['revision', 'time', 'beforeDelete', 'beforeDeletePrefix', 'pin'];
 const momentSchema = z
   .object({
-    revision: revisionSchema.optional(),
+    revision: revisionSchema.optional().describe('This revision of etcd.'),
     time: timeSchema.optional().describe('The last revision that is certain to be no later.'),
     beforeDelete: keySchema.optional().describe('The last revision before the newest deletion of this key.'),
     beforeDeletePrefix: keySchema.optional().describe('The same for keys with this prefix.'),
-    timeline: revisionSchema.optional().describe('Default: the newest one.'),
+    pin: textMatching(/^([0-9]{13}-)?[0-9a-f]{8}$/, 22, 'write the id of a pin, as in status.result.pin of a task')
+      .optional()
+      .describe('The revision of this pin, by its id or the last eight digits of that.'),
+    timeline: revisionSchema.optional().describe('The timeline of the moment. Default: the newest one.'),
   })
-  .meta(rules([`${countOf('revision', 'time', 'beforeDelete', 'beforeDeletePrefix')} <= 1`, 'name one moment']));
+  .meta(
+    rules(
+      [`${countOf(...MOMENTS)} <= 1`, `name only one of ${MOMENTS.join(', ')}`],
+      ['!has(self.pin) || !has(self.timeline)', 'a pin has its own timeline; leave timeline out'],
+    ),
+  );
 export type Moment = z.infer<typeof momentSchema>;
 
 const selectionShape = {
@@ -50,6 +61,18 @@ const SELECT = 'select keys, a prefix, namespaces, kinds or names';
 const { kubeTarget: _kubeTarget, allowOtherCluster: _undeleteElsewhere, ...undeleteOptions } = undeleteOptionsShape;
 const { allowOtherCluster: _rollBackElsewhere, ...rollbackOptions } = rollbackOptionsShape;
 
+const acceptSchema = z
+  .array(
+    textMatching(
+      new RegExp(`^(${ACCEPTABLE.join('|')}|encryption-key=.+)$`),
+      4096,
+      `write ${ACCEPTABLE.join(', ')} or encryption-key=<name>`,
+    ),
+  )
+  .max(100)
+  .exactOptional()
+  .describe(undeleteOptions.accept.description!) as unknown as typeof undeleteOptions.accept;
+
 const undeleteSchema = z
   .object({
     ...selectionShape,
@@ -57,6 +80,7 @@ const undeleteSchema = z
     since: timeSchema.optional().describe(deletionsShape.since.description!),
     from: momentSchema.optional().describe('Default: just before the newest deletion of what is selected.'),
     ...undeleteOptions,
+    accept: acceptSchema,
   })
   .meta(rules([`${countOf(...SELECTING, 'deletion', 'since')} > 0`, `${SELECT}, or name a deletion`]));
 
@@ -64,24 +88,48 @@ const rollbackSchema = z
   .object({
     ...selectionShape,
     release: z.string().min(1).max(253).optional().describe('Selects a Helm release of the one namespace.'),
-    to: momentSchema,
+    to: momentSchema.describe('The moment to go back to.'),
     ...rollbackOptions,
+    accept: acceptSchema,
   })
   .meta(
     rules(
       [`${countOf(...SELECTING)} > 0`, SELECT],
-      [
-        'has(self.to.revision) || has(self.to.time) || has(self.to.beforeDelete) || has(self.to.beforeDeletePrefix)',
-        'name the moment in to',
-      ],
+      [MOMENTS.map((field) => `has(self.to.${field})`).join(' || '), 'name the moment in to'],
     ),
   );
+
+const textsSchema = z.record(z.string(), z.string());
+/** The API server checks these when the Job is created, which is before etcd is stopped. */
+const podFieldSchema = z.object({}).meta({ 'x-kubernetes-preserve-unknown-fields': true });
+const amountsSchema = z.record(z.string(), z.unknown().meta({ 'x-kubernetes-int-or-string': true }));
+
+const jobsSchema = z.object({
+  resources: z
+    .object({
+      requests: amountsSchema.optional().describe('What each Job reserves, such as `cpu: 100m`.'),
+      limits: amountsSchema.optional().describe('What each Job may use, such as `memory: 1Gi`.'),
+    })
+    .optional()
+    .describe('Replaces the default, which requests 100m of CPU and 128Mi, and is limited to 2 CPUs and 1Gi.'),
+  nodeSelector: textsSchema.optional().describe("As in a pod. Default: that of etcd's pods."),
+  tolerations: z.array(podFieldSchema).max(100).optional().describe("As in a pod. Default: those of etcd's pods."),
+  affinity: podFieldSchema.optional().describe("As in a pod. Default: the node affinity of etcd's pods."),
+  priorityClassName: objectNameSchema.optional().describe("As in a pod. Default: that of etcd's pods."),
+  podLabels: textsSchema.optional().describe('Further labels, such as those that a network policy selects.'),
+  podAnnotations: textsSchema.optional().describe('Annotations, such as one that keeps a sidecar out.'),
+});
 
 const restoreSchema = z.object({
   statefulSetName: objectNameSchema.describe('The StatefulSet in this namespace that runs the etcd of the backup.'),
   to: momentSchema
     .optional()
     .describe('Default: the newest state, or the one before etcd started anew within the last day.'),
+  allowOtherCluster: z
+    .boolean()
+    .optional()
+    .describe('Replaces the data of the StatefulSet although it is not the etcd that the backup is taken from.'),
+  jobs: jobsSchema.optional().describe('The resources and the placement of the Jobs that write the volumes.'),
   replicas: z
     .int()
     .min(1)
@@ -89,10 +137,7 @@ const restoreSchema = z.object({
     .optional()
     .describe('The number of members. Default: the replicas of the StatefulSet, or at 0 its `--initial-cluster`.'),
   container: labelSchema.optional().describe('Default: the only container, or the one named `etcd`.'),
-  dataDir: z
-    .string()
-    .max(1024)
-    .regex(/^\//)
+  dataDir: textMatching(/^\//, 1024, 'write an absolute path')
     .optional()
     .describe("etcd's data directory in its container. Default: from its flags or variables."),
   memberName: z
@@ -101,13 +146,13 @@ const restoreSchema = z.object({
     .max(253)
     .optional()
     .describe('The name of a member; `{pod}` is that of its pod. Default: from its flags or variables.'),
-  peerUrl: z
-    .string()
-    .max(1024)
-    .regex(/^https?:\/\/[^\s,=]+$/)
+  peerUrl: textMatching(/^https?:\/\/[^\s,=]+$/, 1024, 'write one URL such as https://{pod}.etcd:2380')
     .optional()
     .describe('Where the other members reach a member, with `{pod}`. Default: from its flags or variables.'),
 });
+
+/** As for the same fields of a Job. */
+const SECONDS_MAX = 2 ** 31 - 1;
 
 const specSchema = z
   .object({
@@ -128,69 +173,94 @@ const specSchema = z
     undelete: undeleteSchema.optional().describe('Writes deleted keys back into the running etcd.'),
     rollback: rollbackSchema.optional().describe('Makes a part of the running etcd equal to a past moment.'),
     restore: restoreSchema.optional().describe('Stops a StatefulSet, and replaces the data of all its members.'),
+    activeDeadlineSeconds: z
+      .int()
+      .min(1)
+      .max(SECONDS_MAX)
+      .optional()
+      .describe(
+        'The task fails this long after its creation, also while it waits for an approval. A write that has begun is completed. Default: never.',
+      ),
+    ttlSecondsAfterFinished: z
+      .int()
+      .min(0)
+      .max(SECONDS_MAX)
+      .optional()
+      .describe('The task is deleted this long after its end. Its pins and backups stay. Default: never.'),
   })
   .meta(
     rules(
-      [`${countOf(...TASK_TYPES)} == 1`, `name exactly one of ${TASK_TYPES.join(', ')}`],
+      [
+        `${countOf(...TASK_TYPES)} == 1`,
+        `name exactly one of ${TASK_TYPES.join(', ')}; one without fields is written as snapshot: {}`,
+      ],
       ['self == oldSelf', 'a task cannot be changed; create another one'],
     ),
   );
 
 const placeSchema = z.object({
-  path: z.string(),
-  claim: z.string(),
-  mountPath: z.string(),
-  subPath: z.string().optional(),
+  path: z.string().describe("The directory in etcd's container."),
+  claim: z.string().describe('The PersistentVolumeClaim that holds it.'),
+  mountPath: z.string().describe("Where etcd's container mounts that claim."),
+  subPath: z.string().optional().describe('The folder of the volume that is mounted there.'),
 });
 
 const memberSchema = z.object({
-  pod: z.string(),
-  name: z.string(),
-  peerUrls: z.array(z.string()),
-  data: placeSchema,
-  wal: placeSchema.optional(),
+  pod: z.string().describe('The pod that runs the member.'),
+  name: z.string().describe('The name of the member in etcd.'),
+  peerUrls: z.array(z.string()).describe('Where the other members reach it.'),
+  data: placeSchema.describe('Its data directory.'),
+  wal: placeSchema.optional().describe('The directory of its log, if that is apart.'),
 });
 export type PlannedMember = z.infer<typeof memberSchema>;
 export type VolumePlace = z.infer<typeof placeSchema>;
 
 const planSchema = z.object({
   id: z.string().describe(`The value of the annotation ${APPROVAL} that approves this plan.`),
-  summary: z.string(),
-  timeline: revisionSchema.optional(),
-  revision: countSchema.optional(),
+  summary: z.string().describe('The plan in a few sentences.'),
+  timeline: revisionSchema.optional().describe('The timeline of the moment.'),
+  revision: countSchema.optional().describe('The revision that the task goes back to.'),
   changes: z.array(z.string()).optional().describe('What will be done; of keys, the first 50. Never a value.'),
-  warnings: z.array(z.string()).optional(),
+  warnings: z.array(z.string()).optional().describe('What to consider before the approval.'),
   pauseFirst: z.array(z.string()).optional().describe('What must be paused before the approval.'),
   confirmation: z.string().optional().describe('Identifies the plan for the restorer.'),
-  statefulSetUid: z.string().optional(),
-  wasStopped: z.boolean().optional(),
-  clusterToken: z.string().optional(),
-  members: z.array(memberSchema).optional(),
+  target: z
+    .enum(['SameCluster', 'OtherCluster', 'Unknown'])
+    .optional()
+    .describe('Whether the StatefulSet is the etcd that the backup is taken from.'),
+  statefulSetUid: z.string().optional().describe('Identifies the StatefulSet that was planned for.'),
+  wasStopped: z.boolean().optional().describe('Whether it was scaled to 0 before the task.'),
+  clusterToken: z.string().optional().describe('The token from which the ids of the restored cluster are made.'),
+  members: z.array(memberSchema).optional().describe('The members that are restored.'),
 });
 export type TaskPlan = z.infer<typeof planSchema>;
 
-export const RESTORE_STEPS = ['Save', 'Stop', 'Fill', 'Swap', 'Start', 'Check', 'Undo'] as const;
+export const RESTORE_STEPS = ['Probe', 'Save', 'Stop', 'Fill', 'Swap', 'Start', 'Check', 'Undo'] as const;
 
 const statusSchema = z.object({
-  type: z.enum(TASK_TYPES).optional(),
-  phase: z.enum(['Pending', 'AwaitingApproval', 'Running', 'Succeeded', 'Failed']).optional(),
-  message: z.string().optional(),
-  plan: planSchema.optional(),
+  type: z.enum(TASK_TYPES).optional().describe('Which kind of task the spec names.'),
+  phase: z
+    .enum(['Pending', 'AwaitingApproval', 'Running', 'Succeeded', 'Failed'])
+    .optional()
+    .describe('How far the task is.'),
+  message: z.string().optional().describe('What it does or waits for, or how it ended.'),
+  plan: planSchema.optional().describe('What a task that writes will do when it is approved.'),
   step: z.enum(RESTORE_STEPS).optional().describe('The step of a restore. It continues here after an interruption.'),
-  stepStartedAt: timeSchema.optional(),
+  stepStartedAt: timeSchema.optional().describe('When that step began.'),
   failure: z.string().optional().describe('Why a restore is being undone.'),
-  progress: z.string().optional(),
+  progress: z.string().optional().describe('How much of the present step is done.'),
   raisedRevision: revisionSchema.optional().describe('The revision with which the restored etcd starts.'),
   result: z
     .object({
-      timeline: revisionSchema.optional(),
-      revision: countSchema.optional(),
+      timeline: revisionSchema.optional().describe('The timeline of that revision.'),
+      revision: countSchema.optional().describe('The revision that was stored, pinned, proven or restored.'),
       pin: z.string().optional().describe('The id of the pin that the task made.'),
       keys: countSchema.optional().describe('The number of keys that were written or deleted.'),
     })
-    .optional(),
-  startedAt: timeSchema.optional(),
-  finishedAt: timeSchema.optional(),
+    .optional()
+    .describe('What the task has made.'),
+  startedAt: timeSchema.optional().describe('When the work began, after any approval.'),
+  finishedAt: timeSchema.optional().describe('When the task ended.'),
   conditions: conditionsSchema.optional().describe('Planned, Complete and Failed.'),
 });
 

@@ -14,21 +14,33 @@ export function countOf(...fields: readonly string[]): string {
   return `(${fields.map((field) => `(has(self.${field}) ? 1 : 0)`).join(' + ')})`;
 }
 
+/** A text that matches a pattern. The pattern becomes a rule, because the API server would answer a mismatch with the bare expression. */
+export function textMatching(pattern: RegExp, lengthMax: number, message: string) {
+  return z
+    .string()
+    .max(lengthMax)
+    .regex(pattern)
+    .meta(rules([`self.matches(r'${pattern.source}')`, message]));
+}
+
 /** A DNS label (RFC 1123), as namespaces and Services are named. */
-export const labelSchema = z
-  .string()
-  .max(63)
-  .regex(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/);
+export const labelSchema = textMatching(
+  /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/,
+  63,
+  'write a name of lower-case letters, digits and dashes',
+);
 /** A DNS subdomain, as most other objects are named. */
-export const objectNameSchema = z
-  .string()
-  .max(253)
-  .regex(/^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/);
+export const objectNameSchema = textMatching(
+  /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/,
+  253,
+  'write a name of lower-case letters, digits, dashes and dots',
+);
 /** Kubernetes refuses keys that are `.` or begin with `..`. */
-const secretKeySchema = z
-  .string()
-  .max(253)
-  .regex(/^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$/);
+const secretKeySchema = textMatching(
+  /^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$/,
+  253,
+  'write a key of letters, digits, dashes, underscores and dots',
+);
 
 /** A reference has no namespace: a resource can use only the Secrets beside it. */
 export const secretNameSchema = objectNameSchema.describe('A Secret in the namespace of this resource.');
@@ -41,33 +53,29 @@ export function secretValueSchema(usualKey: string) {
 }
 export type SecretValue = z.infer<ReturnType<typeof secretValueSchema>>;
 
-export const durationSchema = z
-  .string()
-  .max(32)
-  .regex(
-    /^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$/,
-  );
+export const durationSchema = textMatching(
+  /^(0|([0-9]+(\.[0-9]+)? ?(ms|s|m|h|d|w|(sec|second|min|minute|hour|day|week)s?) ?|[0-9]{1,3} ?(mo|y|(month|year)s?) ?)+)$/,
+  32,
+  'write a duration such as 30s or 1d12h, with the units ms, s, m, h, d, w, mo and y',
+);
 export const timeSchema = z.iso.datetime({ offset: true });
 export const countSchema = z.int().min(0);
 export const revisionSchema = z.int().min(1);
 
+export const generationSchema = countSchema.optional().describe('The generation of the spec that this describes.');
+
 export const recipientsSchema = z
-  .array(
-    z
-      .string()
-      .max(4096)
-      .regex(/^age1[0-9a-z]+$/),
-  )
+  .array(textMatching(/^age1[0-9a-z]+$/, 4096, 'write a public age key, which begins with age1'))
   .min(1)
   .max(10);
 
 const conditionSchema = z.object({
-  type: z.string(),
-  status: z.enum(['True', 'False', 'Unknown']),
-  reason: z.string(),
-  message: z.string(),
-  lastTransitionTime: timeSchema,
-  observedGeneration: countSchema.optional(),
+  type: z.string().describe('What the condition is about.'),
+  status: z.enum(['True', 'False', 'Unknown']).describe('Whether it holds.'),
+  reason: z.string().describe('The cause in one word, for programs.'),
+  message: z.string().describe('The cause, for people.'),
+  lastTransitionTime: timeSchema.describe('When the status last changed.'),
+  observedGeneration: generationSchema,
 });
 export type Condition = z.infer<typeof conditionSchema>;
 
@@ -120,10 +128,17 @@ export function conditionColumn(name: string, type: string, field: 'status' | 'r
   return { name, type: 'string', jsonPath: `.status.conditions[?(@.type=="${type}")].${field}` };
 }
 
-/** Path of all resources of a kind, or of one. */
-export function pathOf({ plural }: Kind, one?: Pick<Metadata, 'namespace' | 'name'>): string {
-  if (one === undefined) return `/apis/${API_VERSION}/${plural}`;
-  return `/apis/${API_VERSION}/namespaces/${one.namespace}/${plural}/${one.name}`;
+/** Only the operator writes a status, so without it the other columns keep their last values. This one shows for how long. */
+export const OBSERVED_COLUMN: Column = { name: 'Observed', type: 'date', jsonPath: '.status.observedAt' };
+
+/** Path of a collection in one namespace, or without one in all. */
+export function collectionPath(apiVersion: string, plural: string, namespace: string | undefined): string {
+  return `/apis/${apiVersion}${namespace === undefined ? '' : `/namespaces/${namespace}`}/${plural}`;
+}
+
+/** Path of a resource. */
+export function pathOf({ plural }: Kind, { namespace, name }: Pick<Metadata, 'namespace' | 'name'>): string {
+  return `${collectionPath(API_VERSION, plural, namespace)}/${name}`;
 }
 
 /** Identifies a resource among those of its kind. */

@@ -8,10 +8,13 @@ import { planMoment, storeWaitingChanges } from '../tasks/moments.ts';
 import { pinOnce } from '../tasks/pin-task.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
 import { asideName } from '../volume-job/volume-names.ts';
+import { MemberPods } from './member-pods.ts';
 import { planMembers } from './plan-members.ts';
 import { findStatefulSet, planRestore } from './plan-restore.ts';
-import { statefulSetPath, type StatefulSet } from './stateful-set.ts';
-import { restoreId, VolumeJobs } from './volume-jobs.ts';
+import { asSentence } from './pod-trouble.ts';
+import type { StatefulSet } from './stateful-set.ts';
+import { accessToOther } from './target-access.ts';
+import { restoreId, VolumeJobs, type JobsState } from './volume-jobs.ts';
 
 type Step = (typeof RESTORE_STEPS)[number];
 
@@ -24,8 +27,16 @@ const CHECK_MS_MAX = 30 * 60_000;
 /** Members that cannot be reached from here may only be starting. */
 const UNREACHED_MS_MAX = 30_000;
 const SWAP_AGAIN_MS = 15_000;
+/** Time for a Job's pod to be scheduled, get its volumes and pull its image. */
+const JOB_START_MS_MAX = 5 * 60_000;
+/** Time for the members to get their pods again. */
+const START_MS_MAX = 60_000;
+const PROBING = 'Trying whether the Jobs run and reach the backups.';
+const FILLING = 'etcd is stopped. Filling the volumes.';
+const JOBS_REMEDY = 'restore.jobs sets the resources and the placement of the Jobs.';
 
 const STEPS: Record<Step, Advance> = {
+  Probe: probe,
   Save: save,
   Stop: stop,
   Fill: fill,
@@ -36,25 +47,29 @@ const STEPS: Record<Step, Advance> = {
 };
 
 /**
- * Restores a StatefulSet, one recorded step after the other. Every volume is filled beside its old data before any old data is moved.
- * Until then, a failure or the deletion of the task starts the old etcd again; from then on, the restore is always completed.
+ * Restores a StatefulSet, one recorded step after the other. etcd is stopped only after Jobs of the same shape have reached the backups.
+ * Every volume is filled beside its old data before any old data is moved. Until then, a failure or the cancellation of the task starts the
+ * old etcd again; from then on, the restore is always completed.
  */
 export async function advanceRestore(run: TaskRun): Promise<number | undefined> {
   const { phase = 'Pending', step = 'Save' } = run.status;
   if (phase === 'Pending') return await run.propose(await planRestore(run));
   if (phase === 'AwaitingApproval') return run.isApproved ? await begin(run) : undefined;
-  const isDeleted = run.task.metadata.deletionTimestamp !== undefined;
-  if (isDeleted && (step === 'Save' || step === 'Check')) return await run.finish('Failed', 'The task was deleted.');
-  if (step !== 'Stop' && step !== 'Fill') return await STEPS[step](run);
+  const isBeforeStop = step === 'Probe' || step === 'Save';
+  if (!isBeforeStop && step !== 'Stop' && step !== 'Fill') return await STEPS[step](run);
   try {
-    if (isDeleted) throw new TaskFailure('The task was deleted.');
+    if (run.cancellation !== undefined) throw new TaskFailure(run.cancellation);
     return await STEPS[step](run);
   } catch (error) {
-    const isFinal = isEtcdOpsError(error) ? !error.retriable : isKubernetesError(error, 403, 422);
-    const isOverdue = step === 'Stop' && stepMs(run) > STOP_MS_MAX && !isKubernetesError(error, 409);
+    const isFinal = isEtcdOpsError(error) ? !error.retriable : isKubernetesError(error, 400, 403, 422);
+    const mayWait = isBeforeStop || isKubernetesError(error, 409) || (step === 'Fill' && !(error instanceof TaskWaits));
+    const isOverdue = !mayWait && stepMs(run) > STOP_MS_MAX;
     if (run.operator.signal.aborted || !(error instanceof TaskFailure || isFinal || isOverdue)) throw error;
-    const why = error instanceof TaskFailure || error instanceof TaskWaits ? error.message : describeThrown(error);
-    return await goTo(run, 'Undo', { message: why, failure: why });
+    const why =
+      error instanceof TaskFailure || error instanceof TaskWaits ? error.message : asSentence(describeThrown(error));
+    if (!isBeforeStop) return await goTo(run, 'Undo', { message: why, failure: why });
+    await new VolumeJobs(run).removeAll();
+    return await run.finish('Failed', `${why} This task has not stopped etcd, and its data is unchanged.`);
   }
 }
 
@@ -62,12 +77,48 @@ async function begin(run: TaskRun): Promise<number> {
   run.cluster();
   run.takeTurn();
   await run.setFinalizer(true);
-  await run.begin({ step: 'Save', progress: 'Save', stepStartedAt: run.now(), message: 'Pinning the moment.' });
+  await run.begin({ step: 'Probe', progress: 'Probe', stepStartedAt: run.now(), message: PROBING });
   return 0;
+}
+
+/** Finds out what would keep the Jobs from running, or the members from coming back, while etcd still serves. */
+async function probe(run: TaskRun): Promise<number> {
+  const set = await findStatefulSet(run);
+  // For another StatefulSet than the planned one, the next step makes a new plan.
+  if (set !== undefined && set.metadata.uid === run.status.plan?.statefulSetUid) {
+    const refusal = set.spec.replicas === 0 ? undefined : await podsOf(run, set).refusal();
+    if (refusal !== undefined) {
+      throw new TaskFailure(
+        `The pods of ${set.metadata.name} could not be created again: ${refusal} Correct the StatefulSet, or scale it to 0 yourself to restore it nevertheless.`,
+      );
+    }
+    const jobs = await new VolumeJobs(run).ensure('probe', set);
+    if (jobs.heldUp?.isRefused === true) throw new TaskFailure(`${jobs.heldUp.why} ${JOBS_REMEDY}`);
+    if (!(await areDone(run, jobs, PROBING))) return POLL_MS;
+  }
+  return await goTo(run, 'Save', { message: 'Pinning the moment.' });
+}
+
+/** Shows how far the Jobs of a step are, and what holds them up. @throws TaskFailure */
+async function areDone(
+  run: TaskRun,
+  { done, doneAtMs, isRunning, failed, heldUp }: JobsState,
+  doing: string,
+): Promise<boolean> {
+  if (failed !== undefined) throw new TaskFailure(`The Job ${failed.name} failed: ${failed.why}`);
+  if (done === sizeOf(run)) return true;
+  // Under a quota, the Jobs may run one after the other.
+  const idleMs = Math.min(stepMs(run), run.operator.context.clock.now() - doneAtMs);
+  if (!isRunning && heldUp !== undefined && idleMs > JOB_START_MS_MAX) {
+    throw new TaskFailure(`No Job could start for ${JOB_START_MS_MAX / 60_000} minutes. ${heldUp.why} ${JOBS_REMEDY}`);
+  }
+  await run.showProgress(`${run.status.step}: ${done}/${sizeOf(run)}`, `${doing} ${heldUp?.why ?? ''}`.trim());
+  return false;
 }
 
 async function save(run: TaskRun): Promise<number | undefined> {
   const { plan } = run.status;
+  await new VolumeJobs(run).removeStep('probe');
   const set = await findStatefulSet(run);
   // Somebody may have stopped it by hand since the plan.
   const size = set?.spec.replicas === 0 ? { replicas: sizeOf(run) } : {};
@@ -83,9 +134,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
 }
 
 async function stop(run: TaskRun): Promise<number> {
-  const set = await sameStatefulSet(run);
-  if (set.spec.replicas !== 0) await scale(run, 0);
-  const pods = await remainingPods(run);
+  const pods = await podsOf(run, await sameStatefulSet(run)).stop();
   if (pods.length > 0) {
     if (stepMs(run) > STOP_MS_MAX) throw new TaskFailure(`These pods did not stop: ${pods.join(', ')}.`);
     await run.showProgress(`Stop: ${pods.length} left`);
@@ -96,105 +145,155 @@ async function stop(run: TaskRun): Promise<number> {
   const { timeline = 1, revision = 1 } = run.status.plan ?? {};
   const { bumped } = await planMoment(run, { timeline, revision, safeBump: true });
   if (bumped === undefined) throw new TaskFailure('The restorer named no raised revision.');
-  // Damage among the newest objects may be the very reason for this restore.
-  const last = await pin(run, 'replaced by', { timeline: undefined, revision: undefined }).catch((error: unknown) => {
-    if (isEtcdOpsError(error) && !error.retriable) return undefined;
-    throw error;
-  });
+  // The backups of another etcd do not hold the state that is replaced.
+  const last = run.status.plan?.target === 'OtherCluster' ? undefined : await pinLastState(run);
   return await goTo(run, 'Fill', {
     raisedRevision: bumped.revision,
     result: last && { pin: last.id },
-    message: 'Filling the volumes.',
+    message: FILLING,
+  });
+}
+
+/** Damage among the newest objects may be the very reason for this restore. */
+async function pinLastState(run: TaskRun) {
+  return await pin(run, 'replaced by', { timeline: undefined, revision: undefined }).catch((error: unknown) => {
+    if (isEtcdOpsError(error) && !error.retriable) return undefined;
+    throw error;
   });
 }
 
 async function fill(run: TaskRun): Promise<number> {
   const set = await sameStatefulSet(run);
-  if (set.spec.replicas !== 0 || (await remainingPods(run)).length > 0) {
+  if (set.spec.replicas !== 0 || (await podsOf(run, set).existing()).length > 0) {
     throw new TaskFailure(
       `Something scaled ${set.metadata.name} up during the restore. Pause what manages it, and create another task.`,
     );
   }
-  const { done, failed } = await new VolumeJobs(run).ensure('fill', set);
-  if (failed !== undefined) throw new TaskFailure(`The Job ${failed.name} failed: ${failed.why}`);
-  if (done === sizeOf(run)) return await goTo(run, 'Swap', { message: 'Moving the old data aside.' });
-  await run.showProgress(`Fill: ${done}/${sizeOf(run)}`);
-  return POLL_MS;
+  if (!(await areDone(run, await new VolumeJobs(run).ensure('fill', set), FILLING))) return POLL_MS;
+  return await goTo(run, 'Swap', { message: 'Moving the old data aside.' });
 }
 
 /** Some members may have the new data already, so none may run until all have it. */
 async function swap(run: TaskRun): Promise<number | undefined> {
   const set = await findStatefulSet(run);
   if (set === undefined) {
-    return await run.finish('Failed', 'The StatefulSet was deleted. Some of its volumes may hold the restored data.');
+    const state = 'The StatefulSet was deleted. Some of its volumes may hold the restored data, and others the old.';
+    return await run.finish('Failed', `${state} ${wayBack(run)}`);
   }
-  if (set.spec.replicas !== 0) await scale(run, 0);
-  const pods = await remainingPods(run);
+  const pods = await podsOf(run, set).stop();
   if (pods.length > 0) {
     throw new TaskWaits(`Something started ${pods.join(', ')} during the restore. Pause what manages the StatefulSet.`);
   }
   const jobs = new VolumeJobs(run);
-  const { done, failed } = await jobs.ensure('swap', set);
+  // A quota that had room for the probe has room for one Job of each member.
+  await jobs.removeStep('fill');
+  const { done, failed, heldUp } = await jobs.ensure('swap', set);
+  if (done === sizeOf(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
+  const progress = `Swap: ${done}/${sizeOf(run)}`;
+  const state = `etcd stays stopped until all members have the restored data, which ${done} of ${sizeOf(run)} have.`;
   if (failed !== undefined) {
-    await run.save({ message: `etcd stays stopped, and the Job ${failed.name} is repeated after: ${failed.why}` });
+    await run.save({
+      progress,
+      message: `${state} The Job ${failed.name} is repeated after: ${failed.why} ${oldData(run)}`,
+    });
     await jobs.remove(failed.name);
     return SWAP_AGAIN_MS;
   }
-  if (done === sizeOf(run)) return await goTo(run, 'Start', { message: 'Starting the members.' });
-  await run.showProgress(`Swap: ${done}/${sizeOf(run)}`);
+  await run.showProgress(progress, heldUp && `${state} ${heldUp.why} ${oldData(run)}`);
   return POLL_MS;
 }
 
 async function start(run: TaskRun): Promise<number | undefined> {
   await new VolumeJobs(run).removeAll();
-  if ((await findStatefulSet(run)) === undefined) {
-    return await run.finish('Failed', 'The StatefulSet was deleted. Its volumes hold the restored data.');
+  const set = await findStatefulSet(run);
+  if (set === undefined) {
+    return await run.finish(
+      'Failed',
+      `The StatefulSet was deleted. Its volumes hold the restored data. ${wayBack(run)}`,
+    );
   }
-  await scale(run, sizeOf(run));
+  const missing = await podsOf(run, set).start();
+  // A cancelled task, too, leaves no member behind that the controller would not start.
+  if (missing !== undefined && stepMs(run) < START_MS_MAX) {
+    await run.showProgress('Start', `Starting the members. ${missing}`);
+    return POLL_MS;
+  }
   return await goTo(run, 'Check', { message: 'Waiting for the members.' });
 }
 
 async function check(run: TaskRun): Promise<number | undefined> {
-  const { context, signal } = run.operator;
   const { raisedRevision = 0, plan } = run.status;
-  const aside = `The old data is in ${asideName(restoreId(run))} in each data directory.`;
-  let waitsFor: string;
-  try {
-    const access = await context.etcd.accessOf(run.cluster());
-    const expected = {
-      revision: raisedRevision,
-      members: sizeOf(run),
-      acceptsUnreached: stepMs(run) > UNREACHED_MS_MAX,
-    };
-    const outcome = await checkRestoredCluster(access, { ...expected, signal });
-    if (outcome.state === 'wrong') return await run.finish('Failed', `${outcome.why} ${aside}`);
-    if (outcome.state === 'serves') {
-      const message = `etcd serves the state of revision ${plan?.revision} at revision ${raisedRevision}. ${outcome.why} ${aside}`;
-      return await run.finish('Succeeded', message, { timeline: plan?.timeline, revision: plan?.revision });
-    }
-    waitsFor = outcome.why;
-  } catch (error) {
-    if (signal.aborted || !(error instanceof TaskWaits || isEtcdOpsError(error))) throw error;
-    waitsFor = error instanceof TaskWaits ? error.message : describeThrown(error);
+  const fail = (why: string) =>
+    run.finish(
+      'Failed',
+      `${why} The volumes of ${run.task.spec.restore!.statefulSetName} hold the restored data. ${wayBack(run)}`,
+    );
+  if (run.cancellation !== undefined) return await fail(`${run.cancellation} The restored etcd was not checked.`);
+  const { state, why } = await examine(run);
+  if (state === 'wrong') return await fail(why);
+  if (state === 'serves') {
+    const message = `etcd serves the state of revision ${plan?.revision} at revision ${raisedRevision}. ${why} ${oldData(run)}`;
+    return await run.finish('Succeeded', message, { timeline: plan?.timeline, revision: plan?.revision });
   }
-  if (stepMs(run) > CHECK_MS_MAX) {
-    return await run.finish('Failed', `The restored etcd did not pass its check. ${waitsFor} ${aside}`);
-  }
-  await run.showProgress('Check', `Waiting for the members. ${waitsFor}`);
+  if (stepMs(run) > CHECK_MS_MAX) return await fail(`The restored etcd did not pass its check. ${why}`);
+  await run.showProgress('Check', `Waiting for the members. ${why}`);
   return POLL_MS;
 }
 
-async function undo(run: TaskRun): Promise<undefined> {
+async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
+  const { api, context, signal } = run.operator;
+  const { raisedRevision: revision = 0, plan: { target, members = [] } = {} } = run.status;
+  const set = await findStatefulSet(run);
+  if (set === undefined) return { state: 'waits', why: 'The StatefulSet was deleted.' };
+  const pods = podsOf(run, set);
+  // Somebody who scales it down now may be putting the old data back.
+  if (set.spec.replicas !== members.length) {
+    return { state: 'waits', why: `The StatefulSet has ${set.spec.replicas} replicas.` };
+  }
+  const trouble = (await pods.start()) ?? (await pods.trouble());
+  if (trouble !== undefined) return { state: 'waits', why: trouble };
+  try {
+    const cluster =
+      target === 'OtherCluster'
+        ? await accessToOther(run, { api, set, members, pods: await pods.existing() })
+        : run.cluster();
+    return await checkRestoredCluster(await context.etcd.accessOf(cluster), {
+      revision,
+      members: members.length,
+      ...(target === 'Unknown' && { peerUrls: members.flatMap(({ peerUrls }) => peerUrls) }),
+      acceptsUnreached: stepMs(run) > UNREACHED_MS_MAX,
+      signal,
+    });
+  } catch (error) {
+    if (signal.aborted || !(error instanceof TaskWaits || isEtcdOpsError(error))) throw error;
+    return { state: 'waits', why: error instanceof TaskWaits ? error.message : describeThrown(error) };
+  }
+}
+
+async function undo(run: TaskRun): Promise<number | undefined> {
   await new VolumeJobs(run).removeAll();
   const set = await findStatefulSet(run);
   const { plan, failure } = run.status;
-  // One that was stopped before the task stays stopped.
-  const isStarted = set !== undefined && set.metadata.uid === plan?.statefulSetUid && plan.wasStopped !== true;
-  if (isStarted && set.spec.replicas === 0) await scale(run, sizeOf(run));
-  return await run.finish(
-    'Failed',
-    `${failure} The data of etcd is unchanged${isStarted ? ', and the StatefulSet is scaled up again' : ''}.`,
-  );
+  const end = (state: string) => run.finish('Failed', `${failure} The data of etcd is unchanged${state}`);
+  if (set === undefined || set.metadata.uid !== plan?.statefulSetUid) return await end('.');
+  if (plan.wasStopped === true) return await end(', and the StatefulSet was stopped before the task.');
+  // Whatever has scaled it to another size keeps its say.
+  const isOurs = set.spec.replicas === 0 || set.spec.replicas === sizeOf(run);
+  const missing = isOurs ? await podsOf(run, set).start() : undefined;
+  if (missing !== undefined && stepMs(run) < START_MS_MAX) return POLL_MS;
+  return await end(`, and the StatefulSet is scaled up again. ${missing ?? ''}`.trimEnd());
+}
+
+function oldData(run: TaskRun): string {
+  const where = run.status.step === 'Swap' ? 'still in its place, or in' : 'in';
+  return `The old data is ${where} ${asideName(restoreId(run))} in each data directory.`;
+}
+
+/** Says how to get back the state from before the restore. */
+function wayBack(run: TaskRun): string {
+  const { pin: last } = run.status.result ?? {};
+  const byPin = last === undefined ? '' : `create a restore with to: { pin: ${last} }, or `;
+  return `${oldData(run)} To go back, ${byPin}stop all members and move the content of that folder up in place of the restored files.`;
 }
 
 async function goTo(run: TaskRun, step: Step, changes: TaskStatus): Promise<number> {
@@ -228,16 +327,6 @@ async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
   return set;
 }
 
-async function scale({ task, operator }: TaskRun, replicas: number): Promise<void> {
-  const path = statefulSetPath(task.metadata.namespace, task.spec.restore!.statefulSetName);
-  await operator.api.patch(`${path}/scale`, { spec: { replicas } });
-}
-
-/** A pod exists until its kubelet has seen its containers end. */
-async function remainingPods({ task, status, operator }: TaskRun): Promise<string[]> {
-  const names = (status.plan?.members ?? []).map(({ pod }) => pod);
-  const pods = await Promise.all(
-    names.map((pod) => operator.api.get(`/api/v1/namespaces/${task.metadata.namespace}/pods/${pod}`)),
-  );
-  return names.filter((_, index) => pods[index] !== undefined);
+function podsOf({ operator, status }: TaskRun, set: StatefulSet): MemberPods {
+  return new MemberPods(operator.api, set, status.plan?.members);
 }

@@ -92,6 +92,13 @@ test('a log on a volume of its own is found', () => {
 test.for<[string, StatefulSet]>([
   ['would delete its volumes', setOf(PLAIN, { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } })],
   ['by a snapshot of its own', setOf({ ...PLAIN, env: [POD, { name: 'ETCD_DISASTER_RECOVERY', value: 'yes' }] })],
+  [
+    'a partition holds back its rollout',
+    {
+      ...setOf(PLAIN, { updateStrategy: { rollingUpdate: { partition: 1 } } }),
+      status: { currentRevision: 'a', updateRevision: 'b' },
+    },
+  ],
   ['is scaled to 0', setOf(PLAIN, { replicas: 0 })],
   ['is not on a PersistentVolumeClaim', setOf(PLAIN, { volumeClaimTemplates: [] })],
   ['is not on a PersistentVolumeClaim', setOf({ ...PLAIN, args: [...PLAIN.args, '--data-dir=/var/lib/etcd2'] })],

@@ -3,6 +3,7 @@ import { describeError, parseInitialCluster } from '@etcd-ops/core';
 import type { PlannedMember, TaskSpec, VolumePlace } from '../resources/etcd-task.ts';
 import { TaskFailure } from '../tasks/task-run.ts';
 import { EtcdFlags, UNRESOLVED, type Pod, type Setting } from './etcd-flags.ts';
+import { isOrdered } from './member-pods.ts';
 import type { Container, StatefulSet } from './stateful-set.ts';
 
 type Restore = NonNullable<TaskSpec['restore']>;
@@ -38,6 +39,13 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   if (retention?.whenScaled === 'Delete') {
     throw new TaskFailure(
       `Stopping ${name} would delete its volumes. Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain.`,
+    );
+  }
+  const isHeld =
+    set.status?.currentRevision !== set.status?.updateRevision && set.spec.updateStrategy?.rollingUpdate?.partition;
+  if (isOrdered(set) && isHeld) {
+    throw new TaskFailure(
+      `${name} starts its pods in order, and a partition holds back its rollout, so its members cannot be started together. Set its updateStrategy.rollingUpdate.partition to 0.`,
     );
   }
   if (replicas === 0) {

@@ -1,11 +1,14 @@
 import { callApi, listAnswerSchema } from '@etcd-ops/bus';
-import type { TaskPlan } from '../resources/etcd-task.ts';
+import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
 import { momentFields, NOT_THE_PRESENT, planMoment, storeWaitingChanges } from '../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 import { defaultMoment, type DefaultMoment } from './default-moment.ts';
+import { MemberPods } from './member-pods.ts';
 import { pauseFirst } from './other-owners.ts';
-import { planMembers } from './plan-members.ts';
-import { statefulSetPath, type StatefulSet } from './stateful-set.ts';
+import { etcdContainer, planMembers } from './plan-members.ts';
+import { judgeTarget, type Target } from './restore-target.ts';
+import { corePath, statefulSetPath, type Service, type StatefulSet } from './stateful-set.ts';
+import { lacksCertificates } from './target-access.ts';
 
 export async function findStatefulSet({ task, operator }: TaskRun): Promise<StatefulSet | undefined> {
   return await operator.api.get(statefulSetPath(task.metadata.namespace, task.spec.restore!.statefulSetName));
@@ -34,6 +37,8 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
       `There is no PersistentVolumeClaim ${claim}. A StatefulSet creates it when it starts that member.`,
     );
   }
+  const pods = await new MemberPods(operator.api, set, members).existing();
+  const { target, sentence, warnings: ofTarget } = await planTarget(run, { api: operator.api, set, members, pods });
   const isCurrent = (await storeWaitingChanges(run)) || to !== undefined;
   const chosen = to === undefined ? await chooseMoment(run) : { to, warnings: [] };
   const {
@@ -42,20 +47,28 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     latestObserved,
     database,
     warnings: ofBackups,
-  } = await planMoment(run, momentFields(chosen.to));
+  } = await planMoment(run, await momentFields(run, chosen.to));
   if (database?.overQuota === 'live-keys') {
     throw new TaskFailure(
       `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore it by command.`,
     );
   }
-  const warnings = [...chosen.warnings, ...ofSet, ...ofBackups, ...(isCurrent ? [] : [NOT_THE_PRESENT])];
+  const warnings = [
+    ...ofTarget,
+    ...chosen.warnings,
+    ...ofSet,
+    ...(await peerWarnings(run, set, members)),
+    ...ofBackups,
+    ...(isCurrent ? [] : [NOT_THE_PRESENT]),
+  ];
   const owners = pauseFirst(set);
   const reached = latestObserved === undefined ? '' : `, reached by ${latestObserved}`;
   return {
-    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. All later changes are undone, and etcd is down meanwhile.`,
+    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${sentence} All later changes are undone, and etcd is down meanwhile.`,
     timeline,
     revision,
     changes: [
+      'try whether the Jobs run and reach the backups',
       `scale ${name} to 0`,
       ...members.map(
         ({ name: member, peerUrls, data }) =>
@@ -67,11 +80,60 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     ],
     warnings: warnings.length === 0 ? undefined : warnings,
     pauseFirst: owners.length === 0 ? undefined : owners,
+    target,
     statefulSetUid: set.metadata.uid,
     wasStopped: set.spec.replicas === 0,
     clusterToken,
     members,
   };
+}
+
+/** @throws TaskFailure for another etcd than that of the backup, unless the task allows it. */
+async function planTarget(run: TaskRun, found: Target) {
+  const { backupName, restore } = run.task.spec;
+  const { endpoints } = run.cluster();
+  const { name } = found.set.metadata;
+  const target = await judgeTarget(found, endpoints, run.reportedMembers());
+  if (target === 'SameCluster') {
+    return { target, sentence: `It is the etcd of the backup ${backupName}.`, warnings: [] };
+  }
+  const source = `the etcd of the backup ${backupName}, which is at ${endpoints.join(', ')}`;
+  if (target === 'Unknown') {
+    const sentence = `It is not known whether it is the etcd of the backup ${backupName}.`;
+    return { target, sentence, warnings: [`Make sure that ${name} is ${source}.`] };
+  }
+  if (restore?.allowOtherCluster !== true) {
+    throw new TaskFailure(
+      `The StatefulSet ${name} is not ${source}. Nothing was changed. To replace its keys and users by those of the backup, create a task with restore.allowOtherCluster: true.`,
+    );
+  }
+  const warnings = [
+    `${name} is not ${source}. It gets the keys, users and passwords of that etcd. Its own state is not pinned, and its clients must be restarted.`,
+  ];
+  if (await lacksCertificates(run, found)) {
+    warnings.push(
+      `${name} uses TLS, and no EtcdBackup names its certificates. The check fails unless those of the backup ${backupName} fit it.`,
+    );
+  }
+  return { target, sentence: `It is NOT the etcd of the backup ${backupName}.`, warnings };
+}
+
+/** The name of a pod resolves only while it is ready, unless its Service says otherwise. */
+async function peerWarnings(
+  { task, operator }: TaskRun,
+  set: StatefulSet,
+  members: readonly PlannedMember[],
+): Promise<string[]> {
+  const { serviceName } = set.spec;
+  const isByName = members.some(({ pod, peerUrls }) => peerUrls.some((url) => url.includes(`//${pod}.${serviceName}`)));
+  if (members.length === 1 || !isByName || etcdContainer(set, task.spec.restore!).readinessProbe === undefined) {
+    return [];
+  }
+  const service = await operator.api.get<Service>(`${corePath(set.metadata.namespace, 'services')}/${serviceName}`);
+  if (service?.spec.publishNotReadyAddresses === true) return [];
+  return [
+    `Members find each other only when they are ready. If their readiness probe needs a quorum, they will not come back: set publishNotReadyAddresses on the Service ${serviceName} first.`,
+  ];
 }
 
 async function chooseMoment(run: TaskRun): Promise<DefaultMoment> {

@@ -67,7 +67,7 @@ async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ ce
 
 type Admit = (task: { namespace: string; name: string }, token: string) => Promise<ClusterSpec | undefined>;
 
-/** A token opens the repository of its task's backup, which is in the same namespace, and only while that task fills its volumes. */
+/** A token opens the repository of its task's backup, which is in the same namespace, and only while that task probes or fills. */
 function admitter({ api, context }: ServerOptions): Admit {
   const admitted = new Map<string, ClusterSpec>();
   const hashOf = (token: string | Buffer): Buffer => createHash('sha256').update(token).digest();
@@ -76,7 +76,9 @@ function admitter({ api, context }: ServerOptions): Admit {
     const pass = `${namespace}/${name}/${given.toString('hex')}`;
     if (admitted.has(pass)) return admitted.get(pass);
     const task = await api.get<EtcdTask>(pathOf(TASKS, { namespace, name }));
-    if (task?.status?.phase !== 'Running' || task.status.step !== 'Fill') return undefined;
+    if (task?.status?.phase !== 'Running' || (task.status.step !== 'Probe' && task.status.step !== 'Fill')) {
+      return undefined;
+    }
     const expected = (await readSecret(api, { namespace, name: accessSecretName(task) }))?.values.get('token');
     if (expected === undefined || !timingSafeEqual(hashOf(expected), given)) return undefined;
     const spec = context.clusters.get(clusterOfBackup({ namespace, name: task.spec.backupName }));

@@ -13,6 +13,7 @@ export interface Container {
   args?: string[];
   env?: { name: string; value?: string; valueFrom?: { fieldRef?: { fieldPath: string } } }[];
   envFrom?: object[];
+  readinessProbe?: object;
   lifecycle?: { preStop?: object };
   volumeMounts?: { name: string; mountPath: string; subPath?: string; subPathExpr?: string }[];
   securityContext?: SecurityContext;
@@ -22,21 +23,51 @@ export interface StatefulSet {
   metadata: Metadata;
   spec: {
     replicas?: number;
+    serviceName?: string;
+    podManagementPolicy?: string;
+    updateStrategy?: { rollingUpdate?: { partition?: number } };
     ordinals?: { start?: number };
     persistentVolumeClaimRetentionPolicy?: { whenScaled?: string };
     volumeClaimTemplates?: { metadata: { name: string } }[];
     template: {
+      metadata?: Pick<Metadata, 'labels' | 'annotations' | 'finalizers'>;
       spec: {
         containers: Container[];
         volumes?: { name: string; persistentVolumeClaim?: { claimName: string } }[];
         securityContext?: SecurityContext;
         nodeSelector?: object;
         tolerations?: object[];
+        priorityClassName?: string;
         imagePullSecrets?: object[];
         affinity?: { nodeAffinity?: object };
       };
     };
   };
+  status?: { observedGeneration?: number; currentRevision?: string; updateRevision?: string };
+}
+
+export interface Pod {
+  metadata: Metadata;
+  status?: {
+    phase?: string;
+    podIP?: string;
+    conditions?: { type: string; status: string; message?: string }[];
+    containerStatuses?: {
+      state?: {
+        waiting?: { reason?: string; message?: string };
+        terminated?: { reason?: string; message?: string };
+      };
+    }[];
+  };
+}
+
+export interface Service {
+  spec: { selector?: Record<string, string>; publishNotReadyAddresses?: boolean };
+}
+
+/** Path of the objects of a kind of the core API in a namespace. */
+export function corePath(namespace: string, plural: string): string {
+  return `/api/v1/namespaces/${namespace}/${plural}`;
 }
 
 export function statefulSetPath(namespace: string, name: string): string {

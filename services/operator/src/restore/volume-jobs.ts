@@ -1,34 +1,39 @@
 import { randomBytes } from 'node:crypto';
 import { posix } from 'node:path';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { environmentName, parseSecretPath } from '@etcd-ops/service-kit';
 import { OWN_LABELS } from '../operator.ts';
 import type { EtcdTask, PlannedMember, VolumePlace } from '../resources/etcd-task.ts';
-import { GROUP, ownerReference } from '../resources/fields.ts';
+import { GROUP, ownerReference, type Metadata } from '../resources/fields.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 import type { JobSettings } from '../volume-job/job-settings.ts';
 import { etcdContainer, initialClusterOf } from './plan-members.ts';
-import type { StatefulSet } from './stateful-set.ts';
+import { asSentence, isQuotaUsedUp, isRefusedForGood, lastWarning, whyPodWaits } from './pod-trouble.ts';
+import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
 
 type Step = JobSettings['jobStep'];
 
 const TASK_LABEL = `${GROUP}/task`;
 /** Also ends a Job whose pod never starts, while etcd is stopped. */
-const JOB_SECONDS_MAX = { fill: 2 * 3_600, swap: 600 };
-const ATTEMPTS = 3;
-const REASON_LENGTH_MAX = 600;
+const JOB_SECONDS_MAX = { probe: 1_800, fill: 2 * 3_600, swap: 600 };
+const ATTEMPTS = { probe: 1, fill: 3, swap: 3 };
+const RESOURCES = { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '2', memory: '1Gi' } };
 
 interface Job {
-  status?: { conditions?: { type: string; status: string; message?: string }[] };
-}
-
-interface JobPod {
-  status?: { containerStatuses?: { state?: { terminated?: { message?: string } } }[] };
+  metadata: Metadata;
+  status?: { completionTime?: string; conditions?: { type: string; status: string; message?: string }[] };
 }
 
 export interface JobsState {
   done: number;
+  /** When the last of those ended; 0 if none has. */
+  doneAtMs: number;
+  /** Whether the container of a Job runs. */
+  isRunning: boolean;
   /** The first Job that has failed for good. */
   failed?: { name: string; why: string };
+  /** Why the first Job that is known to be held up has no running pod. `isRefused`: waiting will not help. */
+  heldUp?: { why: string; isRefused: boolean };
 }
 
 /** The Secret with which the Jobs of a task read its repository from the operator. */
@@ -54,21 +59,40 @@ export class VolumeJobs {
   /** Creates the Jobs of a step that do not exist, and returns how far they are. */
   async ensure(step: Step, set: StatefulSet): Promise<JobsState> {
     const { api } = this.#run.operator;
-    if (step === 'fill') await this.#ensureAccess();
-    const state: JobsState = { done: 0 };
+    if (step !== 'swap') await this.#ensureAccess();
+    const state: JobsState = { done: 0, doneAtMs: 0, isRunning: false };
+    const holdUp = (what: string, why: string | undefined): void => {
+      if (why !== undefined) state.heldUp ??= { why: `${what}: ${why}`, isRefused: isRefusedForGood(why) };
+    };
+    const selector = encodeURIComponent(`${TASK_LABEL}=${this.#run.task.metadata.name}`);
+    let ofTask: Pod[] | undefined;
     for (const [index, member] of this.#members.entries()) {
       const name = this.#nameOf(step, index);
-      const job =
-        (await api.get<Job>(`${this.#jobs}/${name}`)) ??
-        (await api.create<Job>(this.#jobs, this.#jobOf(name, step, member, set)));
-      const reached = (type: string) =>
-        job.status?.conditions?.find((one) => one.type === type && one.status === 'True');
-      const failure = reached('Failed');
-      if (reached('Complete') !== undefined) state.done++;
-      else if (failure !== undefined) {
-        const why = (await this.#lastWords(name)) ?? failure.message ?? 'unknown';
-        state.failed ??= { name, why: why.replace(/\.?$/, '.') };
+      let job = await api.get<Job>(`${this.#jobs}/${name}`);
+      try {
+        job ??= await api.create<Job>(this.#jobs, this.#jobOf(name, step, member, set));
+      } catch (error) {
+        // The Jobs of the step before may still count against the quota.
+        if (!isKubernetesError(error, 403) || !isQuotaUsedUp(error.message)) throw error;
+        holdUp(`The Job ${name} cannot be created`, asSentence(error.message));
+        continue;
       }
+      const { metadata, status: { conditions = [], completionTime = '' } = {} } = job;
+      const reached = (type: string) => conditions.find((one) => one.type === type && one.status === 'True');
+      if (reached('Complete') !== undefined) {
+        state.done++;
+        state.doneAtMs = Math.max(state.doneAtMs, Date.parse(completionTime) || 0);
+        continue;
+      }
+      ofTask ??= await api.list<Pod>(`${corePath(this.#namespace, 'pods')}?labelSelector=${selector}`);
+      const pods = ofTask.filter((pod) => pod.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid));
+      const failure = reached('Failed');
+      const pending = pods.find(({ status }) => status?.phase === 'Pending');
+      if (failure !== undefined) {
+        state.failed ??= { name, why: asSentence(lastLine(pods) ?? failure.message ?? 'unknown') };
+      } else if (pods.some(({ status }) => status?.phase === 'Running')) state.isRunning = true;
+      else if (pending !== undefined) holdUp(`The pod ${pending.metadata.name} waits`, await whyPodWaits(api, pending));
+      else if (pods.length === 0) holdUp(`The Job ${name} has no pod`, await lastWarning(api, metadata));
     }
     return state;
   }
@@ -77,11 +101,13 @@ export class VolumeJobs {
     await this.#run.operator.api.delete(`${this.#jobs}/${name}`);
   }
 
+  async removeStep(step: Step): Promise<void> {
+    for (const index of this.#members.keys()) await this.remove(this.#nameOf(step, index));
+  }
+
   /** Their pods go with them: a finished pod would keep its claim from being deleted. */
   async removeAll(): Promise<void> {
-    for (const step of ['fill', 'swap'] as const) {
-      for (const index of this.#members.keys()) await this.remove(this.#nameOf(step, index));
-    }
+    for (const step of ['probe', 'fill', 'swap'] as const) await this.removeStep(step);
     await this.#run.operator.api.delete(this.#accessPath);
   }
 
@@ -119,26 +145,25 @@ export class VolumeJobs {
     });
   }
 
-  /** The end of the log of a Job's last pod. */
-  async #lastWords(job: string): Promise<string | undefined> {
-    const pods = await this.#run.operator.api.list<JobPod>(
-      `/api/v1/namespaces/${this.#namespace}/pods?labelSelector=job-name%3D${job}`,
-    );
-    const messages = pods.flatMap(({ status }) => status?.containerStatuses?.[0]?.state?.terminated?.message ?? []);
-    return messages.at(-1)?.trim().split('\n').at(-1)?.slice(0, REASON_LENGTH_MAX);
-  }
-
   #jobOf(name: string, step: Step, member: PlannedMember, set: StatefulSet): object {
     const { task, operator } = this.#run;
-    const { nodeSelector, tolerations, imagePullSecrets, affinity, securityContext: ofPod } = set.spec.template.spec;
+    const {
+      nodeSelector,
+      tolerations,
+      priorityClassName,
+      imagePullSecrets,
+      affinity,
+      securityContext: ofPod,
+    } = set.spec.template.spec;
+    const { resources = RESOURCES, podLabels, podAnnotations, ...placement } = task.spec.restore!.jobs ?? {};
     const ofEtcd = etcdContainer(set, task.spec.restore!).securityContext;
-    const mounts = new Mounts();
+    const mounts = new Mounts(step !== 'probe');
     const settings = {
       jobStep: step,
       jobId: restoreId(this.#run),
       jobDataDir: mounts.ofClaim('data', member.data),
       jobWalDir: member.wal && mounts.ofClaim('wal', member.wal),
-      ...(step === 'fill' ? this.#fillSettings(member, mounts) : {}),
+      ...(step === 'swap' ? {} : this.#fillSettings(member, mounts)),
     };
     mounts.add('tmp', '/tmp', { emptyDir: {} });
     const metadata = this.#metadataOf(name);
@@ -152,7 +177,7 @@ export class VolumeJobs {
       ),
       workingDir: '/tmp',
       volumeMounts: mounts.mounts,
-      resources: { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '2', memory: '1Gi' } },
+      resources,
       securityContext: securityOf({ ...ofPod, ...ofEtcd }, ofEtcd),
       terminationMessagePolicy: 'FallbackToLogsOnError',
     };
@@ -163,19 +188,24 @@ export class VolumeJobs {
       securityContext: ofPod,
       nodeSelector,
       tolerations,
+      priorityClassName,
       imagePullSecrets,
       affinity: affinity?.nodeAffinity && { nodeAffinity: affinity.nodeAffinity },
+      ...placement,
       containers: [container],
       volumes: mounts.volumes,
     };
     return {
       metadata,
       spec: {
-        backoffLimit: ATTEMPTS - 1,
+        backoffLimit: ATTEMPTS[step] - 1,
         activeDeadlineSeconds: JOB_SECONDS_MAX[step],
         // Two pods at once would work on the same directory.
         podReplacementPolicy: 'Failed',
-        template: { metadata: { labels: metadata.labels }, spec: pod },
+        template: {
+          metadata: { labels: { ...podLabels, ...metadata.labels }, annotations: podAnnotations },
+          spec: pod,
+        },
       },
     };
   }
@@ -197,12 +227,20 @@ export class VolumeJobs {
       jobCluster: cluster.name,
       jobTimeline: timeline,
       jobRevision: revision,
-      jobBumpRevision: (status.raisedRevision ?? 0) - revision,
+      jobBumpRevision: (status.raisedRevision ?? revision) - revision,
       jobMember: member.name,
       jobInitialCluster: initialClusterOf(this.#members),
       jobClusterToken: clusterToken,
     };
   }
+}
+
+/** Returns the end of the log of the last of these pods. One that the kernel has killed has only a reason, such as OOMKilled. */
+function lastLine(pods: readonly Pod[]): string | undefined {
+  const { message, reason } =
+    pods.flatMap(({ status }) => status?.containerStatuses?.[0]?.state?.terminated ?? []).at(-1) ?? {};
+  if (reason === 'OOMKilled') return 'It ran out of memory. Raise the limit in restore.jobs.resources';
+  return message?.trim().split('\n').at(-1) ?? reason;
 }
 
 /**
@@ -230,6 +268,12 @@ class Mounts {
   readonly volumes: object[] = [];
   readonly mounts: object[] = [];
   readonly #volumeOfClaim = new Map<string, string>();
+  readonly #hasClaims: boolean;
+
+  /** @param hasClaims False while etcd runs, whose volumes may admit only one node or pod. Empty folders stand in for them. */
+  constructor(hasClaims: boolean) {
+    this.#hasClaims = hasClaims;
+  }
 
   add(name: string, mountPath: string, source: object): string {
     this.volumes.push({ name, ...source });
@@ -241,7 +285,8 @@ class Mounts {
   ofClaim(purpose: string, { path, claim, mountPath: inEtcd, subPath }: VolumePlace): string {
     const name = this.#volumeOfClaim.get(claim) ?? purpose;
     // A pod that has one claim as two volumes does not start.
-    if (name === purpose) this.volumes.push({ name, persistentVolumeClaim: { claimName: claim } });
+    const source = this.#hasClaims ? { persistentVolumeClaim: { claimName: claim } } : { emptyDir: {} };
+    if (name === purpose) this.volumes.push({ name, ...source });
     this.#volumeOfClaim.set(claim, name);
     const mountPath = `/volumes/${purpose}`;
     this.mounts.push({ name, mountPath, subPath });

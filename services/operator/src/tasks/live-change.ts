@@ -3,7 +3,7 @@ import { isHarmless, isPlanOutdated, type UndeleteProgress } from '@etcd-ops/act
 import { doneSubject, lastResult } from '@etcd-ops/bus';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import { describeThrown } from '../control/conditions.ts';
-import type { TaskSpec, TaskStatus } from '../resources/etcd-task.ts';
+import type { TaskStatus } from '../resources/etcd-task.ts';
 import { storeWaitingChanges } from './moments.ts';
 import type { TaskRun } from './task-run.ts';
 import { removeWriterSecret, withWriterSecret } from './writer-secret.ts';
@@ -39,7 +39,7 @@ interface RemoteContext {
 export interface LiveChange {
   kind: Parameters<typeof doneSubject>[0];
   /** Plans the task, or writes the plan that has the confirmation `approved`. */
-  ask: (spec: TaskSpec, context: RemoteContext, approved: string | undefined) => Promise<LiveAnswer>;
+  ask: (run: TaskRun, context: RemoteContext, approved: string | undefined) => Promise<LiveAnswer>;
 }
 
 /** Plans, waits for the approval, and writes. The restorer writes only the approved plan: when etcd has changed, a new one is shown. */
@@ -48,7 +48,12 @@ export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promi
   if (phase === 'Pending') return await plan(run, change, '');
   if (phase === 'Running') {
     if (await finishIfRecorded(run, change)) return undefined;
-    if (run.task.metadata.deletionTimestamp !== undefined) return await run.finish('Failed', 'The task was deleted.');
+    if (run.cancellation !== undefined) {
+      return await run.finish(
+        'Failed',
+        `${run.cancellation} Some keys may have been written. Another task shows which are left.`,
+      );
+    }
   } else {
     if (!run.isApproved) return undefined;
     run.cluster();
@@ -109,7 +114,7 @@ async function ask(run: TaskRun, change: LiveChange, approved: string | undefine
   };
   const restorers = { bus: context.ops, cluster: run.cluster().name, user: userOf(run) };
   try {
-    return await withWriterSecret(run, () => change.ask(run.task.spec, { restorers, signal, onProgress }, approved));
+    return await withWriterSecret(run, () => change.ask(run, { restorers, signal, onProgress }, approved));
   } finally {
     await showing;
   }

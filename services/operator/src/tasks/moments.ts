@@ -6,21 +6,34 @@ import {
   type PlanAnswer,
   type PlanRequest,
 } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, readRetentionRecords } from '@etcd-ops/core';
 import type { Moment } from '../resources/etcd-task.ts';
-import type { TaskRun } from './task-run.ts';
+import { TaskFailure, type TaskRun } from './task-run.ts';
 
 /** A restorer searches up to a minute for the moment before a deletion. */
 const PLAN_TIMEOUT_MS = 65_000;
 const FLUSH_MS_MAX = 20_000;
 const POLL_MS = 200;
+const PINS_NAMED_MAX = 10;
 
-/** Returns a moment as the fields of a request, which takes times in UTC only. */
-export function momentFields({ time, ...rest }: Moment = {}): Pick<PlanRequest, keyof Moment> {
-  return {
-    ...(rest as Pick<PlanRequest, keyof Moment>),
-    ...(time === undefined ? {} : { time: new Date(time).toISOString() }),
-  };
+type MomentFields = Pick<PlanRequest, Exclude<keyof Moment, 'pin'>>;
+
+/** Returns a moment as the fields of a request, which knows no pins, and takes times in UTC only. */
+export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment = {}): Promise<MomentFields> {
+  if (pin !== undefined) return await pinnedMoment(run, pin);
+  return { ...(rest as MomentFields), ...(time === undefined ? {} : { time: new Date(time).toISOString() }) };
+}
+
+async function pinnedMoment(run: TaskRun, wanted: string): Promise<MomentFields> {
+  const { context, signal } = run.operator;
+  const { name, store } = run.cluster();
+  const { pins } = await readRetentionRecords(await context.openStore(store), name, { signal });
+  const records = pins.map(({ record }) => record);
+  const found = records.find(({ id }) => id === wanted || id.endsWith(`-${wanted}`));
+  if (found !== undefined) return { timeline: found.timeline, revision: found.revision };
+  const newest = records.slice(-PINS_NAMED_MAX).map(({ id, reason }) => `${id} (${reason})`);
+  const known = newest.length === 0 ? 'Nothing is pinned.' : `Its newest pins: ${newest.join(', ')}.`;
+  throw new TaskFailure(`The EtcdBackup ${run.task.spec.backupName} has no pin ${wanted}. ${known}`);
 }
 
 export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'cluster' | 'token'>): Promise<PlanAnswer> {

@@ -80,6 +80,9 @@ async function follow(
 ): Promise<JobAnswer | undefined> {
   const id = run.task.metadata.uid;
   const job = run.status.phase === 'Running' ? await jobOf(run, id) : undefined;
+  if (run.cancellation !== undefined && job?.state !== 'done') {
+    throw new TaskFailure(`${run.cancellation} The services may still complete its work.`);
+  }
   if (job === undefined || job.state === 'unknown') await send({ cluster: run.cluster().name, id });
   const why = job?.failure === undefined ? undefined : describeFailure(job.failure);
   if (job?.state === 'failed') throw new TaskFailure(why ?? 'The task was given up.');

@@ -5,10 +5,10 @@ import { obstacleOf, requestOfTask } from './undelete-task.ts';
 
 export const ROLLBACK: LiveChange = {
   kind: 'rollback',
-  async ask({ rollback }, context, approved) {
-    const { to, ...spec } = rollback!;
+  async ask(run, context, approved) {
+    const { to, ...spec } = run.task.spec.rollback!;
     const { allowDelete } = spec;
-    const request = { ...requestOfTask(spec), ...momentFields(to) };
+    const request = { ...requestOfTask(spec), ...(await momentFields(run, to)) };
     const { moment, result, confirmation } = await (approved === undefined
       ? planRollback(request, context)
       : applyRollback({ request, confirmation: approved }, context));

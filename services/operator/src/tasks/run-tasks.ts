@@ -1,11 +1,11 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
+import type { BackupObserver } from '../backups/backup-observer.ts';
 import { conditionIn, describeThrown } from '../control/conditions.ts';
 import { nameOf } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
-import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import { APPROVAL, TASKS, type EtcdTask, type TaskType } from '../resources/etcd-task.ts';
 import { keyOf, pathOf } from '../resources/fields.ts';
 import { advanceRestore } from '../restore/advance-restore.ts';
@@ -14,6 +14,7 @@ import { advancePin } from './pin-task.ts';
 import { advanceProof, advanceSnapshot } from './queued-tasks.ts';
 import { ROLLBACK } from './rollback-task.ts';
 import {
+  dueMs,
   FINALIZER,
   isFinished,
   recordedOutcome,
@@ -29,6 +30,8 @@ const CONCURRENCY_MAX = 16;
 /** A task that waits is looked at again after a tenth of its age. */
 const WAIT_MS_MIN = 1_000;
 const WAIT_MS_MAX = 15_000;
+/** A timer of Node.js fires at once for more than 24 days. */
+const TIMER_MS_MAX = 86_400_000;
 
 const ADVANCE: Record<TaskType, Advance> = {
   snapshot: advanceSnapshot,
@@ -39,10 +42,10 @@ const ADVANCE: Record<TaskType, Advance> = {
   restore: advanceRestore,
 };
 
-/** Brings each EtcdTask to its end. A finished task stays: GitOps would create a removed one again. */
+/** Brings each EtcdTask to its end. A finished task without a time to live stays: GitOps would create a removed one again. */
 export async function runTasks(
   operator: Operator,
-  servedCluster: (backup: EtcdBackup) => ClusterSpec | undefined,
+  observer: Pick<BackupObserver, 'servedCluster' | 'reportedMembers'>,
 ): Promise<void> {
   const { api, tasks, backups, context, signal } = operator;
   /** Tasks that took their turn to write, by key: the cache shows a new phase only a moment later. */
@@ -52,7 +55,10 @@ export async function runTasks(
   const clusterOf = ({ metadata: { namespace }, spec: { backupName: name } }: EtcdTask): ClusterSpec => {
     const backup = backups.get({ namespace, name });
     if (backup === undefined) throw new TaskWaits(`There is no EtcdBackup ${name} in this namespace.`);
-    const cluster = servedCluster(backup);
+    if (backup.spec.suspend === true) {
+      throw new TaskWaits(`The EtcdBackup ${name} is suspended. Unset its field suspend.`);
+    }
+    const cluster = observer.servedCluster(backup);
     if (cluster !== undefined) return cluster;
     const accepted = conditionIn(backup.status, 'Accepted');
     const why =
@@ -81,6 +87,10 @@ export async function runTasks(
         operator,
         savedAt: saved,
         cluster: () => clusterOf(task),
+        reportedMembers: () => {
+          const backup = backups.get({ namespace: task.metadata.namespace, name: task.spec.backupName });
+          return backup === undefined ? [] : observer.reportedMembers(backup);
+        },
         takeTurn: () => takeTurn(task),
       });
       return await advance(run);
@@ -108,7 +118,8 @@ export async function runTasks(
     const { uid, annotations, deletionTimestamp, finalizers = [] } = task.metadata;
     const key = keyOf(task.metadata);
     const state = `${uid} ${annotations?.[APPROVAL]} ${deletionTimestamp} ${task.status?.phase === undefined}`;
-    if (isFinished(task) && recordedOutcome(task) !== undefined && !finalizers.includes(FINALIZER)) seen.delete(key);
+    const isSettled = isFinished(task) && recordedOutcome(task) !== undefined && !finalizers.includes(FINALIZER);
+    if (isSettled && dueMs(task) === undefined) seen.delete(key);
     else if (seen.get(key) !== state) {
       seen.set(key, state);
       queue.add(key);
@@ -139,14 +150,35 @@ async function advance(run: TaskRun): Promise<number | undefined> {
   }
   if (!isFinished(run.task) && (!isDeleted || run.status.phase === 'Running')) {
     try {
+      // A running task knows best where it can stop.
+      if (run.status.phase !== 'Running' && run.cancellation !== undefined) {
+        const waited = run.status.phase === 'AwaitingApproval' ? 'Its plan was not carried out.' : run.status.message;
+        throw new TaskFailure(`${run.cancellation} ${waited ?? ''}`.trim());
+      }
       againMs = await ADVANCE[typeOf(run.task)](run);
+      reportOtherApproval(run);
     } catch (error) {
       againMs = await handle(error, run);
     }
   }
   if (isFinished(run.task) && !isDeleted) await run.recordOutcome();
   if (run.status.phase !== 'Running') await run.setFinalizer(false);
-  return againMs;
+  const { api, context } = run.operator;
+  const leftMs = (dueMs(run.task) ?? Infinity) - context.clock.now();
+  if (leftMs <= 0 && isFinished(run.task)) {
+    await api.delete(pathOf(TASKS, run.task.metadata));
+    return undefined;
+  }
+  if (leftMs <= 0) return againMs ?? WAIT_MS_MIN;
+  return leftMs === Infinity ? againMs : Math.min(againMs ?? Infinity, leftMs, TIMER_MS_MAX);
+}
+
+function reportOtherApproval(run: TaskRun): void {
+  const { task, status, operator } = run;
+  const given = task.metadata.annotations?.[APPROVAL];
+  if (status.phase !== 'AwaitingApproval' || given === undefined || run.isApproved) return;
+  const message = `The annotation ${APPROVAL} is "${given}", and the plan is ${status.plan?.id}. Nothing is started.`;
+  operator.events.record(task, { reason: 'NotApproved', message, isWarning: true });
 }
 
 /** Shows a failure in the status. Rethrows one that may pass, so that the step is retried. */
@@ -158,10 +190,14 @@ async function handle(error: unknown, run: TaskRun): Promise<number | undefined>
     const ageMs = run.operator.context.clock.now() - Date.parse(run.task.metadata.creationTimestamp ?? '');
     return Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, ageMs / 10));
   }
-  // A restore that has stopped its StatefulSet ends by its own steps only.
-  const isHolding = run.status.phase === 'Running' && run.status.step !== undefined && run.status.step !== 'Save';
+  // A restore that has begun ends by its own steps only.
+  const isHolding = run.status.phase === 'Running' && run.status.step !== undefined;
   if (!isHolding && error instanceof TaskFailure) return await run.finish('Failed', error.message);
   if (!isHolding && isEtcdOpsError(error) && !error.retriable) return await run.finish('Failed', describeThrown(error));
-  await run.save({ message: `Retrying after: ${describeThrown(error)}` });
+  const isOutdated = isKubernetesError(error, 422) && error.message.includes('status.step');
+  const why = isOutdated
+    ? 'The definition of EtcdTask is of an earlier version. Apply the CRDs of the chart.'
+    : describeThrown(error);
+  await run.save({ message: `Retrying after: ${why}` });
   throw error;
 }

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import type { ClusterSpec } from '@etcd-ops/bus';
+import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
 import { conditionsOf, timeOf, type Finding } from '../control/conditions.ts';
+import { withFieldNames } from '../control/field-names.ts';
 import type { Operator } from '../operator.ts';
 import {
   APPROVAL,
@@ -21,6 +22,13 @@ export const OUTCOME = `${GROUP}/outcome`;
 /** A change of the progress alone is written at most this often. */
 const PROGRESS_MS = 2_000;
 const MESSAGE_LENGTH_MAX = 2_000;
+
+const MOMENT_FIELDS: Partial<Record<TaskType, string>> = {
+  pin: 'pin.at',
+  undelete: 'undelete.from',
+  rollback: 'rollback.to',
+  restore: 'restore.to',
+};
 
 /** A task cannot be done, and trying again would not help. */
 export class TaskFailure extends Error {
@@ -43,6 +51,15 @@ export function isFinished({ status }: EtcdTask): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
 
+/** Returns when a task is given up, or once it has ended, when it is deleted. Undefined: never. */
+export function dueMs(task: EtcdTask): number | undefined {
+  const { metadata, spec, status } = task;
+  const [from = '', seconds] = isFinished(task)
+    ? [status?.finishedAt, spec.ttlSecondsAfterFinished]
+    : [metadata.creationTimestamp, spec.activeDeadlineSeconds];
+  return seconds === undefined ? undefined : Date.parse(from) + seconds * 1000;
+}
+
 /** Returns the end that the annotation records, unless it was copied from a task with another name or spec. */
 export function recordedOutcome(task: EtcdTask): 'Succeeded' | 'Failed' | undefined {
   return (['Succeeded', 'Failed'] as const).find(
@@ -60,6 +77,8 @@ export interface TaskSurroundings {
   operator: Operator;
   /** @throws TaskWaits while the backup is missing, not accepted, or unknown to the restorers. */
   cluster: () => ClusterSpec;
+  /** The members of the backup's etcd as they were last seen; empty if they are not known. */
+  reportedMembers: () => EtcdFacts['members'];
   /** @throws TaskWaits while another task writes to the same etcd. Otherwise this one does, until it stops running. */
   takeTurn: () => void;
   /** When the status of this task was last written, by the monotonic clock. */
@@ -73,14 +92,16 @@ export interface TaskSurroundings {
 export class TaskRun {
   readonly operator: Operator;
   readonly cluster: TaskSurroundings['cluster'];
+  readonly reportedMembers: TaskSurroundings['reportedMembers'];
   readonly takeTurn: TaskSurroundings['takeTurn'];
   readonly #savedAt: TaskSurroundings['savedAt'];
   #task: EtcdTask;
 
-  constructor(task: EtcdTask, { operator, cluster, takeTurn, savedAt }: TaskSurroundings) {
+  constructor(task: EtcdTask, { operator, cluster, reportedMembers, takeTurn, savedAt }: TaskSurroundings) {
     this.#task = task;
     this.operator = operator;
     this.cluster = cluster;
+    this.reportedMembers = reportedMembers;
     this.takeTurn = takeTurn;
     this.#savedAt = savedAt;
   }
@@ -91,6 +112,16 @@ export class TaskRun {
 
   get status(): TaskStatus {
     return this.#task.status ?? {};
+  }
+
+  /** Says why an unfinished task must end as soon as that is safe; undefined while it may go on. */
+  get cancellation(): string | undefined {
+    const { metadata, spec } = this.#task;
+    if (metadata.deletionTimestamp !== undefined) return 'The task was deleted.';
+    const isOverdue = this.operator.context.clock.now() >= (dueMs(this.#task) ?? Infinity);
+    return isOverdue
+      ? `The task did not end within its activeDeadlineSeconds of ${spec.activeDeadlineSeconds}.`
+      : undefined;
   }
 
   get isApproved(): boolean {
@@ -120,7 +151,7 @@ export class TaskRun {
     const message = `${why}${plan.summary}${pause} To approve: ${approve}`;
     await this.save({
       phase: 'AwaitingApproval',
-      plan: { id, ...plan },
+      plan: { id, ...plan, warnings: plan.warnings?.map((warning) => this.#withFieldNames(warning)) },
       message,
       step: undefined,
       progress: undefined,
@@ -145,7 +176,7 @@ export class TaskRun {
   async save(changes: TaskStatus): Promise<void> {
     const before = this.status;
     const merged: TaskStatus = { phase: 'Pending', ...before, type: typeOf(this.#task), ...changes };
-    merged.message = merged.message?.slice(0, MESSAGE_LENGTH_MAX);
+    merged.message &&= this.#withFieldNames(merged.message).slice(0, MESSAGE_LENGTH_MAX);
     const { generation } = this.#task.metadata;
     const nowMs = this.operator.context.clock.now();
     merged.conditions = conditionsOf(findingsOf(merged), { before: before.conditions, generation, nowMs });
@@ -179,6 +210,10 @@ export class TaskRun {
     if (before.includes(FINALIZER) === isWanted) return;
     const finalizers = isWanted ? [...before, FINALIZER] : before.filter((one) => one !== FINALIZER);
     this.#task = await this.operator.api.patch(pathOf(TASKS, metadata), { metadata: { finalizers, resourceVersion } });
+  }
+
+  #withFieldNames(message: string): string {
+    return withFieldNames(message, MOMENT_FIELDS[typeOf(this.#task)]);
   }
 
   now(): string {

@@ -32,8 +32,9 @@ export function obstacleOf({ otherCluster }: { otherCluster?: { backups: string;
 
 export const UNDELETE: LiveChange = {
   kind: 'undelete',
-  async ask({ undelete: { from, ...spec } = {} }, context, approved) {
-    const request = { ...requestOfTask(spec), ...momentFields(from) };
+  async ask(run, context, approved) {
+    const { from, ...spec } = run.task.spec.undelete!;
+    const request = { ...requestOfTask(spec), ...(await momentFields(run, from)) };
     const { moment, result, confirmation } = await (approved === undefined
       ? planUndelete(request, context)
       : applyUndelete({ request, confirmation: approved }, context));

@@ -15,7 +15,7 @@ import { CONTENT, FILLED, STAGED, stagedName } from './volume-names.ts';
 
 /** Restores one member beside its old data, which it does not touch. It may run again at any time before the swap. */
 export async function fillVolume(settings: JobSettings, store: ObjectStore, signal: AbortSignal): Promise<void> {
-  const { jobId, jobDataDir: dataDir, jobWalDir: walDir, jobTimeline: timeline, jobRevision: revision } = settings;
+  const { jobId, jobDataDir: dataDir, jobWalDir: walDir } = settings;
   const stagedIn = (directory: string): string => join(directory, stagedName(jobId));
   const marker = join(stagedIn(dataDir), FILLED);
   if (existsSync(marker)) return;
@@ -24,15 +24,9 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
   const parents = missingParents(directories.map(stagedIn));
   for (const directory of directories) await prepare(directory, stagedIn(directory));
   try {
-    const { jobIdentityFile: identityFile } = settings;
-    const identities = identityFile === undefined ? undefined : await Identities.fromFiles([identityFile]);
-    const inventory = await readInventory(store, settings.jobCluster, { signal });
     // An alarm of the old cluster would keep the new one from taking writes.
     const changes = { bumpRevision: settings.jobBumpRevision, markCompacted: true, clearAlarms: true };
-    await using planned = await planClusterRestore(
-      { to: { kind: 'revision', timeline, revision }, ...changes },
-      { backups: { kind: 'repository', store, inventory, identities }, signal },
-    );
+    await using planned = await planFrom(store, settings, changes, signal);
     const wal = walDir === undefined ? {} : { walDir: join(stagedIn(walDir), CONTENT) };
     const place = {
       dataDirs: [{ member: settings.jobMember, dataDir: join(stagedIn(dataDir), CONTENT), ...wal }],
@@ -47,6 +41,21 @@ export async function fillVolume(settings: JobSettings, store: ObjectStore, sign
     for (const directory of directories) await rm(stagedIn(directory), { recursive: true, force: true });
     throw error;
   }
+}
+
+/** Does what `fillVolume` does before it writes: lists the backups, opens them with the private key, and plans the restore. */
+export async function probeBackups(settings: JobSettings, store: ObjectStore, signal: AbortSignal): Promise<void> {
+  await using _ = await planFrom(store, settings, {}, signal);
+}
+
+async function planFrom(store: ObjectStore, settings: JobSettings, changes: object, signal: AbortSignal) {
+  const { jobIdentityFile: identityFile, jobTimeline: timeline, jobRevision: revision } = settings;
+  const identities = identityFile === undefined ? undefined : await Identities.fromFiles([identityFile]);
+  const inventory = await readInventory(store, settings.jobCluster, { signal });
+  return await planClusterRestore(
+    { to: { kind: 'revision', timeline, revision }, ...changes },
+    { backups: { kind: 'repository', store, inventory, identities }, signal },
+  );
 }
 
 /** Removes what restores that were given up have staged. */

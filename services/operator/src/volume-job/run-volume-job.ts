@@ -1,7 +1,7 @@
 import { describeError, exitProcess, isEtcdOpsError } from '@etcd-ops/core';
 import { listenForSignals, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
-import { fillVolume } from './fill-volume.ts';
-import { jobSettings } from './job-settings.ts';
+import { fillVolume, probeBackups } from './fill-volume.ts';
+import { jobSettings, type JobSettings } from './job-settings.ts';
 import { openServedStore } from './served-store.ts';
 import { swapVolume } from './swap-volume.ts';
 
@@ -11,16 +11,27 @@ export async function runVolumeJob(): Promise<never> {
   listenForSignals({ onDrain: () => stop.abort(), onForce: (_, exitCode) => exitProcess(exitCode) });
   try {
     const settings = loadServiceConfig(processEnvironment(), jobSettings);
-    const { jobStep, jobSourceUrl, jobAccessDir, jobMember, jobRevision } = settings;
-    if (jobStep === 'swap') await swapVolume(settings);
-    else await fillVolume(settings, await openServedStore(jobSourceUrl, jobAccessDir), stop.signal);
-    const done =
-      jobStep === 'swap' ? 'The restored data is in place.' : `Revision ${jobRevision} is restored for ${jobMember}.`;
-    process.stderr.write(`${done}\n`);
+    process.stderr.write(`${await runStep(settings, stop.signal)}\n`);
     exitProcess(0);
   } catch (error) {
     const known = isEtcdOpsError(error) ? error : undefined;
     process.stderr.write(`${known?.code ?? 'INTERNAL'}: ${describeError(error).replaceAll('\n', ' ')}\n`);
     exitProcess(known?.exitCode ?? 1);
   }
+}
+
+/** Returns the last line of the log. */
+async function runStep(settings: JobSettings, signal: AbortSignal): Promise<string> {
+  const { jobStep, jobSourceUrl, jobAccessDir, jobMember, jobRevision } = settings;
+  if (jobStep === 'swap') {
+    await swapVolume(settings);
+    return 'The restored data is in place.';
+  }
+  const store = await openServedStore(jobSourceUrl, jobAccessDir, jobStep);
+  if (jobStep === 'probe') {
+    await probeBackups(settings, store, signal);
+    return `The backups of revision ${jobRevision} can be read.`;
+  }
+  await fillVolume(settings, store, signal);
+  return `Revision ${jobRevision} is restored for ${jobMember}.`;
 }

@@ -6,9 +6,12 @@ import { text } from 'node:stream/consumers';
 import { failureSchema } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, isEtcdOpsError, retry, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
 
-/** Long enough for a replica of the operator to come back. */
-const RETRY = { deadlineMs: 180_000, delayMsMax: 2_000 };
-const SILENCE_MS = 120_000;
+/** A fill waits for a replica of the operator to come back. A probe gives up sooner, because etcd still runs and nothing is lost. */
+const PATIENCE = {
+  fill: { deadlineMs: 180_000, silenceMs: 120_000 },
+  probe: { deadlineMs: 45_000, silenceMs: 30_000 },
+};
+const DELAY_MS_MAX = 2_000;
 const GET_BYTES_MAX = 64 * 1024 * 1024;
 
 type Query = Record<string, string | number | undefined>;
@@ -16,7 +19,12 @@ type ObjectInfo = NonNullable<Awaited<ReturnType<ObjectStore['stat']>>>;
 type ReadOptions = NonNullable<Parameters<ObjectStore['stream']>[1]>;
 
 /** Opens the repository that the operator serves to this Job (`repository-server.ts`). It cannot be written. */
-export async function openServedStore(url: string, accessDir: string): Promise<ObjectStore> {
+export async function openServedStore(
+  url: string,
+  accessDir: string,
+  step: keyof typeof PATIENCE,
+): Promise<ObjectStore> {
+  const { deadlineMs, silenceMs } = PATIENCE[step];
   const [token, ca] = await Promise.all(['token', 'ca.crt'].map((name) => readFile(join(accessDir, name), 'utf8')));
   // Only the operator's own certificate is trusted, so the name in it says nothing more.
   const agent = new Agent({ keepAlive: true, ca, checkServerIdentity: () => undefined });
@@ -25,7 +33,7 @@ export async function openServedStore(url: string, accessDir: string): Promise<O
     const given = Object.entries(query).flatMap(([name, value]) =>
       value === undefined ? [] : [[name, String(value)]],
     );
-    const options = { agent, signal, timeout: SILENCE_MS, headers: { authorization: `Bearer ${token}` } };
+    const options = { agent, signal, timeout: silenceMs, headers: { authorization: `Bearer ${token}` } };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       const sent = get(`${url}/${call}?${new URLSearchParams(Object.fromEntries(given)).toString()}`, options, resolve);
       sent.on('error', reject).on('timeout', () => sent.destroy(new Error('no answer')));
@@ -41,9 +49,12 @@ export async function openServedStore(url: string, accessDir: string): Promise<O
         attempt().catch((cause: unknown) => {
           throw isEtcdOpsError(cause)
             ? cause
-            : new EtcdOpsError('STORE_FAILED', { message: `The operator at ${url} does not answer`, cause });
+            : new EtcdOpsError('STORE_FAILED', {
+                message: `The operator at ${url} does not answer. The network policies of this namespace must let the Job reach it`,
+                cause,
+              });
         }),
-      { ...RETRY, ...(signal === undefined ? {} : { signal }) },
+      { deadlineMs, delayMsMax: DELAY_MS_MAX, ...(signal === undefined ? {} : { signal }) },
     );
 
   const textOf = (call: string, query: Query, signal?: AbortSignal) =>

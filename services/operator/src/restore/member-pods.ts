@@ -1,0 +1,120 @@
+import { isKubernetesError, type KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { PlannedMember } from '../resources/etcd-task.ts';
+import { asSentence, isQuotaUsedUp, lastWarning, whyPodWaits } from './pod-trouble.ts';
+import { corePath, statefulSetPath, type Pod, type StatefulSet } from './stateful-set.ts';
+
+/**
+ * The pods of a StatefulSet's members. With `OrderedReady`, its controller creates a pod only when those before it are ready, and deletes
+ * an unready one only if no pod before it is unready (`processReplica` and `processCondemned` in Kubernetes' stateful_set_control.go).
+ * Members without a quorum may never be ready, so these pods are created and deleted here, all at once.
+ */
+export class MemberPods {
+  readonly #api: KubernetesApi;
+  readonly #set: StatefulSet;
+  readonly #names: string[];
+
+  constructor(api: KubernetesApi, set: StatefulSet, members: readonly PlannedMember[] = []) {
+    this.#api = api;
+    this.#set = set;
+    this.#names = members.map(({ pod }) => pod);
+  }
+
+  /** A pod exists until its kubelet has seen its containers end. */
+  async existing(): Promise<Pod[]> {
+    const pods = await Promise.all(this.#names.map((name) => this.#api.get<Pod>(`${this.#path}/${name}`)));
+    return pods.filter((pod) => pod !== undefined);
+  }
+
+  /** Goes on stopping the members. Returns the names of the pods that are left. */
+  async stop(): Promise<string[]> {
+    const mayAct = await this.#scale(0);
+    const pods = await this.existing();
+    for (const { metadata } of mayAct ? pods : []) {
+      const isOwn = metadata.ownerReferences?.some(({ uid }) => uid === this.#set.metadata.uid) === true;
+      if (isOwn && metadata.deletionTimestamp === undefined) await this.#api.delete(`${this.#path}/${metadata.name}`);
+    }
+    return pods.map(({ metadata }) => metadata.name);
+  }
+
+  /** Goes on starting the members. Returns why one has no pod; undefined when all have one. */
+  async start(): Promise<string | undefined> {
+    const mayAct = await this.#scale(this.#names.length);
+    const pods = (await this.existing()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+    const missing = this.#names.filter((name) => !pods.some(({ metadata }) => metadata.name === name));
+    if (missing.length === 0) return undefined;
+    let why: string | undefined;
+    for (const name of mayAct ? missing : []) why ??= await this.#create(name);
+    why ??= await lastWarning(this.#api, this.#set.metadata);
+    return `There is no pod ${missing.join(', ')}${why === undefined ? '.' : `: ${why}`}`;
+  }
+
+  /** Returns why a member's pod does not run, if that is known. */
+  async trouble(): Promise<string | undefined> {
+    for (const pod of await this.existing()) {
+      const why = await whyPodWaits(this.#api, pod);
+      if (why !== undefined) return `The pod ${pod.metadata.name} waits: ${why}`;
+    }
+    return undefined;
+  }
+
+  /** Returns why the API server would refuse the members' pods. Rules that are newer than the running pods apply only to their successors. */
+  async refusal(): Promise<string | undefined> {
+    const why = await this.#create(this.#names[0]!, '?dryRun=All');
+    // The running pods still count, and give their share back when they stop.
+    return why !== undefined && isQuotaUsedUp(why) ? undefined : why;
+  }
+
+  get #path(): string {
+    return corePath(this.#set.metadata.namespace, 'pods');
+  }
+
+  /** Returns whether pods may be created or deleted beside the controller. Until it has seen the number of replicas, it would undo that. */
+  async #scale(replicas: number): Promise<boolean> {
+    const { metadata, spec, status } = this.#set;
+    if (spec.replicas === replicas) return isOrdered(this.#set) && status?.observedGeneration === metadata.generation;
+    await this.#api.patch(`${statefulSetPath(metadata.namespace, metadata.name)}/scale`, { spec: { replicas } });
+    return false;
+  }
+
+  /** Returns the refusal, if there is one. Admission comes before the check for an existing name. */
+  async #create(name: string, query = ''): Promise<string | undefined> {
+    try {
+      await this.#api.create(this.#path + query, memberPod(this.#set, name));
+    } catch (error) {
+      if (isKubernetesError(error, 400, 403, 422)) return asSentence(error.message);
+      if (!isKubernetesError(error, 409)) throw error;
+    }
+    return undefined;
+  }
+}
+
+export function isOrdered({ spec }: StatefulSet): boolean {
+  return spec.podManagementPolicy !== 'Parallel';
+}
+
+/** Returns the pod that the controller would create, and so keeps (`newStatefulSetPod` in Kubernetes' stateful_set_utils.go). */
+export function memberPod({ metadata: owner, spec, status }: StatefulSet, name: string): object {
+  const { labels, annotations, finalizers } = spec.template.metadata ?? {};
+  const claims = (spec.volumeClaimTemplates ?? []).map(({ metadata }) => ({
+    name: metadata.name,
+    persistentVolumeClaim: { claimName: `${metadata.name}-${name}` },
+  }));
+  const others = (spec.template.spec.volumes ?? []).filter((volume) => !claims.some((one) => one.name === volume.name));
+  return {
+    metadata: {
+      name,
+      labels: {
+        ...labels,
+        'statefulset.kubernetes.io/pod-name': name,
+        'apps.kubernetes.io/pod-index': name.slice(owner.name.length + 1),
+        'controller-revision-hash': status?.updateRevision,
+      },
+      annotations,
+      finalizers,
+      ownerReferences: [
+        { apiVersion: 'apps/v1', kind: 'StatefulSet', name: owner.name, uid: owner.uid, controller: true },
+      ],
+    },
+    spec: { ...spec.template.spec, hostname: name, subdomain: spec.serviceName, volumes: [...claims, ...others] },
+  };
+}

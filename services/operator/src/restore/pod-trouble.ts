@@ -1,0 +1,45 @@
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { Metadata } from '../resources/fields.ts';
+import { corePath, type Pod } from './stateful-set.ts';
+
+const REASON_LENGTH_MAX = 600;
+/** What a kubelet reports while nothing is wrong. */
+const STARTING = new Set(['ContainerCreating', 'PodInitializing']);
+
+interface Event {
+  metadata: Metadata;
+  message?: string;
+  lastTimestamp?: string | null;
+}
+
+/** Returns the newest warning about an object. A controller that cannot create a pod says why only there. */
+export async function lastWarning(api: KubernetesApi, { namespace, uid }: Metadata): Promise<string | undefined> {
+  const selector = encodeURIComponent(`involvedObject.uid=${uid},type=Warning`);
+  const events = await api.list<Event>(`${corePath(namespace, 'events')}?fieldSelector=${selector}`);
+  const timeOf = ({ lastTimestamp, metadata }: Event): string => lastTimestamp ?? metadata.creationTimestamp ?? '';
+  const message = events.toSorted((left, right) => timeOf(left).localeCompare(timeOf(right))).at(-1)?.message;
+  return message && asSentence(message.replace(/^(?:\(combined from similar events\): )?Error creating: /, ''));
+}
+
+/** Returns why the containers of a pod do not run; undefined if they do, or if nothing is known to be wrong. */
+export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }: Pod): Promise<string | undefined> {
+  const unscheduled = status.conditions?.find((one) => one.type === 'PodScheduled' && one.status === 'False');
+  if (unscheduled?.message !== undefined) return asSentence(unscheduled.message);
+  const [{ reason, message } = {}] = (status.containerStatuses ?? []).flatMap(({ state }) => state?.waiting ?? []);
+  if (reason !== undefined && !STARTING.has(reason)) return asSentence(message ? `${reason}: ${message}` : reason);
+  // A volume that cannot be attached or mounted leaves the container in ContainerCreating.
+  return status.phase === 'Pending' ? await lastWarning(api, metadata) : undefined;
+}
+
+/** True for a refusal by an admission rule that waiting does not cure. A quota that is used up may get room again. */
+export function isRefusedForGood(message: string): boolean {
+  return /is forbidden|denied the request|denied request|is invalid/.test(message) && !isQuotaUsedUp(message);
+}
+
+export function isQuotaUsedUp(message: string): boolean {
+  return /exceeded quota|status unknown for quota/.test(message);
+}
+
+export function asSentence(text: string): string {
+  return text.trim().slice(0, REASON_LENGTH_MAX).replace(/\.?$/, '.');
+}

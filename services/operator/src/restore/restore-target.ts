@@ -1,0 +1,72 @@
+import type { EtcdFacts } from '@etcd-ops/bus';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
+import { corePath, type Pod, type Service, type StatefulSet } from './stateful-set.ts';
+
+/** `[<pod>.]<service>.<namespace>`, as it stands before `.svc`, or as a resolver completes it. */
+const SERVICE_HOST = /^(?:([^.]+)\.)?([^.]+)\.([^.]+)$/;
+/** Every lone etcd may have one of these as its peer URL. */
+const LOOPBACK = /^(?:localhost|127\.0\.0\.1|\[::1\]|0\.0\.0\.0)$/;
+
+/** The StatefulSet of a restore, with the pods that it has now. */
+export interface Target {
+  api: Pick<KubernetesApi, 'get'>;
+  set: StatefulSet;
+  members: readonly PlannedMember[];
+  pods: readonly Pod[];
+}
+
+/**
+ * Tells whether a StatefulSet is the etcd of a backup, also while that is down: by where the endpoints lead, and by the peer URLs that the
+ * watcher last saw there.
+ */
+export async function judgeTarget(
+  target: Target,
+  endpoints: readonly string[],
+  reported: EtcdFacts['members'],
+): Promise<NonNullable<TaskPlan['target']>> {
+  const byAddress = await leadTo(target, endpoints);
+  if (byAddress === false) return 'OtherCluster';
+  const peers = reported
+    .flatMap(({ peerUrl }) => peerUrl ?? [])
+    .map(hostOf)
+    .filter((host) => !LOOPBACK.test(host));
+  const own = [
+    ...target.members.flatMap(({ peerUrls }) => peerUrls.map(hostOf)),
+    ...target.pods.map(({ status }) => status?.podIP),
+  ];
+  const byPeers = peers.length === 0 ? undefined : peers.some((host) => own.includes(host));
+  if (byAddress === undefined) return byPeers === undefined ? 'Unknown' : byPeers ? 'SameCluster' : 'OtherCluster';
+  // One Service may select the pods of two StatefulSets.
+  const isNamed = reported.some(({ name }) => target.members.some((one) => one.name === name || one.pod === name));
+  return byPeers === false && !isNamed ? 'Unknown' : 'SameCluster';
+}
+
+/** True if an endpoint leads to a member, false if all lead elsewhere, and undefined if that is not known. */
+export async function leadTo(target: Target, endpoints: readonly string[]): Promise<boolean | undefined> {
+  const answers = await Promise.all(endpoints.map((endpoint) => leadsTo(target, hostOf(endpoint))));
+  if (answers.includes(true)) return true;
+  return answers.includes(undefined) ? undefined : false;
+}
+
+async function leadsTo({ api, set, members, pods }: Target, host: string): Promise<boolean | undefined> {
+  if (pods.some(({ status }) => status?.podIP === host.replaceAll(/[[\]]/g, ''))) return true;
+  const [name = '', rest] = host.split(/\.svc(?:\.|$)/);
+  const [, pod, service, namespace] = SERVICE_HOST.exec(name) ?? [];
+  if (namespace !== set.metadata.namespace) return rest === undefined || namespace === undefined ? undefined : false;
+  if (pod !== undefined) return members.some((member) => member.pod === pod);
+  const { selector } = (await api.get<Service>(`${corePath(namespace, 'services')}/${service}`))?.spec ?? {};
+  // Without a selector, a Service leads wherever its endpoints were pointed.
+  if (selector === undefined) return undefined;
+  const selects = (labels: Record<string, string> | undefined): boolean =>
+    Object.entries(selector).every(([key, value]) => labels?.[key] === value);
+  const ofMembers = members.map((one) => ({
+    ...set.spec.template.metadata?.labels,
+    'statefulset.kubernetes.io/pod-name': one.pod,
+  }));
+  return [...ofMembers, ...pods.map(({ metadata }) => metadata.labels)].some(selects);
+}
+
+function hostOf(url: string): string {
+  return URL.parse(url)?.hostname ?? url;
+}

@@ -1,0 +1,57 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { clusterOfBackup } from '@etcd-ops/service-kit';
+import { TaskWaits, type TaskRun } from '../tasks/task-run.ts';
+import { EtcdFlags } from './etcd-flags.ts';
+import { etcdContainer } from './plan-members.ts';
+import { leadTo, type Target } from './restore-target.ts';
+
+const CLIENT_PORT = '2379';
+
+/**
+ * Returns how to reach a StatefulSet that is not the etcd of the task's backup. It has the users of the restored data and certificates of
+ * its own, which only an EtcdBackup of it can name. Without one, its pods are asked with the certificates of the task's backup.
+ */
+export async function accessToOther(run: TaskRun, target: Target): Promise<ClusterSpec> {
+  const { tls, ...source } = run.cluster();
+  const own = await ownCluster(run, target);
+  if (own !== undefined) return { ...source, endpoints: own.endpoints, ...(own.tls && { tls: own.tls }) };
+  const endpoints = podEndpoints(run, target);
+  if (endpoints.length === 0) throw new TaskWaits('No pod has an address yet.');
+  return { ...source, endpoints, ...(tls && usesTls(run, target) && { tls }) };
+}
+
+/** True if the check could not sign in to that StatefulSet unless the certificates of the task's backup fit it. */
+export async function lacksCertificates(run: TaskRun, target: Target): Promise<boolean> {
+  return usesTls(run, target) && (await ownCluster(run, target)) === undefined;
+}
+
+async function ownCluster({ operator }: TaskRun, target: Target): Promise<ClusterSpec | undefined> {
+  for (const { metadata } of operator.backups.list(target.set.metadata.namespace)) {
+    const cluster = operator.context.clusters.get(clusterOfBackup(metadata));
+    if (cluster !== undefined && (await leadTo(target, cluster.endpoints)) === true) return cluster;
+  }
+  return undefined;
+}
+
+function usesTls(run: TaskRun, target: Target): boolean {
+  return clientUrl(run, target, target.members[0]!.pod)?.protocol === 'https:';
+}
+
+/** A certificate names the advertised host. That is used only if it is the pod's own name, because a tenant can advertise any host. */
+function podEndpoints(run: TaskRun, target: Target): string[] {
+  const { metadata: set, spec } = target.set;
+  return target.pods.flatMap(({ metadata: { name }, status: { podIP } = {} }) => {
+    if (podIP === undefined) return [];
+    const { protocol = 'http:', hostname = '', port = '' } = clientUrl(run, target, name) ?? {};
+    const isOwn = hostname.replace(/\.cluster\.local$/, '') === `${name}.${spec.serviceName}.${set.namespace}.svc`;
+    const address = podIP.includes(':') ? `[${podIP}]` : podIP;
+    return `${protocol}//${isOwn && protocol === 'https:' ? hostname : address}:${port || CLIENT_PORT}`;
+  });
+}
+
+function clientUrl({ task }: TaskRun, { set }: Target, name: string): URL | undefined {
+  const pod = { name, namespace: set.metadata.namespace, ordinal: Number(name.split('-').at(-1)) };
+  const flags = new EtcdFlags(etcdContainer(set, task.spec.restore!), pod);
+  const urls = [flags.get('advertise-client-urls'), flags.get('listen-client-urls')];
+  return urls.flatMap((list) => (typeof list === 'string' && URL.parse(list.split(',')[0]!)) || [])[0];
+}
