@@ -10,7 +10,7 @@ test('each command gets its own output without progress, and one that did not ru
   const outputs = [
     ['date', 'Monday\n'],
     ['date', 'Tuesday\n'],
-    ['ls -a -l', 'a\ncompare: 41 kB of 41 kB (100 %), 41 MB/s\nb\n'],
+    ['ls -a -l', 'a\ncompare: 41 kB of 41 kB (100 %), 41 MB/s\nprove: 0 B, 0 B/s\nb\n'],
     ['true', ''],
   ];
   const outcomes = outputs.map(([command, output]) => ({

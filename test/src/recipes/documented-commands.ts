@@ -23,7 +23,7 @@ const BLOCK = /^( *)```(sh|console tested)\n(.*?)^ *```/gms;
 export const RECORDED_BLOCK = /^( *)```(console recorded)\n(.*?)^ *```/gms;
 const PROMPTED = /^ *\$ (?:.*\\\n)*.*$/gm;
 /** A step prints its progress only if it takes long, so these lines would come and go with the load of the machine. */
-const PROGRESS = /^.+ %\), [\d.]+ \w+\/s\n/gm;
+const PROGRESS = /^\S+: .+, [\d.]+ [kMG]?B\/s\n/gm;
 const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
 /** Returns the path of the Chinese twin of an English page. */
