@@ -9,7 +9,7 @@ export { builtInKind, isOfGroup, KINDS_OF_ALL, parseKindWord, type KindWord } fr
 export { parseLabelSelector } from './label-selector.ts';
 export { changedFields, notedHistory, type ChangeNote, type NotedEntry } from './noted-history.ts';
 export { factsOf, fieldAt, objectIn, textIn } from './object-facts.ts';
-export { describeLocation, locateIn, locateObject, type ObjectLocation } from './object-key.ts';
+export { describeLocation, locateIn, locateObject, normalPrefix, type ObjectLocation } from './object-key.ts';
 export { hasDeletionTimestamp, ownersOf, readLifecycle } from './object-lifecycle.ts';
 export { readStoredObject } from './read-stored-object.ts';
 export {
@@ -22,5 +22,6 @@ export {
 } from './registry-prefixes.ts';
 export { builtInSpellings, pluralsOf } from './resources.ts';
 export { selectObjects, type ObjectSelection } from './select-objects.ts';
+export { toServedVersion } from './served-version.ts';
 export { selectionOfObjects } from './selection-of-objects.ts';
 export type { JsonObject, JsonValue } from './stored-object.ts';

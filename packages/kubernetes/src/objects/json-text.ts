@@ -43,6 +43,11 @@ const BRACE = 0x7b;
 
 /** JSON text with bigint as plain digits. `indent` as in JSON.stringify. */
 export function formatJson(value: JsonValue, indent = 0): string {
+  try {
+    return JSON.stringify(value, undefined, indent);
+  } catch {
+    // It has a bigint, which is rare. A replacer makes every value several times as slow.
+  }
   const { rawJSON } = JSON as unknown as { rawJSON: (text: string) => unknown };
   return JSON.stringify(
     value,

@@ -83,6 +83,18 @@ export function resourceNamed(plural: string): StoredResource | undefined {
   return BY_PLURAL.get(plural);
 }
 
+export function shortNamesOf(plural: string): string[] {
+  return Object.keys(SHORT_NAMES).filter((short) => SHORT_NAMES[short] === plural);
+}
+
+/** Returns the kinds of each version of each built-in group, by `apiVersion`. */
+export function builtInKinds(): [apiVersion: string, kinds: string[]][] {
+  return [
+    ...Object.entries(table.kinds).map(([apiVersion, kinds]): [string, string[]] => [apiVersion, kinds.split(' ')]),
+    ...OWN_JSON_KINDS.map(({ groups, kind }): [string, string[]] => [`${groups[0]}/v1`, [kind]]),
+  ];
+}
+
 /** Returns every word for a built-in kind, to find the one nearest to a misspelt word. */
 export function builtInSpellings(): string[] {
   return [...RESOURCES.flatMap(({ plural, kind }) => [kind.toLowerCase(), plural]), ...Object.keys(SHORT_NAMES)];
@@ -96,7 +108,7 @@ export function pluralsOf(word: string): readonly string[] {
 }
 
 /** meta.UnsafeGuessKindToResource of k8s.io/apimachinery. */
-function pluralOf(kind: string): string {
+export function pluralOf(kind: string): string {
   if (kind === 'endpoints') return kind;
   if (kind.endsWith('s')) return `${kind}es`;
   return kind.endsWith('y') ? `${kind.slice(0, -1)}ies` : `${kind}s`;

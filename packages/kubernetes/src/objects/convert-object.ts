@@ -1,0 +1,93 @@
+import { messageOfKind, messageType } from './field-types.ts';
+import { fieldAt, listIn, objectIn, textIn } from './object-facts.ts';
+import { toServedVersion } from './served-version.ts';
+import type { JsonObject, JsonValue } from './stored-object.ts';
+
+export interface Converted {
+  object: JsonObject;
+  /** False where an API server would show other fields. */
+  isExact: boolean;
+}
+
+/** The names that the group events.k8s.io has for the fields of a stored event. Source: kubernetes/pkg/apis/events/v1/conversion.go. */
+const EVENT_FIELDS = new Map(
+  Object.entries({
+    involvedObject: 'regarding',
+    message: 'note',
+    source: 'deprecatedSource',
+    firstTimestamp: 'deprecatedFirstTimestamp',
+    lastTimestamp: 'deprecatedLastTimestamp',
+    count: 'deprecatedCount',
+    reportingComponent: 'reportingController',
+  }),
+);
+/** Version 1 keeps further metrics, the behaviour and the conditions of an autoscaler in annotations of this prefix. */
+const SCALER_ANNOTATIONS = 'autoscaling.alpha.kubernetes.io/';
+
+const fitting = new Map<string, boolean>();
+
+/** Converts a built-in object to another version of its kind. It stays in its version if the fields differ in an unknown way. */
+export function convertObject(given: JsonObject, apiVersion: string): Converted {
+  if (given['apiVersion'] === apiVersion) return { object: given, isExact: true };
+  const object = toServedVersion(given);
+  const [stored, kind] = [textIn(object['apiVersion']), textIn(object['kind'])];
+  if (stored === apiVersion) return { object, isExact: true };
+  if (kind === 'Event') {
+    const fields = Object.entries(object).filter(([, value]) => value !== '');
+    const renamed = fields.map(([name, value]) => [EVENT_FIELDS.get(name) ?? name, value] as const);
+    return { object: { ...Object.fromEntries(renamed), apiVersion }, isExact: true };
+  }
+  if (stored === 'autoscaling/v1' && apiVersion === 'autoscaling/v2') return scalerOfVersion2(object);
+  if (stored === 'autoscaling/v2' && apiVersion === 'autoscaling/v1') return scalerOfVersion1(object);
+  const [from, to] = [messageOfKind(stored, kind), messageOfKind(apiVersion, kind)];
+  const isExact = from !== undefined && to !== undefined && fitsInto(from, to);
+  return { object: isExact ? { ...object, apiVersion } : object, isExact };
+}
+
+/** Whether each field of one message has the same name and shape in the other. */
+function fitsInto(from: string, to: string): boolean {
+  if (from === to) return true;
+  if (![from, to].every((type) => type.split('.').length === 3)) return false;
+  const pair = `${from} ${to}`;
+  if (!fitting.has(pair)) {
+    // A message may contain itself.
+    fitting.set(pair, true);
+    const others = [...messageType(to).fields.values()];
+    const fits = [...messageType(from).fields.values()].every(({ jsonName, shape, type }) =>
+      others.some((other) => other.jsonName === jsonName && other.shape === shape && fitsInto(type, other.type)),
+    );
+    fitting.set(pair, fits);
+  }
+  return fitting.get(pair)!;
+}
+
+function scalerOfVersion2(scaler: JsonObject): Converted {
+  const { targetCPUUtilizationPercentage: target, ...spec } = objectIn(scaler['spec']);
+  const { currentCPUUtilizationPercentage: current, ...status } = objectIn(scaler['status']);
+  const cpu = (values: JsonObject): JsonValue => [{ type: 'Resource', resource: { name: 'cpu', ...values } }];
+  if (target !== undefined) spec['metrics'] = cpu({ target: { type: 'Utilization', averageUtilization: target } });
+  if (current !== undefined) status['currentMetrics'] = cpu({ current: { averageUtilization: current } });
+  const annotations = Object.keys(objectIn(fieldAt(scaler, 'metadata', 'annotations')));
+  return {
+    object: { ...scaler, apiVersion: 'autoscaling/v2', spec, status },
+    isExact: !annotations.some((name) => name.startsWith(SCALER_ANNOTATIONS)),
+  };
+}
+
+function scalerOfVersion1(scaler: JsonObject): Converted {
+  const { metrics, behavior, ...spec } = objectIn(scaler['spec']);
+  const { currentMetrics, conditions, ...status } = objectIn(scaler['status']);
+  const cpuOf = (list: JsonValue | undefined, side: string): JsonValue | undefined => {
+    const cpu = listIn(list).find((metric) => fieldAt(objectIn(metric), 'resource', 'name') === 'cpu');
+    return fieldAt(objectIn(cpu), 'resource', side, 'averageUtilization');
+  };
+  const [target, current] = [cpuOf(metrics, 'target'), cpuOf(currentMetrics, 'current')];
+  if (target !== undefined) spec['targetCPUUtilizationPercentage'] = target;
+  if (current !== undefined) status['currentCPUUtilizationPercentage'] = current;
+  status['currentReplicas'] ??= 0;
+  const isOnlyCpu = listIn(metrics).length === (target === undefined ? 0 : 1);
+  return {
+    object: { ...scaler, apiVersion: 'autoscaling/v1', spec, status },
+    isExact: isOnlyCpu && (behavior ?? conditions ?? currentMetrics ?? null) === null,
+  };
+}

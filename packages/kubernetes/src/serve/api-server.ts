@@ -1,0 +1,115 @@
+import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { describeError, type LocalizedText } from '@etcd-ops/core';
+import { MomentApi, type ApiAnswer, type ServedMoment } from './moment-api.ts';
+import { Refusal } from './refusals.ts';
+
+/** Only reviews of access have a body, of a few hundred bytes. */
+const BODY_BYTES_MAX = 64 * 1024;
+/** Timers of Node overflow at about 25 days. */
+const WATCH_SECONDS_MAX = 86_400;
+
+export interface ApiServerOptions {
+  /** In PEM, and valid for 127.0.0.1. */
+  tls: { certificate: string; key: string };
+  language: keyof LocalizedText;
+  /** Gets the warnings of watches, which programs such as k9s do not show. */
+  onWatchWarning?: (warning: LocalizedText) => void;
+}
+
+export interface ApiServer extends AsyncDisposable {
+  readonly url: string;
+  /** Every request needs it as a bearer token. */
+  readonly token: string;
+}
+
+/**
+ * Serves a moment as a read-only Kubernetes API on a free port of 127.0.0.1. It opens no connection of its own.
+ * @param moment A text instead is the reason why there is no cluster to show, and the answer to every request.
+ */
+export async function serveMoment(moment: ServedMoment | LocalizedText, options: ApiServerOptions): Promise<ApiServer> {
+  const { tls, language, onWatchWarning } = options;
+  const token = randomBytes(32).toString('base64url');
+  const authorization = Buffer.from(`Bearer ${token}`);
+  const api = 'objects' in moment ? new MomentApi(moment, language) : moment;
+
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const { method = '', headers } = request;
+    const given = Buffer.from(headers.authorization ?? '');
+    if (given.length !== authorization.length || !timingSafeEqual(given, authorization)) {
+      throw new Refusal('Unauthorized', 'Unauthorized');
+    }
+    if (!(api instanceof MomentApi)) {
+      return send(response, { status: 403, body: api[language], contentType: 'text/plain' }, language);
+    }
+    const url = new URL(`https://127.0.0.1${request.url}`);
+    const answer = await api.answer({ method, url, accept: headers.accept ?? '', readBody: () => readBody(request) });
+    send(response, answer, language);
+    if (answer.isWatch !== true) return;
+    for (const warning of answer.warnings ?? []) onWatchWarning?.(warning);
+    const seconds = Math.min(Number(url.searchParams.get('timeoutSeconds')), WATCH_SECONDS_MAX);
+    const timer = seconds > 0 ? setTimeout(() => response.end(), seconds * 1_000).unref() : undefined;
+    response.once('close', () => clearTimeout(timer));
+  };
+  const server = createServer({ cert: tls.certificate, key: tls.key }, (request, response) => {
+    respond(request, response).catch((error: unknown) => {
+      if (response.headersSent) response.destroy();
+      else send(response, statusOf(error, language), language);
+    });
+  });
+  // Includes connections that have not finished their handshake, which `closeAllConnections` does not know.
+  const sockets = new Set<{ destroy(): void }>();
+  server.on('connection', (socket) => {
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return {
+    url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    token,
+    [Symbol.asyncDispose]: async () => {
+      const closed = once(server.close(), 'close');
+      for (const socket of sockets) socket.destroy();
+      await closed;
+    },
+  };
+}
+
+function send(response: ServerResponse, answer: ApiAnswer, language: keyof LocalizedText): void {
+  const { status = 200, contentType = 'application/json', warnings = [], isWatch = false } = answer;
+  const body = Buffer.from(answer.body);
+  for (const warning of warnings) response.appendHeader('warning', warningHeader(warning[language]));
+  response.writeHead(status, {
+    'content-type': contentType,
+    'cache-control': 'no-store',
+    ...(isWatch ? {} : { 'content-length': body.length }),
+  });
+  if (isWatch) response.write(body);
+  else response.end(body);
+}
+
+/** Clients print the warnings of code 299 (RFC 7234) and read them as UTF-8, whereas Node writes a byte for each character. */
+function warningHeader(text: string): string {
+  return Buffer.from(`299 - ${JSON.stringify(text.replaceAll(/\p{Cc}/gu, ' '))}`).toString('latin1');
+}
+
+function statusOf(error: unknown, language: keyof LocalizedText): ApiAnswer {
+  const { code, reason, text, details } =
+    error instanceof Refusal ? error : new Refusal('InternalError', describeError(error));
+  const message = text[language];
+  const status = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, details, code };
+  return { status: code, body: JSON.stringify(status) };
+}
+
+async function readBody(request: IncomingMessage): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of request as AsyncIterable<Buffer>) {
+    if ((bytes += chunk.length) <= BODY_BYTES_MAX) chunks.push(chunk);
+  }
+  if (bytes > BODY_BYTES_MAX) throw new Refusal('BadRequest', `the body has more than ${BODY_BYTES_MAX} bytes`);
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,27 @@
+import { Fields } from '../tables/fields.ts';
+import type { StoredObjects } from './stored-objects.ts';
+
+/** Enough to find a node that has reported its version, without reading thousands. */
+const NODES_MAX = 10;
+
+/** Returns the answer to `/version`. An API server does not store its own version, so a kubelet's stands in for it. */
+export async function readVersion(objects: StoredObjects): Promise<object> {
+  let count = 0;
+  for await (const entry of objects.list('minions/')) {
+    const gitVersion = 'object' in entry ? new Fields(entry.object).text('status.nodeInfo.kubeletVersion') : '';
+    const [, major, minor] = /^v(\d+)\.(\d+)\.\d+/.exec(gitVersion) ?? [];
+    if (major !== undefined) return { major, minor, gitVersion };
+    if (++count === NODES_MAX) break;
+  }
+  return { major: '0', minor: '0', gitVersion: 'v0.0.0-unknown' };
+}
+
+/** Estimates the time of a snapshot file, which records none. API servers and controllers renew their leases every few seconds. */
+export async function newestRenewalMs(objects: StoredObjects): Promise<number | undefined> {
+  let newestMs: number | undefined;
+  for await (const entry of objects.list('leases/kube-system/')) {
+    const renewedMs = 'object' in entry ? Date.parse(new Fields(entry.object).text('spec.renewTime')) : Number.NaN;
+    if (renewedMs > (newestMs ?? 0)) newestMs = renewedMs;
+  }
+  return newestMs;
+}

@@ -1,0 +1,50 @@
+import { toServedVersion } from '../objects/served-version.ts';
+import type { JsonObject } from '../objects/stored-object.ts';
+import { Fields } from '../tables/fields.ts';
+import { customTable } from '../tables/object-table.ts';
+import { customFields } from './field-selector.ts';
+import type { ServedResource } from './served-resource.ts';
+
+/** Returns the served versions of a CustomResourceDefinition. The result holds no reference to its schemas, which are large. */
+export function customResources(stored: JsonObject): ServedResource[] {
+  const definition = toServedVersion(stored);
+  const spec = new Fields(definition['spec']);
+  const versions = spec.list('versions').filter((version) => version.isTrue('served'));
+  const needsWebhook = spec.text('conversion.strategy') === 'Webhook';
+  // Clients choose the newest version that is announced. Where only a webhook could produce it, they get the stored one.
+  const isStoredOnly = needsWebhook && versions.some((version) => version.isTrue('storage'));
+  const [group, plural, kind] = [spec.text('group'), spec.text('names.plural'), spec.text('names.kind')];
+  return versions.map((declared) => {
+    const version = declared.text('name');
+    const apiVersion = `${group}/${version}`;
+    return {
+      group,
+      version,
+      apiVersion,
+      kind,
+      listKind: spec.text('names.listKind') || `${kind}List`,
+      plural,
+      singular: spec.text('names.singular') || kind.toLowerCase(),
+      shortNames: spec.texts('names.shortNames'),
+      categories: spec.texts('names.categories'),
+      isNamespaced: spec.text('scope') === 'Namespaced',
+      isAnnounced: !isStoredOnly || declared.isTrue('storage'),
+      path: `${group}/${plural}`,
+      fields: customFields(declared),
+      table: constant(customTable(definition, version)),
+      convert: converterTo(apiVersion, needsWebhook),
+    };
+  });
+}
+
+function constant<Value>(value: Value): () => Value {
+  return () => value;
+}
+
+/** Without a webhook, the versions of a kind differ only in `apiVersion`. */
+function converterTo(apiVersion: string, needsWebhook: boolean): ServedResource['convert'] {
+  return (object) =>
+    needsWebhook
+      ? { object, isExact: object['apiVersion'] === apiVersion }
+      : { object: { ...object, apiVersion }, isExact: true };
+}

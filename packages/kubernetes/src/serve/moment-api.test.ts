@@ -1,0 +1,99 @@
+import type { KeyRange, KeyValue } from '@etcd-ops/core';
+import { expect, test } from 'vitest';
+import { MomentApi } from './moment-api.ts';
+import { StoredObjects } from './stored-objects.ts';
+
+const TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io';
+const pod = (namespace: string, name: string): object => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name, namespace, creationTimestamp: '2020-01-01T00:00:00Z' },
+});
+const STORED: Readonly<Record<string, object | string>> = {
+  'apiextensions.k8s.io/customresourcedefinitions/mills.a.io': {
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    spec: {
+      group: 'a.io',
+      names: { plural: 'mills', kind: 'Mill' },
+      conversion: { strategy: 'Webhook' },
+      versions: [
+        { name: 'v1', served: true, storage: true },
+        { name: 'v2', served: true },
+      ],
+    },
+  },
+  'a.io/mills/old': { apiVersion: 'a.io/v1', kind: 'Mill', metadata: { name: 'old' } },
+  'pods/other/db': pod('other', 'db'),
+  'pods/shop/sealed': 'k8s:enc:aescbc:v1:key1:bytes',
+  'pods/shop/web': pod('shop', 'web'),
+};
+
+/** Returns a client of the API, and the keys whose values it has read. */
+function open(timeMs?: number) {
+  const read: string[] = [];
+  const pairs = Object.entries(STORED).map(([path, value]): KeyValue & { key: Buffer } => ({
+    key: Buffer.from(`/registry/${path}`),
+    value: Buffer.from(typeof value === 'string' ? value : JSON.stringify(value)),
+    createRevision: 2,
+    modRevision: 5,
+    version: 1,
+    lease: 0n,
+  }));
+  const within = ({ from, to }: KeyRange = {}): typeof pairs =>
+    pairs.filter(({ key }) => key.compare(from!) >= 0 && key.compare(to!) < 0);
+  const objects = new StoredObjects(
+    {
+      get: async (wanted) => pairs.find(({ key }) => key.equals(wanted)),
+      async *keys(range) {
+        for (const { key } of within(range)) yield { key, modRevision: 5, storedBytes: 0 };
+      },
+      async *range(range) {
+        read.push(...within(range).map(({ key }) => key.toString()));
+        yield* within(range);
+      },
+    },
+    '/registry',
+  );
+  const api = new MomentApi({ objects, revision: 9, timeMs, name: 'then' }, 'en');
+  const get = (path: string, accept = '') =>
+    api.answer({ method: 'GET', url: new URL(path, 'https://a'), accept, readBody: async () => Buffer.of() });
+  return { get, read };
+}
+
+test.for([
+  ['2020-01-01T00:03:20Z', '3m20s'],
+  ['2020-01-03T05:00:00Z', '2d5h'],
+  [undefined, '<unknown>'],
+] as const)('at %s, the age is %s', async ([time, age]) => {
+  const { body } = await open(time && Date.parse(time)).get('/api/v1/namespaces/shop/pods/web', TABLE);
+  expect((JSON.parse(body) as { rows: { cells: string[] }[] }).rows[0]!.cells[4]).toBe(age);
+});
+
+test('a list reads only its namespace, and names what it leaves out', async () => {
+  const { get, read } = open();
+  const { body, warnings } = await get('/api/v1/namespaces/shop/pods');
+  expect(JSON.parse(body)).toMatchObject({ items: [{ metadata: { name: 'web', resourceVersion: '5' } }] });
+  expect(warnings![0]!.en).toMatch(/^1 object is left out. pods\/shop\/sealed is encrypted/);
+  expect(read).toEqual(['/registry/pods/shop/sealed', '/registry/pods/shop/web']);
+});
+
+test('a streamed list ends with a bookmark, and a watch from a revision is silent', async () => {
+  const { get } = open();
+  const { body, isWatch } = await get('/api/v1/namespaces/other/pods?watch=true&sendInitialEvents=true');
+  const end = { resourceVersion: '9', annotations: { 'k8s.io/initial-events-end': 'true' } };
+  expect([isWatch, ...body.split('\n', 2).map((line) => JSON.parse(line) as unknown)]).toMatchObject([
+    true,
+    { type: 'ADDED', object: { kind: 'Pod', metadata: { name: 'db' } } },
+    { type: 'BOOKMARK', object: { kind: 'Pod', metadata: end } },
+  ]);
+  expect(await get('/api/v1/pods?watch=true&resourceVersion=9')).toMatchObject({ body: '', isWatch: true });
+});
+
+test('a kind with a conversion webhook stays in its stored version', async () => {
+  const { get } = open();
+  expect(JSON.parse((await get('/apis/a.io')).body)).toMatchObject({ versions: [{ version: 'v1' }] });
+  const { body, warnings } = await get('/apis/a.io/v2/mills/old');
+  expect(JSON.parse(body)).toMatchObject({ apiVersion: 'a.io/v1' });
+  expect(warnings![0]!.en).toContain('is stored as a.io/v1');
+});

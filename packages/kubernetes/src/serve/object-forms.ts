@@ -1,0 +1,78 @@
+import { formatJson } from '../objects/json-text.ts';
+import { objectIn, textIn } from '../objects/object-facts.ts';
+import type { JsonObject } from '../objects/stored-object.ts';
+import type { Omissions } from './omissions.ts';
+import { Refusal } from './refusals.ts';
+import type { ServedResource } from './served-resource.ts';
+
+const META = 'meta.k8s.io/v1';
+
+/** Renders objects as JSON in the form that a client accepts. Each item becomes text at once, which takes less memory than its object. */
+export interface ObjectForm {
+  item: (entry: { path: string; object: JsonObject }) => string;
+  one: (item: string, resourceVersion: string) => string;
+  list: (items: readonly string[], metadata: object) => string;
+}
+
+export interface FormRequest {
+  accept: string;
+  includeObject: string | null;
+  nowMs: number | undefined;
+  omissions: Omissions;
+}
+
+/**
+ * Chooses between whole objects, their metadata and a table.
+ * @throws Refusal if the client accepts no JSON.
+ */
+export function chooseForm(resource: ServedResource, request: FormRequest): ObjectForm {
+  const { accept, includeObject, nowMs, omissions } = request;
+  const convert = ({ path, object }: Parameters<ObjectForm['item']>[0]): JsonObject => {
+    const stored = textIn(object['apiVersion']);
+    const converted = resource.convert(object);
+    if (!converted.isExact) omissions.noteUnconverted(path, { stored, wanted: resource.apiVersion });
+    return converted.object;
+  };
+  const form = acceptedForm(accept);
+  if (form === '') {
+    const list = listOf({ kind: resource.listKind, apiVersion: resource.apiVersion }, 'items');
+    return { item: (entry) => formatJson(convert(entry)), one: (item) => item, list };
+  }
+  if (form !== 'Table') {
+    const list = listOf({ kind: 'PartialObjectMetadataList', apiVersion: META }, 'items');
+    return { item: ({ object }) => formatJson(partial(objectIn(object['metadata']))), one: (item) => item, list };
+  }
+  const table = resource.table();
+  const list = listOf({ kind: 'Table', apiVersion: META, columnDefinitions: table.columns }, 'rows');
+  return {
+    item: (entry) => {
+      const cells = table.cells(entry.object, nowMs);
+      if (includeObject === 'Object') return formatJson({ cells, object: convert(entry) });
+      // No table shows the managers of fields, and they are half of a row.
+      const { managedFields: _, ...metadata } = objectIn(entry.object['metadata']);
+      return formatJson({ cells, object: includeObject === 'None' ? null : partial(metadata) });
+    },
+    one: (item, resourceVersion) => list([item], { resourceVersion }),
+    list,
+  };
+}
+
+/** Returns the parameter `as` of the first JSON type in an Accept header; `''` stands for whole objects. */
+function acceptedForm(accept: string): string {
+  for (const range of (accept || '*/*').split(',')) {
+    const [type = '', ...parameters] = range.split(';').map((part) => part.trim());
+    if (!['application/json', 'application/*', '*/*'].includes(type)) continue;
+    const form = parameters.find((parameter) => parameter.startsWith('as='))?.slice('as='.length);
+    if (form === undefined) return '';
+    if (parameters.includes('v=v1') && /^(?:Table|PartialObjectMetadata(?:List)?)$/.test(form)) return form;
+  }
+  throw new Refusal('NotAcceptable', 'only the following media types are accepted: application/json');
+}
+
+function partial(metadata: JsonObject): JsonObject {
+  return { kind: 'PartialObjectMetadata', apiVersion: META, metadata };
+}
+
+function listOf(head: object, field: string): ObjectForm['list'] {
+  return (items, metadata) => `${JSON.stringify({ ...head, metadata }).slice(0, -1)},"${field}":[${items.join(',')}]}`;
+}

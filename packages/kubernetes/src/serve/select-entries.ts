@@ -1,0 +1,56 @@
+import { parseLabelSelector } from '../objects/label-selector.ts';
+import { objectIn } from '../objects/object-facts.ts';
+import type { JsonObject } from '../objects/stored-object.ts';
+import { Fields } from '../tables/fields.ts';
+import { fieldMatcher, parseFieldSelector } from './field-selector.ts';
+import type { Omissions } from './omissions.ts';
+import { Refusal } from './refusals.ts';
+import type { ServedResource } from './served-resource.ts';
+import type { StoredObjects } from './stored-objects.ts';
+
+export interface Collection {
+  resource: ServedResource;
+  namespace: string | undefined;
+  query: URLSearchParams;
+}
+
+/** Makes the token with which a client asks for the objects behind this one. A moment never changes, so the token never expires. */
+export function continueToken(path: string): string {
+  return Buffer.from(path).toString('base64url');
+}
+
+/**
+ * Yields the objects that a list or a watch selects.
+ * @throws Refusal for a selector or a token that is not valid.
+ */
+export async function* selectEntries(
+  objects: StoredObjects,
+  { resource, namespace, query }: Collection,
+  omissions: Omissions,
+): AsyncGenerator<{ path: string; object: JsonObject }, void, undefined> {
+  const requirements = parseFieldSelector(query.get('fieldSelector') ?? '');
+  const matchesFields = fieldMatcher(requirements, resource.fields);
+  const labelSelector = query.get('labelSelector')?.trim() ?? '';
+  const matchesLabels = labelSelector === '' ? () => true : parseLabelSelector(labelSelector);
+  if (matchesLabels === undefined) throw new Refusal('BadRequest', `unable to parse requirement: ${labelSelector}`);
+
+  // A name or a namespace in the selector narrows the keys that are read.
+  const required = (field: string): string | undefined =>
+    requirements.find((one) => one.field === field && one.isEqual)?.value;
+  const scope = resource.isNamespaced ? (namespace ?? required('metadata.namespace')) : undefined;
+  const name = required('metadata.name');
+  const folder = `${resource.path}/${scope === undefined ? '' : `${scope}/`}`;
+  const prefix = resource.isNamespaced && scope === undefined ? folder : `${folder}${name ?? ''}`;
+  const after = Buffer.from(query.get('continue') ?? '', 'base64url').toString() || undefined;
+  if (after?.startsWith(prefix) === false) throw new Refusal('BadRequest', 'invalid continue token');
+
+  for await (const entry of objects.list(prefix, after)) {
+    if (name !== undefined && !entry.path.endsWith(`/${name}`)) continue;
+    if ('problem' in entry) {
+      omissions.leaveOut(entry);
+      continue;
+    }
+    const fields = new Fields(entry.object);
+    if (matchesLabels(objectIn(fields.value('metadata.labels'))) && matchesFields(fields)) yield entry;
+  }
+}

@@ -1,0 +1,81 @@
+import { keyAfter, prefixRange, type KeyValue, type LocalizedText, type Moment } from '@etcd-ops/core';
+import type { EncryptionConfig } from '../encryption/encryption-config.ts';
+import { objectIn } from '../objects/object-facts.ts';
+import { readEncryption, readStoredObject } from '../objects/read-stored-object.ts';
+import type { JsonObject } from '../objects/stored-object.ts';
+
+/** What the API needs of a moment. */
+export type MomentKeys = Pick<Moment, 'get' | 'keys' | 'range'>;
+
+/** A key below the registry, with its object or the reason why it cannot be read. */
+export type Entry = { path: string } & ({ object: JsonObject } | { problem: LocalizedText });
+
+/** The objects of one cluster at a moment. Paths begin below its registry prefix: `pods/shop/web`. Nothing is kept between calls. */
+export class StoredObjects {
+  readonly #moment: MomentKeys;
+  readonly #root: Buffer;
+  readonly #encryption: EncryptionConfig | undefined;
+
+  constructor(moment: MomentKeys, registryPrefix: string, encryption?: EncryptionConfig) {
+    this.#moment = moment;
+    this.#root = Buffer.from(`${registryPrefix}/`);
+    this.#encryption = encryption;
+  }
+
+  async get(path: string): Promise<Entry | undefined> {
+    const pair = await this.#moment.get(this.#keyOf(path));
+    return pair && this.#decode(pair);
+  }
+
+  /** Yields the entries whose paths begin with `prefix`, in the order of their keys. */
+  async *list(prefix: string, afterPath?: string): AsyncGenerator<Entry, void, undefined> {
+    const range = prefixRange(this.#keyOf(prefix));
+    const from = afterPath === undefined ? range.from : keyAfter(this.#keyOf(afterPath));
+    for await (const pair of this.#moment.range({ ...range, from })) yield this.#decode(pair);
+  }
+
+  /** Returns the rest of each path that begins with `prefix`. Reads no values. */
+  async names(prefix: string): Promise<string[]> {
+    const start = this.#keyOf(prefix);
+    const names: string[] = [];
+    for await (const { key } of this.#moment.keys(prefixRange(start))) names.push(key.toString('utf8', start.length));
+    return names;
+  }
+
+  #keyOf(path: string): Buffer {
+    return Buffer.concat([this.#root, Buffer.from(path)]);
+  }
+
+  #decode({ key, value, modRevision }: KeyValue): Entry {
+    const path = Buffer.from(key.buffer, key.byteOffset, key.length).toString('utf8', this.#root.length);
+    const plain = readEncryption(value) === undefined ? value : (this.#encryption?.open(key, value) ?? value);
+    const stored = readStoredObject(plain);
+    if (stored.form === 'unreadable') {
+      return { path, problem: { en: `cannot be read: ${stored.problem}`, zh: `无法读取：${stored.problem}` } };
+    }
+    if (stored.form === 'encrypted') return { path, problem: this.#describeEncryption(stored.encryption) };
+    const { object } = stored;
+    const metadata = objectIn(object['metadata']);
+    // An API server adds the revision of the key. It also drops the link that versions before 1.21 stored.
+    metadata['resourceVersion'] = String(modRevision);
+    if ('selfLink' in metadata) delete metadata['selfLink'];
+    object['metadata'] = metadata;
+    return { path, object };
+  }
+
+  #describeEncryption({ provider, keyName }: { provider: string; keyName: string }): LocalizedText {
+    const remedy =
+      provider === 'kms'
+        ? { en: 'only the API server can decrypt it', zh: '只有 API server 能解密' }
+        : this.#encryption === undefined
+          ? {
+              en: 'give etcd-ops the key with --encryption-config',
+              zh: '请用 --encryption-config 向 etcd-ops 提供密钥',
+            }
+          : { en: 'no key of --encryption-config decrypts it', zh: '--encryption-config 中没有能解密它的密钥' };
+    return {
+      en: `is encrypted at rest (${provider}, key ${keyName}): ${remedy.en}`,
+      zh: `已静态加密（${provider}，密钥 ${keyName}）：${remedy.zh}`,
+    };
+  }
+}

@@ -1,0 +1,77 @@
+import { listIn, objectIn, textIn } from '../objects/object-facts.ts';
+import type { JsonValue } from '../objects/stored-object.ts';
+
+/** Reads the fields of an object by paths such as `spec.replicas`. As in Go, a missing field has the zero value of its type. */
+export class Fields {
+  readonly #value: JsonValue | undefined;
+
+  constructor(value: JsonValue | undefined) {
+    this.#value = value;
+  }
+
+  /** Returns undefined for null, too. */
+  value(path = ''): JsonValue | undefined {
+    let value = this.#value;
+    if (path !== '') for (const name of path.split('.')) value = objectIn(value)[name];
+    return value ?? undefined;
+  }
+
+  at(path: string): Fields {
+    return new Fields(this.value(path));
+  }
+
+  has(path = ''): boolean {
+    return this.value(path) !== undefined;
+  }
+
+  /** Numbers and booleans become text, because a field such as `maxUnavailable` can be either. */
+  text(path = ''): string {
+    const value = this.value(path);
+    return value === undefined || typeof value === 'object' ? '' : String(value);
+  }
+
+  number(path: string): number {
+    const value = this.value(path);
+    return typeof value === 'number' || typeof value === 'bigint' ? Number(value) : 0;
+  }
+
+  isTrue(path: string): boolean {
+    return this.value(path) === true;
+  }
+
+  list(path: string): Fields[] {
+    return listIn(this.value(path)).map((item) => new Fields(item));
+  }
+
+  /** Returns the items of a list as text, or one field of each. */
+  texts(path: string, field = ''): string[] {
+    return this.list(path).map((item) => item.text(field));
+  }
+
+  /** Returns the entries of a map of texts, sorted by name. */
+  entries(path: string): [name: string, value: string][] {
+    const map = objectIn(this.value(path));
+    return Object.keys(map)
+      .sort()
+      .map((name) => [name, textIn(map[name])]);
+  }
+
+  /** Reads a map whose names may contain dots. */
+  entry(path: string, name: string): string | undefined {
+    const value = objectIn(this.value(path))[name];
+    return typeof value === 'string' ? value : undefined;
+  }
+
+  condition(type: string): Fields {
+    return this.list('status.conditions').find((one) => one.text('type') === type) ?? new Fields(undefined);
+  }
+
+  /** Whether the condition of this type is true. */
+  meets(type: string): boolean {
+    return this.condition(type).text('status') === 'True';
+  }
+
+  get isDeleting(): boolean {
+    return this.has('metadata.deletionTimestamp');
+  }
+}

@@ -1,0 +1,1 @@
+export { builtInTable, customTable, type ObjectTable } from './object-table.ts';

@@ -1,0 +1,76 @@
+import { listIn, objectIn } from '../objects/object-facts.ts';
+import type { JsonValue } from '../objects/stored-object.ts';
+
+/** Returns the values that a path selects. */
+export type JsonPath = (value: JsonValue) => JsonValue[];
+
+const NAME = String.raw`(?:\\.|[^\s.,[\]$@{}])`;
+const STEP = new RegExp(String.raw`\s*(?:(\.\.)|\.(${NAME}*)|\[\?\((.*?)\)\]|\[([^\]]*)\]|(${NAME}+)|[$@])\s*`, 'y');
+const COMPARISON = /^([^!<>=]+)(==|!=|<=?|>=?)(.+)$/;
+const QUOTED = /^(["'])(.*)\1$/s;
+
+/**
+ * Compiles the JSONPath of a printer column. Kubernetes has its own dialect (k8s.io/client-go/util/jsonpath), with escaped dots in names,
+ * and the usual libraries run filters as scripts. A path that is not understood selects nothing.
+ */
+export function compileJsonPath(path: string): JsonPath {
+  const steps: JsonPath[] = [];
+  for (let at = 0; at < path.length;) {
+    STEP.lastIndex = at;
+    const [whole, descent, field, filter, brackets, bareField] = STEP.exec(path) ?? [];
+    if (whole === undefined) return () => [];
+    at += whole.length;
+    const name = field ?? bareField ?? '';
+    if (descent !== undefined) steps.push(withDescendants);
+    else if (filter !== undefined) steps.push(filterStep(filter));
+    else if (brackets !== undefined) steps.push(bracketStep(brackets));
+    else if (name !== '') steps.push(name === '*' ? childrenOf : fieldStep(name.replaceAll('\\', '')));
+  }
+  return (root) => steps.reduce((values, step) => values.flatMap((value) => step(value)), [root]);
+}
+
+function fieldStep(name: string): JsonPath {
+  return (value) => (Object.hasOwn(objectIn(value), name) ? [objectIn(value)[name]!] : []);
+}
+
+function childrenOf(value: JsonValue): JsonValue[] {
+  return Array.isArray(value) ? value : Object.values(objectIn(value));
+}
+
+function withDescendants(value: JsonValue): JsonValue[] {
+  return [value, ...childrenOf(value).flatMap(withDescendants)];
+}
+
+/** `[0]`, `[-1]`, `[1:3]`, `[*]`, `['name']`, and several of these with commas. */
+function bracketStep(content: string): JsonPath {
+  const parts = content.split(',').map((written): JsonPath => {
+    const part = written.trim();
+    const name = QUOTED.exec(part)?.[2];
+    if (name !== undefined) return compileJsonPath(`.${name}`);
+    if (/^-?\d+$/.test(part)) return (value) => listIn(value).slice(Number(part), Number(part) + 1 || undefined);
+    const [from, to] = part === '*' ? [] : part.split(':').map((bound) => (bound === '' ? undefined : Number(bound)));
+    return (value) => listIn(value).slice(from, to);
+  });
+  return (value) => parts.flatMap((part) => part(value));
+}
+
+function filterStep(filter: string): JsonPath {
+  const [, left = filter, operator, right = ''] = COMPARISON.exec(filter) ?? [];
+  const [leftOf, rightOf] = [operandOf(left.trim()), operandOf(right.trim())];
+  return (value) =>
+    listIn(value).filter((item) => {
+      const [one] = leftOf(item);
+      if (operator === undefined || one === undefined) return one !== undefined;
+      const [other] = rightOf(item);
+      if (one === null || other === null || typeof one !== typeof other || other === undefined) return false;
+      if (one === other) return operator !== '!=' && operator.endsWith('=');
+      return operator === '!=' || operator.startsWith(one < other ? '<' : '>');
+    });
+}
+
+function operandOf(text: string): JsonPath {
+  const quoted = QUOTED.exec(text)?.[2];
+  if (quoted !== undefined) return () => [quoted];
+  if (text === 'true' || text === 'false') return () => [text === 'true'];
+  return /^[+-]?\d/.test(text) ? () => [Number(text)] : compileJsonPath(text);
+}

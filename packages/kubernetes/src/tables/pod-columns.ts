@@ -1,0 +1,83 @@
+import { age, NONE, text, wide, type Columns } from './cells.ts';
+import { timeSince } from './durations.ts';
+import type { Fields } from './fields.ts';
+
+interface PodState {
+  ready: string;
+  status: string;
+  /** The statuses of the containers whose restarts count. */
+  counted: readonly Fields[];
+}
+
+const states = new WeakMap<Fields, PodState>();
+
+export const POD_COLUMNS: Columns = {
+  Ready: (pod) => stateOf(pod).ready,
+  Status: (pod) => stateOf(pod).status,
+  Restarts: (pod, nowMs) => {
+    const { counted } = stateOf(pod);
+    const restarts = counted.reduce((sum, container) => sum + container.number('restartCount'), 0);
+    const ends = counted.map((container) => container.text('lastState.terminated.finishedAt'));
+    const last = ends.sort().at(-1) ?? '';
+    return restarts === 0 || last === '' ? String(restarts) : `${restarts} (${timeSince(last, nowMs)} ago)`;
+  },
+  Age: age,
+  IP: wide(text('status.podIP', NONE)),
+  Node: wide(text('spec.nodeName', NONE)),
+  'Nominated Node': wide(text('status.nominatedNodeName', NONE)),
+  'Readiness Gates': wide((pod) => {
+    const gates = pod.texts('spec.readinessGates', 'conditionType');
+    return gates.length === 0 ? NONE : `${gates.filter((gate) => pod.meets(gate)).length}/${gates.length}`;
+  }),
+};
+
+/** Three columns need the state, so it is computed once for each pod. */
+function stateOf(pod: Fields): PodState {
+  if (!states.has(pod)) states.set(pod, summarize(pod));
+  return states.get(pod)!;
+}
+
+/** Follows printPod in kubernetes/pkg/printers/internalversion. */
+function summarize(pod: Fields): PodState {
+  const declared = pod.list('spec.initContainers');
+  const sidecars = declared.filter((one) => one.text('restartPolicy') === 'Always').map((one) => one.text('name'));
+  const isSidecar = (container: Fields): boolean => sidecars.includes(container.text('name'));
+  const hasSucceeded = (container: Fields): boolean =>
+    container.has('state.terminated') && container.number('state.terminated.exitCode') === 0;
+
+  // Init containers start in order, so those behind the first unfinished one do not count.
+  const inits = pod.list('status.initContainerStatuses');
+  const blocking = inits.findIndex((one) => !hasSucceeded(one) && !(isSidecar(one) && one.isTrue('started')));
+  const reached = blocking === -1 ? inits : inits.slice(0, blocking + 1);
+  const passed = blocking === -1 ? inits : inits.slice(0, blocking);
+  const isInitialized = blocking === -1 || pod.meets('Initialized');
+  const containers = isInitialized ? pod.list('status.containerStatuses') : [];
+  const running = containers.filter((one) => reasonOf(one) === '' && one.isTrue('ready') && one.has('state.running'));
+  const readySidecars = passed.filter((one) => isSidecar(one) && !hasSucceeded(one) && one.isTrue('ready'));
+
+  const phase = pod.text('status.phase');
+  let status = pod.text('status.reason') || phase;
+  if (pod.condition('PodScheduled').text('reason') === 'SchedulingGated') status = 'SchedulingGated';
+  if (blocking !== -1) {
+    const reason = reasonOf(inits[blocking]!);
+    status = `Init:${reason === '' || reason === 'PodInitializing' ? `${blocking}/${declared.length}` : reason}`;
+  }
+  status = containers.map(reasonOf).find((reason) => reason !== '') ?? status;
+  if (status === 'Completed' && running.length > 0) status = pod.meets('Ready') ? 'Running' : 'NotReady';
+  if (pod.isDeleting && pod.text('status.reason') === 'NodeLost') status = 'Unknown';
+  else if (pod.isDeleting && phase !== 'Succeeded' && phase !== 'Failed') status = 'Terminating';
+
+  return {
+    ready: `${running.length + readySidecars.length}/${pod.list('spec.containers').length + sidecars.length}`,
+    status,
+    counted: isInitialized ? [...reached.filter(isSidecar), ...containers] : reached,
+  };
+}
+
+/** Returns why a container waits or has ended, or ''. */
+function reasonOf(container: Fields): string {
+  const ended = container.at('state.terminated');
+  const reason = container.text('state.waiting.reason') || ended.text('reason');
+  if (reason !== '' || !ended.has()) return reason;
+  return ended.number('signal') === 0 ? `ExitCode:${ended.number('exitCode')}` : `Signal:${ended.number('signal')}`;
+}
