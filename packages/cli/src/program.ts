@@ -3,7 +3,7 @@ import { languageOf, localize, type LocalizedText } from '@etcd-ops/texts';
 import type { Command } from './options/define-command.ts';
 import { respell } from './options/etcdctl-spelling.ts';
 import { readCommandLine, type CommandLine } from './command-line/command-line.ts';
-import { HELP_FLAGS } from './options/read-arguments.ts';
+import { beforeDashes, HELP_FLAGS } from './options/read-arguments.ts';
 import { secretMask } from './options/hide-secrets.ts';
 import type { ServiceFolders } from './target/installed-service.ts';
 import type { Target } from './target/resolve-target.ts';
@@ -22,19 +22,18 @@ export interface ProgramContext {
 /** Runs one command line and returns the exit code of the process. */
 export async function runProgram(args: readonly string[], context: ProgramContext): Promise<number> {
   try {
-    await dispatch(args, context);
-    return 0;
+    return (await dispatch(args, context)) ?? 0;
   } catch (error) {
     // Loaded only here: it needs the core, which help and completion do not load.
     const { reportFailure } = await import('./failure/failure.ts');
     const language = languageOf(context.environment);
     const mask = secretMask(args, context.environment);
     const output = { write: (text: string) => context.stderr.write(mask(text)) };
-    return reportFailure(error, output, { language, format: formatOf(args, context.environment) });
+    return reportFailure(error, output, { language, format: formatOf(beforeDashes(args), context.environment) });
   }
 }
 
-async function dispatch(args: readonly string[], context: ProgramContext): Promise<void> {
+async function dispatch(args: readonly string[], context: ProgramContext): Promise<number | void> {
   const { args: respelt, note } = respell(args, isCommand);
   const [first, ...rest] = respelt;
 
@@ -53,7 +52,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   for (const told of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${mask(told)}\n`);
   await using target = await targetOf(command, line, context);
   try {
-    await command.run(target.options, line.argument, line.more);
+    return await command.run(target.options, line.argument, line.more);
   } catch (error) {
     const { explainFailure } = await import('./failure/explain-failure.ts');
     const { withVersions } = await import('./failure/with-versions.ts');

@@ -31,7 +31,12 @@ export interface TestKubernetes extends AsyncDisposable {
   /** For kubectl and Helm. */
   readonly kubeconfig: string;
   /** Answers what the API server says; failures are thrown with its message. */
-  call: (method: 'GET' | 'POST' | 'PUT' | 'DELETE', path: string, body?: unknown) => Promise<KubernetesObject>;
+  call: (
+    method: 'GET' | 'POST' | 'PUT' | 'DELETE',
+    path: string,
+    body?: unknown,
+    accept?: string,
+  ) => Promise<KubernetesObject>;
   /** Collects what a client sees that watches a collection, beginning with the existing objects. */
   watch: (collection: string) => WatchEvent[];
   /** Starts the controllers, where they do not run. They know the custom kinds that exist by then at once, later ones after 30 s. */
@@ -207,7 +212,7 @@ function watcherOf(port: number, started: AsyncDisposableStack): TestKubernetes[
 
 /** The certificate is the one that the server made for itself. */
 function callerOf(port: number): TestKubernetes['call'] {
-  return async (method, path, body) => {
+  return async (method, path, body, accept) => {
     const content = body === undefined ? '' : JSON.stringify(body);
     const { promise, resolve, reject } = Promise.withResolvers<{ status: number; text: string }>();
     const asked = request(
@@ -219,6 +224,7 @@ function callerOf(port: number): TestKubernetes['call'] {
         rejectUnauthorized: false,
         headers: {
           authorization: `Bearer ${TOKEN}`,
+          ...(accept !== undefined && { accept }),
           'content-type': 'application/json',
           'content-length': Buffer.byteLength(content),
         },

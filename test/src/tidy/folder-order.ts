@@ -41,7 +41,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'operations/v2-store',
     'operations/inspect',
   ],
-  'packages/kubernetes/src': ['api', 'objects', 'encryption', 'undelete', 'rollback', 'deletions'],
+  'packages/kubernetes/src': ['api', 'objects', 'encryption', 'undelete', 'rollback', 'deletions', 'tables', 'serve'],
   'packages/cli/src': [
     'options',
     'output',
@@ -70,6 +70,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     'recover',
     'v2',
     'moments',
+    'at',
     'deleted',
     'undelete',
     'mirror',

@@ -75,6 +75,7 @@ const GUIDES: Readonly<Record<string, string>> = {
   recover: 'RUNBOOKS.md#the-cluster',
   v2: 'operations/maintenance.md#keys-of-the-old-v2-api-v2',
   members: 'operations/maintenance.md#health-of-all-members-members',
+  at: 'operations/at.md',
   get: 'operations/moments.md#what-were-the-keys-and-values',
   history: 'operations/moments.md#what-changed-and-when',
   usage: 'operations/moments.md#what-fills-the-database',

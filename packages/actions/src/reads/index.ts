@@ -1,6 +1,7 @@
 export { readDiff } from './read-diff.ts';
 export { readHistory } from './read-history.ts';
 export { readKeys } from './read-keys.ts';
+export { readMoment, timeOfMoment, type ReadableMoment } from './read-moment.ts';
 export { readUsage } from './read-usage.ts';
 export type {
   BackupRepository,

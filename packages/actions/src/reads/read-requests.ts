@@ -1,6 +1,7 @@
 import type { DiffRequest, GetRequest, HistoryRequest, UsageRequest } from '@etcd-ops/bus';
 import type { MomentWord } from '@etcd-ops/texts/parse';
 import type { KeysRequest } from '../selection/select-keys.ts';
+import type { MomentPoint } from './read-context.ts';
 
 /** The schemas of these requests are those of the bus. The cluster is named by the context, and the keys as in every selection. */
 type Fields<Message> = Omit<Message, 'cluster' | keyof KeysRequest> & KeysRequest;
@@ -12,6 +13,8 @@ export interface KeysReadRequest extends Fields<GetRequest> {
   /** Reads the running cluster instead of the backups. */
   live?: boolean;
 }
+
+export type MomentReadRequest = MomentPoint & Pick<GetRequest, 'destination'>;
 
 export interface HistoryReadRequest extends Fields<HistoryRequest> {
   /** Continues with what the running cluster has written since the newest backup. */

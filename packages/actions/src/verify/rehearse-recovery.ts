@@ -96,7 +96,7 @@ function quotaToStartWith({ quotaBytes, quotaSource, overQuota }: DatabaseOutcom
 }
 
 /** Waits for the first linearizable read. Returns what etcd did instead of serving the restored revision; undefined when it serves it. */
-async function awaitRead(
+export async function awaitRead(
   etcd: GuardedProcess,
   access: EtcdAccess,
   { revision, signal }: { revision: number; signal: AbortSignal | undefined },

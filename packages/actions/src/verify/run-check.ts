@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { cancelled } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { processEnvironment } from '@etcd-ops/service-kit';
+import { pointedAtEtcd } from './etcd-variables.ts';
 
 /** An operator's own check of a restored cluster. */
 export interface Check {
@@ -16,9 +17,6 @@ export interface Check {
 
 /** Time for the last output of a check to arrive. */
 const OUTPUT_GRACE_MS = 2_000;
-/** Variables by which etcdctl and etcd-ops reach a cluster. Inherited, they would lead a check to the live one. */
-const CLUSTER_VARIABLES =
-  /^(?:ETCDCTL_|ETCD_OPS_(?:ENDPOINTS|(?:CACERT|CERT|KEY|USER|PASSWORD)$|(?:CA|CERT|KEY)_FILE$|INSECURE_|ETCD_|MAINTENANCE_))/;
 
 /**
  * Runs a check against the etcd of a rehearsal. Returns why it failed; undefined when it passed. Ends whatever it left running.
@@ -28,15 +26,7 @@ export async function runCheck(
   { command, onOutput, timeoutMs }: Check,
   { access, revision, signal }: { access: EtcdAccess; revision: number; signal: AbortSignal | undefined },
 ): Promise<string | undefined> {
-  const { endpoints, tls } = access;
-  const address = { ENDPOINTS: endpoints[0], CACERT: tls?.caFile, CERT: tls?.certFile, KEY: tls?.keyFile };
-  const env = Object.fromEntries([
-    ...Object.entries(processEnvironment()).filter(([name]) => !CLUSTER_VARIABLES.test(name)),
-    ...Object.entries(address).flatMap(([name, value]) =>
-      ['ETCDCTL_', 'ETCD_OPS_'].map((prefix) => [`${prefix}${name}`, value] as const),
-    ),
-    ['RESTORED_REVISION', String(revision)] as const,
-  ]);
+  const env = { ...pointedAtEtcd(processEnvironment(), access), RESTORED_REVISION: String(revision) };
   // In a process group of its own, so that its children can be ended with it.
   const child = spawn('/bin/sh', ['-c', command], { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => onOutput?.(chunk));

@@ -1,9 +1,7 @@
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { makeThrowawayCertificate } from './throwaway-certificate.ts';
+import { makeThrowawayCertificate, writeCertificate } from './throwaway-certificate.ts';
 
 export const SCRATCH_MEMBER = 'rehearsal';
 
@@ -15,17 +13,19 @@ export interface ScratchAddress {
 
 /**
  * Reserves two ports of 127.0.0.1. Every user of the host can connect to those, so unless `isOpen` both demand a certificate whose key is
- * only in `directory`.
+ * only in `directory`. It is made here, unless `tls` names one.
  */
-export async function reserveAddress(directory: string, { isOpen }: { isOpen: boolean }): Promise<ScratchAddress> {
+export async function reserveAddress(
+  directory: string,
+  { isOpen, tls }: { isOpen: boolean; tls?: EtcdAccess['tls'] },
+): Promise<ScratchAddress> {
   const [client, peer] = (await freePorts(2)).map((port) => `${isOpen ? 'http' : 'https'}://127.0.0.1:${port}`);
   const endpoints = [client!];
   if (isOpen) return { access: { endpoints }, peerUrl: peer! };
-  const { certificate, key } = makeThrowawayCertificate();
-  const [certFile, keyFile] = [join(directory, 'root.crt'), join(directory, 'root.key')];
-  await writeFile(certFile, certificate, { mode: 0o600 });
-  await writeFile(keyFile, key, { mode: 0o600 });
-  return { access: { endpoints, tls: { caFile: certFile, certFile, keyFile } }, peerUrl: peer! };
+  return {
+    access: { endpoints, tls: tls ?? (await writeCertificate(directory, makeThrowawayCertificate())) },
+    peerUrl: peer!,
+  };
 }
 
 /** Starts etcd on a restored directory of one member. `quotaBytes`: negative for none. It ends with this process at the latest. */

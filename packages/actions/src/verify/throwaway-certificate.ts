@@ -1,4 +1,6 @@
 import { generateKeyPairSync, randomBytes, sign, X509Certificate } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 
 const DAY_MS = 86_400_000;
 /** Longer than any rehearsal. The key exists only while that runs. */
@@ -58,6 +60,17 @@ export function makeThrowawayCertificate(nowMs = Date.now(), validMs = VALID_MS)
     certificate: new X509Certificate(signed).toString(),
     key: String(privateKey.export({ type: 'pkcs8', format: 'pem' })),
   };
+}
+
+/** Writes a certificate and its key into files that only this user can read. */
+export async function writeCertificate(
+  directory: string,
+  { certificate, key }: { certificate: string; key: string },
+): Promise<{ caFile: string; certFile: string; keyFile: string }> {
+  const [certFile, keyFile] = [join(directory, 'root.crt'), join(directory, 'root.key')];
+  await writeFile(certFile, certificate, { mode: 0o600 });
+  await writeFile(keyFile, key, { mode: 0o600 });
+  return { caFile: certFile, certFile, keyFile };
 }
 
 /** Encodes one DER value of less than 64 KiB. */

@@ -60,7 +60,9 @@ export async function readCommandLine(
     ]);
     for (const spelling of read.unknown) problems.push(unknownFlag(spelling, command, COMMANDS));
   }
-  const argument = readPositional(command, read, problems);
+  const program = command.runsProgram === true ? read.behindDashes : undefined;
+  const positional = read.positional.slice(0, read.positional.length - (program?.length ?? 0));
+  const argument = readPositional(command, positional, problems);
   const sources = { flags, given: read.given, environment, ...(await valueReader(read, environment)) };
   const config = readsConfigFile(command) ? await readConfig(command, sources) : undefined;
   const file = config?.values ?? [];
@@ -86,7 +88,7 @@ export async function readCommandLine(
     kind: 'run',
     options: resolved.options,
     argument,
-    more: read.positional.slice(1),
+    more: program ?? positional.slice(1),
     used: resolved.used,
     notes: [
       ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),
@@ -102,10 +104,21 @@ function variablesForFlags(environment: Environment): string[] {
   return Object.keys(environment).filter((name) => name.startsWith(PREFIX) && !OTHER_VARIABLES.has(name));
 }
 
-function readPositional(command: Command, { positional }: ReadArguments, problems: UsageProblem[]): string | undefined {
+function readPositional(command: Command, positional: readonly string[], problems: UsageProblem[]): string | undefined {
   const { argument } = command;
   const [first, ...more] = argument === undefined ? [undefined, ...positional] : positional;
-  for (const stray of more.slice(argument?.more ?? 0)) {
+  const strays = more.slice(argument?.more ?? 0);
+  if (command.runsProgram === true && strays.length > 0) {
+    problems.push({
+      message: { en: `"${strays[0]}" stands alone on the command line`, zh: `命令行上有多余的 "${strays[0]}"` },
+      remedy: {
+        en: `Put -- before the program, and quotes around a time of several words: etcd-ops ${command.name} 'yesterday 14:00' -- kubectl get pods.`,
+        zh: `请在程序之前写 --，并给含空格的时间加上引号：etcd-ops ${command.name} '昨天 14:00' -- kubectl get pods。`,
+      },
+    });
+    return first;
+  }
+  for (const stray of strays) {
     problems.push({
       message: { en: `"${stray}" stands alone on the command line`, zh: `命令行上有多余的 "${stray}"` },
       remedy: {

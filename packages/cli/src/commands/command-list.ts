@@ -1,5 +1,6 @@
 import type { Command } from '../options/define-command.ts';
 import { applyCommand } from './apply.ts';
+import { atCommand } from './at.ts';
 import { checkCommand } from './check.ts';
 import { clusterCommand } from './cluster.ts';
 import { compactCommand } from './compact.ts';
@@ -62,6 +63,7 @@ export const COMMANDS: readonly Command[] = [
   verifyCommand,
   notifyCommand,
   listCommand,
+  atCommand,
   getCommand,
   historyCommand,
   diffCommand,

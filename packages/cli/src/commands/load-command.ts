@@ -3,6 +3,7 @@ import type { Command } from '../options/define-command.ts';
 /** A command loads only its own description: those of the others take longer than `version`. */
 const LOADERS: Readonly<Record<string, () => Promise<Command>>> = {
   apply: async () => (await import('./apply.ts')).applyCommand,
+  at: async () => (await import('./at.ts')).atCommand,
   check: async () => (await import('./check.ts')).checkCommand,
   cluster: async () => (await import('./cluster.ts')).clusterCommand,
   compact: async () => (await import('./compact.ts')).compactCommand,

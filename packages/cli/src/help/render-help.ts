@@ -53,9 +53,15 @@ export function table(rows: readonly TwoColumnRow[], options: { width: number; l
 }
 
 /** `etcd-ops get <key> [flags]` */
-export function usageOf({ name, argument }: Command, language: Language): string {
+export function usageOf({ name, argument, runsProgram }: Command, language: Language): string {
   const words = argument === undefined ? [] : [argument.required ? `<${argument.name}>` : `[${argument.name}]`];
-  return ['etcd-ops', name, ...words, TEXTS.flags[language]].join(' ');
+  return [
+    'etcd-ops',
+    name,
+    ...words,
+    TEXTS.flags[language],
+    ...(runsProgram === true ? [TEXTS.program[language]] : []),
+  ].join(' ');
 }
 
 export function exitCodesText({ exitCodes = [] }: Command, language: Language): string {

@@ -8,6 +8,7 @@ export const TEXTS = {
   command: { en: '<command>', zh: '<子命令>' },
   flags: { en: '[flags]', zh: '[参数]' },
   examples: { en: 'Examples', zh: '示例' },
+  program: { en: '[-- program]', zh: '[-- 程序]' },
   argument: { en: 'Argument', zh: '位置参数' },
   default: { en: 'default', zh: '默认' },
   also: { en: 'also', zh: '同义' },

@@ -22,5 +22,7 @@ export interface GetOptions
   limit: number;
   sortBy: SortTarget;
   order: 'ASCEND' | 'DESCEND';
-  output: 'simple' | 'json' | 'fields' | 'yaml';
+  output: 'simple' | 'json' | 'fields' | 'yaml' | 'wide';
+  /** The format as it was given, if it was. */
+  outputText?: string;
 }

@@ -35,6 +35,11 @@ const passwordOf = (role: string): string => `password-of-${role}`;
 /** Larger than a message of NATS, and than two of them in base64. */
 const LARGE = Buffer.alloc(1_400_000, 'large value ').toString('base64');
 
+/** Stands in for `kubectl get namespaces`. */
+const LIST_NAMESPACES = `const { clusters: [{ cluster }], users: [{ user }] } = JSON.parse(fs.readFileSync(process.env.KUBECONFIG));
+const options = { ca: fs.readFileSync(cluster['certificate-authority']), headers: { authorization: 'Bearer ' + user.token } };
+https.get(cluster.server + '/api/v1/namespaces', options, (response) => response.pipe(process.stdout));`;
+
 test('restorers print what the command reads itself, for users with the right to read', async (ctx) => {
   const version = distinctEtcdVersions().at(-1);
   if (version === undefined) return ctx.skip(missingBinary('etcd'));
@@ -53,6 +58,7 @@ test('restorers print what the command reads itself, for users with the right to
   await put('/app/large', LARGE);
   for (const name of ['kept', 'changed', 'deleted']) await etcd.etcdctl('put', `/app/${name}`, 'old');
   await put('/registry/example.com/widgets/shop/one', Buffer.from([0, 255, 10]).toString('base64'));
+  await etcd.etcdctl('put', '/registry/namespaces/default', '{"apiVersion":"v1","kind":"Namespace"}');
   await cli('snapshot', '--once', '--endpoints', etcd.endpoint, ...repository);
   await etcd.etcdctl('put', '/app/changed', 'new');
   await etcd.etcdctl('del', '/app/deleted');
@@ -128,6 +134,8 @@ test('restorers print what the command reads itself, for users with the right to
     expect(own.length).toBeGreaterThan(1);
     expect(await cli(...line, ...reader), line.join(' ')).toBe(own);
   }
+  const listed = await cli('at', ...reader, '--', process.execPath, '-e', LIST_NAMESPACES);
+  expect(JSON.parse(listed)).toMatchObject({ items: [{ kind: 'Namespace', metadata: { resourceVersion: '7' } }] });
   const observer = await access('observer-ops');
   await expect(cli('get', '/app/kept', ...observer)).rejects.toThrow(/refused the credentials or their permissions/);
   await expect(cli('get', '/app/kept', ...reader, '--revision', '999')).rejects.toThrow(/999/);

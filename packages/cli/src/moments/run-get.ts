@@ -1,4 +1,4 @@
-import { readKeys, type KeysResult } from '@etcd-ops/actions/reads';
+import { readKeys, timeOfMoment, type KeysResult } from '@etcd-ops/actions/reads';
 import { momentSource, namesObjects, type KeysRequest } from '@etcd-ops/actions/selection';
 import type { KeyValue } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
@@ -31,8 +31,37 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   const found = await readKeys({ ...request, ...moment, ...readFields(options) }, context);
   const output = new ByteOutput(process.stdout);
   let printed: number | undefined;
-  if (options.countOnly && options.output === 'simple') await output.write(`${await found.count()}\n`);
-  else {
+  if (options.countOnly && isSimple(options)) await output.write(`${await found.count()}\n`);
+  else if (namesObjects(request) && wantsTables(options)) {
+    const { renderTables } = await import('./print-tables.ts');
+    const { facts } = found.moment;
+    const { revision, timeline } = facts;
+    // A deletion of the selected objects names no moment for other keys.
+    const point = moment.beforeDeleteSelected === true ? given({ revision, timeline }) : moment;
+    const plain = (pair: KeyValue): KeyValue => decryption?.pair(pair) ?? pair;
+    const pairs = async function* (): AsyncGenerator<KeyValue, void, undefined> {
+      let count = 0;
+      for await (const pair of pairsOf(found.moment, options)) {
+        yield plain(pair);
+        if (++count === options.limit) return;
+      }
+    };
+    const { text, count } = await renderTables(pairs(), {
+      registryPrefixes: options.registryPrefix,
+      isWide: options.output === 'wide',
+      showsNamespace: request.namespace?.length !== 1,
+      nowMs: options.live ? Date.now() : timeOfMoment(moment, facts),
+      readValue: async (key) => {
+        const source = given({ live: options.live, destination: options.destination });
+        for await (const pair of (await readKeys({ key, ...point, ...source }, context)).moment.range()) {
+          return plain(pair).value;
+        }
+        return undefined;
+      },
+    });
+    await output.write(text);
+    printed = count;
+  } else {
     const isObjects = options.output === 'yaml' || namesObjects(request);
     const plain = await printerOf(options, isObjects);
     const printer: PairPrinter =
@@ -46,6 +75,17 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   // A count is how a script asks quickly whether a key exists, so the history is not searched for a hint there.
   if (printed !== undefined) await found.explainMissing({ isEmpty: printed === 0 });
   if (printed === 0 && request.prefix === undefined) sayNone(request, found.moment.facts.revision);
+}
+
+/** Scripts read the pairs of `simple` from a pipe or a file, so there only `wide` gives tables. */
+function wantsTables({ output, outputText, keysOnly, printValueOnly, hex }: GetOptions): boolean {
+  if (keysOnly || printValueOnly || hex) return false;
+  return output === 'wide' || (output === 'simple' && outputText?.toLowerCase() !== 'simple' && process.stdout.isTTY);
+}
+
+/** For keys that are not selected as objects, `wide` means `simple`. */
+function isSimple({ output }: GetOptions): boolean {
+  return output === 'simple' || output === 'wide';
 }
 
 /** Returns the fields of the request that say how much is read. A restorer can sort and limit only by key. */
@@ -76,7 +116,7 @@ async function printerOf(options: GetOptions, isObjects: boolean): Promise<PairP
     const { objectPrinter } = await import('./print-objects.ts');
     return objectPrinter(output, say);
   }
-  const format = output === 'yaml' ? 'simple' : output;
+  const format = output === 'yaml' || output === 'wide' ? 'simple' : output;
   return pairPrinter(format, { ...options, isTerminal: process.stdout.isTTY });
 }
 

@@ -84,6 +84,8 @@ export interface CommandSpec<F extends Flags = Flags> {
   /** Full sentences for `--help-all` and the manual page. */
   readonly description: LocalizedText;
   readonly argument?: ArgumentSpec;
+  /** The words behind `--` are a program with its arguments. `run` gets them as `more`, and returns its exit code. */
+  readonly runsProgram?: boolean;
   readonly flags: F;
   readonly help: CommandHelp<NoInfer<keyof F & string>>;
   /** `--help` shows the first three, and `--help-all` the others, too. */
@@ -93,12 +95,12 @@ export interface CommandSpec<F extends Flags = Flags> {
   /** Finds mistakes that the options no longer show, such as a value that another one has replaced. */
   readonly check?: (call: ResolvedCall) => UsageProblem[];
   /** Loads its dependencies with `import()` when it is called, so that help and completion stay fast. */
-  run(options: OptionsOf<F>, argument: string | undefined, more: readonly string[]): Promise<void>;
+  run(options: OptionsOf<F>, argument: string | undefined, more: readonly string[]): Promise<number | void>;
 }
 
 /** The description of a command for parsing, help, completion and the documents. */
 export interface Command extends Omit<CommandSpec, 'run'> {
-  run(options: Record<string, unknown>, argument: string | undefined, more: readonly string[]): Promise<void>;
+  run(options: Record<string, unknown>, argument: string | undefined, more: readonly string[]): Promise<number | void>;
 }
 
 /**

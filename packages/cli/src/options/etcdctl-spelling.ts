@@ -1,5 +1,5 @@
 import { type LocalizedText, UsageError } from '@etcd-ops/texts';
-import { HELP_FLAGS } from './read-arguments.ts';
+import { beforeDashes, HELP_FLAGS } from './read-arguments.ts';
 
 export interface Respelt {
   readonly args: readonly string[];
@@ -33,7 +33,7 @@ const OURS_FOR_THEIRS: Readonly<Record<string, string>> = {
  * @throws UsageError for `snapshot save` and for etcdctl's other commands.
  */
 export function respell(args: readonly string[], isOurs: (name: string) => boolean): Respelt {
-  const at = args.findIndex(
+  const at = beforeDashes(args).findIndex(
     (argument, index) => argument === 'snapshot' && /^(save|restore|status)$/.test(args[index + 1] ?? ''),
   );
   if (at >= 0) return respellSnapshot(args, at);
@@ -60,7 +60,7 @@ function withCommandFirst(args: readonly string[], isOurs: (name: string) => boo
   const at = commands.find((index) => !/^-[^=]*$/.test(args[index - 1]!)) ?? commands[0];
   if (at === undefined) return { args };
   // The arguments stay before the flags, because a flag such as --prefix may take the next word.
-  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  const end = beforeDashes(args).length;
   return at > end ? { args } : respell([...args.slice(at, end), ...args.slice(0, at), ...args.slice(end)], isOurs);
 }
 

@@ -61,19 +61,23 @@ export const fileSourceFlags = {
   }),
 };
 
-const formats = choice(['simple', 'json', 'fields', 'yaml'], {
+const formats = choice(['simple', 'json', 'fields', 'yaml', 'wide'], {
   short: 'w',
   otherShort: 'o',
   aliases: ['write-out'],
   section: 'general',
   default: 'simple',
-  en: "etcdctl's formats (json: base64); yaml, and json with --namespace, --kind or --object-name, print objects like kubectl",
-  zh: '与 etcdctl 相同的格式（json 中的 key 与 value 为 base64）；yaml，以及用 --namespace、--kind 或 --object-name 选择对象时的 json，按 kubectl 的形式显示对象',
+  en: "etcdctl's formats (json: base64); yaml, and json with --namespace, --kind or --object-name, print objects like kubectl; so do wide, and the default on a terminal, as tables",
+  zh: '与 etcdctl 相同的格式（json 中的 key 与 value 为 base64）；yaml，以及用 --namespace、--kind 或 --object-name 选择对象时的 json，按 kubectl 的形式显示对象；wide 以及终端上的默认格式把对象显示为表格',
 });
 
 /** Output format of keys and values. The variable and the file apply to all commands, so their `table` means `simple` here. */
 export const pairOutputFlags = {
-  output: { ...formats, parse: (given: string) => formats.parse(given.toLowerCase() === 'table' ? 'simple' : given) },
+  output: {
+    ...formats,
+    textOption: 'outputText',
+    parse: (given: string) => formats.parse(given.toLowerCase() === 'table' ? 'simple' : given),
+  },
 };
 
 /** Cache of opened moments for later calls. */

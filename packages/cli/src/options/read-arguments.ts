@@ -19,6 +19,8 @@ export interface GivenValue {
 export interface ReadArguments {
   readonly given: readonly GivenValue[];
   readonly positional: readonly string[];
+  /** The words behind `--`, which are also the last positional ones. */
+  readonly behindDashes: readonly string[];
   readonly helpAsked: HelpDetail | undefined;
   /** Spellings that match no flag, without their values; the caller suggests the nearest name. */
   readonly unknown: readonly string[];
@@ -38,6 +40,7 @@ export function readArguments(args: readonly string[], flags: readonly NamedFlag
 class ArgumentReader implements ReadArguments {
   readonly given: GivenValue[] = [];
   readonly positional: string[] = [];
+  behindDashes: string[] = [];
   readonly unknown: string[] = [];
   readonly problems: UsageProblem[] = [];
   helpAsked: HelpDetail | undefined;
@@ -58,10 +61,11 @@ class ArgumentReader implements ReadArguments {
   readAll(): void {
     for (let next = this.#rest.shift(); next !== undefined; next = this.#rest.shift()) {
       const argument = this.#withPlainDashes(next);
-      if (argument === '--') this.positional.push(...this.#rest.splice(0));
+      if (argument === '--') this.behindDashes = this.#rest.splice(0);
       else if (!argument.startsWith('-') || argument === '-') this.positional.push(argument);
       else this.#readFlag(argument);
     }
+    this.positional.push(...this.behindDashes);
     if (this.#isWide) this.#widen();
     for (const value of [...this.given]) this.#splitAtSign(value);
   }
@@ -204,6 +208,10 @@ class ArgumentReader implements ReadArguments {
 }
 
 function isOnLine(name: string, args: readonly string[]): boolean {
-  const end = args.indexOf('--');
-  return args.slice(0, end < 0 ? args.length : end).some((one) => one === `--${name}` || one.startsWith(`--${name}=`));
+  return beforeDashes(args).some((one) => one === `--${name}` || one.startsWith(`--${name}=`));
+}
+
+/** Returns the words that may be flags of etcd-ops. */
+export function beforeDashes(args: readonly string[]): readonly string[] {
+  return args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
 }

@@ -188,6 +188,7 @@ const changesBackups = (options: Options): Uses => ({
 /** By the name of the command; `words` are its arguments. Commands that work on nothing of this kind are absent. */
 export const COMMAND_USES: Readonly<Record<string, (options: Options, words: readonly string[]) => Uses>> = {
   apply: (options) => ({ writes: when(!isOn(options, 'check'), 'fleet') }),
+  at: (options) => readsMoments(options),
   check,
   cluster: (options, [action]) => ({
     fleet: 'all-clusters',

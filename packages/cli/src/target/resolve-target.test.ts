@@ -59,6 +59,7 @@ const READ_BACKUPS = [
   ...[
     'list',
     'info',
+    'at 1h',
     'get k',
     'history k',
     'diff 1',

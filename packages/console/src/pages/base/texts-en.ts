@@ -112,6 +112,7 @@ export const TEXTS_EN = {
   take: (moment: string) => `Choose ${moment}`,
   notUnderstood: 'Not a moment: enter a time such as 02:58, or a revision.',
   seeKeysAt: (time: string) => `See the keys at ${time}`,
+  withClients: 'For kubectl, Helm, k9s or etcdctl:',
   seeKeysNow: 'See the current keys',
 
   searchKeys: 'Part of a key',

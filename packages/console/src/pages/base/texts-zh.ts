@@ -106,6 +106,7 @@ export const TEXTS_ZH: Texts = {
   take: (moment) => `选择 ${moment}`,
   notUnderstood: '无法识别该时刻：请输入时间（如 02:58）或 revision。',
   seeKeysAt: (time) => `查看 ${time} 的 key`,
+  withClients: '使用 kubectl、Helm、k9s 或 etcdctl：',
   seeKeysNow: '查看现在的 key',
 
   searchKeys: 'Key 的一部分',

@@ -13,6 +13,7 @@ import { Prose } from '../parts/prose.tsx';
 import { TimeText } from '../parts/time-text.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
 import { useRestoreTexts } from '../restore/restore-texts.ts';
+import { AtCommand } from './at-command.tsx';
 import { placeOfBurst } from './use-activity.ts';
 import type { Choice } from './use-choice.ts';
 
@@ -55,6 +56,7 @@ export function MomentPanel({ place, timeline, moment, choice, bursts, isDown }:
         ) : (
           <MomentFacts moment={moment} timeline={timeline} bursts={bursts} />
         )}
+        {moment !== undefined && canRestore && <AtCommand cluster={place.cluster} momentId={moment.id} />}
       </div>
       {canRestore && (
         <a className={isDown ? 'button main past' : 'button bare'} href={hrefOf({ ...place, page: 'restore' })}>

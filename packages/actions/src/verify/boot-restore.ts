@@ -1,0 +1,69 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { EtcdOpsError, targetOfVersion } from '@etcd-ops/core';
+import type { Binary } from '@etcd-ops/local-servers';
+import type { PlannedRestore } from '../restore/plan-restore.ts';
+import type { OnRestoreProgress } from '../restore/restore-request.ts';
+import { nearestEtcd } from './installed-etcd.ts';
+import { awaitRead } from './rehearse-recovery.ts';
+import { reserveAddress, SCRATCH_MEMBER, spawnScratchEtcd, type ScratchAddress } from './scratch-etcd.ts';
+
+export interface BootOptions {
+  /** At least one. */
+  etcds: readonly Binary[];
+  /** A private directory for the data. The caller removes it. */
+  directory: string;
+  /** The certificate of the etcd, which its clients must present, too. */
+  tls: NonNullable<ScratchAddress['access']['tls']>;
+  signal: AbortSignal;
+  onProgress: OnRestoreProgress;
+}
+
+export interface BootedRestore extends AsyncDisposable {
+  /** On 127.0.0.1. */
+  port: number;
+  version: string;
+}
+
+/**
+ * Restores a plan and starts an etcd on it, for people to look at. Its keys do not expire, so it keeps showing the planned revision.
+ * @throws EtcdOpsError BINARY_MISSING when that etcd does not serve, and what a restore throws.
+ */
+export async function bootRestore(planned: PlannedRestore, options: BootOptions): Promise<BootedRestore> {
+  const { etcds, directory, tls, signal, onProgress } = options;
+  const { path, version } = nearestEtcd(etcds, planned.plan.full.manifest.etcdVersion);
+  const address = await reserveAddress(directory, { isOpen: false, tls });
+  const dataDir = join(directory, 'restored');
+  await planned.run({
+    dataDirs: [{ member: SCRATCH_MEMBER, dataDir }],
+    initialCluster: [{ name: SCRATCH_MEMBER, peerUrls: [address.peerUrl] }],
+    token: `etcd-ops-${randomUUID()}`,
+    target: targetOfVersion(version),
+    leases: 'drop',
+    quotaBackendBytes: Infinity,
+    skipHashCheck: planned.wanted.skipHashCheck ?? false,
+    isDurable: false,
+    signal,
+    onProgress,
+  });
+  onProgress('boot', 0, 0);
+  const etcd = await spawnScratchEtcd(path, address, { dataDir, quotaBytes: -1 });
+  try {
+    const problem = await awaitRead(etcd, address.access, { revision: planned.plan.revision, signal });
+    if (problem === undefined) {
+      const port = Number(new URL(address.access.endpoints[0]!).port);
+      return { port, version, [Symbol.asyncDispose]: () => etcd.kill() };
+    }
+    throw new EtcdOpsError('BINARY_MISSING', {
+      message: { en: `etcd ${version} ${problem}`, zh: `etcd ${version} 无法提供该时刻的数据：${problem}` },
+      remedy: {
+        en: "Name an etcd of the cluster's version with --etcd-binary.",
+        zh: '请用 --etcd-binary 指定与集群版本相同的 etcd。',
+      },
+      facts: { path },
+    });
+  } catch (error) {
+    await etcd.kill();
+    throw error;
+  }
+}

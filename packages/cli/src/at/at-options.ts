@@ -1,0 +1,60 @@
+import { UsageError } from '@etcd-ops/texts';
+import type { SourceOptions } from '../moments/open-source.ts';
+import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
+import type { RemoteReadOptions } from '../options/nats-options.ts';
+import { readMomentWord } from '../store/read-moment-word.ts';
+import { flagName } from '../options/define-command.ts';
+
+export interface AtOptions
+  extends SourceOptions, EncryptionAtRestOptions, RemoteReadOptions, Pick<KubernetesOptions, 'registryPrefix'> {
+  etcdBinary?: string;
+}
+
+const MOMENT_FLAGS = [
+  'revision',
+  'time',
+  'snapshot',
+  'beforeDelete',
+  'beforeDeletePrefix',
+  'beforeDeleteNamespace',
+] as const;
+
+/**
+ * Returns the options with the moment that the argument names.
+ * @throws UsageError
+ */
+export async function withMomentWord(options: AtOptions, typed: string | undefined): Promise<AtOptions> {
+  if (typed === undefined) return options;
+  const other = MOMENT_FLAGS.find((key) => options[key] !== undefined);
+  if (other !== undefined) throw contradiction(typed, `--${flagName(other)}`);
+  const word = await readMomentWord(typed, options);
+  if (word.kind === 'latest') return options;
+  if (word.kind === 'live') {
+    const message = { en: '`at` shows only moments of the backups', zh: '`at` 只显示备份中的时刻' };
+    const remedy = {
+      en: 'Write latest for the newest backup, or run the program without etcd-ops.',
+      zh: '最新的备份请写 latest；要访问运行中的集群，请直接运行该程序。',
+    };
+    throw new UsageError([{ message, remedy }]);
+  }
+  const { fromFile, dataDir, timeline } = options;
+  if ((word.kind === 'time' || word.timeline !== undefined) && (fromFile ?? dataDir) !== undefined) {
+    throw contradiction(typed, fromFile === undefined ? '--data-dir' : '--from-file');
+  }
+  if (word.kind === 'time') return { ...options, time: word.timeMs };
+  if (word.timeline === undefined) return { ...options, revision: word.revision };
+  if ((timeline ?? word.timeline) !== word.timeline) throw contradiction(typed, '--timeline');
+  return { ...options, revision: word.revision, timeline: word.timeline };
+}
+
+function contradiction(typed: string, flag: string): UsageError {
+  return new UsageError([
+    {
+      message: {
+        en: `The moment "${typed}" and ${flag} cannot be given together`,
+        zh: `时刻 "${typed}" 与 ${flag} 不能同时使用`,
+      },
+      remedy: { en: 'Remove one of them, and put -- before a program.', zh: '请去掉其中一个，并在程序之前写 --。' },
+    },
+  ]);
+}

@@ -1,0 +1,65 @@
+import type { ReadContext } from '@etcd-ops/actions/reads';
+import { bootRestore, findEtcds } from '@etcd-ops/actions/verify';
+import { EtcdOpsError, type MomentFacts } from '@etcd-ops/core';
+import { UsageError } from '@etcd-ops/texts';
+import { momentOptionsAt } from '../moments/open-source.ts';
+import { withProgress } from '../output/progress-line.ts';
+import { say } from '../output/say.ts';
+import { planSource } from '../restore/restore-source.ts';
+import type { AtOptions } from './at-options.ts';
+
+type BootOptions = Parameters<typeof bootRestore>[1];
+
+interface Boot extends Pick<BootOptions, 'directory' | 'tls' | 'signal'> {
+  facts: MomentFacts;
+  context: ReadContext;
+}
+
+/**
+ * Starts an etcd on a restore of the moment that is open.
+ * @throws UsageError; EtcdOpsError BINARY_MISSING, and what a restore throws.
+ */
+export async function bootMoment(
+  options: AtOptions,
+  { facts, context, ...boot }: Boot,
+): ReturnType<typeof bootRestore> {
+  if ('restorers' in context) {
+    const message = {
+      en: 'etcdctl needs a restore on this host, and with --nats only the restorers read the backups',
+      zh: 'etcdctl 需要在本机恢复，而使用 --nats 时只有 restorer 读取备份',
+    };
+    const remedy = {
+      en: 'Give the flags of the store instead of --nats, or read keys with etcd-ops get.',
+      zh: '请给出存储的参数而不是 --nats，或用 etcd-ops get 读取 key。',
+    };
+    throw new UsageError([{ message, remedy }]);
+  }
+  const etcds = findEtcds(options.etcdBinary);
+  if (etcds.length === 0) {
+    throw new EtcdOpsError('BINARY_MISSING', {
+      message: { en: 'etcdctl needs an etcd, and there is none on PATH', zh: 'etcdctl 需要 etcd，但 PATH 中没有' },
+      remedy: {
+        en: 'Install etcd, or name it with --etcd-binary. etcd-ops get reads keys without one.',
+        zh: '请安装 etcd，或用 --etcd-binary 指定。etcd-ops get 无需 etcd 即可读取 key。',
+      },
+    });
+  }
+  const { backups } = context;
+  const { revision, timeline } = facts;
+  // The database of a data directory has no hash at its end.
+  const file = 'file' in backups ? { fromFile: await backups.file(), skipHashCheck: true } : undefined;
+  const point =
+    options.snapshot === undefined
+      ? { revision, ...(file === undefined && timeline !== undefined && { timeline }) }
+      : { snapshot: options.snapshot };
+  const source = { ...momentOptionsAt({ ...point, allowOlder: false }, options), skipHashCheck: false, ...file };
+  await using planned = await planSource(source, boot.signal);
+  const etcd = await withProgress(options.progress, (onProgress) =>
+    bootRestore(planned, { ...boot, etcds, onProgress }),
+  );
+  say({
+    en: `etcd ${etcd.version} runs on a copy of that moment. Writes to it are thrown away.`,
+    zh: `etcd ${etcd.version} 运行在该时刻的副本上。对它的写入会被丢弃。`,
+  });
+  return etcd;
+}

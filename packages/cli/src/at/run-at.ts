@@ -1,0 +1,133 @@
+import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readMoment, type ReadableMoment } from '@etcd-ops/actions/reads';
+import { makeThrowawayCertificate, writeCertificate } from '@etcd-ops/actions/verify';
+import { cancelled, makeScratch } from '@etcd-ops/core';
+import { newestRenewalMs, serveMoment, StoredObjects, type ApiServer } from '@etcd-ops/kubernetes/serve';
+import { processEnvironment } from '@etcd-ops/service-kit';
+import { inEachLanguage, terminalLanguage, UsageError, type LocalizedText } from '@etcd-ops/texts';
+import { openDecryption } from '../moments/open-decryption.ts';
+import { openReadContext } from '../moments/read-context.ts';
+import { given, momentFields } from '../moments/remote-reads.ts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { say } from '../output/say.ts';
+import { withMomentWord, type AtOptions } from './at-options.ts';
+import { apiOfProgram, clientEnvironment } from './clients.ts';
+import { findKubernetes } from './find-kubernetes.ts';
+import { isShell, prepareShell } from './moment-shell.ts';
+import { listenOnDemand } from './on-demand-port.ts';
+import { runChild } from './run-child.ts';
+
+/** etcdctl waits this long for an etcd that is restored while it connects. */
+const BOOT_TIMEOUT = '30m';
+
+/** Runs a program, or a shell, against a moment of the backups. Returns its exit code. */
+export async function runAt(flags: AtOptions, word: string | undefined, program: readonly string[]): Promise<number> {
+  const api = apiOfProgram(program);
+  const options = await withMomentWord(flags, word);
+  const encryption = (await openDecryption(options))?.config;
+
+  // A signal cancels only the preparation. After that it is for the program, and the servers stay until the program has ended.
+  using preparing = new DisposableStack();
+  const stop = new AbortController();
+  const { signal } = stop;
+  preparing.use(cancelOnSignal()).signal.addEventListener('abort', () => stop.abort());
+  await using opened = new AsyncDisposableStack();
+  const context = await openReadContext(options, { opened, signal, encryption });
+  const moment = await readMoment(
+    { ...momentFields(options), ...given({ destination: options.destination }) },
+    context,
+  );
+
+  const registry = await findKubernetes(moment, options.registryPrefix);
+  if (typeof registry !== 'string' && api === 'kubernetes') throw new UsageError([registry]);
+  const objects = typeof registry === 'string' ? new StoredObjects(moment, registry, encryption) : undefined;
+  const timeMs = moment.timeMs ?? (objects && (await newestRenewalMs(objects)));
+  const name = nameOf(moment, timeMs);
+
+  const { path: directory } = opened.use(await makeScratch(options.tempDir ?? tmpdir()));
+  const certificate = makeThrowawayCertificate();
+  const tls = await writeCertificate(directory, certificate);
+  const watchWarnings = new Map<string, LocalizedText>();
+  const served =
+    typeof registry === 'string'
+      ? { objects: objects!, revision: moment.facts.revision, timeMs, name }
+      : inEachLanguage((language) => `${registry.message[language]}. ${registry.remedy[language]}`);
+  const server = opened.use(
+    await serveMoment(served, {
+      tls: certificate,
+      language: terminalLanguage(),
+      onWatchWarning: (warning) => watchWarnings.set(warning.en, warning),
+    }),
+  );
+  const kubeconfig = join(directory, 'kubeconfig');
+  await writeFile(kubeconfig, kubeconfigOf(server, { name, caFile: tls.caFile }), { mode: 0o600 });
+  warnOfPast(moment, name, isShell(program));
+
+  // Most shells and scripts never call etcdctl, so for them the restore waits for its first connection.
+  let booting: Promise<AsyncDisposable & { port: number }> | undefined;
+  const boot = async (): Promise<AsyncDisposable & { port: number }> => {
+    const { bootMoment } = await import('./boot-moment.ts');
+    return await bootMoment(options, { facts: moment.facts, context, directory, tls, signal });
+  };
+  opened.defer(async () => {
+    stop.abort();
+    await (await booting?.catch(() => undefined))?.[Symbol.asyncDispose]();
+  });
+  const { port } =
+    api === 'etcd'
+      ? await (booting = boot())
+      : opened.use(await listenOnDemand(async () => (await (booting ??= reportingFailure(boot(), signal))).port));
+
+  const environment = clientEnvironment(processEnvironment(), {
+    kubeconfig,
+    cacheDirectory: join(directory, 'cache'),
+    etcd: { endpoints: [`https://127.0.0.1:${port}`], tls },
+    etcdTimeout: api === 'etcd' ? undefined : BOOT_TIMEOUT,
+  });
+  const launch = isShell(program)
+    ? await prepareShell(program[0], { directory, label: name, environment })
+    : { words: program, environment };
+  if (signal.aborted) throw cancelled(signal.reason);
+  const running = runChild(launch);
+  preparing.dispose();
+  const exitCode = await running;
+  for (const warning of watchWarnings.values()) say(warning);
+  return exitCode;
+}
+
+/** Returns the name of the context and of the prompt: `prod@2026-11-20T06:00:00Z`. Prompts and k9s would interpret other characters. */
+function nameOf({ facts }: ReadableMoment, timeMs: number | undefined): string {
+  const when = timeMs === undefined ? `revision-${facts.revision}` : `${new Date(timeMs).toISOString().slice(0, 19)}Z`;
+  return `${(facts.cluster ?? 'file').replaceAll(/[^\w.-]/g, '-')}@${when}`;
+}
+
+function warnOfPast({ facts: { revision } }: ReadableMoment, name: string, isInShell: boolean): void {
+  say({
+    en: `This is the past, not the running cluster: ${name}, revision ${revision}.${isInShell ? ' Leave it with exit.' : ''}`,
+    zh: `这是过去的时刻，不是运行中的集群：${name}，revision ${revision}。${isInShell ? '输入 exit 退出。' : ''}`,
+  });
+}
+
+function kubeconfigOf({ url, token }: ApiServer, { name, caFile }: { name: string; caFile: string }): string {
+  return JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': name,
+    contexts: [{ name, context: { cluster: name, user: 'etcd-ops' } }],
+    clusters: [{ name, cluster: { server: url, 'certificate-authority': caFile } }],
+    users: [{ name: 'etcd-ops', user: { token } }],
+  });
+}
+
+/** The client sees only a closed connection, so the reason goes to the terminal. */
+async function reportingFailure<Value>(work: Promise<Value>, signal: AbortSignal): Promise<Value> {
+  try {
+    return await work;
+  } catch (error) {
+    const { reportFailure } = await import('../failure/failure.ts');
+    if (!signal.aborted) reportFailure(error, process.stderr, { language: terminalLanguage(), format: 'text' });
+    throw error;
+  }
+}
