@@ -7,3 +7,4 @@ export {
   pathOf as resourcePath,
   secret,
 } from './operator/installed-chart.ts';
+export { findApiServer, startKubernetes } from './kubernetes/start-kubernetes.ts';
