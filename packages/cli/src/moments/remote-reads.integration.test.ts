@@ -142,7 +142,7 @@ test('restorers print what the command reads itself, for users with the right to
 
   const before = await etcd.etcdctl('get', '/app/', '--prefix');
   await etcd.etcdctl('del', '/app/', '--prefix');
-  const back = ['undelete', '--prefix', '/app/', '--revision', '8', '--yes', '-o', 'json'];
+  const back = ['undelete', '--prefix', '/app/', '--revision', '9', '--yes', '-o', 'json'];
   await expect(cli(...back, ...reader)).rejects.toThrow(/refused the credentials or their permissions/);
   const operator = await access('operator-ops');
   expect(JSON.parse(await cli(...back, '--plan', ...operator))).toMatchObject({ returns: [{}, {}, {}], present: 0 });
@@ -153,6 +153,6 @@ test('restorers print what the command reads itself, for users with the right to
   expect(line.json()).toMatchObject({
     kind: 'undelete',
     ok: true,
-    summary: { prefix: '/app/', revision: 8, written: 3 },
+    summary: { prefix: '/app/', revision: 9, written: 3 },
   });
 });
