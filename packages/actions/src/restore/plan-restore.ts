@@ -27,6 +27,7 @@ import { type BeforeDelete, terminatingInPlan } from '@etcd-ops/kubernetes/delet
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
 import { adoptRepository } from './adopted-repository.ts';
 import { originOf, writersOf, type BackupOrigin } from './backup-origin.ts';
+import { emptiedClusterWarnings } from './emptied-cluster.ts';
 import { formerNameLines } from './former-name.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
 import type { RestoreBackups, RestoreContext, WantedRestore } from './restore-request.ts';
@@ -102,7 +103,9 @@ async function inRepository(
   const writers = await writersOf(store, inventory, signal);
   const records = writers.map(({ record }) => record);
   const users = laterAuthChange(found.full, inventory, records);
-  const plan = { ...found, warnings: [...formerNameLines(inventory), ...found.warnings, ...hidden, ...users] };
+  const emptied = to.kind === 'latest' && to.timeline === undefined ? emptiedClusterWarnings(inventory, found) : [];
+  const warnings = [...formerNameLines(inventory), ...emptied, ...found.warnings, ...hidden, ...users];
+  const plan = { ...found, warnings };
   return {
     plan,
     beforeDelete,
