@@ -29,6 +29,8 @@ kubernetes_sum='h1:qDQdoMiluAE2Eab6Fa52YV+WjiGz9mZFFoagEA6cI+o='
 kubernetes_mod_sum='h1:6oChkQeI7Yf6lV9lFpSdRzODdbY/ECp/4zUeBk8ONaw='
 # Renders and lints the chart.
 helm_version=3.21.4
+# The runbooks ask the container runtime of a node with it.
+crictl_version=1.34.0
 
 # Each build_<name> <version> is run in a folder of its own, with an empty go.mod, and leaves its programs in bin/. A dash in the name of a
 # program is an underscore in that of its function.
@@ -104,6 +106,12 @@ build_helm() {
     fetch_env go mod edit "-replace=k8s.io/$library=k8s.io/$library@v0.${kubernetes_version#*.}" || return 1
   done
   fetch_env go build -ldflags="-s -w -X $module/internal/version.version=v$1" -o bin/helm "$module/cmd/helm"
+}
+
+build_crictl() {
+  module=sigs.k8s.io/cri-tools
+  fetch_env go mod edit "-require=$module@v$1" || return 1
+  fetch_env go build -ldflags="-s -w -X $module/pkg/version.Version=v$1" -o bin/crictl "$module/cmd/crictl"
 }
 
 # build_with_go <name> <version>: .tools/built/<name>-<version>, go.mod and go.sum of the build beside the programs. False, with the log, when it fails.

@@ -3,6 +3,7 @@
 # Needs micromamba; without it, or without the channel, those tests are skipped with a reason.
 
 conda_kubernetes_version=1.34.3
+conda_coredns_version=1.8.4
 conda_helm_version=3.19.0
 conda_minio_version=2025.01.20.14.49.07
 conda_mc_version=2025.08.13.08.35.41
@@ -47,4 +48,14 @@ ensure_test_kubernetes() {
 ensure_test_minio() {
   ensure_from_conda minio "$conda_minio_version" minio-server minio
   ensure_from_conda mc "$conda_mc_version" minio-client mc
+}
+
+# What a real node needs beyond the programs of the machine (test/src/real-node). Nothing is fetched where no node can run.
+ensure_test_kubelet() {
+  if [ "$(id -u)" != 0 ] || ! command -v containerd >/dev/null 2>&1; then return 0; fi
+  ensure_test_kubernetes
+  ensure_test_minio
+  ensure_from_conda kubelet "$conda_kubernetes_version" 'kubernetes-server kubernetes-node' 'kubeadm kubelet kube-proxy kube-scheduler'
+  ensure_from_conda coredns "$conda_coredns_version" coredns coredns
+  [ -z "${ETCD_OPS_TEST_BUILD:-}" ] || ensure_built crictl "$crictl_version" 'a minute or two'
 }

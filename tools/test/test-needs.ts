@@ -17,6 +17,7 @@ const NEEDS = {
   browser: /\bopenBrowser\b/,
   kubernetes: /findBinary\(\s*'(?:kube-apiserver|helm)'/,
   minio: /\bstartMinio\b/,
+  kubelet: /\bstartRealNode\b/,
   azurite: /\bstartAzurite\b/,
   gcs: /\bstartFakeGcs\b/,
 } as const;

@@ -1,0 +1,90 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { etcdVersions, findBinary, programMain } from '@etcd-ops/test-kit';
+import { IMPORT_IMAGES, loadImage, type Image } from './load-image.ts';
+import { ROOT, type NodeHost } from './node-host.ts';
+import { findFetched, findOnMachine, kubernetesVersion, versionOf } from './node-programs.ts';
+
+const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
+/** The names are those of the manual and the examples, so that their commands run unchanged. */
+const PRODUCT_IMAGE = `registry.example.com/etcd-ops:${version}`;
+const EXAMPLE_ETCD_IMAGE = 'quay.io/coreos/etcd:v3.5.16';
+/** It only sleeps, as the sandbox of each pod and as a workload of tests. */
+export const PAUSE_IMAGE = 'registry.k8s.io/pause:test';
+const PRODUCT_USER = 1000;
+
+/** kubeadm 1.34 runs etcd 3.6, which is there only where it was built. */
+export function controlPlaneEtcdVersion(): string {
+  return etcdVersions({ withBuilt: true }).findLast((one) => /^3\.[56]\./.test(one))!;
+}
+
+export async function loadKubernetesImages(host: NodeHost): Promise<void> {
+  const images: Image[] = [
+    {
+      name: PAUSE_IMAGE,
+      programs: inPath([findOnMachine('sleep')!]),
+      config: { Entrypoint: ['sleep', 'infinity'] },
+    },
+    etcdImage(`registry.k8s.io/etcd:${controlPlaneEtcdVersion()}-0`, controlPlaneEtcdVersion()),
+    ...['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].map((name) => ({
+      name: `registry.k8s.io/${name}:v${kubernetesVersion()}`,
+      programs: inPath([findFetched(name)!]),
+    })),
+    {
+      name: `registry.k8s.io/coredns/coredns:v${versionOf('coredns')}`,
+      programs: inPath([findFetched('coredns')!]),
+      config: { Entrypoint: ['coredns'] },
+    },
+    etcdImage(EXAMPLE_ETCD_IMAGE, '3.5'),
+  ];
+  for (const image of images) await loadImage(host, image);
+}
+
+/** `ETCD_OPS_TEST_IMAGE` names an archive of `docker save`, which then takes the place of the image from this checkout's bundle. */
+export async function loadProductImage(host: NodeHost): Promise<void> {
+  const archive = process.env['ETCD_OPS_TEST_IMAGE'];
+  if (archive === undefined) return await loadImage(host, productImage());
+  const output = await host.shell(`${IMPORT_IMAGES} "$ARCHIVE"`, { variables: { ARCHIVE: archive } });
+  if (!output.includes(PRODUCT_IMAGE)) throw new Error(`${archive} has no image ${PRODUCT_IMAGE}: ${output}`);
+}
+
+/** This is the last stage of deploy/Dockerfile, with a few programs in the place of Debian, so it needs neither Docker nor a registry. */
+function productImage(): Image {
+  const lastStage = readFileSync(join(ROOT, 'deploy', 'Dockerfile'), 'utf8')
+    .split(/^FROM /m)
+    .at(-1)!;
+  const folders = /mkdir -p ([^\\]+)/.exec(lastStage)![1]!.trim().split(' ');
+  return {
+    name: PRODUCT_IMAGE,
+    programs: {
+      ...inPath([process.execPath, findBinary('nats-server', '2.10')!]),
+      ...Object.fromEntries(['sh', 'bash', 'cat', 'ls'].map((name) => [`/bin/${name}`, findOnMachine(name)!])),
+    },
+    copies: {
+      '/app/program': dirname(dirname(programMain())),
+      '/usr/local/bin/etcd-ops': join(ROOT, 'deploy', 'etcd-ops.sh'),
+    },
+    texts: {
+      '/etc/passwd': `root:x:0:0::/:/bin/sh\nnode:x:${PRODUCT_USER}:${PRODUCT_USER}::/home/node:/bin/sh\n`,
+      '/etc/group': `root:x:0:\nnode:x:${PRODUCT_USER}:\n`,
+      '/etc/nsswitch.conf': 'hosts: files dns\n',
+    },
+    folders: Object.fromEntries([...folders, '/home/node', '/tmp'].map((path) => [path, PRODUCT_USER])),
+    config: {
+      Entrypoint: ['etcd-ops'],
+      Env: lastStage.match(/\b[A-Z_]+=\S+/g)!,
+      User: /^USER (.+)$/m.exec(lastStage)![1]!,
+      WorkingDir: /^WORKDIR (.+)$/m.exec(lastStage)![1]!,
+    },
+  };
+}
+
+function etcdImage(name: string, etcdVersion: string): Image {
+  const folder = dirname(findBinary('etcd', etcdVersion)!);
+  const programs = ['etcd', 'etcdctl', 'etcdutl'].map((program) => join(folder, program));
+  return { name, programs: inPath(programs.filter((path) => existsSync(path))) };
+}
+
+function inPath(programs: readonly string[]): Record<string, string> {
+  return Object.fromEntries(programs.map((path) => [`/usr/local/bin/${basename(path)}`, path]));
+}
