@@ -1,10 +1,23 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { lastDone, lastDoneKey } from '@etcd-ops/bus';
+import { dispatchTask, lastDone, lastDoneKey } from '@etcd-ops/bus';
 import { laterAuthChange, readInventory, readWriters } from '@etcd-ops/core';
-import { etcdVersions, eventually, findBinary, missingBinary, startEtcd, tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { Pace } from '@etcd-ops/service-kit';
+import {
+  etcdVersions,
+  eventually,
+  findBinary,
+  missingBinary,
+  missingServers,
+  skipFor,
+  startEtcd,
+  tempDir,
+} from '@etcd-ops/test-kit';
+import { expect, test, vi } from 'vitest';
+import type { CaptureTelemetry } from '../metrics.ts';
+import type { ClusterClaim } from '../resume/cluster-claim.ts';
 import { CLUSTER, put, WatcherFixture } from '../testing/watcher-fixture.ts';
+import { followAuth } from './auth-follower.ts';
 
 const AUTH_POLL_MS = 200;
 
@@ -15,6 +28,8 @@ test.for(['3.4', '3.5'])('on etcd %s, new users and the switch each lead to one 
   if (findBinary('nats-server') === undefined) ctx.skip(missingBinary('nats-server'));
   await using etcd = await startEtcd({ version: version! });
   await put(etcd, 3);
+  await etcd.etcdctl('user', 'add', 'root:secret');
+  await etcd.etcdctl('role', 'add', 'root');
   await using dir = tempDir();
   await writeFile(dir.file('root'), 'secret');
   const access = { auth: { username: 'root', passwordFile: dir.file('root') } };
@@ -37,13 +52,9 @@ test.for(['3.4', '3.5'])('on etcd %s, new users and the switch each lead to one 
   await delay(AUTH_POLL_MS * 4);
   expect((await lastFull()).taskId).toBe(first.taskId);
 
-  await etcd.etcdctl('user', 'add', 'root:secret');
-  await etcd.etcdctl('role', 'add', 'root');
   await etcd.etcdctl('user', 'grant-role', 'root', 'root');
-  const second = await eventually(async () => {
-    const last = await lastFull();
-    return last.summary['authRevision'] === Number(first.summary['authRevision']) + 3 && last;
-  });
+  const second = await fullAfter(first);
+  expect(second.summary['authRevision']).toBe(Number(first.summary['authRevision']) + 1);
   await delay(AUTH_POLL_MS * 4);
   expect((await lastFull()).taskId).toBe(second.taskId);
   const raftIndex = async () => /"raftIndex":(\d+)/.exec(await etcd.etcdctl('endpoint', 'status', '-w', 'json'))![1];
@@ -62,4 +73,47 @@ test.for(['3.4', '3.5'])('on etcd %s, new users and the switch each lead to one 
   expect(laterAuthChange(before!, { ...inventory, timelines: [] }, writers)).toMatchObject([
     { id: 'authEnabledLater' },
   ]);
+});
+
+test('no second full is requested for users that the running full has', skipFor(missingServers()), async () => {
+  await using etcd = await startEtcd();
+  await etcd.etcdctl('user', 'add', 'root:secret');
+  await using fixture = await WatcherFixture.open(etcd);
+  const context = await fixture.createContext('watcher');
+  const at = new Date().toISOString();
+  const recordFull = (summary: Record<string, unknown>) =>
+    lastDone(fixture.bus).put(lastDoneKey('full', CLUSTER), {
+      version: 1,
+      taskId: 'a',
+      finishedAt: at,
+      ok: true,
+      summary,
+    });
+  await recordFull({ authRevision: 0, authEnabled: false });
+  // No uploader runs, so this task keeps the queue busy.
+  const running = { version: 1, id: 'b', kind: 'full', cluster: CLUSTER, pool: 'any', cause: 'request' } as const;
+  await dispatchTask(fixture.bus, { ...running, createdAt: at });
+  const publish = vi.spyOn(context.bus.js, 'publish');
+  const noteAuth = vi.fn<ClusterClaim['noteAuth']>(async () => {});
+  const stop = new AbortController();
+  const following = followAuth({
+    spec: fixture.spec,
+    context,
+    telemetry: { cluster: CLUSTER, logger: context.logger } as CaptureTelemetry,
+    settings: { authPollMs: AUTH_POLL_MS, fullRequestDelayMs: 20 },
+    authPace: new Pace({ periodMs: 0 }),
+    claim: { noteAuth },
+    signal: stop.signal,
+  });
+  try {
+    await eventually(() => publish.mock.calls.length > 1);
+    const [{ authRevision, authEnabled }] = noteAuth.mock.lastCall!;
+    await recordFull({ authRevision, authEnabled });
+    // The follower polls again only after it has given up its request.
+    await eventually(() => noteAuth.mock.lastCall![1].isUrgent === false);
+    expect(await fixture.fullCauses()).toEqual(['request']);
+  } finally {
+    stop.abort();
+    await following;
+  }
 });

@@ -100,7 +100,10 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
         { authRevision, authEnabled, recorded: recorded!.authRevision },
         'Users or roles changed; requesting a full snapshot',
       );
-      await requestFull({ bus, cause: 'auth-change', telemetry, clock, delayMs: settings.fullRequestDelayMs, signal });
+      const [wanted, delayMs] = [answer, settings.fullRequestDelayMs];
+      // A full that is running may have begun after the change.
+      const isThere = async (): Promise<boolean> => !authFullIsDue(wanted, (await readRecorded(recorded, options))!);
+      await requestFull({ bus, cause: 'auth-change', telemetry, clock, delayMs, isThere, signal });
     } catch (error) {
       if (signal.aborted) return;
       // Outages are reported by the capture. A missing right does not appear by itself, but an operator may grant it.
