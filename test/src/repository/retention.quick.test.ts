@@ -1,4 +1,4 @@
-import { missingServers, skipFor, tempDir } from '@etcd-ops/test-kit';
+import { missingServers, skipFor } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { Keys, knownHistory } from '../fixture/index.ts';
 
@@ -6,9 +6,7 @@ const KEEP_ONE_FULL = ['--garbage-collection-policy=LimitBased', '--max-backups=
 
 describe('retention', skipFor(missingServers()), () => {
   test('keeps a pinned revision and the newest chain, and removes the rest', async () => {
-    await using scratch = tempDir();
-    const { repository: shared, moments } = await knownHistory();
-    const repository = await shared.copyTo(scratch.file('backups'));
+    const { repository, moments } = await knownHistory();
     const fulls = async (): Promise<number[]> => (await repository.fulls()).map(({ revision }) => revision);
     const pinned = String(moments.created.revision);
     const { id } = await repository.json<{ id: string }>(['pin', pinned, '--reason', 'before the upgrade']);
