@@ -102,6 +102,7 @@ export async function runMirrorStorm(options: MirrorStormOptions): Promise<Mirro
     await load.stop();
   }
   await world.heal();
+  await load.finish();
   await writes.stop();
   const begunMs = performance.now();
   const isEqual = async (): Promise<boolean> => {

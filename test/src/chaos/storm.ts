@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { eventually, Random } from '@etcd-ops/test-kit';
-import { Keys } from '../fixture/index.ts';
+import { Random } from '@etcd-ops/test-kit';
 import { checkWorld } from './checks/check-world.ts';
 import { TickCheck } from './checks/history-check.ts';
 import { ProcessCheck } from './checks/process-check.ts';
@@ -166,12 +165,12 @@ class Storm {
       // A fault may fail to end because another one has removed its target: the round's healing repairs that.
       await Promise.all([delay(LOAD_MS_MIN), ...faults.map((fault) => happen(fault, tools).catch(() => undefined))]);
       await world.heal();
+      // This also moves the head beyond a compaction: etcd refuses to hash the revision at which it was compacted.
+      await load.finish();
     } finally {
       await load.stop();
       this.#compactions.push(...load.compactions);
     }
-    // etcd refuses to hash the revision at which it was compacted, so that must not stay the newest one.
-    if (load.compactions.length > 0) await eventually(() => new Keys(world.etcd).put('compacted', String(round)));
     return load.operations;
   }
 }

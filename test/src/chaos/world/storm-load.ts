@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { hardLoad, type HardLoadOperation } from '@etcd-ops/test-kit';
+import { eventually, hardLoad, type HardLoadOperation } from '@etcd-ops/test-kit';
+import { Keys } from '../../fixture/index.ts';
 import type { ChaosWorld } from './chaos-world.ts';
 
 export interface StormLoadOptions {
@@ -17,6 +18,9 @@ const PAUSE_MS = 60;
 /** For tests, which share their machine with others. */
 export const LIGHT_LOAD = { pauseMs: 250 };
 const REQUEST_TIMEOUT_MS = 3_000;
+const LAST_BURSTS = 3;
+/** More than one message of the storm's NATS holds. */
+const LARGE_VALUE_BYTES = 100_000;
 
 /**
  * Writes of every kind, in bursts with pauses and at a bounded rate, until it is stopped. Errors from a cluster in trouble are expected.
@@ -29,6 +33,7 @@ export class StormLoad {
   readonly #options: StormLoadOptions;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
+  #bursts = 0;
 
   constructor(world: ChaosWorld, options: StormLoadOptions) {
     this.#world = world;
@@ -41,16 +46,24 @@ export class StormLoad {
     await this.#running;
   }
 
+  /** Stops, and then writes a fixed amount to the healed cluster, so that a slow machine has as much to compare as a fast one. */
+  async finish(): Promise<void> {
+    await this.stop();
+    for (let count = 0; count < LAST_BURSTS; count++) await eventually(() => this.#burst(++this.#bursts));
+    await eventually(() => new Keys(this.#world.etcd).put('large', 'x'.repeat(LARGE_VALUE_BYTES)));
+  }
+
   async #run(): Promise<void> {
     const { signal } = this.#stop;
-    for (let burst = 1; !signal.aborted; burst++) {
-      await this.#burst(burst).catch(() => undefined);
+    while (!signal.aborted) {
+      const burst = ++this.#bursts;
+      await this.#burst(burst, signal).catch(() => undefined);
       if (this.#options.compact && burst % 3 === 0) await this.#compact(burst).catch(() => undefined);
       await delay(this.#options.pauseMs ?? PAUSE_MS, undefined, { signal }).catch(() => undefined);
     }
   }
 
-  async #burst(burst: number): Promise<void> {
+  async #burst(burst: number, signal?: AbortSignal): Promise<void> {
     const report = await hardLoad({
       endpoints: this.#world.etcd.endpoints,
       seed: this.#options.seed * 1_000 + burst,
@@ -58,7 +71,7 @@ export class StormLoad {
       writers: 3,
       valueBytesMax: 150_000,
       without: ['compact', ...(this.#options.without ?? [])],
-      signal: this.#stop.signal,
+      ...(signal === undefined ? {} : { signal }),
       client: { defaultCallOptions: () => ({ deadline: Date.now() + REQUEST_TIMEOUT_MS }) },
     });
     this.operations += Object.values(report.done).reduce((sum, count) => sum + count, 0);
