@@ -33,6 +33,8 @@ test('a daemon stores nothing in the empty folder that a lost mount leaves', ski
 
   {
     await using daemon = await startDaemon(flags, { stateDir });
+    // Without a recorded position, the uploader would take a full that comes first as the start of its deltas.
+    await daemon.tasks.store(await keys.put('before', 'stored'));
     unmount();
     // The cluster is idle, so no task meets the empty folder.
     await daemon.until(() => daemon.errors().includes('The repository is gone'));
@@ -45,12 +47,12 @@ test('a daemon stores nothing in the empty folder that a lost mount leaves', ski
     await daemon.tasks.order('delta');
     await daemon.tasks.order('full');
     expect(await stored('meanwhile')).toContain('waited');
-    expect(backupsThere().filter((name) => name.endsWith('.delta'))).toHaveLength(1);
+    expect(backupsThere().filter((name) => name.endsWith('.delta'))).toHaveLength(2);
   }
 
   // The disk is missing at the start, as after a reboot.
   unmount();
-  await using daemon = await startDaemon(flags, { stateDir });
+  await using daemon = await startDaemon(flags, { stateDir, withoutFull: true });
   await daemon.tasks.captured(await keys.put('after', 'anew'));
   await refused(daemon, 'delta');
   const status = await runCli(['status', ...repository, '--state-dir', stateDir, '-o', 'json']);
