@@ -10,10 +10,17 @@ export interface TestTotals {
   /** Failures outside a single test: a file that does not load, an unhandled rejection, a crashed worker. */
   readonly troubles: readonly string[];
   readonly skips: readonly { readonly test: string; readonly reason: string }[];
-  /** Failed tests, each with the folder of the logs of its processes. */
-  readonly failures?: readonly { readonly test: string; readonly logs?: string | undefined }[];
+  readonly failures?: readonly TestFailure[];
   /** The time of each file, with the loading of its imports. */
   readonly files?: readonly { readonly path: string; readonly ms: number }[];
+}
+
+export interface TestFailure {
+  readonly test: string;
+  /** The first line of its first error. */
+  readonly cause?: string | undefined;
+  /** The folder with the logs of its processes. */
+  readonly logs?: string | undefined;
 }
 
 export const emptyTotals: TestTotals = { state: 'running', passed: 0, failed: 0, skipped: 0, troubles: [], skips: [] };
@@ -46,8 +53,11 @@ export function judge(totals: TestTotals | undefined, exitCode: number): Verdict
   const { passed, skipped } = totals ?? emptyTotals;
   let { failed } = totals ?? emptyTotals;
   const lines = [...slowestFiles(totals?.files ?? []), ...skipsByReason(totals?.skips ?? [])];
-  for (const { test, logs } of totals?.failures ?? []) {
-    lines.push(`failed: ${test}`, ...(logs === undefined ? [] : [`  logs: ${logs}`]));
+  for (const { test, cause, logs } of totals?.failures ?? []) {
+    lines.push(
+      `failed: ${test}${cause === undefined ? '' : `: ${cause}`}`,
+      ...(logs === undefined ? [] : [`  logs: ${logs}`]),
+    );
   }
   lines.push(...(totals?.troubles ?? []).map((trouble) => `failed: ${trouble}`));
   if (totals?.state !== 'finished') {

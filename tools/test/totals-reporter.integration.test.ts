@@ -53,7 +53,7 @@ it('counts tests, and keeps the reasons of skipped ones', () => {
   expect(run.code).toBe(1);
   expect(run.totals).toEqual({
     state: 'finished',
-    failures: [{ test: 'a.test.ts > bad' }],
+    failures: [{ test: 'a.test.ts > bad', cause: expect.stringContaining('expected 1 to be 2') as string }],
     passed: 1,
     failed: 1,
     skipped: 2,

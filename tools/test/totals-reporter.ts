@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import type { Reporter, SerializedError, TestCase, TestModule, TestRunEndReason, Vitest } from 'vitest/node';
-import { emptyTotals, writeTotals, type TestTotals } from './test-totals.ts';
+import { emptyTotals, writeTotals, type TestFailure, type TestTotals } from './test-totals.ts';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -34,7 +34,7 @@ export class TotalsReporter implements Reporter {
     const totals = { passed: 0, failed: 0, skipped: 0 };
     const troubles = unhandled.map((error) => `unhandled: ${firstLine(error)}`);
     const skips: { test: string; reason: string }[] = [];
-    const failures: { test: string; logs: string | undefined }[] = [];
+    const failures: TestFailure[] = [];
     if (reason === 'interrupted') {
       troubles.push('the run was interrupted');
     }
@@ -56,7 +56,8 @@ export class TotalsReporter implements Reporter {
         } else {
           // A test is pending when its worker crashed.
           failedHere += 1;
-          failures.push({ test: `${path} > ${test.fullName}`, logs: test.meta().logs });
+          const cause = result.errors?.map(firstLine).at(0);
+          failures.push({ test: `${path} > ${test.fullName}`, cause, logs: test.meta().logs });
         }
       }
       if (failedHere === 0 && !module.ok()) {
