@@ -110,7 +110,7 @@ test('no second full is requested for users that the running full has', skipFor(
     const [{ authRevision, authEnabled }] = noteAuth.mock.lastCall!;
     await recordFull({ authRevision, authEnabled });
     // The follower polls again only after it has given up its request.
-    await eventually(() => noteAuth.mock.lastCall![1].isUrgent === false);
+    await eventually(() => !noteAuth.mock.lastCall![1].isUrgent);
     expect(await fixture.fullCauses()).toEqual(['request']);
   } finally {
     stop.abort();
