@@ -169,6 +169,7 @@ export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest 
 export {
   kubeTargetSchema,
   deletionsShape,
+  ONLY_VOLUMES,
   undeleteAnswerSchema,
   undeleteOptionsShape,
   undeleteRequestSchema,

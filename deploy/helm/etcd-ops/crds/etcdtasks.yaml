@@ -258,6 +258,9 @@ spec:
                     orphans:
                       description: Writes objects whose owner is gone without their ownerReferences.
                       type: boolean
+                    cancelDeletion:
+                      description: Takes claims and volumes out of a deletion that is only pending.
+                      type: boolean
                     accept:
                       description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."
                       maxItems: 100
@@ -390,6 +393,9 @@ spec:
                       type: boolean
                     orphans:
                       description: Writes objects whose owner is gone without their ownerReferences.
+                      type: boolean
+                    cancelDeletion:
+                      description: Takes claims and volumes out of a deletion that is only pending.
                       type: boolean
                     accept:
                       description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."

@@ -33,9 +33,10 @@ export async function awaitBackups(
   request: RollbackRequest,
   context: LocalRollbackContext,
 ): Promise<BackupsEnd> {
-  const { backups, signal, onProgress } = context;
+  const { backups, signal, onProgress, beforeWait } = context;
   const readEnd = async (): Promise<BackupsEnd> => endOfBackups((await backups.repository(true))!);
   let end = await readEnd();
+  if (end.revision < revision && beforeWait !== 'never') await beforeWait?.();
   const endsMs = Date.now() + Math.min(waitMsOf(request), end.hasDeltas ? Infinity : FIRST_DELTA_MS);
   if (end.revision < revision) onProgress?.({ phase: 'await-backups' });
   while (end.revision < revision && Date.now() < endsMs) {

@@ -3,6 +3,7 @@ import type { LeftOutKey, LiveKey } from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { SeenRevision } from '../undelete/changing-keys.ts';
 import { planOutdated } from '../undelete/confirm-plan.ts';
+import { withEndings } from '../undelete/read-endings.ts';
 import { readSavedKeys, readSelected, type SavedKeys } from '../undelete/read-saved-keys.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { awaitBackups, endOfBackups, type BackupsEnd } from './await-backups.ts';
@@ -93,7 +94,7 @@ async function readAt(
   const scope = { ...found, registryPrefixes: withLiveRegistries(found.registryPrefixes, live) };
   const selection = { ...rangeSelection(scope), kinds: selected.kinds };
   const saved = await readSelected(request, { moment, selection, keepsDeleting: true }, context);
-  return { scope, saved, live, unknown };
+  return { scope, saved: await withEndings(saved, context), live, unknown };
 }
 
 /** The backups are seconds behind the cluster. A moment in those seconds is awaited, because an older one would undo too much. */
@@ -128,7 +129,7 @@ async function beforeDeletion(
     const saved = await readSavedKeys(request, context);
     if (revision !== undefined && saved.moment.facts.revision !== revision) return undefined;
     await awaitBackups(saved.moment.facts.revision, request, context);
-    return saved;
+    return await withEndings(saved, context);
   } catch (error) {
     const hasNone = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || isEtcdOpsError(error, 'USAGE');
     if (revision === undefined || !hasNone) throw error;

@@ -1,4 +1,5 @@
 import { describeMoment } from '../reads/restorers.ts';
+import { requestFields } from '../undelete/undelete-request.ts';
 import {
   applyUndo,
   planUndo,
@@ -8,9 +9,16 @@ import {
   type UndoPlan,
   type UndoSteps,
 } from '../undelete/undo-sequence.ts';
+import { volumesInEtcd } from '../undelete/volumes/volume-access.ts';
 import { rollbackOverNats } from './ask-restorers.ts';
+import { endOfBackups } from './await-backups.ts';
 import { planChanges, withoutBusyChanges, type PlannedChanges } from './plan-changes.ts';
-import { checkRollbackRequest, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
+import {
+  checkRollbackRequest,
+  selectionFieldsOf,
+  type LocalRollbackContext,
+  type RollbackRequest,
+} from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 import { assertAllowed, writeChanges } from './write-changes.ts';
 
@@ -20,6 +28,8 @@ export type RollbackPlan = UndoPlan<RollbackRequest, RollbackResult>;
 const STEPS: UndoSteps<RollbackRequest, RollbackResult, LocalRollbackContext> = {
   check: checkRollbackRequest,
   planner: (request, context) => async () => hold(await planChanges(request, context), context),
+  planAtOnce,
+  volumes: (context) => volumesInEtcd(context.cluster.store, context),
   askRestorers: rollbackOverNats,
   assertAllowed,
 };
@@ -41,6 +51,16 @@ export async function applyRollback(
   context: RollbackContext,
 ): Promise<RollbackPlan> {
   return await applyUndo(STEPS, plan, context);
+}
+
+/** The moment of the request is in no backup yet. The newest one is seconds older, and has the same claims. */
+async function planAtOnce(
+  request: RollbackRequest,
+  context: LocalRollbackContext,
+): Promise<HeldPlan<RollbackRequest, RollbackResult>> {
+  const { revision, timeline } = endOfBackups((await context.backups.repository(true))!);
+  const options = requestFields(request, ['registryPrefix', 'cancelDeletion', 'orphans', 'allowOtherCluster']);
+  return hold(await planChanges({ ...selectionFieldsOf(request), ...options, revision, timeline }, context), context);
 }
 
 function hold(plan: PlannedChanges, context: LocalRollbackContext): HeldPlan<RollbackRequest, RollbackResult> {

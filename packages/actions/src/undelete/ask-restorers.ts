@@ -49,7 +49,7 @@ export async function askRestorers<Page extends SharedPage>(
       answer: schema,
       ...(signal === undefined ? {} : { signal }),
       onProgress: (phase, bytesDone, bytesTotal, { keysDone, keysTotal }) => {
-        if (phase === 'pinned' || phase === 'await-deletions') return;
+        if (phase === 'pinned' || phase === 'await-claims' || phase === 'await-deletions') return;
         if (phase === 'await-backups' || phase === 'await-collector' || phase === 'read-back') onProgress?.({ phase });
         else if (keysDone === undefined || keysTotal === undefined) onOpening?.(phase, bytesDone, bytesTotal);
         else onProgress?.({ phase: 'write', keysDone, keysTotal, bytesDone, bytesTotal });

@@ -12,6 +12,8 @@ export { isPlanOutdated } from './confirm-plan.ts';
 export { isHarmless, missingKeys, undeleteFailure } from './missing-keys.ts';
 export { assertNoKubeTarget } from './relocate.ts';
 export { assertWritable } from './write-to-etcd.ts';
+export { hasVolumeWork, type VolumeReport } from './volumes/keep-volumes.ts';
+export type { OnUrgentVolumes } from './volumes/volumes-first.ts';
 export { undeleteCommand } from './undelete-command.ts';
 
 // These give the action its backups and its cluster.

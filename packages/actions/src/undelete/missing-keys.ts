@@ -34,10 +34,14 @@ export function missingKeys({
   changedAgain = [],
   claims = [],
   refused = [],
+  volumes = [],
+  pendingDeletions = [],
 }: UndeleteResult): string[] {
   const keys = [
     ...leftOut.filter((one) => !isHarmless(one)).map(({ key }) => key),
-    ...claims.filter(isDataLost).map(({ key }) => key),
+    ...claims.filter((one) => isDataLost(one) || one.data === 'deleting').map(({ key }) => key),
+    ...volumes.filter(({ state }) => state !== 'bound').map(({ key }) => key),
+    ...pendingDeletions.filter(({ action }) => action !== 'cancelled').map(({ key }) => key),
     ...notFound,
     ...refused.map(({ key }) => key),
     ...changedMeanwhile,
@@ -50,7 +54,29 @@ export function missingKeys({
 
 /** Returns the failure with which a run ends if something that was asked for is not back. */
 export function undeleteFailure(result: UndeleteResult): EtcdOpsError | undefined {
-  return incompleteFailure(missingKeys(result), 'UNDELETE_INCOMPLETE');
+  return (
+    lostDataFailure(result, 'UNDELETE_INCOMPLETE') ?? incompleteFailure(missingKeys(result), 'UNDELETE_INCOMPLETE')
+  );
+}
+
+/** No further run brings a disk back, so its loss has a message of its own. */
+export function lostDataFailure(
+  { claims = [] }: Pick<UndeleteResult, 'claims'>,
+  code: IncompleteCode,
+): EtcdOpsError | undefined {
+  const lost = claims.filter(isDataLost).map(({ key }) => key);
+  if (lost.length === 0) return undefined;
+  const more = lost.length > NAMED_MAX ? ` and ${lost.length - NAMED_MAX} more` : '';
+  return new EtcdOpsError(code, {
+    message: {
+      en: `These claims have lost their volumes: ${lost.slice(0, NAMED_MAX).join(', ')}${more}`,
+      zh: `这些 PVC 已失去各自的卷：${lost.slice(0, NAMED_MAX).join('、')}（共 ${lost.length} 个）`,
+    },
+    remedy: {
+      en: 'Backups of etcd hold no disks. Restore the data from your storage system. The report names whatever else is missing.',
+      zh: 'etcd 的备份不包含磁盘。请从存储系统恢复数据。其他未恢复的内容见报告。',
+    },
+  });
 }
 
 export function incompleteFailure(missing: readonly string[], code: IncompleteCode): EtcdOpsError | undefined {

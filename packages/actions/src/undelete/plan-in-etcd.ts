@@ -15,6 +15,7 @@ import type { TargetCluster } from './target-cluster.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, plannerOptions, type UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 import type { EtcdPlan } from './etcd-plan.ts';
+import { describeVolumes } from './volumes/describe-volumes.ts';
 
 interface PlanContext {
   /** The live cluster, or for a plan that is only shown a later moment. */
@@ -67,7 +68,15 @@ export async function planInEtcd(
   };
 }
 
-type GuardFields = 'otherCluster' | 'terminating' | 'present' | 'leftOut' | 'claims' | 'notFound';
+type GuardFields =
+  | 'otherCluster'
+  | 'terminating'
+  | 'volumes'
+  | 'pendingDeletions'
+  | 'present'
+  | 'leftOut'
+  | 'claims'
+  | 'notFound';
 
 /** Returns the fields of a result that say what is not written, and why. */
 export function describeGuards(
@@ -83,6 +92,7 @@ export function describeGuards(
   return {
     ...(isOther ? { otherCluster: { backups: saved.clusterIds[0]!, live: head.clusterId } } : {}),
     ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
+    ...describeVolumes(plan),
     present: plan.present.length,
     leftOut: leftOut.map(({ reason, detail, ...one }) => ({
       ...describeKey(one),

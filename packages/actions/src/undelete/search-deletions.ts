@@ -39,6 +39,8 @@ export interface SearchContext {
   encryption?: UndeleteOptions['encryption'];
   signal?: AbortSignal | undefined;
   onProgress?: OnUndeleteProgress | undefined;
+  /** Is awaited before each wait for the backups. `never`: the search does not wait. */
+  beforeWait?: (() => Promise<void>) | 'never' | undefined;
 }
 
 export interface FoundDeletions {
@@ -199,10 +201,11 @@ async function firstMissing(
 export async function backupsReach(
   revision: number,
   { history }: { history: { timeline: TimelineInventory } },
-  { backups, signal, onProgress }: SearchContext,
+  { backups, signal, onProgress, beforeWait }: SearchContext,
 ): Promise<boolean> {
   // Without deltas, no daemon is at work.
-  if (history.timeline.deltas.length === 0) return false;
+  if (history.timeline.deltas.length === 0 || beforeWait === 'never') return false;
+  await beforeWait?.();
   onProgress?.({ phase: 'await-backups' });
   for (const endsMs = Date.now() + BACKUPS_WAIT_MS; Date.now() < endsMs;) {
     await systemClock.sleep(BACKUPS_POLL_MS, signal);

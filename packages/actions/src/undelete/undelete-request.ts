@@ -40,10 +40,13 @@ export function plannerOptions(request: UndeleteRequest, registryPrefixes: reado
     overwrite: request.overwrite ?? false,
     generated: wantsGenerated(request),
     orphans: request.orphans ?? false,
+    cancelDeletion: request.cancelDeletion ?? false,
     accept: request.accept ?? [],
     leasedKeys: request.leasedKeys ?? 'renew',
   };
-  return { ...options, registryPrefixes };
+  const { keys, objectName, kind } = request;
+  const namesEach = (keys ?? objectName) !== undefined || kind?.every((word) => word.includes('/')) === true;
+  return { ...options, namesEach, registryPrefixes };
 }
 
 /** Returns the named fields that are set. Switches that are off are left out, because older restorers refuse fields that they do not know. */

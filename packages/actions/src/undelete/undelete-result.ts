@@ -32,6 +32,8 @@ export type UndeleteProgress =
   /** The cluster has changes that the backups do not show yet. */
   | { phase: 'await-backups' }
   | { phase: 'await-namespaces'; namespaces: readonly string[] }
+  /** Stopping pods still hold claims that are to return. */
+  | { phase: 'await-claims'; keys: number }
   /** A rollback has pinned the present. It writes nothing before this. */
   | { phase: 'pinned'; undo: z.infer<typeof rollbackReportShape.undo> }
   /** Kubernetes' garbage collector has to learn of a restored kind. */

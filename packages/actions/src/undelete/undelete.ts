@@ -8,6 +8,7 @@ import { undeleteOverNats } from './ask-restorers.ts';
 import { planOutdated, withoutBusyKeys } from './confirm-plan.ts';
 import { planInEtcd } from './plan-in-etcd.ts';
 import { type EtcdPlan } from './etcd-plan.ts';
+import { withEndings } from './read-endings.ts';
 import { assertHasKeys, readSavedKeys, type SavedKeys, type ReadKeysContext } from './read-saved-keys.ts';
 import { assertNoKubeTarget, checkDestination } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
@@ -24,6 +25,7 @@ import {
   type UndoPlan,
   type UndoSteps,
 } from './undo-sequence.ts';
+import { volumesInEtcd, volumesThroughApi, type VolumeAccess } from './volumes/volume-access.ts';
 import { assertWritable, writeToEtcd } from './write-to-etcd.ts';
 
 /** What the keys of the backups are compared with, and written to. */
@@ -48,6 +50,8 @@ type Held = HeldPlan<UndeleteRequest, UndeleteResult>;
 const STEPS: UndoSteps<UndeleteRequest, UndeleteResult, LocalContext> = {
   check: checkDestination,
   planner,
+  planAtOnce: (request, context) => planner(request, context)(),
+  volumes: volumesOf,
   askRestorers: undeleteOverNats,
   assertAllowed: assertWritable,
 };
@@ -93,7 +97,12 @@ async function readKeys(request: UndeleteRequest, context: LocalContext): Promis
   const saved = 'keys' in backups ? backups : await readSavedKeys(request, { ...context, backups, cluster });
   if (saved === backups) for (const { key, value } of saved.keys) memory?.take(key.length + value.length);
   if (!allowsEmpty) assertHasKeys(saved);
-  return saved;
+  return 'keys' in backups ? saved : await withEndings(saved, { ...context, backups, cluster });
+}
+
+function volumesOf({ target, ...context }: LocalContext): VolumeAccess {
+  if (target.kind === 'backup') throw new TypeError('a plan against a backup cannot be written');
+  return target.kind === 'etcd' ? volumesInEtcd(target.cluster.store, context) : volumesThroughApi(target.api);
 }
 
 /**

@@ -1,7 +1,12 @@
-import type { MomentDescription } from '@etcd-ops/bus';
+import { ONLY_VOLUMES, type MomentDescription } from '@etcd-ops/bus';
 import { systemClock } from '@etcd-ops/core';
 import type { Restorers } from '../reads/restorers.ts';
+import { requestFields, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
+import { hasVolumeWork, keepVolumes, returnVolumes, type VolumeReport } from './volumes/keep-volumes.ts';
+import type { VolumeAccess } from './volumes/volume-access.ts';
+import { volumesFirst, type OnUrgentVolumes } from './volumes/volumes-first.ts';
+import { assertOwnCluster } from './write-to-etcd.ts';
 
 /** A namespace that is being deleted is checked this often. */
 const NAMESPACE_PERIOD_MS = 2_000;
@@ -36,6 +41,10 @@ export interface UndoContext<Result> {
   onProgress?: OnUndeleteProgress | undefined;
   /** How long a plan waits for namespaces that are still being deleted. By default it does not wait. */
   namespaceWaitMs?: number | undefined;
+  /** Without it, volumes are kept only when the plan is written. */
+  onUrgentVolumes?: OnUrgentVolumes<Result> | undefined;
+  /** The sequence sets this for its steps; see `SearchContext`. */
+  beforeWait?: (() => Promise<void>) | 'never' | undefined;
   /** Wraps the writing in this process, after all checks have passed, so that a service can record it. */
   audit?: ((planned: Result, write: () => Promise<Result>) => Promise<Result>) | undefined;
 }
@@ -48,6 +57,9 @@ export interface UndoSteps<Request, Result, Local> {
   check: (request: Request) => void;
   /** Returns a function that compares the backups with the cluster in this process. It is called again while a namespace is awaited. */
   planner: (request: Request, context: Local) => () => Promise<HeldPlan<Request, Result>>;
+  /** Plans with what the backups have now, only to find the endangered volumes. */
+  planAtOnce: (request: Request, context: Local) => Promise<HeldPlan<Request, Result>>;
+  volumes: (context: Local) => VolumeAccess;
   /** Has a restorer plan the request, and with a confirmation write it. */
   askRestorers: (
     request: Request,
@@ -58,17 +70,35 @@ export interface UndoSteps<Request, Result, Local> {
   assertAllowed: (plan: { request: Request; result: Result }) => void;
 }
 
-type Waiting = Pick<UndeleteResult, 'terminating'>;
+type Waiting = Pick<UndeleteResult, 'terminating' | 'otherCluster'> & VolumeReport;
+type Permissions = Pick<UndeleteRequest, 'cancelDeletion' | 'orphans' | 'allowOtherCluster'>;
 
 /** Plans again until no selected namespace is being deleted, because Kubernetes would delete what is written into it. */
-export async function planUndo<Request, Result extends Waiting, Local extends UndoContext<Result>>(
+export async function planUndo<Request extends Permissions, Result extends Waiting, Local extends UndoContext<Result>>(
   steps: UndoSteps<Request, Result, Local>,
   request: Request,
   context: Local | RemoteUndoContext<Result>,
 ): Promise<UndoPlan<Request, Result>> {
   steps.check(request);
   const { namespaceWaitMs = 0, signal, onProgress } = context;
-  const planNow = isRemote(context) ? () => steps.askRestorers(request, context) : steps.planner(request, context);
+  const planNow = volumesFirst<UndoPlan<Request, Result>>(
+    {
+      planner: (beforeWait) =>
+        isRemote(context)
+          ? () => steps.askRestorers(request, context)
+          : steps.planner(request, { ...context, beforeWait }),
+      planAtOnce: () => steps.planAtOnce(request, { ...(context as Local), beforeWait: 'never' }),
+      keep: async (plan, permissions) =>
+        (
+          await applyUndo(
+            steps,
+            { ...plan, request: requestFields({ ...request, ...permissions }) as Request, confirmation: ONLY_VOLUMES },
+            context,
+          )
+        ).result,
+    },
+    context,
+  );
   const endsMs = Date.now() + namespaceWaitMs;
   let plan: UndoPlan<Request, Result> = await planNow();
   const namespaces = plan.result.terminating;
@@ -84,7 +114,7 @@ export async function planUndo<Request, Result extends Waiting, Local extends Un
  * Writes a plan, whose request may have been given further permissions. A plan that this process does not hold is made again, and is written
  * only if it equals the approved one.
  */
-export async function applyUndo<Request, Result extends Waiting, Local extends UndoContext<Result>>(
+export async function applyUndo<Request extends Permissions, Result extends Waiting, Local extends UndoContext<Result>>(
   steps: UndoSteps<Request, Result, Local>,
   approved: ApprovedRequest<Request> | HeldPlan<Request, Result>,
   context: Local | RemoteUndoContext<Result>,
@@ -93,10 +123,30 @@ export async function applyUndo<Request, Result extends Waiting, Local extends U
   steps.check(request);
   if (isRemote(context)) return await steps.askRestorers(request, context, confirmation);
   const current = 'write' in approved ? approved : await steps.planner(request, context)();
-  steps.assertAllowed({ request, result: current.result });
+  const volumes = { access: steps.volumes(context), signal: context.signal };
+  const audited = async (planned: Result, write: () => Promise<Result>): Promise<UndoPlan<Request, Result>> => {
+    const result = await (context.audit?.(planned, write) ?? write());
+    return { request, confirmation: current.confirmation, moment: current.moment, result };
+  };
+  // Volumes cannot wait for a namespace, so they are kept also if the rest is refused because of it.
+  const isUrgent = current.result.terminating !== undefined && hasVolumeWork(current.result);
+  const assertAllowed = (): void => steps.assertAllowed({ request, result: current.result });
+  if (confirmation === ONLY_VOLUMES || isUrgent) assertOwnCluster({ request, result: current.result });
+  else assertAllowed();
+  if (confirmation === ONLY_VOLUMES) {
+    return await audited(current.result, () => keepVolumes(current.result, request, volumes));
+  }
   const plan = current === approved ? current : await current.asApproved(confirmation);
-  const result = await (context.audit?.(plan.result, plan.write) ?? plan.write());
-  return { request, confirmation: current.confirmation, moment: current.moment, result };
+  return await audited(plan.result, async () => {
+    const { volumes: kept, pendingDeletions } = await keepVolumes(plan.result, request, volumes);
+    assertAllowed();
+    const written = {
+      ...(await plan.write()),
+      ...(kept && { volumes: kept }),
+      ...(pendingDeletions && { pendingDeletions }),
+    };
+    return await returnVolumes(written, volumes);
+  });
 }
 
 function isRemote<Result>(context: UndoContext<Result>): context is RemoteUndoContext<Result> {

@@ -73,7 +73,29 @@ export function assertWritable(
   { request, result }: { request: UndeleteRequest; result: Pick<UndeleteResult, 'terminating' | 'otherCluster'> },
   code: IncompleteCode = 'UNDELETE_INCOMPLETE',
 ): void {
-  const { terminating, otherCluster } = result;
+  const { terminating } = result;
+  assertOwnCluster({ request, result });
+  if (terminating === undefined) return;
+  throw new EtcdOpsError(code, {
+    message: {
+      en: `The namespace ${terminating.join(', ')} is still being deleted; nothing was written`,
+      zh: `命名空间 ${terminating.join('、')} 仍在删除中；未写入任何内容`,
+    },
+    remedy: {
+      en: `See what blocks it with \`kubectl get namespace ${terminating.join(' ')} -o yaml\` (finalizers), or wait longer with --wait.`,
+      zh: `请用 \`kubectl get namespace ${terminating.join(' ')} -o yaml\` 查看阻塞原因（finalizers），或用 --wait 延长等待。`,
+    },
+  });
+}
+
+/** @throws EtcdOpsError ETCD_WRONG_CLUSTER */
+export function assertOwnCluster({
+  request,
+  result: { otherCluster },
+}: {
+  request: Pick<UndeleteRequest, 'allowOtherCluster'>;
+  result: Pick<UndeleteResult, 'otherCluster'>;
+}): void {
   if (otherCluster !== undefined && request.allowOtherCluster !== true) {
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
       message: {
@@ -86,15 +108,4 @@ export function assertWritable(
       },
     });
   }
-  if (terminating === undefined) return;
-  throw new EtcdOpsError(code, {
-    message: {
-      en: `The namespace ${terminating.join(', ')} is still being deleted; nothing was written`,
-      zh: `命名空间 ${terminating.join('、')} 仍在删除中；未写入任何内容`,
-    },
-    remedy: {
-      en: `See what blocks it with \`kubectl get namespace ${terminating.join(' ')} -o yaml\` (finalizers), or wait longer with --wait.`,
-      zh: `请用 \`kubectl get namespace ${terminating.join(' ')} -o yaml\` 查看阻塞原因（finalizers），或用 --wait 延长等待。`,
-    },
-  });
 }

@@ -47,6 +47,14 @@ export const deletionAlarmSchema = z.object({
   isSum: z.boolean().describe('of several deletions, of which `id` is the first').exactOptional(),
   pin: z.string().describe('absent: the state before is not pinned').exactOptional(),
   pinnedUntil: isoTimeSchema.exactOptional(),
+  registryPrefix: z
+    .string()
+    .describe('of the API server, unless it is the only one and has the default')
+    .exactOptional(),
+  volumes: z
+    .array(z.object({ name: z.string(), claim: z.string(), policy: z.string() }))
+    .describe('PersistentVolumes that Kubernetes was about to delete when the alarm was raised')
+    .exactOptional(),
   backAt: isoTimeSchema.describe('when a sample of its keys existed again').exactOptional(),
   isLastOfHour: z.boolean().describe('further deletions of this hour raise no alarm').exactOptional(),
 });

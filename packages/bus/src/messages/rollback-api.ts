@@ -61,6 +61,8 @@ export const rollbackReportShape = {
     .exactOptional()
     .describe('these backups do not follow the cluster, so they cannot keep its present'),
   terminating,
+  volumes: sharedShape.volumes,
+  pendingDeletions: sharedShape.pendingDeletions,
   changes: z
     .array(
       z.object({

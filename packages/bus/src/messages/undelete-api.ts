@@ -21,6 +21,10 @@ const riskSchema = z.union([z.enum(ACCEPTABLE), z.templateLiteral(['encryption-k
 export const undoOptionsShape = {
   generated: z.boolean().exactOptional().describe('Includes what controllers recreate.'),
   orphans: z.boolean().exactOptional().describe('Writes objects whose owner is gone without their ownerReferences.'),
+  cancelDeletion: z
+    .boolean()
+    .exactOptional()
+    .describe('Takes claims and volumes out of a deletion that is only pending.'),
   accept: z
     // The template makes one pattern of the union, because a CustomResourceDefinition cannot have alternatives.
     .array(z.templateLiteral([riskSchema]))
@@ -75,6 +79,9 @@ export const deletionsShape = {
     ),
   since: isoTimeSchema.exactOptional().describe('Undoes all deletions from this time on, except routine ones.'),
 };
+
+/** In place of a plan's digest, this has only its endangered volumes kept, which is right whatever else has changed. */
+export const ONLY_VOLUMES = '0'.repeat(64);
 
 /** The fields with which a client has a plan written. */
 export const writeShape = {

@@ -1,5 +1,5 @@
 import { DELETION_KINDS } from '@etcd-ops/kubernetes/deletions';
-import { CLAIM_DATA } from '@etcd-ops/kubernetes/undelete';
+import { CLAIM_DATA, PENDING_ACTIONS, VOLUME_STATES } from '@etcd-ops/kubernetes/undelete';
 import { z } from 'zod';
 import { keyTextSchema } from './read-api.ts';
 import { isoTimeSchema, revisionSchema } from './task-base.ts';
@@ -47,6 +47,30 @@ export const undeleteReportShape = {
     .array(z.string())
     .exactOptional()
     .describe('namespaces that are still being deleted: nothing is written until they are gone'),
+  volumes: z
+    .array(
+      z.object({
+        key: keyTextSchema,
+        claim: keyTextSchema,
+        policy: z.string().describe('its own reclaim policy'),
+        state: z
+          .enum(VOLUME_STATES)
+          .describe('endangered, kept (with Retain), bound (with its own policy again) or lost'),
+        wasReleased: z.boolean().exactOptional().describe('a provisioner may have begun to delete its disk'),
+      }),
+    )
+    .exactOptional()
+    .describe('PersistentVolumes that get the policy Retain first, and their own when their claims are back'),
+  pendingDeletions: z
+    .array(
+      z.object({
+        key: keyTextSchema,
+        action: z.enum(PENDING_ACTIONS).describe(PENDING_ACTIONS.join(', ')),
+        lostOwner: z.string().exactOptional().describe('it is gone, so cancelling also needs `orphans`'),
+      }),
+    )
+    .exactOptional()
+    .describe('claims and volumes that `cancelDeletion` takes out of their deletion'),
   returns: z.array(
     z.object({
       key: keyTextSchema,

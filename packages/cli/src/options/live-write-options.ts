@@ -24,6 +24,11 @@ export const liveWriteFlags = {
     en: 'restore objects whose owner is gone without ownerReferences; by default they are left out, because Kubernetes would delete them',
     zh: '属主已不存在的对象在去除 ownerReferences 后恢复；否则不恢复，因为垃圾回收器会将其删除',
   }),
+  cancelDeletion: boolean({
+    lineOnly: true,
+    en: 'take claims and volumes out of a deletion that is only pending; --yes does not confirm that',
+    zh: '取消 PVC 和 PV 尚未完成的删除；--yes 不包含此项确认',
+  }),
   accept: list({
     value: 'risks',
     en: 'restore despite a risk: encryption-key=<key name>, api-version (an unreadable value breaks listing its whole kind), address (a service IP or node port now used by another service)',

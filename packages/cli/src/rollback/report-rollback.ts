@@ -12,6 +12,7 @@ import {
   type Report,
   type ReportStyle,
 } from '../undelete/report-undelete.ts';
+import { volumeOutcomeLines, volumePlanParagraphs } from '../undelete/report-volumes.ts';
 import { ROLLBACK_TEXTS } from './rollback-texts.ts';
 
 const ROWS_MAX = 40;
@@ -23,6 +24,7 @@ export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): 
   const { revision, continues, unpinnable, changes, present, leftOut } = result;
   const counts = ACTIONS.map((wanted) => changes.filter(({ action }) => action === wanted).length);
   return paragraphs([
+    ...volumePlanParagraphs(result, report),
     [
       texts.moment(when(result, report), formatCount(revision)),
       ...(continues === undefined ? [] : [texts.continues(formatTime(continues))]),
@@ -50,6 +52,7 @@ export function renderRollbackOutcome(result: RollbackResult, style: ReportStyle
   return paragraphs([
     changes.length === 0 ? [] : [texts.verified(changes.length, verified)],
     tableLines([key, because], rows, report),
+    volumeOutcomeLines(result, report),
     undo === undefined ? [] : [texts.pinned(formatCount(undo.revision), formatTime(undo.until!)), `  ${undo.command}`],
   ]);
 }

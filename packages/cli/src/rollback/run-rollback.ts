@@ -18,15 +18,8 @@ import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { backupsOfFlags } from '../undelete/flag-backups.ts';
-import {
-  askOtherCluster,
-  canAsk,
-  commandContext,
-  openRestorers,
-  planAndApply,
-  requireWriter,
-  sayProgress,
-} from '../undelete/plan-and-apply.ts';
+import { askOtherCluster, canAsk, requireWriter } from '../undelete/permissions.ts';
+import { commandContext, openRestorers, planAndApply, sayProgress } from '../undelete/plan-and-apply.ts';
 import { reachFlagsOf } from './reach-flags.ts';
 import { renderRollbackOutcome, renderRollbackPlan } from './report-rollback.ts';
 import { rollbackRequestOf, type RollbackCommandOptions } from './rollback-options.ts';
@@ -50,7 +43,7 @@ export async function runRollback(typed: RollbackCommandOptions, words: readonly
   const run = { options, request, opened, signal };
   const { context, target } = await openContext(run);
   await planAndApply(options, {
-    plan: () => planRollback(request, context),
+    plan: (urgent, permissions) => planRollback({ ...request, ...permissions }, { ...context, ...urgent }),
     renderPlan: renderRollbackPlan,
     hasWork: ({ changes, continues }) => changes.length > 0 || continues !== undefined,
     confirm: (result) => askToWrite(result, target, run),

@@ -1,18 +1,22 @@
 import type { Restorers } from '@etcd-ops/actions/reads';
-import type { UndeleteProgress, UndeleteResult, UndoPlan } from '@etcd-ops/actions/undelete';
+import { hasVolumeWork, type UndeleteProgress, type UndeleteResult, type UndoPlan } from '@etcd-ops/actions/undelete';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
+import { terminalLanguage } from '@etcd-ops/texts';
 import { connectRestorers, sayWarnings, type RemoteOptions } from '../moments/remote-reads.ts';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
-import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import type { ReportStyle } from './report-undelete.ts';
 import type { UndoCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
+import { UrgentVolumes } from './urgent-volumes.ts';
+import { VOLUME_TEXTS } from './volume-texts.ts';
 
 /** The steps in which the commands `undelete` and `rollback` differ. */
 interface Steps<Request, Result> {
-  plan: () => Promise<UndoPlan<Request, Result>>;
+  plan: (
+    urgent: { onUrgentVolumes?: UrgentVolumes['act'] },
+    permissions: { cancelDeletion?: true },
+  ) => Promise<UndoPlan<Request, Result>>;
   renderPlan: (result: Result, style: ReportStyle) => string;
   hasWork: (result: Result) => boolean;
   /** Asks the user, and returns the request with the permissions that were given. */
@@ -23,21 +27,27 @@ interface Steps<Request, Result> {
 }
 
 /** Shows the plan, asks for confirmation, writes, and reports. It throws if something is not as it was asked for. */
-export async function planAndApply<Request, Result extends Pick<UndeleteResult, 'terminating'>>(
+export async function planAndApply<Request, Result extends Omit<UndeleteResult, 'returns'>>(
   options: UndoCommandOptions & { output: string },
   steps: Steps<Request, Result>,
 ): Promise<void> {
   const explain = (error: unknown): never => {
     throw options.nats !== undefined && isEtcdOpsError(error, 'BUS_UNREACHABLE') ? notServed(error) : error;
   };
-  const plan = await steps.plan().catch(explain);
+  const urgent = new UrgentVolumes(options);
+  const hooks = options.plan ? {} : { onUrgentVolumes: urgent.act };
+  const first = await steps.plan(hooks, {}).catch(explain);
+  const permissions = (await urgent.askToCancel(first.result)) ? ({ cancelDeletion: true } as const) : undefined;
+  const plan = permissions === undefined ? first : await steps.plan(hooks, permissions).catch(explain);
   // The warnings of a local moment were printed when it was opened.
   if (options.nats !== undefined) sayWarnings(plan.moment);
-  let { result } = plan;
+  let result = urgent.complete(plan.result);
   const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
   if (options.output === 'table') emitText(steps.renderPlan(result, style));
-  if (!options.plan && (steps.hasWork(result) || result.terminating !== undefined)) {
-    result = await steps.apply({ ...plan, request: await steps.confirm(result) }).catch(explain);
+  if (!options.plan && (steps.hasWork(result) || hasVolumeWork(result) || result.terminating !== undefined)) {
+    result = urgent.complete(
+      await steps.apply({ ...plan, request: { ...(await steps.confirm(result)), ...permissions } }).catch(explain),
+    );
     if (options.output === 'table') emitText(steps.renderOutcome(result, style));
   }
   if (options.output === 'json') emitJson(result);
@@ -56,6 +66,7 @@ export function sayProgress(progress: UndeleteProgress): void {
   if (progress.phase === 'await-backups') say(texts.awaitBackups);
   if (progress.phase === 'await-collector') say(texts.awaitCollector);
   if (progress.phase === 'await-namespaces') say(texts.awaitNamespaces(progress.namespaces.join(', ')));
+  if (progress.phase === 'await-claims') say(VOLUME_TEXTS[terminalLanguage()].awaitClaims(progress.keys));
   if (progress.phase === 'await-deletions') say(texts.awaitDeletions(progress.keys));
 }
 
@@ -73,40 +84,6 @@ export async function openRestorers(
     remedy: {
       en: 'Leave --nats away, and name the repository and the endpoints.',
       zh: '请去掉 --nats，直接指定备份仓库和 endpoint。',
-    },
-  });
-}
-
-/** Whether the user can be asked the questions that --yes does not answer. */
-export function canAsk({ yes }: { yes: boolean }): boolean {
-  return !yes && process.stdin.isTTY && process.stderr.isTTY;
-}
-
-/** Asks whether the backups may be written into another cluster than their own, and returns the request with the answer. */
-export async function askOtherCluster<Request extends { allowOtherCluster?: boolean }>(
-  request: Request,
-  { otherCluster }: Pick<UndeleteResult, 'otherCluster'>,
-  options: { yes: boolean },
-): Promise<Request> {
-  if (otherCluster === undefined || request.allowOtherCluster === true || !canAsk(options)) return request;
-  await confirm({
-    what: inEachLanguage((language) => UNDELETE_TEXTS[language].otherCluster(otherCluster.backups, otherCluster.live)),
-    yes: false,
-  });
-  return { ...request, allowOtherCluster: true };
-}
-
-/** @throws EtcdOpsError ETCD_AUTH when only the user of the backups is named, who may read but not write. */
-export function requireWriter({ writeUsername, etcdUsername }: UndoCommandOptions): void {
-  if (etcdUsername === undefined || writeUsername !== undefined) return;
-  throw new EtcdOpsError('ETCD_AUTH', {
-    message: {
-      en: `The user ${etcdUsername} of the backups has read permission only; nothing was written`,
-      zh: `备份所用的用户 ${etcdUsername} 只有读权限；未写入任何内容`,
-    },
-    remedy: {
-      en: 'Name a user that may write these keys with --write-username and --write-password-file.',
-      zh: '请用 --write-username 与 --write-password-file 指定有权写入这些 key 的用户。',
     },
   });
 }

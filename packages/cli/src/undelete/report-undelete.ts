@@ -8,6 +8,7 @@ import {
 import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { keyNameOf, type LeftOutReason } from '@etcd-ops/kubernetes/undelete';
 import { formatAgo, formatCount, formatTime, oneLine, renderTable, type Language } from '@etcd-ops/texts';
+import { volumeOutcomeLines, volumePlanParagraphs } from './report-volumes.ts';
 import { UNDELETE_TEXTS, type UndeleteTexts } from './undelete-texts.ts';
 
 export interface ReportStyle {
@@ -91,6 +92,7 @@ export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
   const { texts } = report;
   const { returns, present, leftOut } = result;
   return paragraphs([
+    ...volumePlanParagraphs(result, report),
     [renderMoment(result, style)],
     warningLines(result, report),
     stepLines(returns, report),
@@ -109,6 +111,7 @@ export function renderOutcome(result: UndeleteResult, style: ReportStyle): strin
   return paragraphs([
     [verified === undefined ? texts.written(written) : texts.verified(written, verified)],
     tableLines([texts.headings.key, texts.headings.because], rows, report),
+    volumeOutcomeLines(result, report),
     changed === 0 ? [] : [texts.stayChanged(changed)],
   ]);
 }

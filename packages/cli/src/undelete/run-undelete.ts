@@ -20,7 +20,8 @@ import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { confirm } from '../output/confirm.ts';
 import { emitManifests } from './emit-manifests.ts';
 import { backupsOfFlags } from './flag-backups.ts';
-import { askOtherCluster, commandContext, openRestorers, planAndApply, requireWriter } from './plan-and-apply.ts';
+import { askOtherCluster, requireWriter } from './permissions.ts';
+import { commandContext, openRestorers, planAndApply } from './plan-and-apply.ts';
 import { renderMoment, renderOutcome, renderPlan } from './report-undelete.ts';
 import { undeleteRequestOf, type UndeleteCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
@@ -55,7 +56,7 @@ export async function runUndelete(typed: UndeleteCommandOptions, words: readonly
   if (options.output === 'yaml') return await printManifests(run);
   const { context, target } = await openContext(run);
   await planAndApply(options, {
-    plan: () => planUndelete(request, context),
+    plan: (urgent, permissions) => planUndelete({ ...request, ...permissions }, { ...context, ...urgent }),
     renderPlan,
     hasWork: ({ returns }) => returns.length > 0,
     confirm: (result) => askToWrite(result, target, run),

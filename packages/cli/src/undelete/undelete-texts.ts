@@ -60,6 +60,7 @@ const EN = {
     changed: '--overwrite also reverts keys that were changed since.',
     recreated: '--overwrite gives recreated objects their old content.',
     generated: '--generated also undeletes what controllers recreate.',
+    finished: 'A Job that has finished runs again only if you name it, as in job/NAME.',
     'no-owner': '--orphans undeletes objects without their owner.',
     'no-definition': 'Undelete the definition first: --kind crd --object-name NAME.',
     outside: 'Undelete those of a Helm release by --kind and --object-name.',
@@ -77,7 +78,7 @@ const EN = {
   claims: 'Undelete writes the objects of claims, not the data on their disks',
   claimData: {
     kept: 'the volume still exists',
-    deleting: 'Kubernetes is deleting the volume',
+    deleting: 'Kubernetes deletes the volume unless it is kept',
     gone: 'LOST: the volume was deleted',
     taken: 'LOST: the volume belongs to another claim',
     unbound: 'it had no volume',
@@ -189,6 +190,7 @@ const ZH: typeof EN = {
     changed: '--overwrite 可同时还原此后被修改的 key。',
     recreated: '--overwrite 可让重新创建的对象恢复旧内容。',
     generated: '--generated 可同时找回控制器会重新生成的对象。',
+    finished: '已结束的 Job 只有在按名称指定时（如 job/NAME）才会再次运行。',
     'no-owner': '--orphans 可在去除属主后找回对象。',
     'no-definition': '请先找回其定义：--kind crd --object-name NAME。',
     outside: 'Helm release 的这些对象可用 --kind 和 --object-name 找回。',
@@ -205,7 +207,7 @@ const ZH: typeof EN = {
   claims: 'undelete 写入的是 PVC 对象，而不是磁盘上的数据',
   claimData: {
     kept: '卷仍然存在',
-    deleting: 'Kubernetes 正在删除该卷',
+    deleting: '若不保住该卷，Kubernetes 会将其删除',
     gone: '已丢失：卷已被删除',
     taken: '已丢失：卷已属于其他 PVC',
     unbound: '原本没有卷',

@@ -29,6 +29,8 @@ const MACHINE_ANNOTATIONS = [
 const JOB_LABELS = ['batch.kubernetes.io/controller-uid', 'batch.kubernetes.io/job-name', 'controller-uid', 'job-name'];
 /** Admission puts them there again. */
 const OWN_FINALIZER = /^([a-z]+\.)?kubernetes(\.io)?(\/|$)/;
+/** The sidecars of a CSI driver add and remove them as the policy and the attachment of a volume change. */
+const DRIVER_FINALIZER = /^external-(provisioner|attacher)[./]/;
 const TOKEN_VOLUME = /^kube-api-access-/;
 export const TOKEN_SECRET = 'kubernetes.io/service-account-token';
 
@@ -74,7 +76,8 @@ const CLEANERS: Readonly<Record<string, ((cleaning: Cleaning) => void) | undefin
     // The token names the uid of its service account. A controller issues a new one into an empty Secret.
     if (manifest['type'] === TOKEN_SECRET) drop(manifest, ['data']);
   },
-  PersistentVolume: ({ spec }) => {
+  PersistentVolume: ({ metadata, spec }) => {
+    keepWithin(metadata, 'finalizers', (finalizer) => !DRIVER_FINALIZER.test(textIn(finalizer)));
     // Empty, not absent: `kubectl apply` must clear the uid of the deleted claim in a Released volume, or it binds to no new claim.
     const claim = objectIn(spec['claimRef']);
     if ('name' in claim) Object.assign(claim, { uid: '', resourceVersion: '' });

@@ -1,7 +1,7 @@
 import { readEnvelope } from './envelope.ts';
 import { messageOfKind, messageType } from './field-types.ts';
 import { formatJson } from './json-text.ts';
-import { objectIn } from './object-facts.ts';
+import { listIn, objectIn, textIn } from './object-facts.ts';
 import { readStoredObject } from './read-stored-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
@@ -15,6 +15,7 @@ const DELETION_GRACE_PERIOD = 10;
 const LABELS = 11;
 const ANNOTATIONS = 12;
 const OWNER_REFERENCES = 13;
+const FINALIZERS = 14;
 const MANAGED_FIELDS = 17;
 const FIELD_NUMBERS = {
   labels: LABELS,
@@ -22,6 +23,9 @@ const FIELD_NUMBERS = {
   ownerReferences: OWNER_REFERENCES,
   managedFields: MANAGED_FIELDS,
 };
+
+/** An API server adds one of these with the deletion, for the garbage collector. */
+const DELETION_FINALIZERS = ['foregroundDeletion', 'orphan'];
 
 /** What else {@link replaceContent} takes from the old object. `status` applies only to custom resources. */
 export type OldPart = 'ownerReferences' | 'managedFields' | 'status';
@@ -129,6 +133,81 @@ export function withBytesField(value: Uint8Array, field: number, content: Uint8A
   return editObject(value, (message) =>
     Buffer.concat([pick(message, (number) => number !== field), bytesField(field, content)]),
   );
+}
+
+/** Takes a readable object out of its deletion, which no API server does. */
+export function withoutDeletion(value: Uint8Array): Buffer {
+  return editMetadata(value, {
+    json: (metadata) => {
+      delete metadata['deletionTimestamp'];
+      delete metadata['deletionGracePeriodSeconds'];
+      metadata['finalizers'] = listIn(metadata['finalizers']).filter(
+        (one) => !DELETION_FINALIZERS.includes(textIn(one)),
+      );
+    },
+    isKept: ({ number, content }) =>
+      number === FINALIZERS
+        ? !DELETION_FINALIZERS.includes(textOf(content))
+        : number !== DELETION_TIMESTAMP && number !== DELETION_GRACE_PERIOD,
+  });
+}
+
+/** Sets an annotation of a readable object, or without a text removes it. */
+export function withAnnotation(value: Uint8Array, name: string, text: string | undefined): Buffer {
+  const entry = (content: string): Buffer =>
+    Buffer.concat([bytesField(1, Buffer.from(name)), bytesField(2, Buffer.from(content))]);
+  return editMetadata(value, {
+    json: (metadata) => {
+      const { [name]: _old, ...others } = objectIn(metadata['annotations']);
+      metadata['annotations'] = text === undefined ? others : { ...others, [name]: text };
+      if (text === undefined && Object.keys(others).length === 0) delete metadata['annotations'];
+    },
+    isKept: ({ number, content }) =>
+      number !== ANNOTATIONS || textOf(fieldsOf(content!).find((one) => one.number === 1)?.content) !== name,
+    added: text === undefined ? [] : [bytesField(ANNOTATIONS, entry(text))],
+  });
+}
+
+/** Sets a field of text in the spec of a readable object. */
+export function withSpecText(value: Uint8Array, name: string, text: string): Buffer {
+  const { object, isProtobuf } = opened(value);
+  if (!isProtobuf) return jsonValue({ ...object, spec: { ...objectIn(object['spec']), [name]: text } });
+  const { apiVersion, kind } = readEnvelope(value)!;
+  const fieldIn = (message: string, wanted: string) =>
+    [...messageType(message).fields.values()].find(({ jsonName }) => jsonName === wanted)!;
+  const spec = fieldIn(messageOfKind(apiVersion, kind)!, 'spec');
+  const { number } = fieldIn(spec.type, name);
+  const edit: Edit = (fields) =>
+    Buffer.concat([pick(fields, (field) => field !== number), bytesField(number, Buffer.from(text))]);
+  return editObject(value, (message) => editField(message, spec.number, edit));
+}
+
+/** The same edit for both forms of an object. */
+interface MetadataEdit {
+  json: (metadata: JsonObject) => void;
+  isKept: (field: Field) => boolean;
+  added?: readonly Uint8Array[];
+}
+
+function editMetadata(value: Uint8Array, { json, isKept, added = [] }: MetadataEdit): Buffer {
+  const { object, isProtobuf } = opened(value);
+  if (isProtobuf) {
+    const edit: Edit = (metadata) =>
+      Buffer.concat([...fieldsOf(metadata).flatMap((one) => (isKept(one) ? [one.bytes] : [])), ...added]);
+    return editObject(value, (message) => editField(message, METADATA, edit));
+  }
+  json(objectIn(object['metadata']));
+  return jsonValue(object);
+}
+
+function opened(value: Uint8Array): { object: JsonObject; isProtobuf: boolean } {
+  const stored = readStoredObject(value);
+  if (!('object' in stored)) throw new TypeError('only a readable object can be edited');
+  return { object: stored.object, isProtobuf: stored.form === 'protobuf' };
+}
+
+function textOf(content: Uint8Array | undefined): string {
+  return Buffer.from(content ?? []).toString();
 }
 
 type Edit = (message: Uint8Array) => Uint8Array;

@@ -1,6 +1,7 @@
 export { awaitedBy } from './begin-deletion.ts';
 export { cleanManifest } from './clean-manifest.ts';
 export { isDefaultAccount } from './default-account.ts';
+export { removeOwnerReferences, withoutDeletion } from './edit-stored.ts';
 export { fieldChanges } from './field-changes.ts';
 export { managersOf } from './field-managers.ts';
 export { releaseOf, releaseRecordOf } from './helm-release.ts';
@@ -12,6 +13,17 @@ export { factsOf, fieldAt, objectIn, textIn } from './object-facts.ts';
 export { describeLocation, locateIn, locateObject, normalPrefix, type ObjectLocation } from './object-key.ts';
 export { hasDeletionTimestamp, ownersOf, readLifecycle } from './object-lifecycle.ts';
 export { readStoredObject } from './read-stored-object.ts';
+export {
+  claimOf,
+  erasingPolicyOf,
+  formerPolicyOf,
+  isReleased,
+  keepCommands,
+  keeping,
+  policyPatch,
+  withPolicies,
+  type Policies,
+} from './reclaim-policy.ts';
 export {
   isStoredNamespace,
   NAMESPACE_KEY,

@@ -2,7 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { replaceContent, type OldPart } from '../objects/edit-stored.ts';
 import { factsOf, fieldAt, isBeingDeleted, listIn, objectIn } from '../objects/object-facts.ts';
 import type { JsonObject } from '../objects/stored-object.ts';
-import { compareWithLive, obstacleOf, VOLUME_KINDS, type Comparison } from '../undelete/compare-live.ts';
+import {
+  compareWithLive,
+  movedAddresses,
+  obstacleOf,
+  VOLUME_KINDS,
+  type Comparison,
+} from '../undelete/compare-live.ts';
 import { adopterOf } from '../undelete/generated-objects.ts';
 import { openValue, plainValue, type SavedObject } from '../undelete/decode-key.ts';
 import type { LiveKey, Refusal, UndeleteOptions } from '../undelete/undelete-types.ts';
@@ -40,6 +46,8 @@ export function compareVersions(saved: SavedObject, today: LiveKey, circumstance
   const [old, now] = [saved.stored.object, live.stored.object];
   const { uid, owners } = factsOf(now);
   const isRecreated = factsOf(old).uid !== uid;
+  const moved = isRecreated ? movedAddresses(saved.location.kind ?? '', old, now) : undefined;
+  if (moved !== undefined) return moved;
   const mayLackOwners = owners.length === 0 && (options.orphans || adopterOf(saved) !== undefined);
   const hasOtherOwners = !isRecreated && !mayLackOwners && !isDeepStrictEqual(ownerNamesOf(old), ownerNamesOf(now));
   // The garbage collector would delete it with a new owner.

@@ -121,7 +121,7 @@ class RollbackPlanner {
       if (!definitions.has(key)) definitions.set(key, value && openValue(key, value, options.encryption).stored);
       return hasOwnStatus(location, definitions.get(key));
     };
-    const { steps, present, leftOut, claims, terminatingNamespaces } = planUndelete({
+    const { steps, present, leftOut, ...findings } = planUndelete({
       saved,
       live,
       evidence,
@@ -135,7 +135,7 @@ class RollbackPlanner {
       withStatus: withStatus({ location: step.object! }),
     }));
     const plan = this.#plan;
-    Object.assign(plan, { claims, terminatingNamespaces });
+    Object.assign(plan, findings);
     plan.present = plan.present.concat(present);
     plan.leftOut = plan.leftOut.concat(leftOut, judged.leftOut);
     const removals = await this.#withCascades(judged.removals, new Set(writes.map(({ key }) => nameOfKey(key))));

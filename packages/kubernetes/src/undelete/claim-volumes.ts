@@ -1,4 +1,5 @@
 import { factsOf, fieldAt, objectIn, textIn } from '../objects/object-facts.ts';
+import { isReleased } from '../objects/reclaim-policy.ts';
 import type { StoredObject } from '../objects/stored-object.ts';
 import type { SavedObject } from './decode-key.ts';
 import type { ClaimData, ClaimVolume } from './undelete-types.ts';
@@ -43,8 +44,9 @@ function dataOf(claim: SavedObject, volume: StoredObject | 'returning' | undefin
       ? textIn(holder['name']) === '' || (holder['name'] === name && holder['namespace'] === namespace)
       : holder['uid'] === factsOf(claim.stored.object).uid;
   if (!isOurs) return 'taken';
-  const isReleased = ['Released', 'Failed'].includes(textIn(fieldAt(volume.object, 'status', 'phase')));
-  return factsOf(volume.object).isBeingDeleted || (isReleased && !isRetained(volume)) ? 'deleting' : 'kept';
+  return factsOf(volume.object).isBeingDeleted || (isReleased(volume.object) && !isRetained(volume))
+    ? 'deleting'
+    : 'kept';
 }
 
 /** True for a volume that outlives its claim. */

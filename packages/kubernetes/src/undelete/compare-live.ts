@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { cleanManifest, TOKEN_SECRET } from '../objects/clean-manifest.ts';
 import { replaceContent } from '../objects/edit-stored.ts';
 import { isUninstalled, isUninstalling, releaseRecordOf } from '../objects/helm-release.ts';
-import { factsOf, fieldAt, isBeingDeleted, objectIn } from '../objects/object-facts.ts';
+import { addressesOf, factsOf, fieldAt, isBeingDeleted, objectIn } from '../objects/object-facts.ts';
 import type { JsonObject, StoredObject } from '../objects/stored-object.ts';
 import { isCustom } from './definitions.ts';
 import { adopterOf } from './generated-objects.ts';
@@ -41,6 +41,8 @@ export function compareWithLive(saved: SavedObject, today: LiveKey, options: Und
     return canEnd && !VOLUME_KINDS.has(kind) ? { plain: plainValue(saved) } : { reason: 'terminating' };
   }
   if (saved.role !== undefined) return 'present';
+  const moved = isOpen && isRecreated ? movedAddresses(kind, old, now) : undefined;
+  if (moved !== undefined) return moved;
   if (isOpen && hasSameContent(saved, { old, now, isRecreated, options })) return 'present';
   if (VOLUME_KINDS.has(kind)) return { reason: 'volume' };
   if (!isRecreated) return overwrites ? { plain: plainValue(saved) } : { reason: changeOf(saved, live.stored) };
@@ -56,6 +58,13 @@ function changeOf({ location }: SavedObject, live: StoredObject): Refusal['reaso
   if (releaseRecordOf(location) === undefined) return 'changed';
   if (live.form === 'encrypted') return 'release-unknown';
   return isUninstalling(live) || isUninstalled(live) ? 'uninstalled' : 'changed';
+}
+
+/** A Service that was created anew has other addresses, even with the same manifest, and clients outside the cluster may know the old ones. */
+export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): Refusal | undefined {
+  if (kind !== 'Service') return undefined;
+  const [before, after] = [old, now].map((service) => Object.values(addressesOf(service)).flat().join(' ') || 'none');
+  return before === after ? undefined : { reason: 'identity', detail: `${before} -> ${after}` };
 }
 
 /** Returns the field that keeps the old content from being given to the new object. */

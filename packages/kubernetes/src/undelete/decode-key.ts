@@ -21,10 +21,18 @@ export interface OpenedValue {
  */
 export type KeyRole = 'implied' | 'outside' | 'suspected' | 'doubtful' | 'context';
 
+/**
+ * What became of an object before it was removed.
+ * - `finished`: the Job or pod ran to its end.
+ * - `erased`: the volume was released with the policy Delete, so its provisioner deleted the disk.
+ */
+export type Ending = 'finished' | 'erased';
+
 /** A saved key in the registry of an API server. */
 export interface SavedObject extends SavedKey, OpenedValue {
   location: ObjectLocation;
   role?: KeyRole | undefined;
+  ending?: Ending | undefined;
 }
 
 /** Any saved key; the values of objects are decoded. */
@@ -52,6 +60,16 @@ export function openValue(key: Buffer | string, value: Buffer, encryption: Encry
 /** The bytes of the object, unless it is still encrypted. */
 export function plainValue({ value, decrypted }: Pick<SavedObject, 'value' | 'decrypted'>): Buffer {
   return decrypted?.plain ?? value;
+}
+
+/** Edits the plain bytes of a readable object, and encrypts them as they were. */
+export function editValue(
+  { key, value }: { key: Buffer; value: Buffer },
+  encryption: EncryptionConfig | undefined,
+  edit: (plain: Buffer) => Buffer,
+): Buffer {
+  const decrypted = encryption?.decrypt(key, value);
+  return decrypted === undefined ? edit(value) : encryption!.encrypt(decrypted.key, key, edit(decrypted.plain));
 }
 
 /** Returns the registry prefix that an object lies below. */

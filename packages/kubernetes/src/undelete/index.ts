@@ -9,7 +9,9 @@ export { SERVICE_PLANS } from './plan-memory.ts';
 export { planUndelete } from './plan-undelete.ts';
 export { oldUidOf, oldVolumeOf, portableObjects, type PortableObject } from './portable-objects.ts';
 export { isProtectedKey } from './protected-keys.ts';
-export { openValue, decodeKey, type DecodedKey } from './decode-key.ts';
+export { endingOf, hasEnding } from './object-endings.ts';
+export { isScratchClaim, judgeVolume } from './plan-volumes.ts';
+export { editValue, openValue, decodeKey, type DecodedKey, type Ending } from './decode-key.ts';
 export { belowPrefix, intoNamespace, type Relocated } from './relocate-keys.ts';
 export { reserveNodePorts } from './reserve-node-ports.ts';
 export { resolveOwners } from './resolve-owners.ts';
@@ -20,9 +22,12 @@ export {
   isAcceptedRisk,
   isDataLost,
   LEFT_OUT,
+  PENDING_ACTIONS,
+  VOLUME_STATES,
   type AcceptedRisk,
   type ClaimData,
   type ClaimVolume,
+  type KeptVolume,
   type LeftOutKey,
   type LeftOutReason,
   type LiveKey,

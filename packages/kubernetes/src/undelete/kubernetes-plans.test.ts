@@ -204,3 +204,47 @@ describe('manifests', () => {
     ]);
   });
 });
+
+test('a volume whose claim is going is kept, and a pending deletion ends only on request', async () => {
+  const bound = { kind: 'PersistentVolumeClaim', spec: { volumeName: 'disk' } };
+  const claimRef = { namespace: 'shop', name: 'data', uid: `uid of ${CLAIM}` };
+  const disk = { kind: 'PersistentVolume', spec: { claimRef, persistentVolumeReclaimPolicy: 'Delete' } };
+  const saved = { 'namespaces/shop': {}, [CLAIM]: bound, [DISK]: disk };
+  const live = { ...saved, [CLAIM]: { ...bound, metadata: { deletionTimestamp: '2026-11-20T06:00:00Z' } } };
+  expect(await planAgainst(saved, saved)).toMatchObject({ volumes: [], pendingDeletions: [] });
+  expect(await planAgainst(saved, live)).toMatchObject({
+    volumes: [{ key: `/registry/${DISK}`, policy: 'Delete', state: 'endangered' }],
+    pendingDeletions: [{ action: 'leave' }],
+    claims: [{ data: 'deleting' }],
+  });
+  expect(await planAgainst(saved, live, { cancelDeletion: true })).toMatchObject({
+    pendingDeletions: [{ action: 'cancel' }],
+    leftOut: [],
+  });
+  expect((await planAgainst(saved, {})).written(DISK).toString()).toContain('"persistentVolumeReclaimPolicy":"Retain"');
+});
+
+test('a Service that was created anew with another address is not present', async () => {
+  const service = (uid: string, clusterIP: string) => ({
+    'namespaces/shop': {},
+    'services/specs/shop/web': { kind: 'Service', metadata: { uid }, spec: { clusterIP } },
+  });
+  const { outcome } = await planAgainst(service('old', '10.96.0.7'), service('new', '10.96.0.9'));
+  expect(outcome).toEqual({ 'services/specs/shop/web': 'identity 10.96.0.7 -> 10.96.0.9' });
+});
+
+test('a custom resource takes its old content in the new storage version', async () => {
+  const spec = { group: 'b.io', versions: [{ name: 'v1beta1' }, { name: 'v1' }] };
+  const state = (uid: string, version: string, size: number) => ({
+    'apiextensions.k8s.io/customresourcedefinitions/dbs.b.io': { kind: 'CustomResourceDefinition', spec },
+    'b.io/dbs/orders': { apiVersion: `b.io/${version}`, kind: 'Db', metadata: { uid }, spec: { size } },
+  });
+  const plan = await planAgainst(state('old', 'v1beta1', 1), state('new', 'v1', 2), {
+    overwrite: true,
+    selected: /orders/,
+  });
+  expect(JSON.parse(plan.written('b.io/dbs/orders').toString())).toMatchObject({
+    apiVersion: 'b.io/v1',
+    spec: { size: 1 },
+  });
+});

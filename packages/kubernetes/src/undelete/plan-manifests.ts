@@ -1,12 +1,13 @@
 import { cleanManifest, TOKEN_SECRET } from '../objects/clean-manifest.ts';
 import { formatJson } from '../objects/json-text.ts';
-import { fieldAt, isBeingDeleted, listIn, objectIn, textIn } from '../objects/object-facts.ts';
+import { fieldAt, isBeingDeleted, objectIn, textIn } from '../objects/object-facts.ts';
 import type { ObjectLocation } from '../objects/object-key.ts';
 import type { JsonObject } from '../objects/stored-object.ts';
 import { isRetained, volumeKeyOf } from './claim-volumes.ts';
 import { encryptionOf } from './cluster-evidence.ts';
 import { GeneratedObjects, internalReason, isPublishedCa } from './generated-objects.ts';
 import type { SavedObject, DecodedKey } from './decode-key.ts';
+import { isFinished } from './object-endings.ts';
 import { nameOfKey } from './undelete-types.ts';
 import { byNeed } from './write-order.ts';
 import { isDefaultAccount } from '../objects/default-account.ts';
@@ -77,12 +78,12 @@ export function planManifests(
 
 type Finding<Reason> = Pick<ManifestNote<Reason>, 'reason' | 'detail'>;
 
-function omissionOf({ stored, value, location, role }: SavedObject): Finding<ManifestOmission> | undefined {
+function omissionOf({ stored, value, location, role, ending }: SavedObject): Finding<ManifestOmission> | undefined {
   if (role === 'suspected') return { reason: 'encrypted' };
   if (stored.form === 'encrypted') return { reason: 'encrypted', detail: encryptionOf(value) };
   if (stored.form === 'unreadable') return { reason: 'unreadable', detail: stored.problem };
   if (isBeingDeleted(stored)) return { reason: 'deleted-then' };
-  return isFinished(location.kind, stored.object) ? { reason: 'finished' } : undefined;
+  return ending === 'finished' || isFinished(location.kind, stored.object) ? { reason: 'finished' } : undefined;
 }
 
 /** Kubernetes creates it in each new namespace, at the moment at which `kubectl apply` would, and then kubectl fails. */
@@ -91,14 +92,6 @@ function isBareDefaultAccount({ location, stored }: SavedObject): boolean {
   const { apiVersion: _version, kind: _kind, metadata, ...settings } = cleanManifest(stored.object);
   const { name: _name, namespace: _namespace, ...marks } = objectIn(metadata);
   return Object.keys({ ...settings, ...marks }).length === 0;
-}
-
-/** Without its status, a finished Job or Pod would run again. */
-function isFinished(kind: string | undefined, object: JsonObject): boolean {
-  if (kind === 'Pod') return ['Succeeded', 'Failed'].includes(textIn(fieldAt(object, 'status', 'phase')));
-  const ends = ['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget'];
-  const conditions = kind === 'Job' ? listIn(fieldAt(object, 'status', 'conditions')).map(objectIn) : [];
-  return conditions.some(({ type, status }) => status === 'True' && ends.includes(textIn(type)));
 }
 
 /** A volume with the policy Delete went with its claim. A claim that names a missing volume would stay Pending for ever. */

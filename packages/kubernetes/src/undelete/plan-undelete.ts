@@ -9,7 +9,10 @@ import { Containers, isContainer } from './containers.ts';
 import { adopterOf, GeneratedObjects, internalReason, isHistory, isPublishedCa } from './generated-objects.ts';
 import { firstRisk } from './judge-object.ts';
 import { openValue, plainValue, type SavedObject, type DecodedKey } from './decode-key.ts';
+import { isOver } from './object-endings.ts';
+import { VolumePlanner } from './plan-volumes.ts';
 import { resolveOwners, type Candidate, type Returning } from './resolve-owners.ts';
+import { inStorageVersion } from './storage-version.ts';
 import {
   nameOfKey,
   type ClaimVolume,
@@ -46,11 +49,12 @@ interface Wanted extends Candidate {
 /** Compares the chosen moment with the running cluster and orders the necessary writes. Pure: reads and writes nothing. */
 export function planUndelete(input: PlanInput): UndeletePlan {
   const ownerless = new Set<SavedObject>();
+  const volumes = new VolumePlanner(input);
   for (;;) {
     // A namespace or definition can turn out to have lost its owner. Its content is then planned again.
     const known = ownerless.size;
-    const plan = new Planner(input, ownerless).plan();
-    if (ownerless.size === known) return plan;
+    const plan = new Planner({ ...input, live: volumes.live }, ownerless).plan();
+    if (ownerless.size === known) return volumes.complete(plan);
   }
 }
 
@@ -136,7 +140,13 @@ class Planner {
     if (today?.value.equals(saved.value) === true && !isBeingDeleted(saved.stored)) return 'present';
     const unwanted = this.#unwanted(saved, today);
     if (unwanted !== undefined) return { reason: unwanted };
-    const compared = today === undefined ? { plain: plainValue(saved) } : compare(saved, today, options);
+    if (today === undefined && isOver(saved) && (options.namesEach !== true || saved.role !== undefined)) {
+      return { reason: 'finished' };
+    }
+    const compared =
+      today === undefined
+        ? { plain: plainValue(saved) }
+        : compare(inStorageVersion(saved, this.#input.live, options.encryption), today, options);
     if (compared === 'present' || 'reason' in compared) return compared;
     if (saved.lease !== 0n && options.leasedKeys === 'leave-out') return { reason: 'lease' };
     const place = this.#containers.placeOf(saved, evidence);
@@ -218,11 +228,14 @@ class Planner {
     const { live, options } = this.#input;
     const present = new Set(this.#plan.present.map(nameOfKey));
     const written = new Set(this.#plan.steps.map(({ key }) => nameOfKey(key)));
+    const erased = new Set(objects.flatMap(({ key, ending }) => (ending === 'erased' ? nameOfKey(key) : [])));
     const missing = claims.filter(({ key }) => !present.has(nameOfKey(key)));
     return missing.map((claim) => {
       const key = volumeKeyOf(claim) ?? '';
       const volume = live.get(key);
-      if (volume === undefined) return judgeClaim(claim, written.has(key) ? 'returning' : undefined);
+      if (volume === undefined) {
+        return judgeClaim(claim, written.has(key) && !erased.has(key) ? 'returning' : undefined);
+      }
       return judgeClaim(claim, openValue(key, volume.value, options.encryption).stored);
     });
   }

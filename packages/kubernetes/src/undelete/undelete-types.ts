@@ -106,7 +106,7 @@ export type Refusal = Pick<LeftOutKey, 'reason' | 'detail'>;
 /**
  * What became of the data of a PersistentVolumeClaim, as far as its PersistentVolume tells.
  * - `kept`: the volume exists, and is free for this claim.
- * - `deleting`: the volume exists, but Kubernetes is deleting it.
+ * - `deleting`: the volume exists, but Kubernetes is deleting it, or will as soon as the claim is gone.
  * - `gone`, `taken`: the volume was deleted, or belongs to another claim. The claim returns as Lost.
  * - `unbound`: the claim had no volume.
  * - `empty`: the claim is created in another namespace or cluster, and gets a new volume.
@@ -127,7 +127,44 @@ export function isDataLost({ data }: Pick<ClaimVolume, 'data'>): boolean {
   return data === 'gone' || data === 'taken';
 }
 
+/**
+ * - `endangered`: its policy lets Kubernetes erase it with its claim, which is gone or going.
+ * - `kept`: it has the policy Retain, and notes its own.
+ * - `bound`: it is bound to its claim, and has its own policy again.
+ * - `lost`: it was deleted in spite of that.
+ */
+export const VOLUME_STATES = ['endangered', 'kept', 'bound', 'lost'] as const;
+
+/** A PersistentVolume that has the policy Retain while its claim returns. Its keys are as {@link nameOfKey} gives them. */
+export interface KeptVolume {
+  key: string;
+  claim: string;
+  /** Its own reclaim policy. */
+  policy: string;
+  state: (typeof VOLUME_STATES)[number];
+  /** A provisioner may have begun to erase it before it was kept. */
+  wasReleased?: boolean;
+}
+
+/**
+ * - `cancel`, and afterwards `cancelled` or `missed`: the object is taken out of its deletion.
+ * - `await`: the pods of a deleted workload still hold the claim, which returns when it has gone.
+ * - `leave`: the deletion goes on.
+ */
+export const PENDING_ACTIONS = ['cancel', 'cancelled', 'missed', 'await', 'leave'] as const;
+
+/** A claim or volume that has a deletionTimestamp, and that a finalizer still holds. */
+export interface PendingDeletion {
+  key: string;
+  object: ObjectLocation;
+  action: (typeof PENDING_ACTIONS)[number];
+  /** The garbage collector would delete it again for this owner. */
+  lostOwner?: string;
+}
+
 export interface UndeletePlan {
+  volumes?: KeptVolume[] | undefined;
+  pendingDeletions?: PendingDeletion[] | undefined;
   steps: UndeleteStep[];
   /** Keys that already exist with the same value; of objects, with the same content. */
   present: Buffer[];
@@ -143,6 +180,10 @@ export interface UndeleteOptions {
   overwrite: boolean;
   /** Restore objects whose owner is gone without their ownerReferences. */
   orphans: boolean;
+  /** Take claims and volumes out of a deletion that is only pending. */
+  cancelDeletion?: boolean;
+  /** The request names each of its objects, so a Job that has finished returns, too. */
+  namesEach?: boolean;
   /** Keys that had a lease: restore them with a new lease, or leave them out. */
   leasedKeys: 'renew' | 'leave-out';
   /** Also restore events, and objects that controllers create. */

@@ -1,7 +1,7 @@
 import { applyRollback, planRollback, rollbackFailure } from '@etcd-ops/actions/rollback';
 import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
-import { obstacleOf, requestOfTask } from './undelete-task.ts';
+import { obstacleOf, requestOfTask, volumeChanges } from './undelete-task.ts';
 
 export const ROLLBACK: LiveChange = {
   kind: 'rollback',
@@ -22,7 +22,7 @@ export const ROLLBACK: LiveChange = {
       confirmation,
       timeline: moment.timeline,
       revision: result.revision,
-      changes,
+      changes: [...volumeChanges(result), ...changes],
       leftOut,
       warnings: moment.warnings,
       obstacle: obstacleOf(result) ?? (unconfirmed.length === 0 ? undefined : unallowed),

@@ -4,6 +4,7 @@ import {
   requestFields,
   undeleteFailure,
   type UndeleteRequest,
+  type VolumeReport,
 } from '@etcd-ops/actions/undelete';
 import type { TaskSpec } from '../resources/etcd-task.ts';
 import type { LiveChange } from './live-change.ts';
@@ -30,6 +31,19 @@ export function obstacleOf({ otherCluster }: { otherCluster?: { backups: string;
   );
 }
 
+/** Returns what a plan does to volumes, which comes before its other changes. */
+export function volumeChanges({
+  volumes = [],
+  pendingDeletions = [],
+}: VolumeReport): { action: string; key: string }[] {
+  return [
+    ...volumes.map(({ key, state }) => ({ action: state === 'endangered' ? 'keep' : 'bind', key })),
+    ...pendingDeletions
+      .filter(({ action }) => action === 'cancel')
+      .map(({ key }) => ({ action: 'cancel-deletion', key })),
+  ];
+}
+
 export const UNDELETE: LiveChange = {
   kind: 'undelete',
   async ask(run, context, approved) {
@@ -38,12 +52,12 @@ export const UNDELETE: LiveChange = {
     const { moment, result, confirmation } = await (approved === undefined
       ? planUndelete(request, context)
       : applyUndelete({ request, confirmation: approved }, context));
-    const { returns: changes, leftOut, written, terminating = [] } = result;
+    const { returns, leftOut, written, terminating = [] } = result;
     return {
       confirmation,
       timeline: moment.timeline,
       revision: result.revision,
-      changes,
+      changes: [...volumeChanges(result), ...returns],
       leftOut,
       warnings: [...moment.warnings, ...terminating.map((name) => `the namespace ${name} is still being deleted`)],
       obstacle: obstacleOf(result),

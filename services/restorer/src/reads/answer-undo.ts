@@ -105,6 +105,8 @@ const PAGED_LISTS = new Set([
   'changes',
   'leftOut',
   'claims',
+  'volumes',
+  'pendingDeletions',
   'changedMeanwhile',
   'refused',
   'vanished',

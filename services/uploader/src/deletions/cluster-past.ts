@@ -12,7 +12,7 @@ export interface ClusterPast {
   /** @param revision 0: the newest. */
   count(prefix: string, revision: number): Promise<number | undefined>;
   /** A few keys with which a prefix begins. */
-  firstKeys(prefix: string, revision: number): Promise<string[] | undefined>;
+  firstKeys(prefix: string, revision: number, limit?: number): Promise<string[] | undefined>;
   isLeaseLive(lease: bigint): Promise<boolean | undefined>;
 }
 
@@ -57,9 +57,9 @@ export function askCluster(
     },
     count: (prefix, revision) =>
       ask((member, options) => countPastKeys(member, { prefix: bytesOf(prefix), revision }, options)),
-    firstKeys: (prefix, revision) =>
+    firstKeys: (prefix, revision, limit = FIRST_KEYS) =>
       ask(async (member, options) => {
-        const found = await firstPastKeys(member, { prefix: bytesOf(prefix), revision, limit: FIRST_KEYS }, options);
+        const found = await firstPastKeys(member, { prefix: bytesOf(prefix), revision, limit }, options);
         return found.map((key) => key.toString('latin1'));
       }),
     isLeaseLive: (lease) =>

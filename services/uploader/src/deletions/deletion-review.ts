@@ -17,7 +17,9 @@ import {
   type RowBlock,
 } from '@etcd-ops/core';
 import { ChangeScanner, putSummary, type ChangeSummary } from '@etcd-ops/kubernetes/deletions';
+import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { ServiceContext } from '@etcd-ops/service-kit';
+import { endangeredVolumes } from './alarm-volumes.ts';
 import { askCluster } from './cluster-past.ts';
 import { joinAlarms, noteUndeleted, raiseAlarms } from './raise-alarms.ts';
 import { EVENTS_MAX, reviewChanges, watchBefore } from './review-changes.ts';
@@ -105,6 +107,14 @@ export class DeletionReview {
     if (summary !== undefined) await this.#store(summary, timeline);
     const raising = { cluster: spec.name, taskId, settings, store, logger, nowMs: clock.now(), signal };
     const raised = await raiseAlarms(watch, accidents, raising);
+    for (const { alarm } of raised.alarms.filter((one) => !before.alarms.includes(one))) {
+      const key = accidents.find(({ id }) => id === alarm.id)?.witnesses[0];
+      const registry = watch.registries.find((one) => key?.startsWith(`${one}/`));
+      if (registry === undefined) continue;
+      if (watch.registries.join() !== REGISTRY_PREFIX) alarm.registryPrefix = registry;
+      const volumes = await endangeredVolumes(cluster, { revision: alarm.revision, registry });
+      if (volumes.length > 0) alarm.volumes = volumes;
+    }
     const { unreported: _, ...rest } = watch;
     this.#watch = { ...rest, ...raised, alarms: noteUndeleted(raised.alarms, delta) };
     const fresh = raised.alarms.filter((one) => !before.alarms.includes(one));

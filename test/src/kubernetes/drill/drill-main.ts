@@ -5,6 +5,7 @@ import { ACCIDENTS, type AccidentName } from './accidents.ts';
 import { DrillWorld, type WorldOptions } from './drill-world.ts';
 import { missingForDrill, runRound, type Round } from './drill.ts';
 import { ROLLBACK_SCOPES, runRollbackRound, type RollbackRound } from './rollback-round.ts';
+import { runVolumeRound, VOLUME_ACCIDENTS } from './volume-round.ts';
 
 /** The long form: `bin/chaos kubernetes --rounds 60 --seed 7`. In each world every accident and every scope of a rollback happens once; `--world` starts with that world. */
 const { values } = parseArgs({
@@ -13,6 +14,7 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     world: { type: 'string', default: '1' },
     'rollbacks-only': { type: 'boolean', default: false },
+    'volumes-only': { type: 'boolean', default: false },
   },
 });
 const rounds = Number(values.rounds);
@@ -62,15 +64,22 @@ for (let index = Number(values.world); done < rounds; index++) {
   })).toReversed();
   // A rollback leaves out most kinds that it cannot read, and the judge wants all of them back.
   const isReadable = options.kms !== true || options.encrypted.every((resource) => resource === 'secrets');
-  const planned = [...(values['rollbacks-only'] ? [] : accidents), ...(isReadable ? rollbacks : [])].slice(
+  const disks = isReadable ? VOLUME_ACCIDENTS.map((volumes) => ({ seed: random.integer(1, 999_999), volumes })) : [];
+  const others = [...(values['rollbacks-only'] ? [] : accidents), ...(isReadable ? rollbacks : [])];
+  const planned = [...(values['volumes-only'] ? [] : others), ...(values['rollbacks-only'] ? [] : disks)].slice(
     0,
     rounds - done,
   );
+  if (planned.length === 0) continue;
   process.stdout.write(`seed ${seed}, world ${index}: ${JSON.stringify(options)}\n`);
   await using world = await DrillWorld.start(options, random);
   for (const round of planned) {
     const { faults, ...facts } =
-      'scope' in round ? { faults: await runRollbackRound(world, round) } : await runRound(world, round);
+      'volumes' in round
+        ? { faults: await runVolumeRound(world, round) }
+        : 'scope' in round
+          ? { faults: await runRollbackRound(world, round) }
+          : await runRound(world, round);
     process.stdout.write(`  round ${++done}: ${JSON.stringify({ ...round, ...facts })}\n`);
     if (faults.length === 0) continue;
     process.stdout.write(faults.map((fault) => `  FAULT ${fault}\n`).join(''));

@@ -180,6 +180,13 @@ export class DrillWorld implements AsyncDisposable {
     await promisify(execFile)(findBinary(program, program === 'helm' ? '3' : '1')!, args, { env });
   }
 
+  /** Returns the path of a file for `kubectl apply`. */
+  async writeManifest(object: object): Promise<string> {
+    const file = this.scratch.file('manifest.json');
+    await writeFile(file, JSON.stringify(object));
+    return file;
+  }
+
   /** The flags that name the backups and the cluster. */
   repository(): string[] {
     const { endpoint } = this.#kubernetes.etcd;

@@ -1,6 +1,7 @@
 import type { DeletionAlarm } from '@etcd-ops/bus';
 import type { LostState } from '@etcd-ops/core';
-import { deletionInWords, formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
+import { keepCommands } from '@etcd-ops/kubernetes/objects';
+import { shellLine, deletionInWords, formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
 
 /** The repository alone knows only the id and the pin of an alarm. An older restorer sends no command and no pin. */
@@ -50,12 +51,17 @@ export const DATA_PROBLEMS = {
     describe: (alarm) => {
       const { id = '', what, name = '', keys = 0, keysBefore, command } = alarm;
       const words = what === undefined ? undefined : deletionInWords({ what, name, keys, keysBefore });
-      const pinned = describePin(alarm);
+      const tenant = alarm.registryPrefix === undefined ? '' : ` (${alarm.registryPrefix})`;
+      const [volumes, pin] = [describeVolumes(alarm), describePin(alarm)];
+      const pinned = { en: volumes.en + pin.en, zh: volumes.zh + pin.zh };
       return {
         message:
           words === undefined
             ? { en: `The deletion ${id} may be an accident.`, zh: `删除 ${id} 可能是误操作。` }
-            : { en: `A deletion may be an accident: ${words.en}.`, zh: `一次删除可能是误操作：${words.zh}。` },
+            : {
+                en: `A deletion may be an accident: ${words.en}${tenant}.`,
+                zh: `一次删除可能是误操作：${words.zh}${tenant}。`,
+              },
         advice: { en: `${pinned.en}To undo the deletion:`, zh: `${pinned.zh}找回被删除的内容：` },
         command:
           command?.slice(1, command.includes(NAME_FLAG) ? command.lastIndexOf(NAME_FLAG) : undefined) ??
@@ -77,6 +83,16 @@ export const DATA_PROBLEMS = {
     }),
   }),
 };
+
+function describeVolumes({ volumes = [] }: DeletionFacts): LocalizedText {
+  if (volumes.length === 0) return { en: '', zh: '' };
+  const names = volumes.map(({ name, claim }) => `${name} (${claim})`).join(', ');
+  const command = keepCommands(volumes).map(shellLine).join('; ');
+  return {
+    en: `Kubernetes is about to delete these volumes with their data: ${names}. Keep them now: \`${command}\`. `,
+    zh: `Kubernetes 即将删除这些卷及其数据：${names}。请立即保住它们：\`${command}\`。`,
+  };
+}
 
 function describePin({ pin, pinnedUntil, command }: DeletionFacts): LocalizedText {
   if (pin === undefined) {

@@ -1,9 +1,10 @@
 import { cancelled, keyText, systemClock } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
-import { factsOf, isDefaultAccount, objectIn, textIn, type JsonObject } from '@etcd-ops/kubernetes/objects';
+import { factsOf, fieldAt, isDefaultAccount, objectIn, textIn, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import { oldUidOf, type LeftOutKey } from '@etcd-ops/kubernetes/undelete';
 import { describeKey } from '../plan-in-etcd.ts';
 import type { UndeleteResult, VanishedKey } from '../undelete-result.ts';
+import { managersPatch, withLastApplied } from './field-managers.ts';
 import { collectionPath, eachOf, objectPath, refusalIn, type ServedObject } from './object-paths.ts';
 import type { ApiContext, ApiPlan, ApiStep } from './plan-through-api.ts';
 import { isAsManifest } from './same-manifest.ts';
@@ -77,6 +78,10 @@ class ApiWriter {
       if (location.kind === 'CustomResourceDefinition') {
         this.#newGroups.add(location.name.slice(location.name.indexOf('.') + 1));
       }
+      const managers = managersPatch(step);
+      if (managers !== undefined) {
+        await this.#patiently(step, () => this.#context.api.patch(this.#pathOf(step), managers));
+      }
     } catch (error) {
       const { status, message } = refusalIn(error);
       if (status === 409) this.changedMeanwhile.push(keyText(key));
@@ -122,7 +127,9 @@ class ApiWriter {
         name: textIn(volume.metadata['name']),
       });
       // It stays reserved for a claim of this name. The revision makes this fail if another claim has taken it.
-      const { resourceVersion } = volume.metadata;
+      const today = await api.get<ServedObject>(path);
+      const isUntaken = today !== undefined && fieldAt(today, 'spec', 'claimRef', 'uid') === oldUidOf(step);
+      const { resourceVersion } = (isUntaken ? today : volume).metadata;
       await api.patch(path, {
         metadata: { resourceVersion },
         spec: { claimRef: { uid: null, resourceVersion: null } },
@@ -130,7 +137,7 @@ class ApiWriter {
       step.volume = undefined;
     }
     try {
-      return await api.create(collectionPath(this.#versionOf(step), location), manifest);
+      return await api.create(collectionPath(this.#versionOf(step), location), withLastApplied(manifest, step));
     } catch (error) {
       const today = isKubernetesError(error, 409) ? await api.get<ServedObject>(this.#pathOf(step)) : undefined;
       if (today === undefined) throw error;
@@ -142,7 +149,7 @@ class ApiWriter {
 
   /** Keeps uid, owners and finalizers. The API server refuses it if the object has changed since it was read. */
   async #replace(step: ApiStep, today: ServedObject): Promise<ServedObject> {
-    const { labels = {}, annotations = {} } = objectIn(step.manifest['metadata']);
+    const { labels = {}, annotations = {} } = objectIn(withLastApplied(step.manifest, step)['metadata']);
     return await this.#context.api.replace(this.#pathOf(step), {
       ...step.manifest,
       metadata: { ...today.metadata, labels, annotations },

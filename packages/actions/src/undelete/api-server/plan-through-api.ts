@@ -5,6 +5,8 @@ import { factsOf, fieldAt, objectIn, readLifecycle, textIn } from '@etcd-ops/kub
 import {
   byNeed,
   definitionKeyOf,
+  isScratchClaim,
+  judgeVolume,
   NO_EVIDENCE,
   oldUidOf,
   oldVolumeOf,
@@ -12,11 +14,13 @@ import {
   decodeKey,
   resolveOwners,
   type ClaimVolume,
+  type KeptVolume,
   type LeftOutKey,
   type PortableObject,
   type DecodedKey,
   type UndeleteOptions,
 } from '@etcd-ops/kubernetes/undelete';
+import { SelectionError } from '../../selection/selection-error.ts';
 import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
 import { describeChosenMoment, type SavedKeys } from '../read-saved-keys.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
@@ -62,6 +66,15 @@ export async function planThroughApi(
   saved: SavedKeys,
   context: ApiContext,
 ): Promise<ApiPlan> {
+  if (request.cancelDeletion === true) {
+    throw new SelectionError(
+      { en: 'An API server cannot cancel a deletion', zh: 'API server 无法取消删除' },
+      {
+        en: 'Use --cancel-deletion with the endpoints of etcd, without --kubeconfig and --kube-target.',
+        zh: '请对 etcd 的 endpoints 使用 --cancel-deletion，不要同时使用 --kubeconfig 或 --kube-target。',
+      },
+    );
+  }
   try {
     return await new ApiPlanner(request, saved, context).plan();
   } catch (error) {
@@ -77,6 +90,7 @@ class ApiPlanner {
   readonly #present: Buffer[] = [];
   readonly #leftOut: LeftOutKey[] = [];
   readonly #claims: ClaimVolume[] = [];
+  readonly #volumes: KeptVolume[] = [];
   readonly #terminating = new Set<string>();
 
   constructor(request: UndeleteRequest, saved: SavedKeys, context: ApiContext) {
@@ -123,6 +137,7 @@ class ApiPlanner {
       present: this.#present,
       leftOut: [...leftOut, ...this.#leftOut.toSorted(byKey)],
       claims: this.#claims.toSorted(byKey),
+      volumes: this.#volumes.toSorted((left, right) => left.key.localeCompare(right.key)),
       terminatingNamespaces: [...this.#terminating],
     };
     const nothing = { read: async () => new Map(), names: async () => [] };
@@ -192,6 +207,7 @@ class ApiPlanner {
         ? []
         : this.#leaveOut(one, { reason: 'refused', detail: message });
     }
+    await this.#noteVolume(one, today);
     if (today !== undefined && factsOf(today).isBeingDeleted) {
       if (location.kind !== 'Namespace') return this.#leaveOut(one, { reason: 'terminating' });
       this.#terminating.add(location.name);
@@ -206,6 +222,31 @@ class ApiPlanner {
       return [];
     }
     return this.#request.overwrite === true ? [{ ...one, today }] : this.#leaveOut(one, { reason: 'changed' });
+  }
+
+  /** Notes the volume of a claim if it must be kept, or was kept. */
+  async #noteVolume(claim: PortableObject, today: ServedObject | undefined): Promise<void> {
+    const name = oldVolumeOf(claim);
+    if (name === undefined || this.#request.toNamespace !== undefined || isScratchClaim(claim.source.stored.object)) {
+      return;
+    }
+    const volume = await this.#readVolume(name).catch((error: unknown) => void refusalInPlan(error));
+    const holder = objectIn(volume && fieldAt(volume, 'spec', 'claimRef'));
+    const { location, key } = claim;
+    if (volume === undefined || holder['name'] !== location.name || holder['namespace'] !== location.namespace) return;
+    const isGoing = today === undefined || today.metadata.uid !== holder['uid'] || factsOf(today).isBeingDeleted;
+    const verdict = judgeVolume(
+      volume,
+      isGoing &&
+        textIn(holder['uid']) !== '' &&
+        (holder['uid'] === oldUidOf(claim) || holder['uid'] === today?.metadata.uid),
+    );
+    const volumeKey = location.kindPrefix.replace(/persistentvolumeclaims\/$/, `persistentvolumes/${name}`);
+    if (verdict !== undefined) this.#volumes.push({ key: volumeKey, claim: key.toString('latin1'), ...verdict });
+  }
+
+  async #readVolume(name: string): Promise<ServedObject | undefined> {
+    return await this.#context.api.get(objectPath('v1', { plural: 'persistentvolumes', namespace: undefined, name }));
   }
 
   /** True for an existing claim that should have its old volume, and has another one. */
@@ -237,26 +278,26 @@ class ApiPlanner {
     if (name === undefined) return undefined;
     const { key, location: object, manifest } = claim;
     const note = (data: ClaimVolume['data']): undefined => {
-      this.#claims.push({ key, object, volume: name, data });
+      const isEndangered = this.#volumes.some(
+        (one) => one.state === 'endangered' && one.claim === key.toString('latin1'),
+      );
+      this.#claims.push({ key, object, volume: name, data: data === 'kept' && isEndangered ? 'deleting' : data });
       if (data === 'kept' || data === 'unknown') objectIn(manifest['spec'])['volumeName'] = name;
       else delete objectIn(manifest['spec'])['volumeName'];
     };
     if (this.#request.toNamespace !== undefined) return note('empty');
-    if (
-      this.#saved.keys.some(
-        ({ location, role }) => location?.kind === 'PersistentVolume' && location.name === name && role !== 'context',
-      )
-    ) {
-      return note('unknown');
-    }
     let volume: ServedObject | undefined;
     try {
-      volume = await this.#context.api.get(
-        objectPath('v1', { plural: 'persistentvolumes', namespace: undefined, name }),
-      );
+      volume = await this.#readVolume(name);
     } catch (error) {
       refusalInPlan(error);
       return note('unknown');
+    }
+    const returning = this.#saved.keys.find(
+      ({ location, role }) => location?.kind === 'PersistentVolume' && location.name === name && role !== 'context',
+    );
+    if (volume === undefined && returning?.location !== undefined) {
+      return note(returning.ending === 'erased' ? 'gone' : 'unknown');
     }
     if (volume === undefined || factsOf(volume).isBeingDeleted) return note((await this.#isCopy()) ? 'empty' : 'gone');
     const holder = objectIn(fieldAt(volume, 'spec', 'claimRef'));

@@ -1,0 +1,26 @@
+import { fieldAt, objectIn, type JsonObject } from '@etcd-ops/kubernetes/objects';
+import type { PortableObject } from '@etcd-ops/kubernetes/undelete';
+
+const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/**
+ * Returns the merge patch that gives a written object its old field managers. An API server makes the writer the owner of every field that a
+ * request sets, so this takes a second request, which sets none. Otherwise the next server-side apply would conflict with etcd-ops.
+ */
+export function managersPatch({ source }: PortableObject): JsonObject | undefined {
+  const entries = fieldAt(source.stored.object, 'metadata', 'managedFields');
+  // The status does not return.
+  const managedFields = Array.isArray(entries)
+    ? entries.filter((one) => objectIn(one)['subresource'] !== 'status')
+    : [];
+  return managedFields.length === 0 ? undefined : { metadata: { managedFields } };
+}
+
+/** `kubectl apply --server-side` takes over the fields of a client-side apply only if this annotation lists them. A copy has another name. */
+export function withLastApplied(manifest: JsonObject, { source, key }: PortableObject): JsonObject {
+  const applied = fieldAt(source.stored.object, 'metadata', 'annotations', LAST_APPLIED);
+  if (applied === undefined || !key.equals(source.key)) return manifest;
+  const metadata = objectIn(manifest['metadata']);
+  const annotations = { ...objectIn(metadata['annotations']), [LAST_APPLIED]: applied };
+  return { ...manifest, metadata: { ...metadata, annotations } };
+}

@@ -1,0 +1,146 @@
+import { keyBytes, systemClock, type Clock } from '@etcd-ops/core';
+import {
+  claimOf,
+  erasingPolicyOf,
+  factsOf,
+  fieldAt,
+  formerPolicyOf,
+  isReleased,
+  keeping,
+  locateIn,
+  REGISTRY_PREFIX,
+  type ObjectLocation,
+} from '@etcd-ops/kubernetes/objects';
+import { eachOf } from '../api-server/object-paths.ts';
+import type { UndeleteResult } from '../undelete-result.ts';
+import type { VolumeAccess } from './volume-access.ts';
+
+/** Each conflict means that a controller wrote the object at the same time. */
+const ATTEMPTS_MAX = 8;
+/** The controller binds a claim as soon as it sees it, and looks at all volumes every 15 s (`--pvclaimbinder-sync-period`). */
+const BINDING_MS_MAX = 60_000;
+const BINDING_POLL_MS = 500;
+
+/** The part of a plan or an outcome that is about volumes. */
+export type VolumeReport = Pick<UndeleteResult, 'volumes' | 'pendingDeletions' | 'claims' | 'registryPrefixes'>;
+type Volume = NonNullable<VolumeReport['volumes']>[number];
+type Pending = NonNullable<VolumeReport['pendingDeletions']>[number];
+
+export interface VolumeContext {
+  access: VolumeAccess;
+  signal?: AbortSignal | undefined;
+  clock?: Pick<Clock, 'now' | 'sleep'>;
+}
+
+/** True for a plan that has work with volumes, even if it writes no key. */
+export function hasVolumeWork({ volumes = [], pendingDeletions = [] }: VolumeReport): boolean {
+  return volumes.length > 0 || pendingDeletions.some(({ action }) => action === 'cancel');
+}
+
+/** Gives the endangered volumes of a plan the policy Retain, and then cancels the pending deletions if the request allows it. */
+export async function keepVolumes<Report extends VolumeReport>(
+  report: Report,
+  request: { cancelDeletion?: boolean; orphans?: boolean },
+  { access }: VolumeContext,
+): Promise<Report> {
+  const volumes = structuredClone(report.volumes);
+  const pendingDeletions = structuredClone(report.pendingDeletions);
+  await eachOf(volumes?.filter(({ state }) => state === 'endangered') ?? [], async (one) => {
+    Object.assign(one, await keep(locate(one.key, report), access));
+  });
+  const isAllowed = ({ lostOwner }: Pending): boolean =>
+    request.cancelDeletion === true && (lostOwner === undefined || request.orphans === true);
+  await eachOf(pendingDeletions?.filter(isAllowed) ?? [], async (one) => {
+    const isCancelled = await cancel(locate(one.key, report), { orphans: one.lostOwner !== undefined }, access);
+    one.action = isCancelled ? 'cancelled' : 'missed';
+  });
+  return { ...report, ...(volumes && { volumes }), ...(pendingDeletions && { pendingDeletions }) };
+}
+
+async function keep(location: ObjectLocation, access: VolumeAccess): Promise<Pick<Volume, 'state' | 'wasReleased'>> {
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const volume = await access(location);
+    if (volume === undefined) return { state: 'lost' };
+    if (volume === 'unreadable') break;
+    const policy = erasingPolicyOf(volume.object);
+    if (policy === undefined) return { state: 'kept' };
+    if (await volume.setPolicies(keeping(policy))) {
+      return { state: 'kept', ...(isReleased(volume.object) && { wasReleased: true }) };
+    }
+  }
+  return { state: 'endangered' };
+}
+
+async function cancel(location: ObjectLocation, options: { orphans: boolean }, access: VolumeAccess): Promise<boolean> {
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    const found = await access(location);
+    if (found === undefined || found === 'unreadable') return false;
+    if (!factsOf(found.object).isBeingDeleted || (await found.cancelDeletion(options))) return true;
+  }
+  return false;
+}
+
+/**
+ * Waits until Kubernetes has bound the kept volumes to their claims, and then gives them their own policies. A volume whose claim is not
+ * back keeps the policy Retain.
+ */
+export async function returnVolumes<Report extends VolumeReport>(
+  report: Report,
+  context: VolumeContext,
+): Promise<Report> {
+  const { access, signal, clock = systemClock } = context;
+  if (report.volumes === undefined) return report;
+  const volumes = structuredClone(report.volumes);
+  const endsMs = clock.now() + BINDING_MS_MAX;
+  for (let waiting = volumes.filter(({ state }) => state === 'kept'); ;) {
+    const unbound: Volume[] = [];
+    await eachOf(waiting, async (one) => {
+      const state = await giveBack(one, report, access);
+      if (state === 'unbound') unbound.push(one);
+      else one.state = state;
+    });
+    waiting = unbound;
+    if (waiting.length === 0 || clock.now() >= endsMs) break;
+    await clock.sleep(BINDING_POLL_MS, signal);
+  }
+  const states = new Map(volumes.map(({ claim, state }) => [claim, state]));
+  const claims = report.claims?.map((one) => {
+    const state = states.get(one.key);
+    if (state === 'lost') return { ...one, data: 'gone' as const };
+    return state === 'bound' && one.data === 'deleting' ? { ...one, data: 'kept' as const } : one;
+  });
+  return { ...report, volumes, ...(claims && { claims }) };
+}
+
+async function giveBack(
+  { key }: Volume,
+  report: VolumeReport,
+  access: VolumeAccess,
+): Promise<Volume['state'] | 'unbound'> {
+  const location = locate(key, report);
+  const volume = await access(location);
+  if (volume === undefined) return 'lost';
+  if (volume === 'unreadable') return 'kept';
+  const holder = claimOf(volume.object, location);
+  if (holder === undefined) return 'kept';
+  const [claim, namespace] = [
+    await access(locate(holder.key, report)),
+    await access(locate(holder.namespaceKey, report)),
+  ];
+  if (typeof claim !== 'object') return 'kept';
+  const isGoing = [volume, claim, namespace].some(
+    (one) => typeof one === 'object' && factsOf(one.object).isBeingDeleted,
+  );
+  const { uid } = factsOf(claim.object);
+  const isOurs = fieldAt(claim.object, 'spec', 'volumeName') === location.name && [uid, ''].includes(holder.uid);
+  if (isGoing || !isOurs) return 'kept';
+  if (holder.uid !== uid || fieldAt(volume.object, 'status', 'phase') !== 'Bound') return 'unbound';
+  const former = formerPolicyOf(volume.object);
+  return former === undefined || (await volume.setPolicies({ policy: former, former: undefined }))
+    ? 'bound'
+    : 'unbound';
+}
+
+function locate(key: string, { registryPrefixes = [REGISTRY_PREFIX] }: VolumeReport): ObjectLocation {
+  return locateIn(keyBytes(key).toString('latin1'), registryPrefixes)!;
+}

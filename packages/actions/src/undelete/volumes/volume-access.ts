@@ -1,0 +1,75 @@
+import { retry } from '@etcd-ops/core';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import {
+  policyPatch,
+  removeOwnerReferences,
+  withoutDeletion,
+  withPolicies,
+  type JsonObject,
+  type ObjectLocation,
+  type Policies,
+} from '@etcd-ops/kubernetes/objects';
+import { editValue, openValue, type TargetStore, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
+import { objectPath, refusalIn, type ServedObject } from '../api-server/object-paths.ts';
+
+const RETRY_DEADLINE_MS = 60_000;
+
+/** An object as it was read. Its writes return false if it has changed since, or if they are refused. */
+export interface ReadObject {
+  object: JsonObject;
+  setPolicies: (policies: Policies) => Promise<boolean>;
+  cancelDeletion: (options: { orphans: boolean }) => Promise<boolean>;
+}
+
+/** Reads a volume, claim or namespace of the running cluster. `unreadable`: it is encrypted, or the API server refuses to show it. */
+export type VolumeAccess = (location: ObjectLocation) => Promise<ReadObject | 'unreadable' | undefined>;
+
+export function volumesInEtcd(
+  store: TargetStore,
+  { encryption, signal }: Pick<UndeleteOptions, 'encryption'> & { signal?: AbortSignal | undefined },
+): VolumeAccess {
+  const patiently = <Result>(call: () => Promise<Result>) => retry(call, { signal, deadlineMs: RETRY_DEADLINE_MS });
+  return async ({ kindPrefix, namespace, name }) => {
+    const path = kindPrefix + (namespace === undefined ? name : `${namespace}/${name}`);
+    const key = Buffer.from(path, 'latin1');
+    const today = (await patiently(() => store.read([key]))).get(path);
+    if (today === undefined) return undefined;
+    const { stored } = openValue(key, today.value, encryption);
+    if (!('object' in stored)) return 'unreadable';
+    const write = async (edit: (plain: Buffer) => Buffer): Promise<boolean> => {
+      const value = editValue({ key, value: today.value }, encryption, edit);
+      const put = { key, value, expectedModRevision: today.modRevision, lease: today.lease };
+      return (await patiently(() => store.putAll([put]))) === 'done';
+    };
+    return {
+      object: stored.object,
+      setPolicies: (policies) => write((plain) => withPolicies(plain, policies)),
+      cancelDeletion: ({ orphans }) =>
+        write((plain) => withoutDeletion(orphans ? removeOwnerReferences(plain)! : plain)),
+    };
+  };
+}
+
+export function volumesThroughApi(api: KubernetesApi): VolumeAccess {
+  const unless =
+    <const Value>(value: Value) =>
+    (error: unknown): Value => {
+      refusalIn(error);
+      return value;
+    };
+  return async (location) => {
+    const path = objectPath('v1', location);
+    const object = await api.get<ServedObject>(path).catch(unless('unreadable'));
+    if (object === undefined || object === 'unreadable') return object;
+    return {
+      object,
+      setPolicies: async (policies) => {
+        const { metadata, spec } = policyPatch(policies);
+        const patch = { metadata: { ...metadata, resourceVersion: object.metadata.resourceVersion }, spec };
+        return await api.patch(path, patch).then(() => true, unless(false));
+      },
+      // No API server takes a deletionTimestamp away.
+      cancelDeletion: () => Promise.resolve(false),
+    };
+  };
+}

@@ -1,0 +1,40 @@
+import type { UndeleteResult } from '@etcd-ops/actions/undelete';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { inEachLanguage } from '@etcd-ops/texts';
+import { confirm } from '../output/confirm.ts';
+import type { UndoCommandOptions } from './undelete-options.ts';
+import { UNDELETE_TEXTS } from './undelete-texts.ts';
+
+/** Whether the user can be asked the questions that --yes does not answer. */
+export function canAsk({ yes }: { yes: boolean }): boolean {
+  return !yes && process.stdin.isTTY && process.stderr.isTTY;
+}
+
+/** Asks whether the backups may be written into another cluster than their own, and returns the request with the answer. */
+export async function askOtherCluster<Request extends { allowOtherCluster?: boolean }>(
+  request: Request,
+  { otherCluster }: Pick<UndeleteResult, 'otherCluster'>,
+  options: { yes: boolean },
+): Promise<Request> {
+  if (otherCluster === undefined || request.allowOtherCluster === true || !canAsk(options)) return request;
+  await confirm({
+    what: inEachLanguage((language) => UNDELETE_TEXTS[language].otherCluster(otherCluster.backups, otherCluster.live)),
+    yes: false,
+  });
+  return { ...request, allowOtherCluster: true };
+}
+
+/** @throws EtcdOpsError ETCD_AUTH when only the user of the backups is named, who may read but not write. */
+export function requireWriter({ writeUsername, etcdUsername }: UndoCommandOptions): void {
+  if (etcdUsername === undefined || writeUsername !== undefined) return;
+  throw new EtcdOpsError('ETCD_AUTH', {
+    message: {
+      en: `The user ${etcdUsername} of the backups has read permission only; nothing was written`,
+      zh: `备份所用的用户 ${etcdUsername} 只有读权限；未写入任何内容`,
+    },
+    remedy: {
+      en: 'Name a user that may write these keys with --write-username and --write-password-file.',
+      zh: '请用 --write-username 与 --write-password-file 指定有权写入这些 key 的用户。',
+    },
+  });
+}

@@ -1,0 +1,69 @@
+import type { VolumeReport } from '@etcd-ops/actions/undelete';
+import { keepCommands } from '@etcd-ops/kubernetes/objects';
+import { renderTable, shellLine, type Language } from '@etcd-ops/texts';
+import { VOLUME_TEXTS } from './volume-texts.ts';
+
+interface Naming {
+  language: Language;
+  fullNameOf: (key: string) => string;
+}
+
+type Volumes = NonNullable<VolumeReport['volumes']>;
+
+const nameOf = ({ key }: { key: string }): string => key.slice(key.lastIndexOf('/') + 1);
+
+/** Returns the paragraphs with which a plan begins. No volume is ever cut off. */
+export function volumePlanParagraphs(result: VolumeReport, naming: Naming): string[][] {
+  const texts = VOLUME_TEXTS[naming.language];
+  const { endangered = [], kept = [] } = Object.groupBy(result.volumes ?? [], ({ state }) => state);
+  const commands = keepCommands(endangered.map((one) => ({ ...one, name: nameOf(one) })));
+  const byHand = commands.length === 0 ? [] : [texts.byHand, ...commands.map((words) => `  ${shellLine(words)}`)];
+  return [
+    [...endangeredLines(endangered, naming), ...byHand],
+    kept.length === 0 ? [] : [texts.kept, tableOf(kept, naming)],
+    pendingLines(result, naming),
+  ];
+}
+
+export function endangeredLines(endangered: Volumes, naming: Naming): string[] {
+  if (endangered.length === 0) return [];
+  const heading = VOLUME_TEXTS[naming.language].endangered(endangered.length);
+  return [heading, tableOf(endangered, naming), ...releasedLines(endangered, naming)];
+}
+
+/** Says what became of each volume. */
+export function volumeOutcomeLines(result: VolumeReport, naming: Naming): string[] {
+  const { volumes = [] } = result;
+  const { state } = VOLUME_TEXTS[naming.language];
+  const existing = volumes.filter((one) => one.state !== 'lost');
+  return [
+    ...volumes.map((one) => state[one.state](nameOf(one), one.policy)),
+    ...releasedLines(existing, naming),
+    ...pendingLines(result, naming),
+  ];
+}
+
+function pendingLines({ pendingDeletions = [] }: VolumeReport, { language, fullNameOf }: Naming): string[] {
+  if (pendingDeletions.length === 0) return [];
+  const texts = VOLUME_TEXTS[language];
+  const goesOn = ({ action }: { action: string }): boolean => action === 'await' || action === 'leave';
+  const rows = pendingDeletions.map((one) => {
+    const note = one.lostOwner !== undefined && goesOn(one) ? ` (${texts.lostOwner(one.lostOwner)})` : '';
+    return [fullNameOf(one.key), texts.action[one.action] + note];
+  });
+  const table = renderTable([texts.headings.object, texts.headings.deletion], rows);
+  return [texts.pending, table, ...(pendingDeletions.some(goesOn) ? [texts.cancelHint] : [])];
+}
+
+function tableOf(volumes: Volumes, { language, fullNameOf }: Naming): string {
+  const { volume, claim, policy } = VOLUME_TEXTS[language].headings;
+  return renderTable(
+    [volume, claim, policy],
+    volumes.map((one) => [nameOf(one), fullNameOf(one.claim), one.policy]),
+  );
+}
+
+function releasedLines(volumes: Volumes, { language }: Naming): string[] {
+  const names = volumes.filter(({ wasReleased }) => wasReleased === true).map(nameOf);
+  return names.length === 0 ? [] : [VOLUME_TEXTS[language].wasReleased(names.join(', '))];
+}

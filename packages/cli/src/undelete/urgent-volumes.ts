@@ -1,0 +1,89 @@
+import type { OnUrgentVolumes, UndeleteResult, VolumeReport } from '@etcd-ops/actions/undelete';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
+import { confirm } from '../output/confirm.ts';
+import { askOtherCluster, canAsk, requireWriter } from './permissions.ts';
+import { reportOf, type Report } from './report-undelete.ts';
+import { endangeredLines, volumeOutcomeLines } from './report-volumes.ts';
+import type { UndoCommandOptions } from './undelete-options.ts';
+import { VOLUME_TEXTS } from './volume-texts.ts';
+
+type Planned = Omit<UndeleteResult, 'returns'>;
+type Options = UndoCommandOptions & { kubeconfig?: string };
+
+/** Keeps volumes before the plan is shown, and remembers that for the report. */
+export class UrgentVolumes {
+  readonly #options: Options;
+  readonly #released = new Set<string>();
+  readonly #cancelled: NonNullable<VolumeReport['pendingDeletions']> = [];
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  /** The volumes have a question of their own, because the time in which the user reads a long plan may cost a disk. */
+  readonly act: OnUrgentVolumes<Planned> = async (planned, write) => {
+    const options = this.#options;
+    const report = namingOf(planned);
+    const endangered = planned.volumes?.filter(({ state }) => state === 'endangered') ?? [];
+    say(endangeredLines(endangered, report));
+    const allowed = await askOtherCluster({ allowOtherCluster: options.allowOtherCluster === true }, planned, options);
+    if ((options.nats ?? options.kubeconfig) === undefined) requireWriter(options);
+    await confirm({
+      what: inEachLanguage((language) => VOLUME_TEXTS[language].question(endangered.length)),
+      yes: options.yes,
+    });
+    // A cancelled deletion could not be found by the next plan. It ends here only if a namespace would take the volume along.
+    const cancelDeletion = options.cancelDeletion === true && planned.terminating !== undefined;
+    say(volumeOutcomeLines({ volumes: this.#note(await write({ ...allowed, cancelDeletion })) }, report));
+  };
+
+  /** Asks whether the pending deletions of a plan shall be cancelled. --yes does not answer that. */
+  async askToCancel(planned: Planned): Promise<boolean> {
+    const options = this.#options;
+    const open =
+      planned.pendingDeletions?.filter(({ lostOwner }) => lostOwner === undefined || options.orphans === true) ?? [];
+    if (open.length === 0 || options.plan || options.cancelDeletion === true || !canAsk(options)) return false;
+    const names = open.map(({ key }) => namingOf(planned).fullNameOf(key)).join(', ');
+    return await isConfirmed(
+      confirm({ what: inEachLanguage((language) => VOLUME_TEXTS[language].cancelQuestion(names)), yes: false }),
+    );
+  }
+
+  /** Adds what no later plan can see: that a volume had been released, and that a deletion was pending. */
+  complete<Result extends VolumeReport>(result: Result): Result {
+    const { volumes, pendingDeletions: open = [] } = result;
+    const pendingDeletions = [...this.#cancelled.filter(({ key }) => open.every((one) => one.key !== key)), ...open];
+    return {
+      ...result,
+      ...(volumes && {
+        volumes: volumes.map((one) => (this.#released.has(one.key) ? { ...one, wasReleased: true } : one)),
+      }),
+      ...(pendingDeletions.length > 0 && { pendingDeletions }),
+    };
+  }
+
+  #note({ volumes = [], pendingDeletions = [] }: VolumeReport): typeof volumes {
+    for (const { key, wasReleased } of volumes) if (wasReleased === true) this.#released.add(key);
+    this.#cancelled.push(...pendingDeletions.filter(({ action }) => action === 'cancelled'));
+    return volumes;
+  }
+}
+
+async function isConfirmed(question: Promise<void>): Promise<boolean> {
+  try {
+    await question;
+    return true;
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'CANCELLED')) throw error;
+    return false;
+  }
+}
+
+function namingOf(planned: Planned): Report {
+  return reportOf(planned, { language: terminalLanguage(), showAll: true, nowMs: Date.now() });
+}
+
+function say(lines: readonly string[]): void {
+  process.stderr.write(`${lines.join('\n')}\n\n`);
+}

@@ -1,0 +1,68 @@
+import type { UndeleteResult } from '@etcd-ops/actions/undelete';
+import { formatCount, formatNumberOf, type Language } from '@etcd-ops/texts';
+
+type State = NonNullable<UndeleteResult['volumes']>[number]['state'];
+type Action = NonNullable<UndeleteResult['pendingDeletions']>[number]['action'];
+
+const EN = {
+  headings: { volume: 'volume', claim: 'claim', policy: 'policy', object: 'object', deletion: 'its deletion' },
+  endangered: (count: number) =>
+    `FIRST: Kubernetes is about to delete ${formatNumberOf(count, 'volume')} with the data. The policy Retain keeps ${count === 1 ? 'it' : 'them'}.`,
+  byHand: 'Without --plan, this command sets that policy before anything else. To set it by hand, run now:',
+  kept: 'These volumes have the policy Retain until they are bound to their claims again',
+  question: (count: number) =>
+    `${formatNumberOf(count, 'volume')} will get the policy Retain now, before the rest is planned.`,
+  state: {
+    endangered: (name: string) => `${name} could NOT be kept: Kubernetes deletes it with its data.`,
+    kept: (name: string, policy: string) =>
+      `${name} is kept with the policy Retain. It gets ${policy} back when a run of this command finds it bound to its claim.`,
+    bound: (name: string, policy: string) => `${name} is bound to its claim, and has the policy ${policy} again.`,
+    lost: (name: string) => `${name} is LOST: Kubernetes has deleted it.`,
+  } satisfies Record<State, (name: string, policy: string) => string>,
+  wasReleased: (names: string) =>
+    `Kubernetes had already released ${names}, so a provisioner may have begun to delete the disk. Check it in your storage system.`,
+  pending: 'Deletions that are only pending',
+  action: {
+    cancel: 'will be cancelled',
+    cancelled: 'is cancelled',
+    missed: 'could NOT be cancelled',
+    await: 'goes on; the claim returns after it',
+    leave: 'goes on when nothing uses the object any more',
+  } satisfies Record<Action, string>,
+  lostOwner: (owner: string) => `its owner ${owner} is gone, so cancelling also needs --orphans`,
+  cancelHint: '--cancel-deletion takes them out of their deletion; --yes does not confirm that.',
+  cancelQuestion: (names: string) =>
+    `The deletion of ${names} can be cancelled by a write to etcd. Kubernetes itself offers no way to do that.`,
+  awaitClaims: (count: number) =>
+    `waiting until ${formatNumberOf(count, 'claim')} of stopping pods can return; --cancel-deletion needs no wait`,
+};
+
+const ZH: typeof EN = {
+  headings: { volume: '卷', claim: 'PVC', policy: '回收策略', object: '对象', deletion: '其删除' },
+  endangered: (count) =>
+    `【首先】Kubernetes 即将删除 ${formatCount(count)} 个卷及其数据。将回收策略改为 Retain 可保住它们。`,
+  byHand: '不带 --plan 时，本命令会最先设置该策略。若要手动设置，请立即执行：',
+  kept: '这些卷在重新绑定到各自的 PVC 之前保持 Retain 策略',
+  question: (count) => `将立即把 ${formatCount(count)} 个卷的回收策略改为 Retain，然后再制定其余计划。`,
+  state: {
+    endangered: (name) => `【未能】保住 ${name}：Kubernetes 会删除该卷及其数据。`,
+    kept: (name, policy) => `${name} 已用 Retain 策略保住。本命令发现它已绑定到原 PVC 时，会恢复其 ${policy} 策略。`,
+    bound: (name, policy) => `${name} 已绑定到原 PVC，并已恢复 ${policy} 策略。`,
+    lost: (name) => `${name}【已丢失】：Kubernetes 已将其删除。`,
+  },
+  wasReleased: (names) => `Kubernetes 此前已释放 ${names}，provisioner 可能已开始删除磁盘。请在存储系统中检查。`,
+  pending: '尚未完成的删除',
+  action: {
+    cancel: '将被取消',
+    cancelled: '已取消',
+    missed: '【未能】取消',
+    await: '继续进行；完成后找回该 PVC',
+    leave: '该对象不再被使用时继续进行',
+  },
+  lostOwner: (owner) => `其属主 ${owner} 已不存在，取消删除还需要 --orphans`,
+  cancelHint: '--cancel-deletion 可取消这些删除；--yes 不包含此项确认。',
+  cancelQuestion: (names) => `可通过写入 etcd 取消 ${names} 的删除。Kubernetes 本身不提供这种操作。`,
+  awaitClaims: (count) => `正在等待 Pod 停止，以便找回 ${formatCount(count)} 个 PVC；--cancel-deletion 则无需等待`,
+};
+
+export const VOLUME_TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
