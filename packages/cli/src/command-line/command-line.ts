@@ -5,7 +5,7 @@ import { type HelpDetail, readArguments, type ReadArguments } from '../options/r
 import { type OptionSources, resolveOptions, type ResolvedOptions, variablesOf } from '../options/resolve-options.ts';
 import { understoodTime } from '../options/understood-time.ts';
 import type { ConfigFile } from './config-file.ts';
-import { findRepeatedValues } from '../options/repeated-values.ts';
+import { replacedValueNotes } from '../options/repeated-values.ts';
 
 /**
  * Variables without a flag: set by bin/etcd-ops, the path of a nats-server, and settings of services. Images and environment files set them
@@ -70,8 +70,6 @@ export async function readCommandLine(
   const resolved = resolveOptions({ ...sources, file });
   problems.push(...resolved.problems);
   problems.push(...(command.check?.({ ...sources, file, options: resolved.options, argument }) ?? []));
-  const repeated = findRepeatedValues(read.given);
-  problems.push(...repeated.problems);
   const warnings: LocalizedText[] = [];
   if (resolved.used.size > 0) {
     const [{ settlePlaces }, { encodeClusterName }] = await Promise.all([
@@ -93,7 +91,7 @@ export async function readCommandLine(
     notes: [
       ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),
       ...notesOf(resolved, environment),
-      ...[...warnings, ...repeated.notes].map((note) => note[languageOf(environment)]),
+      ...[...warnings, ...replacedValueNotes(read.given)].map((note) => note[languageOf(environment)]),
       ...(await misspeltVariables(environment, flags)),
     ],
   };

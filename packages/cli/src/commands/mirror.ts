@@ -44,7 +44,6 @@ export const mirrorCommand = defineCommand({
     }),
     ...mirrorFlags,
     deletionsBelow: text({
-      notRepeatable: true,
       value: 'prefix',
       form: 'verbatim',
       lineOnly: true,

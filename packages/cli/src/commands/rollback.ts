@@ -43,7 +43,6 @@ export const rollbackCommand = defineCommand({
       zh: '撤销单个 key 或对象的最近一次变更；仅 status 的更新不算变更',
     }),
     release: text({
-      notRepeatable: true,
       value: 'name',
       lineOnly: true,
       en: 'this Helm release of --namespace, with its records and its cluster-wide objects',

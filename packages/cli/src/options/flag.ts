@@ -57,8 +57,6 @@ export interface FlagSpec extends LocalizedText {
   readonly bare?: string;
   /** Values of other options, by the value of this flag. They replace the defaults, and yield to every other source. */
   readonly implies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
-  /** It selects what a command changes, so a second value is refused: the first would be left undone. */
-  readonly notRepeatable?: boolean;
   /** A second short form, for users of etcdctl. */
   readonly otherShort?: string;
 }

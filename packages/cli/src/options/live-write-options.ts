@@ -51,8 +51,6 @@ export const liveWriteFlags = {
   ...kubernetesFlags,
   ...encryptionAtRestFlags,
   ...readMomentFlags,
-  prefix: { ...keysFlags.prefix, notRepeatable: true },
-  selector: { ...kubernetesFlags.selector, notRepeatable: true },
   ...fileSourceFlags,
   ...remoteReadFlags,
   nats: {

@@ -8,16 +8,16 @@ async function read(line: string): Promise<unknown> {
 }
 
 test.each([
-  'undelete --prefix /a --prefix /b',
-  'undelete -l app=a --selector app=b -l app=c',
-  'rollback --time 1h --release a --release b -n shop',
-  'mirror skip --deletions-below /a --deletions-below /b',
-])('%s is refused, because the first value would be left undone', async (line) => {
-  await expect(read(line)).rejects.toMatchObject({
-    problems: expect.arrayContaining([
-      expect.objectContaining({ message: expect.objectContaining({ en: expect.stringContaining('more than once') }) }),
-    ]),
-  });
+  { line: 'undelete --prefix /a --prefix /b', dropped: '--prefix /a', options: { prefix: '/b' } },
+  { line: 'undelete -l app=a -l app=b', dropped: '-l app=a', options: { selector: 'app=b' } },
+  { line: 'rollback --revision 7 --release a --release b -n shop', dropped: '--release a', options: { release: 'b' } },
+  {
+    line: 'mirror skip --deletions-below /a --deletions-below /b',
+    dropped: '--deletions-below /a',
+    options: { deletionsBelow: '/b' },
+  },
+])('$line acts on the last value as in 0.3, and names the other', async ({ line, dropped, options }) => {
+  expect(await read(line)).toMatchObject({ options, notes: [`${dropped} has no effect: only the last one counts.`] });
 });
 
 test.each([
