@@ -421,7 +421,6 @@ spec:
                       format: int64
                     allowDelete:
                       description: Allows deletions that may take data with them.
-                      maxItems: 100
                       type: array
                       items:
                         type: string
@@ -433,7 +432,6 @@ spec:
                           - encrypted
                     keep:
                       description: Does not delete these, nor what they would go with.
-                      maxItems: 100
                       type: array
                       items:
                         type: string

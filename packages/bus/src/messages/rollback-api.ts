@@ -10,8 +10,8 @@ const guardedSchema = z.array(z.enum(GUARDED));
 /** The options of a rollback. The command, NATS, HTTP and the operator's tasks all take them from here. */
 export const rollbackOptionsShape = {
   ...undoOptionsShape,
-  allowDelete: guardedSchema.max(100).exactOptional().describe('Allows deletions that may take data with them.'),
-  keep: guardedSchema.max(100).exactOptional().describe('Does not delete these, nor what they would go with.'),
+  allowDelete: guardedSchema.exactOptional().describe('Allows deletions that may take data with them.'),
+  keep: guardedSchema.exactOptional().describe('Does not delete these, nor what they would go with.'),
   withoutPin: z.boolean().exactOptional().describe('Writes without pinning the present, so it cannot be undone.'),
   pinSeconds: z
     .int()

@@ -28,7 +28,6 @@ export const undoOptionsShape = {
   accept: z
     // The template makes one pattern of the union, because a CustomResourceDefinition cannot have alternatives.
     .array(z.templateLiteral([riskSchema]))
-    .max(100)
     .exactOptional()
     .describe('Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`.'),
   leasedKeys: z
