@@ -87,4 +87,15 @@ describe('planTransaction', () => {
     const plan = planTransaction([put(1, 'a'), put(2, 'b'), put(3, 'a')], { revision: 0, part: 0 }, LIMITS);
     expect(plan).toMatchObject({ taken: 2, position: { revision: 2, part: 0 }, observedMs: 2 });
   });
+
+  test('reads only a few changes of a large revision for each of its parts', () => {
+    const all = Array.from({ length: 10_000 }, (_, sub): SourceChange => {
+      return { sub, key: Buffer.from(`k${sub}`), value: undefined, lease: 0n };
+    });
+    const read = new Set<string | symbol>();
+    const changes = new Proxy(all, { get: (_, name): unknown => read.add(name) && Reflect.get(all, name) });
+    const plan = planTransaction([{ revision: 2, observedMs: 1, changes }], { revision: 1, part: 7_000 }, LIMITS);
+    expect(plan).toMatchObject({ changes: all.slice(7_000, 7_005), position: { revision: 1, part: 7_005 } });
+    expect(read.size).toBeLessThan(50);
+  });
 });

@@ -49,7 +49,9 @@ export function planTransaction(
       taken++;
       continue;
     }
-    const left = position.part === 0 ? next.changes : next.changes.filter(({ sub }) => sub >= position.part);
+    // One change beyond the limit shows that a revision does not fit. Reading all of them for each part would take quadratic time.
+    const start = firstIndexFrom(next.changes, position.part);
+    const left = next.changes.slice(start, start + limits.changes + 1);
     const size = left.reduce((sum, change) => sum + sizeOf(change), 0);
     const fits = changes.length + left.length <= limits.changes && bytes + size <= limits.bytes;
     const names = left.map(({ key }) => key.toString('latin1'));
@@ -65,6 +67,17 @@ export function planTransaction(
     observedMs = next.observedMs;
   }
   return position === from ? undefined : { changes, position, observedMs, taken };
+}
+
+/** Returns the index of the first change whose `sub` is at least `part`. Changes are ordered by it. */
+function firstIndexFrom(changes: readonly SourceChange[], part: number): number {
+  let [low, high] = [0, changes.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (changes[middle]!.sub < part) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** The beginning of a revision that does not fit into one transaction. */
