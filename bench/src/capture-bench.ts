@@ -25,6 +25,10 @@ import {
 
 const ROUNDS = Number(process.env['CAPTURE_ROUNDS'] ?? 2);
 const VALUE_BYTES = 200;
+const WARM_UP_MS = 1_000;
+const PLAIN_MS_MAX = 20_000;
+/** etcd warns of requests that take longer (`--warning-apply-duration`). */
+const SLOW_WRITE_MS = 100;
 /** Any backlog is watched, however large, instead of being read from a full. */
 const WATCHED_WHOLE = {
   ETCD_OPS_PLAIN_BYTES_MAX: String(2 ** 30),
@@ -140,18 +144,39 @@ async function compareCatchUp(behind: number): Promise<void> {
   say(`${behind} revisions were written in ${filled.seconds.toFixed(1)} s`);
   const quiet = await load(endpoints, { count: 2_000, perSecond: 500, writers: 64 });
   sayWriters('no catch-up runs', quiet);
-  await ownCatchUp(stage, behind);
-  await plainCatchUp(stage, behind);
+  // The first read of a backlog also makes etcd's heap grow, which would count against whoever comes first.
+  await plainCatchUp(stage, behind, WARM_UP_MS);
+  const own = await ownCatchUp(stage, behind);
+  const plain = await plainCatchUp(stage, behind, PLAIN_MS_MAX);
+  say(`plain watch, ${behind} behind: ${plain.seconds.toFixed(2)} s, ${plain.outcome}`);
+  sayWriters('a plain watch catches up', plain.writers);
+  // A percentile depends on the length of its period, so ours is filled up with undisturbed writes until both have as many.
+  const count = plain.writers.latenciesMs.length - own.latenciesMs.length;
+  if (count <= 0) return;
+  const rest = await load(endpoints, { count, perSecond: 500, writers: 64 });
+  const latenciesMs = [...own.latenciesMs, ...rest.latenciesMs].toSorted((left, right) => left - right);
+  sayWriters('ours catches up, in a period as long as that of the plain watch', {
+    latenciesMs,
+    errors: own.errors + rest.errors,
+  });
 }
 
-function sayWriters(during: string, { latenciesMs, errors }: Awaited<ReturnType<typeof load>>): void {
+type Writers = Pick<Awaited<ReturnType<typeof load>>, 'latenciesMs' | 'errors'>;
+
+function sayWriters(during: string, { latenciesMs, errors }: Writers): void {
   const [p50, p99, max] = [percentile(latenciesMs, 0.5), percentile(latenciesMs, 0.99), latenciesMs.at(-1) ?? 0];
+  const slow = latenciesMs.filter((latency) => latency > SLOW_WRITE_MS).length;
   say(
-    `  writers while ${during}: p50 ${ms(p50)}, p99 ${ms(p99)}, max ${ms(max)}, ${errors} failed of ${latenciesMs.length + errors}`,
+    `  writers while ${during}: p50 ${ms(p50)}, p99 ${ms(p99)}, max ${ms(max)}; ` +
+      `of ${latenciesMs.length + errors}, ${slow} took over ${SLOW_WRITE_MS} ms and ${errors} failed`,
   );
 }
 
-async function plainCatchUp(stage: CaptureStage, behind: number): Promise<void> {
+async function plainCatchUp(
+  stage: CaptureStage,
+  behind: number,
+  capMs: number,
+): Promise<{ seconds: number; outcome: string; writers: Writers }> {
   using member = new EtcdMember(stage.etcd.endpoint, { endpoints: stage.etcd.endpoints });
   let last = 0;
   const sink: WatchSink = { created: () => {}, row: (main) => void (last = main), batch: () => {}, progress: () => {} };
@@ -160,7 +185,6 @@ async function plainCatchUp(stage: CaptureStage, behind: number): Promise<void> 
   await sleep(1_000);
   const begun = performance.now();
   const watch = member.watch({ startRevision: 2, sink });
-  const capMs = 20_000;
   await until(
     () => last >= behind + 1 || performance.now() - begun > capMs,
     60_000,
@@ -170,12 +194,11 @@ async function plainCatchUp(stage: CaptureStage, behind: number): Promise<void> 
   watch.cancel();
   await sleep(500);
   stop.abort();
-  const done = last >= behind + 1 ? 'done' : `given up at ${last} of ${behind}`;
-  say(`plain watch, ${behind} behind: ${seconds.toFixed(2)} s, ${done}`);
-  sayWriters('a plain watch catches up', await writing);
+  const outcome = last >= behind + 1 ? 'done' : `given up at ${last} of ${behind}`;
+  return { seconds, outcome, writers: await writing };
 }
 
-async function ownCatchUp(stage: CaptureStage, behind: number): Promise<void> {
+async function ownCatchUp(stage: CaptureStage, behind: number): Promise<Writers> {
   const head = await headOf(stage.etcd);
   const stop = new AbortController();
   const writing = load(stage.etcd.endpoints, { count: 1e9, perSecond: 500, writers: 64, signal: stop.signal });
@@ -195,7 +218,9 @@ async function ownCatchUp(stage: CaptureStage, behind: number): Promise<void> {
   say(
     `our watcher, ${behind} behind: ${seconds.toFixed(2)} s with the start of its process, by ${taken.join(', ')}, peak RSS ${watcher.peakMb} MB`,
   );
-  sayWriters('our watcher catches up', await writing);
+  const writers = await writing;
+  sayWriters('our watcher catches up', writers);
+  return writers;
 }
 
 async function wayCount(watcher: ServiceProcess, way: string): Promise<number> {

@@ -34,7 +34,7 @@ export const watcherSettings = z.object({
   segmentRevisions: integerSetting({ min: 1, max: 1_000, default: 1_000 }).describe(
     'etcd sends up to 1,000 revisions in one batch: with smaller segments, part of each batch would be discarded.',
   ),
-  segmentsMax: integerSetting({ min: 1, max: 512, default: 64 }).describe(
+  segmentsMax: integerSetting({ min: 1, max: 512, default: 16 }).describe(
     "Segments requested at a time: more end the catch-up sooner, with a longer pause for etcd's writers.",
   ),
   segmentsWaitingBytesMax: integerSetting({ min: MIB, max: 1024 * MIB, default: 16 * MIB }).describe(
