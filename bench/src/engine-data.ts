@@ -39,6 +39,8 @@ export interface Shape {
   deltaValueBytes: number;
   /** Values differ in a few bytes, as Kubernetes objects do, and the repository is compressed with zstd. Otherwise they are noise. */
   isRepetitive?: boolean;
+  /** The bytes in which values differ, where the repository is not compressed. Without it, all of them differ. */
+  changingBytes?: number;
   /**
    * The repository records that the cluster kept this many revisions in a file of the full's size, or all of them in a file that grew.
    * Otherwise it is like one of 0.2.
@@ -161,7 +163,7 @@ async function recordFacts(store: LocalStore, sample: Omit<FactSample, 'at'>): P
 class RowSource {
   revision = 1;
   readonly #keys: number;
-  readonly #isRepetitive: boolean;
+  readonly #changingBytes: number | undefined;
   readonly #versions: Uint32Array;
   readonly #created: Uint32Array;
   readonly #noise: Buffer;
@@ -169,7 +171,7 @@ class RowSource {
 
   constructor(shape: Shape) {
     this.#keys = shape.keys;
-    this.#isRepetitive = shape.isRepetitive === true;
+    this.#changingBytes = shape.isRepetitive === true ? CHANGING_BYTES : shape.changingBytes;
     this.#versions = new Uint32Array(shape.keys);
     this.#created = new Uint32Array(shape.keys);
     this.#noise = Buffer.alloc(1024 * 1024);
@@ -195,7 +197,7 @@ class RowSource {
     if (version === 1) this.#created[number] = this.revision;
     const key = Buffer.from(`/registry/bench/${number.toString().padStart(9, '0')}`);
     const start = this.#random.integer(0, this.#noise.length - valueBytes);
-    const changing = this.#isRepetitive ? CHANGING_BYTES : valueBytes;
+    const changing = this.#changingBytes ?? valueBytes;
     return Buffer.concat([
       Buffer.from([0x0a, ...varint(key.length)]),
       key,

@@ -1,0 +1,138 @@
+/**
+ * Measures a backup into S3, and the way from there to the first write, beside the plain tools that do the same:
+ *
+ *     node bench/src/s3-bench.ts [--gigabytes 2] [--runs 3] [--scratch DIR] > bench/results/s3-<date>.txt
+ *
+ * The peer of the backup is `etcdctl snapshot save`, then `zstd -1` into `mc pipe`. The peer of the recovery is `mc cat` into `zstd -d`,
+ * then `etcdutl snapshot restore`. Contestants take turns. Needs GNU time, zstd, etcd 3.5, mc and versitygw, and on the disk four times
+ * the size of the database.
+ */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { cpus, loadavg, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { startVersitygw } from '@etcd-ops/test-servers';
+import { makeData, type Shape } from './engine-data.ts';
+import { findBuilt, findOfficial, LiveEtcd } from './live-etcd.ts';
+import { median, timedRun, type TimedRun } from './timed-run.ts';
+
+const { values } = parseArgs({
+  options: {
+    gigabytes: { type: 'string', default: '2' },
+    runs: { type: 'string', default: '3' },
+    scratch: { type: 'string', default: tmpdir() },
+  },
+});
+const BUCKET = 'bench';
+/** Three rows of 1,000 B fill a page of 4 kB, and the branches add a little. */
+const FILE_BYTES_PER_ROW = 1_377;
+const OURS = 'etcd-ops';
+const PEER = 'plain tools';
+
+type Contestant = typeof OURS | typeof PEER;
+type Commands = Record<Contestant, string[]>;
+
+const root = join(import.meta.dirname, '..', '..');
+const program = join(root, 'bin', 'etcd-ops');
+const scratch = await mkdtemp(join(values.scratch, 'etcd-ops-bench-'));
+const [saved, dataDir] = [join(scratch, 'saved.db'), join(scratch, 'data')];
+await using s3 = await startVersitygw([BUCKET]);
+const env = {
+  AWS_ACCESS_KEY_ID: s3.accessKeyId,
+  AWS_SECRET_ACCESS_KEY: s3.secretAccessKey,
+  MC_CONFIG_DIR: join(scratch, 'mc'),
+  MC_HOST_s3: s3.endpoint.replace('://', `://${s3.accessKeyId}:${s3.secretAccessKey}@`),
+  MC: findBuilt(root, 'mc') ?? missing('mc'),
+  ETCDCTL: findOfficial(root, 'etcdctl', '3.5') ?? missing('etcdctl 3.5'),
+  ETCDUTL: findOfficial(root, 'etcdutl', '3.5') ?? missing('etcdutl 3.5'),
+  SAVED: saved,
+  OBJECT: `s3/${BUCKET}/saved.zst`,
+};
+const store = [
+  ...['--storage-provider', 'S3', '--store-endpoint', s3.endpoint, '--store-region', 'us-east-1'],
+  ...['--bucket', BUCKET, '--cluster-name', BUCKET],
+];
+
+try {
+  console.log(`node ${process.version}, ${cpus().length} x ${cpus()[0]?.model}, ${new Date().toISOString()}`);
+  await measureBackups();
+  await measureRecoveries();
+} finally {
+  await rm(scratch, { recursive: true, force: true });
+}
+
+async function measureBackups(): Promise<void> {
+  await using etcd = await startSource();
+  const once = [program, 'snapshot', '--once', '--endpoints', etcd.endpoint, '--state-dir', join(scratch, 'state')];
+  const commands: Commands = {
+    [OURS]: [...once, ...store, '--enable-compression', '--compression-policy', 'zstd'],
+    [PEER]: shell(
+      `"$ETCDCTL" --endpoints ${etcd.endpoint} snapshot save "$SAVED" && zstd -1 -c "$SAVED" | "$MC" pipe --quiet "$OBJECT"`,
+    ),
+  };
+  await race('backup', async (contestant) => {
+    await rm(saved, { force: true });
+    // A cluster that has not changed would need no new full.
+    await etcd.put();
+    return await timedRun(commands[contestant], env);
+  });
+}
+
+async function measureRecoveries(): Promise<void> {
+  const commands: Commands = {
+    [OURS]: [program, 'restore', ...store, '--data-dir', dataDir],
+    [PEER]: shell(
+      `"$MC" cat "$OBJECT" | zstd -d -q -o "$SAVED" && "$ETCDUTL" snapshot restore "$SAVED" --data-dir '${dataDir}'`,
+    ),
+  };
+  await race('until the first write', async (contestant) => {
+    for (const path of [saved, dataDir]) await rm(path, { recursive: true, force: true });
+    const run = await timedRun(commands[contestant], env);
+    await using etcd = await LiveEtcd.start(root, dataDir);
+    const refusal = await etcd.put();
+    if (refusal !== undefined) throw new Error(`The cluster restored by ${contestant} refuses writes: ${refusal}`);
+    const startMs = performance.now() - etcd.spawnedAtMs;
+    console.log(`  ${contestant}: the restore took ${seconds(run.wallMs)}, and the start of etcd ${seconds(startMs)}`);
+    return { ...run, wallMs: run.wallMs + startMs };
+  });
+}
+
+async function startSource(): Promise<LiveEtcd> {
+  const fullRows = Math.round((Number(values.gigabytes) * 1e9) / FILE_BYTES_PER_ROW);
+  const shape: Shape = {
+    ...{ name: 'source', fullRows, keys: Math.round(fullRows / 3), valueBytes: 1_000, changingBytes: 250 },
+    ...{ deltas: 0, deltaRows: 0, deltaValueBytes: 0 },
+  };
+  const data = await makeData(scratch, shape);
+  await timedRun([program, 'restore', '--bucket', data.bucket, '--cluster-name', data.cluster, '--data-dir', dataDir]);
+  await rm(data.bucket, { recursive: true });
+  console.log(`a database of ${data.fullBytes} B, with ${shape.keys} keys in ${fullRows} rows`);
+  return await LiveEtcd.start(root, dataDir);
+}
+
+async function race(job: string, measure: (contestant: Contestant) => Promise<TimedRun>): Promise<void> {
+  const runs: Record<Contestant, TimedRun[]> = { [OURS]: [], [PEER]: [] };
+  for (let round = 1; round <= Number(values.runs); round++) {
+    for (const contestant of round % 2 === 0 ? ([OURS, PEER] as const) : ([PEER, OURS] as const)) {
+      const run = await measure(contestant);
+      runs[contestant].push(run);
+      const figures = `${seconds(run.wallMs)}, CPU ${seconds(run.cpuMs)}, RSS ${run.rssMb.toFixed(0)} MB`;
+      console.log(`[load ${loadavg()[0]!.toFixed(1)}] ${job}, run ${round}, ${contestant}: ${figures}`);
+    }
+  }
+  const ratio = (figure: 'wallMs' | 'cpuMs'): string =>
+    (median(runs[OURS].map((run) => run[figure])) / median(runs[PEER].map((run) => run[figure]))).toFixed(2);
+  console.log(`${job}: ${ratio('wallMs')} times the wall time and ${ratio('cpuMs')} times the CPU of the ${PEER}\n`);
+}
+
+function shell(script: string): string[] {
+  return ['bash', '-o', 'pipefail', '-c', script];
+}
+
+function seconds(ms: number): string {
+  return `${(ms / 1_000).toFixed(1)} s`;
+}
+
+function missing(name: string): never {
+  throw new Error(`There is no ${name}. ETCD_OPS_TEST_BUILD=1 bin/test --slow fetches it.`);
+}
