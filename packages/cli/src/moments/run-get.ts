@@ -1,4 +1,4 @@
-import { readKeys, timeOfMoment, type KeysResult } from '@etcd-ops/actions/reads';
+import { readKeys, type KeysResult } from '@etcd-ops/actions/reads';
 import { momentSource, namesObjects, type KeysRequest } from '@etcd-ops/actions/selection';
 import type { KeyValue } from '@etcd-ops/core';
 import { ByteOutput } from '../output/byte-output.ts';
@@ -30,44 +30,17 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   const moment = momentFields(withDeletion(settled.options, request));
   const found = await readKeys({ ...request, ...moment, ...readFields(options) }, context);
   const output = new ByteOutput(process.stdout);
+  const decrypt = (pair: KeyValue): KeyValue => decryption?.pair(pair) ?? pair;
+  const format = formatOf(options, namesObjects(request));
   let printed: number | undefined;
-  if (options.countOnly && isSimple(options)) await output.write(`${await found.count()}\n`);
-  else if (namesObjects(request) && wantsTables(options)) {
-    const { renderTables } = await import('./print-tables.ts');
-    const { facts } = found.moment;
-    const { revision, timeline } = facts;
-    // A deletion of the selected objects names no moment for other keys.
-    const point = moment.beforeDeleteSelected === true ? given({ revision, timeline }) : moment;
-    const plain = (pair: KeyValue): KeyValue => decryption?.pair(pair) ?? pair;
-    const pairs = async function* (): AsyncGenerator<KeyValue, void, undefined> {
-      let count = 0;
-      for await (const pair of pairsOf(found.moment, options)) {
-        yield plain(pair);
-        if (++count === options.limit) return;
-      }
-    };
-    const { text, count } = await renderTables(pairs(), {
-      registryPrefixes: options.registryPrefix,
-      isWide: options.output === 'wide',
-      showsNamespace: request.namespace?.length !== 1,
-      nowMs: options.live ? Date.now() : timeOfMoment(moment, facts),
-      readValue: async (key) => {
-        const source = given({ live: options.live, destination: options.destination });
-        for await (const pair of (await readKeys({ key, ...point, ...source }, context)).moment.range()) {
-          return plain(pair).value;
-        }
-        return undefined;
-      },
-    });
-    await output.write(text);
-    printed = count;
+  if (options.countOnly && (format === 'simple' || format === 'tables')) await output.write(`${await found.count()}\n`);
+  else if (format === 'tables') {
+    const { printTables } = await import('./print-tables.ts');
+    const job = { options, request, asked: moment, facts: found.moment.facts, context, decrypt, output };
+    printed = await printTables(pairsOf(found.moment, options), job);
   } else {
-    const isObjects = options.output === 'yaml' || namesObjects(request);
-    const plain = await printerOf(options, isObjects);
-    const printer: PairPrinter =
-      decryption === undefined
-        ? plain
-        : { ...plain, pair: (pair, isFirst) => plain.pair(decryption.pair(pair), isFirst) };
+    const plain = await printerOf(options, format, namesObjects(request));
+    const printer: PairPrinter = { ...plain, pair: (pair, isFirst) => plain.pair(decrypt(pair), isFirst) };
     printed = await printPairs(found, { options, output, printer });
   }
   await output.flush();
@@ -77,15 +50,14 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   if (printed === 0 && request.prefix === undefined) sayNone(request, found.moment.facts.revision);
 }
 
-/** Scripts read the pairs of `simple` from a pipe or a file, so there only `wide` gives tables. */
-function wantsTables({ output, outputText, keysOnly, printValueOnly, hex }: GetOptions): boolean {
-  if (keysOnly || printValueOnly || hex) return false;
-  return output === 'wide' || (output === 'simple' && outputText?.toLowerCase() !== 'simple' && process.stdout.isTTY);
-}
+type PairFormat = Exclude<GetOptions['output'], 'wide'>;
 
-/** For keys that are not selected as objects, `wide` means `simple`. */
-function isSimple({ output }: GetOptions): boolean {
-  return output === 'simple' || output === 'wide';
+/** Only whole objects have tables. Scripts read the pairs of `simple` from a pipe or a file, so there only `wide` gives tables. */
+function formatOf(options: GetOptions, isObjects: boolean): PairFormat | 'tables' {
+  const { output, outputText, keysOnly, printValueOnly, hex } = options;
+  if (output !== 'simple' && output !== 'wide') return output;
+  const wantsTables = output === 'wide' || (outputText?.toLowerCase() !== 'simple' && process.stdout.isTTY);
+  return wantsTables && isObjects && !keysOnly && !printValueOnly && !hex ? 'tables' : 'simple';
 }
 
 /** Returns the fields of the request that say how much is read. A restorer can sort and limit only by key. */
@@ -110,13 +82,11 @@ function sayNone(request: KeysRequest, revision: number): void {
 }
 
 /** yaml always prints objects; json does so only if the keys were selected as objects. */
-async function printerOf(options: GetOptions, isObjects: boolean): Promise<PairPrinter> {
-  const { output } = options;
-  if (isObjects && (output === 'yaml' || output === 'json')) {
+async function printerOf(options: GetOptions, format: PairFormat, isObjects: boolean): Promise<PairPrinter> {
+  if (format === 'yaml' || (format === 'json' && isObjects)) {
     const { objectPrinter } = await import('./print-objects.ts');
-    return objectPrinter(output, say);
+    return objectPrinter(format, say);
   }
-  const format = output === 'yaml' || output === 'wide' ? 'simple' : output;
   return pairPrinter(format, { ...options, isTerminal: process.stdout.isTTY });
 }
 

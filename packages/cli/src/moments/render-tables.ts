@@ -1,0 +1,80 @@
+import { keyText, type KeyValue } from '@etcd-ops/core';
+import { locateIn, readStoredObject, toServedVersion, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import { builtInTable, customTable, type ObjectTable } from '@etcd-ops/kubernetes/tables';
+import { definitionKeyOf } from '@etcd-ops/kubernetes/undelete';
+import { displayWidth } from '@etcd-ops/texts';
+
+export interface TableOptions {
+  registryPrefixes: readonly string[];
+  isWide: boolean;
+  showsNamespace: boolean;
+  /** Ages count from this time. */
+  nowMs: number | undefined;
+  /** Returns the plain value of another key at the same moment. */
+  readValue: (key: string) => Promise<Uint8Array | undefined>;
+}
+
+interface KindRows {
+  location: ObjectLocation;
+  table: ObjectTable;
+  rows: { namespace: string; cells: unknown[] }[];
+}
+
+const COLUMN_GAP = 3;
+
+/** Renders objects as `kubectl get` does, with a table for each kind. An object that cannot be read has its name and the reason. */
+export async function renderTables(
+  pairs: AsyncIterable<KeyValue>,
+  options: TableOptions,
+): Promise<{ text: string; count: number }> {
+  const kinds = new Map<string, KindRows>();
+  let count = 0;
+  for await (const { key, value } of pairs) {
+    const location = locateIn(keyText(key), options.registryPrefixes);
+    if (location === undefined) continue;
+    const stored = readStoredObject(value);
+    if (!kinds.has(location.kindPrefix)) {
+      kinds.set(location.kindPrefix, { location, table: await tableOf(location, options), rows: [] });
+    }
+    const { table, rows } = kinds.get(location.kindPrefix)!;
+    const cells =
+      'object' in stored
+        ? table.cells(stored.object, options.nowMs)
+        : table.columns.map(({ name }) => (name === 'Name' ? location.name : `<${stored.form}>`));
+    rows.push({ namespace: location.namespace ?? '', cells });
+    count++;
+  }
+  return { text: [...kinds.values()].map((kind) => renderKind(kind, options, kinds.size > 1)).join('\n'), count };
+}
+
+async function tableOf(location: ObjectLocation, { readValue }: TableOptions): Promise<ObjectTable> {
+  if (location.kind !== undefined) return builtInTable(location.kind);
+  const key = definitionKeyOf(location);
+  const value = key === undefined ? undefined : await readValue(key);
+  const definition = value && readStoredObject(value);
+  return customTable(definition && 'object' in definition ? toServedVersion(definition.object) : undefined);
+}
+
+function renderKind({ location, table, rows }: KindRows, options: TableOptions, namesKind: boolean): string {
+  const { kind, plural, group, namespace } = location;
+  const prefix = namesKind ? `${[kind?.toLowerCase() ?? plural, group].filter(Boolean).join('.')}/` : '';
+  const shown = [...table.columns.entries()].filter(([, { priority }]) => options.isWide || priority === 0);
+  const lines = [
+    ['NAMESPACE', ...shown.map(([, { name }]) => name.toUpperCase())],
+    ...rows.map((row) => [
+      row.namespace,
+      ...shown.map(([index, { name }]) => `${name === 'Name' ? prefix : ''}${cellText(row.cells[index])}`),
+    ]),
+  ].map((cells) => (options.showsNamespace && namespace !== undefined ? cells : cells.slice(1)));
+  const widths = lines[0]!.map((_, index) =>
+    lines.reduce((most, cells) => Math.max(most, displayWidth(cells[index]!)), 0),
+  );
+  const padded = (cell: string, index: number): string =>
+    cell + ' '.repeat(widths[index]! + COLUMN_GAP - displayWidth(cell));
+  return lines.map((cells) => `${cells.map(padded).join('').trimEnd()}\n`).join('');
+}
+
+/** Control characters in a user's text would break the line, or steer the terminal. */
+function cellText(cell: unknown): string {
+  return String((cell as string | number | boolean | null) ?? '').replaceAll(/\p{Cc}/gu, ' ');
+}
