@@ -140,7 +140,7 @@ export {
 export type { ForeignChanges } from './operations/versions/find-foreign-changes.ts';
 export { readProtection, type ProtectedRange, type Protection } from './operations/versions/locked-points.ts';
 export { findHiddenNewer, type HiddenNewer } from './operations/versions/find-hidden-newer.ts';
-export { lookBehind, type VersionsView } from './operations/versions/look-behind.ts';
+export { readVersionsView, type VersionsView } from './operations/versions/read-versions-view.ts';
 export { isKeyPart } from './storage/common/key-rules.ts';
 export { checkCredentials, openStore } from './storage/open-store.ts';
 export {

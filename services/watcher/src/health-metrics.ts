@@ -74,7 +74,7 @@ function declare(metrics: Metrics) {
   return {
     assessed: metrics.gauge({
       name: 'cluster_assessed',
-      help: '1 if the last look at the members showed whether they have a leader. A fact that is unknown has no series.',
+      help: '1 if the last status of the members showed whether they have a leader. A fact that is unknown has no series.',
       labels,
       zeros,
     }),

@@ -1,7 +1,7 @@
 import type { ClusterSpec, FleetLine } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
-  lookBehind,
+  readVersionsView,
   orError,
   readInventory,
   readProofs,
@@ -92,7 +92,7 @@ async function checkStore(
   const findings = [
     ...judgeStore({ ...facts, newestFullBytes: isRead ? backups.newestFull?.bytes : undefined }),
     ...(isRead ? judgeBackups(backups, { nowMs, live, limits }) : [unknownBackups(backups)]),
-    ...(changes === undefined ? [] : judgeChanges(await lookBehind(store, scope))),
+    ...(changes === undefined ? [] : judgeChanges(await readVersionsView(store, scope))),
     ...(inventory === undefined ? [] : judgeProtection(await readProtection(store, inventory, scope), nowMs)),
     ...(records === undefined ? [] : judgeDeletions(alarmPins(records.pins, nowMs))),
   ];

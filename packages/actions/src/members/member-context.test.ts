@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { sampleCluster, type SampleMember } from '../health/testing/sample-members.ts';
-import { pastElection } from './member-context.ts';
+import { readAfterElection } from './member-context.ts';
 
 const dead: SampleMember = { answers: false };
 const voting: SampleMember = {
@@ -14,6 +14,6 @@ test.each([
   ['does not wait where too few members answer', [voting, dead, dead], 'no'],
 ])('a repair %s', async (_name, first, quorum) => {
   const looks = [first, [{}, {}, dead]].map((samples) => sampleCluster(samples));
-  const cluster = await pastElection(() => Promise.resolve(looks.shift()!), new AbortController().signal);
+  const cluster = await readAfterElection(() => Promise.resolve(looks.shift()!), new AbortController().signal);
   expect(cluster.quorum.value).toBe(quorum);
 });

@@ -67,7 +67,7 @@ export class ClusterSession implements Disposable {
 
   async assess(hash: HashMode = 'never'): Promise<Assessment> {
     const { signal } = this.context;
-    return await pastElection(async () => assessCluster(await this.reader.read({ signal, hash })), signal);
+    return await readAfterElection(async () => assessCluster(await this.reader.read({ signal, hash })), signal);
   }
 
   async tell(kind: 'note' | 'waiting' | 'done', text: LocalizedText): Promise<void> {
@@ -87,7 +87,7 @@ export class ClusterSession implements Disposable {
 }
 
 /** Reads again while enough members answer to elect a leader: no repair may take an election for a lost quorum. */
-export async function pastElection(read: () => Promise<Assessment>, signal: AbortSignal): Promise<Assessment> {
+export async function readAfterElection(read: () => Promise<Assessment>, signal: AbortSignal): Promise<Assessment> {
   const deadline = performance.now() + ELECTION_MS_MAX;
   for (;;) {
     const cluster = await read();

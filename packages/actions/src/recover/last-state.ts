@@ -10,7 +10,7 @@ import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
 import { readMembers } from '../health/read-members.ts';
 import { describeVotes } from '../health/votes.ts';
 import { Refusal } from '../health/way-out.ts';
-import { pastElection, type WantedFull } from '../members/member-context.ts';
+import { readAfterElection, type WantedFull } from '../members/member-context.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
 
@@ -95,7 +95,10 @@ async function askOldMembers(
 ): Promise<{ cluster: Assessment | EtcdOpsError; isWithoutUser: boolean }> {
   const read = async (one: EtcdAccess): Promise<Assessment | EtcdOpsError> =>
     await orError(() =>
-      pastElection(async () => assessCluster(await readMembers(one, { signal, hash: 'auto', quotas: false })), signal),
+      readAfterElection(
+        async () => assessCluster(await readMembers(one, { signal, hash: 'auto', quotas: false })),
+        signal,
+      ),
     );
   const cluster = await read(access);
   if (!isEtcdOpsError(cluster, 'ETCD_NO_LOGIN')) return { cluster, isWithoutUser: false };

@@ -38,7 +38,7 @@ export interface QuorumContext extends MemberContext, BackupsContext {
   /** Holds the record with which a later call continues. */
   stateDir: string;
   /** The backups are opened as they were at an earlier time. */
-  readsPast?: boolean | undefined;
+  isStoreAsOf?: boolean | undefined;
   /** Connects to the services of a fleet, whose restorers may make the data on the members' hosts. */
   connect?: (() => Promise<Bus>) | undefined;
   onRestoreProgress?: OnRestoreProgress | undefined;
@@ -97,7 +97,7 @@ async function nextStep(
     if (found === 'over') earlier = undefined;
   }
   const last = await readLastState(access, signal);
-  if (context.readsPast === true && !('en' in last.backup)) last.backup = NOT_INTO_THE_PAST;
+  if (context.isStoreAsOf === true && !('en' in last.backup)) last.backup = NOT_INTO_THE_PAST;
   if ('en' in last.backup) notes.push(last.backup);
   // The restorers of a fleet may reach a store that this host cannot.
   const backups = await orError(context.openBackups);

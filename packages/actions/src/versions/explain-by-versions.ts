@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, lookBehind, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, readVersionsView, type ErrorCode, type ObjectStore } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { describeChanges } from './describe-changes.ts';
@@ -34,7 +34,7 @@ export interface VersionsContext {
 /** Adds to a failure about missing or damaged backups what the bucket's versions show. The code of the failure stays. */
 export async function explainByVersions(error: unknown, { store, cluster, signal }: VersionsContext): Promise<unknown> {
   if (!mayLieInVersions(error)) return error;
-  const view = await lookBehind(store, { cluster, nowMs: Date.now(), signal });
+  const view = await readVersionsView(store, { cluster, nowMs: Date.now(), signal });
   if (view.kind === 'unreadable' && view.versioning !== undefined) {
     const what = {
       en: `The bucket has versions, which may hold what is missing, but they cannot be listed: ${view.error.message}`,

@@ -1,4 +1,4 @@
-import { clusterRecordKey, EtcdOpsError, lookBehind, type VersionsView } from '@etcd-ops/core';
+import { clusterRecordKey, EtcdOpsError, readVersionsView, type VersionsView } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { describeChanges } from './describe-changes.ts';
 import { ALLOW_VERSIONS, type VersionsContext } from './explain-by-versions.ts';
@@ -16,7 +16,7 @@ const NEW_NAME = {
  */
 export async function refuseHiddenRepository(context: VersionsContext): Promise<LocalizedText[]> {
   const { store, cluster, signal } = context;
-  const view = await lookBehind(store, { cluster, nowMs: Date.now(), signal });
+  const view = await readVersionsView(store, { cluster, nowMs: Date.now(), signal });
   if (view.kind === 'unversioned') return [];
   if (view.kind === 'unreadable') return await withoutListing(context, view);
   const described = describeChanges(view);

@@ -17,7 +17,7 @@ export async function askHidden(question: string, { input, output }: Conversatio
 }
 
 /**
- * The same without a look at the outputs, which may be redirected.
+ * Asks on the terminal without checking the outputs, which may be redirected.
  * @throws EtcdOpsError CANCELLED when the terminal was closed or Ctrl-C pressed.
  */
 export async function promptHidden(question: string, { input, output }: Conversation): Promise<string> {

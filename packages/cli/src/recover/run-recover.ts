@@ -58,7 +58,7 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
     clusterName: options.clusterName,
     stateDir,
     tempDir: options.tempDir,
-    readsPast: options.storeAsOf !== undefined,
+    isStoreAsOf: options.storeAsOf !== undefined,
     signal,
     onProgress: (event) => showEvent(event, options),
     async takeFull(wanted) {

@@ -16,7 +16,7 @@ import {
 } from './plan-restore.ts';
 import { describeTimeBehindEnd } from './time-behind-end.ts';
 import {
-  deltaToLookInto,
+  deltaAroundTime,
   describeResolved,
   resolveTimeByPoints,
   timelinesAt,
@@ -33,7 +33,7 @@ export interface ResolveTimeOptions extends PlanOptions {
 /**
  * Finds the largest revision that is certainly not later than `timeMs`, by reading the times in the one delta that matters (in each
  * timeline that had begun by then; mostly that is one). If that delta is damaged, or encrypted and no given identity decrypts it, uses its
- * name instead; in the latter case `notLookedInto` contains it.
+ * name instead; in the latter case `undecryptedDeltas` contains it.
  * @throws EtcdOpsError NO_BACKUP, TIME_NOT_RESTORABLE, STORE_FAILED, CANCELLED.
  */
 export async function resolveTime(
@@ -52,7 +52,7 @@ export async function resolveTime(
     if (timeline.fulls.some((full) => reachedMsOf(full) <= timeMs)) break;
   }
   const resolved = resolveTimeByPoints(timelines, timeMs, seen);
-  return locked.length === 0 ? resolved : { ...resolved, notLookedInto: locked };
+  return locked.length === 0 ? resolved : { ...resolved, undecryptedDeltas: locked };
 }
 
 /** As `planRestore`, but resolves a time as precisely as the deltas allow. */
@@ -102,7 +102,7 @@ async function readTimes(
   timeMs: number,
   options: ResolveTimeOptions & { locked: string[] },
 ): Promise<readonly ObservedTime[]> {
-  const delta = deltaToLookInto(timeline, timeMs);
+  const delta = deltaAroundTime(timeline, timeMs);
   return delta === undefined ? [] : await timesOf(store, delta, options);
 }
 

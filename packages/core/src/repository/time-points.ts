@@ -32,7 +32,7 @@ export interface ResolvedTime {
   /** A newer timeline that had begun by then, but has nothing known to be that old. */
   fellBackFrom?: number;
   /** Encrypted deltas whose times might be more precise: no given identity decrypts them. */
-  notLookedInto?: string[];
+  undecryptedDeltas?: string[];
 }
 
 /** Times read from deltas, by timeline. */
@@ -71,7 +71,7 @@ export function timelinesAt(timelines: readonly TimelineInventory[], timeMs: num
 }
 
 /** The one delta whose own times may be more precise for `timeMs` than its name. */
-export function deltaToLookInto(timeline: TimelineInventory, timeMs: number): DeltaEntry | undefined {
+export function deltaAroundTime(timeline: TimelineInventory, timeMs: number): DeltaEntry | undefined {
   const points = timePoints(timeline, []);
   const next = points.findIndex((point) => point.timeMs > timeMs);
   const known = next === -1 ? points.at(-1) : points[next - 1];
@@ -91,7 +91,7 @@ export function describeResolved(resolved: ResolvedTime): Warning[] {
   if (resolved.fellBackFrom !== undefined) {
     warnings.push(new Warning('newerTimelineTooYoung', { newer: resolved.fellBackFrom, timeline: resolved.timeline }));
   }
-  for (const key of resolved.notLookedInto ?? []) {
+  for (const key of resolved.undecryptedDeltas ?? []) {
     warnings.push(new Warning('timesEncrypted', { key }));
   }
   if (resolved.uncertainTo !== undefined) {

@@ -40,7 +40,7 @@ export interface ScannerOptions {
   setsQueuesApart?: boolean;
 }
 
-/** Collects what rows say about deletions. An ordinary write costs a look at a few of its bytes. */
+/** Collects what rows say about deletions. Of an ordinary write, only a few bytes are read. */
 export class ChangeScanner {
   readonly #registries = new KnownRegistries();
   readonly #key = new UserKey();

@@ -29,7 +29,7 @@ export const OPERATOR_EVENTS = {
   'operator-status-failed': [
     'warn',
     'Could not write the status of a resource',
-    'It is written again at the next look.',
+    'It is written again at the next reconciliation.',
   ],
   'operator-grants-failed': [
     'warn',

@@ -69,7 +69,7 @@ export async function largeDeletions(
   );
 }
 
-/** The timeline as it was soon after a time, so that a look at last week does not read all that came since. */
+/** Returns the timeline as it was soon after a time, so that a query about last week does not read all that came since. */
 function upTo(timeline: Timeline, timeMs: number): Timeline {
   const last = timeline.deltas.reduce(
     (least, delta) => (delta.lastObservedMs >= timeMs ? Math.min(least, delta.last) : least),

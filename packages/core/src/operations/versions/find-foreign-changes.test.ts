@@ -15,7 +15,7 @@ import { applyCollection } from '../retention/apply-collection.ts';
 import { planCollection } from '../retention/collect.ts';
 import { retentionPolicyOf } from '../retention/policy.ts';
 import type { ForeignChanges } from './find-foreign-changes.ts';
-import { lookBehind } from './look-behind.ts';
+import { readVersionsView } from './read-versions-view.ts';
 
 const DAY = 1440;
 
@@ -41,7 +41,7 @@ async function repository(deletions: 'marker' | 'time' | 'unrecorded' = 'marker'
   }
   at(60);
   const look = async (sinceMs?: number): Promise<ForeignChanges> => {
-    const view = await lookBehind(store, { cluster, nowMs: bucket.nowMs, sinceMs });
+    const view = await readVersionsView(store, { cluster, nowMs: bucket.nowMs, sinceMs });
     if (view.kind !== 'read') throw new Error(`The versions are ${view.kind}`);
     return view;
   };

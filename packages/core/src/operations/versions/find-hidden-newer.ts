@@ -7,7 +7,7 @@ import type { RestorePlan } from '../../repository/plan-restore.ts';
 import type { ObjectStore, StoreVersions } from '../../storage/common/object-store.ts';
 import { currentVersion, versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
 import type { ForeignChanges } from './find-foreign-changes.ts';
-import { lookBehind } from './look-behind.ts';
+import { readVersionsView } from './read-versions-view.ts';
 
 /** One for the deltas, one for the fulls, one for newer timelines, and one for a start that was too early. */
 const PAGES_MAX = 4;
@@ -63,7 +63,7 @@ export async function findHiddenNewer(
     return await withoutListing(store, error, patience);
   }
   if (deleted.length === 0) return { kind: 'none' };
-  const view = await lookBehind(store, { cluster: inventory.cluster, nowMs: Date.now(), signal });
+  const view = await readVersionsView(store, { cluster: inventory.cluster, nowMs: Date.now(), signal });
   const keys = view.kind === 'read' ? view.changes.map(({ key }) => key) : deleted;
   const furthest = keys
     .flatMap((key) => placeBeyond(key, search) ?? [])

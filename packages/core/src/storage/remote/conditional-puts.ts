@@ -37,7 +37,7 @@ export class ConditionalPuts {
         this.#trial = undefined;
       }
     }
-    if (this.#known === 'no') return await this.#lookFirst(key, body, signal);
+    if (this.#known === 'no') return await this.#putAfterStat(key, body, signal);
     return (await this.#bucket.put(key, body, { signal, ifAbsent: true })) === 'created' ? 'created' : 'exists';
   }
 
@@ -51,7 +51,7 @@ export class ConditionalPuts {
       return first;
     }
     this.#known = 'no';
-    return await this.#lookFirst(key, body, signal);
+    return await this.#putAfterStat(key, body, signal);
   }
 
   async #isHonoured(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'yes' | 'no'> {
@@ -61,7 +61,7 @@ export class ConditionalPuts {
     return 'no';
   }
 
-  async #lookFirst(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'created' | 'exists'> {
+  async #putAfterStat(key: string, body: Uint8Array, signal: AbortSignal | undefined): Promise<'created' | 'exists'> {
     if ((await this.#bucket.stat(key, { signal })) !== undefined) return 'exists';
     await this.#bucket.put(key, body, { signal });
     return 'created';

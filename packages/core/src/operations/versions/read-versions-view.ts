@@ -12,7 +12,7 @@ export type VersionsView =
  * Looks for deletions and replacements by others, if the bucket has versions.
  * @throws EtcdOpsError CANCELLED.
  */
-export async function lookBehind(store: ObjectStore, options: ForeignChangeOptions): Promise<VersionsView> {
+export async function readVersionsView(store: ObjectStore, options: ForeignChangeOptions): Promise<VersionsView> {
   if (!hasVersions(store)) return { kind: 'unversioned' };
   const { signal } = options;
   let { bucket } = options;
