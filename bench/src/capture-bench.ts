@@ -165,7 +165,7 @@ type Writers = Pick<Awaited<ReturnType<typeof load>>, 'latenciesMs' | 'errors'>;
 
 function sayWriters(during: string, { latenciesMs, errors }: Writers): void {
   const [p50, p99, max] = [percentile(latenciesMs, 0.5), percentile(latenciesMs, 0.99), latenciesMs.at(-1) ?? 0];
-  const slow = latenciesMs.filter((latency) => latency > SLOW_WRITE_MS).length;
+  const slow = latenciesMs.filter((tookMs) => tookMs > SLOW_WRITE_MS).length;
   say(
     `  writers while ${during}: p50 ${ms(p50)}, p99 ${ms(p99)}, max ${ms(max)}; ` +
       `of ${latenciesMs.length + errors}, ${slow} took over ${SLOW_WRITE_MS} ms and ${errors} failed`,
