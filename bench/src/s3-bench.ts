@@ -100,8 +100,14 @@ async function measureRecoveries(): Promise<void> {
 async function startSource(): Promise<LiveEtcd> {
   const fullRows = Math.round((Number(values.gigabytes) * 1e9) / FILE_BYTES_PER_ROW);
   const shape: Shape = {
-    ...{ name: 'source', fullRows, keys: Math.round(fullRows / 3), valueBytes: 1_000, changingBytes: 250 },
-    ...{ deltas: 0, deltaRows: 0, deltaValueBytes: 0 },
+    name: 'source',
+    fullRows,
+    keys: Math.round(fullRows / 3),
+    valueBytes: 1_000,
+    changingBytes: 250,
+    deltas: 0,
+    deltaRows: 0,
+    deltaValueBytes: 0,
   };
   const data = await makeData(scratch, shape);
   await timedRun([program, 'restore', '--bucket', data.bucket, '--cluster-name', data.cluster, '--data-dir', dataDir]);
