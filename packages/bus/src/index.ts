@@ -136,6 +136,7 @@ export {
   deletedRequestSchema,
   type DeletedList,
   type DeletedRequest,
+  listedAccidentSchema,
   type ListedDeletionFacts,
 } from './messages/deleted-api.ts';
 export {

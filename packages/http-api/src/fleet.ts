@@ -46,6 +46,9 @@ const openDeletionSchema = z.object({
   keysBefore: z.int().exactOptional(),
   timeline: z.int(),
   revision: revisionSchema.describe('The last one before it'),
+  accident: z.string().exactOptional().describe('Like `id`, with the deletions just before and after it'),
+  moreDeletions: z.int().exactOptional().describe('Those among them that would have raised alarms of their own'),
+  release: z.object({ name: z.string(), namespace: z.string() }).exactOptional().describe('That Helm uninstalled'),
   others: z.int().describe('Older alarms that are open, too'),
 });
 

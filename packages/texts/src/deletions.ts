@@ -1,5 +1,5 @@
 import type { LocalizedText } from './language.ts';
-import { formatCount } from './table.ts';
+import { formatCount, formatNumberOf } from './table.ts';
 
 /** A deletion, as lists and alarms name it. */
 export interface NamedDeletion {
@@ -9,10 +9,28 @@ export interface NamedDeletion {
   keys: number;
   /** Number of keys below the prefix before the deletion. */
   keysBefore?: number | undefined;
+  /** An alarm names the Helm release that was uninstalled. */
+  release?: { name: string; namespace: string } | undefined;
+  /** An alarm stands for this many further deletions. */
+  moreDeletions?: number | undefined;
+}
+
+export function accidentInWords(parts: number): LocalizedText {
+  return { en: `${formatCount(parts)} deletions in a row`, zh: `接连发生的 ${formatCount(parts)} 次删除` };
 }
 
 /** `namespace shop`, `CRD widgets.example.com`, `400 keys below /config/`. */
-export function deletionInWords({ what, name, namespace, keys, keysBefore }: NamedDeletion): LocalizedText {
+export function deletionInWords(deletion: NamedDeletion): LocalizedText {
+  const { release, moreDeletions: more } = deletion;
+  const { en, zh } = oneInWords(release === undefined ? deletion : { ...deletion, ...release, what: 'release' });
+  if (more === undefined) return { en, zh };
+  return {
+    en: `${en}, and ${formatNumberOf(more, 'more deletion')}`,
+    zh: `${zh}，以及另外 ${formatCount(more)} 次删除`,
+  };
+}
+
+function oneInWords({ what, name, namespace, keys, keysBefore }: NamedDeletion): LocalizedText {
   if (what === 'namespace') return { en: `namespace ${name}`, zh: `命名空间 ${name}` };
   if (what === 'definition') return { en: `CRD ${name}`, zh: `CRD ${name}` };
   if (what === 'release') {

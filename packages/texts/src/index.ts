@@ -1,6 +1,6 @@
 export { fullsAndDeltas, numberOf, revisionOfTimeline, revisionRange } from './counts.ts';
 export { changeLine } from './change-line.ts';
-export { deletionInWords, type NamedDeletion } from './deletions.ts';
+export { accidentInWords, deletionInWords, type NamedDeletion } from './deletions.ts';
 export { ownText, terminalLanguage } from './language-env.ts';
 export { languageOf, type LocalizedText, type Language } from './language.ts';
 export { displayWidth, wrap, type TwoColumnRow, twoColumns } from './layout.ts';

@@ -189,7 +189,7 @@ spec:
                       minLength: 1
                       maxLength: 1024
                     deletion:
-                      description: Undoes the deletion with this id, or several whose ids are separated by commas. A selection narrows them.
+                      description: Undoes the deletion or accident with this id, or several whose ids are separated by commas. A selection narrows them.
                       type: string
                       minLength: 1
                       maxLength: 4096
@@ -263,7 +263,6 @@ spec:
                       type: boolean
                     accept:
                       description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."
-                      maxItems: 100
                       type: array
                       items:
                         type: string
@@ -399,7 +398,6 @@ spec:
                       type: boolean
                     accept:
                       description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."
-                      maxItems: 100
                       type: array
                       items:
                         type: string

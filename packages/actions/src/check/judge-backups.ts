@@ -1,4 +1,5 @@
 import type { ErrorCode, EtcdOpsError } from '@etcd-ops/core';
+import { accidentId } from '@etcd-ops/kubernetes/deletions';
 import { formatCount, formatDuration, formatSpan, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import type { AlarmPin, BackupFacts } from '../health/backup-facts.ts';
 import { credibleAgeMs, judgeRepository, type RepositoryContext } from '../health/judge-repository.ts';
@@ -162,8 +163,8 @@ export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
         zh: `${formatTime(at)} 的删除 ${id} 触发了告警`,
       },
       remedy: {
-        en: `\`etcd-ops deleted\` shows it, and \`etcd-ops undelete --deletion ${id}\` undoes it. \`etcd-ops unpin ${pin}\` ends this finding.`,
-        zh: `\`etcd-ops deleted\` 可查看，\`etcd-ops undelete --deletion ${id}\` 可找回。\`etcd-ops unpin ${pin}\` 可消除此项。`,
+        en: `\`etcd-ops deleted\` shows it, and \`etcd-ops undelete --deletion ${accidentId(id)}\` undoes it. \`etcd-ops unpin ${pin}\` ends this finding.`,
+        zh: `\`etcd-ops deleted\` 可查看，\`etcd-ops undelete --deletion ${accidentId(id)}\` 可找回。\`etcd-ops unpin ${pin}\` 可消除此项。`,
       },
       code: 'DELETION_ALARM',
     }),

@@ -1,12 +1,17 @@
 import { EtcdOpsError, keyAfter, prefixRange, type KeyRange } from '@etcd-ops/core';
 import {
+  ACCIDENT_GAP_MS,
   commonFolder,
   DELETION_GAP_MS,
   findDeletionById,
+  hiddenDependents,
+  joinParts,
+  partOfAccidentId,
   revisionOfId,
   BackupHistory,
   type DeletedKey,
   type ListedDeletion,
+  type LocatedDeletion,
 } from '@etcd-ops/kubernetes/deletions';
 import { locateIn, OPENSHIFT_PREFIXES } from '@etcd-ops/kubernetes/objects';
 import { backupsReach, type FoundDeletions, type SearchContext } from '../undelete/search-deletions.ts';
@@ -19,7 +24,7 @@ import { givenRegistries, selectedAmong } from './select-deleted.ts';
 const SINGLE_KEYS_MAX = 1_000;
 
 /**
- * Finds the deletion that a request names by its id, in the form of a search by keys. A selection narrows it.
+ * Finds the deletion or accident that a request names by its id, in the form of a search by keys. A selection narrows it.
  * @throws EtcdOpsError USAGE for an id that names nothing.
  */
 export async function deletionToUndo(
@@ -36,19 +41,26 @@ export async function deletionToUndo(
     head.revision > history.newest &&
     repository.inventory.timelines.at(-1)?.timeline === timeline &&
     clusterIdsOf(repository, timeline).includes(head.clusterId);
-  if (isBehind && (await mayGoOn(found)) && (await backupsReach(head.revision, found, context))) {
+  if (isBehind && (await mayGoOn(request, found)) && (await backupsReach(head.revision, found, context))) {
     found = await findById(request, context, opened);
   }
   return found;
 }
 
-type FoundById = FoundDeletions & { deletion: ListedDeletion };
+type FoundById = FoundDeletions & { deletion: ListedDeletion; located: LocatedDeletion };
 
 /** A loop that ran up to the newest backup may have removed more since. A namespace or definition is undone as a whole anyway. */
-async function mayGoOn({ deletion, history }: FoundById): Promise<boolean> {
+async function mayGoOn(request: UndeleteRequest, { deletion, located, history }: FoundById): Promise<boolean> {
+  if (partOfAccidentId(request.deletion!) !== undefined) return await mayHaveMoreParts(located, history);
   if (deletion.kind !== 'series') return false;
   const [ended, newest] = [await history.timeOf(deletion.lastRevision), await history.timeOf(history.newest)];
   return ended !== undefined && newest !== undefined && newest.ms - ended.ms <= DELETION_GAP_MS;
+}
+
+/** Whether the backups end so soon after an accident that further parts may follow them. */
+export async function mayHaveMoreParts({ accident }: LocatedDeletion, history: BackupHistory): Promise<boolean> {
+  const [{ endMs }, newest] = [joinParts(accident), await history.timeOf(history.newest)];
+  return endMs !== undefined && newest !== undefined && newest.ms - endMs <= ACCIDENT_GAP_MS;
 }
 
 async function findById(
@@ -57,15 +69,17 @@ async function findById(
   opened: AsyncDisposableStack,
 ): Promise<FoundById> {
   const id = request.deletion!.trim().toLowerCase();
-  if (revisionOfId(id) === undefined) throw unknownId(id);
+  const part = partOfAccidentId(id);
+  if (revisionOfId(part ?? id) === undefined) throw unknownId(id);
   const repository = (await context.backups.repository(true))!;
   const { store, inventory, identities } = repository;
   const { signal } = context;
   const given = givenRegistries(request);
   const options = { identities, signal, timeline: request.timeline, registryPrefixes: given };
-  const found = await findDeletionById(store, inventory, id, options);
-  if (found === undefined) throw unknownId(id);
-  const { deletion, timeline } = found;
+  const located = await findDeletionById(store, inventory, part ?? id, options);
+  if (located === undefined) throw unknownId(id);
+  const { timeline } = located;
+  const deletion = part === undefined ? located.deletion : joinParts(located.accident);
   const history = opened.use(new BackupHistory(store, inventory, { timeline, identities, signal }));
   const own = [...new Set(deletion.removals.flatMap(({ registry }) => registry ?? []))];
   const isOpenShift = own.some((prefix) => OPENSHIFT_PREFIXES.includes(prefix));
@@ -77,11 +91,12 @@ async function findById(
   const { what, name } = nameDeletion(deletion);
   const keys = new Set(deletion.members.map(({ key }) => key));
   // The content of a namespace or definition belongs to its deletion, also where the backups do not show it go yet.
+  const [namespaces, definitions] = [rootNames(deletion, 'Namespace'), rootNames(deletion, 'CustomResourceDefinition')];
   const isContent = (key: string): boolean => {
     const object = locateIn(key, registryPrefixes);
-    return what === 'namespace' ? object?.namespace === name : `${object?.plural}.${object?.group}` === name;
+    return namespaces.has(object?.namespace ?? '') || definitions.has(`${object?.plural}.${object?.group}`);
   };
-  const isContainer = what === 'namespace' || what === 'definition';
+  const isContainer = namespaces.size + definitions.size > 0;
   const isWanted = (key: string): boolean => (keys.has(key) || (isContainer && isContent(key))) && isSelected(key);
   const range = rangeOfPrefix(commonFolder([...keys]));
   const single = (): KeyRange[] => (keys.size > SINGLE_KEYS_MAX ? [range] : [...keys].toSorted().map(rangeOfKey));
@@ -92,14 +107,28 @@ async function findById(
       ? deletion.firstKey.slice(0, what === 'key' ? undefined : commonFolder([...keys]).length)
       : name;
   const targetOf = (key: string): string | undefined => (isWanted(key) ? target : undefined);
+  const others = located.neighbours.flatMap(({ removals }) => removals).filter(({ removal }) => !isWanted(removal.key));
+  const suspected = await hiddenDependents(deletion, {
+    own: deletion.removals.filter(({ removal }) => isWanted(removal.key)),
+    others,
+    timeOf: (revision) => history.timeOf(revision),
+  });
+  const newest = { ...deletion, members, hiddenDependents: suspected };
   return {
     deletion,
+    located,
     repository,
     history,
     selected: { by: 'prefix', prefix: target, ranges, registryPrefixes, isSelected: isWanted },
     scope: { range, targetOf, targetCount: 1, isNamed: false, registryPrefixes, encryption: context.encryption },
-    byTarget: new Map([[target, { newest: { ...deletion, members }, earlier: [], expiredSince: 0 }]]),
+    byTarget: new Map([[target, { newest, earlier: [], expiredSince: 0 }]]),
   };
+}
+
+function rootNames({ removals }: ListedDeletion, kind: string): Set<string> {
+  return new Set(
+    removals.flatMap(({ root }) => (root.object?.location.kind === kind ? [root.object.location.name] : [])),
+  );
 }
 
 /** Summaries have no ordinary writes, so the deltas must tell which keys were edited while a loop was on its way to them. */
@@ -135,8 +164,8 @@ function unknownId(id: string): EtcdOpsError {
   return new EtcdOpsError('USAGE', {
     message: { en: `The backups have no deletion with the id "${id}"`, zh: `备份中没有 ID 为 "${id}" 的删除记录` },
     remedy: {
-      en: '`etcd-ops deleted` lists the ids of this cluster. They look like 48213-a3f9.',
-      zh: '`etcd-ops deleted` 可列出该集群的 ID，形如 48213-a3f9。',
+      en: '`etcd-ops deleted` lists the ids of this cluster. They look like 48213-a3f9, or 48213-a3f9-all for a whole accident.',
+      zh: '`etcd-ops deleted` 可列出该集群的 ID，形如 48213-a3f9；整个事故的 ID 形如 48213-a3f9-all。',
     },
   });
 }

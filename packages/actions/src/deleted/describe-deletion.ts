@@ -1,6 +1,13 @@
 import type { DeletedList, ListedDeletionFacts } from '@etcd-ops/bus';
 import { keyText, type PinRecord } from '@etcd-ops/core';
-import { commonFolder, type ListedDeletion, type SummaryRemoval } from '@etcd-ops/kubernetes/deletions';
+import {
+  accidentId,
+  commonFolder,
+  joinParts,
+  type AccidentParts,
+  type ListedDeletion,
+  type SummaryRemoval,
+} from '@etcd-ops/kubernetes/deletions';
 import { describeLocation } from '@etcd-ops/kubernetes/objects';
 
 const EXAMPLES_MAX = 5;
@@ -9,6 +16,7 @@ const KINDS_MAX = 4;
 interface Surroundings {
   /** Newest first; with the deletions that are not shown. */
   all: readonly ListedDeletion[];
+  accidents: readonly AccidentParts[];
   unread: DeletedList['gaps'];
   /** The present one. */
   timeline: number;
@@ -18,35 +26,52 @@ interface Surroundings {
 
 export async function describeDeletions(
   shown: readonly ListedDeletion[],
-  { all, unread, timeline, restorable, pins }: Surroundings,
+  { all, accidents, unread, timeline, restorable, pins }: Surroundings,
 ): Promise<ListedDeletionFacts[]> {
   const newest = new Map<string, SummaryRemoval>();
   for (const one of all.flatMap(({ removals }) => removals)) {
     if (one.removal.began > (newest.get(one.removal.key)?.removal.began ?? 0)) newest.set(one.removal.key, one);
   }
+  const countsOf = (deletion: ListedDeletion): Pick<ListedDeletionFacts, 'keys' | 'lasting' | 'back' | 'state'> => {
+    const lasting = lastingOf(deletion);
+    const isBack = (one: SummaryRemoval): boolean => (newest.get(one.removal.key) ?? one).recreated !== undefined;
+    const back = lasting.filter(isBack).length;
+    const state = unread.some(({ last }) => last > deletion.revision) ? 'unknown' : stateOf(lasting, back);
+    return { keys: deletion.removals.length, lasting: lasting.length, back, state };
+  };
+  const accidentOf = new Map<ListedDeletion, NonNullable<ListedDeletionFacts['accident']>>();
+  for (const parts of accidents.filter(({ length }) => length > 1)) {
+    const whole = joinParts(parts);
+    const time = new Date(whole.time!.ms).toISOString();
+    const facts = { id: accidentId(whole.id), parts: parts.length, time, revision: whole.revision, ...countsOf(whole) };
+    for (const part of parts) accidentOf.set(part, facts);
+  }
   return shown.map((deletion): ListedDeletionFacts => {
-    const { id, time, kind, revision, lastRevision, removals, isRoutine } = deletion;
-    const lasting = isRoutine ? removals : removals.filter(({ removal }) => removal.object?.isRoutine !== true);
-    const back = lasting.filter(({ removal }) => newest.get(removal.key)?.recreated !== undefined).length;
+    const { id, time, kind, revision, lastRevision, isRoutine } = deletion;
+    const accident = accidentOf.get(deletion);
     const { until } = pins.find((pin) => pin.deletion === id) ?? {};
     return {
       id,
       ...(time === undefined ? {} : { [time.isClose ? 'time' : 'before']: new Date(time.ms).toISOString() }),
       ...nameDeletion(deletion),
       kind,
-      keys: removals.length,
-      lasting: lasting.length,
-      back,
-      state: unread.some(({ last }) => last > revision) ? 'unknown' : stateOf(lasting, back),
-      examples: lasting.slice(0, EXAMPLES_MAX).map(({ removal }) => textOf(removal.key)),
+      ...countsOf(deletion),
+      examples: lastingOf(deletion)
+        .slice(0, EXAMPLES_MAX)
+        .map(({ removal }) => textOf(removal.key)),
       revision,
       lastRevision,
       ...(deletion.timeline === timeline ? {} : { timeline: deletion.timeline }),
       isRestorable: restorable.some(({ from, to }) => from <= revision && revision <= to),
       ...(isRoutine ? { isRoutine } : {}),
       ...(until === undefined || Date.parse(until) < Date.now() ? {} : { pinnedUntil: until }),
+      ...(accident && { accident }),
     };
   });
+}
+
+function lastingOf({ removals, isRoutine }: ListedDeletion): readonly SummaryRemoval[] {
+  return isRoutine ? removals : removals.filter(({ removal }) => removal.object?.isRoutine !== true);
 }
 
 function stateOf(lasting: readonly SummaryRemoval[], back: number): ListedDeletionFacts['state'] {

@@ -64,6 +64,7 @@ export async function listDeleted(
     deltaBytes: found.deltaBytes,
     deletions: await describeDeletions(wanted.slice(0, limit || undefined), {
       all: found.deletions,
+      accidents: found.accidents,
       unread: found.unread,
       timeline: timeline.timeline,
       restorable: restorableRanges({ ...inventory, timelines: lineage.stretches.map((one) => one.timeline) }),

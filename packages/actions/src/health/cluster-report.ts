@@ -72,11 +72,25 @@ export function alarmsNotUndone(
 /** Takes the open alarms, newest first. */
 export function summarizeAlarms(open: readonly DeletionAlarm[]): FleetLine['deletions'] {
   if (open[0] === undefined) return undefined;
-  const { id, at, what, name, keys, keysBefore, timeline, revision, isSum = false } = open[0];
+  const {
+    id,
+    at,
+    what,
+    name,
+    keys,
+    keysBefore,
+    timeline,
+    revision,
+    isSum = false,
+    accident,
+    moreDeletions,
+    release,
+  } = open[0];
+  const whole = { ...(accident && { accident }), ...(moreDeletions && { moreDeletions }), ...(release && { release }) };
   const counts = { keys, ...(keysBefore === undefined ? {} : { keysBefore }) };
   return {
     open: open.length,
-    newest: { ...(isSum ? {} : { id }), at, what, name, ...counts, timeline, revision },
+    newest: { ...(isSum ? {} : { id }), at, what, name, ...counts, timeline, revision, ...whole },
     alarms: open.slice(0, ALARMS_MAX),
   };
 }

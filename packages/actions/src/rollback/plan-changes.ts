@@ -14,6 +14,7 @@ import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';
 import { keysThatChange } from '../undelete/changing-keys.ts';
 import { confirmationFrom, stepsOfBusyKeys } from '../undelete/confirm-plan.ts';
+import { existingIn, missingReferences } from '../undelete/missing-references.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-in-etcd.ts';
 import { describeChosenMoment } from '../undelete/read-saved-keys.ts';
 import { selectionOf } from '../undelete/search-deletions.ts';
@@ -79,9 +80,10 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
   ];
   const changes = await describeChanges({ steps, removals, saved }, request, context);
   const confirm = GUARDED.filter((word) => changes.some(({ guard }) => guard === word));
-  const { deletions: _, ...moment } = describeChosenMoment(saved);
+  const { deletions: _, accidents: _accidents, ...moment } = describeChosenMoment(saved);
   const result: RollbackResult = {
     ...moment,
+    ...(await missingReferences(steps, { existing: existingIn(store), encryption })),
     ...(unfinished === undefined ? {} : { continues: unfinished.target.createdAt }),
     ...(isPinnable ? {} : { unpinnable: true }),
     changes,

@@ -9,6 +9,7 @@ import {
 } from '@etcd-ops/kubernetes/undelete';
 import { keysThatChange } from './changing-keys.ts';
 import { confirmationOf } from './confirm-plan.ts';
+import { existingIn, missingReferences } from './missing-references.ts';
 import { describeChosenMoment, type SavedKeys } from './read-saved-keys.ts';
 import { relocate } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
@@ -51,6 +52,7 @@ export async function planInEtcd(
     lease !== 0n && !saved.leaseTtls.has(lease) && request.leaseUnknownTtlSeconds === undefined;
   const result: UndeleteResult = {
     ...describeChosenMoment(saved),
+    ...(await missingReferences(steps, { existing: existingIn(store), encryption })),
     returns: steps.map((step) => ({
       ...describeKey(step),
       action: step.action,

@@ -2,21 +2,31 @@ import { EtcdOpsError, keyAfter, keyText, type Moment, type MomentFacts } from '
 import {
   BackupHistory as History,
   beforeHiddenUninstalls,
+  partOfAccidentId,
   type BackupHistory,
   type DeletedKey,
   type Deletion,
+  type LocatedDeletion,
   type RevisionTime,
   type TargetDeletions,
 } from '@etcd-ops/kubernetes/deletions';
 import { hasDeletionTimestamp, locateIn } from '@etcd-ops/kubernetes/objects';
 import {
   collectKeys,
+  dependentsOf,
   findRegistries,
   resolveSelection,
   type RangeSelection,
   type DecodedKey,
 } from '@etcd-ops/kubernetes/undelete';
 import { deletionToUndo } from '../deleted/deletion-to-undo.ts';
+import {
+  accidentsOf,
+  describeAccidents,
+  outsideReferences,
+  removalsIn,
+  withoutProvisionedVolumes,
+} from '../deleted/rest-of-accident.ts';
 import { momentSource } from '../selection/key-sources.ts';
 import {
   decryptionOf,
@@ -42,6 +52,8 @@ export interface SavedKeys {
   time: RevisionTime | undefined;
   /** These deletions decided the moment. There are none if the request named it. */
   deletions: ReportedDeletion[] | undefined;
+  /** The accidents that these deletions are parts of. */
+  accidents?: UndeleteResult['accidents'];
   /** The TTLs are in seconds. A lease whose TTL is in no backup has no entry. */
   leaseTtls: ReadonlyMap<bigint, number>;
   /** The keys may be written to these clusters without a further confirmation. */
@@ -59,15 +71,25 @@ export interface ReadKeysContext extends SearchContext {
  */
 export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
   await using opened = new AsyncDisposableStack();
-  if ((request.deletion ?? request.since) === undefined) {
-    return await (namesMoment(request) ? readNamedMoment : readBeforeDeletions)(request, context, opened);
+  const isListed = (request.deletion ?? request.since) !== undefined;
+  if (!isListed && namesMoment(request)) return await readNamedMoment(request, context);
+  const ids = isListed ? await deletionIds(request, context) : [];
+  const parts: DeletedKeys[] = [];
+  for (const one of isListed ? ids.map((deletion) => ({ ...request, deletion })) : [request]) {
+    parts.push(await readBeforeDeletions(one, context, opened));
   }
-  const parts: SavedKeys[] = [];
-  for (const deletion of await deletionIds(request, context)) {
-    parts.push(await readBeforeDeletions({ ...request, deletion }, context, opened));
-  }
-  return parts.length === 1 ? parts[0]! : joined(parts);
+  const { located: _, ...saved } = parts.length === 1 ? parts[0]! : joined(parts);
+  const isGathered = request.since !== undefined || ids.some((id) => partOfAccidentId(id) !== undefined);
+  const keys = isGathered ? withoutProvisionedVolumes(saved.keys) : saved.keys;
+  const accidents = describeAccidents(
+    parts.flatMap(({ located }) => located),
+    keys,
+    request,
+  );
+  return { ...saved, keys, ...(accidents.length > 0 && { accidents }) };
 }
+
+type DeletedKeys = SavedKeys & { located: readonly LocatedDeletion[] };
 
 /** The reasons for reading a key, from the weakest to the strongest. Without a role, the key was selected. */
 const ROLES = ['context', 'suspected', 'doubtful', 'outside', 'implied', undefined] as const;
@@ -76,7 +98,7 @@ const ROLES = ['context', 'suspected', 'doubtful', 'outside', 'implied', undefin
  * Joins the keys of several deletions. A key that more than one has comes from the newest deletion that removed it.
  * @throws EtcdOpsError USAGE for the objects of different API servers, which one plan cannot tell apart.
  */
-function joined(parts: readonly SavedKeys[]): SavedKeys {
+function joined(parts: readonly DeletedKeys[]): DeletedKeys {
   const order = ({ moment: { facts } }: SavedKeys): [number, number] => [facts.timeline ?? 0, facts.revision];
   const newestFirst = parts.toSorted(
     (left, right) => order(right)[0] - order(left)[0] || order(right)[1] - order(left)[1],
@@ -115,17 +137,24 @@ function severalRegistries(registries: readonly string[]): EtcdOpsError {
 
 export type ChosenMoment = Pick<
   UndeleteResult,
-  'revision' | 'timeline' | 'time' | 'before' | 'deletions' | 'registryPrefixes'
+  'revision' | 'timeline' | 'time' | 'before' | 'deletions' | 'accidents' | 'registryPrefixes'
 >;
 
 /** Returns the fields of a result that say which moment it is, and why. */
-export function describeChosenMoment({ moment, time, deletions, registryPrefixes }: SavedKeys): ChosenMoment {
+export function describeChosenMoment({
+  moment,
+  time,
+  deletions,
+  accidents,
+  registryPrefixes,
+}: SavedKeys): ChosenMoment {
   const { revision, timeline } = moment.facts;
   return {
     revision,
     timeline,
     ...timeFields(time),
     ...(deletions && { deletions }),
+    ...(accidents && { accidents }),
     registryPrefixes: [...registryPrefixes],
   };
 }
@@ -167,11 +196,13 @@ interface SelectedMoment {
 export async function readSelected(
   request: UndeleteRequest,
   { moment, selection, keepsDeleting }: SelectedMoment,
-  { backups, memory, encryption, signal }: ReadKeysContext,
+  context: ReadKeysContext,
 ): Promise<SavedKeys> {
+  const { backups, memory, encryption, signal } = context;
   await using opened = new AsyncDisposableStack();
   const { revision, timeline, observedMs } = moment.facts;
-  const keys = await collectKeys(moment, selection, { memory, encryption, keepsDeleting });
+  const selected = await collectKeys(moment, selection, { memory, encryption, keepsDeleting });
+  const keys = selected.concat(await ownedByResources(selected, { moment, selection }, context));
   const repository = await backups.repository(false);
   const history =
     repository &&
@@ -192,11 +223,30 @@ export async function readSelected(
   };
 }
 
+/** Returns what went with the resources of a selected definition, if that is gone. */
+async function ownedByResources(
+  keys: readonly DecodedKey[],
+  { moment, selection: { registryPrefixes } }: SelectedMoment,
+  { cluster, memory, encryption }: ReadKeysContext,
+): Promise<DecodedKey[]> {
+  const objects = keys.filter((one) => one.location !== undefined);
+  const resources = objects.filter(({ role, location }) => role === 'implied' && location.kind === undefined);
+  if (resources.length === 0) return [];
+  const live = await cluster?.store.read(resources.map(({ key }) => key));
+  const gone = resources.filter(({ key }) => live?.has(key.toString('latin1')) !== true);
+  const known = new Set(keys.map(({ key }) => key.toString('latin1')));
+  const ranges = await dependentsOf(gone, { moment, known, registryPrefixes, encryption });
+  const found = await collectKeys(moment, { ranges, registryPrefixes, isSelected: () => true }, { memory, encryption });
+  return found
+    .filter(({ key }) => !known.has(key.toString('latin1')))
+    .map((one) => withRole(one, one.role ?? 'implied'));
+}
+
 async function readBeforeDeletions(
   request: UndeleteRequest,
   context: ReadKeysContext,
   opened: AsyncDisposableStack,
-): Promise<SavedKeys> {
+): Promise<DeletedKeys> {
   const found = await (request.deletion === undefined ? searchDeletions : deletionToUndo)(request, context, opened);
   const { repository, history, selected, byTarget } = found;
   const reader = new DeletedKeysReader(request, found, context);
@@ -206,9 +256,12 @@ async function readBeforeDeletions(
   for (const [target, deletions] of targets) await reader.addTarget(target, deletions.newest);
   await reader.addSingleKeys(targets.map(([, deletions]) => deletions.newest));
   for (const [, deletions] of targets) await reader.undoUninstalls(deletions.newest, moment);
+  const located = await accidentsOf(found, reader.keys, context);
+  await reader.addReferences(located);
   const hasTimes = repository.isImitated !== true || history.timeline.deltas.length > 0;
   return {
     moment,
+    located,
     keys: [...reader.keys.values()],
     registryPrefixes: selected.registryPrefixes,
     kinds: selected.by === 'objects' ? selected.kinds : undefined,
@@ -273,10 +326,49 @@ class DeletedKeysReader {
       one.members.filter(({ revision }) => scope.isNamed || revision !== one.revision),
     );
     await this.#addKeys(members);
+    if (this.#found.located !== undefined) return await this.#addDependents(deletions[0]!);
     if (selected.by !== 'objects') return;
     const others = (keys: readonly DeletedKey[]): DeletedKey[] => keys.filter(({ key }) => !this.keys.has(key));
     await this.#addKeys(others(deletions.flatMap((one) => one.dependents)), 'implied');
     await this.#addKeys(others(deletions.flatMap((one) => one.hiddenDependents ?? [])), 'suspected');
+  }
+
+  /** Adds what the objects refer to, where it went in the same accident. */
+  async addReferences(accidents: readonly LocatedDeletion[]): Promise<void> {
+    const began = new Map(accidents.flatMap(removalsIn).map(({ removal, root }) => [removal.key, root.began]));
+    while (began.size > 0) {
+      const wanted = new Set(outsideReferences(this.keys).flatMap(({ key }) => (began.has(key) ? [key] : [])));
+      if (wanted.size === 0) return;
+      await this.#addKeys(
+        [...wanted].map((key) => ({ key, revision: began.get(key)! - 1 })),
+        'implied',
+      );
+      for (const key of wanted) began.delete(key);
+    }
+  }
+
+  /** Summaries know the owners of only a sample of objects, so the dependents of a listed deletion are searched in its moment. */
+  async #addDependents({ revision, hiddenDependents = [] }: Deletion): Promise<void> {
+    const { registryPrefixes } = this.#found.selected;
+    const objects = [...this.keys.values()]
+      .filter((one) => one.location !== undefined)
+      .filter(({ role }) => role === undefined);
+    const emptied = new Set(objects.flatMap(({ location }) => (location.kind === 'Namespace' ? [location.name] : [])));
+    const owners = objects.filter(
+      ({ location }) => location.kind !== 'Namespace' && !emptied.has(location.namespace ?? ''),
+    );
+    const moment = await this.momentAt(revision);
+    const search = { moment, known: this.keys, registryPrefixes, encryption: this.#context.encryption };
+    const ranges = await dependentsOf(owners, search);
+    for (const one of await this.#collect(moment, { ranges, registryPrefixes, isSelected: () => true })) {
+      this.#addRelated(one.key.toString('latin1'), withRole(one, one.role ?? 'implied'));
+    }
+    const unknown = hiddenDependents.filter(({ key }) => !this.keys.has(key));
+    const suspects = { ranges: unknown.map(({ key }) => rangeOfKey(Buffer.from(key, 'latin1'))), registryPrefixes };
+    for (const one of await this.#collect(moment, { ...suspects, isSelected: () => true })) {
+      const isHidden = one.role === undefined && one.stored?.form === 'encrypted';
+      if (isHidden) this.#addRelated(one.key.toString('latin1'), withRole(one, 'suspected'));
+    }
   }
 
   /** Replaces the encrypted records of Helm releases by those from before `helm uninstall` marked them. */

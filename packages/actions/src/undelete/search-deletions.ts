@@ -7,6 +7,7 @@ import {
   scopeOf,
   type BackupHistory,
   type DeletionScope,
+  type LocatedDeletion,
   type TargetDeletions,
 } from '@etcd-ops/kubernetes/deletions';
 import {
@@ -49,6 +50,8 @@ export interface FoundDeletions {
   selected: ResolvedSelection;
   scope: DeletionScope;
   byTarget: Map<string, TargetDeletions>;
+  /** Only a deletion that was named by its id has this. */
+  located?: LocatedDeletion;
 }
 
 /**

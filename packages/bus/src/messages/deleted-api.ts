@@ -25,6 +25,20 @@ export const deletedRequestSchema = z.strictObject({
 });
 export type DeletedRequest = z.infer<typeof deletedRequestSchema>;
 
+const stateSchema = z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']);
+
+/** Deletions that followed each other closely. The numbers are those of all its parts, also of those that are not listed. */
+export const listedAccidentSchema = z.object({
+  id: deletionIdSchema.describe('for undelete --deletion'),
+  parts: countSchema.describe('number of its deletions'),
+  time: isoTimeSchema.describe('when the first one began'),
+  revision: revisionSchema.describe('the last one before it'),
+  keys: countSchema,
+  lasting: countSchema,
+  back: countSchema,
+  state: stateSchema,
+});
+
 export const listedDeletionSchema = z.object({
   id: deletionIdSchema.describe('for undelete --deletion'),
   time: isoTimeSchema.describe('when it began').exactOptional(),
@@ -39,7 +53,7 @@ export const listedDeletionSchema = z.object({
   keys: countSchema.describe('all that went, with what Kubernetes removed because of it'),
   lasting: countSchema.describe('of these, those that no controller replaces'),
   back: countSchema.describe('of the lasting ones, those that exist in the newest backup, with whichever value'),
-  state: z.enum(['deleting', 'deleted', 'partly-back', 'back', 'unknown']).describe('unknown: a gap follows it'),
+  state: stateSchema.describe('unknown: a gap follows it'),
   examples: z.array(keyTextSchema).describe('its first keys'),
   revision: revisionSchema.describe('the last one before it'),
   lastRevision: revisionSchema,
@@ -47,6 +61,7 @@ export const listedDeletionSchema = z.object({
   isRestorable: z.boolean().describe('false: the state before it is in no backup'),
   isRoutine: z.boolean().exactOptional(),
   pinnedUntil: isoTimeSchema.describe('the alarm keeps the state before it').exactOptional(),
+  accident: listedAccidentSchema.describe('if other deletions came just before or after it').exactOptional(),
 });
 export type ListedDeletionFacts = z.infer<typeof listedDeletionSchema>;
 

@@ -43,7 +43,10 @@ export const deletionAlarmSchema = z.object({
   keysBefore: countSchema.describe('below the prefix; absent: unknown').exactOptional(),
   timeline: timelineSchema,
   revision: revisionSchema.describe('the last one before the deletion'),
-  command: z.array(z.string()).describe('undoes it'),
+  command: z.array(z.string()).describe('undoes it, with the deletions just before and after it'),
+  accident: deletionIdSchema.describe('the id for all of these').exactOptional(),
+  moreDeletions: countSchema.describe('those among them that would have raised alarms of their own').exactOptional(),
+  release: z.object({ name: z.string(), namespace: z.string() }).describe('that Helm uninstalled').exactOptional(),
   isSum: z.boolean().describe('of several deletions, of which `id` is the first').exactOptional(),
   pin: z.string().describe('absent: the state before is not pinned').exactOptional(),
   pinnedUntil: isoTimeSchema.exactOptional(),
@@ -121,7 +124,14 @@ export const deletionWatchSchema = z.object({
   tallies: z.array(z.object({ prefix: z.string(), lastMs: z.number(), newest: lossSchema, all: lossSchema })),
   /** Oldest first. `awaited`: hashes of some of the keys that are not back. */
   alarms: z.array(
-    z.object({ alarm: deletionAlarmSchema, raisedMs: z.number(), taskId: nameSchema, awaited: z.array(z.string()) }),
+    z.object({
+      alarm: deletionAlarmSchema,
+      raisedMs: z.number(),
+      taskId: nameSchema,
+      awaited: z.array(z.string()),
+      /** The newest deletion that the alarm stands for. One that follows it closely in its scope raises no other alarm. */
+      last: z.object({ id: deletionIdSchema, scope: z.string(), atMs: z.number(), endMs: z.number() }).exactOptional(),
+    }),
   ),
   unreported: z.object({ count: countSchema, lastMs: z.number() }).exactOptional(),
 });

@@ -43,7 +43,18 @@ const provenSchema = z.object({
 const openAlarmsSchema = z.object({
   open: z.number().int().min(1),
   newest: deletionAlarmSchema
-    .pick({ at: true, what: true, name: true, keys: true, keysBefore: true, timeline: true, revision: true })
+    .pick({
+      at: true,
+      what: true,
+      name: true,
+      keys: true,
+      keysBefore: true,
+      timeline: true,
+      revision: true,
+      accident: true,
+      moreDeletions: true,
+      release: true,
+    })
     /** Without an id, several deletions added up to the alarm. */
     .extend({ id: deletionAlarmSchema.shape.id.exactOptional() }),
   /** The newest few in full. Restorers up to 0.3 do not send them. */

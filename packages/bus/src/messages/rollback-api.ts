@@ -53,6 +53,7 @@ const { time, before, registryPrefixes, otherCluster, terminating, present, left
 export const rollbackReportShape = {
   time,
   before,
+  missingReferences: sharedShape.missingReferences,
   continues: isoTimeSchema.exactOptional().describe('when the interrupted rollback began that this one finishes'),
   registryPrefixes,
   otherCluster,

@@ -74,7 +74,7 @@ export const deletionsShape = {
     .max(4_096)
     .exactOptional()
     .describe(
-      'Undoes the deletion with this id, or several whose ids are separated by commas. A selection narrows them.',
+      'Undoes the deletion or accident with this id, or several whose ids are separated by commas. A selection narrows them.',
     ),
   since: isoTimeSchema.exactOptional().describe('Undoes all deletions from this time on, except routine ones.'),
 };

@@ -38,6 +38,24 @@ export const undeleteReportShape = {
     )
     .exactOptional()
     .describe('the reason for the moment; absent if it was named'),
+  accidents: z
+    .array(
+      z.object({
+        id: z.string().describe('for --deletion'),
+        parts: count.describe('number of deletions that followed each other closely'),
+        isCutOff: z.boolean().exactOptional().describe('the revisions after them cannot be read, so it may have more'),
+        left: z
+          .object({ keys: count, firstKey: keyTextSchema })
+          .exactOptional()
+          .describe('what else went in it, and is neither back nor in this plan'),
+      }),
+    )
+    .exactOptional()
+    .describe('those that were named as a whole, and those of which this undoes only a part'),
+  missingReferences: z
+    .array(z.object({ key: keyTextSchema, neededBy: keyTextSchema }))
+    .exactOptional()
+    .describe('classes, service accounts, Secrets, ConfigMaps, claims and roles that a written object needs in vain'),
   registryPrefixes: z.array(z.string()).exactOptional().describe('as named, or as found in the data'),
   otherCluster: z
     .object({ backups: z.string(), live: z.string() })

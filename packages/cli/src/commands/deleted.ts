@@ -26,6 +26,7 @@ export const deletedCommand = defineCommand({
     zh: '一个或多个 key，或按 kubectl 的写法给出的对象',
   },
   flags: {
+    showAll: boolean({ en: 'list every part of an accident', zh: '列出事故的每一个组成部分' }),
     routine: boolean({
       aliases: ['all'],
       en: 'also list expired leases, events, and pods that controllers replace; this reads every delta of the time',

@@ -31,6 +31,10 @@ export const historyCommand = defineCommand({
     ...kubernetesFlags,
     ...encryptionAtRestFlags,
     diff: boolean({ en: 'show what changed in the value', zh: '显示 value 的变化' }),
+    showAll: boolean({
+      en: 'with --namespace, also list the routine of controllers, and every one of many like changes',
+      zh: '与 --namespace 同用时，同时列出控制器的例行变更，以及大量同类变更中的每一次',
+    }),
     fields: boolean({
       default: true,
       en: 'for Kubernetes objects, show the changed fields and the program that changed them; --no-fields is quicker',

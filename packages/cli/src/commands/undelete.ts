@@ -23,8 +23,8 @@ export const undeleteCommand = defineCommand({
   flags: {
     deletion: list({
       value: 'id',
-      en: 'undo this deletion, as `etcd-ops deleted` or an alarm names it; repeat it for several; a selection narrows them',
-      zh: '撤销这一次删除，ID 来自 `etcd-ops deleted` 或告警；可重复指定多个；可再指定 key 或对象以缩小范围',
+      en: 'undo this deletion or accident, as `etcd-ops deleted` or an alarm names it; repeat it for several; a selection narrows them',
+      zh: '撤销这一次删除或整个事故，ID 来自 `etcd-ops deleted` 或告警；可重复指定多个；可再指定 key 或对象以缩小范围',
     }),
     since: time({
       lineOnly: true,

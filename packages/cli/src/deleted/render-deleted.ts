@@ -1,6 +1,9 @@
 import type { DeletedList, ListedDeletionFacts } from '@etcd-ops/bus';
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
-import { deletionInWords, formatCount, formatTime, renderTable, type Language } from '@etcd-ops/texts';
+import { accidentInWords, deletionInWords, formatCount, formatTime, renderTable, type Language } from '@etcd-ops/texts';
+
+/** An accident of a loop has a part for each namespace. */
+const PARTS_MAX = 8;
 
 const EN = {
   headings: ['id', 'time', 'keys', 'back', 'what'],
@@ -14,6 +17,8 @@ const EN = {
   none: (since: string, until: string) => `No deletion was found from ${since} to the newest backup, of ${until}.`,
   span: (shown: number, total: number, since: string, until: string) =>
     `${shown < total ? `${formatCount(shown)} of ` : ''}${formatCount(total)} ${total === 1 ? 'deletion' : 'deletions'} from ${since} to the newest backup, of ${until}.`,
+  moreParts: (count: number) => `... and ${formatCount(count)} more; --show-all lists all`,
+  otherParts: (count: number) => `... and ${formatCount(count)} outside of this list`,
   more: '--limit 0 lists all.',
   hidden: '--since 7d looks further back; --routine adds expired leases, events and replaced pods.',
   gap: (first: string, last: string) =>
@@ -33,6 +38,8 @@ const ZH: typeof EN = {
   none: (since, until) => `从 ${since} 到最新备份（${until}）未发现删除。`,
   span: (shown, total, since, until) =>
     `从 ${since} 到最新备份（${until}）共 ${formatCount(total)} 次删除${shown < total ? `，列出 ${formatCount(shown)} 次` : ''}。`,
+  moreParts: (count) => `……另有 ${formatCount(count)} 次；--show-all 列出全部`,
+  otherParts: (count) => `……另有 ${formatCount(count)} 次不在本列表的范围内`,
   more: '--limit 0 可列出全部。',
   hidden: '--since 7d 可查看更早的记录；--routine 可同时列出租约过期、事件和被替换的 Pod。',
   gap: (first, last) => `未知：revision ${first} 至 ${last} 没有可读的增量备份，无法得知其间删除了什么。`,
@@ -43,29 +50,49 @@ const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
 
 export function renderDeleted(
   { deletions, total, gaps, since, until }: DeletedList,
-  { language, withRoutine }: { language: Language; withRoutine: boolean },
+  { language, withRoutine, showAll }: { language: Language; withRoutine: boolean; showAll: boolean },
 ): string {
   const texts = TEXTS[language];
   const span = [formatTime(since), formatTime(until)] as const;
-  const rows = deletions.map((one) => [
-    one.id,
+  const entries = Map.groupBy(deletions, ({ id, accident }) => accident?.id ?? id);
+  const rows = [...entries.values()].flatMap((parts) => rowsOf(parts, { language, showAll }));
+  const open = deletions.find(({ state, isRestorable, isRoutine }) => state !== 'back' && isRestorable && !isRoutine);
+  return [
+    ...(total === 0
+      ? [texts.none(...span)]
+      : [renderTable(texts.headings, rows), '', texts.span(deletions.length, total, ...span)]),
+    ...gaps.map(({ first, last }) => texts.gap(formatCount(first), formatCount(last))),
+    ...(deletions.length < total ? [texts.more] : []),
+    ...(withRoutine ? [] : [texts.hidden]),
+    ...(open === undefined ? [] : [texts.undo(open.accident?.id ?? open.id)]),
+  ].join('\n');
+}
+
+/** Returns the row of a deletion, or that of an accident with its parts below it. */
+function rowsOf(
+  parts: readonly ListedDeletionFacts[],
+  { language, showAll }: { language: Language; showAll: boolean },
+): string[][] {
+  const texts = TEXTS[language];
+  const cells = (one: Pick<ListedDeletionFacts, 'time' | 'before' | 'keys' | 'state' | 'back' | 'lasting'>) => [
     one.before === undefined ? formatTime(one.time ?? '') : `<${formatTime(one.before)}`,
     formatCount(one.keys),
     one.state === 'partly-back'
       ? texts.partly(formatCount(one.back), formatCount(one.lasting))
       : texts.states[one.state],
-    whatOf(one, language, texts),
-  ]);
-  const open = deletions.find(({ state, isRestorable, isRoutine }) => state !== 'back' && isRestorable && !isRoutine);
+  ];
+  const { accident } = parts[0]!;
+  if (accident === undefined) return parts.map((one) => [one.id, ...cells(one), whatOf(one, language, texts)]);
+  const shown = parts.toReversed().slice(0, showAll ? undefined : PARTS_MAX);
+  const notes = [
+    ...(shown.length < parts.length ? [texts.moreParts(parts.length - shown.length)] : []),
+    ...(parts.length < accident.parts ? [texts.otherParts(accident.parts - parts.length)] : []),
+  ];
   return [
-    ...(total === 0
-      ? [texts.none(...span)]
-      : [renderTable(texts.headings, rows), '', texts.span(rows.length, total, ...span)]),
-    ...gaps.map(({ first, last }) => texts.gap(formatCount(first), formatCount(last))),
-    ...(rows.length < total ? [texts.more] : []),
-    ...(withRoutine ? [] : [texts.hidden]),
-    ...(open === undefined ? [] : [texts.undo(open.id)]),
-  ].join('\n');
+    [accident.id, ...cells(accident), accidentInWords(accident.parts)[language]],
+    ...shown.map((one) => [`  ${one.id}`, ...cells(one), `  ${whatOf(one, language, texts)}`]),
+    ...notes.map((note) => ['', '', '', '', `  ${note}`]),
+  ];
 }
 
 function whatOf(deletion: ListedDeletionFacts, language: Language, texts: typeof EN): string {

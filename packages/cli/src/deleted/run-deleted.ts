@@ -18,6 +18,7 @@ import { renderDeleted } from './render-deleted.ts';
 export interface DeletedOptions
   extends RepositorySourceOptions, WordOptions, EncryptionAtRestOptions, RemoteReadOptions {
   routine: boolean;
+  showAll: boolean;
   limit: number;
   since?: number;
   output: 'table' | 'json';
@@ -45,8 +46,9 @@ export async function runDeleted(typed: DeletedOptions, words: readonly string[]
     timeline,
   });
   const list = await (options.nats === undefined ? readLocally : askRestorers)(request, options, signal);
+  const style = { language: terminalLanguage(), withRoutine: options.routine, showAll: options.showAll };
   if (options.output === 'json') emitJson(list);
-  else emitText(renderDeleted(list, { language: terminalLanguage(), withRoutine: options.routine }));
+  else emitText(renderDeleted(list, style));
   if (timeline === undefined) noteEarlierTimeline(list.timeline, list.timelineLeftOut);
   const damaged = list.gaps.find((gap) => gap.damaged !== undefined)?.damaged;
   if (damaged !== undefined) {

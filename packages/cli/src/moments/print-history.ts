@@ -4,12 +4,15 @@ import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
 import { changeLine, formatBytes, formatCount, formatTime, ownText, terminalLanguage } from '@etcd-ops/texts';
 import { ByteOutput } from '../output/byte-output.ts';
 import type { DecryptedValues } from './decrypted-values.ts';
+import type { HistoryFolder } from './fold-history.ts';
 import { diffText } from './render-diff.ts';
 
 interface HistoryPrintOptions {
   diff: boolean;
   output: 'table' | 'json';
   decryption: DecryptedValues | undefined;
+  /** Without it, every entry is printed. */
+  folder?: HistoryFolder | undefined;
 }
 
 type Change = Pick<HistoryEntry, 'key' | 'put'>;
@@ -25,7 +28,7 @@ const HELD_BYTES_MAX = 512 * 1024 * 1024;
 /** Prints each entry as soon as it is found, because a history may be long. */
 export async function printHistory(
   { origin, entries, earlier }: HistoryResult,
-  { diff, output: format, decryption }: HistoryPrintOptions,
+  { diff, output: format, decryption, folder }: HistoryPrintOptions,
 ): Promise<void> {
   const output = new ByteOutput(process.stdout);
   const values = new LastValues();
@@ -39,6 +42,12 @@ export async function printHistory(
     const replaced = diff ? values.replace(stored) : undefined;
     const before = replaced && opened({ put: replaced }).put.value;
     if (format === 'table' && count === 0) await output.write(ownText(HEAD));
+    const { isShown = true, before: summary } = folder?.next(stored) ?? {};
+    if (summary !== undefined) await output.write(ownText(summary));
+    if (!isShown) {
+      count++;
+      continue;
+    }
     const text =
       format === 'json'
         ? `${count === 0 ? '' : ','}\n${entryDocument(entry, diff)}`
@@ -48,6 +57,7 @@ export async function printHistory(
   }
   if (format === 'json') await output.write('\n]}\n');
   else if (count === 0) await output.write(ownText(NO_CHANGE));
+  for (const line of folder?.end() ?? []) await output.write(ownText(line));
   await output.flush();
   if (diff) decryption?.assertAllDecrypted();
 }

@@ -29,6 +29,7 @@ export interface HistoryOptions
   time?: number;
   revision?: number;
   diff: boolean;
+  showAll: boolean;
   fields: boolean;
   output: 'table' | 'json';
 }
@@ -45,7 +46,12 @@ export async function runHistory(options: HistoryOptions, words: readonly string
   const detail = given({ values: diff || undefined, fields: fields ? undefined : false });
   const needsEarlier = diff && output === 'table';
   const history = await readHistory({ ...requestOf(settled), ...span, ...detail, needsEarlier }, context);
-  await printHistory({ ...history, entries: explained(history, context) }, { diff, output, decryption });
+  // Whoever names kinds or objects asks for exactly their changes.
+  const { namespace, kind, objectName, registryPrefix } = settled.options;
+  const isFolded =
+    output === 'table' && !options.showAll && namespace !== undefined && (kind ?? objectName) === undefined;
+  const folder = isFolded ? new (await import('./fold-history.ts')).HistoryFolder(registryPrefix) : undefined;
+  await printHistory({ ...history, entries: explained(history, context) }, { diff, output, decryption, folder });
   noteEarlierTimeline(history.origin.timeline!, history.earlierTimeline);
 }
 

@@ -1,5 +1,6 @@
 import type { RollbackChange, RollbackResult } from '@etcd-ops/actions/rollback';
 import { formatCount, formatTime } from '@etcd-ops/texts';
+import { foldedLines, isFolded, UNFOLDED_ROWS_MAX } from '../undelete/fold-changes.ts';
 import {
   failureRows,
   guardParagraphs,
@@ -15,7 +16,10 @@ import {
 import { volumeOutcomeLines, volumePlanParagraphs } from '../undelete/report-volumes.ts';
 import { ROLLBACK_TEXTS } from './rollback-texts.ts';
 
-const ROWS_MAX = 40;
+/** No further diff is begun after this many lines. */
+const DIFF_LINES_MAX = 12;
+/** A plan of this size shows all of its diffs. */
+const FEW_CHANGES_MAX = 5;
 const ACTIONS = ['create', 'revert', 'delete'] as const;
 
 export function renderRollbackPlan(result: RollbackResult, style: ReportStyle): string {
@@ -68,8 +72,17 @@ function rollbackReportOf(result: RollbackResult, style: ReportStyle): Report {
 function changeLines(changes: readonly RollbackChange[], report: Report): string[] {
   const { nameOf, showAll, language } = report;
   const texts = ROLLBACK_TEXTS[language];
+  if (isFolded(changes, report)) {
+    const sorted = ACTIONS.flatMap((wanted) => changes.filter(({ action }) => action === wanted));
+    return foldedLines(
+      sorted.map((one) => ({ ...one, action: texts.action[one.action] })),
+      report,
+    );
+  }
+  const actions = new Set(changes.map(({ action }) => action)).size;
+  const rowsMax = Math.ceil(UNFOLDED_ROWS_MAX / (changes.length > UNFOLDED_ROWS_MAX ? actions : 1));
   const shown = ACTIONS.flatMap((wanted) =>
-    changes.filter(({ action }) => action === wanted).slice(0, showAll ? undefined : ROWS_MAX),
+    changes.filter(({ action }) => action === wanted).slice(0, showAll ? undefined : rowsMax),
   );
   const noteOf = ({ orphaned, leased, goesWith, waitsFor }: RollbackChange): string => {
     if (goesWith !== undefined) return texts.goesWith(nameOf(goesWith));
@@ -90,11 +103,16 @@ function changeLines(changes: readonly RollbackChange[], report: Report): string
 function diffLines(changes: readonly RollbackChange[], { fullNameOf, language, showAll }: Report): string[] {
   const texts = ROLLBACK_TEXTS[language];
   const reverts = changes.filter(({ action }) => action === 'revert');
-  const lines = reverts.flatMap(({ key, diff }) =>
-    diff === undefined ? [] : [fullNameOf(key), ...diff.map((line) => `  ${line}`)],
-  );
+  const lines: string[] = [];
+  const linesMax = changes.length > FEW_CHANGES_MAX ? DIFF_LINES_MAX : Infinity;
+  let seen = 0;
+  for (const { key, diff } of reverts) {
+    if (!showAll && lines.length >= linesMax) break;
+    seen++;
+    if (diff !== undefined) lines.push(fullNameOf(key), ...diff.map((line) => `  ${line}`));
+  }
   if (lines.length === 0) return [];
-  const others = showAll || reverts.length <= ROWS_MAX ? [] : [texts.moreDiffs(reverts.length - ROWS_MAX)];
+  const others = seen === reverts.length ? [] : [texts.moreDiffs(reverts.length - seen)];
   return [texts.diffs, ...lines, ...others];
 }
 

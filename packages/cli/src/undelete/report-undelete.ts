@@ -9,6 +9,8 @@ import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { keyNameOf, type LeftOutReason } from '@etcd-ops/kubernetes/undelete';
 import { formatAgo, formatCount, formatTime, oneLine, renderTable, type Language } from '@etcd-ops/texts';
 import { volumeOutcomeLines, volumePlanParagraphs } from './report-volumes.ts';
+import { foldedLines, isFolded, UNFOLDED_ROWS_MAX } from './fold-changes.ts';
+import { accidentLines, referenceLines } from './report-accident.ts';
 import { UNDELETE_TEXTS, type UndeleteTexts } from './undelete-texts.ts';
 
 export interface ReportStyle {
@@ -59,6 +61,7 @@ export function renderMoment(about: ChosenMoment, style: ReportStyle): string {
     ...(deletions === undefined ? [texts.named(when(about, report), formatCount(about.revision))] : []),
     ...shown.flatMap((deletion) => deletionLines(deletion, report)),
     ...(hidden > 0 ? [texts.moreDeletions(hidden)] : []),
+    ...accidentLines(about, report),
     ...(registryPrefixes.join() === REGISTRY_PREFIX ? [] : [texts.registry(registryPrefixes.join(', '))]),
   ].join('\n');
 }
@@ -145,7 +148,8 @@ export function guardParagraphs(result: Guards, report: Report): string[][] {
       leftOut.filter((one) => !isHarmless(one)),
       report,
     ),
-    hintLines(leftOut, texts),
+    hintLines(report.showAll ? leftOut : leftOut.filter((one) => !isRoutine(one)), texts),
+    referenceLines(result, report),
     claimLines(result, report),
   ];
 }
@@ -164,7 +168,13 @@ export function failureRows(result: Guards, { texts, fullNameOf }: Report): stri
 
 function stepLines(returns: UndeleteResult['returns'], report: Report): string[] {
   const { texts, nameOf, showAll } = report;
-  const shown = showAll ? returns : returns.slice(0, ROWS_MAX);
+  if (isFolded(returns, report) && !returns.some(({ orphaned }) => orphaned === true)) {
+    return foldedLines(
+      returns.map((one) => ({ ...one, action: texts.action[one.action] })),
+      report,
+    );
+  }
+  const shown = showAll ? returns : returns.slice(0, UNFOLDED_ROWS_MAX);
   const hasNamespaces = shown.some(({ namespace }) => namespace !== undefined);
   const columns = <Cell>(action: Cell, namespace: Cell, key: Cell): Cell[] =>
     hasNamespaces ? [action, namespace, key] : [action, key];
@@ -180,6 +190,7 @@ function harmlessLines(leftOut: readonly LeftOut[], report: Report): string[] {
   const { texts, nameOf, showAll } = report;
   if (leftOut.length === 0) return [];
   if (showAll) return [texts.notNeeded, ...eachKey(leftOut, report)];
+  if (leftOut.every(isRoutine)) return [texts.routine(leftOut.length)];
   const groups = [...Map.groupBy(leftOut, ({ reason }) => reason)];
   const rows = groups.map(([reason, keys]) => [
     formatCount(keys.length),
@@ -191,6 +202,10 @@ function harmlessLines(leftOut: readonly LeftOut[], report: Report): string[] {
   const isCut = groups.some(([, keys]) => keys.length > EXAMPLES_MAX);
   const { count, because: why, suchAs } = texts.headings;
   return [texts.notNeeded, renderTable([count, why, suchAs], rows), ...(isCut ? [texts.listsAll] : [])];
+}
+
+function isRoutine({ reason }: LeftOut): boolean {
+  return ['generated', 'ephemeral', 'event', 'allocation'].includes(reason);
 }
 
 /** Each key that was asked for and does not come back is named. Those that --accept would write are never cut off. */

@@ -53,6 +53,8 @@ const EN = {
   more: (count: number) => `... and ${formatCount(count)} more; --show-all lists all`,
   leftOut: 'Left out',
   notNeeded: 'Left as they are',
+  routine: (count: number) =>
+    `Left to Kubernetes: ${formatNumberOf(count, 'object')}, such as pods and events; --show-all lists them.`,
   listsAll: '--show-all lists each of them.',
   because: LEFT_OUT as Record<LeftOutReason, string>,
   notFound: (names: string) => `Neither the backups nor the cluster have ${names}.`,
@@ -149,6 +151,7 @@ const ZH: typeof EN = {
   more: (count) => `……另有 ${formatCount(count)} 个；--show-all 列出全部`,
   leftOut: '不找回',
   notNeeded: '保持现状',
+  routine: (count) => `留给 Kubernetes 处理：${formatCount(count)} 个对象，如 Pod 和事件；--show-all 可列出。`,
   listsAll: '--show-all 可逐一列出。',
   because: {
     changed: '此后已更改',

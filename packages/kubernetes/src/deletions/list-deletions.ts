@@ -3,6 +3,7 @@ import type { Revision } from '@etcd-ops/core';
 import type { ObjectLocation } from '../objects/object-key.ts';
 import type { Deletion, RevisionTime } from './deletion-types.ts';
 import { DeletionBuilder, endedLease, strikesOf, type Strike, type TimeOf } from './group-removals.ts';
+import { closeMs } from './revision-times.ts';
 import type { SummaryRemoval } from './summary-removals.ts';
 
 /** A deletion among those of the whole key space. */
@@ -15,7 +16,12 @@ export interface ListedDeletion extends Deletion {
   area: string;
   /** No command is behind it: leases expired, or controllers replaced objects. */
   isRoutine: boolean;
+  /** When its last key went. Undefined where the time is not known closely. */
+  endMs: number | undefined;
 }
+
+/** A command waits for finalizers before the next one begins, but a person does not wait for longer than this. */
+export const FINALIZING_MS = 120_000;
 
 /**
  * Groups removals into deletions by the rules of `findDeletions`, newest first. Where that has the targets that a user named, this has
@@ -44,10 +50,16 @@ export async function listDeletions(
         removals: own,
         area,
         isRoutine: isRoutineStrike(builder.first),
+        endMs: endOf(times.get(strikes[from]!.revision), times.get(deletion.lastRevision)),
       });
     }
   }
   return deletions.toSorted((left, right) => right.revision - left.revision);
+}
+
+function endOf(lastStrike: RevisionTime | undefined, lastRemoval: RevisionTime | undefined): number | undefined {
+  const [struckMs, removedMs] = [closeMs(lastStrike), closeMs(lastRemoval)];
+  return struckMs === undefined ? removedMs : Math.min(removedMs ?? struckMs, struckMs + FINALIZING_MS);
 }
 
 function isRoutineStrike(strike: Strike): boolean {

@@ -13,6 +13,8 @@ const TRANSIENT = new Set(['events', 'leases', 'leasecandidates', 'masterleases'
 const DERIVED = new Set(['endpoints', 'endpointslices', 'ipaddresses']);
 /** Those that their controllers replace. */
 const REPLACED = new Set(['pods', 'replicasets', 'controllerrevisions', 'jobs']);
+/** Kubernetes removes these in bulk by itself although they have no owner: after a time, or when a node is drained. */
+const CLEANED_UP = new Set(['jobs', 'certificatesigningrequests', 'volumeattachments', 'podcertificaterequests']);
 
 interface ReadOptions {
   /** Keys to follow although the segment may have no selected removal: possible causes of removals in later segments. */
@@ -101,6 +103,10 @@ export function containerKeys(
 
 export function isTransient({ plural, group, kind }: ObjectLocation): boolean {
   return (kind !== undefined || group === '') && TRANSIENT.has(plural);
+}
+
+export function isCleanedUp({ plural, kind }: ObjectLocation): boolean {
+  return kind !== undefined && CLEANED_UP.has(plural);
 }
 
 /** Whether a key is removed without a command: by its lease, or by a controller. */
@@ -221,8 +227,8 @@ function hasMark(location: ObjectLocation, value: Uint8Array): boolean {
 
 function removedObject({ location, lifecycle }: Life): RemovedObject | undefined {
   if (location === undefined || lifecycle === undefined) return undefined;
-  const { uid, ownerUids = [], hasController = false, releaseName, isHook } = lifecycle() ?? {};
-  const object = { location, uid, ownerUids, isRoutine: isRoutineObject(location, hasController) };
+  const { uid, ownerUids = [], hasController = false, releaseName, isHook, isDisposable = false } = lifecycle() ?? {};
+  const object = { location, uid, ownerUids, isRoutine: isDisposable || isRoutineObject(location, hasController) };
   const record = releaseRecordOf(location);
   if (record !== undefined) return { ...object, release: record.release };
   if (releaseName === undefined) return { ...object, fitsAnyRelease: uid === undefined };

@@ -12,6 +12,7 @@ import {
   type TimelineInventory,
 } from '@etcd-ops/core';
 import type { ChangeSummary } from './change-summary.ts';
+import { ACCIDENT_GAP_MS, accidentAround, groupAccidents, type AccidentParts } from './group-accidents.ts';
 import { KnownRegistries } from './known-registries.ts';
 import { deletionWithId, listDeletions, revisionOfId, type ListedDeletion } from './list-deletions.ts';
 import {
@@ -46,6 +47,17 @@ export interface RecentDeletions {
   deltaBytes: number;
 }
 
+/** A deletion, with what happened around it. */
+export interface LocatedDeletion {
+  deletion: ListedDeletion;
+  timeline: number;
+  accident: AccidentParts;
+  /** The revisions just after the known parts cannot be read, so the accident may have more. */
+  isCutOff: boolean;
+  /** All deletions of that time. */
+  neighbours: readonly ListedDeletion[];
+}
+
 /**
  * Lists the deletions that began at or after a time.
  * @throws EtcdOpsError as `readChanges`.
@@ -54,7 +66,7 @@ export async function deletionsSince(
   store: ObjectStore,
   inventory: Inventory,
   options: RecentOptions & { sinceMs: number },
-): Promise<RecentDeletions> {
+): Promise<RecentDeletions & { accidents: AccidentParts[] }> {
   const { sinceMs } = options;
   const stretches = stretchesOf(options.timeline);
   const span = { first: firstAmong(stretches, sinceMs - LOOK_BACK_MS), last: newestOf(stretches.at(-1)!.timeline) };
@@ -62,6 +74,7 @@ export async function deletionsSince(
   const first = firstAmong(stretches, sinceMs);
   return {
     ...found,
+    accidents: groupAccidents(found.deletions),
     deletions: found.deletions.filter(({ time, revision }) => (time ? time.ms >= sinceMs : revision >= first - 1)),
     unread: found.unread.filter(({ last }) => last >= first),
   };
@@ -76,25 +89,46 @@ export async function findDeletionById(
   inventory: Inventory,
   id: string,
   options: OpenDeltaOptions & { timeline?: number | undefined; registryPrefixes?: readonly string[] | undefined },
-): Promise<{ deletion: ListedDeletion; timeline: number } | undefined> {
+): Promise<LocatedDeletion | undefined> {
   const revision = revisionOfId(id);
   if (revision === undefined) return undefined;
   const wanted = inventory.timelines.filter(({ timeline }) => timeline <= (options.timeline ?? timeline));
   for (const withRoutine of [false, true]) {
     for (const timeline of wanted.toReversed()) {
-      const deletion = await findAround(store, inventory, { id, revision }, { ...options, timeline, withRoutine });
-      if (deletion !== undefined) return { deletion, timeline: timeline.timeline };
+      const choose = (deletions: readonly ListedDeletion[]) => deletionWithId(deletions, id, timeline.timeline);
+      const found = await findAround(store, inventory, { revision, choose }, { ...options, timeline, withRoutine });
+      if (found !== undefined) return found;
     }
   }
   return undefined;
 }
 
+/**
+ * Returns the deletion of which a part began with a revision.
+ * @throws EtcdOpsError as `readChanges`.
+ */
+export async function findDeletionAt(
+  store: ObjectStore,
+  inventory: Inventory,
+  revision: Revision,
+  options: RecentOptions & { timeline: TimelineInventory },
+): Promise<LocatedDeletion | undefined> {
+  const choose = (deletions: readonly ListedDeletion[]) =>
+    deletions.find(({ removals }) => removals.some(({ removal }) => removal.began === revision));
+  return await findAround(store, inventory, { revision, choose }, options);
+}
+
+interface Sought {
+  revision: Revision;
+  choose: (deletions: readonly ListedDeletion[]) => ListedDeletion | undefined;
+}
+
 async function findAround(
   store: ObjectStore,
   inventory: Inventory,
-  { id, revision }: { id: string; revision: Revision },
+  { revision, choose }: Sought,
   options: RecentOptions & { timeline: TimelineInventory },
-): Promise<ListedDeletion | undefined> {
+): Promise<LocatedDeletion | undefined> {
   const { timeline } = options;
   const newest = newestOf(timeline);
   if (revision > newest + 1) return undefined;
@@ -112,10 +146,15 @@ async function findAround(
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
     const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, seenMs + ms) - 1);
     const last = holders.length === 0 ? revision : lastWithin(aheadMs);
-    const { deletions } = await deletionsIn(store, inventory, { first, last }, options);
-    const found = deletionWithId(deletions, id, timeline.timeline);
-    if (found === undefined || found.lastRevision <= lastWithin(aheadMs / 2)) return found;
-    if (holders.length === 0 || last >= newest) return found;
+    const { deletions, unread } = await deletionsIn(store, inventory, { first, last }, options);
+    const deletion = choose(deletions);
+    if (deletion === undefined) return undefined;
+    if (deletion.lastRevision > lastWithin(aheadMs / 2) && holders.length > 0 && last < newest) continue;
+    const accident = accidentAround(deletion, deletions);
+    const endMs = accident.reduce((end, part) => Math.max(end, part.endMs ?? 0), 0);
+    const quiet = firstAfter(timeline, endMs + ACCIDENT_GAP_MS);
+    const isCutOff = holders.length === 0 || unread.some((span) => span.last > revision && span.first <= quiet);
+    return { deletion, timeline: timeline.timeline, accident, isCutOff, neighbours: deletions };
   }
 }
 

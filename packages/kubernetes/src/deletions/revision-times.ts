@@ -15,6 +15,12 @@ import type { RevisionTime } from './deletion-types.ts';
 export const DELETION_GAP_MS = 2_500;
 const CAUGHT_UP_MIN = 20;
 
+/** Returns undefined for a revision that may be much older than its time. */
+export function closeMs(time: RevisionTime | undefined): number | undefined {
+  const isKnown = time !== undefined && (time.isClose || time.ms - (time.earliestMs ?? 0) <= DELETION_GAP_MS);
+  return isKnown ? time.ms : undefined;
+}
+
 /** A restore goes around a damaged delta, so its times and lease records are merely unknown. */
 export async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promise<readonly Item[]> {
   try {

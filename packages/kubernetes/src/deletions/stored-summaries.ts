@@ -48,6 +48,7 @@ const documentSchema = lazily(() =>
             isBeingDeleted: z.boolean(),
             releaseName: z.string().optional(),
             isHook: z.boolean().optional(),
+            isDisposable: z.boolean().optional(),
           })
           .optional(),
       }),

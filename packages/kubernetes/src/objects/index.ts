@@ -13,6 +13,7 @@ export { factsOf, fieldAt, objectIn, textIn } from './object-facts.ts';
 export { describeLocation, locateIn, locateObject, normalPrefix, type ObjectLocation } from './object-key.ts';
 export { hasDeletionTimestamp, ownersOf, readLifecycle } from './object-lifecycle.ts';
 export { readStoredObject } from './read-stored-object.ts';
+export { mayHaveReferences, referencesOf, type Reference } from './references.ts';
 export {
   claimOf,
   erasingPolicyOf,

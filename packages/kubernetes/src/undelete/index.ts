@@ -1,4 +1,5 @@
 export { keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';
+export { dependentsOf } from './collect-dependents.ts';
 export { collectKeys, type RangeSelection } from './collect-keys.ts';
 export { definitionKeyOf } from './definitions.ts';
 export { findRegistries, settleRegistries } from './find-registries.ts';

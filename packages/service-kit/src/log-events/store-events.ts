@@ -16,7 +16,7 @@ export const STORE_EVENTS = {
   'deletion-alarm': [
     'warn',
     'DELETED: this may be an accident',
-    'A namespace, a CRD, or a large share of a prefix or kind was deleted. `deletion` is the id for `undelete --deletion`.',
+    'A namespace, a CRD, a Helm release, or a large share of a prefix or kind was deleted. `deletion` is the id for `undelete --deletion`; the id `accident` includes the deletions just before and after it.',
     'an-alarm-reports-a-deletion',
   ],
   'deletion-unpinned': [

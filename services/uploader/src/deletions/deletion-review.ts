@@ -117,10 +117,13 @@ export class DeletionReview {
     }
     const { unreported: _, ...rest } = watch;
     this.#watch = { ...rest, ...raised, alarms: noteUndeleted(raised.alarms, delta) };
-    const fresh = raised.alarms.filter((one) => !before.alarms.includes(one));
+    const fresh = raised.alarms.filter((one) => !before.alarms.some(({ alarm }) => alarm.id === one.alarm.id));
     for (const { alarm } of fresh) {
-      const { id: deletion, what, name, keys, pin } = alarm;
-      logger.warn({ cluster: spec.name, deletion, what, name, keys, pin }, 'DELETED: this may be an accident');
+      const { id: deletion, accident, what, name, keys, pin } = alarm;
+      logger.warn(
+        { cluster: spec.name, deletion, accident, what, name, keys, pin },
+        'DELETED: this may be an accident',
+      );
     }
     if (!isCatchUp || fresh.length > 0 || raised.unreported !== before.unreported) {
       await this.#save(this.#watch, stored);

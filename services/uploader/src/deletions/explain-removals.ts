@@ -1,5 +1,4 @@
 import {
-  containerKeys,
   isContainer,
   isForeign,
   isObjectValue,
@@ -84,7 +83,8 @@ function unexplained(events: readonly KeyEvent[], { registries, terminating }: E
       if (write === undefined) containers.delete(key);
       else if (write.lifecycle !== undefined) containers.add(key);
     } else if (write === undefined && !isKnown && !isRoutineObject(location, false)) {
-      const isContent = containers.size > 0 && containerKeys(location, [registry]).some((one) => containers.has(one));
+      // The resources of a definition are asked about, because their uids show what went with them in other kinds.
+      const isContent = containers.has(`${registry}/namespaces/${location.namespace}`);
       if (!isContent) found.push({ folder: location.kindPrefix, events: [event], location });
     }
   }

@@ -1,12 +1,16 @@
 import type { AlarmSettings, DeletionAlarm, DeletionWatch } from '@etcd-ops/bus';
 import {
+  closeMs,
   DELETION_GAP_MS,
+  isCleanedUp,
   isContainer,
+  scopeOfDeletion,
   type ChangeSummary,
   type ListedDeletion,
   type SummaryRemoval,
 } from '@etcd-ops/kubernetes/deletions';
 import type { ClusterPast } from './cluster-past.ts';
+import { findUninstall } from './find-uninstall.ts';
 
 /** Deletions below a prefix add up while they follow each other within this time, and for at most that long. */
 const TALLY_GAP_MS = 60_000;
@@ -17,16 +21,19 @@ const OPEN_MAX = 16;
 const COUNTED_MAX = 8;
 const FOLDER_DEPTH_MAX = 6;
 const NEVER = Number.MAX_SAFE_INTEGER;
-/** Kubernetes removes these in bulk by itself although they have no owner: after a time, or when a node is drained. */
-const CLEANED_UP = new Set(['jobs', 'certificatesigningrequests', 'volumeattachments', 'podcertificaterequests']);
 
 /** A deletion that is worth an alarm. Names and keys are latin1 text. */
-export interface Accident extends Pick<DeletionAlarm, 'id' | 'what' | 'name' | 'keys' | 'keysBefore' | 'revision'> {
+export interface Accident extends Pick<
+  DeletionAlarm,
+  'id' | 'what' | 'name' | 'keys' | 'keysBefore' | 'revision' | 'release'
+> {
   atMs: number;
   /** Several deletions added up to it, so no single id undoes it. */
   isSum: boolean;
   /** Some of its keys, whose return shows that it was undone. */
   witnesses: string[];
+  /** Its API server and its end so far. Without a close time, no other deletion can be said to follow it. */
+  span?: { scope: string; endMs: number };
 }
 
 export interface AccidentContext {
@@ -59,7 +66,9 @@ export async function findAccidents(
   const accidents: Accident[] = [];
   for (const deletion of deletions.toReversed()) {
     const accident = deletion.isRoutine ? undefined : await finder.judge(deletion);
-    if (accident !== undefined) accidents.push(accident);
+    if (accident === undefined) continue;
+    const endMs = accident.isSum || closeMs(deletion.time) === undefined ? undefined : deletion.endMs;
+    accidents.push(endMs === undefined ? accident : { ...accident, span: { scope: scopeOfDeletion(deletion), endMs } });
   }
   return { accidents, ...finder.memory() };
 }
@@ -93,6 +102,8 @@ class AccidentFinder {
     );
     if (container !== undefined && own.length === 1) return this.#ofContainer(deletion, container);
     const share = lost.length === 0 ? undefined : await this.#ofShare(deletion, lost);
+    const record = await findUninstall(own, { after: this.#judged, cluster: this.#context.cluster });
+    if (record !== undefined) return this.#ofRelease(deletion, record, lost);
     return share ?? (container && this.#ofContainer(deletion, container));
   }
 
@@ -117,6 +128,30 @@ class AccidentFinder {
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
       witnesses: [removal.key],
+    };
+  }
+
+  /** Schedulers of 0.3 know no subject for a release, so for them it is a loss of keys. */
+  #ofRelease(
+    { id, revision, time, removals }: ListedDeletion,
+    record: SummaryRemoval,
+    lost: readonly SummaryRemoval[],
+  ): Accident {
+    const [namespace, name] = record.removal.object!.release!.split('/') as [string, string];
+    // With --keep-history the record stays, and the hooks of an uninstallation never come back.
+    const part = lost.find(
+      ({ removal: { object } }) => object?.release === `${namespace}/${name}` && object.fitsAnyRelease === false,
+    );
+    return {
+      id,
+      what: 'keys',
+      name: `${record.registry}/`,
+      release: { name, namespace },
+      keys: this.#count(removals),
+      revision,
+      atMs: time?.ms ?? this.#context.observedMs,
+      isSum: false,
+      witnesses: [(part ?? record).removal.key],
     };
   }
 
@@ -207,7 +242,7 @@ class AccidentFinder {
     if (object === undefined) return true;
     const { location, uid, ownerUids, isRoutine } = object;
     const isOwned = uid === undefined ? this.#context.ownedKinds.has(location.kindPrefix) : ownerUids.length > 0;
-    return !isRoutine && !isOwned && !(location.kind !== undefined && CLEANED_UP.has(location.plural));
+    return !isRoutine && !isOwned && !isCleanedUp(location);
   }
 
   #isIgnored({ removal: { key, object } }: SummaryRemoval): boolean {

@@ -8,9 +8,10 @@ import {
   readRetentionRecords,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { createdAmong, hashOfKey, type ChangeSummary } from '@etcd-ops/kubernetes/deletions';
+import { accidentId, createdAmong, hashOfKey, type ChangeSummary } from '@etcd-ops/kubernetes/deletions';
 import type { Logger } from '@etcd-ops/service-kit';
 import type { Accident } from './find-accidents.ts';
+import { lastPartOf, standsFor, withPart } from './join-accidents.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -43,6 +44,11 @@ export async function raiseAlarms(
     watch.unreported !== undefined && nowMs - watch.unreported.lastMs < DAY_MS ? watch.unreported : undefined;
   for (const accident of accidents) {
     if (alarms.some(({ alarm }) => alarm.id === accident.id)) continue;
+    const joined = alarms.findLastIndex((one) => standsFor(one, accident, watch.timeline));
+    if (joined !== -1) {
+      alarms[joined] = withPart(alarms[joined]!, accident);
+      continue;
+    }
     const room = settings.alarmsPerHourMax - alarms.filter(({ raisedMs }) => nowMs - raisedMs < HOUR_MS).length;
     if (room <= 0) {
       unreported = { count: (unreported?.count ?? 0) + 1, lastMs: nowMs };
@@ -53,7 +59,13 @@ export async function raiseAlarms(
       ...(await pinBefore(accident, watch.timeline, context)),
       ...(room === 1 ? { isLastOfHour: true } : {}),
     };
-    alarms.push({ alarm, raisedMs: nowMs, taskId, awaited: accident.witnesses.map(hashOfKey) });
+    alarms.push({
+      alarm,
+      raisedMs: nowMs,
+      taskId,
+      awaited: accident.witnesses.map(hashOfKey),
+      ...lastPartOf(accident),
+    });
   }
   return { alarms: alarms.slice(-REMEMBERED_MAX), ...(unreported && { unreported }) };
 }
@@ -92,9 +104,9 @@ export function noteUndeleted(
 }
 
 function describeAccident(accident: Accident, timeline: number, cluster: string): DeletionAlarm {
-  const { id, what, keys, keysBefore, revision, atMs, isSum } = accident;
+  const { id, what, keys, keysBefore, revision, atMs, isSum, release } = accident;
   const name = keyText(Buffer.from(accident.name.slice(0, NAME_LENGTH_MAX), 'latin1'));
-  const selection = isSum ? { prefix: name, revision } : { deletion: id };
+  const selection = isSum ? { prefix: name, revision } : { deletion: accidentId(id) };
   return {
     id,
     at: new Date(atMs).toISOString(),
@@ -105,7 +117,8 @@ function describeAccident(accident: Accident, timeline: number, cluster: string)
     timeline,
     revision,
     command: [...undeleteCommand(selection, []), '--cluster-name', cluster],
-    ...(isSum ? { isSum } : {}),
+    ...(isSum ? { isSum } : { accident: accidentId(id) }),
+    ...(release && { release }),
   };
 }
 

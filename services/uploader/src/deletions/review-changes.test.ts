@@ -438,7 +438,8 @@ test('alarms beyond the limit of an hour are only counted, and one without a pin
     nowMs: cluster.nowMs,
     signal: new AbortController().signal,
   };
-  const watch = { ...cluster.watch!, ...(await raiseAlarms(cluster.watch!, cluster.accidents, context)) };
+  const apart = cluster.accidents.map((one, index) => ({ ...one, atMs: one.atMs + index * 60_000 }));
+  const watch = { ...cluster.watch!, ...(await raiseAlarms(cluster.watch!, apart, context)) };
   const { alarms, unreported } = standingAlarms(watch, cluster.nowMs)!;
   expect([alarms.length, unreported, alarms[0]!.isLastOfHour, alarms[0]!.pin]).toEqual([10, 5, true, undefined]);
   const sum = { ...cluster.accidents[0]!, what: 'keys' as const, name: '/a/', isSum: true };
@@ -446,7 +447,7 @@ test('alarms beyond the limit of an hour are only counted, and one without a pin
     isSum: true,
     command: expect.arrayContaining(['--prefix', '/a/', '--revision', String(sum.revision)]),
   });
-  const later = await raiseAlarms(watch, cluster.accidents, { ...context, nowMs: cluster.nowMs + 3_600_000 });
+  const later = await raiseAlarms(watch, apart, { ...context, nowMs: cluster.nowMs + 3_600_000 });
   expect(later.alarms).toHaveLength(15);
   expect(standingAlarms(watch, cluster.nowMs + 86_400_000)).toBeUndefined();
 });

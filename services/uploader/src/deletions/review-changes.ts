@@ -17,6 +17,7 @@ import { confirmSuspects } from './confirm-suspects.ts';
 import { explainRemovals } from './explain-removals.ts';
 import { findAccidents, type Accident } from './find-accidents.ts';
 import { findHiddenMarks } from './hidden-marks.ts';
+import { noteEnds } from './join-accidents.ts';
 
 /** Deltas without deletions share a summary, which is stored at one of these limits. Until then, readers read the deltas. */
 const PENDING_DELTAS_MAX = 30;
@@ -119,6 +120,7 @@ export async function reviewChanges(
     ...(hidden.suspects.length > 0 && { suspects: hidden.suspects }),
     open,
     tallies,
+    alarms: noteEnds(before.alarms, deletions),
   };
   return { watch, summary, accidents };
 }
@@ -164,7 +166,9 @@ function keptEvents(
     for (const { key, object } of removals.map(({ removal }) => removal)) {
       const mayFollow = isCascade && object !== undefined && !isTransient(object.location);
       (isRoutine && !mayFollow ? routine : commanded).add(key);
-      hidesMore ||= isRoutine && (object === undefined || !object.isRoutine || object.location.plural === 'jobs');
+      hidesMore ||=
+        isRoutine &&
+        (object === undefined || !object.isRoutine || ['jobs', 'apiservices'].includes(object.location.plural));
     }
   }
   return { events: events.filter(({ key }) => commanded.has(key) || !routine.has(key)), hidesMore };

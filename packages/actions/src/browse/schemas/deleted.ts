@@ -1,3 +1,4 @@
+import { listedAccidentSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 import { keySchema, revisionSchema, timeSchema } from './common.ts';
 
@@ -36,6 +37,7 @@ export const deletedSchema = z.object({
         isRestorable: z.boolean(),
         isRoutine: z.boolean().exactOptional(),
         pinnedUntil: timeSchema.exactOptional().describe('It raised an alarm, which keeps the state before it'),
+        accident: listedAccidentSchema.exactOptional().describe('If other deletions came just before or after it'),
       }),
     )
     .describe('Newest first'),

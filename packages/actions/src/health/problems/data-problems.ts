@@ -1,5 +1,6 @@
 import type { DeletionAlarm } from '@etcd-ops/bus';
 import type { LostState } from '@etcd-ops/core';
+import { accidentId } from '@etcd-ops/kubernetes/deletions';
 import { keepCommands } from '@etcd-ops/kubernetes/objects';
 import { shellLine, deletionInWords, formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 import { problemKind, type ProblemTexts } from './problem-kind.ts';
@@ -49,8 +50,8 @@ export const DATA_PROBLEMS = {
     severity: 'critical',
     page: 'deleted.md#an-alarm-reports-a-deletion',
     describe: (alarm) => {
-      const { id = '', what, name = '', keys = 0, keysBefore, command } = alarm;
-      const words = what === undefined ? undefined : deletionInWords({ what, name, keys, keysBefore });
+      const { id = '', what, name = '', keys = 0, command } = alarm;
+      const words = what === undefined ? undefined : deletionInWords({ ...alarm, what, name, keys });
       const tenant = alarm.registryPrefix === undefined ? '' : ` (${alarm.registryPrefix})`;
       const [volumes, pin] = [describeVolumes(alarm), describePin(alarm)];
       const pinned = { en: volumes.en + pin.en, zh: volumes.zh + pin.zh };
@@ -65,7 +66,7 @@ export const DATA_PROBLEMS = {
         advice: { en: `${pinned.en}To undo the deletion:`, zh: `${pinned.zh}找回被删除的内容：` },
         command:
           command?.slice(1, command.includes(NAME_FLAG) ? command.lastIndexOf(NAME_FLAG) : undefined) ??
-          (id === '' ? ['deleted'] : ['undelete', '--deletion', id]),
+          (id === '' ? ['deleted'] : ['undelete', '--deletion', accidentId(id)]),
       };
     },
   }),

@@ -25,6 +25,8 @@ import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
 import { describeChosenMoment, type SavedKeys } from '../read-saved-keys.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from '../undelete-result.ts';
+import { missingReferences } from '../missing-references.ts';
+import { existingAt } from './existing-objects.ts';
 import { eachOf, findOwner, objectPath, refusalInPlan, type ServedObject } from './object-paths.ts';
 import { isAsManifest } from './same-manifest.ts';
 
@@ -143,6 +145,10 @@ class ApiPlanner {
     const nothing = { read: async () => new Map(), names: async () => [] };
     const result: UndeleteResult = {
       ...describeChosenMoment(saved),
+      ...(await missingReferences(
+        steps.map((step) => ({ ...placed(step), value: step.source.decrypted?.plain ?? step.source.value })),
+        { existing: existingAt(this.#context.api, saved.registryPrefixes) },
+      )),
       returns: steps.map((step) => ({
         ...describeKey(placed(step)),
         action: step.today === undefined ? 'create' : 'revert',

@@ -4,7 +4,7 @@ import { hrefOf } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import { useDeletedTexts } from './deleted-texts.ts';
-import { undoHref, useDeleted, wordsOf } from './use-deleted.ts';
+import { undoHref, useDeleted, wholeOf, wordsOf } from './use-deleted.ts';
 
 const SHOWN_MAX = 3;
 const MINUTE_MS = 60_000;
@@ -21,7 +21,8 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   const { data, error } = useDeleted(cluster, timeline, query);
   if (alarms.length === 0 || (data === undefined && error === null)) return null;
   const found = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
-  const open = found.filter((one) => one !== undefined).filter(({ state }) => state !== 'back');
+  const wholes = new Map(found.filter((one) => one !== undefined).map((one) => [wholeOf(one).id, wholeOf(one)]));
+  const open = [...wholes.values()].filter(({ state }) => state !== 'back');
   if (open.length === 0 && !found.includes(undefined)) return null;
   return (
     <aside className="alarm-strip" aria-label={texts.alarm}>

@@ -9,7 +9,7 @@ import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
 import { TimeText } from '../parts/time-text.tsx';
 import { useDeletedTexts } from './deleted-texts.ts';
-import { undoHref, useDeleted, wordsOf, type Deletion } from './use-deleted.ts';
+import { undoHref, useDeleted, wholeOf, wordsOf, type Deletion } from './use-deleted.ts';
 
 const WEEK_MS = 7 * 86_400_000;
 const LIMIT_FIRST = 50;
@@ -73,7 +73,7 @@ export function DeletedPage({ place: { cluster }, timeline }: { place: ClusterPl
                 </tr>
               </thead>
               <tbody>
-                {data.deletions.map((one) => (
+                {withAccidents(data.deletions).map((one) => (
                   <DeletionRow key={one.id} deletion={one} href={undoHref(cluster, data.timeline, one)} />
                 ))}
               </tbody>
@@ -94,6 +94,17 @@ export function DeletedPage({ place: { cluster }, timeline }: { place: ClusterPl
   );
 }
 
+/** Puts a row for each accident above its parts. */
+function withAccidents(deletions: readonly Deletion[]): Deletion[] {
+  return [...Map.groupBy(deletions, (one) => wholeOf(one).id).values()].flatMap((parts) => {
+    const first = parts.at(-1)!;
+    if (first.accident === undefined) return parts;
+    const examples = parts.flatMap((part) => part.examples.slice(0, 1));
+    const { part: _, ...whole } = wholeOf(first);
+    return [{ ...whole, examples }, ...parts.toReversed()];
+  });
+}
+
 function DeletionRow({ deletion, href }: { deletion: Deletion; href: string }): ReactNode {
   const texts = useDeletedTexts();
   const { language } = usePreferences();
@@ -101,8 +112,9 @@ function DeletionRow({ deletion, href }: { deletion: Deletion; href: string }): 
   const what = wordsOf(deletion, language);
   const when = time ?? before;
   const count = (value: number): string => value.toLocaleString(language);
+  const isPart = deletion.accident !== undefined && deletion.accident.id !== id;
   return (
-    <tr>
+    <tr className={isPart ? 'part' : undefined}>
       <td>
         {before !== undefined && `${texts.before} `}
         {when !== undefined && <TimeText time={when} revision={revision + 1} />}

@@ -1,12 +1,15 @@
 import type { Deleted, DeletedQuery, Timeline } from '@etcd-ops/http-api';
-import { deletionInWords, type Language } from '@etcd-ops/texts';
+import { accidentInWords, deletionInWords, type Language, type NamedDeletion } from '@etcd-ops/texts';
 import { keepPreviousData, useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { ask, clusterPath } from '../base/api.ts';
 import { hrefOf } from '../base/place.ts';
 import { readableKey } from '../keys/readable.ts';
 import type { Burst } from '../timeline/use-activity.ts';
 
-export type Deletion = Deleted['deletions'][number];
+export type Deletion = Deleted['deletions'][number] & {
+  /** An accident is called after this part, if it has one that the user knows. */
+  part?: NamedDeletion;
+};
 
 /** Reads the list again with each new backup; with routine only once, because that reads every delta. */
 export function useDeleted(
@@ -23,7 +26,17 @@ export function useDeleted(
 }
 
 export function wordsOf(deletion: Deletion, language: Language): string {
-  return readableKey(deletionInWords(deletion)[language]);
+  const { id, accident, part } = deletion;
+  const isUnnamed = id === accident?.id && part === undefined;
+  return readableKey((isUnnamed ? accidentInWords(accident.parts) : deletionInWords(part ?? deletion))[language]);
+}
+
+/** Returns the accident of a deletion in the form of a deletion, or the deletion itself if it stands alone. */
+export function wholeOf(deletion: Deletion): Deletion {
+  const { before: _, accident, ...rest } = deletion;
+  return accident === undefined
+    ? deletion
+    : { ...rest, ...accident, accident, part: { ...deletion, moreDeletions: accident.parts - 1 } };
 }
 
 /** The address of the plan that undoes a deletion. */

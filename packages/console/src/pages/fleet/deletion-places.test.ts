@@ -7,6 +7,11 @@ test.each([
   [{ id: 'd1', what: 'namespace', name: 'shop' }, { select: '{"namespace":"shop"}' }, '{"namespace":"shop"}'],
   [{ id: 'd1', what: 'definition', name: 'widgets.example.com' }, { find: '/widgets' }, '{"deletion":"d1"}'],
   [{ id: 'd1', what: 'keys', name: '/config/' }, { select: '{"prefix":"/config/"}' }, '{"deletion":"d1"}'],
+  [
+    { id: 'd1', accident: 'd1-all', what: 'namespace', name: 'shop' },
+    { select: '{"namespace":"shop"}' },
+    '{"deletion":"d1-all"}',
+  ],
   [{ what: 'keys', name: '/config/' }, { select: '{"prefix":"/config/"}' }, '{"prefix":"/config/"}'],
 ] as const)('the alarm %j leads to the state before it', (deletion, shown, select) => {
   expect(placesOfDeletion('prod', { ...FACTS, ...deletion })).toEqual({

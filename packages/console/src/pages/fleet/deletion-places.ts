@@ -4,11 +4,12 @@ import type { Place } from '../base/place.ts';
 /** Returns the addresses of the keys just before the deletion of an alarm, and of the plan that undoes it. */
 export function placesOfDeletion(
   cluster: string,
-  { id, what, name, revision, timeline }: NonNullable<FleetCluster['deletion']>,
+  { id, accident, what, name, revision, timeline }: NonNullable<FleetCluster['deletion']>,
 ): { keys: Place; undelete: Place } {
   const before = { cluster, at: `${revision}@${timeline}` };
   const where: Selection = what === 'namespace' ? { namespace: name } : { prefix: name };
-  const undone: Selection = id === undefined || what === 'namespace' ? where : { deletion: id };
+  const deletion = accident ?? (what === 'namespace' ? undefined : id);
+  const undone: Selection = deletion === undefined ? where : { deletion };
   // A CRD is named `widgets.example.com`, and its objects are in a folder `widgets`. The search finds both.
   const shown = what === 'definition' ? { find: `/${name.split('.')[0]}` } : { select: JSON.stringify(where) };
   return {

@@ -7,7 +7,7 @@ import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useNow } from '../base/queries.ts';
 import { useDeletedTexts } from '../deleted/deleted-texts.ts';
-import { useDeleted, wordsOf } from '../deleted/use-deleted.ts';
+import { useDeleted, wholeOf, wordsOf } from '../deleted/use-deleted.ts';
 import { useLive } from '../live/use-live.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { readableKey } from '../keys/readable.ts';
@@ -170,7 +170,9 @@ function useWhat(select: Selection, { place, timeline, moment }: UndeleteProps):
     time === undefined ? undefined : { since: new Date(Date.parse(time) - 60_000).toISOString(), limit: 1_000 };
   const { data } = useDeleted(place.cluster, timeline, query);
   if (!('deletion' in select)) return readableKey(nameOfSelection(select, texts));
-  const found = data?.deletions.find(({ id }) => id === select.deletion);
+  const listed = data?.deletions ?? [];
+  const part = listed.find(({ id }) => select.deletion === `${id}-all`);
+  const found = part === undefined ? listed.find(({ id }) => id === select.deletion) : wholeOf(part);
   return found === undefined ? readableKey(deletedTexts.deletion(select.deletion)) : wordsOf(found, language);
 }
 

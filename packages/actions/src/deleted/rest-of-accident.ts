@@ -1,0 +1,127 @@
+import { keyText } from '@etcd-ops/core';
+import {
+  accidentId,
+  findDeletionAt,
+  partOfAccidentId,
+  type Deletion,
+  type LocatedDeletion,
+} from '@etcd-ops/kubernetes/deletions';
+import { fieldAt, referencesOf, textIn, type Reference } from '@etcd-ops/kubernetes/objects';
+import type { DecodedKey } from '@etcd-ops/kubernetes/undelete';
+import { backupsReach, type FoundDeletions, type SearchContext } from '../undelete/search-deletions.ts';
+import type { UndeleteRequest } from '../undelete/undelete-request.ts';
+import type { UndeleteResult } from '../undelete/undelete-result.ts';
+import { mayHaveMoreParts } from './deletion-to-undo.ts';
+
+/** Each is a search in the summaries. */
+const ACCIDENTS_MAX = 5;
+
+/** The keys that an undelete has read so far. */
+type ReadKeys = ReadonlyMap<string, DecodedKey>;
+
+/** Returns what the objects refer to, and is not among them. */
+export function outsideReferences(keys: ReadKeys): Reference[] {
+  return [...keys.values()]
+    .flatMap(({ location, stored, role }) =>
+      stored !== undefined && 'object' in stored && role !== 'context' ? referencesOf(location, stored.object) : [],
+    )
+    .filter(({ key }) => !keys.has(key));
+}
+
+/**
+ * Returns the accidents that the deletions of some objects belong to. If an object needs another one that is gone, this waits for backups
+ * that may not show the whole accident yet.
+ */
+export async function accidentsOf(
+  found: FoundDeletions,
+  keys: ReadKeys,
+  context: SearchContext,
+): Promise<LocatedDeletion[]> {
+  const { repository, history, located } = found;
+  const hasObjects = [...keys.values()].some(({ location }) => location !== undefined);
+  if (!hasObjects || repository.isImitated === true) return located === undefined ? [] : [located];
+  const known = located === undefined ? await locate(found, repository, context) : [located];
+  const isAfterBackups = newestOfEach(found).some(({ revision }) => revision >= history.newest);
+  const isOpen = isAfterBackups || (known[0] !== undefined && (await mayHaveMoreParts(known[0], history)));
+  if (!isOpen || context.cluster === undefined) return known;
+  const removed = new Set(known.flatMap((one) => removalsIn(one).map(({ removal }) => removal.key)));
+  const needed = new Set(
+    outsideReferences(keys).flatMap(({ key, isOptional }) => (isOptional || removed.has(key) ? [] : [key])),
+  );
+  const live = await context.cluster.store.read([...needed].map((key) => Buffer.from(key, 'latin1')));
+  if (live.size === needed.size) return known;
+  const { revision } = await context.cluster.head();
+  if (revision <= history.newest || !(await backupsReach(revision, found, context))) return known;
+  return await locate(found, (await context.backups.repository(true))!, context);
+}
+
+export function removalsIn({ accident }: LocatedDeletion): LocatedDeletion['deletion']['removals'] {
+  return accident.flatMap(({ removals }) => removals);
+}
+
+function newestOfEach({ byTarget }: FoundDeletions): Deletion[] {
+  return [...byTarget.values()].map(({ newest }) => newest).toSorted((left, right) => right.revision - left.revision);
+}
+
+async function locate(
+  found: FoundDeletions,
+  { store, inventory, identities }: FoundDeletions['repository'],
+  { signal }: SearchContext,
+): Promise<LocatedDeletion[]> {
+  const { history, selected } = found;
+  const located: LocatedDeletion[] = [];
+  let searches = 0;
+  for (const { revision } of newestOfEach(found)) {
+    if (located.some((one) => removalsIn(one).some(({ removal }) => removal.began === revision + 1))) continue;
+    const timeline = inventory.timelines.find((one) => one.timeline === history.timelineOf(revision));
+    if (timeline === undefined || searches++ >= ACCIDENTS_MAX) continue;
+    const options = { timeline, identities, signal, registryPrefixes: selected.registryPrefixes };
+    const one = await findDeletionAt(store, inventory, revision + 1, options);
+    if (one !== undefined) located.push(one);
+  }
+  return located;
+}
+
+/** Describes the accidents that were named as a whole, and those of which the keys lack a part. */
+export function describeAccidents(
+  located: readonly LocatedDeletion[],
+  keys: readonly DecodedKey[],
+  { deletion = '' }: UndeleteRequest,
+): NonNullable<UndeleteResult['accidents']> {
+  const read = new Set(keys.map(({ key }) => key.toString('latin1')));
+  const named = new Set(deletion.split(',').map((id) => partOfAccidentId(id.trim().toLowerCase())));
+  const isWhole = (one: LocatedDeletion): boolean =>
+    named.has(one.deletion.id) || (named.size === 1 && !named.has(undefined));
+  const described = located.flatMap((one) => {
+    const { accident, isCutOff } = one;
+    const left = removalsIn(one).filter(
+      ({ removal: { key, object }, recreated }) =>
+        !read.has(key) && recreated === undefined && object?.isRoutine !== true,
+    );
+    const id = accidentId(accident[0].id);
+    const facts = { id, parts: accident.length };
+    if (isWhole(one)) return accident.length > 1 || isCutOff ? [{ ...facts, ...(isCutOff && { isCutOff }) }] : [];
+    const own = new Set(one.deletion.removals);
+    const other = left.find((removal) => !own.has(removal));
+    if (other === undefined) return [];
+    return [{ ...facts, left: { keys: left.length, firstKey: keyText(Buffer.from(other.root.key, 'latin1')) } }];
+  });
+  return [...new Map(described.map((one) => [one.id, one])).values()];
+}
+
+/**
+ * A provisioner removes the object of a volume after it has deleted the disk, seconds after the claim went. That looks like a part of the
+ * accident, but the object would only hide that the data is lost. So it merely tells about its claim.
+ */
+export function withoutProvisionedVolumes(keys: readonly DecodedKey[]): DecodedKey[] {
+  const field = ({ stored }: DecodedKey, ...path: string[]): string =>
+    stored !== undefined && 'object' in stored ? textIn(fieldAt(stored.object, ...path)) : '';
+  const claims = keys.filter(({ location }) => location?.kind === 'PersistentVolumeClaim');
+  const claimed = new Set(claims.map((claim) => field(claim, 'spec', 'volumeName')));
+  const isProvisioned = (one: DecodedKey): boolean =>
+    one.location?.kind === 'PersistentVolume' &&
+    claimed.has(one.location.name) &&
+    field(one, 'spec', 'persistentVolumeReclaimPolicy') === 'Delete' &&
+    field(one, 'metadata', 'annotations', 'pv.kubernetes.io/provisioned-by') !== '';
+  return keys.map((one) => (isProvisioned(one) ? { ...one, role: 'context' } : one));
+}

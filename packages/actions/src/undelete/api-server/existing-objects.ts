@@ -1,0 +1,22 @@
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { locateIn } from '@etcd-ops/kubernetes/objects';
+import { eachOf, objectPath, refusalInPlan } from './object-paths.ts';
+
+/** Returns a function that tells which of some objects an API server has. One that the user may not read is not called missing. */
+export function existingAt(
+  api: KubernetesApi,
+  registryPrefixes: readonly string[],
+): (keys: string[]) => Promise<string[]> {
+  return async (keys) => {
+    const existing: string[] = [];
+    await eachOf(keys, async (key) => {
+      const location = locateIn(key, registryPrefixes);
+      if (location === undefined) return;
+      // Every kind that objects refer to is stable.
+      const apiVersion = location.group === '' ? 'v1' : `${location.group}/v1`;
+      const found = await api.get(objectPath(apiVersion, location)).catch(refusalInPlan);
+      if (found !== undefined) existing.push(key);
+    });
+    return existing;
+  };
+}

@@ -1,0 +1,50 @@
+import { keyText } from '@etcd-ops/core';
+import { mayHaveReferences, referencesOf, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import { openValue, type TargetStore, type UndeleteOptions } from '@etcd-ops/kubernetes/undelete';
+import type { UndeleteResult } from './undelete-result.ts';
+
+/** They travel in one message. */
+const LISTED_MAX = 200;
+
+interface Written {
+  key: Buffer;
+  object: ObjectLocation | undefined;
+  /** Undefined deletes the key. */
+  value: Buffer | undefined;
+}
+
+interface Target extends Pick<UndeleteOptions, 'encryption'> {
+  /** Returns those of some keys that exist, as latin1 text. */
+  existing: (keys: string[]) => Promise<Iterable<string>>;
+}
+
+/** Returns what the objects of a plan need, and the cluster will not have afterwards. */
+export async function missingReferences(
+  steps: readonly Written[],
+  { existing, encryption }: Target,
+): Promise<Pick<UndeleteResult, 'missingReferences'>> {
+  const neededBy = new Map<string, Buffer>();
+  for (const { key, object, value } of steps) {
+    if (object === undefined || value === undefined || !mayHaveReferences(object)) continue;
+    const { stored } = openValue(key, value, encryption);
+    for (const one of 'object' in stored ? referencesOf(object, stored.object) : []) {
+      // A workload is a better name than its ReplicaSet.
+      if (!one.isOptional && (object.kind !== 'ReplicaSet' || !neededBy.has(one.key))) neededBy.set(one.key, key);
+    }
+  }
+  if (neededBy.size === 0) return {};
+  const present = new Set(await existing([...neededBy.keys()]));
+  for (const { key, value } of steps) present[value === undefined ? 'delete' : 'add'](key.toString('latin1'));
+  const missing = [...neededBy].filter(([key]) => !present.has(key)).slice(0, LISTED_MAX);
+  if (missing.length === 0) return {};
+  return {
+    missingReferences: missing.map(([key, by]) => ({
+      key: keyText(Buffer.from(key, 'latin1')),
+      neededBy: keyText(by),
+    })),
+  };
+}
+
+export function existingIn(store: Pick<TargetStore, 'read'>): Target['existing'] {
+  return async (keys) => (await store.read(keys.map((key) => Buffer.from(key, 'latin1')))).keys();
+}

@@ -1,0 +1,83 @@
+import {
+  locateIn,
+  readLifecycle,
+  REGISTRY_PREFIX,
+  type NotedEntry,
+  type ObjectLocation,
+} from '@etcd-ops/kubernetes/objects';
+import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/texts';
+
+/** The field managers of Kubernetes' own programs. */
+const CONTROLLERS = /^(?:kube-controller-manager|kube-scheduler|kube-apiserver|kubelet|k3s)\b/;
+const RECORDS = new Set(['Event', 'Lease', 'Endpoints', 'EndpointSlice']);
+/** The tombstone of such an object does not tell whether it had a controller, but nearly all have one. */
+const REPLACED = new Set(['Pod', 'ReplicaSet', 'ControllerRevision']);
+const RUN_SHOWN_MAX = 3;
+const RUN_GAP_MS = 10_000;
+
+/** Decides which entries of the history of some namespaces a person wants to see first. */
+export class HistoryFolder {
+  readonly #registryPrefixes: readonly string[];
+  /** Keys of replaced kinds that were seen without a controller. */
+  readonly #standalone = new Set<string>();
+  #routine = 0;
+  #run = { like: '', length: 0, lastMs: 0 };
+
+  constructor(registryPrefixes: readonly string[] = [REGISTRY_PREFIX]) {
+    this.#registryPrefixes = registryPrefixes;
+  }
+
+  /** Returns whether an entry is shown, and the line that sums up the run of like entries before it. */
+  next(entry: NotedEntry): { isShown: boolean; before?: LocalizedText | undefined } {
+    const location = locateIn(entry.key.toString('latin1'), this.#registryPrefixes);
+    if (location === undefined) return { isShown: true, before: this.#endRun() };
+    if (this.#isRoutine(entry, location)) {
+      this.#routine++;
+      return { isShown: false };
+    }
+    const { put, note, reachedMs = 0 } = entry;
+    const like = JSON.stringify([
+      location.plural,
+      put && put.version === 1,
+      note?.managers,
+      note?.fields?.map(({ path }) => path),
+    ]);
+    const before = like === this.#run.like && reachedMs - this.#run.lastMs <= RUN_GAP_MS ? undefined : this.#endRun();
+    this.#run = { like, length: this.#run.length + 1, lastMs: reachedMs };
+    return { isShown: this.#run.length <= RUN_SHOWN_MAX, before };
+  }
+
+  /** Returns the last lines, which count what was not shown. */
+  end(): LocalizedText[] {
+    const count = this.#routine;
+    const routine = {
+      en: `Not shown: ${formatNumberOf(count, 'change')} by controllers, such as events, pods and status; --show-all lists them.\n`,
+      zh: `未显示控制器的 ${formatCount(count)} 次变更，如事件、Pod 和 status；--show-all 可列出。\n`,
+    };
+    return [this.#endRun(), count === 0 ? undefined : routine].filter((line) => line !== undefined);
+  }
+
+  #endRun(): LocalizedText | undefined {
+    const hidden = this.#run.length - RUN_SHOWN_MAX;
+    this.#run = { like: '', length: 0, lastMs: 0 };
+    if (hidden <= 0) return undefined;
+    const indent = ' '.repeat(15);
+    return {
+      en: `${indent}... and ${formatCount(hidden)} more like these; --show-all lists all\n`,
+      zh: `${indent}……另有 ${formatCount(hidden)} 次同类变更；--show-all 列出全部\n`,
+    };
+  }
+
+  #isRoutine({ key, put, note }: NotedEntry, { kind = '' }: ObjectLocation): boolean {
+    const { managers = [], fields = [], moreFields } = note ?? {};
+    const isByController = managers.length > 0 && managers.every((name) => CONTROLLERS.test(name));
+    // A write that only removes a field leaves no manager, and the status is listed last.
+    const isStatus = fields.length > 0 && fields.every(({ path }) => /^status\b/.test(path));
+    if (isByController || (isStatus && (moreFields === undefined || managers.length > 0))) return true;
+    if (RECORDS.has(kind)) return kind === 'Event' || kind === 'Lease' || managers.length === 0;
+    if (!REPLACED.has(kind)) return false;
+    const name = key.toString('latin1');
+    if (put !== undefined && readLifecycle(put.value)?.hasController === false) this.#standalone.add(name);
+    return managers.length === 0 && !this.#standalone.has(name);
+  }
+}

@@ -1,0 +1,55 @@
+import { formatCount, renderTable, type Language } from '@etcd-ops/texts';
+
+/** With the lines around them, this many rows fill a screen. */
+export const UNFOLDED_ROWS_MAX = 15;
+const GROUPS_MAX = 8;
+const NAMES_MAX = 2;
+
+const HEADINGS = { en: ['action', 'keys', 'kind', 'such as'], zh: ['操作', '数量', '类型', '例如'] };
+const OTHER_KINDS = { en: 'other kinds', zh: '其他类型' };
+const LISTS_ALL = { en: '--show-all lists all', zh: '--show-all 列出全部' };
+
+interface Change {
+  /** In the user's language. */
+  action: string;
+  key: string;
+  name?: string | undefined;
+  namespace?: string | undefined;
+}
+
+/** Sums up a long list of objects by action and kind. Each action has rows of its own, so that no deletion is hidden. */
+export function foldedLines(
+  changes: readonly Change[],
+  { language, nameOf }: { language: Language; nameOf: (key: string) => string },
+): string[] {
+  const rowOf = (kind: string, own: readonly Change[]): string[] => {
+    const names = own
+      .slice(0, NAMES_MAX)
+      .map(({ key, name = key, namespace }) => (namespace ? `${namespace}/${name}` : name));
+    return [
+      own[0]!.action,
+      formatCount(own.length),
+      kind,
+      [...names, ...(own.length > NAMES_MAX ? ['...'] : [])].join(', '),
+    ];
+  };
+  const actions = Map.groupBy(changes, ({ action }) => action);
+  const kindsMax = Math.ceil(GROUPS_MAX / actions.size);
+  const rows = [...actions.values()].flatMap((own) => {
+    const kinds = [...Map.groupBy(own, ({ key }) => nameOf(key).split('/')[0]!)].toSorted(
+      ([, left], [, right]) => right.length - left.length,
+    );
+    const shown = kinds.length > kindsMax + 1 ? kinds.slice(0, kindsMax) : kinds;
+    const rest = kinds.slice(shown.length).flatMap(([, others]) => others);
+    return [
+      ...shown.map(([kind, ofKind]) => rowOf(kind, ofKind)),
+      ...(rest.length > 0 ? [rowOf(OTHER_KINDS[language], rest)] : []),
+    ];
+  });
+  return [renderTable(HEADINGS[language], rows), LISTS_ALL[language]];
+}
+
+/** Plain keys have no kinds, so their list is cut off instead. */
+export function isFolded(changes: readonly Pick<Change, 'name'>[], { showAll }: { showAll: boolean }): boolean {
+  return !showAll && changes.length > UNFOLDED_ROWS_MAX && changes.every(({ name }) => name !== undefined);
+}

@@ -1,0 +1,126 @@
+import { fieldAt, listIn, objectIn, textIn } from './object-facts.ts';
+import type { ObjectLocation } from './object-key.ts';
+import { resourceNamed } from './resources.ts';
+import type { JsonObject, JsonValue } from './stored-object.ts';
+
+/** An object that another one names. */
+export interface Reference {
+  /** As latin1 text. */
+  key: string;
+  /** The other object works without it, or a controller usually makes it. */
+  isOptional: boolean;
+}
+
+interface Named {
+  plural: string;
+  name: JsonValue | undefined;
+  /** The default is the namespace of the object that names it. */
+  namespace?: JsonValue | undefined;
+  isOptional?: boolean;
+}
+
+const CLUSTER_WIDE = new Set(['priorityclasses', 'runtimeclasses', 'storageclasses', 'ingressclasses', 'clusterroles']);
+/** Controllers put these into every namespace. */
+const STANDARD = new Set(['serviceaccounts/default', 'configmaps/kube-root-ca.crt']);
+const inTemplate = (object: JsonObject): Named[] => inPod(fieldAt(object, 'spec', 'template', 'spec'));
+
+/** By kind. The fields are those of https://kubernetes.io/docs/reference/kubernetes-api/. */
+const READERS: Readonly<Record<string, ((object: JsonObject) => Named[]) | undefined>> = {
+  Pod: (pod) => inPod(pod['spec']),
+  Deployment: inTemplate,
+  DaemonSet: inTemplate,
+  ReplicationController: inTemplate,
+  // The ReplicaSets of a Deployment are its history, and name what it needed long ago.
+  ReplicaSet: (set) => (fieldAt(set, 'spec', 'replicas') === 0 ? [] : inTemplate(set)),
+  Job: inTemplate,
+  CronJob: (job) => inTemplate(objectIn(fieldAt(job, 'spec', 'jobTemplate'))),
+  StatefulSet: (set) => [
+    ...inTemplate(set),
+    // Its claims exist as a rule, and then they say themselves whether they need the class.
+    ...objectsIn(fieldAt(set, 'spec', 'volumeClaimTemplates')).map((one) => ({ ...inClaim(one), isOptional: true })),
+  ],
+  PersistentVolumeClaim: (claim) => [inClaim(claim)],
+  RoleBinding: inBinding,
+  ClusterRoleBinding: inBinding,
+  ServiceAccount: (account) => pullSecretsIn(account),
+  Ingress: (ingress) => [
+    { plural: 'ingressclasses', name: fieldAt(ingress, 'spec', 'ingressClassName'), isOptional: true },
+    ...objectsIn(fieldAt(ingress, 'spec', 'tls')).map((tls) => ({
+      plural: 'secrets',
+      name: tls['secretName'],
+      isOptional: true,
+    })),
+  ],
+};
+
+export function mayHaveReferences({ kind = '' }: ObjectLocation): boolean {
+  return READERS[kind] !== undefined;
+}
+
+/** Returns what a built-in object needs to work: classes, service accounts, Secrets, ConfigMaps, claims and roles. */
+export function referencesOf(location: ObjectLocation, object: JsonObject): Reference[] {
+  const named = READERS[location.kind ?? '']?.(object) ?? [];
+  if (named.length === 0) return [];
+  const root = location.kindPrefix.slice(0, -`/${resourceNamed(location.plural)!.path}/`.length);
+  return named.flatMap(({ plural, name, namespace, isOptional = false }) => {
+    if (textIn(name) === '' || STANDARD.has(`${plural}/${textIn(name)}`)) return [];
+    const place = CLUSTER_WIDE.has(plural) ? '' : `${textIn(namespace) || location.namespace}/`;
+    return [{ key: `${root}/${plural}/${place}${Buffer.from(textIn(name)).toString('latin1')}`, isOptional }];
+  });
+}
+
+function inPod(value: JsonValue | undefined): Named[] {
+  const spec = objectIn(value);
+  const containers = [...objectsIn(spec['initContainers']), ...objectsIn(spec['containers'])];
+  const volumes = objectsIn(spec['volumes']);
+  const sources = [
+    ...volumes,
+    ...volumes.flatMap((volume) => objectsIn(fieldAt(volume, 'projected', 'sources'))),
+    ...containers.flatMap((container) => objectsIn(container['envFrom'])),
+    ...containers.flatMap((container) => objectsIn(container['env']).map((one) => objectIn(one['valueFrom']))),
+  ];
+  return [
+    { plural: 'priorityclasses', name: spec['priorityClassName'] },
+    { plural: 'runtimeclasses', name: spec['runtimeClassName'] },
+    { plural: 'serviceaccounts', name: spec['serviceAccountName'] },
+    ...pullSecretsIn(spec),
+    ...sources.flatMap((source) => [
+      selectedBy(source['secret'] ?? source['secretRef'] ?? source['secretKeyRef'], 'secrets'),
+      selectedBy(source['configMap'] ?? source['configMapRef'] ?? source['configMapKeyRef'], 'configmaps'),
+      { plural: 'persistentvolumeclaims', name: fieldAt(source, 'persistentVolumeClaim', 'claimName') },
+    ]),
+  ];
+}
+
+function selectedBy(value: JsonValue | undefined, plural: string): Named {
+  const { name, secretName, optional } = objectIn(value);
+  return { plural, name: secretName ?? name, isOptional: optional === true };
+}
+
+function pullSecretsIn(holder: JsonObject): Named[] {
+  return objectsIn(holder['imagePullSecrets']).map((one) => selectedBy(one, 'secrets'));
+}
+
+/** A claim that has a volume needs no provisioner, and the class of a volume that was made by hand often does not exist. */
+function inClaim(claim: JsonObject): Named {
+  const { storageClassName: name, volumeName } = objectIn(claim['spec']);
+  return { plural: 'storageclasses', name, isOptional: textIn(volumeName) !== '' };
+}
+
+function inBinding(binding: JsonObject): Named[] {
+  const { kind, name } = objectIn(binding['roleRef']);
+  const accounts = objectsIn(binding['subjects']).filter((subject) => subject['kind'] === 'ServiceAccount');
+  return [
+    { plural: kind === 'Role' ? 'roles' : 'clusterroles', name },
+    ...accounts.map((one) => ({
+      plural: 'serviceaccounts',
+      name: one['name'],
+      namespace: one['namespace'],
+      isOptional: true,
+    })),
+  ];
+}
+
+function objectsIn(value: JsonValue | undefined): JsonObject[] {
+  return listIn(value).map(objectIn);
+}

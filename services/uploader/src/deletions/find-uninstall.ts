@@ -1,0 +1,27 @@
+import type { SummaryRemoval } from '@etcd-ops/kubernetes/deletions';
+import { releaseRecordOf } from '@etcd-ops/kubernetes/objects';
+import type { ClusterPast } from './cluster-past.ts';
+
+/** Each is a request to the cluster. */
+const COUNTED_MAX = 2;
+
+/**
+ * Returns the record of a Helm release whose uninstallation began after a revision. Helm marks the record first. Encryption hides that
+ * mark, but an upgrade prunes only old records, so the loss of the last one shows it, too.
+ */
+export async function findUninstall(
+  removals: readonly SummaryRemoval[],
+  { after, cluster }: { after: number; cluster: ClusterPast },
+): Promise<SummaryRemoval | undefined> {
+  const records = removals.filter(
+    ({ removal, root }) =>
+      removal === root && removal.began > after && removal.object && releaseRecordOf(removal.object.location),
+  );
+  const marked = records.find(({ removal }) => removal.began !== removal.ended);
+  if (marked !== undefined) return marked;
+  for (const record of records.filter(({ removal }) => removal.object!.uid === undefined).slice(-COUNTED_MAX)) {
+    const { key, began } = record.removal;
+    if ((await cluster.count(key.replace(/\d+$/, ''), began)) === 0) return record;
+  }
+  return undefined;
+}
