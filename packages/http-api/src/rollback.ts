@@ -22,6 +22,7 @@ export const rollbackOrderSchema = rollbackPlanRequestSchema.extend({ plan: unde
 export type RollbackOrder = z.infer<typeof rollbackOrderSchema>;
 
 const { equal, leftOut, command, plan, terminating, notFound, otherCluster } = undeleteSummarySchema.shape;
+const { skipsTerminating, holders, missingReferences } = undeleteSummarySchema.shape;
 
 export const rollbackSummarySchema = z.object({
   counts: z.object({ create: z.int(), revert: z.int(), delete: z.int() }),
@@ -45,6 +46,9 @@ export const rollbackSummarySchema = z.object({
     .describe('Deletions that need a confirmation of their own'),
   leftOut,
   terminating,
+  skipsTerminating,
+  holders,
+  missingReferences,
   notFound,
   otherCluster,
   continues: z.boolean().describe('It finishes an interrupted rollback'),

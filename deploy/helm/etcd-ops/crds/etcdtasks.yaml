@@ -263,6 +263,7 @@ spec:
                       type: boolean
                     accept:
                       description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."
+                      maxItems: 100
                       type: array
                       items:
                         type: string
@@ -398,6 +399,7 @@ spec:
                       type: boolean
                     accept:
                       description: "Writes despite these risks: `encryption-key=<name>`, `api-version` or `address`."
+                      maxItems: 100
                       type: array
                       items:
                         type: string

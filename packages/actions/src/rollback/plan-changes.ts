@@ -14,6 +14,7 @@ import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';
 import { keysThatChange } from '../undelete/changing-keys.ts';
 import { confirmationFrom, stepsOfBusyKeys } from '../undelete/confirm-plan.ts';
+import { heldNamespaces, objectsInEtcd } from '../undelete/held-namespaces.ts';
 import { existingIn, missingReferences } from '../undelete/missing-references.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-in-etcd.ts';
 import { describeChosenMoment } from '../undelete/read-saved-keys.ts';
@@ -89,6 +90,7 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
     changes,
     ...(confirm.length === 0 ? {} : { confirm }),
     ...describeGuards({ ...plan, leftOut }, { saved, head, notFound: await namesNotFound(request, saved, store) }),
+    ...(await heldNamespaces(plan.terminatingNamespaces, saved, objectsInEtcd(store, encryption))),
   };
   const confirmation = confirmationFrom(
     await hashOf({ steps, removals }, saved.moment.facts.revision, context),

@@ -14,6 +14,7 @@ export { assertNoKubeTarget } from './relocate.ts';
 export { assertWritable } from './write-to-etcd.ts';
 export { hasVolumeWork, type VolumeReport } from './volumes/keep-volumes.ts';
 export type { OnUrgentVolumes } from './volumes/volumes-first.ts';
+export { summarizeNeeds } from './summarize-needs.ts';
 export { undeleteCommand } from './undelete-command.ts';
 
 // These give the action its backups and its cluster.

@@ -1,6 +1,6 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { isDataLost } from '@etcd-ops/kubernetes/undelete';
-import type { UndeleteResult } from './undelete-result.ts';
+import { keyNamer, type UndeleteResult } from './undelete-result.ts';
 
 /** Keys left out for these reasons are not missing: they exist, controllers recreate them, or the request said to leave them out. */
 const HARMLESS = new Set([
@@ -55,8 +55,41 @@ export function missingKeys({
 /** Returns the failure with which a run ends if something that was asked for is not back. */
 export function undeleteFailure(result: UndeleteResult): EtcdOpsError | undefined {
   return (
-    lostDataFailure(result, 'UNDELETE_INCOMPLETE') ?? incompleteFailure(missingKeys(result), 'UNDELETE_INCOMPLETE')
+    lostDataFailure(result, 'UNDELETE_INCOMPLETE') ??
+    namespaceFailure(result, 'UNDELETE_INCOMPLETE') ??
+    incompleteFailure(missingKeys(result), 'UNDELETE_INCOMPLETE')
   );
+}
+
+export type Awaiting = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'registryPrefixes'>;
+
+/** Returns the failure for namespaces that are still being deleted, which names the first object that holds one. */
+export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOpsError | undefined {
+  const { terminating, skipsTerminating, heldNamespaces = [] } = result;
+  if (terminating === undefined) return undefined;
+  const outcome =
+    skipsTerminating === true
+      ? { en: 'only the other namespaces were written', zh: '只写入了其他命名空间' }
+      : { en: 'nothing was written', zh: '未写入任何内容' };
+  const message = {
+    en: `The namespace ${terminating.join(', ')} is still being deleted; ${outcome.en}`,
+    zh: `命名空间 ${terminating.join('、')} 仍在删除中；${outcome.zh}`,
+  };
+  const held = heldNamespaces.find(({ holders }) => holders.length > 0);
+  if (held === undefined) {
+    const command = `kubectl get namespace ${terminating.join(' ')} -o yaml`;
+    const remedy = {
+      en: `See what blocks it with \`${command}\` (finalizers), and run the command again, or wait longer with --wait.`,
+      zh: `请用 \`${command}\` 查看阻塞原因（finalizers）后重新执行本命令，或用 --wait 延长等待。`,
+    };
+    return new EtcdOpsError(code, { message, remedy });
+  }
+  const [object, finalizers] = [keyNamer(result)(held.holders[0]!.key), held.holders[0]!.finalizers.join(', ')];
+  const remedy = {
+    en: `${object} holds ${held.name} with the finalizer ${finalizers}. Let its controller finish, or remove the finalizer, and run the command again.`,
+    zh: `${object} 的 finalizer ${finalizers} 阻止了 ${held.name} 的删除。请等其控制器处理完毕或移除该 finalizer，然后重新执行本命令。`,
+  };
+  return new EtcdOpsError(code, { message, remedy });
 }
 
 /** No further run brings a disk back, so its loss has a message of its own. */

@@ -9,6 +9,7 @@ import {
 } from '@etcd-ops/kubernetes/undelete';
 import { keysThatChange } from './changing-keys.ts';
 import { confirmationOf } from './confirm-plan.ts';
+import { heldNamespaces, objectsInEtcd } from './held-namespaces.ts';
 import { existingIn, missingReferences } from './missing-references.ts';
 import { describeChosenMoment, type SavedKeys } from './read-saved-keys.ts';
 import { relocate } from './relocate.ts';
@@ -60,6 +61,7 @@ export async function planInEtcd(
       ...(isTtlGuessed(step.lease) ? { guessedTtlSeconds: LEASE_UNKNOWN_TTL_SECONDS } : {}),
     })),
     ...describeGuards({ ...plan, leftOut, claims: moved.claims ?? plan.claims }, { saved, head, notFound }),
+    ...(await heldNamespaces(plan.terminatingNamespaces, saved, objectsInEtcd(store, encryption))),
   };
   return {
     request,
@@ -73,6 +75,7 @@ export async function planInEtcd(
 type GuardFields =
   | 'otherCluster'
   | 'terminating'
+  | 'skipsTerminating'
   | 'volumes'
   | 'pendingDeletions'
   | 'present'
@@ -94,6 +97,7 @@ export function describeGuards(
   return {
     ...(isOther ? { otherCluster: { backups: saved.clusterIds[0]!, live: head.clusterId } } : {}),
     ...(plan.terminatingNamespaces.length === 0 ? {} : { terminating: plan.terminatingNamespaces }),
+    ...(plan.skipsTerminating === true && { skipsTerminating: true }),
     ...describeVolumes(plan),
     present: plan.present.length,
     leftOut: leftOut.map(({ reason, detail, ...one }) => ({

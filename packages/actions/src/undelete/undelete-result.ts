@@ -32,6 +32,8 @@ export type UndeleteProgress =
   /** The cluster has changes that the backups do not show yet. */
   | { phase: 'await-backups' }
   | { phase: 'await-namespaces'; namespaces: readonly string[] }
+  /** The finalizers that hold these namespaces have become known, or have changed. */
+  | ({ phase: 'held-namespaces' } & Pick<UndeleteResult, 'heldNamespaces' | 'registryPrefixes'>)
   /** Stopping pods still hold claims that are to return. */
   | { phase: 'await-claims'; keys: number }
   /** A rollback has pinned the present. It writes nothing before this. */

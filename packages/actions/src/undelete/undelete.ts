@@ -78,15 +78,15 @@ export async function applyUndelete(
 function planner(request: UndeleteRequest, context: LocalContext): () => Promise<Held> {
   if (context.target.kind !== 'api-server') assertNoKubeTarget(request);
   let saved: SavedKeys | undefined;
-  let mustReadAgain = false;
+  let [mustReadAgain, awaited] = [false, 0];
   return async () => {
     saved ??= await readKeys(request, context);
     let plan = await compare(request, saved, context);
-    if (mustReadAgain && plan.result.terminating === undefined) {
+    if (mustReadAgain && (plan.result.terminating?.length ?? 0) < awaited) {
       saved = await readKeys(request, context);
       plan = await compare(request, saved, context);
     }
-    mustReadAgain = predatesNamespace(plan.result);
+    [mustReadAgain, awaited] = [predatesNamespace(plan.result), plan.result.terminating?.length ?? 0];
     return plan;
   };
 }

@@ -1,6 +1,7 @@
 import { ONLY_VOLUMES, type MomentDescription } from '@etcd-ops/bus';
 import { systemClock } from '@etcd-ops/core';
 import type { Restorers } from '../reads/restorers.ts';
+import type { Awaiting } from './missing-keys.ts';
 import { requestFields, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
 import { hasVolumeWork, keepVolumes, returnVolumes, type VolumeReport } from './volumes/keep-volumes.ts';
@@ -10,6 +11,10 @@ import { assertOwnCluster } from './write-to-etcd.ts';
 
 /** A namespace that is being deleted is checked this often. */
 const NAMESPACE_PERIOD_MS = 2_000;
+/** Other namespaces wait until its deletion is this old. Pods have 30 seconds to stop by default, so most namespaces are gone by then. */
+const STUCK_AFTER_MS = 60_000;
+/** A longer wait than this default replaces that minute, because its user expects slow finalizers. */
+const USUAL_WAIT_MS = 300_000;
 
 /** A request whose plan a user has approved, possibly in another process. */
 export interface ApprovedRequest<Request> {
@@ -70,10 +75,13 @@ export interface UndoSteps<Request, Result, Local> {
   assertAllowed: (plan: { request: Request; result: Result }) => void;
 }
 
-type Waiting = Pick<UndeleteResult, 'terminating' | 'otherCluster'> & VolumeReport;
+type Waiting = Awaiting & Pick<UndeleteResult, 'otherCluster'> & VolumeReport;
 type Permissions = Pick<UndeleteRequest, 'cancelDeletion' | 'orphans' | 'allowOtherCluster'>;
 
-/** Plans again until no selected namespace is being deleted, because Kubernetes would delete what is written into it. */
+/**
+ * Plans again until no selected namespace is being deleted, because Kubernetes would delete what is written into it. A namespace that is
+ * stuck does not hold up the others.
+ */
 export async function planUndo<Request extends Permissions, Result extends Waiting, Local extends UndoContext<Result>>(
   steps: UndoSteps<Request, Result, Local>,
   request: Request,
@@ -101,9 +109,22 @@ export async function planUndo<Request extends Permissions, Result extends Waiti
   );
   const endsMs = Date.now() + namespaceWaitMs;
   let plan: UndoPlan<Request, Result> = await planNow();
-  const namespaces = plan.result.terminating;
-  if (namespaces !== undefined && namespaceWaitMs > 0) onProgress?.({ phase: 'await-namespaces', namespaces });
-  while (plan.result.terminating !== undefined && Date.now() < endsMs) {
+  const stuckAfterMs = namespaceWaitMs > USUAL_WAIT_MS ? namespaceWaitMs : STUCK_AFTER_MS;
+  const named = new Set<string>();
+  for (let round = 0; plan.result.terminating !== undefined && Date.now() < endsMs; round++) {
+    const { terminating: namespaces, skipsTerminating, heldNamespaces = [], registryPrefixes } = plan.result;
+    const isStuck = ({ since }: { since?: string }): boolean => Date.now() - Date.parse(since ?? '') >= stuckAfterMs;
+    if (skipsTerminating === true && heldNamespaces.length > 0 && heldNamespaces.every(isStuck)) break;
+    if (round === 0) onProgress?.({ phase: 'await-namespaces', namespaces });
+    // Holders come and go while a namespace is emptied, so only a new finalizer or the first message is worth a line.
+    const known = named.size;
+    for (const { holders, message } of heldNamespaces) {
+      for (const cause of holders.flatMap(({ finalizers }) => finalizers)) named.add(cause);
+      if (message !== undefined) named.add('');
+    }
+    if (named.size > known) {
+      onProgress?.({ phase: 'held-namespaces', heldNamespaces, ...(registryPrefixes && { registryPrefixes }) });
+    }
     await systemClock.sleep(NAMESPACE_PERIOD_MS, signal);
     plan = await planNow();
   }

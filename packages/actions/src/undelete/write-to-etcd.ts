@@ -3,7 +3,7 @@ import { reserveNodePorts, writeSteps, type UndeleteOptions } from '@etcd-ops/ku
 import { collectorPause } from './await-collector.ts';
 import type { EtcdPlan } from './etcd-plan.ts';
 import { isRecreatedByControllers, readBack } from './read-back.ts';
-import type { IncompleteCode } from './missing-keys.ts';
+import { namespaceFailure, type Awaiting, type IncompleteCode } from './missing-keys.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
@@ -70,22 +70,12 @@ export function ttlsOf(request: UndeleteRequest, saved: EtcdPlan['saved']): (lea
 
 /** @throws EtcdOpsError `code` for a namespace that is still being deleted; ETCD_WRONG_CLUSTER. */
 export function assertWritable(
-  { request, result }: { request: UndeleteRequest; result: Pick<UndeleteResult, 'terminating' | 'otherCluster'> },
+  { request, result }: { request: UndeleteRequest; result: Awaiting & Pick<UndeleteResult, 'otherCluster'> },
   code: IncompleteCode = 'UNDELETE_INCOMPLETE',
 ): void {
-  const { terminating } = result;
   assertOwnCluster({ request, result });
-  if (terminating === undefined) return;
-  throw new EtcdOpsError(code, {
-    message: {
-      en: `The namespace ${terminating.join(', ')} is still being deleted; nothing was written`,
-      zh: `命名空间 ${terminating.join('、')} 仍在删除中；未写入任何内容`,
-    },
-    remedy: {
-      en: `See what blocks it with \`kubectl get namespace ${terminating.join(' ')} -o yaml\` (finalizers), or wait longer with --wait.`,
-      zh: `请用 \`kubectl get namespace ${terminating.join(' ')} -o yaml\` 查看阻塞原因（finalizers），或用 --wait 延长等待。`,
-    },
-  });
+  const failure = result.skipsTerminating === true ? undefined : namespaceFailure(result, code);
+  if (failure !== undefined) throw failure;
 }
 
 /** @throws EtcdOpsError ETCD_WRONG_CLUSTER */

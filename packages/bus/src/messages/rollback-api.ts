@@ -62,6 +62,8 @@ export const rollbackReportShape = {
     .exactOptional()
     .describe('these backups do not follow the cluster, so they cannot keep its present'),
   terminating,
+  skipsTerminating: sharedShape.skipsTerminating,
+  heldNamespaces: sharedShape.heldNamespaces,
   volumes: sharedShape.volumes,
   pendingDeletions: sharedShape.pendingDeletions,
   changes: z

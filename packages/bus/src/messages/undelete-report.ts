@@ -64,7 +64,22 @@ export const undeleteReportShape = {
   terminating: z
     .array(z.string())
     .exactOptional()
-    .describe('namespaces that are still being deleted: nothing is written until they are gone'),
+    .describe('namespaces that are still being deleted: nothing is written into them until they are gone'),
+  skipsTerminating: z
+    .boolean()
+    .exactOptional()
+    .describe('their objects are left out, so that other namespaces can be written; otherwise nothing is written'),
+  heldNamespaces: z
+    .array(
+      z.object({
+        name: z.string(),
+        since: isoTimeSchema.exactOptional().describe('when its deletion began'),
+        holders: z.array(z.object({ key: keyTextSchema, finalizers: z.array(z.string()) })).describe('the first 20'),
+        message: z.string().exactOptional().describe('what Kubernetes reports besides'),
+      }),
+    )
+    .exactOptional()
+    .describe('what keeps the first 20 of them from going'),
   volumes: z
     .array(
       z.object({

@@ -2,6 +2,7 @@ import {
   locateIn,
   readLifecycle,
   REGISTRY_PREFIX,
+  releaseRecordOf,
   type NotedEntry,
   type ObjectLocation,
 } from '@etcd-ops/kubernetes/objects';
@@ -68,7 +69,11 @@ export class HistoryFolder {
     };
   }
 
-  #isRoutine({ key, put, note }: NotedEntry, { kind = '' }: ObjectLocation): boolean {
+  #isRoutine({ key, put, note }: NotedEntry, location: ObjectLocation): boolean {
+    const { kind = '' } = location;
+    // One line for each Helm command is enough, and that is the creation of its record.
+    if (put !== undefined && put.version > 1 && releaseRecordOf(location) !== undefined) return true;
+    if (put?.version === 1 && kind === 'ServiceAccount' && location.name === 'default') return true;
     const { managers = [], fields = [], moreFields } = note ?? {};
     const isByController = managers.length > 0 && managers.every((name) => CONTROLLERS.test(name));
     // A write that only removes a field leaves no manager, and the status is listed last.

@@ -4,6 +4,8 @@ import { formatCount, renderTable, type Language } from '@etcd-ops/texts';
 export const UNFOLDED_ROWS_MAX = 15;
 const GROUPS_MAX = 8;
 const NAMES_MAX = 2;
+/** Every namespace has objects of these names, so they are poor examples. */
+const STANDARD = new Set<string | undefined>(['default', 'kube-root-ca.crt']);
 
 const HEADINGS = { en: ['action', 'keys', 'kind', 'such as'], zh: ['操作', '数量', '类型', '例如'] };
 const OTHER_KINDS = { en: 'other kinds', zh: '其他类型' };
@@ -24,6 +26,7 @@ export function foldedLines(
 ): string[] {
   const rowOf = (kind: string, own: readonly Change[]): string[] => {
     const names = own
+      .toSorted((left, right) => Number(STANDARD.has(left.name)) - Number(STANDARD.has(right.name)))
       .slice(0, NAMES_MAX)
       .map(({ key, name = key, namespace }) => (namespace ? `${namespace}/${name}` : name));
     return [

@@ -5,7 +5,8 @@ import { terminalLanguage } from '@etcd-ops/texts';
 import { connectRestorers, sayWarnings, type RemoteOptions } from '../moments/remote-reads.ts';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
-import type { ReportStyle } from './report-undelete.ts';
+import { holderLines } from './report-namespaces.ts';
+import { reportOf, type ReportStyle } from './report-undelete.ts';
 import type { UndoCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
 import { UrgentVolumes } from './urgent-volumes.ts';
@@ -66,6 +67,13 @@ export function sayProgress(progress: UndeleteProgress): void {
   if (progress.phase === 'await-backups') say(texts.awaitBackups);
   if (progress.phase === 'await-collector') say(texts.awaitCollector);
   if (progress.phase === 'await-namespaces') say(texts.awaitNamespaces(progress.namespaces.join(', ')));
+  if (progress.phase === 'held-namespaces') {
+    const report = reportOf(
+      { ...progress, revision: 0 },
+      { language: terminalLanguage(), showAll: false, nowMs: Date.now() },
+    );
+    for (const line of holderLines(progress, report)) say(line);
+  }
   if (progress.phase === 'await-claims') say(VOLUME_TEXTS[terminalLanguage()].awaitClaims(progress.keys));
   if (progress.phase === 'await-deletions') say(texts.awaitDeletions(progress.keys));
 }

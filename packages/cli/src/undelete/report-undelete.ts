@@ -11,6 +11,7 @@ import { formatAgo, formatCount, formatTime, oneLine, renderTable, type Language
 import { volumeOutcomeLines, volumePlanParagraphs } from './report-volumes.ts';
 import { foldedLines, isFolded, UNFOLDED_ROWS_MAX } from './fold-changes.ts';
 import { accidentLines, referenceLines } from './report-accident.ts';
+import { isSkipped, namespaceLines } from './report-namespaces.ts';
 import { UNDELETE_TEXTS, type UndeleteTexts } from './undelete-texts.ts';
 
 export interface ReportStyle {
@@ -131,10 +132,11 @@ export function guessedTtlLines(
 /** The fields that the results of undelete and rollback share. */
 type Guards = Omit<UndeleteResult, 'returns'>;
 
-export function warningLines({ otherCluster, terminating, notFound }: Guards, { texts }: Report): string[] {
+export function warningLines(result: Guards, report: Report): string[] {
+  const [{ otherCluster, notFound }, { texts }] = [result, report];
   return [
     ...(otherCluster === undefined ? [] : [texts.otherCluster(otherCluster.backups, otherCluster.live)]),
-    ...(terminating === undefined ? [] : [texts.terminating(terminating.join(', '))]),
+    ...namespaceLines(result, report),
     ...(notFound === undefined ? [] : [texts.notFound(notFound.join(', '))]),
   ];
 }
@@ -145,7 +147,7 @@ export function guardParagraphs(result: Guards, report: Report): string[][] {
   return [
     harmlessLines(leftOut.filter(isHarmless), report),
     missingLines(
-      leftOut.filter((one) => !isHarmless(one)),
+      leftOut.filter((one) => !isHarmless(one) && (report.showAll || !isSkipped(one, result))),
       report,
     ),
     hintLines(report.showAll ? leftOut : leftOut.filter((one) => !isRoutine(one)), texts),
@@ -190,7 +192,15 @@ function harmlessLines(leftOut: readonly LeftOut[], report: Report): string[] {
   const { texts, nameOf, showAll } = report;
   if (leftOut.length === 0) return [];
   if (showAll) return [texts.notNeeded, ...eachKey(leftOut, report)];
-  if (leftOut.every(isRoutine)) return [texts.routine(leftOut.length)];
+  if (leftOut.every(isRoutine)) {
+    const kinds = [...new Set(leftOut.map(({ key }) => nameOf(key).split('/')[0]))];
+    return [
+      texts.routine(
+        leftOut.length,
+        kinds.slice(0, EXAMPLES_MAX).join(', ') + (kinds.length > EXAMPLES_MAX ? ', ...' : ''),
+      ),
+    ];
+  }
   const groups = [...Map.groupBy(leftOut, ({ reason }) => reason)];
   const rows = groups.map(([reason, keys]) => [
     formatCount(keys.length),

@@ -31,8 +31,6 @@ const EN = {
   registry: (prefixes: string) => `Kubernetes objects are below ${prefixes}.`,
   otherCluster: (backups: string, live: string) =>
     `These are the backups of ANOTHER CLUSTER: they were taken of ${backups}, and the endpoints belong to ${live}.`,
-  terminating: (names: string) =>
-    `The namespace ${names} is still being deleted. This is the plan for when it is gone.`,
   guessedTtl: (count: number, first: string, seconds: number) =>
     `No backup has the TTL of the lease of ${first}${count > 1 ? ` and ${formatCount(count - 1)} more` : ''}. ${seconds} s is a guess; --lease-unknown-ttl names the right one.`,
   stayChanged: (count: number) =>
@@ -53,8 +51,8 @@ const EN = {
   more: (count: number) => `... and ${formatCount(count)} more; --show-all lists all`,
   leftOut: 'Left out',
   notNeeded: 'Left as they are',
-  routine: (count: number) =>
-    `Left to Kubernetes: ${formatNumberOf(count, 'object')}, such as pods and events; --show-all lists them.`,
+  routine: (count: number, kinds: string) =>
+    `Left to Kubernetes: ${formatNumberOf(count, 'object')} (${kinds}); --show-all lists them.`,
   listsAll: '--show-all lists each of them.',
   because: LEFT_OUT as Record<LeftOutReason, string>,
   notFound: (names: string) => `Neither the backups nor the cluster have ${names}.`,
@@ -131,7 +129,6 @@ const ZH: typeof EN = {
   moreDeletions: (count) => `……另有 ${formatCount(count)} 次删除；--show-all 列出全部`,
   registry: (prefixes) => `Kubernetes 对象位于 ${prefixes} 之下。`,
   otherCluster: (backups, live) => `这些备份属于【另一个集群】：备份来自 ${backups}，而 endpoints 属于 ${live}。`,
-  terminating: (names) => `命名空间 ${names} 仍在删除中。以下是删除完成后的计划。`,
   guessedTtl: (count, first, seconds) =>
     `备份中没有 ${first}${count > 1 ? ` 等 ${formatCount(count)} 个 key` : ''} 的租约 TTL。${seconds} 秒只是猜测；可用 --lease-unknown-ttl 指定正确的值。`,
   stayChanged: (count) => `${formatCount(count)} 个 key 已有更新的值，【未】还原；--overwrite 可将其还原。`,
@@ -151,7 +148,7 @@ const ZH: typeof EN = {
   more: (count) => `……另有 ${formatCount(count)} 个；--show-all 列出全部`,
   leftOut: '不找回',
   notNeeded: '保持现状',
-  routine: (count) => `留给 Kubernetes 处理：${formatCount(count)} 个对象，如 Pod 和事件；--show-all 可列出。`,
+  routine: (count, kinds) => `留给 Kubernetes 处理：${formatCount(count)} 个对象（${kinds}）；--show-all 可列出。`,
   listsAll: '--show-all 可逐一列出。',
   because: {
     changed: '此后已更改',

@@ -4,6 +4,7 @@ import type { StoredObject } from '../objects/stored-object.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { definitionKeyOf, versionsOf } from './definitions.ts';
 import { openValue, type SavedObject } from './decode-key.ts';
+import { namespaceOf } from './held-namespace.ts';
 import { nameOfKey, type LiveKey, type Refusal, type UndeleteOptions } from './undelete-types.ts';
 
 /** True for namespaces and definitions: other objects cannot exist without them. */
@@ -26,9 +27,15 @@ export class Containers {
   readonly #namespaces = new Set<string>();
   readonly #terminating = new Set<string>();
   readonly #definitions = new Map<string, Place | 'terminating'>();
+  readonly #skipsTerminating: boolean;
 
-  constructor(live: ReadonlyMap<string, LiveKey>, { registryPrefixes, encryption }: UndeleteOptions) {
+  constructor(
+    live: ReadonlyMap<string, LiveKey>,
+    { registryPrefixes, encryption }: UndeleteOptions,
+    { skipsTerminating }: { skipsTerminating: boolean },
+  ) {
     this.#live = live;
+    this.#skipsTerminating = skipsTerminating;
     for (const [key, { value }] of live) {
       const location = locateIn(key, registryPrefixes);
       if (location === undefined || !isContainer({ location })) continue;
@@ -41,7 +48,7 @@ export class Containers {
 
   /** Returns the existing key, unless it goes with a namespace that is being deleted: a plan is for the time after that. */
   outlastingKey({ key, location }: SavedObject): LiveKey | undefined {
-    const namespace = location.kind === 'Namespace' ? location.name : location.namespace;
+    const namespace = namespaceOf(location);
     return namespace !== undefined && this.#terminating.has(namespace) ? undefined : this.#live.get(nameOfKey(key));
   }
 
@@ -53,6 +60,9 @@ export class Containers {
 
   placeOf({ location }: SavedObject, { extensionGroups }: ClusterEvidence): Place | Refusal {
     const { namespace, plural, group } = location;
+    if (this.#skipsTerminating && location.kind === 'Namespace' && this.#terminating.has(location.name)) {
+      return { reason: 'terminating' };
+    }
     if (namespace !== undefined && !this.#namespaces.has(namespace)) {
       return this.#terminating.has(namespace)
         ? { reason: 'terminating', detail: `namespace ${namespace}` }

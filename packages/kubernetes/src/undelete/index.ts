@@ -2,6 +2,7 @@ export { keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';
 export { dependentsOf } from './collect-dependents.ts';
 export { collectKeys, type RangeSelection } from './collect-keys.ts';
 export { definitionKeyOf } from './definitions.ts';
+export { findHolders, namespaceOf, reachesBeyond, type StoredKind } from './held-namespace.ts';
 export { findRegistries, settleRegistries } from './find-registries.ts';
 export { gatherEvidence } from './gather-evidence.ts';
 export { resolveSelection, type SelectionWords, type ResolvedSelection } from './resolve-selection.ts';

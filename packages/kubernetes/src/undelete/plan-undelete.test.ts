@@ -155,6 +155,25 @@ describe('Kubernetes objects', () => {
     expect(plan([gone], { live: shop }).shown.leftOut).toEqual({ 'configmaps/shop/b': 'deleted-then' });
   });
 
+  test('of a namespace that is being deleted are left out if another namespace can be written', () => {
+    const going = liveOf([
+      '/registry/namespaces/stuck',
+      '{"apiVersion":"v1","kind":"Namespace","metadata":{"deletionTimestamp":"x"}}',
+    ]);
+    const stuck = [
+      savedObject('namespaces/stuck', { kind: 'Namespace' }),
+      savedObject('configmaps/stuck/a', { kind: 'ConfigMap' }),
+    ];
+    expect(plan(stuck, { live: going }).skipsTerminating).toBeUndefined();
+    expect(plan([...stuck, namespace], { live: going })).toMatchObject({
+      skipsTerminating: true,
+      shown: {
+        steps: ['create 0 namespaces/shop'],
+        leftOut: { 'namespaces/stuck': 'terminating', 'configmaps/stuck/a': 'terminating: namespace stuck' },
+      },
+    });
+  });
+
   test('without an owner would be garbage-collected: they are left out, or orphaned', () => {
     const owned = savedObject('configmaps/shop/a', {
       kind: 'ConfigMap',

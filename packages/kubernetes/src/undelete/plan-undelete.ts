@@ -7,6 +7,7 @@ import { encryptionOf, type ClusterEvidence } from './cluster-evidence.ts';
 import { compareWithLive } from './compare-live.ts';
 import { Containers, isContainer } from './containers.ts';
 import { adopterOf, GeneratedObjects, internalReason, isHistory, isPublishedCa } from './generated-objects.ts';
+import { reachesBeyond } from './held-namespace.ts';
 import { firstRisk } from './judge-object.ts';
 import { openValue, plainValue, type SavedObject, type DecodedKey } from './decode-key.ts';
 import { isOver } from './object-endings.ts';
@@ -50,11 +51,15 @@ interface Wanted extends Candidate {
 export function planUndelete(input: PlanInput): UndeletePlan {
   const ownerless = new Set<SavedObject>();
   const volumes = new VolumePlanner(input);
-  for (;;) {
+  for (let skipsTerminating = false; ;) {
     // A namespace or definition can turn out to have lost its owner. Its content is then planned again.
     const known = ownerless.size;
-    const plan = new Planner({ ...input, live: volumes.live }, ownerless).plan();
-    if (ownerless.size === known) return volumes.complete(plan);
+    const plan: UndeletePlan = new Planner({ ...input, live: volumes.live }, ownerless, { skipsTerminating }).plan();
+    if (ownerless.size !== known) continue;
+    if (skipsTerminating) return volumes.complete({ ...plan, skipsTerminating });
+    const [objects, terminating] = [plan.steps.map(({ object }) => object), plan.terminatingNamespaces];
+    skipsTerminating = terminating.length > 0 && reachesBeyond(objects, terminating);
+    if (!skipsTerminating) return volumes.complete(plan);
   }
 }
 
@@ -65,10 +70,10 @@ class Planner {
   readonly #generated: GeneratedObjects;
   readonly #plan: UndeletePlan = { steps: [], present: [], leftOut: [], claims: [], terminatingNamespaces: [] };
 
-  constructor(input: PlanInput, ownerless: Set<SavedObject>) {
+  constructor(input: PlanInput, ownerless: Set<SavedObject>, waiting: { skipsTerminating: boolean }) {
     this.#input = input;
     this.#ownerless = ownerless;
-    this.#containers = new Containers(input.live, input.options);
+    this.#containers = new Containers(input.live, input.options, waiting);
     this.#generated = new GeneratedObjects(input.saved);
   }
 

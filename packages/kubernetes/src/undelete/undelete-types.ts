@@ -173,6 +173,8 @@ export interface UndeletePlan {
   claims: ClaimVolume[];
   /** Namespaces being deleted. The steps are for the time after that: write nothing, wait until they are gone, and plan again. */
   terminatingNamespaces: string[];
+  /** Other namespaces have steps, too. The steps then leave these namespaces out, and can be written at once. */
+  skipsTerminating?: boolean;
 }
 
 export interface UndeleteOptions {

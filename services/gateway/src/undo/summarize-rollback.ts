@@ -1,5 +1,5 @@
 import type { RollbackPlan } from '@etcd-ops/actions/rollback';
-import { keyNamer } from '@etcd-ops/actions/undelete';
+import { keyNamer, summarizeNeeds } from '@etcd-ops/actions/undelete';
 import type { RollbackSummary } from '@etcd-ops/http-api';
 
 /** A summary lists this many changes of each action. */
@@ -8,7 +8,7 @@ const EXAMPLES_MAX = 12;
 
 /** Sums up the plan of a rollback for the pages. */
 export function summarizeRollback({ request, result }: RollbackPlan): Omit<RollbackSummary, 'command' | 'plan'> {
-  const { changes, confirm = [], terminating, notFound, otherCluster } = result;
+  const { changes, confirm = [], notFound, otherCluster } = result;
   const shortName = keyNamer(result);
   const hasOneNamespace = request.namespace?.length === 1;
   const fullName = ({ key, namespace }: { key: string; namespace?: string | undefined }): string =>
@@ -31,7 +31,7 @@ export function summarizeRollback({ request, result }: RollbackPlan): Omit<Rollb
       reason,
       ...sample(entries),
     })),
-    ...(terminating && { terminating }),
+    ...summarizeNeeds(result),
     ...(notFound && { notFound }),
     ...(otherCluster && { otherCluster }),
     continues: result.continues !== undefined,

@@ -1,7 +1,7 @@
 import { applyRollback, planRollback, rollbackFailure } from '@etcd-ops/actions/rollback';
 import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
-import { obstacleOf, requestOfTask, volumeChanges } from './undelete-task.ts';
+import { needWarnings, obstacleOf, requestOfTask, volumeChanges } from './undelete-task.ts';
 
 export const ROLLBACK: LiveChange = {
   kind: 'rollback',
@@ -24,7 +24,7 @@ export const ROLLBACK: LiveChange = {
       revision: result.revision,
       changes: [...volumeChanges(result), ...changes],
       leftOut,
-      warnings: moment.warnings,
+      warnings: [...moment.warnings, ...needWarnings(result)],
       obstacle: obstacleOf(result) ?? (unconfirmed.length === 0 ? undefined : unallowed),
       failure: rollbackFailure(result),
       written,

@@ -2,6 +2,7 @@ import {
   applyUndelete,
   planUndelete,
   requestFields,
+  summarizeNeeds,
   undeleteFailure,
   type UndeleteRequest,
   type VolumeReport,
@@ -44,6 +45,15 @@ export function volumeChanges({
   ];
 }
 
+export function needWarnings(result: Parameters<typeof summarizeNeeds>[0]): string[] {
+  const { terminating = [], holders = [], missingReferences = [] } = summarizeNeeds(result);
+  return [
+    ...terminating.map((name) => `the namespace ${name} is still being deleted`),
+    ...holders.map(({ name, finalizers }) => `${name} holds its namespace with the finalizer ${finalizers.join(', ')}`),
+    ...missingReferences.map((name) => `${name} is needed, but does not exist`),
+  ];
+}
+
 export const UNDELETE: LiveChange = {
   kind: 'undelete',
   async ask(run, context, approved) {
@@ -52,14 +62,14 @@ export const UNDELETE: LiveChange = {
     const { moment, result, confirmation } = await (approved === undefined
       ? planUndelete(request, context)
       : applyUndelete({ request, confirmation: approved }, context));
-    const { returns, leftOut, written, terminating = [] } = result;
+    const { returns, leftOut, written } = result;
     return {
       confirmation,
       timeline: moment.timeline,
       revision: result.revision,
       changes: [...volumeChanges(result), ...returns],
       leftOut,
-      warnings: [...moment.warnings, ...terminating.map((name) => `the namespace ${name} is still being deleted`)],
+      warnings: [...moment.warnings, ...needWarnings(result)],
       obstacle: obstacleOf(result),
       failure: undeleteFailure(result),
       written,

@@ -107,11 +107,12 @@ export class DeletionReview {
     if (summary !== undefined) await this.#store(summary, timeline);
     const raising = { cluster: spec.name, taskId, settings, store, logger, nowMs: clock.now(), signal };
     const raised = await raiseAlarms(watch, accidents, raising);
-    for (const { alarm } of raised.alarms.filter((one) => !before.alarms.includes(one))) {
-      const key = accidents.find(({ id }) => id === alarm.id)?.witnesses[0];
+    for (const { alarm, last: part } of raised.alarms) {
+      const key = accidents.find(({ id }) => id === alarm.id || id === part?.id)?.witnesses[0];
       const registry = watch.registries.find((one) => key?.startsWith(`${one}/`));
       if (registry === undefined) continue;
       if (watch.registries.join() !== REGISTRY_PREFIX) alarm.registryPrefix = registry;
+      // The revision is that before the first part, so this finds the volumes of all parts that are still in danger.
       const volumes = await endangeredVolumes(cluster, { revision: alarm.revision, registry });
       if (volumes.length > 0) alarm.volumes = volumes;
     }

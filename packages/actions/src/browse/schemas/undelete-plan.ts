@@ -59,7 +59,19 @@ export const undeleteSummarySchema = z.object({
   terminating: z
     .array(z.string())
     .exactOptional()
-    .describe('Namespaces that are still being deleted: nothing is written until they are gone'),
+    .describe('Namespaces that are still being deleted: nothing is written into them until they are gone'),
+  skipsTerminating: z
+    .boolean()
+    .exactOptional()
+    .describe('The plan leaves them out; otherwise it cannot be written yet'),
+  holders: z
+    .array(z.object({ name: z.string(), finalizers: z.array(z.string()) }))
+    .exactOptional()
+    .describe('The first objects that keep them from going'),
+  missingReferences: z
+    .array(z.string())
+    .exactOptional()
+    .describe('The first objects that the written ones need, and that will not exist'),
   guessedTtl: z
     .object({ keys: z.int(), seconds: z.int() })
     .exactOptional()

@@ -1,5 +1,6 @@
 import { keyBytes, keyText } from '@etcd-ops/core';
 import type { UndeleteSummary } from '../schemas/undelete-plan.ts';
+import { summarizeNeeds } from '../../undelete/summarize-needs.ts';
 import { keyNamer, type UndeleteResult } from '../../undelete/undelete-result.ts';
 
 const EXAMPLES_MAX = 12;
@@ -7,7 +8,7 @@ const DIFFERENT_MAX = 100;
 
 /** Sums up a plan for the pages. */
 export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
-  const { returns, leftOut, present, terminating, otherCluster, notFound, claims = [] } = result;
+  const { returns, leftOut, present, otherCluster, notFound, claims = [] } = result;
   const nameOf = keyNamer(result);
   const examplesOf = (entries: readonly { key: string }[]): string[] =>
     entries.slice(0, EXAMPLES_MAX).map(({ key }) => nameOf(key));
@@ -36,7 +37,7 @@ export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'co
       examples: examplesOf(keys),
     })),
     different: different.map(({ key }) => ({ key, name: nameOf(key) })),
-    ...(terminating === undefined ? {} : { terminating }),
+    ...summarizeNeeds(result),
     ...(otherCluster === undefined ? {} : { otherCluster }),
     ...(notFound === undefined ? {} : { notFound }),
   };

@@ -7,11 +7,13 @@ import {
   definitionKeyOf,
   isScratchClaim,
   judgeVolume,
+  namespaceOf,
   NO_EVIDENCE,
   oldUidOf,
   oldVolumeOf,
   portableObjects,
   decodeKey,
+  reachesBeyond,
   resolveOwners,
   type ClaimVolume,
   type KeptVolume,
@@ -25,6 +27,7 @@ import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
 import { describeChosenMoment, type SavedKeys } from '../read-saved-keys.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from '../undelete-result.ts';
+import { heldNamespaces, objectsThroughApi } from '../held-namespaces.ts';
 import { missingReferences } from '../missing-references.ts';
 import { existingAt } from './existing-objects.ts';
 import { eachOf, findOwner, objectPath, refusalInPlan, type ServedObject } from './object-paths.ts';
@@ -106,11 +109,15 @@ class ApiPlanner {
     const generated = wantsGenerated(request);
     const { objects, leftOut } = portableObjects(saved.keys, { generated, toNamespace: request.toNamespace });
     const definitions = portableObjects(await this.#definitionsOf(objects), { generated }).objects;
-    const wanted: Wanted[] = [];
+    let wanted: Wanted[] = [];
     const consider = async (one: PortableObject): Promise<void> => void wanted.push(...(await this.#consider(one)));
     const isNamespace = ({ location }: PortableObject): boolean => location.kind === 'Namespace';
     await eachOf(objects.filter(isNamespace), consider);
     await eachOf([...definitions, ...objects.filter((one) => !isNamespace(one))], consider);
+    const terminating = [...this.#terminating];
+    const locations = wanted.map(({ location }) => location);
+    const skipsTerminating = terminating.length > 0 && reachesBeyond(locations, terminating);
+    if (skipsTerminating) wanted = wanted.flatMap((one) => this.#unlessTerminating(one));
     await this.#findOtherOwners(wanted);
 
     const candidates = wanted.map((one) => {
@@ -140,7 +147,8 @@ class ApiPlanner {
       leftOut: [...leftOut, ...this.#leftOut.toSorted(byKey)],
       claims: this.#claims.toSorted(byKey),
       volumes: this.#volumes.toSorted((left, right) => left.key.localeCompare(right.key)),
-      terminatingNamespaces: [...this.#terminating],
+      terminatingNamespaces: terminating,
+      skipsTerminating,
     };
     const nothing = { read: async () => new Map(), names: async () => [] };
     const result: UndeleteResult = {
@@ -155,6 +163,7 @@ class ApiPlanner {
         orphaned: step.isOrphaned,
       })),
       ...describeGuards(facts, { saved, head: undefined, notFound: await namesNotFound(request, saved, nothing) }),
+      ...(await heldNamespaces(terminating, saved, objectsThroughApi(this.#context.api))),
     };
     return { request, steps, uids: this.#uids, result, confirmation: this.#confirmationOf(steps) };
   }
@@ -177,6 +186,12 @@ class ApiPlanner {
   #leaveOut({ key, location }: PortableObject, refusal: Pick<LeftOutKey, 'reason' | 'detail'>): [] {
     this.#leftOut.push({ key, object: location, ...refusal });
     return [];
+  }
+
+  #unlessTerminating(one: Wanted): Wanted[] {
+    return this.#terminating.has(namespaceOf(one.location) ?? '')
+      ? this.#leaveOut(one, { reason: 'terminating' })
+      : [one];
   }
 
   /** Another cluster may lack the definitions of custom resources. They are created if they are missing, without their other resources. */

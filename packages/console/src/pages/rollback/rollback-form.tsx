@@ -15,6 +15,7 @@ import { CopyButton } from '../parts/copy-button.tsx';
 import { Failure } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { KeyList, useWriting } from '../undelete/undelete-form.tsx';
+import { mustWait, PlanNeeds } from '../undelete/plan-needs.tsx';
 import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
 import { useRollbackTexts } from './rollback-texts.ts';
 
@@ -49,7 +50,7 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
   if (course?.state === 'done') return <Done place={place} course={course} onCompare={compare} />;
   const total = counts.create + counts.revert + counts.delete;
   const isConfirmed = (typed === cluster || total === 0) && confirm.every((one) => ticked.includes(tickOf(one)));
-  const canWrite = isConfirmed && !isBusy && !isOld && terminating.length === 0 && (total > 0 || plan.continues);
+  const canWrite = isConfirmed && !isBusy && !isOld && !mustWait(plan) && (total > 0 || plan.continues);
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (canWrite) void write({ ...request, plan: plan.plan, allowDelete: confirm.map(({ kind }) => kind) });
@@ -84,7 +85,7 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
       {total > 0 && (
         <Field label={texts.typeName(cluster, total)} value={typed} onChange={(text) => setTyped(text.trim())} />
       )}
-      {terminating.length > 0 && <p className="plan-warning">{shared.terminating(terminating)}</p>}
+      <PlanNeeds plan={plan} />
       <button type="submit" className="button main past" disabled={!canWrite}>
         {texts.button(total)}
       </button>

@@ -9,6 +9,7 @@ import { Field } from '../live/field.tsx';
 import { refreshLive } from '../live/use-live.ts';
 import { Failure } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { mustWait, PlanNeeds } from './plan-needs.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
 
 const EXAMPLES_MAX = 20;
@@ -108,18 +109,16 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
       {overwritten > 0 && (
         <Field label={texts.typeName(cluster, overwritten)} value={typed} onChange={(text) => setTyped(text.trim())} />
       )}
+      <PlanNeeds plan={plan} />
       {terminating.length > 0 && (
-        <>
-          <p className="plan-warning">{texts.terminating(terminating)}</p>
-          <button type="button" className="button" disabled={isOld} onClick={compare}>
-            {texts.compareAgain}
-          </button>
-        </>
+        <button type="button" className="button" disabled={isOld} onClick={compare}>
+          {texts.compareAgain}
+        </button>
       )}
       <button
         type="submit"
         className="button main past"
-        disabled={!isConfirmed || isBusy || isOld || terminating.length > 0 || returns + overwritten === 0}
+        disabled={!isConfirmed || isBusy || isOld || mustWait(plan) || returns + overwritten === 0}
       >
         {texts.button(returns + overwritten)}
       </button>

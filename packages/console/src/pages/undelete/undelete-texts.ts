@@ -37,6 +37,11 @@ const EN = {
     names.length === 1
       ? `The namespace ${names[0]} is still being deleted. Wait until it is gone: it would delete these keys.`
       : `The namespaces ${names.join(', ')} are still being deleted. Wait until they are gone: they would delete these keys.`,
+  skipped: (names: readonly string[]) =>
+    `Still being deleted, and therefore left out: the namespace ${names.join(', ')}. Compare again when it is gone.`,
+  holder: (name: string, finalizers: string) => `${name} holds it with the finalizer ${finalizers}.`,
+  missingReferences: (names: readonly string[]) =>
+    `What needs these objects will not work until they are undeleted or created: ${names.join(', ')}.`,
   changedSince: 'What changed since, and stays',
   lostByOverwriting: 'What is overwritten',
   andMore: (value: number) => `And ${keys(value)} more. The page of keys shows all differences.`,
@@ -79,6 +84,9 @@ const ZH: UndeleteTexts = {
   compareAgain: '重新比较',
   terminating: (names) => `命名空间 ${names.join('、')} 仍在删除中。请等待删除完成，否则这些 key 会被一并删除。`,
   changedSince: '此后已更改且保持不变的内容',
+  skipped: (names) => `命名空间 ${names.join('、')} 仍在删除中，因此不在本计划内。请在删除完成后重新比较。`,
+  holder: (name, finalizers) => `${name} 的 finalizer ${finalizers} 阻止了删除。`,
+  missingReferences: (names) => `在找回或创建以下对象之前，依赖它们的对象无法工作：${names.join('、')}。`,
   lostByOverwriting: '将被覆盖的内容',
   andMore: (value) => `另有 ${number(value)} 个 key。全部差异见 Key 页面。`,
   fewerKinds: '只选部分类型',

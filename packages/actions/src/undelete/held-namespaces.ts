@@ -1,0 +1,89 @@
+import { keyText } from '@etcd-ops/core';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { normalPrefix, type JsonObject } from '@etcd-ops/kubernetes/objects';
+import {
+  findHolders,
+  openValue,
+  type StoredKind,
+  type TargetStore,
+  type UndeleteOptions,
+} from '@etcd-ops/kubernetes/undelete';
+import { collectionPath, objectPath, refusalInPlan, type ServedObject } from './api-server/object-paths.ts';
+import type { SavedKeys } from './read-saved-keys.ts';
+import type { UndeleteResult } from './undelete-result.ts';
+
+/** The plan is made again every few seconds while it waits, and each of these costs several requests. */
+const NAMESPACES_MAX = 20;
+const LISTED_MAX = 500;
+
+/** Reads objects of the cluster that is written to. What cannot be read is absent. */
+interface LiveObjects {
+  namespace: (key: string, name: string) => Promise<JsonObject | undefined>;
+  list: (kind: StoredKind, namespace: string) => Promise<[key: string, object: JsonObject][]>;
+}
+
+/** Says what holds each namespace that is still being deleted. */
+export async function heldNamespaces(
+  names: readonly string[],
+  saved: Pick<SavedKeys, 'keys' | 'registryPrefixes'>,
+  live: LiveObjects,
+): Promise<Pick<UndeleteResult, 'heldNamespaces'>> {
+  const held: NonNullable<UndeleteResult['heldNamespaces']> = [];
+  for (const name of names.slice(0, NAMESPACES_MAX)) {
+    const own = saved.keys.flatMap(({ location }) => (location?.namespace === name ? [location] : []));
+    const likelyKinds = [...new Map(own.map((one) => [one.kindPrefix, one])).values()];
+    for (const root of saved.registryPrefixes.map(normalPrefix)) {
+      const namespace = await live.namespace(`${root}/namespaces/${name}`, name);
+      if (namespace === undefined) continue;
+      const found = await findHolders(name, namespace, { root, likelyKinds, list: (kind) => live.list(kind, name) });
+      const holders = found.holders.map((one) => ({ ...one, key: keyText(Buffer.from(one.key, 'latin1')) }));
+      held.push({ ...found, holders });
+      break;
+    }
+  }
+  return held.length === 0 ? {} : { heldNamespaces: held };
+}
+
+export function objectsInEtcd(store: TargetStore, encryption: UndeleteOptions['encryption']): LiveObjects {
+  const decode = (key: string, value: Buffer): JsonObject | undefined => {
+    const { stored } = openValue(key, value, encryption);
+    return 'object' in stored ? stored.object : undefined;
+  };
+  return {
+    namespace: async (key) => {
+      const found = (await store.read([Buffer.from(key, 'latin1')])).get(key);
+      return found && decode(key, found.value);
+    },
+    list: async ({ kindPrefix }, namespace) => {
+      const objects: [string, JsonObject][] = [];
+      for await (const page of store.scan(Buffer.from(`${kindPrefix}${namespace}/`, 'latin1'))) {
+        for (const [key, { value }] of page) objects.push([key, decode(key, value) ?? {}]);
+        if (objects.length >= LISTED_MAX) break;
+      }
+      return objects;
+    },
+  };
+}
+
+export function objectsThroughApi(api: KubernetesApi): LiveObjects {
+  const get = <Answer extends object>(path: string): Promise<Answer | undefined> =>
+    api.get<Answer>(path).catch((error: unknown) => void refusalInPlan(error));
+  const versionOf = async (group: string): Promise<string | undefined> =>
+    group === ''
+      ? 'v1'
+      : (await get<{ preferredVersion: { groupVersion: string } }>(`/apis/${encodeURIComponent(group)}`))
+          ?.preferredVersion.groupVersion;
+  return {
+    namespace: (_key, name) => get(objectPath('v1', { plural: 'namespaces', namespace: undefined, name })),
+    list: async ({ plural, group, kindPrefix }, namespace) => {
+      const apiVersion = await versionOf(group);
+      if (apiVersion === undefined) return [];
+      const path = `${collectionPath(apiVersion, { plural, namespace, name: '' })}?limit=${LISTED_MAX}`;
+      const { items = [] } = (await get<{ items?: (ServedObject & { metadata: { name: string } })[] }>(path)) ?? {};
+      return items.map((one) => [
+        `${kindPrefix}${namespace}/${Buffer.from(one.metadata.name).toString('latin1')}`,
+        one,
+      ]);
+    },
+  };
+}

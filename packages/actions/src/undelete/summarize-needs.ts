@@ -1,0 +1,27 @@
+import { locateIn, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import type { Awaiting } from './missing-keys.ts';
+import { keyNamer, type UndeleteResult } from './undelete-result.ts';
+
+const HOLDERS_MAX = 5;
+const REFERENCES_MAX = 12;
+
+/** Sums up the namespaces that a plan waits for and the objects that it lacks, with the names that kubectl takes. */
+export function summarizeNeeds(result: Awaiting & Pick<UndeleteResult, 'missingReferences'>) {
+  const { terminating, skipsTerminating, heldNamespaces = [], missingReferences } = result;
+  const nameOf = (key: string): string => {
+    const namespace = locateIn(key, result.registryPrefixes ?? [REGISTRY_PREFIX])?.namespace;
+    return keyNamer(result)(key) + (namespace === undefined ? '' : ` -n ${namespace}`);
+  };
+  const holders = heldNamespaces
+    .flatMap((one) => one.holders)
+    .slice(0, HOLDERS_MAX)
+    .map(({ key, finalizers }) => ({ name: nameOf(key), finalizers }));
+  return {
+    ...(terminating && { terminating }),
+    ...(skipsTerminating === true && { skipsTerminating }),
+    ...(holders.length > 0 && { holders }),
+    ...(missingReferences && {
+      missingReferences: missingReferences.slice(0, REFERENCES_MAX).map(({ key }) => nameOf(key)),
+    }),
+  };
+}

@@ -1,0 +1,66 @@
+import type { UndeleteResult } from '@etcd-ops/actions/undelete';
+import { formatCount, formatNumberOf, oneLine, type Language } from '@etcd-ops/texts';
+
+const HOLDERS_MAX = 3;
+
+const EN = {
+  awaited: (names: string) => `The namespace ${names} is still being deleted. This is the plan for when it is gone.`,
+  skipped: (names: string, keys: number) =>
+    `The namespace ${names} is still being deleted, so this plan leaves out its ${formatNumberOf(keys, 'object')}. Run the command again when it is gone.`,
+  holder: (object: string, finalizers: string) => `  ${object} holds it with the finalizer ${finalizers}`,
+  more: (namespace: string) => `  ... and more in ${namespace}; --show-all lists them`,
+  message: (namespace: string, message: string) => `  Kubernetes says of ${namespace}: ${message}`,
+};
+
+const ZH: typeof EN = {
+  awaited: (names) => `命名空间 ${names} 仍在删除中。以下是删除完成后的计划。`,
+  skipped: (names, keys) =>
+    `命名空间 ${names} 仍在删除中，因此本计划不包含其中的 ${formatCount(keys)} 个对象。请在它删除完成后重新执行本命令。`,
+  holder: (object, finalizers) => `  ${object} 的 finalizer ${finalizers} 阻止了删除`,
+  more: (namespace) => `  ……${namespace} 中还有其他对象；--show-all 可列出`,
+  message: (namespace, message) => `  Kubernetes 对 ${namespace} 的说明：${message}`,
+};
+
+const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
+
+type Waiting = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'leftOut'>;
+
+interface Style {
+  language: Language;
+  showAll: boolean;
+  fullNameOf: (key: string) => string;
+}
+
+/** Names the namespaces that are still being deleted, and says what that means for a plan. */
+export function namespaceLines(result: Waiting, style: Style): string[] {
+  if (result.terminating === undefined) return [];
+  const [texts, names] = [TEXTS[style.language], result.terminating.join(', ')];
+  const skipped = result.leftOut.filter((one) => isSkipped(one, result)).length;
+  return [
+    result.skipsTerminating === true ? texts.skipped(names, skipped) : texts.awaited(names),
+    ...holderLines(result, style),
+  ];
+}
+
+export function holderLines(
+  { heldNamespaces = [] }: Pick<Waiting, 'heldNamespaces'>,
+  { language, showAll, fullNameOf }: Style,
+): string[] {
+  const texts = TEXTS[language];
+  return heldNamespaces.flatMap(({ name, holders, message }) => [
+    ...holders
+      .slice(0, showAll ? undefined : HOLDERS_MAX)
+      .map(({ key, finalizers }) => texts.holder(fullNameOf(key), oneLine(finalizers.join(', ')))),
+    ...(!showAll && holders.length > HOLDERS_MAX ? [texts.more(name)] : []),
+    ...(message === undefined ? [] : [texts.message(name, oneLine(message))]),
+  ]);
+}
+
+/** Whether an object is left out only because its namespace is still being deleted. */
+export function isSkipped(
+  { reason, kind, name, namespace }: Waiting['leftOut'][number],
+  { terminating = [], skipsTerminating }: Waiting,
+): boolean {
+  const own = kind === 'Namespace' ? name : namespace;
+  return skipsTerminating === true && reason === 'terminating' && terminating.includes(own ?? '');
+}

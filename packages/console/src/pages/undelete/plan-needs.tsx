@@ -1,0 +1,27 @@
+import type { RollbackSummary } from '@etcd-ops/http-api';
+import type { ReactNode } from 'react';
+import { useUndeleteTexts } from './undelete-texts.ts';
+
+type Needs = Pick<RollbackSummary, 'terminating' | 'skipsTerminating' | 'holders' | 'missingReferences'>;
+
+/** Whether nothing can be written until a namespace is gone. */
+export function mustWait({ terminating, skipsTerminating }: Needs): boolean {
+  return terminating !== undefined && skipsTerminating !== true;
+}
+
+/** Names the namespaces that are still being deleted with what holds them, and what the objects of a plan will lack. */
+export function PlanNeeds({ plan }: { plan: Needs }): ReactNode {
+  const texts = useUndeleteTexts();
+  const { terminating, holders = [], missingReferences } = plan;
+  return (
+    <>
+      {terminating !== undefined && (
+        <p className="plan-warning">
+          {(mustWait(plan) ? texts.terminating : texts.skipped)(terminating)}
+          {holders.map(({ name, finalizers }) => ` ${texts.holder(name, finalizers.join(', '))}`).join('')}
+        </p>
+      )}
+      {missingReferences !== undefined && <p className="plan-warning">{texts.missingReferences(missingReferences)}</p>}
+    </>
+  );
+}
