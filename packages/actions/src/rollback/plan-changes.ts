@@ -16,6 +16,7 @@ import { keysThatChange } from '../undelete/changing-keys.ts';
 import { confirmationFrom, stepsOfBusyKeys } from '../undelete/confirm-plan.ts';
 import { heldNamespaces, objectsInEtcd } from '../undelete/held-namespaces.ts';
 import { existingIn, missingReferences } from '../undelete/missing-references.ts';
+import { namingOtherRegistries } from '../undelete/other-registries.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-in-etcd.ts';
 import { describeChosenMoment } from '../undelete/read-saved-keys.ts';
 import { selectionOf } from '../undelete/search-deletions.ts';
@@ -48,7 +49,7 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
   const { store } = cluster;
   const { scope, saved, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
   if (saved.keys.length + live.size === 0 && unfinished === undefined) {
-    throw await nothingSelected(request, saved, context);
+    throw namingOtherRegistries(await nothingSelected(request, saved, context), saved);
   }
   const { keep = [], release, kind, keys } = request;
   const options = {

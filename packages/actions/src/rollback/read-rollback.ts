@@ -3,7 +3,7 @@ import type { LeftOutKey, LiveKey } from '@etcd-ops/kubernetes/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { SeenRevision } from '../undelete/changing-keys.ts';
 import { planOutdated } from '../undelete/confirm-plan.ts';
-import { withEndings } from '../undelete/read-endings.ts';
+import { withLaterFacts } from '../undelete/later-facts.ts';
 import { readSavedKeys, readSelected, type SavedKeys } from '../undelete/read-saved-keys.ts';
 import { clusterIdsOf } from '../undelete/undelete-backups.ts';
 import { awaitBackups, endOfBackups, type BackupsEnd } from './await-backups.ts';
@@ -92,9 +92,9 @@ async function readAt(
   const { scope: found, unknown } = await withReleases(selected, request, { ...context, moment, isSameHistory });
   const live = await readLive(found, context);
   const scope = { ...found, registryPrefixes: withLiveRegistries(found.registryPrefixes, live) };
-  const selection = { ...rangeSelection(scope), kinds: selected.kinds };
+  const selection = { ...rangeSelection(scope), kinds: selected.kinds, otherRegistries: selected.otherRegistries };
   const saved = await readSelected(request, { moment, selection, keepsDeleting: true }, context);
-  return { scope, saved: await withEndings(saved, context), live, unknown };
+  return { scope, saved: await withLaterFacts(saved, request, context), live, unknown };
 }
 
 /** The backups are seconds behind the cluster. A moment in those seconds is awaited, because an older one would undo too much. */
@@ -129,7 +129,7 @@ async function beforeDeletion(
     const saved = await readSavedKeys(request, context);
     if (revision !== undefined && saved.moment.facts.revision !== revision) return undefined;
     await awaitBackups(saved.moment.facts.revision, request, context);
-    return await withEndings(saved, context);
+    return await withLaterFacts(saved, request, context);
   } catch (error) {
     const hasNone = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || isEtcdOpsError(error, 'USAGE');
     if (revision === undefined || !hasNone) throw error;

@@ -2,13 +2,14 @@ import { keyBytes, type Moment } from '@etcd-ops/core';
 import { isStoredNamespace, locateIn, NAMESPACE_KEY, selectObjects } from '@etcd-ops/kubernetes/objects';
 import { findRegistries } from '@etcd-ops/kubernetes/undelete';
 import { momentSource } from '../selection/key-sources.ts';
-import { decryptionOf, selectionOf } from '../undelete/search-deletions.ts';
+import { decryptionOf, selectionOf, type Selected } from '../undelete/search-deletions.ts';
 import type { KeyScope } from './key-scope.ts';
 import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 
 export interface SelectedScope extends KeyScope {
   /** The kinds of the request, with the short names of custom resources written out. */
   kinds?: readonly string[] | undefined;
+  otherRegistries?: Selected['otherRegistries'] | undefined;
 }
 
 /**
@@ -31,7 +32,7 @@ export async function selectScope(
     return { prefixes: [], keys: [...new Set(selected.keys)].map(keyBytes), registryPrefixes };
   }
   if (selected.by === 'prefix') return { prefixes: [keyBytes(selected.prefix)], keys: [], registryPrefixes };
-  const { namespaces, kinds, names } = selected;
+  const { namespaces, kinds, names, otherRegistries } = selected;
   // `-n shop --kind cm` must neither revert nor delete the namespace itself.
   const isNarrowed = namespaces !== undefined && (kinds ?? names ?? request.selector) !== undefined;
   const isNamespace = (name: string): boolean => locateIn(name, registryPrefixes)?.kind === 'Namespace';
@@ -40,6 +41,7 @@ export async function selectScope(
     isSelected: (name) => selected.isSelected(name) && !(isNarrowed && isNamespace(name)),
     keys: [],
     registryPrefixes,
+    otherRegistries,
     kinds,
   };
 }

@@ -1,4 +1,4 @@
-import { EtcdOpsError, keyAfter, keyText, type Moment, type MomentFacts } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, keyAfter, keyText, type Moment, type MomentFacts } from '@etcd-ops/core';
 import {
   BackupHistory as History,
   beforeHiddenUninstalls,
@@ -28,6 +28,7 @@ import {
   withoutProvisionedVolumes,
 } from '../deleted/rest-of-accident.ts';
 import { momentSource } from '../selection/key-sources.ts';
+import { namingOtherRegistries, registriesBeside } from './other-registries.ts';
 import {
   decryptionOf,
   searchDeletions,
@@ -46,6 +47,7 @@ export interface SavedKeys {
   moment: Pick<Moment, 'get' | 'facts'>;
   keys: readonly DecodedKey[];
   registryPrefixes: readonly string[];
+  otherRegistries?: UndeleteResult['otherRegistries'] | undefined;
   /** The kinds of the request, with the short names of custom resources written out. */
   kinds?: readonly string[] | undefined;
   /** When the moment had been reached. */
@@ -73,7 +75,11 @@ export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysC
   await using opened = new AsyncDisposableStack();
   const isListed = (request.deletion ?? request.since) !== undefined;
   if (!isListed && namesMoment(request)) return await readNamedMoment(request, context);
-  const ids = isListed ? await deletionIds(request, context) : [];
+  const explain = async (error: unknown): Promise<never> => {
+    if (!isEtcdOpsError(error, 'USAGE')) throw error;
+    throw namingOtherRegistries(error, await registriesBeside(request, context));
+  };
+  const ids = isListed ? await deletionIds(request, context).catch(explain) : [];
   const parts: DeletedKeys[] = [];
   for (const one of isListed ? ids.map((deletion) => ({ ...request, deletion })) : [request]) {
     parts.push(await readBeforeDeletions(one, context, opened));
@@ -137,7 +143,7 @@ function severalRegistries(registries: readonly string[]): EtcdOpsError {
 
 export type ChosenMoment = Pick<
   UndeleteResult,
-  'revision' | 'timeline' | 'time' | 'before' | 'deletions' | 'accidents' | 'registryPrefixes'
+  'revision' | 'timeline' | 'time' | 'before' | 'deletions' | 'accidents' | 'registryPrefixes' | 'otherRegistries'
 >;
 
 /** Returns the fields of a result that say which moment it is, and why. */
@@ -147,6 +153,7 @@ export function describeChosenMoment({
   deletions,
   accidents,
   registryPrefixes,
+  otherRegistries,
 }: SavedKeys): ChosenMoment {
   const { revision, timeline } = moment.facts;
   return {
@@ -156,13 +163,17 @@ export function describeChosenMoment({
     ...(deletions && { deletions }),
     ...(accidents && { accidents }),
     registryPrefixes: [...registryPrefixes],
+    ...(otherRegistries && { otherRegistries }),
   };
 }
 
 /** @throws EtcdOpsError USAGE when the moment has none of the selected keys. */
-export function assertHasKeys({ keys, moment }: SavedKeys): void {
-  if (keys.length > 0) return;
-  throw new EtcdOpsError('USAGE', {
+export function assertHasKeys(saved: SavedKeys): void {
+  if (saved.keys.length === 0) throw namingOtherRegistries(noneExisted(saved), saved);
+}
+
+function noneExisted({ moment }: SavedKeys): EtcdOpsError {
+  return new EtcdOpsError('USAGE', {
     message: {
       en: `At revision ${moment.facts.revision} none of these keys existed`,
       zh: `revision ${moment.facts.revision} 时不存在这些 key`,
@@ -187,7 +198,7 @@ async function readNamedMoment(request: UndeleteRequest, context: ReadKeysContex
 
 interface SelectedMoment {
   moment: Moment;
-  selection: RangeSelection & Pick<SavedKeys, 'kinds'>;
+  selection: RangeSelection & Pick<SavedKeys, 'kinds' | 'otherRegistries'>;
   /** Objects whose deletion had begun stay as they were then, instead of getting their last value before it. */
   keepsDeleting?: boolean;
 }
@@ -215,6 +226,7 @@ export async function readSelected(
     moment,
     keys,
     registryPrefixes: selection.registryPrefixes,
+    otherRegistries: selection.otherRegistries,
     kinds: selection.kinds,
     time: (await history?.timeOf(revision)) ?? (observedMs ? { ms: observedMs, isClose: false } : undefined),
     deletions: undefined,
@@ -264,6 +276,7 @@ async function readBeforeDeletions(
     located,
     keys: [...reader.keys.values()],
     registryPrefixes: selected.registryPrefixes,
+    otherRegistries: selected.otherRegistries,
     kinds: selected.by === 'objects' ? selected.kinds : undefined,
     time: hasTimes ? newest.time : undefined,
     deletions: targets.map(([target, deletions]) =>

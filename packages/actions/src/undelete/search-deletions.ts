@@ -22,11 +22,12 @@ import { requireNamed } from '../selection/require-named.ts';
 import { namesObjects, selectObjectWords, type SelectContext } from '../selection/select-keys.ts';
 import type { LabelContext } from '../selection/select-labels.ts';
 import { SelectionError } from '../selection/selection-error.ts';
+import { namingOtherRegistries, registriesBeside } from './other-registries.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { clusterIdsOf, type UndeleteBackups } from './undelete-backups.ts';
 import { type BackupRepository } from '../reads/read-context.ts';
 import { wordsOf, type UndeleteRequest } from './undelete-request.ts';
-import type { OnUndeleteProgress } from './undelete-result.ts';
+import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
 
 /** The wait for the backups is a little longer than the default period of deltas. */
 const BACKUPS_WAIT_MS = 25_000;
@@ -41,13 +42,15 @@ export interface SearchContext {
   signal?: AbortSignal | undefined;
   onProgress?: OnUndeleteProgress | undefined;
   /** Is awaited before each wait for the backups. `never`: the search does not wait. */
-  beforeWait?: (() => Promise<void>) | 'never' | undefined;
+  beforeWait?: (() => Promise<unknown>) | 'never' | undefined;
 }
+
+export type Selected = ResolvedSelection & Pick<UndeleteResult, 'otherRegistries'>;
 
 export interface FoundDeletions {
   repository: BackupRepository;
   history: BackupHistory;
-  selected: ResolvedSelection;
+  selected: Selected;
   scope: DeletionScope;
   byTarget: Map<string, TargetDeletions>;
   /** Only a deletion that was named by its id has this. */
@@ -73,7 +76,8 @@ export async function searchDeletions(
   if (unsettled?.missing !== undefined) throw deletedAfterBackups(unsettled.missing, history.newest);
   if (byTarget.size > 0) return found;
   const none = noDeletion(wordsOf(request), history.lineage);
-  throw await withSuggestion(none, found, context.signal);
+  const others = await registriesBeside(request, context, found.selected);
+  throw namingOtherRegistries(await withSuggestion(none, found, context.signal), others);
 }
 
 interface Search {
@@ -135,7 +139,7 @@ export async function selectionOf(
   request: UndeleteRequest,
   find: () => Promise<string[]>,
   context: SelectContext,
-): Promise<ResolvedSelection> {
+): Promise<Selected> {
   const words = wordsOf(request);
   if (
     [request.keys, request.prefix, namesObjects(request) || undefined].filter((way) => way !== undefined).length !== 1
@@ -147,11 +151,16 @@ export async function selectionOf(
       },
     });
   }
-  const registryPrefixes = await settleRegistries(words, find);
+  let found: string[] = [];
+  const registryPrefixes = await settleRegistries(words, async () => (found = await find()));
+  const others = namesObjects(request) ? found.filter((prefix) => !registryPrefixes.includes(prefix)) : [];
   const objects = namesObjects(request)
     ? await selectObjectWords({ ...request, registryPrefix: registryPrefixes }, context)
     : undefined;
-  return resolveSelection({ ...words, kinds: objects?.kinds, labelled: objects?.keys, registryPrefixes })!;
+  return {
+    ...resolveSelection({ ...words, kinds: objects?.kinds, labelled: objects?.keys, registryPrefixes })!,
+    ...(others.length > 0 && { otherRegistries: others.map((prefix) => ({ prefix })) }),
+  };
 }
 
 export function decryptionOf(encryption: UndeleteOptions['encryption']): LabelContext['decrypt'] {

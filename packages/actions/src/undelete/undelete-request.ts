@@ -44,9 +44,11 @@ export function plannerOptions(request: UndeleteRequest, registryPrefixes: reado
     accept: request.accept ?? [],
     leasedKeys: request.leasedKeys ?? 'renew',
   };
-  const { keys, objectName, kind } = request;
-  const namesEach = (keys ?? objectName) !== undefined || kind?.every((word) => word.includes('/')) === true;
-  return { ...options, namesEach, registryPrefixes };
+  return { ...options, namesEach: namesEach(request), registryPrefixes };
+}
+
+export function namesEach({ keys, objectName, kind }: UndeleteRequest): boolean {
+  return (keys ?? objectName) !== undefined || kind?.every((word) => word.includes('/')) === true;
 }
 
 /** Returns the named fields that are set. Switches that are off are left out, because older restorers refuse fields that they do not know. */

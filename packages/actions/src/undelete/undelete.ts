@@ -8,7 +8,7 @@ import { undeleteOverNats } from './ask-restorers.ts';
 import { planOutdated, withoutBusyKeys } from './confirm-plan.ts';
 import { planInEtcd } from './plan-in-etcd.ts';
 import { type EtcdPlan } from './etcd-plan.ts';
-import { withEndings } from './read-endings.ts';
+import { withLaterFacts } from './later-facts.ts';
 import { assertHasKeys, readSavedKeys, type SavedKeys, type ReadKeysContext } from './read-saved-keys.ts';
 import { assertNoKubeTarget, checkDestination } from './relocate.ts';
 import type { TargetCluster } from './target-cluster.ts';
@@ -78,15 +78,16 @@ export async function applyUndelete(
 function planner(request: UndeleteRequest, context: LocalContext): () => Promise<Held> {
   if (context.target.kind !== 'api-server') assertNoKubeTarget(request);
   let saved: SavedKeys | undefined;
-  let [mustReadAgain, awaited] = [false, 0];
+  let awaited: UndeleteResult | undefined;
   return async () => {
     saved ??= await readKeys(request, context);
     let plan = await compare(request, saved, context);
-    if (mustReadAgain && (plan.result.terminating?.length ?? 0) < awaited) {
-      saved = await readKeys(request, context);
+    if (awaited !== undefined && (plan.result.terminating?.length ?? 0) < awaited.terminating!.length) {
+      // A Job that has finished may have gone only now, with its namespace.
+      saved = await (predatesNamespace(awaited) ? readKeys(request, context) : readLaterFacts(saved, request, context));
       plan = await compare(request, saved, context);
     }
-    [mustReadAgain, awaited] = [predatesNamespace(plan.result), plan.result.terminating?.length ?? 0];
+    awaited = plan.result.terminating === undefined ? undefined : plan.result;
     return plan;
   };
 }
@@ -97,7 +98,16 @@ async function readKeys(request: UndeleteRequest, context: LocalContext): Promis
   const saved = 'keys' in backups ? backups : await readSavedKeys(request, { ...context, backups, cluster });
   if (saved === backups) for (const { key, value } of saved.keys) memory?.take(key.length + value.length);
   if (!allowsEmpty) assertHasKeys(saved);
-  return 'keys' in backups ? saved : await withEndings(saved, { ...context, backups, cluster });
+  return await readLaterFacts(saved, request, context);
+}
+
+async function readLaterFacts(
+  saved: SavedKeys,
+  request: UndeleteRequest,
+  { backups, target, ...context }: LocalContext,
+): Promise<SavedKeys> {
+  const cluster = target.kind === 'etcd' ? target.cluster : undefined;
+  return 'keys' in backups ? saved : await withLaterFacts(saved, request, { ...context, backups, cluster });
 }
 
 function volumesOf({ target, ...context }: LocalContext): VolumeAccess {

@@ -1,12 +1,13 @@
 import { ONLY_VOLUMES, type MomentDescription } from '@etcd-ops/bus';
 import { systemClock } from '@etcd-ops/core';
 import type { Restorers } from '../reads/restorers.ts';
+import { planOutdated } from './confirm-plan.ts';
 import type { Awaiting } from './missing-keys.ts';
 import { requestFields, type UndeleteRequest } from './undelete-request.ts';
 import type { OnUndeleteProgress, UndeleteResult } from './undelete-result.ts';
 import { hasVolumeWork, keepVolumes, returnVolumes, type VolumeReport } from './volumes/keep-volumes.ts';
 import type { VolumeAccess } from './volumes/volume-access.ts';
-import { volumesFirst, type OnUrgentVolumes } from './volumes/volumes-first.ts';
+import { askMeanwhile, volumesFirst, type OnUrgentVolumes } from './volumes/volumes-first.ts';
 import { assertOwnCluster } from './write-to-etcd.ts';
 
 /** A namespace that is being deleted is checked this often. */
@@ -46,10 +47,12 @@ export interface UndoContext<Result> {
   onProgress?: OnUndeleteProgress | undefined;
   /** How long a plan waits for namespaces that are still being deleted. By default it does not wait. */
   namespaceWaitMs?: number | undefined;
+  /** Is awaited with each plan, before its volumes are kept and before a namespace is waited for. It may throw to end the work. */
+  onPlanned?: ((planned: Result) => Promise<void>) | undefined;
   /** Without it, volumes are kept only when the plan is written. */
   onUrgentVolumes?: OnUrgentVolumes<Result> | undefined;
   /** The sequence sets this for its steps; see `SearchContext`. */
-  beforeWait?: (() => Promise<void>) | 'never' | undefined;
+  beforeWait?: (() => Promise<unknown>) | 'never' | undefined;
   /** Wraps the writing in this process, after all checks have passed, so that a service can record it. */
   audit?: ((planned: Result, write: () => Promise<Result>) => Promise<Result>) | undefined;
 }
@@ -76,7 +79,7 @@ export interface UndoSteps<Request, Result, Local> {
 }
 
 type Waiting = Awaiting & Pick<UndeleteResult, 'otherCluster'> & VolumeReport;
-type Permissions = Pick<UndeleteRequest, 'cancelDeletion' | 'orphans' | 'allowOtherCluster'>;
+type Permissions = Pick<UndeleteRequest, 'cancelDeletion' | 'orphans' | 'allowOtherCluster' | 'atOnce'>;
 
 /**
  * Plans again until no selected namespace is being deleted, because Kubernetes would delete what is written into it. A namespace that is
@@ -89,18 +92,24 @@ export async function planUndo<Request extends Permissions, Result extends Waiti
 ): Promise<UndoPlan<Request, Result>> {
   steps.check(request);
   const { namespaceWaitMs = 0, signal, onProgress } = context;
+  const early = { ...request, atOnce: true };
   const planNow = volumesFirst<UndoPlan<Request, Result>>(
     {
       planner: (beforeWait) =>
         isRemote(context)
-          ? () => steps.askRestorers(request, context)
-          : steps.planner(request, { ...context, beforeWait }),
-      planAtOnce: () => steps.planAtOnce(request, { ...(context as Local), beforeWait: 'never' }),
+          ? () =>
+              askMeanwhile((told) => steps.askRestorers(request, { ...context, onProgress: told }), beforeWait, context)
+          : plannerOf(steps, request, { ...context, beforeWait }),
+      planAtOnce: () => (isRemote(context) ? steps.askRestorers(early, context) : plannerOf(steps, early, context)()),
       keep: async (plan, permissions) =>
         (
           await applyUndo(
             steps,
-            { ...plan, request: requestFields({ ...request, ...permissions }) as Request, confirmation: ONLY_VOLUMES },
+            {
+              ...plan,
+              request: requestFields({ ...request, atOnce: plan.request.atOnce, ...permissions }) as Request,
+              confirmation: ONLY_VOLUMES,
+            },
             context,
           )
         ).result,
@@ -142,8 +151,9 @@ export async function applyUndo<Request extends Permissions, Result extends Wait
 ): Promise<UndoPlan<Request, Result>> {
   const { request, confirmation } = approved;
   steps.check(request);
+  if (request.atOnce === true && confirmation !== ONLY_VOLUMES) throw planOutdated();
   if (isRemote(context)) return await steps.askRestorers(request, context, confirmation);
-  const current = 'write' in approved ? approved : await steps.planner(request, context)();
+  const current = 'write' in approved ? approved : await plannerOf(steps, request, context)();
   const volumes = { access: steps.volumes(context), signal: context.signal };
   const audited = async (planned: Result, write: () => Promise<Result>): Promise<UndoPlan<Request, Result>> => {
     const result = await (context.audit?.(planned, write) ?? write());
@@ -168,6 +178,15 @@ export async function applyUndo<Request extends Permissions, Result extends Wait
     };
     return await returnVolumes(written, volumes);
   });
+}
+
+function plannerOf<Request extends Permissions, Result, Local>(
+  steps: UndoSteps<Request, Result, Local>,
+  request: Request,
+  context: Local,
+): () => Promise<HeldPlan<Request, Result>> {
+  if (request.atOnce !== true) return steps.planner(request, context);
+  return () => steps.planAtOnce(request, { ...context, beforeWait: 'never' });
 }
 
 function isRemote<Result>(context: UndoContext<Result>): context is RemoteUndoContext<Result> {

@@ -56,6 +56,7 @@ export const rollbackReportShape = {
   missingReferences: sharedShape.missingReferences,
   continues: isoTimeSchema.exactOptional().describe('when the interrupted rollback began that this one finishes'),
   registryPrefixes,
+  otherRegistries: sharedShape.otherRegistries,
   otherCluster,
   unpinnable: z
     .boolean()

@@ -86,6 +86,8 @@ export const ONLY_VOLUMES = '0'.repeat(64);
 export const writeShape = {
   /** The `plan` of an earlier answer: writes it, if the cluster still gives the same plan. Without it, nothing is written. */
   write: digestSchema.unwrap().exactOptional(),
+  /** Plans with what the backups have now, to find the endangered volumes. Of such a plan, only `ONLY_VOLUMES` can be written. */
+  atOnce: z.boolean().exactOptional(),
   /** The audit trail names this user. The restorer does not check it. */
   user: z.string().min(1).max(4_096).exactOptional(),
 };

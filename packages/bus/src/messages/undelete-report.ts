@@ -57,6 +57,18 @@ export const undeleteReportShape = {
     .exactOptional()
     .describe('classes, service accounts, Secrets, ConfigMaps, claims and roles that a written object needs in vain'),
   registryPrefixes: z.array(z.string()).exactOptional().describe('as named, or as found in the data'),
+  otherRegistries: z
+    .array(
+      z.object({
+        prefix: z.string(),
+        deleted: z
+          .array(z.string())
+          .exactOptional()
+          .describe('selected namespaces that were deleted there after the moment, but not below /registry'),
+      }),
+    )
+    .exactOptional()
+    .describe('further API servers of this etcd, if objects were selected below the default prefix'),
   otherCluster: z
     .object({ backups: z.string(), live: z.string() })
     .exactOptional()
@@ -139,6 +151,10 @@ export const undeleteReportShape = {
     .array(z.object({ key: keyTextSchema, status: z.int().describe('of HTTP'), message: z.string() }))
     .exactOptional()
     .describe('through an API server: objects that it or its admission did not take'),
+  withoutManagers: z
+    .array(z.object({ key: keyTextSchema, message: z.string() }))
+    .exactOptional()
+    .describe('through an API server: objects that are back, but whose fields belong to the manager etcd-ops'),
   verified: count.exactOptional().describe('written keys that were still there when they were read back'),
   vanished: z
     .array(

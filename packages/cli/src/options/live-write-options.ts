@@ -49,6 +49,12 @@ export const liveWriteFlags = {
   }),
   ...keysFlags,
   ...kubernetesFlags,
+  registryPrefix: list({
+    section: 'kubernetes',
+    value: 'prefixes',
+    en: '--etcd-prefix of the API server; default: the one in the data, and of several the one that you choose, or in a script /registry',
+    zh: 'API server 的 --etcd-prefix；默认取数据中的前缀，有多个时由你选择，在脚本中则为 /registry',
+  }),
   ...encryptionAtRestFlags,
   ...readMomentFlags,
   ...fileSourceFlags,

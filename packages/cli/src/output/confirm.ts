@@ -31,18 +31,34 @@ export async function confirm({
       remedy: { en: 'Add --yes to confirm.', zh: '请加上 --yes 以确认。' },
     });
   }
-  const prompt = createInterface({ input, output });
+  const question = ownText({ en: 'Go on?', zh: '是否继续？' });
+  if (/^y(es)?$/i.test(await ask(`${ownText(what)}\n${question} [y/N] `, { input, output }))) return;
+  throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was not yes' });
+}
+
+/**
+ * Lets the user choose on the terminal, by number or by name. No choice is the default.
+ * @throws EtcdOpsError CANCELLED for any other answer.
+ */
+export async function choose({ what, choices }: { what: LocalizedText; choices: readonly string[] }): Promise<string> {
+  const lines = [ownText(what), ...choices.map((choice, index) => `  ${index + 1}  ${choice}`)];
+  const answer = await ask(`${lines.join('\n')}\n[1-${choices.length}] `, {
+    input: process.stdin,
+    output: process.stderr,
+  });
+  const chosen = choices.find((choice, index) => answer === choice || answer === String(index + 1));
+  if (chosen !== undefined) return chosen;
+  throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was none of the choices' });
+}
+
+/** A closed terminal or Ctrl-C gives an empty answer. */
+async function ask(question: string, terminal: { input: Readable; output: Writable }): Promise<string> {
+  const prompt = createInterface(terminal);
   try {
     const ended = new AbortController();
-    // A closed terminal or Ctrl-C counts as no.
     prompt.once('close', () => ended.abort());
-    const question = ownText({ en: 'Go on?', zh: '是否继续？' });
-    const answer = await prompt
-      .question(`${ownText(what)}\n${question} [y/N] `, { signal: ended.signal })
-      .catch(() => '');
-    if (/^y(es)?$/i.test(answer.trim())) return;
+    return (await prompt.question(question, { signal: ended.signal }).catch(() => '')).trim();
   } finally {
     prompt.close();
   }
-  throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was not yes' });
 }

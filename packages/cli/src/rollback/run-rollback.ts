@@ -20,6 +20,7 @@ import { confirm } from '../output/confirm.ts';
 import { backupsOfFlags } from '../undelete/flag-backups.ts';
 import { askOtherCluster, canAsk, requireWriter } from '../undelete/permissions.ts';
 import { commandContext, openRestorers, planAndApply, sayProgress } from '../undelete/plan-and-apply.ts';
+import { withChosenRegistry, type CheckRegistry, type WithoutRegistry } from '../undelete/registry-choice.ts';
 import { reachFlagsOf } from './reach-flags.ts';
 import { renderRollbackOutcome, renderRollbackPlan } from './report-rollback.ts';
 import { rollbackRequestOf, type RollbackCommandOptions } from './rollback-options.ts';
@@ -33,7 +34,18 @@ interface RollbackRun {
 }
 
 /** Shows the plan, asks for confirmation, and reports the outcome with the command that undoes it. */
-export async function runRollback(typed: RollbackCommandOptions, words: readonly string[]): Promise<void> {
+export async function runRollback(
+  typed: WithoutRegistry<RollbackCommandOptions>,
+  words: readonly string[],
+): Promise<void> {
+  await withChosenRegistry(typed, (options, checkRegistry) => rollBack(options, words, checkRegistry));
+}
+
+async function rollBack(
+  typed: RollbackCommandOptions,
+  words: readonly string[],
+  checkRegistry: CheckRegistry,
+): Promise<void> {
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   const { signal } = cancel;
@@ -43,7 +55,8 @@ export async function runRollback(typed: RollbackCommandOptions, words: readonly
   const run = { options, request, opened, signal };
   const { context, target } = await openContext(run);
   await planAndApply(options, {
-    plan: (urgent, permissions) => planRollback({ ...request, ...permissions }, { ...context, ...urgent }),
+    plan: (hooks, permissions) => planRollback({ ...request, ...permissions }, { ...context, ...hooks }),
+    checkRegistry,
     renderPlan: renderRollbackPlan,
     hasWork: ({ changes, continues }) => changes.length > 0 || continues !== undefined,
     confirm: (result) => askToWrite(result, target, run),

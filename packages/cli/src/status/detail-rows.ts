@@ -140,7 +140,8 @@ export class DetailRows {
     const { alarms = [], unreported = 0 } = this.#cluster.deletions ?? {};
     const texts = this.#texts;
     const rows = alarms.slice(0, ALARMS_MAX).map((alarm): Row => {
-      const [what, at] = [deletionInWords(alarm)[this.#language], this.#at(alarm.at)];
+      const tenant = alarm.registryPrefix === undefined ? '' : ` (${alarm.registryPrefix})`;
+      const [what, at] = [deletionInWords(alarm)[this.#language] + tenant, this.#at(alarm.at)];
       const until = alarm.pinnedUntil && formatTime(alarm.pinnedUntil);
       return [texts.rows.deleted, alarm.backAt === undefined ? texts.gone(what, at, until) : texts.back(what, at)];
     });

@@ -5,6 +5,7 @@ import { terminalLanguage } from '@etcd-ops/texts';
 import { connectRestorers, sayWarnings, type RemoteOptions } from '../moments/remote-reads.ts';
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import { emitJson, emitText } from '../output/emit.ts';
+import type { CheckRegistry } from './registry-choice.ts';
 import { holderLines } from './report-namespaces.ts';
 import { reportOf, type ReportStyle } from './report-undelete.ts';
 import type { UndoCommandOptions } from './undelete-options.ts';
@@ -15,9 +16,10 @@ import { VOLUME_TEXTS } from './volume-texts.ts';
 /** The steps in which the commands `undelete` and `rollback` differ. */
 interface Steps<Request, Result> {
   plan: (
-    urgent: { onUrgentVolumes?: UrgentVolumes['act'] },
+    hooks: { onPlanned: (planned: Result) => Promise<void>; onUrgentVolumes?: UrgentVolumes['act'] },
     permissions: { cancelDeletion?: true },
   ) => Promise<UndoPlan<Request, Result>>;
+  checkRegistry: CheckRegistry;
   renderPlan: (result: Result, style: ReportStyle) => string;
   hasWork: (result: Result) => boolean;
   /** Asks the user, and returns the request with the permissions that were given. */
@@ -36,7 +38,10 @@ export async function planAndApply<Request, Result extends Omit<UndeleteResult, 
     throw options.nats !== undefined && isEtcdOpsError(error, 'BUS_UNREACHABLE') ? notServed(error) : error;
   };
   const urgent = new UrgentVolumes(options);
-  const hooks = options.plan ? {} : { onUrgentVolumes: urgent.act };
+  const hooks = {
+    onPlanned: (planned: Result) => steps.checkRegistry(planned, steps.hasWork(planned)),
+    ...(!options.plan && { onUrgentVolumes: urgent.act }),
+  };
   const first = await steps.plan(hooks, {}).catch(explain);
   const permissions = (await urgent.askToCancel(first.result)) ? ({ cancelDeletion: true } as const) : undefined;
   const plan = permissions === undefined ? first : await steps.plan(hooks, permissions).catch(explain);

@@ -109,13 +109,15 @@ export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
 export function renderOutcome(result: UndeleteResult, style: ReportStyle): string {
   const report = reportOf(result, style);
   const { texts } = report;
-  const { written = 0, verified, leftOut } = result;
+  const { written = 0, verified, leftOut, withoutManagers = [] } = result;
+  const [unmanaged] = withoutManagers;
   const rows = failureRows(result, report);
   const changed = leftOut.filter(({ reason }) => reason === 'changed').length;
   return paragraphs([
     [verified === undefined ? texts.written(written) : texts.verified(written, verified)],
     tableLines([texts.headings.key, texts.headings.because], rows, report),
     volumeOutcomeLines(result, report),
+    unmanaged === undefined ? [] : [texts.withoutManagers(withoutManagers.length, oneLine(unmanaged.message))],
     changed === 0 ? [] : [texts.stayChanged(changed)],
   ]);
 }

@@ -22,6 +22,7 @@ import { emitManifests } from './emit-manifests.ts';
 import { backupsOfFlags } from './flag-backups.ts';
 import { askOtherCluster, requireWriter } from './permissions.ts';
 import { commandContext, openRestorers, planAndApply } from './plan-and-apply.ts';
+import { withChosenRegistry, type CheckRegistry, type WithoutRegistry } from './registry-choice.ts';
 import { renderMoment, renderOutcome, renderPlan } from './report-undelete.ts';
 import { undeleteRequestOf, type UndeleteCommandOptions } from './undelete-options.ts';
 import { UNDELETE_TEXTS } from './undelete-texts.ts';
@@ -34,7 +35,18 @@ interface UndeleteRun {
 }
 
 /** Shows the plan, asks for confirmation, and reports what is back. */
-export async function runUndelete(typed: UndeleteCommandOptions, words: readonly string[]): Promise<void> {
+export async function runUndelete(
+  typed: WithoutRegistry<UndeleteCommandOptions>,
+  words: readonly string[],
+): Promise<void> {
+  await withChosenRegistry(typed, (options, checkRegistry) => undelete(options, words, checkRegistry));
+}
+
+async function undelete(
+  typed: UndeleteCommandOptions,
+  words: readonly string[],
+  checkRegistry: CheckRegistry,
+): Promise<void> {
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
   // A deleted key is in no newer moment, so the history tells whether `deploy` was ever a key.
@@ -53,10 +65,11 @@ export async function runUndelete(typed: UndeleteCommandOptions, words: readonly
     });
   }
   const run = { options, request, opened, signal: cancel.signal };
-  if (options.output === 'yaml') return await printManifests(run);
+  if (options.output === 'yaml') return await printManifests(run, checkRegistry);
   const { context, target } = await openContext(run);
   await planAndApply(options, {
-    plan: (urgent, permissions) => planUndelete({ ...request, ...permissions }, { ...context, ...urgent }),
+    plan: (hooks, permissions) => planUndelete({ ...request, ...permissions }, { ...context, ...hooks }),
+    checkRegistry,
     renderPlan,
     hasWork: ({ returns }) => returns.length > 0,
     confirm: (result) => askToWrite(result, target, run),
@@ -119,7 +132,10 @@ function neverSent(): EtcdOpsError {
   });
 }
 
-async function printManifests({ options, request, opened, signal }: UndeleteRun): Promise<void> {
+async function printManifests(
+  { options, request, opened, signal }: UndeleteRun,
+  checkRegistry: CheckRegistry,
+): Promise<void> {
   if (options.nats !== undefined) {
     throw new EtcdOpsError('USAGE', {
       message: { en: 'Restorers do not write manifests', zh: 'restorer 不输出 manifest' },
@@ -141,6 +157,7 @@ async function printManifests({ options, request, opened, signal }: UndeleteRun)
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const backups = backupsOfFlags(options, opened, signal);
   const { moment, keys, generated } = await readManifests(request, { backups, encryption, signal });
+  await checkRegistry(moment, true);
   const style = { language: terminalLanguage(), showAll: options.showAll, nowMs: Date.now() };
   process.stderr.write(`${renderMoment(moment, style)}\n`);
   await emitManifests(keys, { generated });

@@ -60,6 +60,8 @@ const EN = {
     changed: '--overwrite also reverts keys that were changed since.',
     recreated: '--overwrite gives recreated objects their old content.',
     generated: '--generated also undeletes what controllers recreate.',
+    identity:
+      'A Service that was created anew gets its old addresses if you delete it, and name this moment with --revision.',
     finished: 'A Job that has finished runs again only if you name it, as in job/NAME.',
     'no-owner': '--orphans undeletes objects without their owner.',
     'no-definition': 'Undelete the definition first: --kind crd --object-name NAME.',
@@ -75,6 +77,8 @@ const EN = {
     encrypted: '--encryption-config FILE gives the keys of the API server.',
   } as Partial<Record<LeftOutReason, string>>,
   accept: (risks: string) => `--accept ${risks} writes them at your own risk.`,
+  withoutManagers: (count: number, refusal: string) =>
+    `The API server did not give ${formatNumberOf(count, 'object')} the old field managers (${refusal}). The next server-side apply or helm upgrade needs --force-conflicts.`,
   claims: 'Undelete writes the objects of claims, not the data on their disks',
   claimData: {
     kept: 'the volume still exists',
@@ -190,6 +194,7 @@ const ZH: typeof EN = {
     changed: '--overwrite 可同时还原此后被修改的 key。',
     recreated: '--overwrite 可让重新创建的对象恢复旧内容。',
     generated: '--generated 可同时找回控制器会重新生成的对象。',
+    identity: '重新创建的 Service 可先删除，再用 --revision 指定此时刻，即可恢复原地址。',
     finished: '已结束的 Job 只有在按名称指定时（如 job/NAME）才会再次运行。',
     'no-owner': '--orphans 可在去除属主后找回对象。',
     'no-definition': '请先找回其定义：--kind crd --object-name NAME。',
@@ -204,6 +209,8 @@ const ZH: typeof EN = {
     encrypted: '可用 --encryption-config FILE 提供 API server 的密钥。',
   },
   accept: (risks) => `--accept ${risks} 可强制写入，风险自负。`,
+  withoutManagers: (count, refusal) =>
+    `API server 未恢复 ${formatCount(count)} 个对象原来的字段管理者（${refusal}）。下一次 server-side apply 或 helm upgrade 需要 --force-conflicts。`,
   claims: 'undelete 写入的是 PVC 对象，而不是磁盘上的数据',
   claimData: {
     kept: '卷仍然存在',

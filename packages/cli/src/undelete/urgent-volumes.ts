@@ -14,7 +14,7 @@ type Options = UndoCommandOptions & { kubeconfig?: string };
 /** Keeps volumes before the plan is shown, and remembers that for the report. */
 export class UrgentVolumes {
   readonly #options: Options;
-  readonly #released = new Set<string>();
+  readonly #kept = new Map<string, NonNullable<VolumeReport['volumes']>[number]>();
   readonly #cancelled: NonNullable<VolumeReport['pendingDeletions']> = [];
 
   constructor(options: Options) {
@@ -50,21 +50,23 @@ export class UrgentVolumes {
     );
   }
 
-  /** Adds what no later plan can see: that a volume had been released, and that a deletion was pending. */
+  /** Adds what no later plan can see: that a volume had been released, that one stays kept although it is not selected, and that a deletion was pending. */
   complete<Result extends VolumeReport>(result: Result): Result {
-    const { volumes, pendingDeletions: open = [] } = result;
+    const { volumes: planned = [], pendingDeletions: open = [] } = result;
+    const volumes = [
+      ...planned.map((one) => (this.#kept.get(one.key)?.wasReleased === true ? { ...one, wasReleased: true } : one)),
+      ...[...this.#kept.values()].filter(({ key }) => planned.every((one) => one.key !== key)),
+    ];
     const pendingDeletions = [...this.#cancelled.filter(({ key }) => open.every((one) => one.key !== key)), ...open];
     return {
       ...result,
-      ...(volumes && {
-        volumes: volumes.map((one) => (this.#released.has(one.key) ? { ...one, wasReleased: true } : one)),
-      }),
+      ...(volumes.length > 0 && { volumes }),
       ...(pendingDeletions.length > 0 && { pendingDeletions }),
     };
   }
 
   #note({ volumes = [], pendingDeletions = [] }: VolumeReport): typeof volumes {
-    for (const { key, wasReleased } of volumes) if (wasReleased === true) this.#released.add(key);
+    for (const one of volumes) if (one.state === 'kept' && !this.#kept.has(one.key)) this.#kept.set(one.key, one);
     this.#cancelled.push(...pendingDeletions.filter(({ action }) => action === 'cancelled'));
     return volumes;
   }

@@ -17,6 +17,11 @@ export function volumeKeyOf(claim: SavedObject): string | undefined {
   return name === '' ? undefined : `${kindPrefix.slice(0, -CLAIMS_PATH.length)}persistentvolumes/${name}`;
 }
 
+export function wasBound(claim: SavedObject): boolean {
+  const { stored } = claim;
+  return volumeNameOf(claim) !== '' && 'object' in stored && fieldAt(stored.object, 'status', 'phase') === 'Bound';
+}
+
 /**
  * Tells what became of the data of a claim that the backup has.
  * @param volume the existing PersistentVolume, or `returning` if the plan restores its object.

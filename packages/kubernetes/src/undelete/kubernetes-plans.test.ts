@@ -233,6 +233,50 @@ test('a Service that was created anew with another address is not present', asyn
   expect(outcome).toEqual({ 'services/specs/shop/web': 'identity 10.96.0.7 -> 10.96.0.9' });
 });
 
+test('a claim that is back without its volume is still lost', async () => {
+  const lost = { ...SHOP, [CLAIM]: { ...claim, status: { phase: 'Bound' } } };
+  expect((await planAgainst(lost, lost)).claims).toMatchObject([{ data: 'gone' }]);
+  expect((await planAgainst(lost, { ...lost, [DISK]: volumeOf('Retain') })).claims).toEqual([]);
+});
+
+test('a finished Job that was replaced or has expired stays out, with what it owned', async () => {
+  const status = { conditions: [{ type: 'Complete', status: 'True' }] };
+  const ownerReferences = [{ apiVersion: 'v1', kind: 'Job', name: 'once', uid: 'uid of jobs/shop/once' }];
+  const saved = {
+    'jobs/shop/hook': { kind: 'Job', spec: { parallelism: 1 }, status },
+    'jobs/shop/once': { kind: 'Job', spec: { ttlSecondsAfterFinished: 9 }, status },
+    'configmaps/shop/input': { kind: 'ConfigMap', metadata: { ownerReferences } },
+  };
+  const live = { ...SHOP, 'jobs/shop/hook': { kind: 'Job', metadata: { uid: 'new' }, spec: { parallelism: 2 } } };
+  expect((await planAgainst(saved, live)).outcome).toEqual({
+    'jobs/shop/hook': 'finished',
+    'jobs/shop/once': 'finished',
+    'configmaps/shop/input': 'finished Job once',
+  });
+});
+
+test('a custom resource that a webhook converts goes back to its old version, if its content has changed', async () => {
+  const spec = { group: 'b.io', versions: [{ name: 'v1beta1' }, { name: 'v1' }], conversion: { strategy: 'Webhook' } };
+  const state = (resource: JsonObject, storedVersions = ['v1beta1', 'v1']) => ({
+    'apiextensions.k8s.io/customresourcedefinitions/dbs.b.io': {
+      kind: 'CustomResourceDefinition',
+      spec,
+      status: { storedVersions },
+    },
+    'b.io/dbs/orders': { kind: 'Db', ...resource },
+  });
+  const old = { apiVersion: 'b.io/v1beta1', metadata: { generation: 1 }, spec: { size: 1 } };
+  const converted = { apiVersion: 'b.io/v1', metadata: { generation: 1 }, spec: { replicas: 1 } };
+  const fresh = { ...converted, metadata: { uid: 'new', generation: 1 } };
+  const planFor = (live: Objects) => planAgainst(state(old), live, { overwrite: true, selected: /orders/ });
+  expect((await planFor(state(converted))).outcome).toEqual({});
+  expect(parsed((await planFor(state(fresh))).written('b.io/dbs/orders'))).toMatchObject({
+    ...old,
+    metadata: { uid: 'new', generation: 2 },
+  });
+  expect((await planFor(state(fresh, ['v1']))).outcome).toEqual({ 'b.io/dbs/orders': 'identity apiVersion' });
+});
+
 test('a custom resource takes its old content in the new storage version', async () => {
   const spec = { group: 'b.io', versions: [{ name: 'v1beta1' }, { name: 'v1' }] };
   const state = (uid: string, version: string, size: number) => ({

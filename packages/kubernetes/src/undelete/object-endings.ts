@@ -38,6 +38,11 @@ export function endingOf(
   return isFinished(kind, object) && !factsOf(object).isBeingDeleted ? 'finished' : before;
 }
 
+/** True for a Job or pod that ran to its end, before the moment or after it. */
+export function hasFinished({ location, stored, ending }: SavedObject): boolean {
+  return ending === 'finished' || ('object' in stored && isFinished(location.kind, stored.object));
+}
+
 /**
  * True for a Job or pod that must not return. One that had finished at the moment returns with its status, which keeps Helm and GitOps from
  * creating it anew, unless its time to live would remove it again.

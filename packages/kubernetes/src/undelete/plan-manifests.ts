@@ -7,7 +7,7 @@ import { isRetained, volumeKeyOf } from './claim-volumes.ts';
 import { encryptionOf } from './cluster-evidence.ts';
 import { GeneratedObjects, internalReason, isPublishedCa } from './generated-objects.ts';
 import type { SavedObject, DecodedKey } from './decode-key.ts';
-import { isFinished } from './object-endings.ts';
+import { hasFinished } from './object-endings.ts';
 import { nameOfKey } from './undelete-types.ts';
 import { byNeed } from './write-order.ts';
 import { isDefaultAccount } from '../objects/default-account.ts';
@@ -78,12 +78,13 @@ export function planManifests(
 
 type Finding<Reason> = Pick<ManifestNote<Reason>, 'reason' | 'detail'>;
 
-function omissionOf({ stored, value, location, role, ending }: SavedObject): Finding<ManifestOmission> | undefined {
+function omissionOf(saved: SavedObject): Finding<ManifestOmission> | undefined {
+  const { stored, value, role } = saved;
   if (role === 'suspected') return { reason: 'encrypted' };
   if (stored.form === 'encrypted') return { reason: 'encrypted', detail: encryptionOf(value) };
   if (stored.form === 'unreadable') return { reason: 'unreadable', detail: stored.problem };
   if (isBeingDeleted(stored)) return { reason: 'deleted-then' };
-  return ending === 'finished' || isFinished(location.kind, stored.object) ? { reason: 'finished' } : undefined;
+  return hasFinished(saved) ? { reason: 'finished' } : undefined;
 }
 
 /** Kubernetes creates it in each new namespace, at the moment at which `kubectl apply` would, and then kubectl fails. */

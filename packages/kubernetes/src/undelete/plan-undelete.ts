@@ -2,7 +2,7 @@ import { removeOwnerReferences } from '../objects/edit-stored.ts';
 import { factsOf, isBeingDeleted } from '../objects/object-facts.ts';
 import { readStoredObject } from '../objects/read-stored-object.ts';
 import { chooseSealing, seal, type Sealing } from './choose-encryption.ts';
-import { judgeClaim, volumeKeyOf } from './claim-volumes.ts';
+import { judgeClaim, volumeKeyOf, wasBound } from './claim-volumes.ts';
 import { encryptionOf, type ClusterEvidence } from './cluster-evidence.ts';
 import { compareWithLive } from './compare-live.ts';
 import { Containers, isContainer } from './containers.ts';
@@ -10,10 +10,10 @@ import { adopterOf, GeneratedObjects, internalReason, isHistory, isPublishedCa }
 import { reachesBeyond } from './held-namespace.ts';
 import { firstRisk } from './judge-object.ts';
 import { openValue, plainValue, type SavedObject, type DecodedKey } from './decode-key.ts';
-import { isOver } from './object-endings.ts';
+import { hasFinished, isOver } from './object-endings.ts';
 import { VolumePlanner } from './plan-volumes.ts';
 import { resolveOwners, type Candidate, type Returning } from './resolve-owners.ts';
-import { inStorageVersion } from './storage-version.ts';
+import { inOneVersion } from './storage-version.ts';
 import {
   nameOfKey,
   type ClaimVolume,
@@ -91,9 +91,12 @@ class Planner {
     for (let delays = 0; delays < DELAYS_MAX && delayBehindOwners(returning); delays++) {
       ({ returning, leftOut } = resolve());
     }
+    const finished = new Set(objects.filter(isOver).map(({ stored }) => factsIn(stored)?.uid));
     for (const { candidate, ...refusal } of leftOut) {
       if (isContainer(candidate.saved)) this.#ownerless.add(candidate.saved);
-      this.#leaveOut(candidate.saved, this.#isUnasked(candidate) ? { reason: 'generated' } : refusal);
+      if (this.#isUnasked(candidate)) refusal.reason = 'generated';
+      else if (factsIn(candidate.stored)?.owners.every(({ uid }) => finished.has(uid))) refusal.reason = 'finished';
+      this.#leaveOut(candidate.saved, refusal.reason === 'generated' ? { reason: 'generated' } : refusal);
     }
     const created = createdUids(returning.map(({ candidate }) => candidate));
     for (const one of returning) this.#plan.steps.push(this.#stepOf(one, created));
@@ -145,14 +148,17 @@ class Planner {
     if (today?.value.equals(saved.value) === true && !isBeingDeleted(saved.stored)) return 'present';
     const unwanted = this.#unwanted(saved, today);
     if (unwanted !== undefined) return { reason: unwanted };
-    if (today === undefined && isOver(saved) && (options.namesEach !== true || saved.role !== undefined)) {
-      return { reason: 'finished' };
-    }
+    const isNamed = options.namesEach === true && saved.role === undefined;
+    if (today === undefined && !isNamed && isOver(saved)) return { reason: 'finished' };
     const compared =
       today === undefined
         ? { plain: plainValue(saved) }
-        : compare(inStorageVersion(saved, this.#input.live, options.encryption), today, options);
-    if (compared === 'present' || 'reason' in compared) return compared;
+        : compare(...inOneVersion(saved, today, { live: this.#input.live, encryption: options.encryption }), options);
+    if (compared === 'present') return compared;
+    if ('reason' in compared) {
+      // Helm replaces the Job of a hook with each upgrade.
+      return compared.reason === 'identity' && !isNamed && hasFinished(saved) ? { reason: 'finished' } : compared;
+    }
     if (saved.lease !== 0n && options.leasedKeys === 'leave-out') return { reason: 'lease' };
     const place = this.#containers.placeOf(saved, evidence);
     if ('reason' in place) return place;
@@ -234,7 +240,9 @@ class Planner {
     const present = new Set(this.#plan.present.map(nameOfKey));
     const written = new Set(this.#plan.steps.map(({ key }) => nameOfKey(key)));
     const erased = new Set(objects.flatMap(({ key, ending }) => (ending === 'erased' ? nameOfKey(key) : [])));
-    const missing = claims.filter(({ key }) => !present.has(nameOfKey(key)));
+    // A claim that an earlier run has restored is no better off.
+    const hasLostVolume = (claim: SavedObject): boolean => wasBound(claim) && !live.has(volumeKeyOf(claim)!);
+    const missing = claims.filter((claim) => !present.has(nameOfKey(claim.key)) || hasLostVolume(claim));
     return missing.map((claim) => {
       const key = volumeKeyOf(claim) ?? '';
       const volume = live.get(key);
@@ -244,6 +252,10 @@ class Planner {
       return judgeClaim(claim, openValue(key, volume.value, options.encryption).stored);
     });
   }
+}
+
+function factsIn(stored: SavedObject['stored']): ReturnType<typeof factsOf> | undefined {
+  return 'object' in stored ? factsOf(stored.object) : undefined;
 }
 
 function isNewEncryptedWorkload({ stored, location, today }: Wanted): boolean {

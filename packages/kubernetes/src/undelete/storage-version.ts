@@ -1,30 +1,49 @@
 import { jsonValue } from '../objects/edit-stored.ts';
-import { fieldAt } from '../objects/object-facts.ts';
+import { factsOf, fieldAt, listIn } from '../objects/object-facts.ts';
 import { readStoredObject } from '../objects/read-stored-object.ts';
+import type { JsonObject } from '../objects/stored-object.ts';
 import { openValue, type SavedObject } from './decode-key.ts';
 import { definitionKeyOf } from './definitions.ts';
-import { nameOfKey, type LiveKey, type UndeleteOptions } from './undelete-types.ts';
+import type { LiveKey, UndeleteOptions } from './undelete-types.ts';
 
 /**
- * Returns a custom resource in the version in which the existing one is stored. Without a webhook, an API server converts by changing only
- * the apiVersion (kubernetes.io, "Versions in CustomResourceDefinitions"). With a webhook, the resource stays as it is.
+ * Returns a saved custom resource and the existing one in the same version, so that they can be compared. Without a webhook, an API server
+ * converts by changing only the apiVersion (kubernetes.io, "Versions in CustomResourceDefinitions"). With a webhook, the resource goes back
+ * to its old version, which the API server converts when it reads.
  */
-export function inStorageVersion(
+export function inOneVersion(
   saved: SavedObject,
-  live: ReadonlyMap<string, LiveKey>,
-  encryption: UndeleteOptions['encryption'],
-): SavedObject {
-  const objectAt = (key: string) => {
-    const value = live.get(key)?.value;
-    const stored = value && openValue(key, value, encryption).stored;
+  today: LiveKey,
+  { live, encryption }: { live: ReadonlyMap<string, LiveKey> } & Pick<UndeleteOptions, 'encryption'>,
+): [SavedObject, LiveKey] {
+  const objectIn = (key: Buffer | string, one: LiveKey | undefined): JsonObject | undefined => {
+    const stored = one && openValue(key, one.value, encryption).stored;
     return stored !== undefined && 'object' in stored ? stored.object : undefined;
   };
+  const savedAs = (object: JsonObject): [SavedObject, LiveKey] => {
+    const value = jsonValue(object);
+    return [{ ...saved, value, decrypted: undefined, stored: readStoredObject(value) }, today];
+  };
   const definitionKey = definitionKeyOf(saved.location);
-  if (definitionKey === undefined || !('object' in saved.stored)) return saved;
-  const apiVersion = objectAt(nameOfKey(saved.key))?.['apiVersion'];
-  if (apiVersion === undefined || apiVersion === saved.stored.apiVersion) return saved;
-  const definition = objectAt(definitionKey);
-  if (definition === undefined || fieldAt(definition, 'spec', 'conversion', 'strategy') === 'Webhook') return saved;
-  const value = jsonValue({ ...saved.stored.object, apiVersion });
-  return { ...saved, value, decrypted: undefined, stored: readStoredObject(value) };
+  if (definitionKey === undefined || !('object' in saved.stored)) return [saved, today];
+  const { object: old, apiVersion: oldVersion } = saved.stored;
+  const now = objectIn(saved.key, today);
+  if (now === undefined || now['apiVersion'] === oldVersion) return [saved, today];
+  const definition = objectIn(definitionKey, live.get(definitionKey));
+  if (definition === undefined) return [saved, today];
+  if (fieldAt(definition, 'spec', 'conversion', 'strategy') !== 'Webhook') {
+    return savedAs({ ...old, apiVersion: now['apiVersion']! });
+  }
+  // Only a change outside the metadata and the status raises the generation.
+  const generationOf = (object: JsonObject): unknown => fieldAt(object, 'metadata', 'generation');
+  if (factsOf(old).uid === factsOf(now).uid && generationOf(old) === generationOf(now)) {
+    return savedAs({ ...now, metadata: old['metadata']! });
+  }
+  // After a migration has taken a version off this list, its definition may drop it at any time.
+  const storedVersions = listIn(fieldAt(definition, 'status', 'storedVersions'));
+  if (!storedVersions.includes(oldVersion.split('/').at(-1)!)) return [saved, today];
+  // The existing status has the fields of the new version, so the old one takes its place.
+  const { status: _status, ...content } = now;
+  const status = old['status'] === undefined ? {} : { status: old['status'] };
+  return [saved, { ...today, value: jsonValue({ ...content, ...status, apiVersion: oldVersion }) }];
 }

@@ -109,6 +109,7 @@ const PAGED_LISTS = new Set([
   'pendingDeletions',
   'changedMeanwhile',
   'refused',
+  'withoutManagers',
   'vanished',
   'changedAgain',
   'remaining',

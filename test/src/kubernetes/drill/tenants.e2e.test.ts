@@ -180,6 +180,22 @@ describe(
         expect(metadata['generation']).toBeGreaterThan(scaled.metadata['generation'] as number);
       });
 
+      test('a namespace that only the second one has lost is not looked for in the first', async () => {
+        const twin = { metadata: { name: 'twin' } };
+        await world.kubernetes.call('POST', '/api/v1/namespaces', twin);
+        const { metadata } = await other.call('POST', '/api/v1/namespaces', twin);
+        // No controller runs there, so it stays in its deletion.
+        await other.call('DELETE', '/api/v1/namespaces/twin');
+        await world.tasks.store(Number(metadata['resourceVersion']));
+        const words = ['-n', 'twin', '--revision', String(metadata['resourceVersion']), '--yes'];
+        const guessed = await world.undelete(words);
+        expect(guessed).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--registry-prefix /tenants/b') });
+        const named = await world.undelete([...words, '--registry-prefix', '/registry']);
+        expect(named.exitCode, named.stderr).toBe(0);
+        const going = await other.call('GET', '/api/v1/namespaces/twin');
+        await other.call('PUT', '/api/v1/namespaces/twin/finalize', { ...going, spec: { finalizers: [] } });
+      });
+
       test('the first one is rolled back as a whole, killed, finished and undone, and the second notices nothing', async () => {
         const versionsOf = (state: ClusterState) =>
           new Map(

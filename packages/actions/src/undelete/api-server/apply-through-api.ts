@@ -38,6 +38,7 @@ export async function applyThroughApi(plan: ApiPlan, context: ApiContext): Promi
     written: writer.written.size,
     changedMeanwhile: writer.changedMeanwhile,
     refused: writer.refused,
+    ...(writer.withoutManagers.length > 0 && { withoutManagers: writer.withoutManagers }),
     verified: writer.written.size - vanished.length,
     vanished,
     changedAgain: [],
@@ -49,6 +50,7 @@ class ApiWriter {
   readonly written = new Map<ApiStep, string>();
   readonly changedMeanwhile: string[] = [];
   readonly refused: NonNullable<UndeleteResult['refused']> = [];
+  readonly withoutManagers: NonNullable<UndeleteResult['withoutManagers']> = [];
   readonly ownerless: LeftOutKey[] = [];
   readonly #plan: ApiPlan;
   readonly #context: ApiContext;
@@ -78,10 +80,7 @@ class ApiWriter {
       if (location.kind === 'CustomResourceDefinition') {
         this.#newGroups.add(location.name.slice(location.name.indexOf('.') + 1));
       }
-      const managers = managersPatch(step);
-      if (managers !== undefined) {
-        await this.#patiently(step, () => this.#context.api.patch(this.#pathOf(step), managers));
-      }
+      await this.#restoreManagers(step);
     } catch (error) {
       const { status, message } = refusalIn(error);
       if (status === 409) this.changedMeanwhile.push(keyText(key));
@@ -94,6 +93,17 @@ class ApiWriter {
       bytesDone: 0,
       bytesTotal: 0,
     });
+  }
+
+  /** The object is back even if this is refused, as it is for a user who may create but not patch. */
+  async #restoreManagers(step: ApiStep): Promise<void> {
+    const managers = managersPatch(step);
+    if (managers === undefined) return;
+    try {
+      await this.#patiently(step, () => this.#context.api.patch(this.#pathOf(step), managers));
+    } catch (error) {
+      this.withoutManagers.push({ key: keyText(step.key), message: refusalIn(error).message });
+    }
   }
 
   /** Fills in the new uids of its owners. Undefined: none of them exists, so Kubernetes would delete it. */

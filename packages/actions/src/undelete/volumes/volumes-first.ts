@@ -14,14 +14,15 @@ export type OnUrgentVolumes<Result> = (
 ) => Promise<void>;
 
 interface Planning<Plan extends { result: VolumeReport }> {
-  /** @param beforeWait Must be awaited before the plan waits for the backups. */
-  planner: (beforeWait: () => Promise<void>) => () => Promise<Plan>;
+  /** @param beforeWait Must be awaited before the plan waits for the backups. It tells whether it has offered volumes. */
+  planner: (beforeWait: () => Promise<boolean>) => () => Promise<Plan>;
   /** Plans with what the backups have now. */
   planAtOnce: () => Promise<Plan>;
   keep: (plan: Plan, permissions: object) => Promise<Plan['result']>;
 }
 
 interface Context<Result> {
+  onPlanned?: ((planned: Result) => Promise<void>) | undefined;
   onUrgentVolumes?: OnUrgentVolumes<Result> | undefined;
   namespaceWaitMs?: number | undefined;
   onProgress?: OnUndeleteProgress | undefined;
@@ -31,23 +32,24 @@ interface Context<Result> {
 /** Returns a planner that offers to keep endangered volumes before any wait, and then waits for the claims that are about to go. */
 export function volumesFirst<Plan extends { result: VolumeReport }>(
   { planner, planAtOnce, keep }: Planning<Plan>,
-  { onUrgentVolumes, namespaceWaitMs = 0, onProgress, signal }: Context<Plan['result']>,
+  { onPlanned, onUrgentVolumes, namespaceWaitMs = 0, onProgress, signal }: Context<Plan['result']>,
 ): () => Promise<Plan> {
   const offered = new Set<string>();
   const offer = async (made: Plan): Promise<boolean> => {
+    await onPlanned?.(made.result);
     const urgent = made.result.volumes?.flatMap(({ key, state }) => (state === 'endangered' ? key : [])) ?? [];
     if (onUrgentVolumes === undefined || urgent.every((one) => offered.has(one))) return false;
     for (const one of urgent) offered.add(one);
     await onUrgentVolumes(made.result, (permissions) => keep(made, permissions));
     return true;
   };
-  const beforeWait = async (): Promise<void> => {
-    if (onUrgentVolumes === undefined) return;
+  const beforeWait = async (): Promise<boolean> => {
+    if (onUrgentVolumes === undefined) return false;
     // The plan after the wait reports whatever is wrong with the request.
     const early = await planAtOnce().catch((error: unknown) => {
       if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
     });
-    if (early !== undefined) await offer(early);
+    return early !== undefined && (await offer(early));
   };
   const plan = planner(beforeWait);
   const endsMs = Date.now() + namespaceWaitMs;
@@ -63,4 +65,21 @@ export function volumesFirst<Plan extends { result: VolumeReport }>(
       await systemClock.sleep(CLAIM_PERIOD_MS, signal);
     }
   };
+}
+
+/** A restorer cannot be asked to pause, so `beforeWait` runs while it waits for the backups. */
+export async function askMeanwhile<Plan>(
+  ask: (onProgress: OnUndeleteProgress) => Promise<Plan>,
+  beforeWait: () => Promise<boolean>,
+  { onProgress }: { onProgress?: OnUndeleteProgress | undefined },
+): Promise<Plan> {
+  let meanwhile: Promise<boolean> | undefined;
+  const asked = ask((progress) => {
+    onProgress?.(progress);
+    // Its failure is thrown below.
+    if (progress.phase === 'await-backups') (meanwhile ??= beforeWait()).catch(() => undefined);
+  });
+  await asked.catch(() => undefined);
+  // Keeping the volumes may have outdated the plan.
+  return await ((await meanwhile) === true ? ask((progress) => onProgress?.(progress)) : asked);
 }

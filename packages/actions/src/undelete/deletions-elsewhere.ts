@@ -1,0 +1,43 @@
+import { orError } from '@etcd-ops/core';
+import { hasDeletionTimestamp, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { readLaterChanges } from './later-changes.ts';
+import type { SavedKeys } from './read-saved-keys.ts';
+import type { SearchContext } from './search-deletions.ts';
+import type { UndeleteRequest } from './undelete-request.ts';
+
+/** Notes which other API servers have lost a selected namespace after the moment. The request then probably means one of them. */
+export async function withDeletionsElsewhere(
+  saved: SavedKeys,
+  { namespace: namespaces = [] }: UndeleteRequest,
+  context: SearchContext,
+): Promise<SavedKeys> {
+  const { otherRegistries: others = [], moment } = saved;
+  if (others.length === 0 || namespaces.length === 0) return saved;
+  const keyOf = (prefix: string, name: string): string => `${prefix}/namespaces/${name}`;
+  const prefixes = [REGISTRY_PREFIX, ...others.map(({ prefix }) => prefix)];
+  const keys = prefixes.flatMap((prefix) => namespaces.map((name) => keyOf(prefix, name)));
+  /** Has an entry for each namespace that was deleted, which tells whether that is still its last change. */
+  const isGone = new Map<string, boolean>();
+  const wanted = new Set(keys);
+  // A user of etcd may be limited to the keys of one API server, and these notes must not stop the work there.
+  await orError(() =>
+    readLaterChanges(
+      saved,
+      {
+        keys,
+        onChange: ({ key, revision, isTombstone, put }) => {
+          if (!wanted.has(key) || revision <= moment.facts.revision) return;
+          const isDeletion = isTombstone || hasDeletionTimestamp(put().value);
+          if (isDeletion || isGone.has(key)) isGone.set(key, isDeletion);
+        },
+      },
+      context,
+    ),
+  );
+  const untouched = namespaces.filter((name) => !isGone.has(keyOf(REGISTRY_PREFIX, name)));
+  const otherRegistries = others.map(({ prefix }) => {
+    const deleted = untouched.filter((name) => isGone.get(keyOf(prefix, name)) === true);
+    return { prefix, ...(deleted.length > 0 && { deleted }) };
+  });
+  return { ...saved, otherRegistries };
+}

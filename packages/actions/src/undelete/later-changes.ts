@@ -1,0 +1,39 @@
+import { keyAfter } from '@etcd-ops/core';
+import { BackupHistory, type HistorySegment } from '@etcd-ops/kubernetes/deletions';
+import type { SavedKeys } from './read-saved-keys.ts';
+import type { SearchContext } from './search-deletions.ts';
+import { clusterIdsOf } from './undelete-backups.ts';
+
+interface ChangeReader {
+  /** As latin1 text. The reader is also told of the keys between them. */
+  keys: readonly string[];
+  /** It may also be told of changes before the moment. */
+  onChange: Parameters<HistorySegment['changes']>[1];
+  isDone?: () => boolean;
+}
+
+/** Reads what happened to some keys after they were saved, oldest first: from the backups, and then from the cluster's own history. */
+export async function readLaterChanges(
+  saved: SavedKeys,
+  { keys, onChange, isDone = () => false }: ChangeReader,
+  { backups, cluster, signal }: SearchContext,
+): Promise<void> {
+  const repository = await backups.repository(false);
+  if (repository === undefined) return;
+  const names = keys.toSorted();
+  const range = { from: Buffer.from(names[0]!, 'latin1'), to: keyAfter(Buffer.from(names.at(-1)!, 'latin1')) };
+  // Each key comes from the moment before its own deletion.
+  const since = Math.min(saved.moment.facts.revision, ...(saved.deletions ?? []).map(({ revision }) => revision));
+  const { store, inventory, identities } = repository;
+  const { timeline } = saved.moment.facts;
+  await using newest = new BackupHistory(store, inventory, { identities, signal });
+  await using own = new BackupHistory(store, inventory, { timeline, identities, signal });
+  const history = newest.timelineOf(since) === own.timelineOf(since) ? newest : own;
+  for (const segment of history.segments().toReversed()) {
+    if (segment.to > since && !isDone()) await segment.changes(range, onChange);
+  }
+  const head = history === newest && !isDone() ? await cluster?.head() : undefined;
+  if (head === undefined || head.revision <= history.newest) return;
+  if (!clusterIdsOf(repository, timeline).includes(head.clusterId)) return;
+  await (await cluster!.history(history.newest, head.revision, range))?.changes(range, onChange);
+}

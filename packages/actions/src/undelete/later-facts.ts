@@ -1,0 +1,18 @@
+import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { withDeletionsElsewhere } from './deletions-elsewhere.ts';
+import { registriesBeside } from './other-registries.ts';
+import { withEndings } from './read-endings.ts';
+import type { SavedKeys } from './read-saved-keys.ts';
+import type { SearchContext } from './search-deletions.ts';
+import type { UndeleteRequest } from './undelete-request.ts';
+
+/** Adds what only the history after the moment can tell about saved keys. */
+export async function withLaterFacts(
+  saved: SavedKeys,
+  request: UndeleteRequest,
+  context: SearchContext,
+): Promise<SavedKeys> {
+  const isDefault = saved.registryPrefixes.join() === REGISTRY_PREFIX;
+  const others = isDefault ? await registriesBeside(request, context, saved) : {};
+  return await withDeletionsElsewhere({ ...(await withEndings(saved, request, context)), ...others }, request, context);
+}

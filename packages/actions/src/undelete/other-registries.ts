@@ -1,0 +1,45 @@
+import { EtcdOpsError, orError } from '@etcd-ops/core';
+import { normalPrefix, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { findRegistries } from '@etcd-ops/kubernetes/undelete';
+import { shellWord } from '@etcd-ops/texts';
+import { failureTexts } from '@etcd-ops/texts/failures';
+import { namesObjects } from '../selection/select-keys.ts';
+import type { TargetCluster } from './target-cluster.ts';
+import type { UndeleteRequest } from './undelete-request.ts';
+import type { UndeleteResult } from './undelete-result.ts';
+
+type Others = { otherRegistries?: UndeleteResult['otherRegistries'] | undefined };
+
+/**
+ * Returns the API servers that a selection of objects below the default prefix passes over. One may be newer than the backup in which they
+ * were searched, so the running cluster is asked, too.
+ */
+export async function registriesBeside(
+  request: UndeleteRequest,
+  { cluster }: { cluster?: TargetCluster | undefined },
+  { otherRegistries: known = [] }: Others = {},
+): Promise<Pick<UndeleteResult, 'otherRegistries'>> {
+  const { registryPrefix = [REGISTRY_PREFIX], deletion } = request;
+  const isDefault = registryPrefix.map(normalPrefix).join() === REGISTRY_PREFIX;
+  if (!namesObjects(request) || deletion !== undefined || !isDefault) return {};
+  // A user of etcd may be limited to the keys of one API server.
+  const live =
+    cluster && (await orError(async () => findRegistries(await cluster.moment((await cluster.head()).revision, 0))));
+  const running = Array.isArray(live) && live.includes(REGISTRY_PREFIX) ? live : [];
+  const others = new Set([...known.map(({ prefix }) => prefix), ...running]);
+  others.delete(REGISTRY_PREFIX);
+  return others.size === 0 ? {} : { otherRegistries: [...others].map((prefix) => ({ prefix })) };
+}
+
+/** Adds the other API servers to the failure of a request that found nothing below the default prefix. */
+export function namingOtherRegistries(error: EtcdOpsError, { otherRegistries = [] }: Others): EtcdOpsError {
+  const prefixes = otherRegistries.map(({ prefix }) => prefix);
+  if (prefixes.length === 0) return error;
+  const { code, message, facts } = error;
+  const flag = `--registry-prefix ${shellWord(prefixes[0]!)}`;
+  const remedy = {
+    en: `Only ${REGISTRY_PREFIX} was searched, but this etcd also has API servers below ${prefixes.join(', ')}. Choose one as in ${flag}. ${error.remedy}`,
+    zh: `只查找了 ${REGISTRY_PREFIX}，但此 etcd 在 ${prefixes.join('、')} 之下还有 API server。可用 ${flag} 这样的参数选择。${failureTexts(error).remedy.zh}`,
+  };
+  return EtcdOpsError.relayed(code, { message, facts, remedy });
+}

@@ -1,0 +1,87 @@
+import type { UndeleteResult } from '@etcd-ops/actions/undelete';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { prefixesOfCluster, REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
+import { ownText, shellWord, type LocalizedText } from '@etcd-ops/texts';
+import { choose } from '../output/confirm.ts';
+import { canAsk } from './permissions.ts';
+
+type Others = NonNullable<UndeleteResult['otherRegistries']>;
+type Planned = Pick<UndeleteResult, 'otherRegistries' | 'deletions'>;
+
+/** The options as they were typed, where the prefix may be missing. */
+export type WithoutRegistry<Options> = Omit<Options, 'registryPrefix'> & { registryPrefix?: string[] };
+
+/** Is awaited with each plan. `hasWork`: the plan would write something. */
+export type CheckRegistry = (planned: Planned, hasWork: boolean) => Promise<void>;
+
+class OtherRegistryChosen extends Error {
+  readonly prefix: string;
+
+  constructor(prefix: string) {
+    super(`the user chose ${prefix}`);
+    this.prefix = prefix;
+  }
+}
+
+/**
+ * Runs a command for one API server. If the etcd has several and none is named, the user is asked, and the command starts again with the
+ * answer. A script gets /registry, as it always has, and a warning.
+ */
+export async function withChosenRegistry<Typed extends { registryPrefix?: string[]; yes: boolean; plan: boolean }>(
+  typed: Typed,
+  run: (options: Typed & { registryPrefix: string[] }, check: CheckRegistry) => Promise<void>,
+): Promise<void> {
+  let isSettled = typed.registryPrefix !== undefined;
+  const check: CheckRegistry = async ({ otherRegistries: others, deletions }, hasWork) => {
+    if (others === undefined || isSettled) return;
+    isSettled = true;
+    if (canAsk(typed)) return await ask(others);
+    // The newest deletion is not the one of this plan, or the plan would report success while the namespace stays deleted.
+    const isWrong = others.some(({ deleted }) => deleted !== undefined) && (deletions !== undefined || !hasWork);
+    if (isWrong && !typed.plan) throw new EtcdOpsError('USAGE', { message: situation(others), remedy: advice(others) });
+    const [{ en, zh }, remedy] = [situation(others), advice(others)];
+    const warning = {
+      en: `${en}. This plan is for ${REGISTRY_PREFIX}. ${remedy.en}`,
+      zh: `${zh}。此计划针对 ${REGISTRY_PREFIX}。${remedy.zh}`,
+    };
+    process.stderr.write(`etcd-ops: ${ownText(warning)}\n`);
+  };
+  try {
+    await run({ ...typed, registryPrefix: typed.registryPrefix ?? [REGISTRY_PREFIX] }, check);
+  } catch (error) {
+    if (!(error instanceof OtherRegistryChosen)) throw error;
+    await run({ ...typed, registryPrefix: [...prefixesOfCluster(error.prefix)] }, check);
+  }
+}
+
+async function ask(others: Others): Promise<void> {
+  const { en, zh } = situation(others);
+  const prefix = await choose({
+    what: { en: `${en}. Which one do you mean?`, zh: `${zh}。你指的是哪一个？` },
+    choices: [REGISTRY_PREFIX, ...others.map((one) => one.prefix)],
+  });
+  if (prefix !== REGISTRY_PREFIX) throw new OtherRegistryChosen(prefix);
+}
+
+function situation(others: Others): LocalizedText {
+  const prefixes = [REGISTRY_PREFIX, ...others.map(({ prefix }) => prefix)];
+  const losses = others.flatMap(({ prefix, deleted = [] }) => deleted.map((name) => ({ prefix, name })));
+  return {
+    en: [
+      `This etcd has ${prefixes.length} API servers, below ${prefixes.join(', ')}`,
+      ...losses.map(({ prefix, name }) => `the namespace ${name} was deleted below ${prefix}`),
+    ].join('; '),
+    zh: [
+      `此 etcd 中有 ${prefixes.length} 个 API server，位于 ${prefixes.join('、')} 之下`,
+      ...losses.map(({ prefix, name }) => `${prefix} 之下的命名空间 ${name} 已被删除`),
+    ].join('；'),
+  };
+}
+
+function advice(others: Others): LocalizedText {
+  const { prefix } = others.find(({ deleted }) => deleted !== undefined) ?? others[0]!;
+  const [other, own] = [prefixesOfCluster(prefix).join(','), REGISTRY_PREFIX].map(
+    (value) => `--registry-prefix ${shellWord(value)}`,
+  );
+  return { en: `Choose one with ${other} or ${own}.`, zh: `请用 ${other} 或 ${own} 选择其一。` };
+}
