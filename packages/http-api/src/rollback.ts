@@ -23,6 +23,7 @@ export type RollbackOrder = z.infer<typeof rollbackOrderSchema>;
 
 const { equal, leftOut, command, plan, terminating, notFound, otherCluster } = undeleteSummarySchema.shape;
 const { skipsTerminating, holders, missingReferences } = undeleteSummarySchema.shape;
+const { volumes, keepCommands, keepPlan, pendingDeletions, emptyClaims } = undeleteSummarySchema.shape;
 
 export const rollbackSummarySchema = z.object({
   counts: z.object({ create: z.int(), revert: z.int(), delete: z.int() }),
@@ -45,6 +46,11 @@ export const rollbackSummarySchema = z.object({
     .array(z.object({ kind: guardedSchema, keys: z.int(), examples: z.array(z.string()) }))
     .describe('Deletions that need a confirmation of their own'),
   leftOut,
+  volumes,
+  keepCommands,
+  keepPlan,
+  pendingDeletions,
+  emptyClaims,
   terminating,
   skipsTerminating,
   holders,

@@ -4,6 +4,7 @@ import { eventually, findBinary, missingBinary, QUIET_SCHEDULE, tempDir, type Te
 import type { Browser, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { connectTasks, Keys, startCli } from '../fixture/index.ts';
+import { phaseOf } from '../kubernetes/drill/cluster-state.ts';
 import { namespaceObjects, OVENS } from '../kubernetes/namespace-objects.ts';
 import { findApiServer, NO_API_SERVER, startKubernetes, type TestKubernetes } from '../kubernetes/start-kubernetes.ts';
 import { checkPage, openInTree, pressByKeyboard, typeByKeyboard } from './check-pages.ts';
@@ -17,6 +18,7 @@ const SHOP = '/api/v1/namespaces/shop';
 const CLUSTER = `payments-${'eu-central-1-'.repeat(3)}production`;
 const LONG_KEY = `${'a-very-long-name-without-a-break'.repeat(8)}${MARKUP}`;
 const DEPLOYMENT = '/registry/deployments/shop/web';
+const DISK = '/api/v1/persistentvolumes/disk';
 const SCREENS = [
   { locale: 'zh-CN', colorScheme: 'light', viewport: { width: 390, height: 800 } },
   { locale: 'en-GB', colorScheme: 'dark', viewport: { width: 390, height: 800 } },
@@ -54,6 +56,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   for (const { collection, object } of namespaceObjects('shop')) {
     await eventually(() => call('POST', collection, object), WAIT);
   }
+  await bindDisk(kubernetes);
   const at = await stored();
   const before = await call('GET', `${SHOP}/configmaps/web`);
   await call('DELETE', SHOP);
@@ -67,9 +70,16 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
     .getByRole('button', { name: /keys deleted.*namespace shop/ })
     .first()
     .waitFor();
+  await page
+    .getByRole('alert')
+    .getByText(/about to delete .* disk \(shop\/orders\)/)
+    .waitFor();
   await pressByKeyboard(page, page.getByRole('link', { name: /^See the keys at/ }));
   await openInTree(page, /^shop/);
   await pressByKeyboard(page, page.getByRole('link', { name: 'Undelete all of shop…' }));
+  await pressByKeyboard(page, page.getByRole('button', { name: 'Keep the volume now' }));
+  await page.getByText(/kept with the policy Retain/).waitFor();
+  expect(await call('GET', DISK)).toMatchObject({ spec: { persistentVolumeReclaimPolicy: 'Retain' } });
   let knownRevision = 0;
   page.on('response', (answer) => {
     if (!answer.url().endsWith('/live?')) return;
@@ -85,6 +95,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
     data: before['data'],
     metadata: { uid: before.metadata.uid },
   });
+  expect(await call('GET', DISK)).toMatchObject({ spec: { persistentVolumeReclaimPolicy: 'Delete' } });
   // The keys of now are read at the newest revision that the page knows.
   const { kvs } = JSON.parse(await etcd.etcdctl('get', DEPLOYMENT, '-w', 'json')) as {
     kvs: [{ create_revision: number }];
@@ -103,6 +114,19 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   await checkLostServer(browser, ui, at);
   await runOfferedKubectl(ui, kubernetes, scratch);
 }, 900_000);
+
+/** No provisioner runs, so the volume stays released when its claim is gone. */
+async function bindDisk({ call }: TestKubernetes): Promise<void> {
+  const [access, size] = [{ accessModes: ['ReadWriteOnce'], storageClassName: 'disks' }, { storage: '1Gi' }];
+  const csi = { driver: 'disk.example', volumeHandle: 'disk' };
+  await call('POST', '/api/v1/persistentvolumes', {
+    metadata: { name: 'disk', annotations: { 'pv.kubernetes.io/provisioned-by': csi.driver } },
+    spec: { ...access, capacity: size, persistentVolumeReclaimPolicy: 'Delete', csi },
+  });
+  const claims = `${SHOP}/persistentvolumeclaims`;
+  await call('POST', claims, { metadata: { name: 'orders' }, spec: { ...access, resources: { requests: size } } });
+  await eventually(async () => phaseOf(await call('GET', `${claims}/orders`)) === 'Bound', WAIT);
+}
 
 /** Edits and deletes an object of a namespace and a cluster-wide one by the commands that stand beside their keys. */
 async function runOfferedKubectl(ui: RunningUi, { call, kubeconfig }: TestKubernetes, scratch: TempDir): Promise<void> {

@@ -8,3 +8,4 @@ export { isSecretKey } from './keys/secret-keys.ts';
 export { withoutContent } from './keys/show-value.ts';
 export { undeleteRequestAt } from './undelete/page-request.ts';
 export { summarizePlan } from './undelete/summarize-plan.ts';
+export { summarizeVolumes } from './undelete/summarize-volumes.ts';

@@ -26,7 +26,7 @@ import { answer } from './answers.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
 import { answerWithProgress, PROGRESS } from './progress-lines.ts';
 import { refuseFor } from './refusal.ts';
-import { auditFacts, checkSelector, openConfirmation } from './undo-requests.ts';
+import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
 
 /** Routes of a moment that make keys of the running cluster equal to it. */
 export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyPluginAsyncZod {
@@ -53,7 +53,7 @@ export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyP
         return {
           ...summarizeRollback(plan),
           command: rollbackCommand({ ...request, registryPrefix: plan.result.registryPrefixes! }, flags),
-          plan: seal.close(plan.confirmation),
+          ...sealPlan(seal, plan),
         };
       },
     );

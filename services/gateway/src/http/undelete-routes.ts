@@ -30,7 +30,7 @@ import { answer } from './answers.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
 import { answerWithProgress, PROGRESS } from './progress-lines.ts';
 import { Refusal, refuseFor } from './refusal.ts';
-import { auditFacts, checkSelector, openConfirmation } from './undo-requests.ts';
+import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
 
 export interface UndeleteServices {
   reads: Reads;
@@ -106,7 +106,7 @@ async function plan(services: UndeleteServices, place: MomentPlace, body: PlanRe
       // An API server has no revision of its own.
       comparedWith: { revision: revision ?? result.revision, time: new Date().toISOString() },
       command: undeleteCommand({ ...request, registryPrefix: result.registryPrefixes! }, flags),
-      ...(kubeTarget?.mayWrite(place.cluster) !== false && { plan: seal.close(confirmation) }),
+      ...(kubeTarget?.mayWrite(place.cluster) !== false && sealPlan(seal, { confirmation, result })),
       ...(kubeTargets && { kubeTargets }),
     };
   });

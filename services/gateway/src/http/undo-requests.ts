@@ -1,3 +1,5 @@
+import type { VolumeReport } from '@etcd-ops/actions/undelete';
+import { ONLY_VOLUMES } from '@etcd-ops/bus';
 import type { Session } from '../access/session.ts';
 import type { PlanSeal } from '../undo/plan-seal.ts';
 import type { AuditFacts } from './audit.ts';
@@ -16,6 +18,15 @@ export function openConfirmation(seal: PlanSeal, plan: string): string {
   const confirmation = seal.open(plan);
   if (confirmation === undefined) throw new Refusal('PLAN_OUTDATED');
   return confirmation;
+}
+
+/** Returns the confirmations of a plan, as the browser gets them. */
+export function sealPlan(
+  seal: PlanSeal,
+  { confirmation, result }: { confirmation: string; result: VolumeReport },
+): { plan: string; keepPlan?: string } {
+  const isUrgent = result.volumes?.some(({ state }) => state === 'endangered') === true;
+  return { plan: seal.close(confirmation), ...(isUrgent && { keepPlan: seal.close(ONLY_VOLUMES) }) };
 }
 
 /** Returns the selection and all options of a write, for the audit trail. */

@@ -1,3 +1,4 @@
+import { summarizeVolumes } from '@etcd-ops/actions/browse';
 import type { RollbackPlan } from '@etcd-ops/actions/rollback';
 import { keyNamer, summarizeNeeds } from '@etcd-ops/actions/undelete';
 import type { RollbackSummary } from '@etcd-ops/http-api';
@@ -32,6 +33,7 @@ export function summarizeRollback({ request, result }: RollbackPlan): Omit<Rollb
       ...sample(entries),
     })),
     ...summarizeNeeds(result),
+    ...summarizeVolumes(result, shortName),
     ...(notFound && { notFound }),
     ...(otherCluster && { otherCluster }),
     continues: result.continues !== undefined,

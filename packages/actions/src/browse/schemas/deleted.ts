@@ -27,6 +27,7 @@ export const deletedSchema = z.object({
         what: z.enum(['namespace', 'definition', 'release', 'object', 'objects', 'key', 'keys']),
         name: z.string(),
         namespace: z.string().exactOptional(),
+        registryPrefix: z.string().exactOptional().describe('Of Kubernetes objects: that of their API server'),
         keys: z.int(),
         lasting: z.int().describe('Of the keys, those that no controller replaces'),
         back: z.int().describe('Of the lasting ones, those that exist in the newest backup'),

@@ -80,6 +80,21 @@ export const undeleteSummarySchema = z.object({
     .object({ backups: z.string(), live: z.string() })
     .exactOptional()
     .describe('The backups are of another cluster than the live one: writing needs `allowOtherCluster`'),
+  volumes: z
+    .array(z.object({ name: z.string(), claim: z.string(), policy: z.string(), isEndangered: z.boolean() }))
+    .exactOptional()
+    .describe('PersistentVolumes that have or need the policy Retain until their claims are back'),
+  keepCommands: z.array(z.array(z.string())).exactOptional().describe('Keep the endangered volumes by hand'),
+  keepPlan: z
+    .string()
+    .exactOptional()
+    .describe(
+      'In the place of `plan`, it has only the endangered volumes kept, also while a namespace is being deleted',
+    ),
+  pendingDeletions: z
+    .array(z.string())
+    .exactOptional()
+    .describe('Claims and volumes that `cancelDeletion` takes out of their deletion'),
   emptyClaims: z.array(z.string()).exactOptional().describe('Claims that do not get their data back'),
   kubeTargets: z.array(z.string()).exactOptional().describe('What `kubeTarget` may name'),
   notFound: z.array(z.string()).exactOptional().describe('Named keys that neither the moment nor the cluster has'),

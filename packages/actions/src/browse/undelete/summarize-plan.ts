@@ -2,13 +2,14 @@ import { keyBytes, keyText } from '@etcd-ops/core';
 import type { UndeleteSummary } from '../schemas/undelete-plan.ts';
 import { summarizeNeeds } from '../../undelete/summarize-needs.ts';
 import { keyNamer, type UndeleteResult } from '../../undelete/undelete-result.ts';
+import { summarizeVolumes } from './summarize-volumes.ts';
 
 const EXAMPLES_MAX = 12;
 const DIFFERENT_MAX = 100;
 
 /** Sums up a plan for the pages. */
 export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
-  const { returns, leftOut, present, otherCluster, notFound, claims = [] } = result;
+  const { returns, leftOut, present, otherCluster, notFound } = result;
   const nameOf = keyNamer(result);
   const examplesOf = (entries: readonly { key: string }[]): string[] =>
     entries.slice(0, EXAMPLES_MAX).map(({ key }) => nameOf(key));
@@ -22,12 +23,11 @@ export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'co
   );
   const changed = leftOut.filter(({ reason }) => ['changed', 'recreated', 'uninstalled'].includes(reason));
   const different = [...returns.filter(({ action }) => action !== 'create'), ...changed].slice(0, DIFFERENT_MAX);
-  const emptied = claims.filter(({ data }) => ['gone', 'taken', 'empty'].includes(data));
   const guessed = returns.flatMap(({ guessedTtlSeconds }) => guessedTtlSeconds ?? []);
   return {
     ...counts(returns),
     ...(guessed.length === 0 ? {} : { guessedTtl: { keys: guessed.length, seconds: guessed[0]! } }),
-    ...(emptied.length === 0 ? {} : { emptyClaims: emptied.map(({ key }) => nameOf(key)) }),
+    ...summarizeVolumes(result, nameOf),
     changed: changed.length,
     equal: present,
     groups: [...groups].map(([name, steps]) => ({ name, ...counts(steps), examples: examplesOf(steps) })),

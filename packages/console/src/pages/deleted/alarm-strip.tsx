@@ -1,13 +1,20 @@
-import type { Timeline } from '@etcd-ops/http-api';
+import type { Timeline, UndeleteSummary } from '@etcd-ops/http-api';
+import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
+import { ask, momentPath } from '../base/api.ts';
 import { hrefOf } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
+import { useClock } from '../base/use-clock.ts';
+import { useLive } from '../live/use-live.ts';
+import { namesOfVolumes, useVolumeTexts } from '../undelete/volume-texts.ts';
 import { useDeletedTexts } from './deleted-texts.ts';
-import { undoHref, useDeleted, wholeOf, wordsOf } from './use-deleted.ts';
+import { undoHref, useDeleted, wholeOf, wordsOf, type Deletion } from './use-deleted.ts';
 
 const SHOWN_MAX = 3;
 const MINUTE_MS = 60_000;
+/** Each search for volumes costs a plan, and after this time a provisioner has long acted. */
+const VOLUMES_MS = 60 * MINUTE_MS;
 
 /** The deletions that raised an alarm and are not back. Releasing the pin of one ends it. */
 export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
@@ -37,6 +44,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
                 shortTime(Date.parse(one.time ?? one.before ?? data!.since), language),
               )}
             </strong>
+            <AlarmVolumes cluster={cluster} deletion={one} present={data!.timeline} />
             <a href={undoHref(cluster, data!.timeline, one)} aria-label={texts.undoWhat(wordsOf(one, language))}>
               {texts.undo}
             </a>
@@ -48,4 +56,33 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
       </p>
     </aside>
   );
+}
+
+/** Names the volumes that a recent deletion of Kubernetes objects endangers now. */
+function AlarmVolumes({
+  cluster,
+  deletion,
+  present,
+}: {
+  cluster: string;
+  deletion: Deletion;
+  present: number;
+}): ReactNode {
+  const texts = useVolumeTexts();
+  const { id, revision, timeline = present, registryPrefix, time, before } = deletion;
+  const isRecent = useClock() - Date.parse(time ?? before ?? '') < VOLUMES_MS;
+  const { data: live } = useLive(cluster);
+  const { data } = useQuery({
+    queryKey: ['plan', cluster, 'volumes', id],
+    queryFn: async () =>
+      await ask<UndeleteSummary>(
+        momentPath(cluster, `${revision}@${timeline}`, '/plan'),
+        {},
+        { select: { deletion: id } },
+      ),
+    enabled: isRecent && registryPrefix !== undefined && live?.state === 'live',
+    staleTime: 0,
+  });
+  const endangered = data?.volumes?.filter(({ isEndangered }) => isEndangered) ?? [];
+  return endangered.length === 0 ? null : <strong role="alert">{texts.endangered(namesOfVolumes(endangered))}</strong>;
 }

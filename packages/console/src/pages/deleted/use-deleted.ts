@@ -6,6 +6,8 @@ import { hrefOf } from '../base/place.ts';
 import { readableKey } from '../keys/readable.ts';
 import type { Burst } from '../timeline/use-activity.ts';
 
+const DEFAULT_REGISTRY = '/registry';
+
 export type Deletion = Deleted['deletions'][number] & {
   /** An accident is called after this part, if it has one that the user knows. */
   part?: NamedDeletion;
@@ -26,9 +28,12 @@ export function useDeleted(
 }
 
 export function wordsOf(deletion: Deletion, language: Language): string {
-  const { id, accident, part } = deletion;
+  const { id, accident, part, registryPrefix = DEFAULT_REGISTRY } = deletion;
+  const tenant = registryPrefix === DEFAULT_REGISTRY ? '' : ` (${registryPrefix})`;
   const isUnnamed = id === accident?.id && part === undefined;
-  return readableKey((isUnnamed ? accidentInWords(accident.parts) : deletionInWords(part ?? deletion))[language]);
+  return readableKey(
+    (isUnnamed ? accidentInWords(accident.parts) : deletionInWords(part ?? deletion))[language] + tenant,
+  );
 }
 
 /** Returns the accident of a deletion in the form of a deletion, or the deletion itself if it stands alone. */

@@ -50,7 +50,8 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
   if (course?.state === 'done') return <Done place={place} course={course} onCompare={compare} />;
   const total = counts.create + counts.revert + counts.delete;
   const isConfirmed = (typed === cluster || total === 0) && confirm.every((one) => ticked.includes(tickOf(one)));
-  const canWrite = isConfirmed && !isBusy && !isOld && !mustWait(plan) && (total > 0 || plan.continues);
+  const hasWork = total > 0 || plan.continues || plan.volumes !== undefined;
+  const canWrite = isConfirmed && !isBusy && !isOld && !mustWait(plan) && hasWork;
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (canWrite) void write({ ...request, plan: plan.plan, allowDelete: confirm.map(({ kind }) => kind) });

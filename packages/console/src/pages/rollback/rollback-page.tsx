@@ -21,6 +21,7 @@ import { useLive } from '../live/use-live.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';
+import { PlanVolumes } from '../undelete/plan-volumes.tsx';
 import { Hindrance, LeftOut, nameOfSelection, selectionOf } from '../undelete/undelete-page.tsx';
 import { useUndeleteTexts } from '../undelete/undelete-texts.ts';
 import { RollbackForm } from './rollback-form.tsx';
@@ -113,6 +114,12 @@ function RollbackPlan({ place, timeline, moment, select }: RollbackProps & { sel
         {at !== undefined && plan === undefined && error === null && <Waiting>{common.loading}</Waiting>}
         {plan !== undefined && (
           <>
+            <PlanVolumes
+              place={{ ...place, at }}
+              plan={plan}
+              route="/rollback"
+              request={isHere ? request : undefined}
+            />
             {plan.continues && <p className="plan-warning">{texts.continues}</p>}
             <Changes plan={plan} />
             <LeftOut plan={plan} />

@@ -85,6 +85,7 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
   };
   if (course?.state === 'done') return <Done place={place} course={course} onCompare={compare} />;
   const isConfirmed = (overwritten === 0 || typed === cluster) && (otherCluster === undefined || allowOtherCluster);
+  const hasWork = returns + overwritten > 0 || plan.volumes !== undefined;
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (isConfirmed && !isBusy && !isOld) {
@@ -118,7 +119,7 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
       <button
         type="submit"
         className="button main past"
-        disabled={!isConfirmed || isBusy || isOld || mustWait(plan) || returns + overwritten === 0}
+        disabled={!isConfirmed || isBusy || isOld || mustWait(plan) || !hasWork}
       >
         {texts.button(returns + overwritten)}
       </button>

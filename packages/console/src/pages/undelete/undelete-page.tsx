@@ -20,6 +20,7 @@ import { UndeleteForm } from './undelete-form.tsx';
 import { Differences } from './differences.tsx';
 import { KindChoices, useKinds } from './kinds.tsx';
 import { OtherWays, useDestination } from './other-ways.tsx';
+import { PlanVolumes } from './plan-volumes.tsx';
 import { useUndeleteTexts } from './undelete-texts.ts';
 import { shellCommand } from '@etcd-ops/texts';
 
@@ -72,6 +73,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
   const { isLimited, note } = useRoleLimit('write', place.cluster);
   const { cluster, at } = place;
   const { kubeTarget } = destination.fields;
+  const request = { select, overwrite, ...destination.fields };
   const {
     data: plan,
     error,
@@ -81,8 +83,11 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
   } = useQuery({
     queryKey: ['plan', cluster, at, isRunning ? 'running' : now, select, overwrite, destination.fields],
     queryFn: async () => {
-      const request = { select, overwrite, ...destination.fields, ...(isRunning ? {} : { now }) };
-      return await ask<UndeleteSummary>(momentPath(cluster, at!, '/plan'), {}, request);
+      return await ask<UndeleteSummary>(
+        momentPath(cluster, at!, '/plan'),
+        {},
+        isRunning ? request : { ...request, now },
+      );
     },
     enabled: at !== undefined && now !== undefined && (live !== undefined || liveError !== null),
     placeholderData: keepPreviousData,
@@ -108,10 +113,8 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
                 ? undeleteTexts.withCluster(nameOf(moment), kubeTarget)
                 : texts.asItWas(nameOf(moment), nameOf(plan.comparedWith))}
             </p>
+            <PlanVolumes place={place} plan={plan} route="/return" request={isHere ? request : undefined} />
             <Sums plan={plan} />
-            {plan.emptyClaims !== undefined && (
-              <p className="plan-warning">{undeleteTexts.emptyClaims(plan.emptyClaims)}</p>
-            )}
             <Groups plan={plan} />
             <KindChoices plan={plan} kinds={kinds} />
             {isInPlace && (
@@ -146,7 +149,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
             <UndeleteForm
               place={place}
               plan={plan}
-              request={{ select, overwrite, ...destination.fields }}
+              request={request}
               isOld={isPlaceholderData || isFetching || destination.isTyping}
               onCompare={() => void refetch()}
             />

@@ -1,0 +1,24 @@
+import { keepCommands } from '@etcd-ops/kubernetes/objects';
+import type { VolumeReport } from '../../undelete/volumes/keep-volumes.ts';
+import type { UndeleteSummary } from '../schemas/undelete-plan.ts';
+
+type VolumeSummary = Pick<UndeleteSummary, 'volumes' | 'keepCommands' | 'pendingDeletions' | 'emptyClaims'>;
+
+/** Sums up what an undelete or a rollback means for disks. */
+export function summarizeVolumes(report: VolumeReport, nameOf: (key: string) => string): VolumeSummary {
+  const { claims = [], pendingDeletions = [] } = report;
+  const volumes = (report.volumes ?? []).map(({ key, claim, policy, state }) => ({
+    name: key.split('/').at(-1)!,
+    claim: claim.split('/').slice(-2).join('/'),
+    policy,
+    isEndangered: state === 'endangered',
+  }));
+  const commands = keepCommands(volumes.filter(({ isEndangered }) => isEndangered));
+  const emptied = claims.filter(({ data }) => ['gone', 'taken', 'empty'].includes(data));
+  return {
+    ...(volumes.length > 0 && { volumes }),
+    ...(commands.length > 0 && { keepCommands: commands }),
+    ...(pendingDeletions.length > 0 && { pendingDeletions: pendingDeletions.map(({ key }) => nameOf(key)) }),
+    ...(emptied.length > 0 && { emptyClaims: emptied.map(({ key }) => nameOf(key)) }),
+  };
+}

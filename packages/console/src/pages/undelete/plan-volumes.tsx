@@ -1,0 +1,63 @@
+import type { UndeleteSummary } from '@etcd-ops/http-api';
+import { shellLine } from '@etcd-ops/texts';
+import type { ReactNode } from 'react';
+import type { ClusterPlace } from '../base/place.ts';
+import { readable } from '../keys/readable.ts';
+import { CopyButton } from '../parts/copy-button.tsx';
+import { Failure } from '../parts/failure.tsx';
+import { Prose } from '../parts/prose.tsx';
+import { useWriting } from './undelete-form.tsx';
+import { useUndeleteTexts } from './undelete-texts.ts';
+import { namesOfVolumes, useVolumeTexts } from './volume-texts.ts';
+
+interface PlanVolumesProps {
+  place: ClusterPlace;
+  plan: Pick<UndeleteSummary, 'volumes' | 'keepCommands' | 'keepPlan' | 'pendingDeletions' | 'emptyClaims'>;
+  route: '/return' | '/rollback';
+  /** It is absent if this page may not write. */
+  request: object | undefined;
+}
+
+/** The top of a plan: the disks that cannot wait for it, with a button that keeps them at once, and the disks that are lost. */
+export function PlanVolumes({ place, plan, route, request }: PlanVolumesProps): ReactNode {
+  const [texts, shared] = [useVolumeTexts(), useUndeleteTexts()];
+  const { volumes = [], keepCommands = [], keepPlan, pendingDeletions, emptyClaims } = plan;
+  const { error, isBusy, write } = useWriting(place, route);
+  const endangered = volumes.filter(({ isEndangered }) => isEndangered);
+  const kept = volumes.filter(({ isEndangered }) => !isEndangered);
+  const command = keepCommands.map(shellLine).join('\n');
+  return (
+    <>
+      {endangered.length > 0 && (
+        <div className="plan-warning plan-volumes">
+          <strong role="alert">{texts.endangered(namesOfVolumes(endangered))}</strong>
+          {request !== undefined && keepPlan !== undefined && (
+            <button
+              type="button"
+              className="button main past"
+              disabled={isBusy}
+              onClick={() => void write({ ...request, plan: keepPlan })}
+            >
+              {texts.keep(endangered.length)}
+            </button>
+          )}
+          {error !== undefined && <Failure error={error} />}
+          <p>{texts.how}</p>
+          <pre className="command" tabIndex={0}>
+            {command}
+          </pre>
+          <CopyButton text={command} />
+        </div>
+      )}
+      {kept.length > 0 && <p role="status">{texts.kept(namesOfVolumes(kept))}</p>}
+      {pendingDeletions !== undefined && (
+        <p className="plan-warning">
+          <span>
+            <Prose text={texts.pending(readable(pendingDeletions.join(', ')))} />
+          </span>
+        </p>
+      )}
+      {emptyClaims !== undefined && <p className="plan-warning">{shared.emptyClaims(emptyClaims)}</p>}
+    </>
+  );
+}
