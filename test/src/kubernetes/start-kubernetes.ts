@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
 import type { ClientRequest } from 'node:http';
-import { request } from 'node:https';
+import { request, type RequestOptions } from 'node:https';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import {
@@ -107,7 +107,9 @@ export async function startKubernetes({
     ...['--flex-volume-plugin-dir', directory.file('plugins'), '--kube-api-qps', '500', '--kube-api-burst', '1000'],
     ...['--pvclaimbinder-sync-period', '1s'],
   ];
-  const call = callerOf(port);
+  // The certificate is the one that the server made for itself.
+  const headers = { authorization: `Bearer ${TOKEN}` };
+  const call = callerOf(request, { host: '127.0.0.1', port, rejectUnauthorized: false, headers });
   let [server, manager]: (GuardedProcess | undefined)[] = [];
   // An API server that is asked to stop waits a minute for its watches, and has no state of its own.
   const kill = async (): Promise<void> => void (await Promise.all([manager?.kill(), server?.kill()]));
@@ -210,20 +212,20 @@ function watcherOf(port: number, started: AsyncDisposableStack): TestKubernetes[
   };
 }
 
-/** The certificate is the one that the server made for itself. */
-function callerOf(port: number): TestKubernetes['call'] {
+export function callerOf(
+  send: typeof request,
+  server: Omit<RequestOptions, 'headers'> & { headers?: Record<string, string> },
+): TestKubernetes['call'] {
   return async (method, path, body, accept) => {
     const content = body === undefined ? '' : JSON.stringify(body);
     const { promise, resolve, reject } = Promise.withResolvers<{ status: number; text: string }>();
-    const asked = request(
+    const asked = send(
       {
-        host: '127.0.0.1',
-        port,
+        ...server,
         method,
         path,
-        rejectUnauthorized: false,
         headers: {
-          authorization: `Bearer ${TOKEN}`,
+          ...server.headers,
           ...(accept !== undefined && { accept }),
           'content-type': 'application/json',
           'content-length': Buffer.byteLength(content),

@@ -18,7 +18,7 @@ export const STORE = {
 /** It includes the wait for another node, and only limits how long a hung test delays the report. */
 export const NODE_TIMEOUT_MS = 3_600_000;
 
-const API_SOCKET = `${OWN_FOLDER}/api.sock`;
+export const API_SOCKET = `${OWN_FOLDER}/api.sock`;
 const REQUEST_TIMEOUT_MS = 30_000;
 const CLIENTS = ['kubeadm', 'kubelet', 'kube-proxy', 'kubectl', 'helm', 'crictl', 'minio'];
 

@@ -1,11 +1,13 @@
-import { parseArgs } from 'node:util';
+import { inspect, parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/test-kit';
 import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { ACCIDENTS, type AccidentName } from './accidents.ts';
+import { APPLICATION_ACCIDENTS, type ApplicationAccident } from './application-accidents.ts';
+import { clusterOfRealNode, clusterOfWorld } from './application-cluster.ts';
+import { runApplicationRound, type ApplicationRound } from './application-round.ts';
 import { DrillWorld, type WorldOptions } from './drill-world.ts';
 import { missingForDrill, runRound, type Round } from './drill.ts';
 import { ROLLBACK_SCOPES, runRollbackRound, type RollbackRound } from './rollback-round.ts';
-import { runVolumeRound, VOLUME_ACCIDENTS } from './volume-round.ts';
 
 /** The long form: `bin/chaos kubernetes --rounds 60 --seed 7`. In each world every accident and every scope of a rollback happens once; `--world` starts with that world. */
 const { values } = parseArgs({
@@ -14,7 +16,9 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     world: { type: 'string', default: '1' },
     'rollbacks-only': { type: 'boolean', default: false },
-    'volumes-only': { type: 'boolean', default: false },
+    'applications-only': { type: 'boolean', default: false },
+    application: { type: 'string', multiple: true },
+    'real-node': { type: 'boolean', default: false },
   },
 });
 const rounds = Number(values.rounds);
@@ -50,10 +54,30 @@ function roundsOf({ encrypted, kms = false }: WorldOptions, random: Random): Rou
     }));
 }
 
-const missing = missingForDrill();
-if (missing !== undefined) throw new Error(missing);
+function applicationRounds(random: Random): ApplicationRound[] {
+  const names = (values.application ?? Object.keys(APPLICATION_ACCIDENTS)) as ApplicationAccident[];
+  return names.map((application) => ({ seed: random.integer(1, 999_999), application }));
+}
+
 let [done, failed] = [0, 0];
-for (let index = Number(values.world); done < rounds; index++) {
+const isOver = (): boolean => done >= rounds;
+
+/** Ends at the first fault, because what that left behind would spoil the next rounds. */
+async function play<One extends object>(
+  planned: readonly One[],
+  run: (round: One) => Promise<{ faults: string[] }>,
+): Promise<void> {
+  for (const round of planned.slice(0, rounds - done)) {
+    const { faults, ...facts } = await run(round).catch((error: unknown) => ({ faults: [inspect(error)] }));
+    process.stdout.write(`  round ${++done}: ${JSON.stringify({ ...round, ...facts })}\n`);
+    if (faults.length === 0) continue;
+    process.stdout.write(faults.map((fault) => `  FAULT ${fault}\n`).join(''));
+    failed++;
+    return;
+  }
+}
+
+async function playWorld(index: number): Promise<void> {
   const random = new Random(seed * 1_000 + index);
   const options = worldOf(random);
   const accidents = roundsOf(options, random);
@@ -64,29 +88,36 @@ for (let index = Number(values.world); done < rounds; index++) {
   })).toReversed();
   // A rollback leaves out most kinds that it cannot read, and the judge wants all of them back.
   const isReadable = options.kms !== true || options.encrypted.every((resource) => resource === 'secrets');
-  const disks = isReadable ? VOLUME_ACCIDENTS.map((volumes) => ({ seed: random.integer(1, 999_999), volumes })) : [];
-  const others = [...(values['rollbacks-only'] ? [] : accidents), ...(isReadable ? rollbacks : [])];
-  const planned = [...(values['volumes-only'] ? [] : others), ...(values['rollbacks-only'] ? [] : disks)].slice(
-    0,
-    rounds - done,
-  );
-  if (planned.length === 0) continue;
-  process.stdout.write(`seed ${seed}, world ${index}: ${JSON.stringify(options)}\n`);
-  await using world = await DrillWorld.start(options, random);
-  for (const round of planned) {
-    const { faults, ...facts } =
-      'volumes' in round
-        ? { faults: await runVolumeRound(world, round) }
-        : 'scope' in round
-          ? { faults: await runRollbackRound(world, round) }
-          : await runRound(world, round);
-    process.stdout.write(`  round ${++done}: ${JSON.stringify({ ...round, ...facts })}\n`);
-    if (faults.length === 0) continue;
-    process.stdout.write(faults.map((fault) => `  FAULT ${fault}\n`).join(''));
-    failed++;
-    // What a fault left behind would spoil the next rounds.
-    break;
+  const onlyApplications = values['applications-only'] || values.application !== undefined;
+  const planned = [
+    ...(values['rollbacks-only'] || onlyApplications ? [] : accidents),
+    ...(isReadable && !onlyApplications ? rollbacks : []),
+  ];
+  // Helm keeps its records in Secrets.
+  const applications = options.kms === true || values['rollbacks-only'] ? [] : applicationRounds(random);
+  // Applications get a cluster of their own, whose alarms of the hour are not used up.
+  for (const series of [planned, applications]) {
+    if (series.length === 0 || isOver()) continue;
+    process.stdout.write(`seed ${seed}, world ${index}: ${JSON.stringify(options)}\n`);
+    await using world = await DrillWorld.start(options, random);
+    await play<(typeof series)[number]>(series, async (round) => {
+      if ('application' in round) return { faults: await runApplicationRound(clusterOfWorld(world), round) };
+      return 'scope' in round ? { faults: await runRollbackRound(world, round) } : await runRound(world, round);
+    });
   }
+}
+
+async function playRealNode(index: number): Promise<void> {
+  process.stdout.write(`seed ${seed}, world ${index}: the real node\n`);
+  await using cluster = await clusterOfRealNode();
+  const planned = applicationRounds(new Random(seed * 1_000 + index));
+  await play(planned, async (round) => ({ faults: await runApplicationRound(cluster, round) }));
+}
+
+const missing = values['real-node'] ? undefined : missingForDrill();
+if (missing !== undefined) throw new Error(missing);
+for (let index = Number(values.world); !isOver(); index++) {
+  await (values['real-node'] ? playRealNode : playWorld)(index);
 }
 process.stdout.write(`${done - failed} of ${done} rounds of seed ${seed} held\n`);
 process.exitCode = failed === 0 ? 0 : 1;

@@ -10,6 +10,9 @@ import { CUSTOM_KINDS, definitionOf, DEFINITIONS, HOLD } from './shop.ts';
 
 export const PROVIDERS = ['aescbc', 'aesgcm', 'secretbox'] as const;
 
+/** The drill is about undelete beside running backups, so deltas come by their period. */
+export const DAEMON_FLAGS = ['--delta-snapshot-period', '1s'];
+
 export interface WorldOptions {
   /** The `resources` of the EncryptionConfiguration; empty: there is none. */
   encrypted: readonly string[];
@@ -81,9 +84,8 @@ export class DrillWorld implements AsyncDisposable {
     ];
     this.#kubernetes = this.#started.use(await startKubernetes({ controllers: false, flags }));
     const { call } = this.#kubernetes;
-    // The drill is about undelete beside running backups, so deltas come by their period.
     const { stateDir } = new Repository(this.scratch.file('backups'), 'drill');
-    const daemonFlags = ['--delta-snapshot-period', '1s', ...this.repository()];
+    const daemonFlags = [...DAEMON_FLAGS, ...this.repository()];
     const daemon = this.#started.use(await startDaemon(daemonFlags, { stateDir, cluster: 'drill' }));
     this.#tasks = daemon.tasks;
     await this.defineKinds();
@@ -178,13 +180,6 @@ export class DrillWorld implements AsyncDisposable {
   async run(program: 'helm' | 'kubectl', ...args: string[]): Promise<void> {
     const env = { HOME: this.scratch.file('home'), KUBECONFIG: this.#kubernetes.kubeconfig };
     await promisify(execFile)(findBinary(program, program === 'helm' ? '3' : '1')!, args, { env });
-  }
-
-  /** Returns the path of a file for `kubectl apply`. */
-  async writeManifest(object: object): Promise<string> {
-    const file = this.scratch.file('manifest.json');
-    await writeFile(file, JSON.stringify(object));
-    return file;
   }
 
   /** The flags that name the backups and the cluster. */
