@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { request as requestHttp, type IncomingMessage } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { parseEndpoint, type EtcdTlsAccess } from './access.ts';
+import { serverNameOf } from './grpc/open-socket.ts';
 
 const TIMEOUT_MS = 5_000;
 /** Response limit. etcd's metrics take some 100 kB. */
@@ -34,7 +35,9 @@ export async function getFromEtcd<Answer>(
     signal,
     headers: body === undefined ? {} : { 'content-length': Buffer.byteLength(body) },
     agent: false as const,
-    ...(secure ? { ca, cert, key, rejectUnauthorized: tls?.insecureSkipVerify !== true } : {}),
+    ...(secure
+      ? { ca, cert, key, ...serverNameOf({ target }), rejectUnauthorized: tls?.insecureSkipVerify !== true }
+      : {}),
   };
   const request = secure ? requestHttps : requestHttp;
   return await new Promise((resolve, reject) => {

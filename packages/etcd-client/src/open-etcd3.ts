@@ -1,6 +1,8 @@
 import { getCACertificates } from 'node:tls';
+import { Channel, type ChannelCredentials, type ChannelOptions } from '@grpc/grpc-js';
 import type { Etcd3, IOptions } from 'etcd3';
 import { parseEndpoint, type EtcdAccess } from './access.ts';
+import { serverNameOption } from './grpc/channel-options.ts';
 import { ClientLogin } from './grpc/login-interceptor.ts';
 import { readTlsFiles } from './grpc/tls-files.ts';
 
@@ -19,6 +21,11 @@ export async function openEtcd3(access: EtcdAccess): Promise<Etcd3> {
     // Same limit as etcd's own client: a few values of the maximum request size exceed gRPC's default of 4 MiB. Source:
     // client/v3/options.go.
     'grpc.max_receive_message_length': RECEIVED_BYTES_MAX,
+    // etcd publishes no configuration in the TXT records of DNS.
+    'grpc.service_config_disable_resolution': 1,
+    // The client has one set of options for all its hosts.
+    channelFactoryOverride: (target: string, credentials: ChannelCredentials, given: ChannelOptions) =>
+      new Channel(target, credentials, { ...given, ...serverNameOption(target) }),
     ...(login === undefined ? {} : { interceptors: [login.interceptor] }),
   };
   const options: IOptions = {

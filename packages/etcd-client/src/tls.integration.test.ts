@@ -1,6 +1,7 @@
+import dns from 'node:dns';
 import { copyFile, rm, writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { describe, expect, test, type TestContext } from 'vitest';
+import { describe, expect, test, vi, type TestContext } from 'vitest';
 import {
   createAuthority,
   etcdVersions,
@@ -11,7 +12,7 @@ import {
   tempDir,
   WatchRows,
 } from '@etcd-ops/test-kit';
-import { EtcdCluster, EtcdMember, openEtcd3, type EtcdTlsAccess } from './index.ts';
+import { bodyOf, EtcdCluster, EtcdMember, getFromEtcd, openEtcd3, type EtcdTlsAccess } from './index.ts';
 
 const code = (name: string) => expect.objectContaining({ code: name });
 const says = (name: string, text: string) =>
@@ -22,6 +23,30 @@ function skipWithout(context: TestContext): void {
   const reason = missingOpenssl();
   if (reason !== undefined) context.skip(reason);
 }
+
+test('a name with a final dot works on each kind of connection', async (context) => {
+  skipWithout(context);
+  await using dir = tempDir();
+  const tls = createAuthority(dir.path, 'good').issue('member');
+  await using etcd = await startEtcd({ tls: { ...tls, clientCertAuth: true } });
+  const endpoint = etcd.endpoint.replace('127.0.0.1', 'localhost.');
+  // Not every resolver knows this name without asking a server.
+  const loopback = [{ address: '127.0.0.1', family: 4 }];
+  const answer = (_host: string, _options: object, done: (error: null, all: object) => void) =>
+    setImmediate(done, null, loopback);
+  using _called = vi.spyOn(dns, 'lookup').mockImplementation(answer as never);
+  using _promised = vi.spyOn(dns.promises, 'lookup').mockResolvedValue(loopback as never);
+
+  await using cluster = await EtcdCluster.connect({ endpoints: [endpoint], tls });
+  const client = await openEtcd3({ endpoints: [endpoint], tls });
+  await client.put('a').value('1');
+  client.close();
+  const rows = new WatchRows();
+  const watch = cluster.members()[0]!.watch({ startRevision: 1, sink: rows });
+  await eventually(() => rows.rows.size === 1);
+  watch.cancel();
+  expect(await getFromEtcd({ endpoint, tls, path: '/version', timeoutMs: 60_000 }, bodyOf)).toContain('etcdserver');
+});
 
 describe.each(etcdVersions())('TLS of etcd %s', (version) => {
   test('is verified by default, and a failure names the cause', async (context) => {

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { credentials, type ChannelCredentials, type ChannelOptions } from '@grpc/grpc-js';
 import type { EtcdAddress, EtcdTlsAccess } from '../access.ts';
+import { serverNameOf } from './open-socket.ts';
 import type { TlsMaterial } from './tls-files.ts';
 
 /** HTTP/2 stream and session window: 64 KiB (the default) costs a third of the throughput. */
@@ -32,6 +33,12 @@ export function channelOptions(): ChannelOptions {
     'grpc.use_local_subchannel_pool': 1,
     'grpc.enable_channelz': 0,
   };
+}
+
+/** Returns the option without which grpc-js announces a host name as it is written. */
+export function serverNameOption(target: string): ChannelOptions {
+  const { servername } = serverNameOf({ target });
+  return servername === undefined ? {} : { 'grpc.ssl_target_name_override': servername };
 }
 
 /** Server certificates are verified unless the user turned that off. */

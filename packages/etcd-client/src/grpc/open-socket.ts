@@ -29,13 +29,22 @@ export function openTls(address: EtcdAddress, { material, verify }: TlsSocketOpt
     autoSelectFamilyAttemptTimeout: ATTEMPT_TIMEOUT_MS,
     ALPNProtocols: ['h2'],
     rejectUnauthorized: verify,
-    ...(isIP(host) === 0 && { servername: host }),
+    ...serverNameOf(address),
     ...(material !== undefined && { secureContext: material.context }),
   };
   return connectTls(options).setNoDelay(true);
 }
 
-function placeOf({ target }: EtcdAddress): { host: string; port: number } {
+/**
+ * Returns the name that a handshake announces and expects in the certificate. It is neither an address nor has it a final dot (RFC 6066
+ * part 3): Go, and so etcd, refuses a handshake with that dot.
+ */
+export function serverNameOf(address: Pick<EtcdAddress, 'target'>): { servername?: string } {
+  const { host } = placeOf(address);
+  return isIP(host) === 0 ? { servername: host.replace(/\.$/, '') } : {};
+}
+
+function placeOf({ target }: Pick<EtcdAddress, 'target'>): { host: string; port: number } {
   const at = target.lastIndexOf(':');
   return { host: target.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(target.slice(at + 1)) };
 }

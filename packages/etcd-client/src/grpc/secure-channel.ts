@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { Channel } from '@grpc/grpc-js';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { EtcdAddress, EtcdTlsAccess } from '../access.ts';
-import { channelCredentials, channelOptions } from './channel-options.ts';
+import { channelCredentials, channelOptions, serverNameOption } from './channel-options.ts';
 import { openTls, type TlsSocketOptions } from './open-socket.ts';
 import type { TlsFiles, TlsMaterial } from './tls-files.ts';
 import { isTlsText, tlsFailure } from './tls-sentences.ts';
@@ -163,7 +163,8 @@ export class SecureChannel implements Disposable {
 
   #open(material: TlsMaterial | undefined): Channel {
     const { address, tls } = this.#options;
-    return new Channel(address.target, channelCredentials(address, tls, material), channelOptions());
+    const options = { ...channelOptions(), ...serverNameOption(address.target) };
+    return new Channel(address.target, channelCredentials(address, tls, material), options);
   }
 }
 
