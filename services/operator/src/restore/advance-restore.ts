@@ -12,6 +12,7 @@ import { MemberPods } from './member-pods.ts';
 import { planMembers } from './plan-members.ts';
 import { findStatefulSet, planRestore } from './plan-restore.ts';
 import { asSentence } from './pod-trouble.ts';
+import { judgeTarget } from './restore-target.ts';
 import type { StatefulSet } from './stateful-set.ts';
 import { accessToOther } from './target-access.ts';
 import { restoreId, VolumeJobs, type JobsState } from './volume-jobs.ts';
@@ -123,14 +124,23 @@ async function save(run: TaskRun): Promise<number | undefined> {
   // Somebody may have stopped it by hand since the plan.
   const size = set?.spec.replicas === 0 ? { replicas: sizeOf(run) } : {};
   const members = set && planMembers(set, { ...run.task.spec.restore!, ...size }).members;
-  if (set?.metadata.uid !== plan?.statefulSetUid || !isDeepStrictEqual(members, plan?.members)) {
+  const isAsPlanned = set?.metadata.uid === plan?.statefulSetUid && isDeepStrictEqual(members, plan?.members);
+  if (set === undefined || !isAsPlanned || (await isUnplannedOther(run, set))) {
     return await run.propose(
       await planRestore(run),
-      'The StatefulSet has changed since the approved plan was made, so this is a new one. ',
+      'The StatefulSet or the backup has changed since the approved plan was made, so this is a new one. ',
     );
   }
   await pin(run, 'restored by', { timeline: plan?.timeline, revision: plan?.revision });
   return await goTo(run, 'Stop', { message: 'Stopping the members.' });
+}
+
+/** The backup may name another etcd by now, and a plan of version 0.3 has not judged its target at all. */
+async function isUnplannedOther(run: TaskRun, set: StatefulSet): Promise<boolean> {
+  const { target, members = [] } = run.status.plan ?? {};
+  if (target === 'OtherCluster') return false;
+  const found = { api: run.operator.api, set, members, pods: await podsOf(run, set).existing() };
+  return (await judgeTarget(found, run.cluster().endpoints, run.reportedMembers())) === 'OtherCluster';
 }
 
 async function stop(run: TaskRun): Promise<number> {
