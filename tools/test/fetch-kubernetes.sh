@@ -5,6 +5,8 @@
 conda_kubernetes_version=1.34.3
 conda_coredns_version=1.8.4
 conda_helm_version=3.19.0
+# The node takes the newest Helm. The tests on an API server alone ask for version 3.
+conda_node_helm_version=4.2.0
 conda_minio_version=2025.01.20.14.49.07
 conda_mc_version=2025.08.13.08.35.41
 
@@ -56,6 +58,7 @@ ensure_test_kubelet() {
   ensure_test_kubernetes
   ensure_test_minio
   ensure_from_conda kubelet "$conda_kubernetes_version" 'kubernetes-server kubernetes-node' 'kubeadm kubelet kube-proxy kube-scheduler'
+  ensure_from_conda helm "$conda_node_helm_version" kubernetes-helm helm
   ensure_from_conda coredns "$conda_coredns_version" coredns coredns
   [ -z "${ETCD_OPS_TEST_BUILD:-}" ] || ensure_built crictl "$crictl_version" 'a minute or two'
 }

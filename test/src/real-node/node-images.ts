@@ -1,14 +1,15 @@
+import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { etcdVersions, findBinary, programMain } from '@etcd-ops/test-kit';
 import { IMPORT_IMAGES, loadImage, type Image } from './load-image.ts';
 import { ROOT, type NodeHost } from './node-host.ts';
 import { findFetched, findOnMachine, kubernetesVersion, versionOf } from './node-programs.ts';
 
-const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
 /** The names are those of the manual and the examples, so that their commands run unchanged. */
-const PRODUCT_IMAGE = `registry.example.com/etcd-ops:${version}`;
-const EXAMPLE_ETCD_IMAGE = 'quay.io/coreos/etcd:v3.5.16';
+export const PRODUCT_IMAGE = imageNameOf(ROOT);
+export const EXAMPLE_ETCD_IMAGE = 'quay.io/coreos/etcd:v3.5.16';
 /** It only sleeps, as the sandbox of each pod and as a workload of tests. */
 export const PAUSE_IMAGE = 'registry.k8s.io/pause:test';
 const PRODUCT_USER = 1000;
@@ -43,26 +44,39 @@ export async function loadKubernetesImages(host: NodeHost): Promise<void> {
 /** `ETCD_OPS_TEST_IMAGE` names an archive of `docker save`, which then takes the place of the image from this checkout's bundle. */
 export async function loadProductImage(host: NodeHost): Promise<void> {
   const archive = process.env['ETCD_OPS_TEST_IMAGE'];
-  if (archive === undefined) return await loadImage(host, productImage());
+  if (archive === undefined) return await loadImage(host, productImage(ROOT, dirname(dirname(programMain()))));
   const output = await host.shell(`${IMPORT_IMAGES} "$ARCHIVE"`, { variables: { ARCHIVE: archive } });
   if (!output.includes(PRODUCT_IMAGE)) throw new Error(`${archive} has no image ${PRODUCT_IMAGE}: ${output}`);
 }
 
+/** Loads the image of another version. The launcher in its checkout fetches the libraries and makes the bundle. */
+export async function loadImageOfCheckout(host: NodeHost, checkout: string): Promise<void> {
+  await promisify(execFile)(join(checkout, 'bin', 'etcd-ops'), ['--version']);
+  const bundles = join(checkout, '.tools', 'program');
+  const program = join(bundles, readFileSync(join(bundles, 'stamp'), 'utf8').trim());
+  await loadImage(host, productImage(checkout, program));
+}
+
+function imageNameOf(checkout: string): string {
+  const { version } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as { version: string };
+  return `registry.example.com/etcd-ops:${version}`;
+}
+
 /** This is the last stage of deploy/Dockerfile, with a few programs in the place of Debian, so it needs neither Docker nor a registry. */
-function productImage(): Image {
-  const lastStage = readFileSync(join(ROOT, 'deploy', 'Dockerfile'), 'utf8')
+function productImage(checkout: string, program: string): Image {
+  const lastStage = readFileSync(join(checkout, 'deploy', 'Dockerfile'), 'utf8')
     .split(/^FROM /m)
     .at(-1)!;
   const folders = /mkdir -p ([^\\]+)/.exec(lastStage)![1]!.trim().split(' ');
   return {
-    name: PRODUCT_IMAGE,
+    name: imageNameOf(checkout),
     programs: {
       ...inPath([process.execPath, findBinary('nats-server', '2.10')!]),
       ...Object.fromEntries(['sh', 'bash', 'cat', 'ls'].map((name) => [`/bin/${name}`, findOnMachine(name)!])),
     },
     copies: {
-      '/app/program': dirname(dirname(programMain())),
-      '/usr/local/bin/etcd-ops': join(ROOT, 'deploy', 'etcd-ops.sh'),
+      '/app/program': program,
+      '/usr/local/bin/etcd-ops': join(checkout, 'deploy', 'etcd-ops.sh'),
     },
     texts: {
       '/etc/passwd': `root:x:0:0::/:/bin/sh\nnode:x:${PRODUCT_USER}:${PRODUCT_USER}::/home/node:/bin/sh\n`,
