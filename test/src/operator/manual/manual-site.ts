@@ -17,7 +17,8 @@ import { RecordedPage, type Variables } from './recorded-page.ts';
 export const REPOSITORY = join(DEPLOY, '..');
 /** An address of world.sh. Without one, an API server looks for a default route. */
 export const ADVERTISED = '--advertise-address=10.0.0.1';
-const COMMAND_MS_MAX = 150_000;
+/** Above the ten minutes that the manual lets an installation take. */
+const COMMAND_MS_MAX = 660_000;
 
 /** `kubectl -n NAMESPACE exec POD -- etcdctl ...` needs a real kubelet, so it runs here, against that member. */
 const PRELUDE = `set -o pipefail; exec 2>&1
