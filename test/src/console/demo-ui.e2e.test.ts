@@ -80,11 +80,17 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await checkPage(page, 'demo-search');
   }, 300_000);
 
-  test('leads from the list of clusters to the plan in two clicks, undeletes, and records it', async () => {
+  test('opens on the alarm, leads to the plan in one click, undeletes, and records it', async () => {
     const page = await ui.open(browser, '', SCREEN);
     page.setDefaultTimeout(PAGE_MS);
-    await page.getByRole('link', { name: 'demo', exact: true }).click();
-    await page.getByRole('link', { name: /^Undelete: namespace shop/ }).click();
+    await page
+      .getByRole('list', { name: 'Problems' })
+      .getByText(/^A deletion may be an accident: .*shop/)
+      .waitFor();
+    await page
+      .getByRole('complementary', { name: 'Alarm' })
+      .getByRole('link', { name: /^Undelete .*shop/ })
+      .click();
     const undelete = page.getByRole('button', { name: 'Undelete 33 keys', disabled: false });
     await undelete.waitFor();
     await page.locator('.strip path[d^="M"]').first().waitFor();
@@ -95,6 +101,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await page.getByRole('link', { name: 'etcd-ops' }).click();
     await page.getByRole('link', { name: 'Audit' }).click();
     await page.getByRole('row', { name: /Undeleted keys.*written 33/ }).waitFor();
+    await page.getByRole('row', { name: /by link.*Opened a link/ }).waitFor();
     await checkPage(page, 'demo-audit');
     await imageForManual(page, 'audit', 420);
     await page.getByRole('link', { name: 'Tasks' }).click();

@@ -14,7 +14,7 @@ import {
 } from '@etcd-ops/core';
 import { DEMO_CLUSTER, type RunningEtcd, type Stage } from '../stage.ts';
 
-const TIMELINE = 1;
+export const TIMELINE = 1;
 const NAMED = { cluster: DEMO_CLUSTER, timeline: TIMELINE };
 
 /** Stores real snapshots of an etcd and its real rows as backups. Only their times are made up, which no daemon could do. */

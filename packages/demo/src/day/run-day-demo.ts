@@ -3,8 +3,8 @@ import { formatCount } from '@etcd-ops/texts';
 import { Narrator } from '../narrator.ts';
 import { Operator } from '../operator.ts';
 import { Stage, DEMO_CLUSTER } from '../stage.ts';
-import { BackdatedBackups } from './backdated-backups.ts';
-import { liveThroughDay } from './shop-day.ts';
+import { BackdatedBackups, TIMELINE } from './backdated-backups.ts';
+import { deleteShop, liveThroughDay } from './shop-day.ts';
 
 export interface DayDemoOptions {
   etcdVersion?: string;
@@ -34,15 +34,19 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
   const daemon = await narrator.step({ en: 'A daemon continues these backups', zh: '守护进程接续这些备份' }, () =>
     stage.startDaemon(),
   );
+  const operator = new Operator(daemon.bus, DEMO_CLUSTER);
   await narrator.step({ en: 'It takes a full snapshot of now', zh: '守护进程做一次当前的全量备份' }, async () => {
-    const operator = new Operator(daemon.bus, DEMO_CLUSTER);
     // Once the capture runs, the services that it needs have started.
     await operator.leasesKnown(newest);
     await operator.takeFull();
   });
+  // Only a deletion that the daemon captures itself raises an alarm.
+  await narrator.step({ en: 'Somebody deletes the namespace shop', zh: '有人删除了命名空间 shop' }, async () => {
+    await operator.flushDeltas(TIMELINE, await deleteShop(live.client));
+  });
   narrator.chapter({
-    en: 'The namespace shop was deleted 12 minutes ago. Find it on the timeline and undelete it. Ctrl+C stops and removes everything.',
-    zh: 'namespace shop 在 12 分钟前被删除。请在时间线上找到它并找回。按 Ctrl+C 停止并清理。',
+    en: 'The daemon has raised an alarm. Open the link, and undelete the namespace. Ctrl+C stops and removes everything.',
+    zh: '守护进程已发出告警。请打开链接，找回该命名空间。按 Ctrl+C 停止并清理。',
   });
   await Promise.race([serve(daemon, { stateDir: stage.stateDir, root: stage.root }), daemon.ended]);
 }

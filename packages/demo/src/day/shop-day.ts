@@ -7,7 +7,6 @@ const SECOND_MS = 1_000;
 const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
-const ACCIDENT_AGE_MS = 12 * MINUTE_MS;
 const FULL_PERIOD_MS = 8 * HOUR_MS;
 
 type Pair = readonly [key: string, value: string];
@@ -20,7 +19,7 @@ function remove(prefix: string): IRequestOp {
 }
 
 /**
- * Writes a day of a small shop into an etcd, within seconds: counters, releases, and near its end the deletion of a namespace.
+ * Writes a day of a small shop into an etcd, within seconds: counters and releases.
  * @returns the last revision.
  */
 export async function liveThroughDay(
@@ -42,7 +41,7 @@ export async function liveThroughDay(
 
   for (const namespace of NAMESPACES) await client.kv.txn({ success: objectsOf(namespace).map(put) });
   await backups.store(timeMs);
-  let [fullMs, isDeleted] = [timeMs, false];
+  let fullMs = timeMs;
   for (let step = 1; timeMs < endMs - 20 * SECOND_MS; step++) {
     // The last hour, which the console shows first, has a change for each of its bars.
     timeMs += endMs - timeMs > HOUR_MS + 5 * MINUTE_MS ? 4 * MINUTE_MS : 10 * SECOND_MS;
@@ -53,26 +52,28 @@ export async function liveThroughDay(
       ),
     );
     if (step % 25 === 0) {
-      const namespace = isDeleted || below(2) === 0 ? 'pay' : 'shop';
+      const namespace = below(2) === 0 ? 'pay' : 'shop';
       await write([
         put(deploymentOf(namespace, APPS[below(APPS.length)]!, { release: step / 25, replicas: 2 + below(5) })),
       ]);
     }
-    if (!isDeleted && endMs - timeMs <= ACCIDENT_AGE_MS) {
-      isDeleted = true;
-      // As Kubernetes does: the namespace is marked, emptied, and removed last.
-      const steps = [
-        put(namespaceOf('shop', timeMs)),
-        ...KINDS.map((kind) => remove(`/registry/${kind}/shop/`)),
-        remove('/registry/namespaces/shop'),
-      ];
-      for (const operation of steps) {
-        timeMs += 600;
-        await write([operation]);
-      }
-    }
     if (timeMs - fullMs >= FULL_PERIOD_MS - 15 * MINUTE_MS) await backups.store((fullMs = timeMs));
   }
   await backups.store();
+  return revision;
+}
+
+/**
+ * Deletes the namespace shop as Kubernetes does: it is marked, emptied, and removed last.
+ * @returns the last revision.
+ */
+export async function deleteShop(client: Etcd3): Promise<number> {
+  const steps = [
+    put(namespaceOf('shop', Date.now())),
+    ...KINDS.map((kind) => remove(`/registry/${kind}/shop/`)),
+    remove('/registry/namespaces/shop'),
+  ];
+  let revision = 0;
+  for (const step of steps) revision = Number((await client.kv.txn({ success: [step] })).header.revision);
   return revision;
 }
