@@ -96,7 +96,7 @@ describe('status, check, the console and the operator name the same problems', s
     skipFor(missingBrowser()),
     async () => {
       await using browser = await openBrowser();
-      const page = await daemon.open(browser, '#/', { viewport: { width: 1440, height: 900 } });
+      const page = await daemon.open(browser, '#/fleet', { viewport: { width: 1440, height: 900 } });
       await page.getByRole('row', { name: /has no quorum.*refuses writes.*below \/config\// }).waitFor();
       await checkPage(page, 'problems-list', { inOneTheme: true });
       await page.getByRole('link', { name: 'What to do: prod' }).click();
@@ -117,6 +117,11 @@ describe('status, check, the console and the operator name the same problems', s
       await page.getByText('etcd-ops recover quorum --cluster-name prod').first().waitFor();
       expect(await page.getByText('still runs').count()).toBe(0);
       await checkPage(page, 'problems-restore', { inOneTheme: true });
+
+      await page.getByRole('link', { name: 'Keys', exact: true }).click();
+      await page.getByRole('heading', { name: 'The running cluster cannot be read' }).waitFor();
+      await page.getByRole('link', { name: 'See the keys of the newest backup' }).click();
+      await page.getByRole('treeitem', { name: /other/ }).first().waitFor();
 
       const narrow = { locale: 'zh-CN', viewport: { width: 390, height: 800 } };
       const chinese = await daemon.open(browser, '#/timeline?cluster=prod', narrow);

@@ -4,9 +4,11 @@ import { useSession } from './access/session.ts';
 import { ApiProblem } from './base/api.ts';
 import { go, usePlace, type ClusterPlace, type Page, type Place } from './base/place.ts';
 import { useClusters, useMoment, useTimeline } from './base/queries.ts';
+import { unsavedHash } from './base/unsaved.ts';
 import { ClusterPage } from './cluster/cluster-page.tsx';
 import { AlarmStrip } from './deleted/alarm-strip.tsx';
 import { FleetPage } from './fleet/fleet-page.tsx';
+import { useOnlyCluster } from './fleet/use-fleet.ts';
 import { useBrowsing, type Browsing } from './keys/browsing.ts';
 import { focusDifference } from './keys/diff-view.tsx';
 import { KeysPage } from './keys/keys-page.tsx';
@@ -16,6 +18,8 @@ import { lazily } from './parts/lazily.tsx';
 import { ShortcutList, useShortcuts } from './parts/shortcuts.tsx';
 import { TopBar } from './parts/top-bar.tsx';
 import { nowOf, StoredNowStrip, WhenStrip } from './parts/when-strip.tsx';
+import { OutagePage } from './problems/outage-page.tsx';
+import { usePresentMembers } from './problems/use-present-members.ts';
 import { RestorePage } from './restore/restore-page.tsx';
 import { RollbackPage } from './rollback/rollback-page.tsx';
 import { FindLoss } from './timeline/find-loss.tsx';
@@ -34,8 +38,11 @@ const TasksPage = lazily<object>(async () => (await import('./records/tasks-page
 const AuditPage = lazily<object>(async () => (await import('./records/audit-page.tsx')).AuditPage);
 
 export function App(): ReactNode {
-  const place = usePlace();
+  const wanted = usePlace();
   const { data: session } = useSession();
+  const only = useOnlyCluster(session?.hasFleet === true);
+  // The start page of a single cluster is its timeline.
+  const place = wanted.page === 'timeline' ? { ...wanted, cluster: wanted.cluster ?? only } : wanted;
   // The list of a fleet does not need the names of its clusters first.
   const isList = ['fleet', 'tasks', 'audit'].includes(place.page) || place.cluster === undefined;
   return session?.hasFleet === true && isList ? <FleetPages page={place.page} /> : <PagesOfClusters place={place} />;
@@ -140,7 +147,14 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
     'g k': () => go({ page: 'keys', cluster, at }),
     n: () => go(at === undefined || LIVE_PAGES.has(page) ? thenOf(place, lastAt.current) : nowOf(place)),
   });
+  // Without a quorum, etcd lets these pages wait and then time out, which hides the cause.
+  const needsQuorum = isPresent && page !== 'members';
+  const isInDoubt = needsQuorum && (live === undefined || liveError !== null);
+  const { outages } = usePresentMembers(cluster, isInDoubt);
   document.title = `${cluster} – etcd-ops`;
+  if (isInDoubt && outages.length > 0 && unsavedHash() === undefined) {
+    return <OutagePage place={place} timeline={timeline} outages={outages} />;
+  }
   return (
     <>
       {page === 'timeline' && timeline !== undefined && <AlarmStrip cluster={cluster} timeline={timeline} />}

@@ -42,8 +42,10 @@ export class LinkAccess implements Access {
   }
 
   async addRoutes(app: FastifyInstance): Promise<void> {
-    app.get<{ Querystring: { link?: string } }>(LINK_PATH, { schema: { hide: true } }, async (request, reply) =>
-      this.#open(request, reply),
+    app.get<{ Querystring: { link?: string } }>(
+      LINK_PATH,
+      { schema: { hide: true }, config: { isAudited: true } },
+      async (request, reply) => this.#open(request, reply),
     );
   }
 
@@ -54,12 +56,8 @@ export class LinkAccess implements Access {
   #open(request: FastifyRequest<{ Querystring: { link?: string } }>, reply: FastifyReply): FastifyReply {
     if (this.#links.delete(request.query.link ?? '')) {
       const secret = newSecret();
-      this.#sessions.set(secret, {
-        user: undefined,
-        can: () => true,
-        roleFor: () => 'admin',
-        ended: this.#ended.signal,
-      });
+      request.session = { user: undefined, can: () => true, roleFor: () => 'admin', ended: this.#ended.signal };
+      this.#sessions.set(secret, request.session);
       void reply.setCookie(cookieName(request), secret, { path: '/', httpOnly: true, sameSite: 'strict' });
     } else if (!this.#sessions.has(request.cookies[cookieName(request)] ?? '')) {
       throw new Refusal('LINK_NEEDED');

@@ -56,7 +56,7 @@ const RETURNS_TO_START = ['PROVIDER_FAILED', 'TOO_MANY_GROUPS', 'TLS_NEEDED'];
 /** Returns a page for people without access. It has no styles, because loading them would need access. */
 export function problemPage({ title, detail, remedy, code }: Problem, language: Language, base = ''): string {
   const [head, ...lines] = [title, detail, remedy].map((text) =>
-    text.replaceAll(/[&<>"]/g, (letter) => `&#${letter.codePointAt(0)};`),
+    text.replaceAll(/[&<>"]/g, (letter) => `&#${letter.codePointAt(0)};`).replaceAll(/`([^`]+)`/g, '<code>$1</code>'),
   );
   return [
     `<!doctype html><html lang="${language}"><meta charset="utf-8"><meta name="viewport" content="width=device-width">`,

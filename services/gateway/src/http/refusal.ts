@@ -14,12 +14,12 @@ const REFUSALS = {
     status: 401,
     message: { en: 'This browser has no access yet', zh: '此浏览器尚无访问权限' },
     why: {
-      en: 'It has not opened a link of this console, or the link was used before.',
-      zh: '尚未打开本控制台的链接，或该链接已被使用。',
+      en: 'Each link works once, and a restart of the console ends the access that it gave.',
+      zh: '每个链接只能使用一次；控制台重启后，此前获得的访问权限即失效。',
     },
     remedy: {
-      en: 'Press Enter where `etcd-ops ui` runs, and open the new link. Beside a daemon, start `etcd-ops ui` for one.',
-      zh: '在运行 `etcd-ops ui` 的终端按回车键，然后打开新链接。若有守护进程，可另行启动 `etcd-ops ui` 获取链接。',
+      en: 'Open the link that was printed at the start. For a new one, press Enter where `etcd-ops ui` runs, or start `etcd-ops ui` beside the daemon.',
+      zh: '请打开启动时打印的链接。如需新链接，可在运行 `etcd-ops ui` 的终端按回车键，或在守护进程旁另行启动 `etcd-ops ui`。',
     },
   },
   OTHER_PAGE: {

@@ -20,9 +20,9 @@ interface Context {
   revision?: number | undefined;
 }
 
-/** Parses a time or a revision as the commands do, or `before delete` and a prefix. Times without a zone are in the reader's zone. */
+/** Parses a time or a revision as the commands do, or `before delete` (`删除前`) and a prefix. Times without a zone are in the reader's zone. */
 export function parseMoment(typed: string, { nowMs, language, revision = 0 }: Context): TypedMoment {
-  const prefix = /^before[ -]delete\s+(\S.*)$/i.exec(typed.trim())?.[1];
+  const prefix = /^(?:before[ -]delete\s+|删除前\s*)(\S.*)$/i.exec(typed.trim())?.[1];
   if (prefix !== undefined) return { words: { kind: 'beforeDelete', prefix } };
   try {
     // Only a revision near the wanted one is known here, which need not be the newest.

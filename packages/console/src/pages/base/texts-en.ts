@@ -35,7 +35,8 @@ export const TEXTS_EN = {
 
   noAnswer: 'The server does not answer',
   noAnswerWhy: 'This page shows the state of the last answer.',
-  noAnswerRemedy: 'Check whether `etcd-ops ui` still runs, or start it again.',
+  noAnswerRemedy:
+    'Check whether the command that printed the link still runs. If that was `snapshot --ui` or `up --ui`, the backups have stopped with it.',
   noServiceRemedy: 'Try again. If this lasts, ask those who run this console.',
   refusedByProxy: (status: number) => ({
     title: status === 401 ? 'You are not signed in' : 'The request was refused',
@@ -92,13 +93,13 @@ export const TEXTS_EN = {
   findingDeletion: 'Looking for the deletion',
   noChanges: 'The backups have no changes of this time.',
   estimated: 'Counted by revisions: choose a shorter range to see deletes.',
-  mostInStep: (most: string, time: string) => `${most} in ${time}`,
+  mostInStep: (most: string, time: string) => `${most} per ${time}`,
   burst: (deletes: number, seconds: number) =>
     `${count(deletes, 'key')} deleted${seconds >= 1 ? ` in ${Math.round(seconds)} s` : ''}`,
   ofNamespace: (namespace: string) => `namespace ${namespace}`,
   chosenMoment: 'Chosen moment',
-  momentHint: '02:58, 15m ago, a revision, or before delete and a prefix',
-  revisionHint: 'A revision, or before delete and a prefix',
+  momentHint: 'Type “02:58”, “15m ago”, a revision, or “before delete /config/”.',
+  revisionHint: 'Type a revision, or “before delete /config/”.',
   momentShort: '02:58, 15m ago, revision',
   chooseMoment: 'Choose a moment',
   chooseMomentWhy: 'Click the timeline, use its arrow keys, or type a time.',

@@ -21,6 +21,8 @@ export function useClusterState(cluster: string, enabled = true): Repeated<Clust
     queryFn: async () => await ask<ClusterDetails>(clusterPath(cluster, 'state')),
     refetchInterval: REFRESH_MS,
     enabled,
+    // The problems of an earlier visit may be repaired by now.
+    gcTime: REFRESH_MS,
     // After a change of the language.
     placeholderData: keepPreviousData,
   });

@@ -26,7 +26,7 @@ const EN = {
   milliseconds: (value: string) => `${value} ms`,
   notSeen: 'The members have not been asked yet.',
   database: 'Database',
-  freeInside: 'Free inside it',
+  freeInside: 'Of that, free',
   alarms: 'Alarms',
   none: 'None',
   mirrors: 'Mirrors',
@@ -57,8 +57,10 @@ const EN = {
   release: 'Release',
   noPins: 'Nothing is pinned.',
   leaving: (count: number, oldest: string) =>
-    `Retention removes ${count === 1 ? 'the full' : `${count} fulls, the oldest`} of ${oldest} next.`,
-  nothingLeaves: 'Retention removes no full next.',
+    count === 1
+      ? `The full backup of ${oldest} is due to be removed.`
+      : `${count} full backups are due to be removed; the oldest is of ${oldest}.`,
+  nothingLeaves: 'No full backup is due to be removed.',
   settings: 'Settings',
   byFile: 'Registered by a file of clusters.',
   byOperator: 'Registered on its own.',
@@ -96,7 +98,7 @@ const ZH: ClusterTexts = {
   milliseconds: (value) => `${value} ms`,
   notSeen: '尚未查询各成员。',
   database: '数据库',
-  freeInside: '内部空闲',
+  freeInside: '其中碎片',
   alarms: '告警',
   none: '无',
   mirrors: '镜像',

@@ -1,7 +1,7 @@
 import type { ClusterDetails, ClusterMember, Urgency } from '@etcd-ops/http-api';
+import { formatBytes } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { formatBytes } from '../base/sizes.ts';
 import { age, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { withLastAnswers } from '../live/last-answers.ts';
@@ -64,7 +64,7 @@ export function MemberTable(props: Pick<ClusterDetails, 'members'> & { silentSin
   const { language } = usePreferences();
   return (
     <div className="wide-table" tabIndex={0} role="group" aria-label={texts.members}>
-      <table className="facts-table">
+      <table className="facts-table members">
         <thead>
           <tr>
             <th scope="col">{texts.member}</th>
@@ -144,19 +144,22 @@ function MemberState({ answers, answeredAt, state = '', differs }: MemberStatePr
 }
 
 interface SizesProps extends Pick<ClusterDetails, 'members' | 'alarms'> {
-  databaseBytes: number | undefined;
+  /** The last known size, for when no member names one. */
+  databaseBytes?: number | undefined;
   quotaBytes: number | undefined;
   /** The members have not answered since. */
   isOld: boolean;
 }
 
-export function Sizes({ members, alarms, databaseBytes, quotaBytes, isOld }: SizesProps): ReactNode {
+export function Sizes(props: SizesProps): ReactNode {
+  const { members, alarms, quotaBytes, isOld } = props;
   const texts = useClusterTexts();
   // Nothing is known of a cluster that never answered.
-  if (members.length === 0 && databaseBytes === undefined && alarms.length === 0) return null;
-  const free = members.flatMap(({ databaseBytes: all, inUseBytes }) =>
-    all === undefined || inUseBytes === undefined ? [] : [all - inUseBytes],
-  );
+  if (members.length === 0 && props.databaseBytes === undefined && alarms.length === 0) return null;
+  // Both figures are those of the largest database, which reaches the quota first.
+  const [largest] = members.toSorted((left, right) => (right.databaseBytes ?? -1) - (left.databaseBytes ?? -1));
+  const { databaseBytes = props.databaseBytes, inUseBytes } = largest ?? {};
+  const freeBytes = databaseBytes === undefined || inUseBytes === undefined ? undefined : databaseBytes - inUseBytes;
   return (
     <dl className="sizes">
       {databaseBytes !== undefined && (
@@ -170,7 +173,7 @@ export function Sizes({ members, alarms, databaseBytes, quotaBytes, isOld }: Siz
       )}
       <div>
         <dt>{texts.freeInside}</dt>
-        <dd>{free.length === 0 ? '–' : formatBytes(Math.max(0, ...free))}</dd>
+        <dd>{freeBytes === undefined ? '–' : formatBytes(Math.max(0, freeBytes))}</dd>
       </div>
       <div>
         <dt>{texts.alarms}</dt>

@@ -1,9 +1,9 @@
 import type { FleetCluster } from '@etcd-ops/http-api';
+import { formatBytes } from '@etcd-ops/texts';
 import type { CSSProperties, ReactNode, Ref } from 'react';
 import { grouped } from '../base/grouped.ts';
 import { hrefOf, type Place } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { formatBytes } from '../base/sizes.ts';
 import { age, clockTime, DAY_MS, dayTime, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { readable } from '../keys/readable.ts';

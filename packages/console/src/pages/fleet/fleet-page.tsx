@@ -1,21 +1,19 @@
-import type { Fleet, FleetCluster, Urgency } from '@etcd-ops/http-api';
-import { useQuery } from '@tanstack/react-query';
+import type { FleetCluster, Urgency } from '@etcd-ops/http-api';
 import { useEffect, type ReactNode } from 'react';
-import { ask, ApiProblem } from '../base/api.ts';
+import { ApiProblem } from '../base/api.ts';
 import { grouped } from '../base/grouped.ts';
 import { adjust, usePlace } from '../base/place.ts';
 import { usePreferences } from '../base/preferences.ts';
 import { shortTime, zonedTime } from '../base/times.ts';
-import { useRepeated } from '../base/use-repeated.ts';
 import { CopyButton } from '../parts/copy-button.tsx';
-import { PendingPage } from '../parts/failure.tsx';
+import { PendingPage, useNoAnswerRemedy } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
+import { useFleet } from './use-fleet.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { Scoreboard } from './scoreboard.tsx';
 import { matchesWords, wordOf } from './state-words.ts';
 
-const REFRESH_MS = 5_000;
 const FRESH_MS = 60_000;
 const ADD_COMMAND = 'etcd-ops cluster add --help';
 
@@ -25,13 +23,7 @@ type Filter = (typeof FILTERS)[number];
 /** All clusters, those that need attention first. */
 export function FleetPage(): ReactNode {
   const texts = useFleetTexts();
-  const { language } = usePreferences();
-  const query = useQuery({
-    queryKey: ['fleet', language],
-    queryFn: async () => await ask<Fleet>('fleet'),
-    refetchInterval: REFRESH_MS,
-  });
-  const { data, error, refetch, dataUpdatedAt } = useRepeated(query);
+  const { data, error, refetch, dataUpdatedAt } = useFleet();
   useEffect(() => {
     document.title = `${texts.clusters} – etcd-ops`;
   }, [texts]);
@@ -40,20 +32,19 @@ export function FleetPage(): ReactNode {
   return (
     <main className="page fleet">
       {error !== null && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
-      <Headline clusters={clusters} nowMs={Date.parse(asOf)} />
+      <Headline clusters={clusters} nowMs={error === null ? Date.parse(asOf) : undefined} />
       {clusters.length === 0 ? <NoCluster /> : <Board clusters={clusters} asOf={asOf} />}
     </main>
   );
 }
 
-function Headline({ clusters, nowMs }: { clusters: readonly FleetCluster[]; nowMs: number }): ReactNode {
+/** `nowMs` is undefined for an old list, which says nothing of the last minute. */
+function Headline({ clusters, nowMs }: { clusters: readonly FleetCluster[]; nowMs: number | undefined }): ReactNode {
   const texts = useFleetTexts();
   if (clusters.length === 0) return <h1>{texts.noCluster}</h1>;
   const count = (wanted: Urgency): number => clusters.filter(({ urgency }) => urgency === wanted).length;
   const [bad, look] = [count('bad'), count('look')];
-  const fresh = clusters.filter(
-    ({ restorableTo }) => restorableTo !== undefined && nowMs - Date.parse(restorableTo) < FRESH_MS,
-  );
+  const fresh = clusters.filter(({ restorableTo }) => (nowMs ?? NaN) - Date.parse(restorableTo ?? '') < FRESH_MS);
   const title =
     bad > 0
       ? texts.needYou(bad, clusters.length)
@@ -63,7 +54,7 @@ function Headline({ clusters, nowMs }: { clusters: readonly FleetCluster[]; nowM
   return (
     <div className="lead">
       <h1>{title}</h1>
-      <p className="soft">{texts.restorable(fresh.length, clusters.length)}</p>
+      {nowMs !== undefined && <p className="soft">{texts.restorable(fresh.length, clusters.length)}</p>}
     </div>
   );
 }
@@ -77,7 +68,11 @@ function Board({ clusters, asOf }: { clusters: readonly FleetCluster[]; asOf: st
   const show = (words: string, only: Filter): void =>
     adjust({ page: 'fleet', find: words === '' ? undefined : words, state: only === 'all' ? undefined : only });
   const matching = clusters.filter((cluster) =>
-    matchesWords(cluster, typed, `${wordOf(cluster, texts)} ${texts.states[cluster.state]}`),
+    matchesWords(
+      cluster,
+      typed,
+      `${wordOf(cluster, texts)} ${cluster.state === 'fine' ? '' : texts.states[cluster.state]}`,
+    ),
   );
   const shown = matching.filter(({ urgency }) => filter === 'all' || urgency === filter);
   const count = (wanted: Filter): number =>
@@ -135,6 +130,7 @@ function NoCluster(): ReactNode {
 export function Stale({ error, sinceMs, onRetry }: { error: Error; sinceMs: number; onRetry: () => void }): ReactNode {
   const texts = useFleetTexts();
   const { language } = usePreferences();
+  const remedy = useNoAnswerRemedy();
   return (
     <p className="stale" role="alert">
       <span>
@@ -145,7 +141,8 @@ export function Stale({ error, sinceMs, onRetry }: { error: Error; sinceMs: numb
           </>
         ) : (
           <>
-            <strong>{texts.noAnswerSince(shortTime(sinceMs, language))}</strong> {texts.shownOfThen}
+            <strong>{texts.noAnswerSince(shortTime(sinceMs, language))}</strong> {texts.shownOfThen}{' '}
+            {!(error instanceof ApiProblem) && <Prose text={remedy} />}
           </>
         )}
       </span>

@@ -1,10 +1,9 @@
 import type { History } from '@etcd-ops/http-api';
-import { changeLine, COMMA } from '@etcd-ops/texts';
+import { formatBytes, changeLine, COMMA } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortPaths } from '../base/short-paths.ts';
-import { formatBytes } from '../base/sizes.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { useMomentName } from '../parts/when-strip.tsx';

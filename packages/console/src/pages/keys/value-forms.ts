@@ -1,5 +1,5 @@
 import type { ShownValue } from '@etcd-ops/http-api';
-import { formatBytes } from '../base/sizes.ts';
+import { formatBytes } from '@etcd-ops/texts';
 import type { Texts } from '../base/texts-en.ts';
 import { readable } from './readable.ts';
 

@@ -41,8 +41,6 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
   // An older restorer sends only advice.
   const notes = advice.filter(({ problem }) => data.problems === undefined || BESIDE_PROBLEMS.has(problem));
   const silent = members.filter(({ answers }) => !answers).length;
-  const sizes = members.flatMap((member) => member.databaseBytes ?? []);
-  const databaseBytes = sizes.length === 0 ? undefined : Math.max(...sizes);
   return (
     <main className="page">
       <h1>
@@ -62,13 +60,7 @@ export function MembersPage({ place }: { place: ClusterPlace }): ReactNode {
       <Asked atMs={dataUpdatedAt} />
       <MemberTable members={members} silentSinceMs={error === null ? undefined : dataUpdatedAt} />
       {unasked.length > 0 && <p className="quiet small">{texts.unasked(unasked.join(', '))}</p>}
-      <Sizes
-        isOld={error !== null}
-        members={members}
-        alarms={alarms}
-        databaseBytes={databaseBytes}
-        quotaBytes={quotaBytes}
-      />
+      <Sizes isOld={error !== null} members={members} alarms={alarms} quotaBytes={quotaBytes} />
     </main>
   );
 }

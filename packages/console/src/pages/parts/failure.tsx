@@ -7,11 +7,16 @@ import { useTexts } from '../base/preferences.ts';
 import { Icon } from './icon.tsx';
 import { Prose } from './prose.tsx';
 
+/** Returns what to do when the server does not answer. Only those who came by a link have started it themselves. */
+export function useNoAnswerRemedy(): string {
+  const texts = useTexts();
+  return useKnownSession()?.ways.includes('link') === false ? texts.noServiceRemedy : texts.noAnswerRemedy;
+}
+
 /** What failed, why, and what to do. */
 export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void }): ReactNode {
   const texts = useTexts();
-  const isOwn = useKnownSession()?.ways.includes('link') !== false;
-  const remedy = isOwn ? texts.noAnswerRemedy : texts.noServiceRemedy;
+  const remedy = useNoAnswerRemedy();
   const told =
     error instanceof ApiProblem
       ? error.problem

@@ -14,8 +14,8 @@ import { Icon } from './icon.tsx';
 
 const OTHER_LANGUAGE = { en: 'zh', zh: 'en' } as const;
 
-const STORED_PAGES = ['timeline', 'keys', 'usage'] as const;
-const LIVE_PAGES = ['watch', 'leases', 'users', 'members'] as const;
+/** The pages of an emergency come first, because a phone shows only the first few. */
+const TABS = ['timeline', 'deleted', 'restore', 'members', 'keys', 'usage', 'watch', 'leases', 'users'] as const;
 
 /** The current cluster and page, and links to the others. */
 export function TopBar(props: {
@@ -35,15 +35,25 @@ export function TopBar(props: {
   const current = isPlanPage(place.page) ? 'keys' : place.page;
   const isFleet = cluster === undefined || clusters.some(({ source }) => source === 'fleet');
   const source = clusters.find(({ name }) => name === cluster)?.source;
-  const hasBackups = source !== 'etcd';
   const session = useKnownSession();
   const audit = session?.rights.includes('admin') === true ? (['audit'] as const) : [];
-  const named = [...(hasBackups ? STORED_PAGES : (['keys', 'usage'] as const)), ...(isLive ? LIVE_PAGES : [])];
-  const pages = named.map((page): Choice => ({ name: texts[page], place: { page, cluster, at } }));
-  if (isFleet || source === 'repository') {
-    pages.push({ name: deletedTexts.title, place: { page: 'deleted', cluster } });
-    pages.push({ name: restoreTexts.restore, place: { page: 'restore', cluster, at } });
-  }
+  const canRestore = isFleet || source === 'repository';
+  const isOffered = {
+    timeline: source !== 'etcd',
+    deleted: canRestore,
+    restore: canRestore,
+    members: isLive,
+    keys: true,
+    usage: true,
+    watch: isLive,
+    leases: isLive,
+    users: isLive,
+  };
+  const names = { ...texts, deleted: deletedTexts.title, restore: restoreTexts.restore };
+  const pages = TABS.filter((page) => isOffered[page]).map((page): Choice => ({
+    name: names[page],
+    place: { page, cluster, at: page === 'deleted' ? undefined : at },
+  }));
   // A fleet has it beside its clusters. With a link, the only user is the one who reads the terminal.
   if (!isFleet && session?.user !== undefined) {
     pages.push(...audit.map((page) => ({ name: texts.audit, place: { page, cluster } })));
@@ -83,7 +93,13 @@ export function TopBar(props: {
       ) : (
         <nav aria-label={texts.cluster}>
           {pages.map(({ name, place: to }) => (
-            <a key={name} href={hrefOf(to)} aria-current={to.page === current ? 'page' : undefined}>
+            <a
+              key={name}
+              href={hrefOf(to)}
+              aria-current={to.page === current ? 'page' : undefined}
+              ref={to.page === current ? showTab : undefined}
+              onKeyUp={({ currentTarget }) => showTab(currentTarget)}
+            >
               {name}
             </a>
           ))}
@@ -98,6 +114,12 @@ export function TopBar(props: {
       </Tools>
     </header>
   );
+}
+
+/** On a phone the tabs scroll sideways. This moves one to the middle, and leaves the page where it is. */
+function showTab(tab: HTMLAnchorElement | null): void {
+  const tabs = tab?.parentElement;
+  if (tab && tabs) tabs.scrollLeft = tab.offsetLeft - (tabs.clientWidth - tab.offsetWidth) / 2;
 }
 
 function Tools({ onShortcuts, children }: { onShortcuts: () => void; children: ReactNode }): ReactNode {

@@ -16,14 +16,14 @@ export interface PresentMembers {
 }
 
 /** Returns what the members say now. Where the server does not reach them, it returns what their watcher saw last. */
-export function usePresentMembers(cluster: string): PresentMembers {
+export function usePresentMembers(cluster: string, enabled = true): PresentMembers {
   const { language } = usePreferences();
   const isWatched = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';
-  const { data: watched } = useClusterState(cluster, isWatched);
+  const { data: watched } = useClusterState(cluster, enabled && isWatched);
   // Without a quorum, the request for the state of the cluster fails, but its members can still be asked.
   const reach = useLive(cluster);
   const isReached = reach.data === undefined ? reach.error instanceof ApiProblem : reach.data.state !== 'none';
-  const { data: asked, error } = useMembers(cluster, isReached);
+  const { data: asked, error } = useMembers(cluster, enabled && isReached);
   const live = error === null ? asked : undefined;
   const members = live?.members ?? (error !== null || watched?.isSilent === true ? [] : watched?.members) ?? [];
   const problems = live?.problems?.[language] ?? watched?.cluster.problems ?? [];

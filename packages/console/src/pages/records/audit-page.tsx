@@ -69,7 +69,7 @@ function Row({ line }: { line: Page['actions'][number] }): ReactNode {
     ([what, value]) =>
       `${what} ${[value]
         .flat()
-        .map((one) => readableKey(String(one)))
+        .map((one) => (one === '' ? '""' : readableKey(String(one))))
         .join(', ')}`,
   );
   return (

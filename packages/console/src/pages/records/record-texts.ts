@@ -17,6 +17,7 @@ const EN = {
   /** By the method and the end of the route. */
   actions: {
     'POST session': 'Signed in',
+    'GET open': 'Opened a link',
     'DELETE session': 'Signed out',
     'GET oidc': 'Went to the provider',
     'GET callback': 'Signed in at the provider',
@@ -58,13 +59,14 @@ const ZH: typeof EN = {
   older: '显示更早的记录',
   actions: {
     'POST session': '登录',
+    'GET open': '打开链接',
     'DELETE session': '退出登录',
     'GET oidc': '前往登录服务',
     'GET callback': '通过登录服务登录',
     'GET value': '读取 value',
     'GET secret-value': '读取 Secret',
     'GET history': '读取历史',
-    'GET watch': 'watch key',
+    'GET watch': '监听 key',
     'POST value-keys': '搜索 value',
     'POST return': '找回 key',
     'POST rollback': '回滚 key',

@@ -1,7 +1,7 @@
 import type { RestorePlan } from '@etcd-ops/http-api';
+import { formatBytes } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
-import { formatBytes } from '../base/sizes.ts';
 import { age } from '../base/times.ts';
 import { Icon } from '../parts/icon.tsx';
 import { Prose } from '../parts/prose.tsx';

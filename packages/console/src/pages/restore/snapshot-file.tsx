@@ -1,10 +1,10 @@
 import type { SnapshotState } from '@etcd-ops/http-api';
+import { formatBytes } from '@etcd-ops/texts';
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { ask, momentPath, ROOT_PATH } from '../base/api.ts';
 import { useTexts } from '../base/preferences.ts';
-import { formatBytes } from '../base/sizes.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Failure } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';

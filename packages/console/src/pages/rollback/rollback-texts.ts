@@ -1,5 +1,6 @@
 import type { GuardedDeletion } from '@etcd-ops/http-api';
 import { textsHook } from '../base/preferences.ts';
+import { spaced } from '../base/texts-zh.ts';
 
 const keys = (value: number): string => `${value.toLocaleString('en')} ${value === 1 ? 'key' : 'keys'}`;
 
@@ -50,7 +51,7 @@ const ZH: typeof EN = {
   open: '改为回滚',
   openWhy: '回滚还会还原此后的修改，并删除此后新建的内容。',
   openFolder: '回滚',
-  title: (what) => `回滚 ${what}`,
+  title: (what) => `回滚${spaced(what)}`,
   to: (then) => `使运行中集群的这些 key 与 ${then} 时一致。`,
   openLast: '撤销最近一次变更',
   lastTitle: (what) => `撤销 ${what} 的最近一次变更`,

@@ -1,8 +1,8 @@
 import type { Activity, Moment, Timeline } from '@etcd-ops/http-api';
+import { formatBytes } from '@etcd-ops/texts';
 import { useState, type KeyboardEvent, type MouseEvent, type ReactNode, useRef, type PointerEvent } from 'react';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age, clockTime, dayTime, shortTime, typedTime } from '../base/times.ts';
-import { formatBytes } from '../base/sizes.ts';
 import { Icon } from '../parts/icon.tsx';
 import { useIsBack } from '../deleted/use-deleted.ts';
 import { Bursts } from './bursts.tsx';

@@ -104,8 +104,12 @@ function Travel(
   const hasTimes = !Number.isNaN(newestMs);
   const storedMs = Math.max(newestMs, Date.parse(restorableTo ?? '') || 0);
   const nowMs = Math.max(Date.parse(timeline.asOf), hasTimes ? storedMs : 0);
-  const [first] = useState(() => rangeWith(storedMs, nowMs));
-  const [range, setRange] = useState<RangeName>(first ?? 'hour');
+  const stored = { fromMs: Date.parse(timeline.ranges[0]?.fromTime ?? ''), toMs: storedMs };
+  const [first] = useState(() => rangeWith(stored, nowMs));
+  const [chosenRange, setRange] = useState<RangeName>();
+  // Until the reader chooses a range, it grows with a young cluster, so that no backup leaves the view in the first hour.
+  const isYoung = first !== undefined && RANGES[first] < RANGES.hour;
+  const range = chosenRange ?? (isYoung ? rangeWith(stored, nowMs) : first) ?? 'hour';
   /** Backups that ended more than a month ago are shown where they are. */
   const [shownMs, setShownMs] = useState(first === undefined && hasTimes ? newestMs : undefined);
   const [dragged, setDragged] = useState<View>();

@@ -46,9 +46,14 @@ test('an outage is drawn up to now, in a range that also has the last backup', (
   const asOf = new Date(newest + 8 * 60_000).toISOString();
   expect(outagesOf({ gaps: [], asOf }, newest)).toEqual([{ fromMs: newest, toMs: Date.parse(asOf) }]);
   expect(outagesOf({ gaps: [], asOf }, Date.parse(asOf) - 20_000)).toEqual([]);
-  expect([0, 2, 1_000].map((hours) => rangeWith(newest, newest + hours * HOUR_MS))).toEqual([
+  expect([0, 2, 1_000].map((hours) => rangeWith({ fromMs: 0, toMs: newest }, newest + hours * HOUR_MS))).toEqual([
     'hour',
     'sixHours',
     undefined,
   ]);
+});
+
+test('the first range fits the age of a young cluster', () => {
+  const rangeAt = (minutes: number) => rangeWith({ fromMs: newest - minutes * 60_000, toMs: newest }, newest);
+  expect([1, 8, 20, 600, NaN].map(rangeAt)).toEqual(['fiveMinutes', 'quarter', 'hour', 'hour', 'hour']);
 });

@@ -37,9 +37,14 @@ export function viewOf(range: RangeName, nowMs: number, includedMs: number = now
   return { fromMs: endMs - length, toMs: endMs };
 }
 
-/** Returns the shortest range from an hour up that has both now and the newest backup, with some time before it; undefined if none has. */
-export function rangeWith(newestMs: number, nowMs: number): RangeName | undefined {
-  return RANGE_NAMES.find((name) => RANGES[name] >= HOUR_MS && nowMs - newestMs <= RANGES[name] * 0.75);
+/**
+ * Returns the shortest range that has both now and the newest backup, with some time before it; undefined if none has. A range below an hour
+ * must hold the oldest backup, too.
+ */
+export function rangeWith(stored: View, nowMs: number): RangeName | undefined {
+  return RANGE_NAMES.find(
+    (name) => nowMs - (RANGES[name] < HOUR_MS ? stored.fromMs : stored.toMs) <= RANGES[name] * 0.75,
+  );
 }
 
 /** Returns the view between two dragged times. */

@@ -68,7 +68,7 @@ const ZH: UndeleteTexts = {
   writing: (written, all) => `已写入 ${number(written)} / ${number(all)} 个 key`,
   goesOn: '关闭本页后仍会继续。',
   done: (value) => `已找回 ${number(value)} 个 key`,
-  meanwhile: (value) => `期间有 ${number(value)} 个 key 被其他客户端更改，已保持原样：`,
+  meanwhile: (value) => `期间有 ${number(value)} 个 key 被其他客户端修改，已保持原样：`,
   guessedTtl: (value, seconds) =>
     `备份中没有 ${number(value)} 个 key 的租约 TTL。${seconds} 秒只是猜测；可用 etcd-ops undelete --lease-unknown-ttl 指定正确的值。`,
   otherCluster: (backups, live) => `这些备份属于另一个集群（${backups}），而不是当前集群（${live}）。仍然写入。`,
@@ -83,7 +83,7 @@ const ZH: UndeleteTexts = {
   see: '立即查看',
   compareAgain: '重新比较',
   terminating: (names) => `命名空间 ${names.join('、')} 仍在删除中。请等待删除完成，否则这些 key 会被一并删除。`,
-  changedSince: '此后已更改且保持不变的内容',
+  changedSince: '此后已变更且保持不变的内容',
   skipped: (names) => `命名空间 ${names.join('、')} 仍在删除中，因此不在本计划内。请在删除完成后重新比较。`,
   holder: (name, finalizers) => `${name} 的 finalizer ${finalizers} 阻止了删除。`,
   missingReferences: (names) => `在找回或创建以下对象之前，依赖它们的对象无法工作：${names.join('、')}。`,

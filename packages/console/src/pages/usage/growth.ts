@@ -1,5 +1,5 @@
+import { formatBytes } from '@etcd-ops/texts';
 import type { UsageAmounts } from '@etcd-ops/http-api';
-import { formatBytes } from '../base/sizes.ts';
 
 /** Bytes that were added since the earlier moment; negative: removed. */
 export function growthOf({ bytes, bytesBefore = bytes }: UsageAmounts): number {

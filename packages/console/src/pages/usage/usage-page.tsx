@@ -1,11 +1,11 @@
 import type { Moment, Timeline, Usage, UsagePart, UsageQuery } from '@etcd-ops/http-api';
+import { formatBytes } from '@etcd-ops/texts';
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
 import { useState, type ReactNode } from 'react';
 import { ask, clusterPath, momentPath } from '../base/api.ts';
 import { go, hrefOf, type ClusterPlace } from '../base/place.ts';
 import { useTexts } from '../base/preferences.ts';
 import { useMoment, useNow } from '../base/queries.ts';
-import { formatBytes } from '../base/sizes.ts';
 import { Opened } from '../keys/opened.tsx';
 import { readableKey } from '../keys/readable.ts';
 import { Failure, NothingRestorable, Waiting } from '../parts/failure.tsx';

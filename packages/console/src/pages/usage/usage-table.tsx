@@ -1,7 +1,7 @@
 import type { Usage, UsagePart } from '@etcd-ops/http-api';
+import { formatBytes } from '@etcd-ops/texts';
 import type { ReactNode } from 'react';
 import { usePreferences } from '../base/preferences.ts';
-import { formatBytes } from '../base/sizes.ts';
 import { growthOf, signedBytes } from './growth.ts';
 import { useUsageTexts } from './usage-texts.ts';
 
