@@ -115,6 +115,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
             context,
             restoreRoots: settings.restoreRoots,
             identitiesAtHand: identitiesOf(context, settings),
+            stop: signal,
           }),
           ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views)),
         ],

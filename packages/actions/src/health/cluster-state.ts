@@ -1,4 +1,5 @@
 import type { FleetLine, StandingFailure } from '@etcd-ops/bus';
+import { judgeHealth } from './judge-health.ts';
 import { CLUSTER_STATES, type ClusterState } from './problems/problem-kind.ts';
 import { kindOf, type HealthProblem } from './problems/problem.ts';
 
@@ -11,7 +12,14 @@ export interface StateOfCluster {
   failure?: StandingFailure | undefined;
 }
 
-export function clusterState(problems: readonly HealthProblem[], report: FleetLine): StateOfCluster {
+/**
+ * Only a problem that the services report gives a state. Programs wait for states, and the repository shows some problems for days, such as
+ * a loss of keys that was meant.
+ */
+export function clusterState(all: readonly HealthProblem[], report: FleetLine, nowMs: number): StateOfCluster {
+  const { repository, ...ofServices } = report;
+  const reported = repository === undefined || all.length === 0 ? all : judgeHealth({ report: ofServices }, { nowMs });
+  const problems = reported.filter(({ id }) => all.some((one) => one.id === id));
   for (const state of CLUSTER_STATES) {
     const cause = problems.find(({ id }) => kindOf(id).state === state);
     if (cause === undefined) continue;

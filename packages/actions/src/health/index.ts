@@ -27,4 +27,5 @@ export { urlsFromHere } from './member-urls.ts';
 export { readMembers, type HashMode } from './read-members.ts';
 export { Refusal } from './way-out.ts';
 export { readBackupFacts, type BackupFacts } from './backup-facts.ts';
+export { readRepositoryProblems, type RepositoryReading } from './repository-reading.ts';
 export { newestSeen } from './newest-seen.ts';

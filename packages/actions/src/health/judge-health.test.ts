@@ -144,7 +144,7 @@ describe('the state of a cluster', () => {
   ])('%s', ([, change, expected]) => {
     const line = Object.fromEntries(Object.entries({ ...FINE, ...change }).filter(([, value]) => value !== undefined));
     const report = line as FleetLine;
-    expect(clusterState(judgeHealth({ report }, { nowMs: NOW }), report)).toMatchObject(expected);
+    expect(clusterState(judgeHealth({ report }, { nowMs: NOW }), report, NOW)).toMatchObject(expected);
   });
 
   test('a quiet cluster is restorable to the last look at etcd, one with waiting changes to the last delta', () => {
@@ -210,5 +210,24 @@ describe('the problems of a cluster', () => {
       { id: 'member-down', since: ago(300) },
     ]);
     expect(withProblemTimes(etcd(), second)).not.toHaveProperty('problemsSince');
+  });
+});
+
+describe('what a restorer has read in the repository', () => {
+  const lost = { full: { at: ago(600), ok: true, lostKeys: { before: 90, now: 2 } } };
+  const found = (id: string) => ({ id, facts: { keys: 2, keysBefore: 90 } });
+
+  test.for<[string, number, string[], Partial<FleetLine>, string[], string]>([
+    ['is a problem, but changes no state', 5, ['damaged', 'keys-lost'], {}, ['keys-lost', 'damaged'], 'fine'],
+    ['is left out if only a later version knows it', 5, ['from-the-future'], {}, [], 'fine'],
+    ['is named once if a task has reported it, too', 900, ['keys-lost'], { last: lost }, ['keys-lost'], 'keys-lost'],
+    ['ends a loss of keys whose pin was released', 5, [], { last: lost }, [], 'fine'],
+    ['does not end the loss that a later full found', 900, [], { last: lost }, ['keys-lost'], 'keys-lost'],
+    ['misses the backups after a full', 5, ['no-backup'], {}, ['no-backup'], 'fine'],
+    ['does not miss a full that came later', 900, ['no-backup'], {}, [], 'fine'],
+  ])('%s', ([, seconds, ids, fields, expected, state]) => {
+    const report = { ...FINE, ...fields, repository: { at: ago(seconds), problems: ids.map(found) } };
+    const problems = judgeHealth({ report }, { nowMs: NOW });
+    expect([problems.map(({ id }) => id), clusterState(problems, report, NOW).state]).toEqual([expected, state]);
   });
 });

@@ -9,7 +9,7 @@ import { judgeMembers } from './judge-members.ts';
 import { currentEtcd, judgeReport } from './judge-report.ts';
 import { judgeProofs, judgeRepository, type LiveHead } from './judge-repository.ts';
 import { accessFailureOf } from './need-facts.ts';
-import { mostUrgentFirst, type HealthProblem, type ProblemId } from './problems/problem.ts';
+import { mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
 import { outlineOf } from './split-advice.ts';
 
 /** What is known of one cluster. Each caller gives the sources that it reaches, and an absent source causes no problem. */
@@ -93,6 +93,9 @@ function withoutConsequences(problems: readonly HealthProblem[]): HealthProblem[
 /** Adds the problems of the stored backups. The repository shows them best; without it, the results of the last tasks show some. */
 function withBackups(running: HealthProblem[], facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
   const { report, members, backups } = facts;
+  if (backups === undefined && report?.repository !== undefined) {
+    return withReading(running, report, report.repository, options.nowMs);
+  }
   if (backups === undefined || backups instanceof EtcdOpsError) {
     const problems = [...running, ...(report === undefined ? [] : judgeLastResults(report, options.nowMs))];
     if (backups !== undefined) problems.push({ id: 'store-unreadable', facts: { failure: failureOf(backups) } });
@@ -111,6 +114,29 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   // The services know which alarms are open, whereas a pin stays when the keys are back.
   const news = stored.filter((one) => one.id !== 'deletion' && !others.some((other) => isSame(one, other)));
   return [...others, ...news];
+}
+
+/** Adds what a restorer found in the repository. A full or a proof that has ended since then may know better. */
+function withReading(
+  running: HealthProblem[],
+  report: FleetLine,
+  reading: NonNullable<FleetLine['repository']>,
+  nowMs: number,
+): HealthProblem[] {
+  const isNewerThan = (kind: string): boolean => !(Date.parse(report.last[kind]?.at ?? '') > Date.parse(reading.at));
+  const found = reading.problems.filter(({ id }) => PROBLEM_IDS.includes(id as ProblemId)) as HealthProblem[];
+  const hasBackups = !found.some(({ id }) => id === 'no-backup' || id === 'store-unreadable');
+  const isFullMissed =
+    report.last['full']?.ok === true && isNewerThan('full') && !running.some(({ id }) => id === 'repository-gone');
+  const stored = found.filter(({ id }) => id !== 'no-backup' || isFullMissed);
+  const isCurrent = hasBackups && isNewerThan('full') && isNewerThan('verify');
+  const all = [...running, ...stored];
+  const isNew = (one: HealthProblem, others: HealthProblem[]): boolean => !others.some((other) => isSame(one, other));
+  return [
+    ...running,
+    ...stored.filter((one) => isNew(one, running)),
+    ...(isCurrent ? [] : judgeLastResults(report, nowMs).filter((one) => isNew(one, all))),
+  ];
 }
 
 function failureCode({ facts }: HealthProblem): string {

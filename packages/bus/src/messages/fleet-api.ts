@@ -61,6 +61,19 @@ const openAlarmsSchema = z.object({
   alarms: z.array(deletionAlarmSchema).exactOptional(),
 });
 
+/** What a restorer found when it last read the repository. Readers leave out a problem whose id they do not know. */
+const repositoryReadingSchema = z.object({
+  /** When the reading began. */
+  at: isoTimeSchema,
+  problems: z.array(
+    z.object({
+      id: z.string().max(64),
+      since: isoTimeSchema.exactOptional(),
+      facts: z.record(z.string(), z.unknown()),
+    }),
+  ),
+});
+
 export const fleetLineSchema = z.object({
   cluster: nameSchema,
   labels: z.record(z.string(), z.string()).exactOptional(),
@@ -73,6 +86,8 @@ export const fleetLineSchema = z.object({
   /** Mirrors that reported within the last days. */
   mirrors: z.array(mirrorReportSchema).exactOptional(),
   deletions: openAlarmsSchema.exactOptional(),
+  /** Absent: not read yet, or the restorer is of 0.3 or older. */
+  repository: repositoryReadingSchema.exactOptional(),
   schedules: schedulesSchema,
   failures: z.array(standingFailureSchema),
 });

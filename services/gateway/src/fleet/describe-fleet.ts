@@ -71,6 +71,7 @@ function worstFirst(left: FleetCluster, right: FleetCluster): number {
   return (
     Number(right.urgency === 'bad') - Number(left.urgency === 'bad') ||
     STATE_ORDER.indexOf(left.state) - STATE_ORDER.indexOf(right.state) ||
+    Number(right.urgency === 'look') - Number(left.urgency === 'look') ||
     (left.name < right.name ? -1 : 1)
   );
 }
@@ -78,7 +79,7 @@ function worstFirst(left: FleetCluster, right: FleetCluster): number {
 export function describeLine(line: FleetLine, nowMs: number, { describe, language, flags }: Wording): FleetCluster {
   const { cluster: name, labels = {}, capture, last, proven, schedules } = line;
   const problems = judgeHealth({ report: line }, { nowMs });
-  const { state, since, counts, failure } = clusterState(problems, line);
+  const { state, since, counts, failure } = clusterState(problems, line, nowMs);
   const restorableTo = restorableMs(line);
   // The last known head says nothing about a cluster that is out of reach.
   const isUnseen =
@@ -86,12 +87,18 @@ export function describeLine(line: FleetLine, nowMs: number, { describe, languag
   const { revision, headRevision } = (isUnseen ? undefined : capture) ?? {};
   const bytes = databaseBytes(capture?.etcd) ?? last['full']?.plainBytes;
   const next = nextFull(schedules, nowMs);
+  const described = problems.map((problem) =>
+    describeProblem(problem, { language, cluster: name, flags: () => flags }),
+  );
   return {
     name,
     labels,
-    problems: problems.map((problem) => describeProblem(problem, { language, cluster: name, flags: () => flags })),
+    problems: described,
     state,
-    urgency: CLUSTER_STATES[state],
+    urgency: urgencyOf(
+      state,
+      described.filter(({ id }) => line.repository?.problems.some((one) => one.id === id)),
+    ),
     ...(since === undefined ? {} : { since }),
     ...(counts === undefined ? {} : { counts }),
     ...(failure === undefined ? {} : { failure: describeStanding(failure, describe) }),
@@ -105,6 +112,12 @@ export function describeLine(line: FleetLine, nowMs: number, { describe, languag
     ...(last['full'] === undefined ? {} : { lastFull: { at: last['full'].at, ok: last['full'].ok } }),
     ...(next === undefined ? {} : { nextFull: next }),
   };
+}
+
+/** The problems of the repository have no state, and need a person all the same. */
+function urgencyOf(state: FleetCluster['state'], stored: FleetCluster['problems']): FleetCluster['urgency'] {
+  if (stored.some(({ severity }) => severity === 'critical')) return 'bad';
+  return state === 'fine' && stored.length > 0 ? 'look' : CLUSTER_STATES[state];
 }
 
 function proofOf({ at, verdict, revision }: NonNullable<FleetLine['proven']>): NonNullable<FleetCluster['proof']> {

@@ -75,7 +75,7 @@ function readiness({ accepted, line, listed, fleetProblem }: BackupFacts, nowMs:
   if (line === undefined) return starting('The services have not reported on this backup yet.');
   const { capture, schedules, durable } = line;
   const problems = judgeHealth({ report: line }, { nowMs });
-  const { state } = clusterState(problems, line);
+  const { state } = clusterState(problems, line, nowMs);
   const hasNoFull = line.last['full'] === undefined && listed?.range === undefined;
   // A position is recorded a moment before the first full.
   const isNew =

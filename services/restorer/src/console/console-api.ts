@@ -1,5 +1,6 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
+import { readRepositoryProblems } from '@etcd-ops/actions/health';
 import {
   apiEndpoint,
   fleetAnswerSchema,
@@ -30,6 +31,7 @@ import { isChange, type LiveClusters } from './live-clusters.ts';
 import { memberPools } from './member-pools.ts';
 import { OpenAlarms } from './open-alarms.ts';
 import { FleetReader } from './read-fleet.ts';
+import { RepositoryReadings } from './repository-readings.ts';
 
 const VALUE_LENGTH_MAX = 4_096;
 
@@ -57,21 +59,33 @@ function flatten(value: object, prefix = ''): [string, string][] {
 
 const compress = promisify(gzip);
 const PINS_TIMEOUT_MS = 10_000;
+/** The readings of all other repositories wait behind one. */
+const READING_TIMEOUT_MS = 120_000;
 
 interface ConsoleContext {
   context: ServiceContext;
   identitiesAtHand: IdentitiesAtHand;
   restoreRoots: readonly string[];
+  /** It ends the readings of repositories. */
+  stop: AbortSignal;
 }
 
 /** `etcdops.fleet`, `.settings` and `.pin`: what a console needs besides the requests of the command line. */
-export function createConsoleApi({ context, identitiesAtHand, restoreRoots }: ConsoleContext): ApiEndpoint[] {
+export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop }: ConsoleContext): ApiEndpoint[] {
   const alarms = new OpenAlarms(async (cluster) => {
     const store = await context.openStore(specOf(context, cluster).store);
     const { pins } = await readRetentionRecords(store, cluster, { signal: AbortSignal.timeout(PINS_TIMEOUT_MS) });
     return pins.map(({ record }) => record.id);
   });
-  const fleet = new FleetReader(context, () => context.clusters.all(), alarms);
+  const repositories = new RepositoryReadings(async (cluster) => {
+    const open = async () => await context.openStore(specOf(context, cluster).store);
+    const signal = AbortSignal.any([stop, AbortSignal.timeout(READING_TIMEOUT_MS)]);
+    return await readRepositoryProblems(open, { cluster, nowMs: Date.now(), signal }).catch((error: unknown) => {
+      if (!stop.aborted) context.logger.warn({ endpoint: 'fleet', cluster, error }, 'A request failed');
+      return undefined;
+    });
+  }, stop);
+  const fleet = new FleetReader(context, () => context.clusters.all(), alarms, repositories);
   return [
     apiEndpoint({
       name: 'fleet',
@@ -101,6 +115,7 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots }: Co
         const identities = await identitiesAtHand(request.cluster);
         const answer = await changePin(request, { context, identities, signal });
         alarms.forget(request.cluster);
+        repositories.forget(request.cluster);
         return answer;
       },
     }),

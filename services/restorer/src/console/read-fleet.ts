@@ -24,6 +24,7 @@ import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { captureFailure, endedFailures, schedulesOf, standingAttempt } from '../read-status.ts';
 import type { OpenAlarms } from './open-alarms.ts';
+import type { RepositoryReadings } from './repository-readings.ts';
 
 /** A page must fit into a message; the default limit of NATS is 1 MiB. */
 const PAGE_BYTES_MAX = 400 * 1024;
@@ -45,12 +46,19 @@ export class FleetReader {
   readonly #buses: { bus: Bus; ops: Bus };
   readonly #specs: () => readonly ClusterSpec[];
   readonly #alarms: OpenAlarms;
+  readonly #repositories: RepositoryReadings;
   #read: { atMs: number; lines: Promise<FleetLine[]> } | undefined;
 
-  constructor(buses: { bus: Bus; ops: Bus }, specs: () => readonly ClusterSpec[], alarms: OpenAlarms) {
+  constructor(
+    buses: { bus: Bus; ops: Bus },
+    specs: () => readonly ClusterSpec[],
+    alarms: OpenAlarms,
+    repositories: RepositoryReadings,
+  ) {
     this.#buses = buses;
     this.#specs = specs;
     this.#alarms = alarms;
+    this.#repositories = repositories;
   }
 
   async page(after: string | undefined): Promise<FleetAnswer> {
@@ -76,9 +84,10 @@ export class FleetReader {
     const clusters = this.#specs().map((spec) => [spec, known.get(clusterKey(spec.name)) ?? nothing()] as const);
     const watches = clusters.flatMap(([{ name }, { watch }]) => (watch === undefined ? [] : [[name, watch] as const]));
     const alarms = await this.#alarms.of(new Map(watches), Date.now());
-    return clusters
+    const lines = clusters
       .map(([spec, facts]) => lineOf(spec, facts, alarms.get(spec.name)))
       .toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
+    return await this.#repositories.addTo(lines, Date.now());
   }
 }
 

@@ -1,0 +1,87 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { RepositoryReading } from '@etcd-ops/actions/health';
+import type { FleetLine } from '@etcd-ops/bus';
+
+/** Only a reading shows what others do to a store. It costs a listing and a request for each full. */
+const PERIOD_MS = 10 * 60_000;
+/** A thousand clusters are read once an hour. */
+const PERIOD_MS_EACH = 3_600;
+/** A repaired problem must soon leave the list. A gap is never repaired, so it does not count. */
+const TROUBLED_PERIOD_MS = 60_000;
+const PAUSE_MS = 250;
+/** A slow store must not hold the list of all clusters back. The next list has its answer. */
+const WAIT_MS = 500;
+/** The tasks after which a repository may have other problems. */
+const TASKS = ['full', 'verify'];
+
+interface Known {
+  /** It changes when the reading is due again. */
+  mark: string;
+  reading?: RepositoryReading | undefined;
+}
+
+/** Keeps the problems of each repository. It reads one at a time, and only while somebody asks for the list of clusters. */
+export class RepositoryReadings {
+  readonly #read: (cluster: string) => Promise<RepositoryReading | undefined>;
+  readonly #signal: AbortSignal;
+  readonly #known = new Map<string, Known>();
+  /** The clusters that wait for a reading, with their marks. */
+  #due = new Map<string, string>();
+  #isReading = false;
+
+  /** @param read MUST NOT reject. It returns undefined if it has learned nothing. */
+  constructor(read: (cluster: string) => Promise<RepositoryReading | undefined>, signal: AbortSignal) {
+    this.#read = read;
+    this.#signal = signal;
+  }
+
+  /** Returns the lines of all clusters with their last readings, and begins the readings that are due. */
+  async addTo(lines: readonly FleetLine[], nowMs: number): Promise<FleetLine[]> {
+    const stored = lines.filter(({ durable, last }) => durable !== undefined || last['full'] !== undefined);
+    const names = new Set(stored.map(({ cluster }) => cluster));
+    for (const cluster of this.#known.keys()) if (!names.has(cluster)) this.#known.delete(cluster);
+    const periodMs = Math.max(PERIOD_MS, lines.length * PERIOD_MS_EACH);
+    const readAt = (cluster: string): string => this.#known.get(cluster)?.reading?.at ?? '';
+    this.#due = new Map(
+      stored
+        .map((line) => [line.cluster, this.#markOf(line, nowMs, periodMs)] as const)
+        .filter(([cluster, mark]) => this.#known.get(cluster)?.mark !== mark)
+        .toSorted(([left], [right]) => Number(readAt(left) > readAt(right)) - Number(readAt(left) < readAt(right))),
+    );
+    if (!this.#isReading && this.#due.size > 0) {
+      const isOnly = this.#due.size === 1;
+      const read = this.#readDue();
+      if (isOnly) await Promise.race([read, delay(WAIT_MS, undefined, { ref: false })]);
+    }
+    return lines.map((line) => {
+      const repository = this.#known.get(line.cluster)?.reading;
+      return repository === undefined ? line : { ...line, repository };
+    });
+  }
+
+  /** The repository has changed, so the next list reads it again. */
+  forget(cluster: string): void {
+    const known = this.#known.get(cluster);
+    if (known !== undefined) known.mark = '';
+  }
+
+  /** Periods begin at round times, so that several restorers read at about the same time, and agree. */
+  #markOf({ cluster, durable, last }: FleetLine, nowMs: number, periodMs: number): string {
+    const isTroubled = this.#known.get(cluster)?.reading?.problems.some(({ id }) => id !== 'gap') === true;
+    const period = Math.floor(nowMs / (isTroubled ? TROUBLED_PERIOD_MS : periodMs));
+    return [period, durable?.timeline, ...TASKS.map((kind) => last[kind]?.at)].join();
+  }
+
+  async #readDue(): Promise<void> {
+    this.#isReading = true;
+    for (let [next] = this.#due; next !== undefined && !this.#signal.aborted; [next] = this.#due) {
+      const [cluster, mark] = next;
+      this.#due.delete(cluster);
+      const known: Known = { ...this.#known.get(cluster), mark };
+      this.#known.set(cluster, known);
+      known.reading = await this.#read(cluster);
+      if (this.#due.size > 0) await delay(PAUSE_MS, undefined, { ref: false });
+    }
+    this.#isReading = false;
+  }
+}
