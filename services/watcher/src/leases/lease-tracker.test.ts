@@ -320,6 +320,14 @@ describe('LeaseTracker', () => {
     expect(tracker.askedTo(40)).toBe(40);
   });
 
+  it('lists the live leases at once when all are wanted, so that a short capture ends without doubt', async () => {
+    const { tracker, settle } = fixture();
+    tracker.doubt(6);
+    tracker.askAll();
+    await settle();
+    expect(tracker.askedTo(40)).toBe(40);
+  });
+
   it('finds leases that did not fit into its queue among the live ones', async () => {
     const { live, asked, tracker, settle, advance } = fixture({ leasesKnownMax: 8, leaseAsksPerSecondMax: 100_000 });
     for (let id = 1n; id <= 12n; id++) live.set(id, 60);

@@ -115,6 +115,8 @@ export class LeaseTracker {
   /** Asks about every live lease as soon as the queue is empty. */
   askAll(): void {
     this.#wantsAll = true;
+    // A single backup may end before the next call of `listIfDue`.
+    void this.#listAll();
   }
 
   /** Hot path: a put of this revision names this lease. */
