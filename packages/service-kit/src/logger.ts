@@ -1,5 +1,6 @@
 import { isEtcdOpsError } from '@etcd-ops/core';
 import type { Language } from '@etcd-ops/texts';
+import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
 import {
   destination,
   pino,
@@ -39,6 +40,10 @@ export function createLogger(options: LoggerOptions): Logger {
   const stream = options.stream ?? destination({ dest: 2, sync: true });
   const isDebugging = options.level === 'debug' || options.level === 'trace';
   const language = isDebugging ? undefined : options.forPeople;
+  const serialize =
+    options.pretty === true && language !== undefined
+      ? (error: unknown) => errorForPeople(error, language)
+      : serializeError;
   return pino(
     {
       name: options.name,
@@ -47,7 +52,7 @@ export function createLogger(options: LoggerOptions): Logger {
       timestamp: stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
       redact: { paths: [...SECRET_PATHS], censor: REDACTED },
-      serializers: { error: serializeError, err: serializeError },
+      serializers: { error: serialize, err: serialize },
       hooks: {
         logMethod: withEvent,
         streamWrite: (line) => redaction.apply(options.pretty === true ? prettyLine(line, language) : line),
@@ -76,6 +81,12 @@ export function serializeError(error: unknown, depth = 0): unknown {
   if (isEtcdOpsError(error)) return { code: error.code, message: error.message, remedy: error.remedy, ...cause };
   const code = 'code' in error && ['string', 'number'].includes(typeof error.code) ? { code: error.code } : {};
   return { type: error.name, message: error.message, ...code, stack: error.stack, ...cause };
+}
+
+function errorForPeople(error: unknown, language: Language): unknown {
+  const serialized = serializeError(error) as object;
+  if (!isEtcdOpsError(error)) return serialized;
+  return { ...serialized, message: failureLine(error)[language], remedy: failureTexts(error).remedy[language] };
 }
 
 /** Turns a JSON log line into `06:00:01.123 INFO  scheduler Dispatched a task cluster=prod kind=full`, or into a sentence. */

@@ -1,6 +1,8 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Language } from '@etcd-ops/texts';
 import { expect, test } from 'vitest';
+import { EVENTS_ZH } from './log-events/events-zh.ts';
+import { LOG_EVENTS } from './log-events/index-of-events.ts';
 import { createLogger, type Logger, type LoggerOptions } from './logger.ts';
 
 function logged(log: (logger: Logger) => void, options: Partial<LoggerOptions> = {}): string {
@@ -35,4 +37,22 @@ test('a warning keeps its facts, its error and the remedy', () => {
   expect(logged((logger) => logger.warn({ cluster: 'prod', taskId: 'a', kind: 'full', error }, 'Task failed'))).toBe(
     'Warning: prod: Task failed (kind full)\n         No answer\n         do: Wait.\n',
   );
+});
+
+test('a warning, its error and the remedy are in Chinese, with the name of the event', () => {
+  const error = new EtcdOpsError('BUS_FAILED', {
+    message: { en: 'No answer', zh: '没有响应' },
+    remedy: { en: 'Wait.', zh: '请等待。' },
+  });
+  expect(logged((logger) => logger.warn({ cluster: 'prod', error }, 'Task failed'), { forPeople: 'zh' })).toBe(
+    '警告：prod: 任务失败 [task-failed]\n         没有响应\n         处理：请等待。\n',
+  );
+});
+
+test('every warning and error that a terminal can show has a Chinese message', () => {
+  const { Operator: _, ...groups } = LOG_EVENTS;
+  const events = Object.values(groups).flatMap((group) => Object.entries(group));
+  const warnings = events.filter(([, [level]]) => level !== 'info' && level !== 'debug').map(([name]) => name);
+  expect(warnings.filter((name) => EVENTS_ZH[name] === undefined)).toEqual([]);
+  expect(Object.keys(EVENTS_ZH).filter((name) => !events.some(([known]) => known === name))).toEqual([]);
 });

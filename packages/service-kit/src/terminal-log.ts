@@ -1,4 +1,5 @@
 import { formatBytes, type Language, type LocalizedText } from '@etcd-ops/texts';
+import { EVENTS_ZH } from './log-events/events-zh.ts';
 
 type LogRecord = Readonly<Record<string, unknown>>;
 
@@ -25,7 +26,7 @@ const LEVELS: Readonly<Record<string, LocalizedText>> = {
 const REMEDY = { en: 'do: ', zh: '处理：' };
 const NAMES_MAX = 5;
 
-/** The events of every run, as sentences. Any other event keeps its English message, which is the text to search for. */
+/** The events of every run, as sentences. Any other event shows its message and its fields. */
 const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | undefined>> = {
   'backing-up': ({ clusters, endpoints, httpPort }) => {
     const [what, port] = [shortList(endpoints ?? clusters), String(httpPort)];
@@ -68,7 +69,10 @@ export function lineForPeople(record: LogRecord, language: Language): string {
   const facts = Object.entries(record)
     .filter(([key]) => !IDENTIFIERS.has(key) && key !== 'error')
     .map(([key, value]) => `${key} ${typeof value === 'string' ? value : JSON.stringify(value)}`);
-  const first = `${start}${String(msg)}${facts.length === 0 ? '' : ` (${facts.join(', ')})`}`;
+  // The manual lists events by their names and English messages, so a translation brings the name along.
+  const translated = EVENTS_ZH[String(event)];
+  const message = { en: String(msg), zh: translated === undefined ? String(msg) : `${translated} [${String(event)}]` };
+  const first = `${start}${message[language]}${facts.length === 0 ? '' : ` (${facts.join(', ')})`}`;
   return `${[first, ...errorLines(record['error'], language)].join('\n         ')}\n`;
 }
 
