@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/texts';
+import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import {
   type MANUAL_STEPS,
@@ -56,8 +56,8 @@ const REBUILD = runCommand(['recover', 'quorum'], {
 /** For a cluster of which no endpoint answers. */
 export const NO_ANSWER: WayOut = {
   manual: manual('check-hosts', {
-    en: 'Check the endpoints, the network and whether etcd runs.',
-    zh: '请检查 endpoint、网络以及 etcd 是否在运行。',
+    en: 'Check the endpoints, the network and whether etcd runs. If it has stopped on a full disk, make room and start it.',
+    zh: '请检查 endpoint、网络以及 etcd 是否在运行。若它因磁盘已满而停止，请腾出空间后启动。',
   }),
   command: REBUILD,
 };
@@ -100,7 +100,10 @@ function quorumAdvice(cluster: Assessed): Advice {
 }
 
 function startMembers({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
-  return manual('start-members', { en: `Start etcd on the host of ${en}.`, zh: `请在 ${zh} 的主机上启动 etcd。` });
+  return manual('start-members', {
+    en: `Start etcd on the host of ${en}. If its disk is full, as after a failed defragmentation, make room first.`,
+    zh: `请在 ${zh} 的主机上启动 etcd。若其磁盘已满（例如碎片整理失败之后），请先腾出空间。`,
+  });
 }
 
 function fixNetwork({ en, zh }: LocalizedText): NonNullable<WayOut['manual']> {
@@ -296,18 +299,22 @@ function dataAdvice({ members, majority, equal, alarms }: Assessed): Advice[] {
   return [{ problem: 'corrupt-alarm', members: [word], message, command }];
 }
 
-function spaceAdvice({ room, alarms, listed }: Assessed): Advice | undefined {
+function spaceAdvice({ room, alarms, listed, members }: Assessed): Advice | undefined {
   if (room.value !== 'no') return undefined;
   const isFull = alarms.some(({ kind }) => kind === 'NOSPACE');
   const { en, zh } = room.reason;
+  // A defragmentation that found the disk full leaves no trace in etcd, and would fail again.
+  const disk = formatBytes(Math.max(0, ...members.map(({ status }) => status?.dbInUseBytes ?? 0)));
+  const lead = {
+    en: `With up to ${disk} free on the disk of each member, make room`,
+    zh: `请确认每个成员的磁盘有空闲空间（最多需要 ${disk}），然后释放空间`,
+  };
   return {
     problem: isFull ? 'no-space' : 'almost-full',
     members: [],
     message: isFull
       ? { en: 'NOSPACE: etcd refuses writes.', zh: 'NOSPACE：etcd 拒绝写入。' }
       : { en: `${en}; at 100 % etcd refuses writes.`, zh: `${zh}；达到 100 % 时 etcd 将拒绝写入。` },
-    ...(listed.value === 'yes'
-      ? { command: runCommand(['recover', 'space'], { en: 'Make room', zh: '释放空间' }) }
-      : { manual: GIVE_ENDPOINTS }),
+    ...(listed.value === 'yes' ? { command: runCommand(['recover', 'space'], lead) } : { manual: GIVE_ENDPOINTS }),
   };
 }

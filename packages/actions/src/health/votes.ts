@@ -57,10 +57,10 @@ function consequence({ voters, healthy, needed, mayFail, unknown }: Votes, { val
   if (mayFail > 0 && voting > healthy) {
     return {
       en: `${voting} still vote, so ${mayFail} more may fail.`,
-      zh: `仍有 ${voting} 个成员参与投票，因此还可以再故障 ${mayFail} 个。`,
+      zh: `仍有 ${voting} 个成员参与投票，因此还可容忍 ${mayFail} 个成员故障。`,
     };
   }
-  if (mayFail > 0) return { en: `${mayFail} more may fail.`, zh: `还可以再故障 ${mayFail} 个。` };
+  if (mayFail > 0) return { en: `${mayFail} more may fail.`, zh: `还可容忍 ${mayFail} 个成员故障。` };
   if (unknown > 0 || voters === 0) {
     return { en: 'a consistent read proves a quorum.', zh: '一致性读证明已达到法定人数。' };
   }

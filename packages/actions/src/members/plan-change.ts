@@ -271,12 +271,12 @@ function weigh(cluster: Assessment, change: { voters: number; healthy: number },
   const spare = healthy - votesNeeded(voters);
   const result = {
     en: spare < 0 ? 'which is no quorum' : spare === 0 ? 'a quorum without a spare member' : `so ${spare} may fail`,
-    zh: spare < 0 ? '不足法定人数' : spare === 0 ? '达到法定人数，但没有余量' : `还可再故障 ${spare} 个`,
+    zh: spare < 0 ? '不足法定人数' : spare === 0 ? '达到法定人数，但没有余量' : `还可容忍 ${spare} 个成员故障`,
   };
   const isKnown = !members.some((member) => !member.isLearner && member.state === 'unreachable' && !hasVote(member));
   const said = {
     en: `${votes.voters} voting members, ${before} ${isKnown ? '' : 'known to be '}healthy: ${what.en} leaves ${healthy} of ${voters}, ${result.en}`,
-    zh: `${votes.voters} 个投票成员，${isKnown ? '' : '已知 '}${before} 个健康：${what.zh}后共有 ${voters} 个，其中 ${healthy} 个健康，${result.zh}`,
+    zh: `${votes.voters} 个投票成员，${isKnown ? '' : '已知 '}${before} 个健康：${what.zh}后，${voters} 个投票成员中有 ${healthy} 个健康，${result.zh}`,
   };
   if (spare >= 0) return said;
   throw refused(
