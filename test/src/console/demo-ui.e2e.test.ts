@@ -31,7 +31,10 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await page.getByRole('cell', { name: 'Answers' }).waitFor();
     await page.mouse.move(0, 0);
     await checkPage(page, 'demo-timeline');
+    // The alarm and its problem stand above the timeline.
+    await page.setViewportSize({ ...SCREEN.viewport, height: 995 });
     await imageForManual(page, 'timeline');
+    await page.setViewportSize(SCREEN.viewport);
 
     const plot = (await page.locator('.plot').boundingBox())!;
     await page.mouse.move(plot.x + plot.width * 0.3, plot.y + 40);
