@@ -1,5 +1,4 @@
 import { EtcdOpsError, isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
-import type { EtcdMember } from './etcd-member.ts';
 import type { CallOptions } from './grpc/connection.ts';
 
 /** Decides which failure to report when the endpoints failed in different ways: the first of these codes that occurred. */
@@ -27,10 +26,10 @@ export interface ConnectOptions {
 }
 
 /** Asks all members at once. After the first answer the others get `othersMsMax` more, so that a dead host delays nothing. */
-export async function askAll<Answer>(
-  members: readonly EtcdMember[],
+export async function askAll<Member extends { readonly endpoint: string }, Answer>(
+  members: readonly Member[],
   { signal, othersMsMax = OTHERS_MS_MAX, ...options }: CallOptions & ConnectOptions,
-  ask: (member: EtcdMember, options: CallOptions) => Promise<Answer>,
+  ask: (member: Member, options: CallOptions) => Promise<Answer>,
 ): Promise<PromiseSettledResult<Answer>[]> {
   const late = new AbortController();
   const inTime = { ...options, signal: signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]) };

@@ -6,7 +6,6 @@ import type { CallOptions } from './grpc/connection.ts';
 
 /** etcd has this metric since 3.4.8 (auth/metrics.go). */
 const AUTH_REVISION = /^etcd_debugging_auth_revision (\S+)$/m;
-const OLD_CLUSTER = /"etcdcluster":"3\.[0-4]\./;
 
 export interface AuthAnswer extends AuthState {
   /** True when the query was a raft proposal. Otherwise it has read the member's metrics, which are large. */
@@ -16,16 +15,14 @@ export interface AuthAnswer extends AuthState {
 /** Reads whether authentication is on, and the revision of users and roles, on each version of etcd. */
 export class AuthReader {
   readonly #access: EtcdAccess;
-  #hasAuthStatus = false;
 
   constructor(access: EtcdAccess) {
     this.#access = access;
   }
 
   /** @throws EtcdOpsError ETCD_AUTH without the role `root`, which shows that authentication is on. */
-  async read(member: EtcdMember, version: string, options: CallOptions): Promise<AuthAnswer> {
-    this.#hasAuthStatus = !version.startsWith('3.4.') && (this.#hasAuthStatus || (await this.#isUpgraded(member)));
-    const status = this.#hasAuthStatus ? await member.authStatus(options) : undefined;
+  async read(member: EtcdMember, options: CallOptions): Promise<AuthAnswer> {
+    const status = await member.authStatus(options);
     if (status !== undefined) {
       return { authRevision: status.authRevision, authEnabled: status.enabled, isProposal: true };
     }
@@ -35,11 +32,6 @@ export class AuthReader {
       authEnabled: await this.#refusesAnonymous(member, options),
       isProposal: false,
     };
-  }
-
-  /** During an upgrade, a member of 3.4 panics when it applies the AuthStatus that a newer one has proposed (etcdserver/apply.go). */
-  async #isUpgraded(member: EtcdMember): Promise<boolean> {
-    return !OLD_CLUSTER.test(await this.#get(member, '/version'));
   }
 
   /** Returns undefined when a client certificate may have logged in. */

@@ -1,6 +1,15 @@
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, test } from 'vitest';
-import { etcdVersions, eventually, startEtcd, tempDir, WatchRows, type TestEtcd } from '@etcd-ops/test-kit';
+import {
+  etcdVersions,
+  eventually,
+  missingBinary,
+  planMembers,
+  startEtcd,
+  tempDir,
+  WatchRows,
+  type TestEtcd,
+} from '@etcd-ops/test-kit';
 import { EtcdCluster, EtcdMember, openEtcd3 } from './index.ts';
 
 const code = (name: string) => expect.objectContaining({ code: name });
@@ -14,6 +23,26 @@ async function enableAuth(etcd: TestEtcd): Promise<void> {
   await etcd.etcdctl('user', 'grant-role', 'reader', 'reader');
   await etcd.etcdctl('auth', 'enable');
 }
+
+test('no call stops the member of 3.4 in a cluster that is half upgraded', async (context) => {
+  for (const line of ['3.4', '3.5']) {
+    if (!etcdVersions().some((version) => version.startsWith(line))) context.skip(missingBinary('etcd', line));
+  }
+  await using dir = tempDir();
+  const plans = await planMembers(2, dir.path);
+  await using old = await startEtcd({ version: '3.4', members: plans });
+  await old.members[0]!.kill();
+  await using upgraded = await startEtcd({ version: '3.5', members: [plans[0]!] });
+  for (const endpoints of [upgraded.endpoints, old.endpoints]) {
+    await using cluster = await EtcdCluster.connect({ endpoints });
+    expect(await cluster.members()[0]!.authStatus()).toBeUndefined();
+    expect(await cluster.checkRights()).toEqual([]);
+    expect(await cluster.authState()).toMatchObject({ authEnabled: false, isProposal: false });
+  }
+  // The old member answers this only after it has applied all earlier proposals.
+  using member = new EtcdMember(old.endpoints[1]!, { endpoints: old.endpoints });
+  await member.linearizableRead();
+});
 
 describe.each(etcdVersions())('auth of etcd %s', (version) => {
   test('logs in, again after the token expired, and reads the password again', async () => {

@@ -42,7 +42,6 @@ export class EtcdCluster implements AsyncDisposable {
   readonly clusterId: bigint;
   readonly access: EtcdAccess;
   readonly #members: readonly EtcdMember[];
-  #authReader: AuthReader | undefined;
 
   private constructor(clusterId: bigint, members: readonly EtcdMember[], access: EtcdAccess) {
     this.clusterId = clusterId;
@@ -193,11 +192,8 @@ export class EtcdCluster implements AsyncDisposable {
    * @throws EtcdOpsError ETCD_AUTH without the role `root`.
    */
   async authState(options: CallOptions = {}): Promise<AuthAnswer> {
-    const reader = (this.#authReader ??= new AuthReader(this.access));
-    return await this.#firstOf(
-      async (member, inTime) => await reader.read(member, (await member.status(inTime)).version, inTime),
-      options,
-    );
+    const reader = new AuthReader(this.access);
+    return await this.#firstOf(async (member, inTime) => await reader.read(member, inTime), options);
   }
 
   async #anyMember(options: CallOptions): Promise<EtcdMember> {

@@ -1,5 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import type { EtcdAccess } from './access.ts';
+import { hasNoMemberBefore35 } from './cluster-version.ts';
 import { EtcdConnection, REQUIRE_LEADER, type CallOptions, type RpcMethod } from './grpc/connection.ts';
 import type { TlsFiles } from './grpc/tls-files.ts';
 import { snapshotStream, type SnapshotOptions } from './snapshot-stream.ts';
@@ -78,12 +79,15 @@ export interface LeaseFacts {
 export class EtcdMember implements Disposable {
   readonly endpoint: string;
   readonly #connection: EtcdConnection;
+  readonly #access: EtcdAccess;
   #clusterId: bigint | undefined;
   #clusterKnownFrom = '';
+  #hasAuthStatus = false;
 
   /** `files`: TLS files shared by the members of one cluster. */
   constructor(endpoint: string, access: EtcdAccess, files?: TlsFiles) {
     this.endpoint = endpoint;
+    this.#access = access;
     this.#connection = new EtcdConnection(endpoint, access, files);
   }
 
@@ -264,9 +268,14 @@ export class EtcdMember implements Disposable {
   }
 
   /**
-   * Causes a raft proposal on all members: poll it rarely. Needs the role `root` before 3.7; etcd 3.4 does not have the call (undefined).
+   * Causes a raft proposal on all members: poll it rarely. Needs the role `root` before 3.7.
+   * Returns undefined while a member may run etcd 3.4, which lacks the call. During an upgrade, such a member panics when it applies the
+   * proposal of a newer one (etcdserver/apply.go), and again at each start.
    */
   async authStatus(options: CallOptions = {}): Promise<AuthStatusAnswer | undefined> {
+    const open = (endpoint: string): EtcdMember => new EtcdMember(endpoint, this.#access);
+    this.#hasAuthStatus ||= await hasNoMemberBefore35(this, this.#access, open, options);
+    if (!this.#hasAuthStatus) return undefined;
     try {
       return decodeAuthStatus(await this.#call('Auth', 'AuthStatus', EMPTY_REQUEST, options));
     } catch (error) {

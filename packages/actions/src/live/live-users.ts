@@ -1,4 +1,5 @@
-import { isEtcdOpsError, keyBytes, keyText, prefixRange } from '@etcd-ops/core';
+import { keyBytes, keyText, prefixRange } from '@etcd-ops/core';
+import { EtcdCluster } from '@etcd-ops/etcd-client';
 import type { LivePermission, LiveUsers, userActionSchema } from './schemas/live-admin.ts';
 import type { CallOptions } from '@grpc/grpc-js';
 import type { Etcd3, IPermission } from 'etcd3';
@@ -21,9 +22,9 @@ export class UserAdmin {
   }
 
   async list(): Promise<LiveUsers> {
-    const isEnforced = await this.#isEnforced();
     const { users } = await this.#read('UserList', async (auth, options) => await auth.userList(options));
     const { roles } = await this.#read('RoleList', async (auth, options) => await auth.roleList(options));
+    const isEnforced = await this.#isEnforced();
     return {
       ...(isEnforced === undefined ? {} : { isEnforced }),
       users: await Promise.all(
@@ -50,13 +51,8 @@ export class UserAdmin {
   }
 
   async #isEnforced(): Promise<boolean | undefined> {
-    try {
-      return (await this.#read('AuthStatus', async (auth, options) => await auth.authStatus(options))).enabled;
-    } catch (error) {
-      // etcd 3.4 does not have this call.
-      if (isEtcdOpsError(error) && error.code === 'ETCD_FAILED') return undefined;
-      throw error;
-    }
+    await using cluster = await EtcdCluster.connect(this.#etcd.access);
+    return (await cluster.authState()).authEnabled;
   }
 
   async #read<Answer>(name: string, ask: (auth: Auth, options: CallOptions) => Promise<Answer>): Promise<Answer> {
