@@ -29,6 +29,13 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await deletion.click();
     await page.getByText('Just before 33 keys were deleted').waitFor();
     await page.getByRole('cell', { name: 'Answers' }).waitFor();
+    const panel = page.getByRole('region', { name: 'Chosen moment' });
+    const atCommand = await panel.locator('code', { hasText: 'etcd-ops' }).innerText();
+    expect(atCommand).toMatch(/^etcd-ops at \d+@\d+ --cluster-name demo$/);
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+    await panel.getByRole('button', { name: 'Copy' }).click();
+    await panel.getByText('Copied').waitFor();
+    expect(await page.evaluate('navigator.clipboard.readText()')).toBe(atCommand);
     await page.mouse.move(0, 0);
     await checkPage(page, 'demo-timeline');
     // The alarm and its problem stand above the timeline.
