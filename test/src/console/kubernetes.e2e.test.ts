@@ -19,12 +19,21 @@ const CLUSTER = `payments-${'eu-central-1-'.repeat(3)}production`;
 const LONG_KEY = `${'a-very-long-name-without-a-break'.repeat(8)}${MARKUP}`;
 const DEPLOYMENT = '/registry/deployments/shop/web';
 const DISK = '/api/v1/persistentvolumes/disk';
-const SCREENS = [
-  { locale: 'zh-CN', colorScheme: 'light', viewport: { width: 390, height: 800 } },
-  { locale: 'en-GB', colorScheme: 'dark', viewport: { width: 390, height: 800 } },
-  { locale: 'zh-CN', colorScheme: 'dark', viewport: { width: 1024, height: 800 } },
-  { locale: 'en-GB', colorScheme: 'light', viewport: { width: 1600, height: 900 } },
-] as const;
+const [NARROW, WIDE] = [
+  { width: 390, height: 800 },
+  { width: 1600, height: 900 },
+];
+/** Each page is loaded on the first screen of a language, and then changes to the second. */
+const SCREENS = {
+  'zh-CN': [
+    { colorScheme: 'light', viewport: NARROW },
+    { colorScheme: 'dark', viewport: { width: 1024, height: 800 } },
+  ],
+  'en-GB': [
+    { colorScheme: 'light', viewport: WIDE },
+    { colorScheme: 'dark', viewport: NARROW },
+  ],
+} as const;
 
 test('a namespace of a live Kubernetes comes back by keyboard, and every page fits three widths', async (context) => {
   if (findApiServer() === undefined) context.skip(NO_API_SERVER);
@@ -64,7 +73,7 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   await stored();
 
   await using browser = await openBrowser();
-  const page = await ui.open(browser, `#/timeline?cluster=${CLUSTER}&at=${at}`, SCREENS[3]);
+  const page = await ui.open(browser, `#/timeline?cluster=${CLUSTER}&at=${at}`, { viewport: WIDE });
   // Controllers that pause divide the deletion into several.
   await page
     .getByRole('button', { name: /keys deleted.*namespace shop/ })
@@ -110,9 +119,11 @@ test('a namespace of a live Kubernetes comes back by keyboard, and every page fi
   await page.close();
   // The page of undelete then has a difference to show.
   await call('PUT', `${SHOP}/configmaps/web`, { ...(await call('GET', `${SHOP}/configmaps/web`)), data: { a: '2' } });
+  await runOfferedKubectl(ui, kubernetes, scratch);
+  // The pages read only etcd and the backups, and the controllers would take the processor from the browser.
+  await kubernetes.stopApiServer();
   await checkEveryPage(browser, ui, at);
   await checkLostServer(browser, ui, at);
-  await runOfferedKubectl(ui, kubernetes, scratch);
 }, 900_000);
 
 /** No provisioner runs, so the volume stays released when its claim is gone. */
@@ -172,15 +183,24 @@ function placeOf(path: string, words: Record<string, string>): string {
 }
 
 async function checkEveryPage(browser: Browser, ui: RunningUi, at: string): Promise<void> {
-  for (const screen of SCREENS) {
-    const page = await ui.open(browser, '', screen);
+  for (const [locale, screens] of Object.entries(SCREENS)) {
+    const page = await ui.open(browser, '#/fleet', { locale });
+    const show = async ({ colorScheme, viewport }: (typeof screens)[number]): Promise<void> => {
+      await page.setViewportSize(viewport);
+      await page.emulateMedia({ colorScheme });
+    };
     for (const [name, path, words, complete] of pagesAt(at)) {
-      // Each page must come back from its address alone.
-      await page.evaluate(`history.replaceState(null, '', ${JSON.stringify(placeOf(path, words))})`);
-      await page.reload();
-      await page.locator(`main ${complete}`).first().waitFor();
-      // The screens have both themes, narrow and wide.
-      await checkPage(page, `kubernetes-${name}-${screen.viewport.width}-${screen.locale}`, { inOneTheme: true });
+      for (const screen of screens) {
+        await show(screen);
+        if (screen === screens[0]) {
+          // Each page must come back from its address alone.
+          await page.evaluate(`history.replaceState(null, '', ${JSON.stringify(placeOf(path, words))})`);
+          await page.reload();
+        }
+        await page.locator(`main ${complete}`).first().waitFor();
+        // The screens have both themes, narrow and wide.
+        await checkPage(page, `kubernetes-${name}-${screen.viewport.width}-${locale}`, { inOneTheme: true });
+      }
     }
     await page.close();
   }

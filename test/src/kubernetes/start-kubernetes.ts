@@ -41,6 +41,8 @@ export interface TestKubernetes extends AsyncDisposable {
   watch: (collection: string) => WatchEvent[];
   /** Starts the controllers, where they do not run. They know the custom kinds that exist by then at once, later ones after 30 s. */
   startControllers: () => Promise<void>;
+  /** Ends API server and controllers. Their etcd keeps running. */
+  stopApiServer: () => Promise<void>;
   /** Ends API server and controllers, and starts the API server again, which reads its files anew. */
   restartApiServer: () => Promise<void>;
 }
@@ -144,6 +146,7 @@ export async function startKubernetes({
     call,
     watch,
     startControllers,
+    stopApiServer: kill,
     restartApiServer,
     [Symbol.asyncDispose]: () => running.disposeAsync(),
   };
