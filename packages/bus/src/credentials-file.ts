@@ -61,13 +61,17 @@ function followed(path: string, parse: (bytes: Uint8Array) => Authenticator): Au
       return parse(readFileSync(path));
     } catch (cause) {
       const isMissing = cause instanceof Error && 'syscall' in cause;
-      const notText = cause instanceof NotTextError ? `, line ${cause.line}: ${cause.message}` : undefined;
-      const notTextZh = cause instanceof NotTextError ? `第 ${cause.line} 行：${cause.reason.zh}` : undefined;
+      const problem =
+        cause instanceof NotTextError
+          ? { en: `, line ${cause.line}: ${cause.message}`, zh: `第 ${cause.line} 行：${cause.reason.zh}` }
+          : isMissing
+            ? { en: ' cannot be read', zh: '无法读取' }
+            : { en: ' holds none', zh: '中没有凭证' };
       // The library's own message would quote the file's contents.
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
-          en: `The NATS credentials file ${path}${notText ?? (isMissing ? ' cannot be read' : ' holds none')}`,
-          zh: `NATS 凭证文件 ${path} ${notTextZh ?? (isMissing ? '无法读取' : '中没有凭证')}`,
+          en: `The NATS credentials file ${path}${problem.en}`,
+          zh: `NATS 凭证文件 ${path} ${problem.zh}`,
         },
         ...(isMissing ? { cause } : {}),
       });

@@ -7,7 +7,7 @@ export { displayWidth, wrap, type TwoColumnRow, twoColumns } from './layout.ts';
 export { COLON, COMMA, inEachLanguage, localize } from './localize.ts';
 export { oneLine } from './one-line.ts';
 export { dataDirWords, restoreCommandWords, restoreFlagWords } from './restore-command.ts';
-export { systemErrorZh } from './system-errors-zh.ts';
+export { reasonText } from './system-errors.ts';
 export { formatCount, formatDuration, formatBytes, renderTable, formatNumberOf } from './table.ts';
 export { UsageError, type UsageProblem, ValueError } from './usage-error.ts';
 export { sentWarningsIn, warningTexts } from './warnings-zh.ts';

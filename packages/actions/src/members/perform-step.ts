@@ -54,10 +54,10 @@ export async function performStep(
         const lost = isUnhealthy && step.kind === 'add-learner' ? disconnectedVoters(await session.assess()) : [];
         throw lost.length > 0 ? notAddable(lost, error) : error;
       }
-      const reasonZh = isUnhealthy
+      const zh = isUnhealthy
         ? 'etcd 暂不接受变更：健康且连接稳定的成员不足'
         : 'learner 尚未追上 leader，etcd 暂不允许提升';
-      if (error.message !== told) await session.tell('waiting', { en: error.message, zh: reasonZh });
+      if (error.message !== told) await session.tell('waiting', { en: error.message, zh });
       told = error.message;
     }
   }

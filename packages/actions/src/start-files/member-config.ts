@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from 'node:fs';
 import { parseEnv } from 'node:util';
-import { decodeLines, describeError } from '@etcd-ops/core';
+import { decodeLines } from '@etcd-ops/core';
 import { readYaml } from '@etcd-ops/service-kit/settings-files';
-import { systemErrorZh, UsageError, type LocalizedText } from '@etcd-ops/texts';
+import { reasonText, UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { durationText, ETCD_SETTINGS, typedValue } from './etcd-settings.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
@@ -166,8 +166,8 @@ function readText(path: string): string {
     if (stats.isFile() && stats.size <= FILE_BYTES_MAX) return decodeLines(readFileSync(path));
     problem = { en: 'is not an ordinary file of at most 1 MiB', zh: '不是普通文件，或超过 1 MiB' };
   } catch (error) {
-    const reason = describeError(error);
-    problem = { en: `cannot be read: ${reason}`, zh: `无法读取：${systemErrorZh(error) ?? reason}` };
+    const reason = reasonText(error);
+    problem = { en: `cannot be read: ${reason.en}`, zh: `无法读取：${reason.zh}` };
   }
   throw refused(path, problem);
 }

@@ -126,10 +126,11 @@ function readPositional(command: Command, positional: readonly string[], problem
     });
   }
   if (argument === undefined) return undefined;
-  const choices = argument.choices === undefined ? '' : `: ${argument.choices.join(', ')}`;
-  const wantedZh =
-    argument.choices === undefined ? `：${argument.zh}` : ` ${argument.choices.join('、')} 之一（${argument.zh}）`;
-  const remedy = { en: `Name ${argument.en}${choices}.`, zh: `请给出${wantedZh}。` };
+  const { en, zh, choices } = argument;
+  const remedy =
+    choices === undefined
+      ? { en: `Name ${en}.`, zh: `请给出：${zh}。` }
+      : { en: `Name ${en}: ${choices.join(', ')}.`, zh: `请给出 ${choices.join('、')} 之一（${zh}）。` };
   if (first === undefined && argument.required) {
     problems.push({
       message: {

@@ -103,17 +103,16 @@ function refuseOthers(labels: readonly string[], use: PemUse): void {
 }
 
 function noBlocks(text: string, use: PemUse): UnusablePemError {
-  const what = use === 'key' ? 'private key' : 'certificate';
-  const whatZh = use === 'key' ? '私钥' : '证书';
+  const what = use === 'key' ? { en: 'private key', zh: '私钥' } : { en: 'certificate', zh: '证书' };
   if (text.trim() === '') {
     return new UnusablePemError(
       { en: 'it is empty', zh: '它是空的' },
-      { en: `Name the file of the ${what} in PEM format.`, zh: `请指定 PEM 格式的${whatZh}文件。` },
+      { en: `Name the file of the ${what.en} in PEM format.`, zh: `请指定 PEM 格式的${what.zh}文件。` },
     );
   }
   if (text.includes('-----BEGIN ')) {
     return new UnusablePemError(
-      { en: `its ${what} has no end: the file is cut off`, zh: `${whatZh}没有结尾：文件被截断了` },
+      { en: `its ${what.en} has no end: the file is cut off`, zh: `${what.zh}没有结尾：文件被截断了` },
       {
         en: 'Copy it again, from -----BEGIN to the line -----END.',
         zh: '请重新复制，从 -----BEGIN 到 -----END 一行。',
@@ -123,8 +122,8 @@ function noBlocks(text: string, use: PemUse): UnusablePemError {
   return new UnusablePemError(
     { en: 'it holds nothing in PEM format', zh: '其中没有 PEM 格式的内容' },
     {
-      en: `Name the file of the ${what}; it begins with -----BEGIN.`,
-      zh: `请指定${whatZh}文件；它以 -----BEGIN 开头。`,
+      en: `Name the file of the ${what.en}; it begins with -----BEGIN.`,
+      zh: `请指定${what.zh}文件；它以 -----BEGIN 开头。`,
     },
   );
 }

@@ -4,7 +4,7 @@ import type { LocalizedText } from './localized-text.ts';
 
 /** Zod copies unknown properties of an issue. This one is a function, so the JSON in the message of a ZodError stays English. */
 interface Translated {
-  inChinese: () => string;
+  text: () => LocalizedText;
 }
 
 const TYPES_ZH: Readonly<Record<string, string>> = {
@@ -18,46 +18,44 @@ const TYPES_ZH: Readonly<Record<string, string>> = {
 };
 
 /** The message of a check in a schema of settings: `.regex(pattern, rule({ en, zh }))`. */
-export function rule({ en, zh }: LocalizedText): { error: (issue: object) => string } {
+export function rule(text: LocalizedText): { error: (issue: object) => string } {
   return {
     error: (issue) => {
-      Object.assign(issue, { inChinese: () => zh } satisfies Translated);
-      return en;
+      Object.assign(issue, { text: () => text } satisfies Translated);
+      return text.en;
     },
   };
 }
 
 /** The same for an issue that a check adds itself. */
-export function brokenRule({ en, zh }: LocalizedText): Translated & { code: 'custom'; message: string } {
-  return { code: 'custom', message: en, inChinese: () => zh };
+export function brokenRule(text: LocalizedText): Translated & { code: 'custom'; message: string } {
+  return { code: 'custom', message: text.en, text: () => text };
 }
 
 /** Returns what a schema found wrong, in both languages: the text of our own rule, or that of zod's locale. */
 export function issueText(issue: z.core.$ZodIssue): LocalizedText {
-  return { en: issue.message, zh: (issue as Partial<Translated>).inChinese?.() ?? generalZh(issue) };
-}
-
-function generalZh(issue: z.core.$ZodIssue): string {
-  if (issue.code === 'custom') return issue.message;
+  const en = issue.message;
+  const own = (issue as Partial<Translated>).text?.();
+  if (own !== undefined || issue.code === 'custom') return { en, zh: own?.zh ?? en };
   // The locale would name the type of the input, which a finished issue no longer has.
-  if (issue.code === 'invalid_type') return `应为${TYPES_ZH[issue.expected] ?? ` ${issue.expected}`}`;
+  if (issue.code === 'invalid_type') return { en, zh: `应为${TYPES_ZH[issue.expected] ?? ` ${issue.expected}`}` };
   // It also leaves the names of types in English, and omits the options of a union.
-  if (issue.code === 'too_small') {
-    return limitZh(issue, issue.inclusive === true ? '不能小于' : '必须大于', issue.minimum);
-  }
-  if (issue.code === 'too_big') {
-    return limitZh(issue, issue.inclusive === true ? '不能大于' : '必须小于', issue.maximum);
-  }
+  if (issue.code === 'too_small' || issue.code === 'too_big') return limitText(issue);
   if (issue.code === 'invalid_union' && 'options' in issue && issue.options !== undefined) {
-    return `只能是 ${issue.options.map(String).join('、')} 之一`;
+    return { en, zh: `只能是 ${issue.options.map(String).join('、')} 之一` };
   }
   const said = zhCN().localeError(issue as z.core.$ZodRawIssue);
-  return (typeof said === 'string' ? said : said?.message) ?? issue.message;
+  return { en, zh: (typeof said === 'string' ? said : said?.message) ?? en };
 }
 
-function limitZh({ origin }: { origin: string }, relation: string, limit: number | bigint): string {
-  const subject = origin === 'string' ? '长度' : origin === 'array' ? '项数' : '';
-  return `${subject}${relation} ${limit}`;
+function limitText(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig): LocalizedText {
+  const subject = issue.origin === 'string' ? '长度' : issue.origin === 'array' ? '项数' : '';
+  const isInclusive = issue.inclusive === true;
+  const limit =
+    issue.code === 'too_small'
+      ? `${isInclusive ? '不能小于' : '必须大于'} ${issue.minimum}`
+      : `${isInclusive ? '不能大于' : '必须小于'} ${issue.maximum}`;
+  return { en: issue.message, zh: `${subject}${limit}` };
 }
 
 /** Returns `place: what is wrong` for each issue. */

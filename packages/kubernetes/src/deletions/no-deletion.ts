@@ -1,4 +1,4 @@
-import { EtcdOpsError, timelineLeftOut, type Lineage } from '@etcd-ops/core';
+import { EtcdOpsError, timelineLeftOut, type Lineage, type LocalizedText } from '@etcd-ops/core';
 import type { SelectionWords } from '../undelete/resolve-selection.ts';
 
 /** The failure of a search that found no deletion. */
@@ -14,10 +14,11 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
       : 'Check the spelling.',
     'To go back to an earlier state without a deletion, name it with --time or --revision; `etcd-ops list` shows how far the backups reach.',
   ];
+  const selection = describeSelection(words);
   return new EtcdOpsError(code, {
     message: {
-      en: `The backups of timeline ${timeline} contain no deletion of ${describeSelection(words)}`,
-      zh: `时间线 ${timeline} 的备份中没有以下内容的删除记录：${describeSelectionZh(words).trim()}`,
+      en: `The backups of timeline ${timeline} contain no deletion of ${selection.en}`,
+      zh: `时间线 ${timeline} 的备份中没有以下内容的删除记录：${selection.zh.trim()}`,
     },
     remedy: {
       en: remedy.join(' '),
@@ -26,18 +27,17 @@ export function noDeletion(words: Partial<SelectionWords>, lineage: Lineage): Et
   });
 }
 
-function describeSelection({ keys = [], prefix, namespaces, kinds, names }: Partial<SelectionWords>): string {
-  if (prefix !== undefined) return `keys below ${prefix}`;
-  if (keys.length > 0) return keys.join(', ');
-  const named = names === undefined ? '' : ` named ${names.join(', ')}`;
-  const within = namespaces === undefined ? '' : ` in the namespace ${namespaces.join(', ')}`;
-  return `${kinds?.join(', ') ?? 'objects'}${named}${within}`;
-}
-
-function describeSelectionZh({ keys = [], prefix, namespaces, kinds, names }: Partial<SelectionWords>): string {
-  if (prefix !== undefined) return ` ${prefix} 下的 key`;
-  if (keys.length > 0) return ` ${keys.join('、')}`;
-  const within = namespaces === undefined ? '' : `命名空间 ${namespaces.join('、')} 中`;
-  const named = names === undefined ? '' : `名为 ${names.join('、')} `;
-  return `${within}${named}${within === '' && named === '' ? '' : '的'}${kinds === undefined ? '对象' : ` ${kinds.join('、')}`}`;
+function describeSelection({ keys = [], prefix, namespaces, kinds, names }: Partial<SelectionWords>): LocalizedText {
+  if (prefix !== undefined) return { en: `keys below ${prefix}`, zh: `${prefix} 下的 key` };
+  if (keys.length > 0) return { en: keys.join(', '), zh: keys.join('、') };
+  const named = names && { en: ` named ${names.join(', ')}`, zh: `名为 ${names.join('、')} ` };
+  const within = namespaces && {
+    en: ` in the namespace ${namespaces.join(', ')}`,
+    zh: `命名空间 ${namespaces.join('、')} 中`,
+  };
+  const scope = `${within?.zh ?? ''}${named?.zh ?? ''}`;
+  return {
+    en: `${kinds?.join(', ') ?? 'objects'}${named?.en ?? ''}${within?.en ?? ''}`,
+    zh: `${scope === '' ? '' : `${scope}的`}${kinds === undefined ? '对象' : ` ${kinds.join('、')}`}`,
+  };
 }

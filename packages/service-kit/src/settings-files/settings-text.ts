@@ -1,5 +1,5 @@
 import { decodeLines, EtcdOpsError, NotTextError, readBounded, TEXT_REMEDY } from '@etcd-ops/core';
-import { type LocalizedText, systemErrorZh, UsageError, type UsageProblem } from '@etcd-ops/texts';
+import { type LocalizedText, reasonText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { CST, Lexer } from 'yaml';
 
 interface SettingsFile {
@@ -77,11 +77,11 @@ function problemOf(path: string, error: unknown, remedy: LocalizedText): UsagePr
       remedy: TEXT_REMEDY,
     };
   }
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = reasonText(error);
   return {
     message: {
-      en: `The file ${path} cannot be read: ${reason}`,
-      zh: `无法读取文件 ${path}：${systemErrorZh(error) ?? reason}`,
+      en: `The file ${path} cannot be read: ${reason.en}`,
+      zh: `无法读取文件 ${path}：${reason.zh}`,
     },
     remedy,
   };

@@ -3,7 +3,7 @@ import { FAILURES_ZH } from './sentences-zh.ts';
 import type { Language, LocalizedText } from '../language.ts';
 import { MIRROR_ZH } from './mirror-sentences-zh.ts';
 import { oneLine } from '../one-line.ts';
-import { quotedSystemErrorZh, systemErrorZh } from '../system-errors-zh.ts';
+import { quotedSystemErrorText, systemErrorText } from '../system-errors.ts';
 import { say } from './sentence.ts';
 
 /** What happened, why, and what to do, in one language. */
@@ -36,7 +36,7 @@ export function failureTexts(error: EtcdOpsError): FailureTexts {
     },
     why: {
       en: oneLine(reasonOf(error) ?? ERROR_CODES[error.code].cause),
-      zh: system === undefined ? why : `${why.replace(/。$/, '')}：${system}。`,
+      zh: system === undefined ? why : `${why.replace(/。$/, '')}：${system.zh}。`,
     },
     remedy: { en: sentence(oneLine(error.remedy)), zh: String(remedyZh ?? say(remedy, error.facts)) },
   };
@@ -52,8 +52,11 @@ export function generalTexts(code: ErrorCode): Omit<FailureTexts, 'message'> {
 export function failureLine(error: EtcdOpsError): LocalizedText {
   const message = failureTexts(error).message.zh;
   if (error.facts['messageZh'] !== undefined) return { en: error.message, zh: message };
-  const system = systemReason(error) ?? quotedSystemErrorZh(error.message);
-  return { en: error.message, zh: system === undefined ? `${message}（${error.message}）` : `${message}，${system}` };
+  const system = systemReason(error) ?? quotedSystemErrorText(error.message);
+  return {
+    en: error.message,
+    zh: system === undefined ? `${message}（${error.message}）` : `${message}，${system.zh}`,
+  };
 }
 
 /** Returns the innermost cause that the message does not contain yet. */
@@ -70,10 +73,10 @@ function reasonOf(error: EtcdOpsError): string | undefined {
 const OPENSSL_LINE = /^[0-9A-F]+:error:/;
 
 /** Describes the innermost cause that is a system error. */
-function systemReason(error: Error): string | undefined {
-  let found: string | undefined;
+function systemReason(error: Error): LocalizedText | undefined {
+  let found: LocalizedText | undefined;
   for (let cause: unknown = error; cause instanceof Error; cause = cause.cause) {
-    found = systemErrorZh(cause) ?? found;
+    found = systemErrorText(cause) ?? found;
   }
   return found;
 }
