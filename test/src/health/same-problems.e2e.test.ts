@@ -102,7 +102,7 @@ describe('status, check, the console and the operator name the same problems', s
       await page.getByRole('link', { name: 'What to do: prod' }).click();
       const problems = page.getByRole('list', { name: 'Problems' }).locator('> li');
       await problems.nth(2).getByRole('button', { name: 'Copy' }).waitFor();
-      expect(await problems.locator('.problem-command code').allTextContents()).toEqual([
+      expect(await problems.locator('.command-line code').allTextContents()).toEqual([
         'etcd-ops recover quorum --cluster-name prod',
         'etcd-ops recover space --cluster-name prod',
         expect.stringMatching(/^etcd-ops undelete --deletion \S+ --cluster-name prod$/),

@@ -5,7 +5,7 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { readable } from '../keys/readable.ts';
-import { CopyButton } from '../parts/copy-button.tsx';
+import { CommandLine } from '../parts/command-line.tsx';
 import { Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { lazily } from '../parts/lazily.tsx';
@@ -66,10 +66,7 @@ function Problem({ problem }: { problem: HealthProblem }): ReactNode {
         <p>
           <Prose text={advice} />
         </p>
-        <div className="problem-command">
-          <code>{command}</code>
-          <CopyButton text={command} />
-        </div>
+        <CommandLine command={command} />
         <details onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
           <summary>{texts.runbook}</summary>
           {isOpen && (
