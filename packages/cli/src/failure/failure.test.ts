@@ -1,6 +1,7 @@
 import { ERROR_CODES, EtcdOpsError, type ErrorCode } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { UsageError } from '@etcd-ops/texts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { reportFailure, type FailureAudience } from './failure.ts';
 
 function told(error: unknown, audience?: FailureAudience): { exitCode: number; lines: string[] } {
@@ -20,6 +21,14 @@ test('a failure consists of message, reason, remedy and code', () => {
       '  (DISK_FAILED, exit code 12)',
     ],
   });
+});
+
+test('an abort is a cancellation after Ctrl+C, and unexpected without it', () => {
+  using cancel = cancelOnSignal();
+  process.listeners('SIGINT').at(-1)!('SIGINT');
+  expect(told(cancel.signal.reason).lines.at(-1)).toBe('  (CANCELLED, exit code 130)');
+  expect(told(new Error('aborted', { cause: cancel.signal.reason })).exitCode).toBe(130);
+  expect(told(AbortSignal.abort().reason).exitCode).toBe(1);
 });
 
 test('the reason does not repeat the message', () => {

@@ -1,6 +1,7 @@
-import { ERROR_CODES, EtcdOpsError } from '@etcd-ops/core';
+import { cancelled, ERROR_CODES, EtcdOpsError } from '@etcd-ops/core';
 import { UsageError, type Language, type UsageProblem } from '@etcd-ops/texts';
 import { describeFailure, generalTexts, type FailureDescription } from '@etcd-ops/texts/failures';
+import { isCancelBySignal } from '../output/cancel-on-signal.ts';
 import { FAILURE_TEXTS } from './failure-texts.ts';
 
 const UNEXPECTED_EXIT_CODE = 1;
@@ -30,7 +31,7 @@ export function reportFailure(
   output: { write(text: string): unknown },
   audience: FailureAudience = { language: 'en', format: 'text' },
 ): number {
-  const error = lacksWorkingDirectory(thrown) ? noWorkingDirectory() : thrown;
+  const error = withKnownCause(thrown);
   if (audience.format === 'json') {
     const document = failureDocument(error, audience.language);
     output.write(`${JSON.stringify({ error: document })}\n`);
@@ -57,6 +58,11 @@ export function reportFailure(
   const lines = [texts.why(why), texts.remedy(remedy), ...texts.original(originalText(error))];
   output.write(report(message, [...lines, texts.end(error.code, error.exitCode)]));
   return error.exitCode;
+}
+
+function withKnownCause(thrown: unknown): unknown {
+  if (lacksWorkingDirectory(thrown)) return noWorkingDirectory();
+  return !(thrown instanceof EtcdOpsError) && isCancelBySignal(thrown) ? cancelled() : thrown;
 }
 
 /** Node throws this wherever a relative path is resolved. */

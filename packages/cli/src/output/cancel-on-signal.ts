@@ -2,6 +2,7 @@ import { exitProcess } from '@etcd-ops/core';
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 const CANCELLED_EXIT_CODE = 130;
+const REASONS = new WeakSet<object>();
 
 export interface SignalledCancel extends Disposable {
   readonly signal: AbortSignal;
@@ -13,6 +14,7 @@ export function cancelOnSignal(): SignalledCancel {
   const onSignal = (): void => {
     if (cancel.signal.aborted) exitProcess(CANCELLED_EXIT_CODE);
     cancel.abort();
+    REASONS.add(cancel.signal.reason as object);
   };
   for (const name of SIGNALS) process.on(name, onSignal);
   return {
@@ -21,4 +23,9 @@ export function cancelOnSignal(): SignalledCancel {
       for (const name of SIGNALS) process.off(name, onSignal);
     },
   };
+}
+
+/** True for what `throwIfAborted` and the functions of Node throw after such a signal. */
+export function isCancelBySignal(error: unknown): boolean {
+  return error instanceof Error && (REASONS.has(error) || isCancelBySignal(error.cause));
 }
