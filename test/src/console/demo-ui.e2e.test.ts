@@ -29,6 +29,13 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await deletion.click();
     await page.getByText('Just before 33 keys were deleted').waitFor();
     await page.getByRole('cell', { name: 'Answers' }).waitFor();
+    await page.mouse.move(0, 0);
+    await checkPage(page, 'demo-timeline');
+    // The alarm and its problem stand above the timeline.
+    await page.setViewportSize({ ...SCREEN.viewport, height: 1_035 });
+    await imageForManual(page, 'timeline');
+    await page.setViewportSize(SCREEN.viewport);
+
     const panel = page.getByRole('region', { name: 'Chosen moment' });
     const atCommand = await panel.locator('code', { hasText: 'etcd-ops' }).innerText();
     expect(atCommand).toMatch(/^etcd-ops at \d+@\d+ --cluster-name demo$/);
@@ -36,12 +43,6 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await panel.getByRole('button', { name: 'Copy' }).click();
     await panel.getByText('Copied').waitFor();
     expect(await page.evaluate('navigator.clipboard.readText()')).toBe(atCommand);
-    await page.mouse.move(0, 0);
-    await checkPage(page, 'demo-timeline');
-    // The alarm and its problem stand above the timeline.
-    await page.setViewportSize({ ...SCREEN.viewport, height: 995 });
-    await imageForManual(page, 'timeline');
-    await page.setViewportSize(SCREEN.viewport);
 
     const plot = (await page.locator('.plot').boundingBox())!;
     await page.mouse.move(plot.x + plot.width * 0.3, plot.y + 40);
