@@ -44,6 +44,7 @@ describe('`etcd-ops demo --ui`', skipFor(missingServers() ?? missingBrowser()), 
     await panel.getByText('Copied').waitFor();
     expect(await page.evaluate('navigator.clipboard.readText()')).toBe(atCommand);
 
+    await page.locator('.plot').scrollIntoViewIfNeeded();
     const plot = (await page.locator('.plot').boundingBox())!;
     await page.mouse.move(plot.x + plot.width * 0.3, plot.y + 40);
     await page.locator('.hover', { hasText: /\d+ writes?, 0 deletes/ }).waitFor();
