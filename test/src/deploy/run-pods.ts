@@ -175,7 +175,8 @@ export class PodRunner implements AsyncDisposable {
     const pods = await this.#pods(namespace);
     for (const pod of pods) {
       const { hostname, subdomain } = pod.spec;
-      if (subdomain !== undefined) {
+      // Members of etcd run elsewhere, and a restore must store their names as they are.
+      if (subdomain !== undefined && pod.spec.containers[0]!.name !== 'etcd') {
         this.#podNames.set(`${hostname}.${subdomain}.${namespace}.svc`, this.#addressOf(pod));
       }
     }
