@@ -238,7 +238,7 @@ export async function readSelected(
 /** Returns what went with the resources of a selected definition, if that is gone. */
 async function ownedByResources(
   keys: readonly DecodedKey[],
-  { moment, selection: { registryPrefixes } }: SelectedMoment,
+  { moment, selection: { registryPrefixes } }: { moment: Moment; selection: Pick<RangeSelection, 'registryPrefixes'> },
   { cluster, memory, encryption }: ReadKeysContext,
 ): Promise<DecodedKey[]> {
   const objects = keys.filter((one) => one.location !== undefined);
@@ -268,6 +268,11 @@ async function readBeforeDeletions(
   for (const [target, deletions] of targets) await reader.addTarget(target, deletions.newest);
   await reader.addSingleKeys(targets.map(([, deletions]) => deletions.newest));
   for (const [, deletions] of targets) await reader.undoUninstalls(deletions.newest, moment);
+  // A search by objects or by an id has found the dependents already.
+  if (selected.by !== 'objects' && found.located === undefined) {
+    const owned = await ownedByResources([...reader.keys.values()], { moment, selection: selected }, context);
+    for (const one of owned) reader.keys.set(one.key.toString('latin1'), one);
+  }
   const located = await accidentsOf(found, reader.keys, context);
   await reader.addReferences(located);
   const hasTimes = repository.isImitated !== true || history.timeline.deltas.length > 0;
