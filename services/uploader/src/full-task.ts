@@ -146,6 +146,11 @@ async function takeFull(
   await recordBeginning(store, { facts, timeline, revision, forkedFrom, isFirst: now === undefined, logger });
   // Runs before the full exists, so that a visible full implies a complete history up to it.
   const caughtUp = await catchUp(task, { spooled, checked, timeline, clusterId }, options);
+  if (timeline > 1) {
+    // It needs the tables of Kubernetes, which must not delay the start of the uploader.
+    const { endRestoredAlarms } = await import('./deletions/restored-alarms.ts');
+    await endRestoredAlarms({ cluster, timeline, path: spooled.path, atMs: spooled.beganMs }, { bus, logger, signal });
+  }
   const onProgress = (bytesDone: number): void => progress({ phase: 'store', bytesDone, bytesTotal: stored.bytes });
   // An open file stays readable after the store has removed it.
   using proved = spec.proof.edge ? BoltFile.open(spooled.path) : undefined;

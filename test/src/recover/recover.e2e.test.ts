@@ -244,7 +244,6 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
     await etcd.restart();
     const ended = await last;
     expect(ended.exitCode, ended.stderr).toBe(0);
-    expect(ended.stderr).toContain('keys are still missing: etcd-ops deleted');
     expect(ended.stderr).toMatch(/all members run, with equal data \(HashKV at revision \d+\)\n$/);
 
     expect(acknowledged.length).toBeGreaterThan(100);

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import type { DeletedList } from '@etcd-ops/bus';
 import { decodeManifest, encodeManifest, manifestKey } from '@etcd-ops/core';
-import { eventually, findBinary, missingBinary, runEtcdutl } from '@etcd-ops/test-kit';
+import { eventually, findBinary, missingBinary, missingServers, runEtcdutl, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { runCli, runCliOk, startBackedUpEtcd, startCli, type BackedUpEtcd, type Repository } from '../fixture/index.ts';
 
@@ -148,5 +148,36 @@ test(
     expect(await keys.values('/gone/')).toEqual({ ...Object.fromEntries(gone), '/gone/1': 'second' });
     await cluster.store();
     expect((await repository.json<DeletedList>(['deleted'])).deletions).toMatchObject([{ state: 'back' }]);
+  },
+);
+
+test(
+  'the alarm of a deletion lasts until a restore or an undelete brings its keys back',
+  skipFor(missingServers()),
+  async () => {
+    const keysBelow = (prefix: string) => Array.from({ length: 20 }, (_, index) => [`${prefix}${index}`, 'v'] as const);
+    const prefixes = ['/undeleted/', '/restored/'];
+    await using cluster = await startBackedUpEtcd({ prepare: (keys) => keys.putAll(prefixes.flatMap(keysBelow)) });
+    const { etcd, keys, repository } = cluster;
+    const isAlarmed = async (): Promise<boolean> =>
+      (await repository.run(['status'])).stdout.includes('etcd-ops undelete --deletion');
+    // Both deletions are one accident, with one alarm.
+    const between = await keys.deletePrefix('/undeleted/');
+    await keys.deletePrefix('/restored/');
+    await cluster.store();
+
+    await repair(cluster, recoverQuorum);
+    expect(await isAlarmed(), 'after a repair that lost no write').toBe(true);
+    await repair(cluster, restore(['--timeline', '1', '--revision', String(between)], 'between-the-deletions'));
+    expect(await isAlarmed(), 'after a restore of half of the keys').toBe(true);
+    await runCliOk(['undelete', '--prefix', '/undeleted/', '--yes', ...repository.flags, '--endpoints', etcd.endpoint]);
+    const whole = await cluster.store();
+    expect(await isAlarmed(), 'after an undelete of the rest').toBe(false);
+
+    await keys.deletePrefix('/restored/');
+    await cluster.store();
+    expect(await isAlarmed(), 'after a second accident').toBe(true);
+    await repair(cluster, restore(['--revision', String(whole)], 'before-the-second'));
+    expect(await isAlarmed(), 'after a restore to the time before it').toBe(false);
   },
 );

@@ -19,7 +19,7 @@ export function reportFromStatus(
   // A restorer of an older version reports only the position, and no schedules.
   const durable = status.durable ?? (position && { ...position, at: position.updatedAt });
   const { schedules = { timezone: 'UTC', full: '@daily', deltaPeriodMs: 1, gcPeriodMs: 1 } } = status;
-  const open = alarmsNotUndone(status.deletions?.alarms ?? [], position?.timeline, nowMs);
+  const open = alarmsNotUndone(status.deletions?.alarms ?? [], nowMs);
   const deletions = summarizeAlarms(open.filter(({ pin }) => pin === undefined || pins?.includes(pin) !== false));
   return buildReport({ cluster, owner, durable, last, mirrors, deletions, schedules, failures });
 }
@@ -55,17 +55,10 @@ export function buildReport(parts: ReportParts): FleetLine {
   };
 }
 
-/** An alarm ends when its keys are back or its pin has expired. A restore begins another timeline, which ends the alarms of the one before. */
-export function alarmsNotUndone(
-  alarms: readonly DeletionAlarm[],
-  presentTimeline: number | undefined,
-  nowMs: number,
-): DeletionAlarm[] {
+/** An alarm ends when its keys are back, by an undelete or a restore, or when its pin has expired. */
+export function alarmsNotUndone(alarms: readonly DeletionAlarm[], nowMs: number): DeletionAlarm[] {
   return alarms.filter(
-    ({ backAt, timeline, pinnedUntil }) =>
-      backAt === undefined &&
-      timeline === (presentTimeline ?? timeline) &&
-      (pinnedUntil === undefined || Date.parse(pinnedUntil) > nowMs),
+    ({ backAt, pinnedUntil }) => backAt === undefined && (pinnedUntil === undefined || Date.parse(pinnedUntil) > nowMs),
   );
 }
 

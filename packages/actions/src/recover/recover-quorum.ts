@@ -216,11 +216,6 @@ async function awaitNewCluster(
 ): Promise<NewClusterResult> {
   const withoutData = membersWithoutData(record);
   if (withoutData.length > 0) await onProgress({ kind: 'note', text: stepsWithoutData(withoutData) });
-  const alarms = {
-    en: 'the new cluster ends the alarms of earlier deletions; to see whether their keys are still missing: etcd-ops deleted',
-    zh: '新集群会结束此前删除的告警；查看这些 key 是否仍然缺失：etcd-ops deleted',
-  };
-  await onProgress({ kind: 'note', text: alarms });
   const waiting = {
     en: 'waiting until all members run, to compare them; after an interruption, run the same command again',
     zh: '正在等待全部成员运行，以便比较数据；中断后请重复执行同一命令',

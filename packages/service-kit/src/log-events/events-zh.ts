@@ -81,6 +81,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'deletion-alarm': '发生了一次删除，可能是误操作',
   'deletion-unpinned': '无法固定删除之前的状态',
   'deletions-unseen': '无法在增量备份中查找删除',
+  'alarms-unchecked': '无法在恢复出的集群中查找告警涉及的 key',
   'summary-unstored': '无法保存删除的摘要',
   'full-stale': '该全量备份取自不足法定人数的成员，可能缺少此后已确认的写入',
   'full-forked': '集群的历史出现分叉，且没有 watcher 在捕获；该全量备份开始一条新的时间线',

@@ -29,6 +29,11 @@ export const STORE_EVENTS = {
     'Could not look for deletions in a delta',
     'The delta is stored, and `etcd-ops deleted` lists its deletions, but they may have raised no alarm.',
   ],
+  'alarms-unchecked': [
+    'warn',
+    'Could not look for the keys of alarms in a restored cluster',
+    'The alarms of deletions before the restore stay until the next full snapshot, even if their keys are back.',
+  ],
   'deletions-unasked': ['debug', 'Could not ask the cluster about deleted keys'],
   'summary-unstored': [
     'warn',

@@ -24,14 +24,13 @@ function watchOf(...alarms: DeletionAlarm[]): DeletionWatch {
   return { timeline: 2, alarms: raised } as DeletionWatch;
 }
 
-test('an alarm is open until its keys are back, its pin ends, or a restore begins another timeline', async () => {
-  let pins = ['pin-shop', 'pin-pay', 'pin-back', 'pin-restored', 'pin-expired'];
+test('an alarm is open until its keys are back or its pin ends, also in a later timeline', async () => {
+  let pins = ['pin-shop', 'pin-pay', 'pin-back', 'pin-expired'];
   const alarms = new OpenAlarms(async () => pins);
   const watch = watchOf(
-    alarmOf('shop'),
+    alarmOf('shop', { timeline: 1 }),
     alarmOf('pay'),
     alarmOf('back', { backAt: '2026-12-20T03:00:00.000Z' }),
-    alarmOf('restored', { timeline: 1 }),
     alarmOf('expired', { pinnedUntil: '2026-12-20T03:00:00.000Z' }),
   );
   const openAt = async (nowMs: number) => (await alarms.of(new Map([['prod', watch]]), nowMs)).get('prod');

@@ -76,5 +76,5 @@ export class OpenAlarms {
 
 /** Returns the newest first. */
 function notUndone(watch: DeletionWatch, nowMs: number): DeletionAlarm[] {
-  return alarmsNotUndone(standingAlarms(watch, nowMs)?.alarms ?? [], watch.timeline, nowMs);
+  return alarmsNotUndone(standingAlarms(watch, nowMs)?.alarms ?? [], nowMs);
 }

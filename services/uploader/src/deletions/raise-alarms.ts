@@ -70,11 +70,15 @@ export async function raiseAlarms(
   return { alarms: alarms.slice(-REMEMBERED_MAX), ...(unreported && { unreported }) };
 }
 
-/** Adds the alarms of the last day that only another task knows. */
+/** Adds the alarms of the last day that only another task knows. An alarm that another task has ended stays ended. */
 export function joinAlarms(own: Alarms['alarms'], others: Alarms['alarms'], nowMs: number): Alarms['alarms'] {
   const isNew = ({ alarm, raisedMs }: Alarms['alarms'][number]): boolean =>
     nowMs - raisedMs < DAY_MS && !own.some((one) => one.alarm.id === alarm.id);
-  return [...own, ...others.filter(isNew)]
+  const orEnded = (one: Alarms['alarms'][number]): Alarms['alarms'][number] => {
+    const other = others.find(({ alarm }) => alarm.id === one.alarm.id);
+    return other?.alarm.backAt === undefined ? one : other;
+  };
+  return [...own.map(orEnded), ...others.filter(isNew)]
     .toSorted((left, right) => left.raisedMs - right.raisedMs)
     .slice(-REMEMBERED_MAX);
 }
@@ -94,9 +98,10 @@ export function noteUndeleted(
     events.flatMap(({ key, revision, write }) => (write ? [] : [[hashOfKey(key), revision] as const])),
   );
   return alarms.map((one) => {
-    if (one.awaited.length === 0 || one.alarm.timeline !== timeline) return one;
-    const isBack = (hash: string): boolean =>
-      createdAmong([hash], changes, removed.get(hash) ?? one.alarm.revision).size > 0;
+    if (one.awaited.length === 0 || one.alarm.timeline > timeline) return one;
+    // After a restore, the revisions may be lower than those of the deletion.
+    const deletedAfter = one.alarm.timeline === timeline ? one.alarm.revision : 0;
+    const isBack = (hash: string): boolean => createdAmong([hash], changes, removed.get(hash) ?? deletedAfter).size > 0;
     const awaited = one.awaited.filter((hash) => !isBack(hash));
     const back = awaited.length === 0 ? { backAt: new Date(observedMs).toISOString() } : {};
     return { ...one, awaited, alarm: { ...one.alarm, ...back } };

@@ -21,7 +21,7 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   const texts = useDeletedTexts();
   const { language } = usePreferences();
   const alarms = timeline.pins.flatMap(({ alarm, timeline: of }) =>
-    of === timeline.newest?.timeline ? (alarm ?? []) : [],
+    alarm === undefined ? [] : [{ ...alarm, isEarlier: of !== timeline.newest?.timeline }],
   );
   const sinceMs = Math.min(...alarms.map(({ time }) => Date.parse(time))) - MINUTE_MS;
   const query = alarms.length === 0 ? undefined : { since: new Date(sinceMs).toISOString(), limit: 1_000 };
@@ -30,7 +30,9 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   const found = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
   const wholes = new Map(found.filter((one) => one !== undefined).map((one) => [wholeOf(one).id, wholeOf(one)]));
   const open = [...wholes.values()].filter(({ state }) => state !== 'back');
-  if (open.length === 0 && !found.includes(undefined)) return null;
+  // A restore to the time before a deletion takes it out of the list.
+  const isUnread = alarms.some(({ isEarlier }, index) => !isEarlier && found[index] === undefined);
+  if (open.length === 0 && !isUnread) return null;
   return (
     <aside className="alarm-strip" aria-label={texts.alarm}>
       {open

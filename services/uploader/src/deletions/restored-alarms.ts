@@ -1,0 +1,63 @@
+import { deletionWatches, deletionWatchKey, type Bus, type DeletionWatch } from '@etcd-ops/bus';
+import { describeError, historyOfFile, isEtcdOpsError } from '@etcd-ops/core';
+import { hashOfKey } from '@etcd-ops/kubernetes/deletions';
+import type { Logger } from '@etcd-ops/service-kit';
+
+/** Delta tasks write the same document. After this many conflicts, the next full tries again. */
+const WRITES_MAX = 5;
+
+type Standing = DeletionWatch['alarms'][number];
+
+export interface RestoredFull {
+  cluster: string;
+  timeline: number;
+  /** The plain snapshot. */
+  path: string;
+  atMs: number;
+}
+
+/**
+ * Ends the alarms of earlier timelines whose keys a full snapshot has. A restore brings keys back without any delta, but only one to a
+ * moment before the deletion does, so the snapshot is read. A failure never fails the backup.
+ * @throws EtcdOpsError CANCELLED.
+ */
+export async function endRestoredAlarms(
+  { cluster, timeline, path, atMs }: RestoredFull,
+  { bus, logger, signal }: { bus: Bus; logger: Logger; signal: AbortSignal },
+): Promise<void> {
+  const [documents, key] = [deletionWatches(bus), deletionWatchKey(cluster)];
+  const isEarlier = ({ alarm }: Standing): boolean => alarm.backAt === undefined && alarm.timeline < timeline;
+  try {
+    const earlier = (await documents.get(key))?.value.alarms.filter(isEarlier) ?? [];
+    if (earlier.length === 0) return;
+    const live = await liveAmong(new Set(earlier.flatMap(({ awaited }) => awaited)), path, signal);
+    const orBack = (one: Standing): Standing => {
+      if (!isEarlier(one)) return one;
+      const awaited = one.awaited.filter((hash) => !live.has(hash));
+      const back = awaited.length === 0 ? { backAt: new Date(atMs).toISOString() } : {};
+      return { ...one, awaited, alarm: { ...one.alarm, ...back } };
+    };
+    for (let writes = 0; writes < WRITES_MAX; writes++) {
+      const stored = await documents.get(key);
+      if (stored === undefined) return;
+      const watch = { ...stored.value, alarms: stored.value.alarms.map(orBack) };
+      if ((await documents.update(key, watch, stored.revision)) !== undefined) return;
+    }
+  } catch (error) {
+    if (!isEtcdOpsError(error) || error.code === 'CANCELLED') throw error;
+    logger.warn(
+      { cluster, reason: describeError(error) },
+      'Could not look for the keys of alarms in a restored cluster',
+    );
+  }
+}
+
+/** Returns those of the results of `hashOfKey` whose keys exist at the last revision of a snapshot. */
+async function liveAmong(hashes: ReadonlySet<string>, path: string, signal: AbortSignal): Promise<Set<string>> {
+  const live = new Set<string>();
+  const isSelected = (key: string): boolean => hashes.has(hashOfKey(key));
+  for await (const { key, put } of historyOfFile(path, { range: {}, isSelected, signal })) {
+    live[put === undefined ? 'delete' : 'add'](hashOfKey(key.toString('latin1')));
+  }
+  return live;
+}
