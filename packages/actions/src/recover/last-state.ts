@@ -32,6 +32,10 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
     const isRefused = cluster.code === 'ETCD_WRONG_CLUSTER' || isAccessFailure(cluster);
     // TLS files that cannot be read fail also where nothing listens.
     if (isRefused && (await listeningAddresses(access.endpoints)).length > 0) throw cluster;
+    // That none answers is what the user has come for, so only another cause is named.
+    if (cluster.code === 'ETCD_UNREACHABLE') {
+      return { cluster, backup: { en: 'no old member answers', zh: '没有旧成员应答' } };
+    }
     const { en, zh } = failureTexts(cluster).message;
     return { cluster, backup: { en: `no old member can be asked (${en})`, zh: `无法访问任何旧成员（${zh}）` } };
   }
