@@ -2,7 +2,7 @@ import { rollbackReportShape } from '@etcd-ops/bus';
 import { z } from 'zod';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import { objectShape, undeleteResultSchema } from '../undelete/undelete-result.ts';
-import { incompleteFailure, lostDataFailure, missingKeys, namespaceFailure } from '../undelete/missing-keys.ts';
+import { missingKeys, undoFailure } from '../undelete/missing-keys.ts';
 
 const { timeline, present, leftOut, changedMeanwhile } = undeleteResultSchema.shape;
 
@@ -28,9 +28,5 @@ export function keysNotRolledBack({ changes, remaining = [], ...result }: Rollba
 
 /** Returns the failure with which a run ends if something is not as it was at the moment. */
 export function rollbackFailure(result: RollbackResult): EtcdOpsError | undefined {
-  return (
-    lostDataFailure(result, 'ROLLBACK_INCOMPLETE') ??
-    namespaceFailure(result, 'ROLLBACK_INCOMPLETE') ??
-    incompleteFailure(keysNotRolledBack(result), 'ROLLBACK_INCOMPLETE')
-  );
+  return undoFailure(result, keysNotRolledBack(result), 'ROLLBACK_INCOMPLETE');
 }

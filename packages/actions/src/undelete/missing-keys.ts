@@ -54,11 +54,16 @@ export function missingKeys({
 
 /** Returns the failure with which a run ends if something that was asked for is not back. */
 export function undeleteFailure(result: UndeleteResult): EtcdOpsError | undefined {
-  return (
-    lostDataFailure(result, 'UNDELETE_INCOMPLETE') ??
-    namespaceFailure(result, 'UNDELETE_INCOMPLETE') ??
-    incompleteFailure(missingKeys(result), 'UNDELETE_INCOMPLETE')
-  );
+  return undoFailure(result, missingKeys(result), 'UNDELETE_INCOMPLETE');
+}
+
+/** Returns the gravest failure of an undelete or a rollback. */
+export function undoFailure(
+  result: Awaiting & Pick<UndeleteResult, 'claims'>,
+  missing: readonly string[],
+  code: IncompleteCode,
+): EtcdOpsError | undefined {
+  return lostDataFailure(result, code) ?? namespaceFailure(result, code) ?? incompleteFailure(missing, code);
 }
 
 export type Awaiting = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'registryPrefixes'>;
@@ -93,7 +98,7 @@ export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOp
 }
 
 /** No further run brings a disk back, so its loss has a message of its own. */
-export function lostDataFailure(
+function lostDataFailure(
   { claims = [] }: Pick<UndeleteResult, 'claims'>,
   code: IncompleteCode,
 ): EtcdOpsError | undefined {
@@ -112,7 +117,7 @@ export function lostDataFailure(
   });
 }
 
-export function incompleteFailure(missing: readonly string[], code: IncompleteCode): EtcdOpsError | undefined {
+function incompleteFailure(missing: readonly string[], code: IncompleteCode): EtcdOpsError | undefined {
   if (missing.length === 0) return undefined;
   const more = missing.length > NAMED_MAX ? ` and ${missing.length - NAMED_MAX} more` : '';
   return new EtcdOpsError(code, {
