@@ -34,6 +34,8 @@ const reportDirectory = process.env['ETCD_OPS_TEST_REPORT_DIR'];
 export default defineConfig({
   test: {
     pool: 'forks',
+    // grpc-js gives TLS an IP address as the server's name. The command hides that warning, too (`start.ts`).
+    execArgv: ['--disable-warning=DEP0123'],
     globalSetup: ['test/src/fixture/shared-directory.ts'],
     env: {
       // Daemons cannot register there, so a command of one test does not find the cluster of another.

@@ -182,12 +182,12 @@ describe('signing in to the console', skipFor(reason), () => {
 /** Starts a small real provider as a process of its own. */
 async function startOidcServer(port: number, secret: string, redirectUri: string): Promise<OidcServer> {
   const script = join(import.meta.dirname, 'oidc-server.ts');
-  const child = spawn(process.execPath, [script, String(port), secret, redirectUri], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+  const child = spawn(process.execPath, [script, String(port), secret, redirectUri]);
+  let errors = '';
+  child.stderr.on('data', (chunk: Buffer) => (errors += chunk.toString()));
   const closed = once(child, 'close');
   const started = await Promise.race([once(child.stdout, 'data'), closed.then(() => undefined)]);
-  if (started === undefined) throw new Error('The provider did not start');
+  if (started === undefined) throw new Error(`The provider did not start: ${errors}`);
   return {
     issuer: `http://127.0.0.1:${port}`,
     [Symbol.asyncDispose]: async () => {

@@ -148,10 +148,7 @@ test('three nodes with two accounts: nodes are killed under load, and everything
   const epochs = audit.epochs.size;
   victim.child.kill('SIGKILL');
   await second.kill();
-  const killedMs = performance.now();
   await until(() => audit.epochs.size > epochs);
-  const tookMs = Math.round(performance.now() - killedMs);
-  process.stdout.write(`takeover on three replicas, whose leader dies with the watcher: ${tookMs} ms\n`);
   await goesOn();
   await second.start();
   await whenReplicasAreCurrent(operator);
