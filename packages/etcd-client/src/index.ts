@@ -27,4 +27,4 @@ export { type GuardedPut, type KeyWrite } from './wire/key-requests.ts';
 export { type MemberChange } from './wire/requests.ts';
 export { type FoundKey } from './wire/key-responses.ts';
 export { type AlarmKind, type EtcdAlarm, type MemberInfo, type ResponseHeader } from './wire/responses.ts';
-export { countPastKeys, firstPastKeys, readPastKeys } from './past-keys.ts';
+export { countKeysAtRevision, firstKeysAtRevision, readKeysAtRevisions } from './keys-at-revision.ts';

@@ -35,13 +35,13 @@ export async function beforeHiddenUninstalls(deletion: Deletion, context: Uninst
   const { keys } = context;
   if (keys.get(deletion.firstKey)?.location?.kind === 'Namespace') return found;
   const records = deletion.members.flatMap(({ key }) => {
-    const past = keys.get(key);
-    if (past?.location === undefined || past.stored.form !== 'encrypted') return [];
-    const record = releaseRecordOf(past.location);
-    return record === undefined ? [] : [{ ...record, past }];
+    const saved = keys.get(key);
+    if (saved?.location === undefined || saved.stored.form !== 'encrypted') return [];
+    const record = releaseRecordOf(saved.location);
+    return record === undefined ? [] : [{ ...record, saved }];
   });
   const newest = new Map(
-    records.toSorted((left, right) => left.revision - right.revision).map(({ release, past }) => [release, past]),
+    records.toSorted((left, right) => left.revision - right.revision).map(({ release, saved }) => [release, saved]),
   );
   for (const record of newest.values()) {
     const key = nameOfKey(record.key);

@@ -46,11 +46,11 @@ export async function* notedHistory(
       continue;
     }
     if (before === undefined && put.version > 1 && earlier !== undefined) {
-      const past = new LastObjects(options.decrypt);
-      for await (const write of earlier()) past.set(write);
+      const earlierObjects = new LastObjects(options.decrypt);
+      for await (const write of earlier()) earlierObjects.set(write);
       earlier = undefined;
-      before = past.get(key);
-      values.fallBackOn(past);
+      before = earlierObjects.get(key);
+      values.fallBackOn(earlierObjects);
     }
     // The tables of all kinds are loaded with the first object, because most histories have none.
     const { readStoredObject } = await import('./read-stored-object.ts');
@@ -118,8 +118,8 @@ class LastObjects {
   }
 
   /** A key that was deleted meanwhile gets its old value back, which is harmless: its next write has version 1. */
-  fallBackOn(past: LastObjects): void {
-    for (const [name, value] of past.#values) {
+  fallBackOn(earlierObjects: LastObjects): void {
+    for (const [name, value] of earlierObjects.#values) {
       if (this.#values.has(name)) continue;
       this.#values.set(name, value);
       this.#bytes += value.length;

@@ -1,7 +1,7 @@
 import type { DeletionAlarm } from '@etcd-ops/bus';
 import { claimOf, hasDeletionTimestamp, locateIn, readStoredObject } from '@etcd-ops/kubernetes/objects';
 import { judgeVolume } from '@etcd-ops/kubernetes/undelete';
-import type { ClusterPast, PastKey } from './cluster-past.ts';
+import type { ClusterReads, KeyAtRevision } from './cluster-reads.ts';
 
 /** The cluster is asked about this many volumes of an API server, and an alarm names this many. */
 const READ_MAX = 5_000;
@@ -13,11 +13,11 @@ type Volumes = NonNullable<DeletionAlarm['volumes']>;
 
 /** Returns the volumes that Kubernetes is about to erase, because their claims or namespaces were deleted after a revision. */
 export async function endangeredVolumes(
-  cluster: Pick<ClusterPast, 'read' | 'firstKeys'>,
+  cluster: Pick<ClusterReads, 'read' | 'firstKeys'>,
   { revision, registry }: { revision: number; registry: string },
 ): Promise<Volumes> {
   const found: Volumes = [];
-  const isGoing = (one: PastKey | undefined): boolean => one === undefined || hasDeletionTimestamp(one.value);
+  const isGoing = (one: KeyAtRevision | undefined): boolean => one === undefined || hasDeletionTimestamp(one.value);
   const keys = (await cluster.firstKeys(`${registry}/persistentvolumes/`, 0, READ_MAX)) ?? [];
   for (let from = 0; from < keys.length && found.length < NAMED_MAX; from += BATCH) {
     const batch = keys.slice(from, from + BATCH);

@@ -1,5 +1,5 @@
 import type { Clock } from '@etcd-ops/core';
-import type { ClusterPast } from './cluster-past.ts';
+import type { ClusterReads } from './cluster-reads.ts';
 import {
   CONDITIONS_BYTES_MIN,
   CONTROLLER_WAITS_MS,
@@ -19,7 +19,7 @@ const POLL_MS = 150;
 const SUSPECTS_MAX = 16;
 
 interface Waiting {
-  cluster: ClusterPast;
+  cluster: ClusterReads;
   clock: Pick<Clock, 'now' | 'sleep'>;
 }
 

@@ -20,7 +20,7 @@ import { ChangeScanner, putSummary, type ChangeSummary } from '@etcd-ops/kuberne
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { endangeredVolumes } from './alarm-volumes.ts';
-import { askCluster } from './cluster-past.ts';
+import { askCluster } from './cluster-reads.ts';
 import { joinAlarms, noteUndeleted, raiseAlarms } from './raise-alarms.ts';
 import { EVENTS_MAX, reviewChanges, watchBefore } from './review-changes.ts';
 

@@ -9,7 +9,7 @@ import {
   type KnownRegistries,
 } from '@etcd-ops/kubernetes/deletions';
 import { locateObject, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
-import type { ClusterPast } from './cluster-past.ts';
+import type { ClusterReads } from './cluster-reads.ts';
 
 /** Requests for one delta. Beyond them, the keys of a folder are taken to be like those that were read. */
 const KEYS_ASKED_MAX = 256;
@@ -17,7 +17,7 @@ const KEYS_A_REQUEST = 32;
 const LEASES_ASKED_MAX = 16;
 
 export interface ExplainContext {
-  cluster: ClusterPast;
+  cluster: ClusterReads;
   registries: KnownRegistries;
   /** Keys of the namespaces and definitions that were being deleted before the delta. */
   terminating: readonly string[];
@@ -146,7 +146,7 @@ function leaseOf({ events }: Unexplained, writes: ReadonlyMap<KeyEvent, KeyEvent
 async function forgetLiveLeases(
   plain: readonly Unexplained[],
   writes: ReadonlyMap<KeyEvent, KeyEvent>,
-  cluster: ClusterPast,
+  cluster: ClusterReads,
 ): Promise<void> {
   const largestFirst = plain.toSorted((left, right) => right.events.length - left.events.length);
   const leases = [...new Set(largestFirst.flatMap((one) => leaseOf(one, writes) || []))].slice(0, LEASES_ASKED_MAX);

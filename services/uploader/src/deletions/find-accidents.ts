@@ -9,7 +9,7 @@ import {
   type ListedDeletion,
   type SummaryRemoval,
 } from '@etcd-ops/kubernetes/deletions';
-import type { ClusterPast } from './cluster-past.ts';
+import type { ClusterReads } from './cluster-reads.ts';
 import { findUninstall } from './find-uninstall.ts';
 
 /** Deletions below a prefix add up while they follow each other within this time, and for at most that long. */
@@ -37,7 +37,7 @@ export interface Accident extends Pick<
 }
 
 export interface AccidentContext {
-  cluster: ClusterPast;
+  cluster: ClusterReads;
   settings: AlarmSettings;
   times: ChangeSummary['times'];
   /** When the last revision of the delta was seen. */

@@ -1,6 +1,6 @@
 import type { SummaryRemoval } from '@etcd-ops/kubernetes/deletions';
 import { releaseRecordOf } from '@etcd-ops/kubernetes/objects';
-import type { ClusterPast } from './cluster-past.ts';
+import type { ClusterReads } from './cluster-reads.ts';
 
 /** Each is a request to the cluster. */
 const COUNTED_MAX = 2;
@@ -11,7 +11,7 @@ const COUNTED_MAX = 2;
  */
 export async function findUninstall(
   removals: readonly SummaryRemoval[],
-  { after, cluster }: { after: number; cluster: ClusterPast },
+  { after, cluster }: { after: number; cluster: ClusterReads },
 ): Promise<SummaryRemoval | undefined> {
   const records = removals.filter(
     ({ removal, root }) =>

@@ -12,7 +12,7 @@ import {
   type ListedDeletion,
   type SummaryRemoval,
 } from '@etcd-ops/kubernetes/deletions';
-import type { ClusterPast } from './cluster-past.ts';
+import type { ClusterReads } from './cluster-reads.ts';
 import { confirmSuspects } from './confirm-suspects.ts';
 import { explainRemovals } from './explain-removals.ts';
 import { findAccidents, type Accident } from './find-accidents.ts';
@@ -30,7 +30,7 @@ const TERMINATING_MAX = 100;
 export const EVENTS_MAX = 20_000;
 
 export interface ReviewContext {
-  cluster: ClusterPast;
+  cluster: ClusterReads;
   settings: AlarmSettings;
   clock: Pick<Clock, 'now' | 'sleep'>;
 }

@@ -9,7 +9,7 @@ import {
   type ObjectStore,
 } from '@etcd-ops/core';
 import { ChangeScanner, putSummary, type ChangeSummary } from '@etcd-ops/kubernetes/deletions';
-import type { ClusterPast } from '../deletions/cluster-past.ts';
+import type { ClusterReads } from '../deletions/cluster-reads.ts';
 import type { Accident } from '../deletions/find-accidents.ts';
 import { EVENTS_MAX, reviewChanges, watchBefore, type ReviewContext } from '../deletions/review-changes.ts';
 
@@ -130,7 +130,7 @@ export class SimulatedCluster {
     return { now: () => nowMs, sleep };
   }
 
-  #past(): ClusterPast {
+  #past(): ClusterReads {
     const answer = <Answer>(give: () => Answer): Promise<Answer | undefined> => {
       this.requests++;
       return Promise.resolve(this.isReachable ? give() : undefined);

@@ -68,10 +68,10 @@ function chosenBy(rule: RetentionRule, { fulls, byTime, calendar, clock }: Candi
       return [...newest.values()].slice(-rule.count);
     }
     case 'exponential': {
-      const past = byTime.filter((full) => reachedMsOf(full) <= clock.nowMs);
-      const timesMs = past.map(reachedMsOf);
+      const taken = byTime.filter((full) => reachedMsOf(full) <= clock.nowMs);
+      const timesMs = taken.map(reachedMsOf);
       const kept = exponentialKeeps(timesMs, clock.calendarMs);
-      return past.filter((_, index) => kept.has(index));
+      return taken.filter((_, index) => kept.has(index));
     }
   }
 }

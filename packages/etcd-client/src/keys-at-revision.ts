@@ -10,7 +10,7 @@ import { decodeRangeCount } from './wire/responses.ts';
  * Reads each key at a revision of its own, with one request; undefined for a key that did not exist then.
  * @throws EtcdOpsError ETCD_COMPACTED when any of the revisions is.
  */
-export async function readPastKeys(
+export async function readKeysAtRevisions(
   member: EtcdMember,
   questions: readonly { key: Uint8Array; revision: number }[],
   options: CallOptions,
@@ -23,7 +23,7 @@ export async function readPastKeys(
  * Counts the keys with a prefix at a revision; 0 is the newest. etcd answers from its index.
  * @throws EtcdOpsError ETCD_COMPACTED.
  */
-export async function countPastKeys(
+export async function countKeysAtRevision(
   member: EtcdMember,
   { prefix, revision }: { prefix: Uint8Array; revision: number },
   options: CallOptions,
@@ -37,7 +37,7 @@ export async function countPastKeys(
  * Returns the first keys with a prefix at a revision.
  * @throws EtcdOpsError ETCD_COMPACTED.
  */
-export async function firstPastKeys(
+export async function firstKeysAtRevision(
   member: EtcdMember,
   { prefix, revision, limit }: { prefix: Uint8Array; revision: number; limit: number },
   options: CallOptions,

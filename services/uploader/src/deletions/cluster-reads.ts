@@ -1,14 +1,14 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { describeError, isEtcdOpsError, type KeyValue } from '@etcd-ops/core';
-import { countPastKeys, firstPastKeys, readPastKeys, type EtcdMember } from '@etcd-ops/etcd-client';
+import { countKeysAtRevision, firstKeysAtRevision, readKeysAtRevisions, type EtcdMember } from '@etcd-ops/etcd-client';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
-export type PastKey = Pick<KeyValue, 'createRevision' | 'modRevision' | 'lease' | 'value'>;
+export type KeyAtRevision = Pick<KeyValue, 'createRevision' | 'modRevision' | 'lease' | 'value'>;
 
 /** What a tombstone does not tell and the running cluster still knows. An answer is undefined where it does not. Keys are latin1 text. */
-export interface ClusterPast {
+export interface ClusterReads {
   /** The revision 0 is the newest. */
-  read(questions: readonly { key: string; revision: number }[]): Promise<(PastKey | undefined)[] | undefined>;
+  read(questions: readonly { key: string; revision: number }[]): Promise<(KeyAtRevision | undefined)[] | undefined>;
   /** @param revision 0: the newest. */
   count(prefix: string, revision: number): Promise<number | undefined>;
   /** A few keys with which a prefix begins. */
@@ -25,7 +25,7 @@ export function askCluster(
   spec: ClusterSpec,
   { etcd, logger }: Pick<ServiceContext, 'etcd' | 'logger'>,
   { clusterId, signal: stop }: { clusterId: bigint; signal: AbortSignal },
-): ClusterPast & AsyncDisposable {
+): ClusterReads & AsyncDisposable {
   const opened = new AsyncDisposableStack();
   let signal: AbortSignal | undefined;
   let connecting: Promise<EtcdMember | undefined> | undefined;
@@ -53,13 +53,13 @@ export function askCluster(
   return {
     read: (questions) => {
       const asked = questions.map(({ key, revision }) => ({ key: bytesOf(key), revision }));
-      return ask((member, options) => readPastKeys(member, asked, options));
+      return ask((member, options) => readKeysAtRevisions(member, asked, options));
     },
     count: (prefix, revision) =>
-      ask((member, options) => countPastKeys(member, { prefix: bytesOf(prefix), revision }, options)),
+      ask((member, options) => countKeysAtRevision(member, { prefix: bytesOf(prefix), revision }, options)),
     firstKeys: (prefix, revision, limit = FIRST_KEYS) =>
       ask(async (member, options) => {
-        const found = await firstPastKeys(member, { prefix: bytesOf(prefix), revision, limit }, options);
+        const found = await firstKeysAtRevision(member, { prefix: bytesOf(prefix), revision, limit }, options);
         return found.map((key) => key.toString('latin1'));
       }),
     isLeaseLive: (lease) =>
