@@ -1,4 +1,5 @@
 export { ERROR_CODES, type ErrorCode } from './base/error-codes.ts';
+export { firstIndex } from './base/first-index.ts';
 export { Random } from './base/random.ts';
 export { ByteSlice } from './base/byte-slice.ts';
 export { fileDigest } from './base/file-digest.ts';

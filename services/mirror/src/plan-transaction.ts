@@ -1,3 +1,4 @@
+import { firstIndex } from '@etcd-ops/core';
 import type { SourceChange, SourceRevision } from './source-revision.ts';
 
 export interface Position {
@@ -50,7 +51,8 @@ export function planTransaction(
       continue;
     }
     // One change beyond the limit shows that a revision does not fit. Reading all of them for each part would take quadratic time.
-    const start = firstIndexFrom(next.changes, position.part);
+    const { part } = position;
+    const start = firstIndex(next.changes.length, (index) => next.changes[index]!.sub >= part);
     const left = next.changes.slice(start, start + limits.changes + 1);
     const size = left.reduce((sum, change) => sum + sizeOf(change), 0);
     const fits = changes.length + left.length <= limits.changes && bytes + size <= limits.bytes;
@@ -67,17 +69,6 @@ export function planTransaction(
     observedMs = next.observedMs;
   }
   return position === from ? undefined : { changes, position, observedMs, taken };
-}
-
-/** Returns the index of the first change whose `sub` is at least `part`. Changes are ordered by it. */
-function firstIndexFrom(changes: readonly SourceChange[], part: number): number {
-  let [low, high] = [0, changes.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (changes[middle]!.sub < part) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** The beginning of a revision that does not fit into one transaction. */

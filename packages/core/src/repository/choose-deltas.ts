@@ -1,3 +1,4 @@
+import { firstIndex } from '../base/first-index.ts';
 import type { DeltaEntry } from './inventory.ts';
 
 /**
@@ -40,14 +41,7 @@ interface Way {
 
 /** The cheapest path that reaches `revision`: the first one that does, because costs ascend with ends. */
 function firstReaching(ways: readonly Way[], revision: number): Way | undefined {
-  let low = 0;
-  let high = ways.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (ways[middle]!.end >= revision) high = middle;
-    else low = middle + 1;
-  }
-  return ways[low];
+  return ways[firstIndex(ways.length, (index) => ways[index]!.end >= revision)];
 }
 
 function deltasOf(way: Way): DeltaEntry[] {

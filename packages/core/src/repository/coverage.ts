@@ -1,3 +1,4 @@
+import { firstIndex } from '../base/first-index.ts';
 import { reachedMsOf, seenMsOf } from './full-times.ts';
 import type { Origin } from './full-manifest.ts';
 import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from './inventory.ts';
@@ -52,14 +53,7 @@ export class DeltaCoverage {
 
   /** The end of the run that contains the revision after `revision`; `revision` itself when no delta contains that one. */
   reachFrom(revision: number): number {
-    let low = 0;
-    let high = this.runs.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.runs[middle]!.to > revision) high = middle;
-      else low = middle + 1;
-    }
-    const run = this.runs[low];
+    const run = this.runs[firstIndex(this.runs.length, (index) => this.runs[index]!.to > revision)];
     return run !== undefined && run.from <= revision + 1 ? run.to : revision;
   }
 }
@@ -155,16 +149,4 @@ function withTimes(ranges: readonly RestorableRange[], timeline: TimelineInvento
       ...(toTimeMs === 0 ? {} : { toTimeMs }),
     };
   });
-}
-
-/** Binary search: the first index from which the condition holds for all later ones; `count` when it holds for none. */
-function firstIndex(count: number, holds: (index: number) => boolean): number {
-  let low = 0;
-  let high = count;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (holds(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

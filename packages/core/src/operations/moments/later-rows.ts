@@ -1,3 +1,4 @@
+import { firstIndex } from '../../base/first-index.ts';
 import { scanKeyValue, type KeyValue } from '../../formats/mvcc/key-value.ts';
 import { REVISION_KEY_BYTES, TOMBSTONE_KEY_BYTES } from '../../formats/rows/revision.ts';
 import type { RowBlock } from '../../formats/rows/row-block.ts';
@@ -99,12 +100,5 @@ function nameOf(key: Uint8Array): string {
 }
 
 function lowerBound(sorted: readonly LaterKey[], wanted: Uint8Array): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]!.key.compare(wanted) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstIndex(sorted.length, (index) => sorted[index]!.key.compare(wanted) >= 0);
 }

@@ -1,3 +1,5 @@
+import { firstIndex } from '../../base/first-index.ts';
+
 /** Keys [from, to) as latin1 strings, which sort like their bytes; `to` undefined: no upper end. */
 export interface KeySpan {
   from: string;
@@ -34,11 +36,5 @@ export function covers(merged: readonly KeySpan[], span: KeySpan): boolean {
 
 /** Index of the last span that begins at or below `key`; -1: none. */
 function lastAtOrBelow(merged: readonly KeySpan[], key: string): number {
-  let [low, high] = [0, merged.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (merged[middle]!.from <= key) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return firstIndex(merged.length, (index) => merged[index]!.from > key) - 1;
 }

@@ -1,3 +1,4 @@
+import { firstIndex } from '../../base/first-index.ts';
 import { Yielder } from '../../base/yielding.ts';
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import type { LeafView } from '../../formats/bolt/page.ts';
@@ -60,14 +61,9 @@ export class Keyspace {
 
   /** Existing keys of a span, in order. */
   inSpan({ from, to }: KeySpan): string[] {
-    let [low, high] = [0, this.#order.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#order[middle]! < from) low = middle + 1;
-      else high = middle;
-    }
+    const first = firstIndex(this.#order.length, (index) => this.#order[index]! >= from);
     const found: string[] = [];
-    for (let at = low; at < this.#order.length; at++) {
+    for (let at = first; at < this.#order.length; at++) {
       const key = this.#order[at]!;
       if (to !== undefined && key >= to) break;
       if (this.#live.has(key)) found.push(key);

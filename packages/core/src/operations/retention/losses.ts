@@ -1,3 +1,4 @@
+import { firstIndex } from '../../base/first-index.ts';
 import { restorableRanges, type RestorableRange } from '../../repository/coverage.ts';
 import { reachedMsOf } from '../../repository/full-times.ts';
 import type { Inventory } from '../../repository/inventory.ts';
@@ -41,14 +42,7 @@ function subtract({ timeline, from, to }: Span, ranges: readonly Span[]): Span[]
 }
 
 function firstEndingFrom(ranges: readonly Span[], revision: number): number {
-  let low = 0;
-  let high = ranges.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (ranges[middle]!.to >= revision) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return firstIndex(ranges.length, (index) => ranges[index]!.to >= revision);
 }
 
 /** The earliest and the latest time known in each span; spans ascend by timeline, then by revision. */

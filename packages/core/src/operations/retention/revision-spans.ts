@@ -1,3 +1,5 @@
+import { firstIndex } from '../../base/first-index.ts';
+
 /** Revisions from `first` to `last`, both inclusive. */
 export interface RevisionSpan {
   first: number;
@@ -18,13 +20,7 @@ export class RevisionSpans {
   }
 
   meets({ first, last }: RevisionSpan): boolean {
-    let low = 0;
-    let high = this.#runs.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#runs[middle]!.last >= first) high = middle;
-      else low = middle + 1;
-    }
-    return (this.#runs[low]?.first ?? Infinity) <= last;
+    const run = this.#runs[firstIndex(this.#runs.length, (index) => this.#runs[index]!.last >= first)];
+    return (run?.first ?? Infinity) <= last;
   }
 }

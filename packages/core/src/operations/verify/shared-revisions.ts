@@ -1,3 +1,4 @@
+import { firstIndex } from '../../base/first-index.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
 import type { RevisionSpan } from './edge-span.ts';
 
@@ -64,11 +65,5 @@ function cutsOf(deltas: readonly Held[]): Cuts {
 
 /** Index of a revision that is in the list. */
 function indexOf(revisions: readonly number[], wanted: number): number {
-  let [low, high] = [0, revisions.length - 1];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (revisions[middle]! < wanted) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstIndex(revisions.length - 1, (index) => revisions[index]! >= wanted);
 }
