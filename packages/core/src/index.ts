@@ -1,5 +1,6 @@
 export { ERROR_CODES, type ErrorCode } from './base/error-codes.ts';
 export { firstIndex } from './base/first-index.ts';
+export { PackBehind } from './repository/pack-behind.ts';
 export { Random } from './base/random.ts';
 export { ByteSlice } from './base/byte-slice.ts';
 export { fileDigest } from './base/file-digest.ts';

@@ -8,7 +8,7 @@ import {
   isEtcdOpsError,
   isStoredAsIs,
   manifestKey,
-  packFile,
+  PackBehind,
   repositoryHead,
   type ObjectStore,
   type Packing,
@@ -101,19 +101,21 @@ async function takeFull(
   const cluster = spec.name;
   const startedMs = clock.now();
   await using plain = spool.file('full.db');
-  const { source, spooled } = await takeSnapshot(plain.path, anchor, options);
+  await using packed = spool.file('full.packed');
   const { signal, progress } = options.context;
+  const target = { target: packed.path, packing, signal, refuse: spoolRefusal(packed.path) };
+  await using packer = isStoredAsIs(packing) ? undefined : new PackBehind(plain.path, target);
+  const onWritten = (bytes: number): void => packer?.reached(bytes);
+  const { source, spooled } = await takeSnapshot(plain.path, anchor, { ...options, onWritten });
   progress({ phase: 'check', bytesDone: 0, bytesTotal: spooled.bytes });
   const { clusterId, headRevision, stale } = source;
   // Compression and encryption compare the bytes that they read themselves.
-  const isReadBack = isStoredAsIs(packing);
-  const file = { path: spooled.path, runs: isReadBack ? spooled.runs : undefined };
+  const file = { path: spooled.path, runs: packer === undefined ? spooled.runs : undefined };
   const checked = await checkFull({ ...file, cluster, anchor, headRevision, clusterId, stale, signal });
-  await using packed = spool.file('full.packed');
-  const target = { target: packed.path, packing, signal, refuse: spoolRefusal(packed.path) };
-  const stored = await packFile({ ...spooled, isReadBack }, target).catch(async (error: unknown) => {
-    throw await spoolFailure(packed.path, error);
-  });
+  const stored =
+    (await packer?.finish(spooled.runs).catch(async (error: unknown) => {
+      throw await spoolFailure(packed.path, error);
+    })) ?? spooled;
   progress({ phase: 'store', bytesDone: 0, bytesTotal: stored.bytes });
   // If a new timeline began meanwhile, it is unclear which one the file belongs to.
   const now = await findAnchor(bus, store, cluster, { isWatched });

@@ -27,6 +27,8 @@ export interface TakeSnapshotOptions {
   logger: Logger;
   clock: Clock;
   context: Pick<TaskContext, 'signal' | 'progress'>;
+  /** Gets the size of the file whenever it has grown. */
+  onWritten?: (bytes: number) => void;
 }
 
 /**
@@ -37,7 +39,7 @@ export interface TakeSnapshotOptions {
 export async function takeSnapshot(
   path: string,
   anchor: HistoryAnchor | undefined,
-  { spec, etcd, spoolBytesMax, logger, clock, context: { signal, progress } }: TakeSnapshotOptions,
+  { spec, etcd, spoolBytesMax, logger, clock, context: { signal, progress }, onWritten }: TakeSnapshotOptions,
 ): Promise<{ source: SnapshotSource; spooled: SpooledSnapshot }> {
   const allowStale = spec.snapshots.allowStale === true;
   const captured = spec.snapshots.deltaPeriodMs > 0 ? anchor?.revision : undefined;
@@ -61,7 +63,10 @@ export async function takeSnapshot(
       expectedBytes: dbBytes,
       bytesMax: spoolBytesMax,
       now: () => clock.now(),
-      onProgress: (bytesDone) => progress({ phase: 'snapshot', bytesDone, bytesTotal: Math.max(dbBytes, bytesDone) }),
+      onProgress: (bytesDone) => {
+        onWritten?.(bytesDone);
+        progress({ phase: 'snapshot', bytesDone, bytesTotal: Math.max(dbBytes, bytesDone) });
+      },
       signal: limited,
     });
     return {

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -48,6 +47,15 @@ export interface PackedFile {
   crc32?: string;
 }
 
+export interface PackOptions {
+  /** The file to create. */
+  target: string;
+  packing: Packing;
+  signal: AbortSignal;
+  /** With it, the reserve of the disk stays free. */
+  refuse?: ReserveRefusal;
+}
+
 const CHUNK_BYTES = 1024 * 1024;
 
 export function isStoredAsIs({ codec, recipients }: Packing): boolean {
@@ -78,26 +86,29 @@ export function checksumFields(
 
 /**
  * Writes a file to `target` in its stored form, compressed and then encrypted, and syncs it. Returns the file itself when it needs neither.
- * Memory: a few MiB. With `refuse`, leaves the reserve of the disk free.
+ * Memory: a few MiB.
  * @throws EtcdOpsError SPOOL_DAMAGED when the file has changed since it was written.
  */
-export async function packFile(
-  file: PlainFile,
-  {
-    target,
-    packing,
-    signal,
-    refuse,
-  }: { target: string; packing: Packing; signal: AbortSignal; refuse?: ReserveRefusal },
+export async function packFile(file: PlainFile, options: PackOptions): Promise<PackedFile> {
+  const check = new PlainCheck(file);
+  if (!isStoredAsIs(options.packing)) {
+    return await packChunks(check.while(recycledChunks(file.path)), { ...options, hasRuns: file.runs !== undefined });
+  }
+  if (file.isReadBack !== true) await check.readAll(options.signal);
+  return file;
+}
+
+/**
+ * Writes chunks, each of which is valid until the next one is requested, to `target` in their stored form.
+ * @param options.hasRuns The plain file has checksums of its runs, so the stored one gets a checksum, too.
+ */
+export async function packChunks(
+  plain: AsyncIterable<Buffer>,
+  { target, packing, signal, refuse, hasRuns }: PackOptions & { hasRuns: boolean },
 ): Promise<PackedFile> {
   const { codec, compressionLevel, recipients } = packing;
-  const check = new PlainCheck(file);
-  if (isStoredAsIs(packing)) {
-    if (file.isReadBack !== true) await check.readAll(signal);
-    return file;
-  }
   const hash = createHash('sha256');
-  const hasCrc = file.runs !== undefined && recipients === undefined;
+  const hasCrc = hasRuns && recipients === undefined;
   let sum = 0;
   let bytes = 0;
   async function* measure(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
@@ -112,15 +123,18 @@ export async function packFile(
   // Collects small chunks while others are written, because encryption emits the tag of each chunk separately.
   const sink = await newFileSink(target, { flush: true, highWaterMark: CHUNK_BYTES });
   if (recipients === undefined) {
-    await pipeline(check.while(recycledChunks(file.path)), compress, measure, sink, { signal });
+    await pipeline(plain, compress, measure, sink, { signal });
   } else if (codec === 'none') {
-    const source = createReadStream(file.path, { highWaterMark: CHUNK_BYTES });
-    await pipeline(check.while(source), encryptStage(recipients), measure, sink, { signal });
+    await pipeline(copiesOf(plain), encryptStage(recipients), measure, sink, { signal });
   } else {
-    const source = check.while(recycledChunks(file.path));
-    await pipeline(source, compress, encryptStage(recipients), measure, sink, { signal });
+    await pipeline(plain, compress, encryptStage(recipients), measure, sink, { signal });
   }
   return { path: target, bytes, sha256: hash.digest('hex'), ...(hasCrc ? { crc32: crc32Hex(sum) } : {}) };
+}
+
+/** Encryption keeps the end of a chunk until the next one has come. */
+async function* copiesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  for await (const chunk of chunks) yield Buffer.from(chunk);
 }
 
 /** Compares a file with the checksums from when it was written, while it is read. */
@@ -164,16 +178,28 @@ class PlainCheck {
  * Reads a file in chunks that are valid until the next one is requested, and reads ahead by one chunk. Only for compressors: they have
  * consumed a chunk by then, because a single chunk exceeds their high-water mark. Allocating new buffers would cost as much as the
  * compression.
+ * @param untilWritten For a file that still grows: resolves when it has this many bytes, or is whole.
  */
-async function* recycledChunks(path: string): AsyncGenerator<Buffer> {
+export async function* recycledChunks(
+  path: string,
+  untilWritten?: (bytes: number) => Promise<void>,
+): AsyncGenerator<Buffer> {
   const file = await open(path, 'r');
   let [chunk, other] = [Buffer.allocUnsafeSlow(CHUNK_BYTES), Buffer.allocUnsafeSlow(CHUNK_BYTES)];
-  let coming = file.read(chunk, 0, CHUNK_BYTES);
+  let position = 0;
+  const read = async (buffer: Buffer): Promise<number> => {
+    await untilWritten?.(position + CHUNK_BYTES);
+    return (await file.read(buffer, 0, CHUNK_BYTES, position)).bytesRead;
+  };
+  let coming = read(chunk);
   try {
     for (;;) {
-      const { bytesRead } = await coming;
+      const bytesRead = await coming;
       if (bytesRead === 0) return;
-      coming = file.read(other, 0, CHUNK_BYTES);
+      position += bytesRead;
+      coming = read(other);
+      // Its failure is reported when it is awaited.
+      coming.catch(() => undefined);
       yield chunk.subarray(0, bytesRead);
       [chunk, other] = [other, chunk];
     }
