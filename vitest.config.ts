@@ -1,5 +1,6 @@
 import { availableParallelism, totalmem } from 'node:os';
 import { defineConfig } from 'vitest/config';
+import { DrillsFirst } from './tools/test/test-order.ts';
 import { ProgressReporter } from './tools/test/test-progress.ts';
 import { TEST_KINDS } from './tools/test/test-tiers.ts';
 import { TotalsReporter } from './tools/test/totals-reporter.ts';
@@ -23,9 +24,9 @@ function workers(perCore: number): number {
 
 /**
  * Files at once for each core, by group. The quick tier gets no more than the cores, so that no test waits for a processor. Integration tests
- * wait for elections, timeouts and restarts most of their time, commands and pages a third of it, storms hardly ever.
+ * wait for elections, timeouts and restarts most of their time, commands and pages half of it, storms a third.
  */
-const WORKERS_PER_CORE = [1, 2.5, 1.5, 1];
+const WORKERS_PER_CORE = [1, 2.5, 2, 1.5];
 /** It only limits how long a hung test delays the report. No test relies on it. */
 const TIMEOUT_MS = 360_000;
 
@@ -54,6 +55,7 @@ export default defineConfig({
       reportOnFailure: true,
       reporter: ['text-summary', 'lcovonly', 'html'],
     },
+    sequence: { sequencer: DrillsFirst },
     allowOnly: false,
     passWithNoTests: false,
     teardownTimeout: 30_000,
