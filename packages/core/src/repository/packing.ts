@@ -57,6 +57,8 @@ export interface PackOptions {
 }
 
 const CHUNK_BYTES = 1024 * 1024;
+/** The compressor waits for the main thread after each chunk of its output, and that thread may be busy receiving the file. */
+const PACKED_CHUNK_BYTES = 512 * 1024;
 
 export function isStoredAsIs({ codec, recipients }: Packing): boolean {
   return codec === 'none' && recipients === undefined;
@@ -119,7 +121,7 @@ export async function packChunks(
       yield chunk;
     }
   }
-  const compress = compressStream(codec, compressionLevel);
+  const compress = compressStream(codec, compressionLevel, PACKED_CHUNK_BYTES);
   // Collects small chunks while others are written, because encryption emits the tag of each chunk separately.
   const sink = await newFileSink(target, { flush: true, highWaterMark: CHUNK_BYTES });
   if (recipients === undefined) {

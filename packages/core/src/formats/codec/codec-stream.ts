@@ -18,17 +18,20 @@ import { deflateOptions, zstdOptions } from './compression-level.ts';
 const COMPRESSED_CHUNK_BYTES = 64 * 1024;
 const PLAIN_CHUNK_BYTES = 256 * 1024;
 
-/** Compresses the bytes piped through it; default level 1. `none` passes them on. */
-export function compressStream(codec: Codec, level?: number): Transform {
+/**
+ * Compresses the bytes piped through it; default level 1. `none` passes them on.
+ * @param chunkSize Of the output.
+ */
+export function compressStream(codec: Codec, level?: number, chunkSize = COMPRESSED_CHUNK_BYTES): Transform {
   switch (codec) {
     case 'none':
       return new PassThrough();
     case 'gzip':
-      return createGzip({ ...deflateOptions(level), chunkSize: COMPRESSED_CHUNK_BYTES });
+      return createGzip({ ...deflateOptions(level), chunkSize });
     case 'zlib':
-      return createDeflate({ ...deflateOptions(level), chunkSize: COMPRESSED_CHUNK_BYTES });
+      return createDeflate({ ...deflateOptions(level), chunkSize });
     case 'zstd':
-      return createZstdCompress({ ...zstdOptions(level), chunkSize: COMPRESSED_CHUNK_BYTES });
+      return createZstdCompress({ ...zstdOptions(level), chunkSize });
   }
 }
 
