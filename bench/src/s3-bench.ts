@@ -7,7 +7,7 @@
  * then `etcdutl snapshot restore`. Contestants take turns. Needs GNU time, zstd, etcd 3.5, mc and versitygw, and on the disk four times
  * the size of the database.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -36,6 +36,7 @@ const root = join(import.meta.dirname, '..', '..');
 const program = join(root, 'bin', 'etcd-ops');
 const scratch = await mkdtemp(join(values.scratch, 'etcd-ops-bench-'));
 const [saved, dataDir] = [join(scratch, 'saved.db'), join(scratch, 'data')];
+const database = join(dataDir, 'member', 'snap', 'db');
 await using s3 = await startVersitygw([BUCKET]);
 const env = {
   AWS_ACCESS_KEY_ID: s3.accessKeyId,
@@ -67,11 +68,10 @@ async function measureBackups(): Promise<void> {
   const commands: Commands = {
     [OURS]: [...once, ...store, '--enable-compression', '--compression-policy', 'zstd'],
     [PEER]: shell(
-      `"$ETCDCTL" --endpoints ${etcd.endpoint} snapshot save "$SAVED" && zstd -1 -c "$SAVED" | "$MC" pipe --quiet "$OBJECT"`,
+      `"$ETCDCTL" --endpoints ${etcd.endpoint} snapshot save "$SAVED" && zstd -1 -c "$SAVED" | "$MC" pipe --quiet "$OBJECT" && rm "$SAVED"`,
     ),
   };
   await race('backup', async (contestant) => {
-    await rm(saved, { force: true });
     // A cluster that has not changed would need no new full.
     await etcd.put();
     return await timedRun(commands[contestant], env);
@@ -92,9 +92,18 @@ async function measureRecoveries(): Promise<void> {
     const refusal = await etcd.put();
     if (refusal !== undefined) throw new Error(`The cluster restored by ${contestant} refuses writes: ${refusal}`);
     const startMs = performance.now() - etcd.spawnedAtMs;
-    console.log(`  ${contestant}: the restore took ${seconds(run.wallMs)}, and the start of etcd ${seconds(startMs)}`);
+    const bytes = (await stat(database)).size;
+    console.log(
+      `  ${contestant}: the restore of ${bytes} B took ${seconds(run.wallMs)}, and the start of etcd ${seconds(startMs)}`,
+    );
     return { ...run, wallMs: run.wallMs + startMs };
   });
+  // No restore can be faster than writing its file.
+  for (let round = 1; round <= Number(values.runs); round++) {
+    await rm(saved, { force: true });
+    const copy = await timedRun(shell(`cp '${database}' "$SAVED" && sync "$SAVED"`), env);
+    console.log(`cp and sync of the restored database, run ${round}: ${seconds(copy.wallMs)}`);
+  }
 }
 
 async function startSource(): Promise<LiveEtcd> {
@@ -110,9 +119,11 @@ async function startSource(): Promise<LiveEtcd> {
     deltaValueBytes: 0,
   };
   const data = await makeData(scratch, shape);
-  await timedRun([program, 'restore', '--bucket', data.bucket, '--cluster-name', data.cluster, '--data-dir', dataDir]);
+  const source = ['--bucket', data.bucket, '--cluster-name', data.cluster];
+  // By default, a restore leaves out the history that does not fit the quota of a new etcd.
+  await timedRun([program, 'restore', ...source, '--data-dir', dataDir, '--keep-history', 'all']);
   await rm(data.bucket, { recursive: true });
-  console.log(`a database of ${data.fullBytes} B, with ${shape.keys} keys in ${fullRows} rows`);
+  console.log(`a database of ${(await stat(database)).size} B, with ${shape.keys} keys in ${fullRows} rows`);
   return await LiveEtcd.start(root, dataDir);
 }
 
