@@ -178,7 +178,8 @@ describe('three members with TLS and passwords, backed up over NATS, take writes
       header: { revision: number };
     };
     await untilServing(etcd.endpoints, access);
-    const hashes = await etcd.etcdctl(USER, 'endpoint', 'hashkv', `--rev=${header.revision}`);
+    // A member that lags behind does not know the token of a password yet, and a certificate needs none.
+    const hashes = await etcd.etcdctl(...certificate, 'endpoint', 'hashkv', `--rev=${header.revision}`);
     expect(new Set(hashes.match(/(?<=, )\d+/g)).size, hashes).toBe(1);
   });
 
