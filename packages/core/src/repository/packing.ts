@@ -177,9 +177,9 @@ class PlainCheck {
 }
 
 /**
- * Reads a file in chunks that are valid until the next one is requested, and reads ahead by one chunk. Only for compressors: they have
- * consumed a chunk by then, because a single chunk exceeds their high-water mark. Allocating new buffers would cost as much as the
- * compression.
+ * Reads a file in chunks that are valid until the next one is requested, and reads ahead by one chunk. A compressor has
+ * consumed a chunk by then, because a single chunk exceeds its high-water mark; other readers copy what they keep. Allocating new buffers
+ * would cost as much as the compression.
  * @param untilWritten For a file that still grows: resolves when it has this many bytes, or is whole.
  */
 export async function* recycledChunks(

@@ -102,10 +102,19 @@ export function noteUndeleted(
     // After a restore, the revisions may be lower than those of the deletion.
     const deletedAfter = one.alarm.timeline === timeline ? one.alarm.revision : 0;
     const isBack = (hash: string): boolean => createdAmong([hash], changes, removed.get(hash) ?? deletedAfter).size > 0;
-    const awaited = one.awaited.filter((hash) => !isBack(hash));
-    const back = awaited.length === 0 ? { backAt: new Date(observedMs).toISOString() } : {};
-    return { ...one, awaited, alarm: { ...one.alarm, ...back } };
+    return withKeysBack(one, isBack, observedMs);
   });
+}
+
+/** Returns an alarm that no longer awaits the keys that are back. With the last of them, it ends. */
+export function withKeysBack(
+  standing: Alarms['alarms'][number],
+  isBack: (hash: string) => boolean,
+  atMs: number,
+): Alarms['alarms'][number] {
+  const awaited = standing.awaited.filter((hash) => !isBack(hash));
+  const back = awaited.length === 0 ? { backAt: new Date(atMs).toISOString() } : {};
+  return { ...standing, awaited, alarm: { ...standing.alarm, ...back } };
 }
 
 function describeAccident(accident: Accident, timeline: number, cluster: string): DeletionAlarm {

@@ -2,6 +2,7 @@ import { deletionWatches, deletionWatchKey, type Bus, type DeletionWatch } from 
 import { describeError, historyOfFile, isEtcdOpsError } from '@etcd-ops/core';
 import { hashOfKey } from '@etcd-ops/kubernetes/deletions';
 import type { Logger } from '@etcd-ops/service-kit';
+import { withKeysBack } from './raise-alarms.ts';
 
 /** Delta tasks write the same document. After this many conflicts, the next full tries again. */
 const WRITES_MAX = 5;
@@ -31,12 +32,8 @@ export async function endRestoredAlarms(
     const earlier = (await documents.get(key))?.value.alarms.filter(isEarlier) ?? [];
     if (earlier.length === 0) return;
     const live = await liveAmong(new Set(earlier.flatMap(({ awaited }) => awaited)), path, signal);
-    const orBack = (one: Standing): Standing => {
-      if (!isEarlier(one)) return one;
-      const awaited = one.awaited.filter((hash) => !live.has(hash));
-      const back = awaited.length === 0 ? { backAt: new Date(atMs).toISOString() } : {};
-      return { ...one, awaited, alarm: { ...one.alarm, ...back } };
-    };
+    const orBack = (one: Standing): Standing =>
+      isEarlier(one) ? withKeysBack(one, (hash) => live.has(hash), atMs) : one;
     for (let writes = 0; writes < WRITES_MAX; writes++) {
       const stored = await documents.get(key);
       if (stored === undefined) return;
