@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { clusterKey, owners, WATCHER_SILENCE_MS } from '@etcd-ops/bus';
+import { clusterKey, owners, watcherKey } from '@etcd-ops/bus';
 import { eventually, findBinary, missingBinary } from '@etcd-ops/test-kit';
 import { expect, test, type TestContext } from 'vitest';
 import { checkWorld } from './checks/check-world.ts';
@@ -12,12 +12,8 @@ import { clustersOf, ownerOf, readyWatchers } from './world/watchers.ts';
 
 const REPLICAS = { scheduler: 1, watcher: 2, uploader: 1, 'garbage-collector': 0, restorer: 0, maintainer: 0 };
 const WAIT_MS = 60_000;
-/**
- * The exact limits apply only on a dedicated machine (the long form). Elsewhere this is enough: an owner that stops hands over, so that the
- * others do not have to wait for its expiry.
- */
-const SLACK = isLongForm() ? 1 : 2;
-const STOPPED_MS_MAX = isLongForm() ? 1_000 : WATCHER_SILENCE_MS * 0.8;
+/** Only the long form is timed, because it runs on a machine without other work. */
+const TAKEOVER_MS_MAX = isLongForm() ? { killed: 10_000, stopped: 1_000 } : undefined;
 const seed = chaosSeed(20_261_226);
 
 async function worldOrSkip(context: TestContext, options: WorldOptions = {}): Promise<ChaosWorld> {
@@ -27,34 +23,41 @@ async function worldOrSkip(context: TestContext, options: WorldOptions = {}): Pr
   return await ChaosWorld.open({ ...options, replicas: { ...REPLICAS, ...options.replicas } });
 }
 
-test('a killed watcher is replaced within 10 s, a stopped one at once', async (context) => {
+test('a killed watcher is replaced, and a stopped one gives its cluster back', async (context) => {
   await using world = await worldOrSkip(context);
   await using audit = new StreamAudit(world);
   audit.start();
   const load = new StormLoad(world, { seed, compact: false, ...LIGHT_LOAD });
   await eventually(() => audit.epochs.size > 0, { timeoutMs: WAIT_MS });
-  /** Time until another watcher writes, under load. */
-  const takeover = async (end: (watcher: ServiceProcess) => void): Promise<number> => {
+  const key = clusterKey(world.cluster);
+  /** Ends the owner under load, and waits until another watcher writes. */
+  const takeover = async (end: (watcher: ServiceProcess) => void) => {
     const owner = await eventually(() => ownerOf(world), { timeoutMs: WAIT_MS });
+    const { watcher } = (await owners(world.bus).get(key))!.value;
     const known = audit.epochs.size;
     const begunMs = performance.now();
     end(owner);
     // The default interval grows, which would add to the measured time.
-    await eventually(() => audit.epochs.size > known, { timeoutMs: WAIT_MS, intervalMs: 20 });
-    const tookMs = performance.now() - begunMs;
-    await eventually(() => !owner.running, { timeoutMs: WAIT_MS });
+    const written = eventually(() => audit.epochs.size > known, { timeoutMs: WAIT_MS, intervalMs: 20 });
+    const ended = async () => {
+      await eventually(() => !owner.running, { timeoutMs: WAIT_MS, intervalMs: 20 });
+      const left = await Promise.all([key, watcherKey(watcher)].map((name) => owners(world.bus).get(name)));
+      return left.filter((entry) => entry?.value.watcher === watcher).length;
+    };
+    const [tookMs, keysLeft] = await Promise.all([written.then(() => performance.now() - begunMs), ended()]);
     await world.heal();
     await eventually(() => readyWatchers(world), { timeoutMs: WAIT_MS });
-    return tookMs;
+    return { tookMs, keysLeft };
   };
-  expect(await takeover((owner) => void owner.kill())).toBeLessThan(10_000 * SLACK);
-  // The machine is busy with other work as well: the fastest of three attempts shows what the handover itself takes.
-  const stopped: number[] = [];
-  while (stopped.length < 3 && !stopped.some((tookMs) => tookMs < STOPPED_MS_MAX)) {
-    stopped.push(await takeover((owner) => owner.terminate()));
-  }
+  const killed = await takeover((owner) => void owner.kill());
+  const stopped = await takeover((owner) => owner.terminate());
   await load.stop();
-  expect(Math.min(...stopped)).toBeLessThan(STOPPED_MS_MAX);
+  // The others would have to wait for the silence of a watcher whose keys remain.
+  expect(stopped.keysLeft).toBe(0);
+  if (TAKEOVER_MS_MAX !== undefined) {
+    expect(killed.tookMs).toBeLessThan(TAKEOVER_MS_MAX.killed);
+    expect(stopped.tookMs).toBeLessThan(TAKEOVER_MS_MAX.stopped);
+  }
   await checkWorld({ world, audit });
 });
 
