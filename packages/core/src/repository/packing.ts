@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import { withinReserve, type ReserveRefusal } from '../base/disk-reserve.ts';
 import { crc32 } from '../base/crc32.ts';
 import { readAhead } from '../base/file-copy/copy-with-hash.ts';
-import { newFileSink } from '../base/new-file-sink.ts';
+import { SyncBehind } from '../base/file-copy/sync-behind.ts';
 import { crc32Hex, RunChecker, type RunChecksums } from '../base/run-checksums.ts';
 import { compressStream } from '../formats/codec/codec-stream.ts';
 import type { Codec } from '../formats/codec/codec.ts';
@@ -111,6 +111,10 @@ export async function packChunks(
   const { codec, compressionLevel, recipients } = packing;
   const hash = createHash('sha256');
   const hasCrc = hasRuns && recipients === undefined;
+  const compress = compressStream(codec, compressionLevel, PACKED_CHUNK_BYTES);
+  const file = await open(target, 'wx', 0o600);
+  // One sync of the whole file would hold up the syncs of an etcd on the same disk.
+  await using syncing = new SyncBehind(file);
   let sum = 0;
   let bytes = 0;
   async function* measure(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
@@ -118,12 +122,12 @@ export async function packChunks(
       hash.update(chunk);
       if (hasCrc) sum = crc32(chunk, sum);
       bytes += chunk.length;
+      syncing.reached(bytes);
       yield chunk;
     }
   }
-  const compress = compressStream(codec, compressionLevel, PACKED_CHUNK_BYTES);
   // Collects small chunks while others are written, because encryption emits the tag of each chunk separately.
-  const sink = await newFileSink(target, { flush: true, highWaterMark: CHUNK_BYTES });
+  const sink = file.createWriteStream({ flush: true, highWaterMark: CHUNK_BYTES });
   if (recipients === undefined) {
     await pipeline(plain, compress, measure, sink, { signal });
   } else if (codec === 'none') {
@@ -131,6 +135,7 @@ export async function packChunks(
   } else {
     await pipeline(plain, compress, encryptStage(recipients), measure, sink, { signal });
   }
+  await syncing.finish();
   return { path: target, bytes, sha256: hash.digest('hex'), ...(hasCrc ? { crc32: crc32Hex(sum) } : {}) };
 }
 
