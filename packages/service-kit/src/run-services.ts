@@ -11,8 +11,8 @@ export interface RunServicesOptions {
   signal: AbortSignal;
   /** Total time for all services to drain, in reverse order; the error names those that did not finish. */
   drainTimeoutMs: number;
-  /** Collects garbage early, so that a process that runs for months stays small; it takes up to a fifth of the CPU time. Default: true. */
-  savesMemory?: boolean;
+  /** The process may run for months, so its heap is kept small, too. Default: true. */
+  isLasting?: boolean;
 }
 
 interface Running {
@@ -28,9 +28,9 @@ interface Running {
  * @throws the first failure, after everything has ended; EtcdOpsError STOP_TIMED_OUT naming the services that did not drain in time.
  */
 export async function runServices(services: readonly Service[], options: RunServicesOptions): Promise<void> {
-  const { logger, signal, savesMemory = true } = options;
-  using _buffers = savesMemory ? startBufferCollector() : undefined;
-  using _heap = savesMemory ? startHeapCollector() : undefined;
+  const { logger, signal, isLasting = true } = options;
+  using _buffers = startBufferCollector();
+  using _heap = isLasting ? startHeapCollector() : undefined;
   const running: Running[] = [];
   const failures: unknown[] = [];
   const { promise: firstEnd, resolve: onFirstEnd } = Promise.withResolvers<void>();

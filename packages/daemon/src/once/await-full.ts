@@ -3,7 +3,7 @@ import { ERROR_CODES, EtcdOpsError, steadyClock, type Clock, type ErrorCode } fr
 
 const POLL_MS = 50;
 /** While a full is taken, pauses grow with the time it has taken so far: each check costs CPU time here and in NATS. */
-const POLL_SHARE = 0.05;
+const POLL_SHARE = 0.01;
 const POLL_MS_MAX = 1_000;
 const GRACE_MS = 60_000;
 /** Time for the watcher to begin a new timeline after a full snapshot was refused as one of another history. */

@@ -129,8 +129,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     logger,
     signal: stopping.signal,
     drainTimeoutMs: DRAIN_TIMEOUT_MS,
-    // A single backup ends soon.
-    savesMemory: (options.services ?? 'all') === 'all',
+    isLasting: !isSingleBackup,
   });
   // Awaited by `stop` or by the caller; until then a rejection must not count as unhandled.
   ended.catch(() => {});
