@@ -81,6 +81,10 @@ export class LiveEtcd implements AsyncDisposable {
     return etcd;
   }
 
+  get pid(): number {
+    return this.#process.pid!;
+  }
+
   /** Writes a key; returns etcd's refusal, if any. */
   async put(): Promise<string | undefined> {
     const body = JSON.stringify({ key: btoa('first'), value: btoa('write') });

@@ -4,9 +4,11 @@
  *     node bench/src/s3-bench.ts [--gigabytes 2] [--runs 3] [--scratch DIR] > bench/results/s3-<date>.txt
  *
  * The peer of the backup is `etcdctl snapshot save`, then `zstd -1` into `mc pipe`. The peer of the recovery is `mc cat` into `zstd -d`,
- * then `etcdutl snapshot restore`. Contestants take turns. Needs GNU time, zstd, etcd 3.5, mc and versitygw, and on the disk four times
- * the size of the database.
+ * then `etcdutl snapshot restore`. Contestants take turns. A client writes during the backups, on the same disk. Needs Linux, GNU time,
+ * zstd, etcd 3.5, mc and versitygw, and on the disk four times the size of the database.
  */
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +16,11 @@ import { parseArgs } from 'node:util';
 import { startVersitygw } from '@etcd-ops/test-servers';
 import { makeData, type Shape } from './engine-data.ts';
 import { findBuilt, findOfficial, LiveEtcd } from './live-etcd.ts';
+import type { PutLoadOptions } from './put-load.ts';
+import { cpuSecondsOf } from './scale/process-facts.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
+import { touchMemory } from './touch-memory.ts';
+import { latenciesOf, p99 } from './undelete-beside-writers.ts';
 
 const { values } = parseArgs({
   options: {
@@ -26,6 +32,10 @@ const { values } = parseArgs({
 const BUCKET = 'bench';
 /** Three rows of 1,000 B fill a page of 4 kB, and the branches add a little. */
 const FILE_BYTES_PER_ROW = 1_377;
+const BYTES = Number(values.gigabytes) * 1e9;
+/** A restore leaves out history where the file would nearly fill the quota. That is more work than the plain tools do. */
+const QUOTA_BYTES = Math.max(8 * 2 ** 30, Math.round(BYTES * 1.25));
+const PUTS_PER_SECOND = 25;
 const OURS = 'etcd-ops';
 const PEER = 'plain tools';
 
@@ -64,18 +74,30 @@ try {
 
 async function measureBackups(): Promise<void> {
   await using etcd = await startSource();
-  const once = [program, 'snapshot', '--once', '--endpoints', etcd.endpoint, '--state-dir', join(scratch, 'state')];
+  const backup = [program, 'snapshot', '--once', '--endpoints', etcd.endpoint, '--state-dir', join(scratch, 'state')];
   const commands: Commands = {
-    [OURS]: [...once, ...store, '--enable-compression', '--compression-policy', 'zstd'],
+    [OURS]: [...backup, ...store, '--enable-compression', '--compression-policy', 'zstd'],
     [PEER]: shell(
       `"$ETCDCTL" --endpoints ${etcd.endpoint} snapshot save "$SAVED" && zstd -1 -c "$SAVED" | "$MC" pipe --quiet "$OBJECT" && rm "$SAVED"`,
     ),
   };
-  await race('backup', async (contestant) => {
-    // A cluster that has not changed would need no new full.
-    await etcd.put();
-    return await timedRun(commands[contestant], env);
+  const data: PutLoadOptions = { endpoint: etcd.endpoint, putsPerSecond: PUTS_PER_SECOND };
+  const load = fork(join(import.meta.dirname, 'put-load-process.ts'), [JSON.stringify(data)], {
+    serialization: 'advanced',
   });
+  await race('backup', async (contestant) => {
+    await settle();
+    await latenciesOf(load);
+    const cpuBefore = cpuSecondsOf(etcd.pid);
+    const run = await timedRun(commands[contestant], env);
+    const cpu = seconds((cpuSecondsOf(etcd.pid) - cpuBefore) * 1_000);
+    const latencies = await latenciesOf(load);
+    const writers = `p99 ${p99(latencies).toFixed(0)} ms, longest ${Math.max(...latencies).toFixed(0)} ms`;
+    console.log(`  ${contestant}: CPU of etcd ${cpu}; writers ${writers}`);
+    return run;
+  });
+  load.disconnect();
+  await once(load, 'exit');
 }
 
 async function measureRecoveries(): Promise<void> {
@@ -87,8 +109,9 @@ async function measureRecoveries(): Promise<void> {
   };
   await race('until the first write', async (contestant) => {
     for (const path of [saved, dataDir]) await rm(path, { recursive: true, force: true });
+    await settle();
     const run = await timedRun(commands[contestant], env);
-    await using etcd = await LiveEtcd.start(root, dataDir);
+    await using etcd = await LiveEtcd.start(root, dataDir, QUOTA_BYTES);
     const refusal = await etcd.put();
     if (refusal !== undefined) throw new Error(`The cluster restored by ${contestant} refuses writes: ${refusal}`);
     const startMs = performance.now() - etcd.spawnedAtMs;
@@ -101,13 +124,23 @@ async function measureRecoveries(): Promise<void> {
   // No restore can be faster than writing its file.
   for (let round = 1; round <= Number(values.runs); round++) {
     await rm(saved, { force: true });
+    await settle();
     const copy = await timedRun(shell(`cp '${database}' "$SAVED" && sync "$SAVED"`), env);
     console.log(`cp and sync of the restored database, run ${round}: ${seconds(copy.wallMs)}`);
+    // Our backup checks every page. The plain tools would need this step for that.
+    const check = await timedRun(shell(`"$ETCDUTL" snapshot status "$SAVED"`), env);
+    console.log(`etcdutl snapshot status of it, run ${round}: ${seconds(check.wallMs)}, CPU ${seconds(check.cpuMs)}`);
   }
 }
 
+/** No run pays for the writes of the one before it, or for memory that the machine has returned to its host. */
+async function settle(): Promise<void> {
+  await timedRun(['sync']);
+  await touchMemory(BYTES * 1.25, tmpdir());
+}
+
 async function startSource(): Promise<LiveEtcd> {
-  const fullRows = Math.round((Number(values.gigabytes) * 1e9) / FILE_BYTES_PER_ROW);
+  const fullRows = Math.round(BYTES / FILE_BYTES_PER_ROW);
   const shape: Shape = {
     name: 'source',
     fullRows,
@@ -124,7 +157,7 @@ async function startSource(): Promise<LiveEtcd> {
   await timedRun([program, 'restore', ...source, '--data-dir', dataDir, '--keep-history', 'all']);
   await rm(data.bucket, { recursive: true });
   console.log(`a database of ${(await stat(database)).size} B, with ${shape.keys} keys in ${fullRows} rows`);
-  return await LiveEtcd.start(root, dataDir);
+  return await LiveEtcd.start(root, dataDir, QUOTA_BYTES);
 }
 
 async function race(job: string, measure: (contestant: Contestant) => Promise<TimedRun>): Promise<void> {
