@@ -18,6 +18,7 @@ function readsOf(answers: readonly object[]): { reads: RemoteReads; asked: strin
   const asked: string[] = [];
   const request = async (subject: string): Promise<object> => {
     const body = answers[asked.push(subject) - 1]!;
+    if (body instanceof Error) throw body;
     return { string: () => JSON.stringify(body), headers: { get: () => ('error' in body ? '400' : '') } };
   };
   const bus = { nc: { request } } as unknown as Bus;
@@ -40,6 +41,13 @@ test('begins again only once, and not for a request that is refused at once', as
   const refused = readsOf([GONE]);
   await expect(refused.reads.timeline('prod')).rejects.toMatchObject({ code: 'USAGE' });
   expect(refused.asked).toHaveLength(1);
+});
+
+test('asks the restorer that answered before, and any restorer when that one is gone', async () => {
+  const whole = { read: 'view', parts: [{ json: JSON_PARTS }] };
+  const { reads, asked } = readsOf([{ ...whole, reader: 'view.r1' }, new Error('no responders'), whole, whole]);
+  for (let read = 0; read < 3; read++) expect(await reads.timeline('prod')).toEqual({ timelines: [] });
+  expect(asked.map((subject) => subject.endsWith('.r1'))).toEqual([false, true, false, false]);
 });
 
 test('names what to use for snapshot files', async () => {

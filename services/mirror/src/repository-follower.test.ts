@@ -1,3 +1,4 @@
+import { EtcdOpsError, type RestoreTarget } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { RepositoryFollower, type RepositoryFollowerOptions } from './repository-follower.ts';
 import { RepositorySource } from './repository-source.ts';
@@ -32,4 +33,31 @@ test('replays the deltas that there are before it takes a newer full snapshot: t
   await follower.catchUp();
   await follower.catchUp();
   expect(done).toEqual(['replay 5 to 9', 'copy 20']);
+});
+
+test.for([
+  ['the revision of the checkpoint', [5, 20], 'again', [5]],
+  ['a later state, if retention removed that revision', [20], 'again', [20]],
+  ['nothing, while the backups are behind the checkpoint', [3], 'wait', []],
+] as const)('compares the target with %s', async ([, kept, outcome, compared]) => {
+  const checkpoint = { revision: 5, source: { clusterId: 'c', timeline: 1 } };
+  const copied: number[] = [];
+  const repository = Object.assign(new RepositorySource({} as never), {
+    async find(goal: RestoreTarget) {
+      const revision = kept.findLast((one) => goal.kind !== 'revision' || one === goal.revision);
+      if (revision === undefined) throw new EtcdOpsError('REVISION_NOT_RESTORABLE', { message: 'It is not kept' });
+      return { plan: { timeline: 1, revision }, clusterId: 'c' };
+    },
+  });
+  const follower = new RepositoryFollower({
+    repository,
+    delayMs: 0,
+    target: { checkpoint, orders: {} },
+    logger: { info: () => {} },
+    need: { isDue: true, judge: () => Promise.resolve() },
+    metrics: { state: () => {} },
+    copier: { copy: ({ revision }: { revision: number }) => Promise.resolve(copied.push(revision)) },
+  } as unknown as RepositoryFollowerOptions);
+  expect(await follower.compareAgain(checkpoint as never)).toBe(outcome);
+  expect(copied).toEqual(compared);
 });

@@ -1,6 +1,8 @@
-import { missingServers, skipFor } from '@etcd-ops/test-kit';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { missingServers, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { beforeSuite, knownHistory, type KnownHistory } from '../fixture/index.ts';
+import { beforeSuite, knownHistory, runCli, type KnownHistory } from '../fixture/index.ts';
 
 describe('reading the past', skipFor(missingServers()), () => {
   let history: KnownHistory;
@@ -15,6 +17,18 @@ describe('reading the past', skipFor(missingServers()), () => {
     const { revision, keys } = history.moments[name];
     const { stdout } = await history.repository.run(['get', '--prefix', '/', '--revision', String(revision)]);
     expect(stdout).toBe(keys.map(({ key, value }) => `${key}\n${value}\n`).join(''));
+  });
+
+  test('get reads a data directory without a sound database from its log, and says so', async () => {
+    await using scratch = tempDir();
+    const dataDir = scratch.file('etcd');
+    await using etcd = await history.startEtcd(dataDir);
+    await etcd.stop();
+    await writeFile(join(dataDir, 'member', 'snap', 'db'), Buffer.alloc(65_536, 'x'));
+    const { exitCode, stdout, stderr } = await runCli(['get', '--prefix', '/', '--data-dir', dataDir]);
+    expect(exitCode, stderr).toBe(0);
+    expect(stdout).toBe(history.moments.head.keys.map(({ key, value }) => `${key}\n${value}\n`).join(''));
+    expect(stderr).toContain(dataDir);
   });
 
   test('history has each change of a key', async () => {

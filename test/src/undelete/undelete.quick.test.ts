@@ -1,6 +1,6 @@
 import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { expectFailure, Keys, startCli, startKnownCluster, valuesAt } from '../fixture/index.ts';
+import { expectFailure, Keys, knownHistory, startCli, startKnownCluster, valuesAt } from '../fixture/index.ts';
 import { holdingProxy } from './holding-proxy.ts';
 
 describe('undelete', skipFor(missingServers()), () => {
@@ -54,6 +54,21 @@ describe('undelete', skipFor(missingServers()), () => {
     const result = await run(['undelete', '--deletion', id, '--yes']);
     expect(result.exitCode, result.stderr).toBe(0);
     expect(await keys.values('/registry/')).toEqual(valuesAt(moments.beforeDeletions, '/registry/'));
+  });
+
+  test('prints the deleted objects as manifests, from the backups alone', async () => {
+    const { repository } = await knownHistory();
+    const undelete = ['undelete', '-n', 'shop', '-o', 'yaml'];
+    const { exitCode, stdout, stderr } = await repository.run(undelete);
+    expect(exitCode, stderr).toBe(0);
+    expect(stdout.match(/(?<=^kind: ).*/gm)?.toSorted()).toEqual(['ConfigMap', 'Namespace', 'Secret']);
+    expect(stdout).toContain('greeting: Welcome');
+    expect(stdout).not.toMatch(/deletionTimestamp|uid:/);
+    expectFailure(await repository.run([...undelete, '--to-namespace', 'copy']), {
+      code: 'USAGE',
+      exitCode: 2,
+      remedy: /--to-namespace/,
+    });
   });
 
   test('refuses another cluster, and a name that never existed', async () => {

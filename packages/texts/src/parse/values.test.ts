@@ -41,6 +41,7 @@ test('a list takes Chinese commas, except inside Chinese names', () => {
 
 test('sizes and counts', () => {
   expect(['10 MB', '10MiB', '10,485,760', '1 T'].map(parseBytes)).toEqual([1e7, 10_485_760, 10_485_760, 1e12]);
+  expect(() => parseBytes('ten MB')).toThrow('A size looks like');
   expect(['1_000_000', '1 000', '1,184,467'].map(parseCount)).toEqual([1_000_000, 1000, 1_184_467]);
   // A point separates thousands in some countries and decimals in others.
   expect(() => parseCount('184.467')).toThrow(ValueError);

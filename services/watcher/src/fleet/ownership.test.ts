@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createLogger, systemClock } from '@etcd-ops/service-kit';
 import { eventually } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
@@ -98,6 +99,44 @@ describe('holdOwnership', () => {
     await eventually(() => owner.log.length === 2);
     await owner.stop();
     expect(state.holder).toBe('b');
+  });
+
+  it('ends its capture before it yields to a watcher with fewer clusters, and rests afterwards', async () => {
+    const { state, key } = bucket();
+    const stop = new AbortController();
+    const log: string[] = [];
+    const note = (step: string) => (): void => void log.push(`${step}, held by ${state.holder || 'nobody'}`);
+    await holdOwnership({
+      key: key('a'),
+      renewMs: () => 5,
+      contendMs: 5,
+      clock: {
+        now: () => 0,
+        sleep: async (ms) => {
+          note(`slept ${ms} ms`)();
+          if (state.holder === '') stop.abort();
+        },
+      },
+      logger: createLogger({ level: 'silent', name: 'test' }),
+      signal: stop.signal,
+      whileOwned: (signal) => once(signal, 'abort').then(note('ended')),
+      spread: {
+        mayTake: () => true,
+        took: note('took'),
+        missed: note('missed'),
+        gave: note('gave'),
+        mustYield: () => true,
+        restMs: () => undefined,
+        onFree: () => () => {},
+      },
+    });
+    expect(log).toEqual([
+      'took, held by a',
+      'slept 5 ms, held by a',
+      'ended, held by a',
+      'gave, held by nobody',
+      'slept 1000 ms, held by nobody',
+    ]);
   });
 
   it('waits for a notification where there is one, and otherwise for the given time', async () => {

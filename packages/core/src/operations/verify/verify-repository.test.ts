@@ -9,6 +9,7 @@ import { sampleWitness } from '../../repository/testing/proof-samples.ts';
 import { writeWitness } from '../../repository/read-proofs.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import type { LocalStore } from '../../storage/local/local-store.ts';
+import { listingFindings } from './listing-findings.ts';
 import { compacted, cut, LIES, tell, type Lie } from './testing/lies.ts';
 import { verifyRepository, type VerifyOptions } from './verify-repository.ts';
 import type { VerifyReport } from './verify-report.ts';
@@ -233,6 +234,15 @@ describe('damage', () => {
     await repository.store.delete([fulls[0]!]);
     const report = await verify({ depth: 'quick', scope: { kind: 'all' } }).catch((error: unknown) => error);
     expect(report).toMatchObject({ code: 'MANIFEST_DAMAGED' });
+  });
+
+  test('a manifest without its full is damage, and a full without its manifest is only noted', async () => {
+    await repository.store.delete([fulls[0]!, manifestKey(fulls[1]!)]);
+    expect(listingFindings(await repository.inventory())).toMatchObject([
+      { id: 'full-gone', kind: 'damaged' },
+      { id: 'no-manifest', kind: 'note', what: fulls[1] },
+      { id: 'no-full', kind: 'partial' },
+    ]);
   });
 
   test('a missing delta is a gap: partial, not damaged', async () => {
