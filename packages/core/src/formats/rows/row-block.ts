@@ -204,19 +204,22 @@ export class RowBlock {
   }
 }
 
+/** All digests share it, because a small buffer of each open watch would keep 64 KB of Node's pool alive. */
+const LENGTH = Buffer.alloc(4);
+
 /**
  * The digest of one revision's rows: SHA-256 over (key length u32 LE, key, value length u32 LE, value) of each row in order.
  * It is what a resumed watch is compared with, and what tells a fork from a continuation (docs/internals/FORMAT.md).
  */
 export class RevisionDigest {
   readonly #hash: Hash = createHash('sha256');
-  readonly #lengths = Buffer.allocUnsafe(8);
   rowCount = 0;
 
   update(key: Uint8Array, value: Uint8Array): void {
-    this.#lengths.writeUInt32LE(key.length, 0);
-    this.#lengths.writeUInt32LE(value.length, 4);
-    this.#hash.update(this.#lengths.subarray(0, 4)).update(key).update(this.#lengths.subarray(4)).update(value);
+    LENGTH.writeUInt32LE(key.length);
+    this.#hash.update(LENGTH).update(key);
+    LENGTH.writeUInt32LE(value.length);
+    this.#hash.update(LENGTH).update(value);
     this.rowCount++;
   }
 
