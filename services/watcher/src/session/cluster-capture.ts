@@ -51,6 +51,8 @@ export class ClusterCapture {
   readonly #telemetry: CaptureTelemetry;
   readonly #memory = new CaptureMemory();
   readonly #members: MemberTracker;
+  /** Resolves when the first session has its slot. */
+  readonly #firstTurn = Promise.withResolvers<void>();
   /** The code with which the last session failed. */
   #failedWith = '';
   /** It is set while the next query of the head waits for the calm interval. */
@@ -142,7 +144,8 @@ export class ClusterCapture {
       clock: context.clock,
       signal: beside,
     });
-    const polling = poll.run();
+    // A first reading asks the store for the recorded members, which must not delay the captures that still wait for their turn.
+    const polling = this.#firstTurn.promise.then(() => poll.run());
     const auth = followAuth({
       ...this.#options,
       telemetry: this.#telemetry,
@@ -155,6 +158,7 @@ export class ClusterCapture {
       await this.#sessions(signal);
     } finally {
       stop.abort();
+      this.#firstTurn.resolve();
       await auth;
       await polling;
       await repository;
@@ -231,6 +235,7 @@ export class ClusterCapture {
     const leave = new AbortController();
     const lost = AbortSignal.any([claim.watchLoss(), leave.signal]);
     using slot = await slots.take(signal);
+    this.#firstTurn.resolve();
     try {
       await this.#chooseEndpoints(signal);
       await using loan = await context.etcd.borrow(spec, { signal });

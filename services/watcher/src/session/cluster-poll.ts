@@ -37,12 +37,11 @@ export class ClusterPoll {
   #last: MemberStatus | undefined;
   #outline: string | undefined;
   #statusDueMs = 0;
-  #readingDueMs: number;
+  #readingDueMs = 0;
   #reading: Promise<void> | undefined;
 
   constructor(options: ClusterPollOptions) {
     this.#options = options;
-    this.#readingDueMs = this.#after(FIRST_PAUSE_MS);
   }
 
   /** Settles as the next status does, and rejects when the poll ends. */
@@ -54,6 +53,7 @@ export class ClusterPoll {
   async run(): Promise<void> {
     const { statusEveryMs, clock, signal } = this.#options;
     const tickMs = Math.min(statusEveryMs, TICK_MS_MAX);
+    this.#readingDueMs = this.#after(FIRST_PAUSE_MS);
     for (;;) {
       await clock.sleep(tickMs, signal).catch(() => undefined);
       if (signal.aborted) break;
