@@ -21,6 +21,8 @@ export interface ServiceContext extends AsyncDisposable {
   readonly clusters: ClusterRegistry;
   readonly etcd: EtcdConnections;
   readonly openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>;
+  /** Counts the operations of this process that have succeeded on a store of `openStore`. */
+  readonly successesOf: (store: ObjectStore) => number;
   /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
   readonly secrets: SecretFiles;
   /** Data that must survive the process. */
@@ -92,6 +94,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     clusters,
     etcd,
     openStore: async (spec) => await stores.open(await withLocalCredentials(spec, secrets)),
+    successesOf: (store) => stores.successesOf(store),
     secrets,
     stateDir: options.stateDir,
     spoolDir: options.spoolDir,

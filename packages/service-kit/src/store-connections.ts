@@ -8,6 +8,7 @@ export class StoreConnections {
   readonly #meterOf: (provider: ClusterSpec['store']['provider']) => StoreMeter;
   readonly #clock: Clock;
   readonly #stores = new Map<string, Promise<ObjectStore>>();
+  readonly #successes = new WeakMap<ObjectStore, { count: number }>();
 
   constructor({ metrics, clock }: { metrics: Metrics; clock: Clock }) {
     this.#clock = clock;
@@ -18,7 +19,7 @@ export class StoreConnections {
     const name = JSON.stringify(spec);
     let store = this.#stores.get(name);
     if (store === undefined) {
-      store = openStore(spec, { meter: this.#meterOf(spec.provider), clock: this.#clock });
+      store = this.#connect(spec);
       this.#stores.set(name, store);
       // A store that could not be opened may work later, when credentials or mounts arrive.
       store.catch(() => this.#stores.delete(name));
@@ -26,10 +27,27 @@ export class StoreConnections {
     return await store;
   }
 
+  /** Counts the operations of all users of a store that have succeeded. While it grows, a slow request waits in line and is no outage. */
+  successesOf(store: ObjectStore): number {
+    return this.#successes.get(store)?.count ?? 0;
+  }
+
   async close(): Promise<void> {
     const stores = await Promise.allSettled(this.#stores.values());
     this.#stores.clear();
     for (const store of stores) if (store.status === 'fulfilled') await store.value.close?.();
+  }
+
+  async #connect(spec: ClusterSpec['store']): Promise<ObjectStore> {
+    const successes = { count: 0 };
+    const meter = this.#meterOf(spec.provider);
+    const operated: StoreMeter['operated'] = (operation, outcome, facts) => {
+      if (outcome === 'ok') successes.count++;
+      meter.operated(operation, outcome, facts);
+    };
+    const store = await openStore(spec, { meter: { ...meter, operated }, clock: this.#clock });
+    this.#successes.set(store, successes);
+    return store;
   }
 }
 

@@ -1,27 +1,31 @@
-import { EtcdOpsError, isEtcdOpsError, listWriters, readRepositoryNames, type RepositoryNames } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  listWriters,
+  readRepositoryNames,
+  type ObjectStore,
+  type RepositoryNames,
+} from '@etcd-ops/core';
+import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import type { Tools } from './session-tools.ts';
 
 /** Time for a listing before the store is probed, and for the answer to a probe. A store's own retries take half a minute. */
 const PATIENCE_MS = 4_000;
 
-type StoreTools = Tools<'context' | 'spec' | 'signal'>;
+type StoreTools = Tools<'spec' | 'signal'> & { context: Pick<ServiceContext, 'clock' | 'openStore' | 'successesOf'> };
 
 /**
- * Lists the repository, or returns why the store does not answer. A long listing is awaited as long as the store answers a small one.
+ * Lists the repository, or returns why the store does not answer. A long listing is awaited as long as the store answers anything else.
  * @throws EtcdOpsError CANCELLED
  */
 export async function namesUnlessAbsent(tools: StoreTools): Promise<RepositoryNames | EtcdOpsError> {
   const { context, spec } = tools;
   const ended = new AbortController();
   const signal = AbortSignal.any([tools.signal, ended.signal]);
-  const silence = async (): Promise<EtcdOpsError> => {
-    do await context.clock.sleep(PATIENCE_MS, signal);
-    while (await answers({ context, spec, signal }));
-    return new EtcdOpsError('STORE_UNREACHABLE', { message: `The store of ${spec.name} does not answer` });
-  };
   try {
-    const listing = context.openStore(spec.store).then((store) => readRepositoryNames(store, spec.name, { signal }));
-    return await Promise.race([listing, silence()]);
+    const opening = context.openStore(spec.store);
+    const listing = opening.then((store) => readRepositoryNames(store, spec.name, { signal }));
+    return await Promise.race([listing, silenceOf(opening, { context, spec, signal })]);
   } catch (error) {
     if (tools.signal.aborted || !isEtcdOpsError(error)) throw error;
     return error;
@@ -30,23 +34,41 @@ export async function namesUnlessAbsent(tools: StoreTools): Promise<RepositoryNa
   }
 }
 
-/** Returns true once the repository can be listed again, and false when the signal is aborted. */
-export async function awaitStore(tools: StoreTools): Promise<boolean> {
+/**
+ * Returns true once the repository can be listed again, and false when the signal is aborted. The clusters of a watcher take turns, because
+ * a thousand of them that all ask every few seconds keep their store too busy to answer any.
+ */
+export async function awaitStore(tools: StoreTools, pace: Pick<Pace, 'turn'>): Promise<boolean> {
   try {
-    do await tools.context.clock.sleep(PATIENCE_MS, tools.signal);
-    while (isEtcdOpsError(await namesUnlessAbsent(tools)));
+    do {
+      await tools.context.clock.sleep(PATIENCE_MS, tools.signal);
+      await pace.turn(tools.signal);
+    } while (isEtcdOpsError(await namesUnlessAbsent(tools)));
     return true;
   } catch {
     return !tools.signal.aborted;
   }
 }
 
-async function answers({ context, spec, signal }: StoreTools): Promise<boolean> {
-  const timeout = AbortSignal.timeout(PATIENCE_MS);
-  try {
-    await listWriters(await context.openStore(spec.store), spec.name, { signal: AbortSignal.any([signal, timeout]) });
-    return !timeout.aborted;
-  } catch {
-    return false;
+/**
+ * Resolves when no operation of this process on the store has succeeded for twice the patience, not even a small probe. The requests of all
+ * clusters share one queue, so the time that a single one takes says nothing about the store.
+ */
+async function silenceOf(opening: Promise<ObjectStore>, { context, spec, signal }: StoreTools): Promise<EtcdOpsError> {
+  let store: ObjectStore | undefined;
+  opening.then((opened) => (store = opened)).catch(() => undefined);
+  const successes = (): number => (store === undefined ? 0 : context.successesOf(store));
+  const staysSilent = async (): Promise<boolean> => {
+    const before = successes();
+    await context.clock.sleep(PATIENCE_MS, signal);
+    return successes() === before;
+  };
+  for (;;) {
+    if (!(await staysSilent())) continue;
+    // The count shows whether the probe was answered.
+    opening.then((opened) => listWriters(opened, spec.name, { signal })).catch(() => undefined);
+    if (await staysSilent()) {
+      return new EtcdOpsError('STORE_UNREACHABLE', { message: `The store of ${spec.name} does not answer` });
+    }
   }
 }

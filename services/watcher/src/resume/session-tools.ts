@@ -1,7 +1,7 @@
 import type { ClusterSpec, EventWriter, FullTask } from '@etcd-ops/bus';
 import type { Revision } from '@etcd-ops/core';
 import type { EtcdMember, ResponseHeader } from '@etcd-ops/etcd-client';
-import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import type { CaptureMemory } from '../capture/capture-memory.ts';
 import type { CaptureWatch } from '../capture/capture-watch.ts';
 import type { WatcherSettings } from '../settings.ts';
@@ -18,6 +18,8 @@ export interface SessionTools {
   telemetry: CaptureTelemetry;
   memory: CaptureMemory;
   claim: ClusterClaim;
+  /** For work that can wait until other captures are open. */
+  later: Pace;
   /** All requests of a session go to one member: a proof about one member says nothing about another. */
   member: EtcdMember;
   /** The linearizable read that the member was chosen by; the first caller gets it. */
