@@ -70,7 +70,9 @@ for (const [index, { name, stage }] of fleets.entries()) {
   for (const [text, count] of await stage.services.complaints()) console.log(`  warned ${count} times: ${text}`);
   const { watched, calls } = windows[index]!.to.standIn;
   const fulls = calls['Maintenance/Snapshot'] ?? 0;
-  if (watched < clusters || fulls > 1) throw new Error(`${name} was not idle: ${watched} watches, ${fulls} fulls`);
+  if (watched === clusters && fulls <= 1) continue;
+  console.log(`  NOT IDLE: ${watched} watches, ${fulls} fulls`);
+  process.exitCode = 1;
 }
 const [ownCost, oldCost] = [costOf(windows[0]!), costOf(windows[1]!)];
 console.log(
