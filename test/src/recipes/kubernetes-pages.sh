@@ -69,14 +69,20 @@ start_daemon
 await 'kubectl -n shop get pods | grep -q web && kubectl -n shop get pvc | grep -q Bound'
 kubectl delete namespace shop >kubectl.log
 put_stored /mark 1
+await 'etcd-ops status | grep -q -e --deletion'
+show deleted 0 'etcd-ops deleted'
+show deleted 0 'etcd-ops status'
+show at 0 'etcd-ops at --before-delete-namespace shop -- kubectl get pvc -n shop'
 show undelete-kubernetes 0 'etcd-ops undelete -n shop --plan'
 etcd-ops undelete -n shop --yes >undelete.log 2>&1
 
 before=$(date -u +%FT%TZ)
 sleep 2
 kubectl -n shop expose deployment web --port 80 >kubectl.log
+kubectl -n shop scale deployment web --replicas 3 >kubectl.log
 kubectl delete crd widgets.example.com >kubectl.log
 put_stored /mark 2
+show deleted 0 'etcd-ops history deploy/web -n shop'
 show distributions 0 "etcd-ops diff $before latest --kind persistentvolumes,nodes,services"
 
 show kubernetes 0 'kubectl apply -f deploy/kubernetes/control-plane.yaml'

@@ -1,5 +1,5 @@
 #!/bin/bash
-# A running mirror that is stopped before a mistake and promoted, and single commands that need no history.
+# A running mirror that is stopped before a mistake and promoted, a rollback, and single commands that need no history.
 . "${0%/*}/scenario.sh"
 
 start_prod
@@ -19,8 +19,14 @@ show mirror 0 'etcd-ops history --prefix /config/'
 show mirror 0 'etcd-ops mirror skip 4'
 show mirror 0 'etcd-ops mirror resume'
 await 'etcdctl --endpoints http://10.0.0.3:2379 get /orders/1 | grep -q paid'
-show mirror 0 'etcdctl --endpoints http://10.0.0.3:2379 get --prefix /config/'
 show mirror 0 'etcd-ops mirror promote'
+
+ctl put /tenants/a/limits 100
+put_stored /tenants/a/routes/web 10.1.0.1
+ctl put /tenants/a/limits 1
+ctl del /tenants/a/routes/web
+put_stored /tenants/a/routes/beta 10.1.0.2
+show rollback 0 'etcd-ops rollback --prefix /tenants/a/ --revision 7 --yes'
 stop $daemon
 
 mkdir -p /var/lib/rancher/k3s/server/db/snapshots

@@ -77,10 +77,12 @@ test.for(editions)('the tutorial in $language gets every key back', async ({ pat
   refreshPages(outcomes, commands);
 });
 
-test('every command of README and RECIPES works as pasted', async (context) => {
+test('the commands of the README and the common commands work as pasted', async (context) => {
   const reason = missing();
   if (reason !== undefined) context.skip(reason);
-  const all = ['README.md', 'docs/operations/recipes.md'].flatMap((page) => documentedCommands(repository, page));
+  const all = ['README.md', 'test/src/recipes/common-commands.md'].flatMap((page) =>
+    documentedCommands(repository, page),
+  );
   const commands = all.filter(({ text }) => !TESTED_ELSEWHERE.some((pattern) => pattern.test(text)));
   expect(commands.length).toBeGreaterThan(25);
   const outcomes = await runInWorld('run-recipes.ts', commands);

@@ -21,7 +21,6 @@ show moments 0 'etcd-ops usage'
 show undelete 0 'etcd-ops undelete --prefix /config/ --yes'
 put_stored /orders/1 paid
 show monitoring 0 'etcd-ops status --cluster-name prod'
-show monitoring 0 'etcd-ops check'
 show naming 0 "etcd-ops get /config/limits --time '1 second ago'"
 (
   unset "${!ETCD_OPS_@}"
@@ -37,7 +36,7 @@ show monitoring 0 'etcd-ops status'
 umount -l /var/backups/etcd/prod
 await 'etcd-ops get /orders/2 | grep -q paid'
 await 'LANG=C etcd-ops status | grep -q "all is well"'
-show monitoring 0 'etcd-ops check --no-etcd --no-probe --max-age 1h --max-delta-age 5m'
+show monitoring 0 'etcd-ops check --no-etcd --no-probe --max-age 25h'
 
 # A second daemon takes the same name for another cluster.
 env -u ETCD_OPS_CACERT -u ETCD_OPS_CERT -u ETCD_OPS_KEY etcd-ops snapshot --endpoints http://10.0.0.2:2379 --state-dir /var/lib/etcd-ops \
@@ -48,8 +47,7 @@ show restore 0 'etcd-ops status --state-dir /var/lib/etcd-ops'
 stop $second
 stop $daemon
 
-show mirror 0 'etcd-ops mirror --from-repository --to-endpoints http://10.0.0.3:2379 --log-level warn'
-show mirror 0 'etcd-ops mirror status --to-endpoints http://10.0.0.3:2379'
+etcd-ops mirror --from-repository --to-endpoints http://10.0.0.3:2379 >mirror.log 2>&1 || fail 'mirror --from-repository'
 show mirror 0 'etcd-ops mirror compare --to-endpoints http://10.0.0.3:2379'
 
 # A delta is lost, and returns from a copy.

@@ -32,8 +32,8 @@ function sectionOf(anchor: string): Section {
 
 function sectionsIn(page: string): [string, Section][] {
   const text = readFileSync(join(DIRECTORY, page), 'utf8');
-  return [...text.matchAll(/^#+ (.+)$/gm)].map(([, title = '']) => {
-    const anchor = anchorOf(title);
+  return [...text.matchAll(/^#+ (?:<a id="(.+?)"><\/a>)?(.+)$/gm)].map(([, id, title = '']) => {
+    const anchor = id ?? anchorOf(title);
     return [anchor, { title, address: `operations/${page}#${anchor}` }];
   });
 }
