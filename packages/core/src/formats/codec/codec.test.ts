@@ -4,6 +4,7 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { bufferBytes } from '../../base/testing/buffer-bytes.ts';
 import { CODECS, codecId, codecOfId, codecOfSuffix, codecSuffix, type Codec } from './codec.ts';
 import { compressStream, decompressStream } from './codec-stream.ts';
 import { compressBlock, decompressBlock } from './compress-block.ts';
@@ -58,9 +59,9 @@ for (const codec of ['gzip', 'zlib', 'zstd'] as const) {
   test(`${codec}: a decompression bomb stops at the limit`, async () => {
     const bomb = compressBlock(codec, Buffer.alloc(64 * 1024 * 1024));
     expect(bomb.length).toBeLessThan(512 * 1024);
-    const before = process.memoryUsage().arrayBuffers;
+    const before = bufferBytes();
     expect(() => decompressBlock(codec, bomb, 1000)).toThrow(expect.objectContaining({ code: 'OBJECT_DAMAGED' }));
-    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(4 * 1024 * 1024);
+    expect(bufferBytes() - before).toBeLessThan(4 * 1024 * 1024);
     await expect(through(codec, bomb, 1_000_000)).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
   });
 

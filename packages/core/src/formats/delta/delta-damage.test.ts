@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { crc32c } from '../../base/crc32c.ts';
 import { isEtcdOpsError } from '../../base/errors.ts';
+import { bufferBytes } from '../../base/testing/buffer-bytes.ts';
 import { CODECS } from '../codec/codec.ts';
 import { collect } from '../../storage/common/collect.ts';
 import { decodeDelta } from './decode-delta.ts';
@@ -81,7 +82,7 @@ async function readAll(bytes: Buffer): Promise<void> {
 }
 
 async function outcomeOf(work: () => Promise<unknown>): Promise<'accepted' | 'refused'> {
-  const before = process.memoryUsage().arrayBuffers;
+  const before = bufferBytes();
   try {
     await work();
     return 'accepted';
@@ -90,7 +91,7 @@ async function outcomeOf(work: () => Promise<unknown>): Promise<'accepted' | 're
     expect(error.message).toMatch(/^Delta, byte \d+: /);
     return 'refused';
   } finally {
-    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(MEMORY_BYTES_MAX);
+    expect(bufferBytes() - before).toBeLessThan(MEMORY_BYTES_MAX);
   }
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Random } from '../../base/random.ts';
+import { bufferBytes } from '../../base/testing/buffer-bytes.ts';
 import { KeyHash } from './key-table.ts';
 import { LiveRows } from './live-rows.ts';
 
@@ -43,7 +44,7 @@ test('keeps two keys with the same hash apart', () => {
 test('memory follows the live keys, not all keys that ever existed', () => {
   const live = new LiveRows();
   const key = Buffer.alloc(200);
-  const before = process.memoryUsage().arrayBuffers;
+  const before = bufferBytes();
   for (let position = 0; position < 100_000; position++) {
     key.writeUInt32BE(position);
     live.put(key, whole(key), position, 1);
@@ -51,7 +52,7 @@ test('memory follows the live keys, not all keys that ever existed', () => {
     live.delete(key, whole(key));
   }
   expect(live.size).toBe(100);
-  expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(5_000_000);
+  expect(bufferBytes() - before).toBeLessThan(5_000_000);
 });
 
 function collidingKeys(): [Buffer, Buffer] {

@@ -2,6 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { bufferBytes } from '../../base/testing/buffer-bytes.ts';
 import { RowBlock, RowBlockBuilder } from './row-block.ts';
 
 const rows = fc.array(fc.record({ tombstone: fc.boolean(), valueBytes: fc.nat({ max: 3_000 }) }), { maxLength: 40 });
@@ -31,7 +32,7 @@ test('a builder releases the memory of a large block after a small one', () => {
     // Unreachable buffers are freed in the background; the second collection waits for that.
     collect();
     collect();
-    return process.memoryUsage().arrayBuffers;
+    return bufferBytes();
   };
   const builders = Array.from({ length: 100 }, () => new RowBlockBuilder());
   const before = heldBytes();

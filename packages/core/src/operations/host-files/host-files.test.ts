@@ -32,7 +32,8 @@ const NOT_TEXT = Buffer.from('Schl\xfcssel', 'latin1');
 let home = '';
 
 beforeEach(async () => {
-  home = await mkdtemp(join(tmpdir(), 'host-files-'));
+  // The path of a socket in it may have only 103 bytes on macOS, whose temporary folder takes most of them.
+  home = await mkdtemp(join(tmpdir(), 'host-'));
 });
 afterEach(async () => {
   // Only root can empty a folder without the right to write.
