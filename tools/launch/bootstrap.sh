@@ -123,7 +123,13 @@ npm_unpack() {
 link_own_node() {
   [ -n "$pnpm_package" ] && is_new_enough node && npm_unpack "$pnpm_package" || return 1
   say "Node $node_version cannot be had here, so Node $found of PATH is used"
-  mkdir -p "${part_node%/*}" && ln -sf "$(node -p process.execPath)" "$part_node"
+  mkdir -p "${part_node%/*}" && ln -sf "$("$(command -v node)" -p process.execPath)" "$part_node"
+}
+
+# npm does not have every version of Node for every platform.
+unpack_other_node() {
+  grep -q -E 'code (ETARGET|E404)' "$log" && npm_unpack "$node_package@^$oldest_major.$oldest_minor" ${pnpm_package:+"$pnpm_package"} &&
+    is_new_enough "$part_node" && say "Node $node_version cannot be had here, so Node $found was fetched"
 }
 
 # A linked Node may have been uninstalled since.
@@ -143,7 +149,7 @@ ensure_node() {
     mkdir "$part"
     pnpm_package=${pnpm_version:+@pnpm/exe.$platform@$pnpm_version} part_node=$part/node_modules/$node_package/bin/node
     if ! npm_unpack "$node_package@$node_version" ${pnpm_package:+"$pnpm_package"}; then
-      link_own_node || unavailable "$fetched ${are:-is} missing and could not be fetched: $(cause)"
+      link_own_node || unpack_other_node || unavailable "$fetched ${are:-is} missing and could not be fetched: $(cause)"
     elif [ "$("$part_node" --version 2>>"$log")" != "v$node_version" ]; then
       link_own_node || unavailable "Node $node_version was fetched but does not run here (it needs glibc 2.28 and a filesystem that may hold programs): $(cause)"
     fi

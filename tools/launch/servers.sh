@@ -103,12 +103,14 @@ download() {
     }' "$@"
 }
 
-# unpack_release <owner> <name> <version>: into bin/. etcd publishes a zip for macOS, whose tar reads it.
+# unpack_release <owner> <name> <version>: into bin/. Each archive holds one folder of its own name, and etcd publishes a zip for macOS.
+# Sources: scripts/build-binary and scripts/release.sh of etcd 3.5, and .goreleaser.yml of nats-server.
 unpack_release() {
-  archive=$2-v$3-$(echo "$platform" | sed 's/x64$/amd64/') suffix=tar.gz
-  [ "$2 ${platform%-*}" != 'etcd darwin' ] || suffix=zip
+  archive=$2-v$3-$(echo "$platform" | sed 's/x64$/amd64/') suffix=tar.gz unpack='tar -xozf'
+  [ "$2 ${platform%-*}" != 'etcd darwin' ] || suffix=zip unpack='unzip -q'
+  # shellcheck disable=SC2086 # a program and its flags
   download "${ETCD_OPS_DOWNLOAD_URL:-https://github.com}/$1/$2/releases/download/v$3" "$archive.$suffix" &&
-    fetch_env tar -xof "$archive.$suffix" && mv "$archive" bin
+    fetch_env $unpack "$archive.$suffix" && mv "$archive" bin
 }
 
 # go_build <name> <version>: runs build_<name> in an empty folder, where it leaves its programs in bin/. Go checks the sums of the modules.

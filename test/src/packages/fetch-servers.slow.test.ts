@@ -1,7 +1,7 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -42,7 +42,9 @@ async function serveReleases(scratch: TempDir, { isDamaged = false } = {}) {
     if (!existsSync(scratch.file(folder))) {
       for (const program of PROGRAMS[name]!) writeProgram(scratch.file(folder, program), `echo ${version}`);
     }
-    const bytes = execFileSync('tar', ['-cf', '-', '-C', scratch.path, folder]);
+    const [packer, ...flags] = archive.endsWith('.zip') ? ['zip', '-qr'] : ['tar', '-czf'];
+    if (!existsSync(scratch.file(archive))) execFileSync(packer!, [...flags, archive, folder], { cwd: scratch.path });
+    const bytes = readFileSync(scratch.file(archive));
     if (file === 'SHA256SUMS') {
       response.end(`${hash('sha256', 'other')}  other.zip\n${hash('sha256', bytes)}  ${archive}\n`);
     } else if (file === archive) response.end(isDamaged ? Buffer.concat([bytes, Buffer.alloc(512)]) : bytes);
@@ -80,4 +82,19 @@ test('the Node of PATH is used where npm does not have ours', async () => {
   const { stdout, stderr } = await launch(scratch, 'ensure_node; ensure_node; printf %s "$node_dir/node"');
   expect(realpathSync(stdout)).toBe(process.execPath);
   expect(stderr.match(/of PATH is used/g)).toHaveLength(1);
+});
+
+test('another Node 24 is fetched where npm does not have ours, and that of PATH is too old', async () => {
+  await using scratch = tempDir();
+  writeProgram(scratch.file('bin', 'node'), 'echo v22.1.0');
+  const folder = '$3/node_modules/$package/bin';
+  writeProgram(
+    scratch.file('bin', 'npm'),
+    `package=$(echo "$*" | sed -n 's/.* \\(node-[a-z0-9-]*\\)@^24.*/\\1/p')
+    [ -n "$package" ] || { echo npm error code ETARGET; exit 1; }
+    mkdir -p "${folder}" && ln -s "$own/node" "${folder}"`,
+  );
+  const { stdout, stderr } = await launch(scratch, 'ensure_node; printf %s "$node_dir/node"');
+  expect(realpathSync(stdout)).toBe(process.execPath);
+  expect(stderr).toMatch(/so Node 24\S+ was fetched/);
 });
