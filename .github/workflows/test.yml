@@ -21,6 +21,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { persist-credentials: false }
       - run: bin/test
+        env:
+          # On Linux, no quick test may be skipped without a listed reason. macOS lacks /proc and flock, which some need.
+          ETCD_OPS_TEST_RELEASE: ${{ runner.os == 'Linux' && '1' || '' }}
 
   check:
     runs-on: ubuntu-24.04
