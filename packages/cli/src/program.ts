@@ -65,11 +65,9 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
     return await command.run(target.options, line.argument, line.more);
   } catch (error) {
     const { explainFailure } = await import('./failure/explain-failure.ts');
-    const { withVersions } = await import('./failure/with-versions.ts');
+    const { withBucket } = await import('./failure/with-bucket.ts');
     const { withCommands } = await import('./failure/with-commands.ts');
-    const { withClusters } = await import('./failure/with-clusters.ts');
-    const explained = await withVersions(explainFailure(error, target.options), target.options);
-    throw withCommands(await withClusters(explained, target.options), command, rest);
+    throw withCommands(await withBucket(explainFailure(error, target.options), target.options), command, rest);
   }
 }
 

@@ -130,7 +130,7 @@ describe('identities, with the libraries as they are bundled', skipFor(missingOp
   });
 
   /** After NO_BACKUP, the command opens the store again to look for older versions, and for other clusters. */
-  const OPENINGS = 3;
+  const OPENINGS = 2;
 
   test('Azure: the token of the pod is exchanged once for each opening, and comes before a key', async () => {
     expect(await listAzure('token')).toContain('NO_BACKUP');

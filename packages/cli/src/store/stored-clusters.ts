@@ -58,23 +58,25 @@ export async function storedClusters(options: Options, host: StoreHost = {}): Pr
     if (names.length > 0 || !isRepository(bucket)) return names.toSorted().map((name) => ({ name }));
     return [{ name: nameOf(basename(bucket)), store: { bucket: dirname(bucket) } }];
   }
+  return (await fromStore(options, host, (store) => clustersIn(store, options))) ?? [];
+}
+
+/** Does the same for a remote store that is already open. */
+export async function clustersIn(store: ObjectStore, options: Options): Promise<StoredCluster[]> {
   const folder = (options['storeFolder'] as string | undefined) ?? '';
   const wanted = ((options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER).split('/')[0];
-  const found = await fromStore(options, host, async (store): Promise<StoredCluster[]> => {
-    const folders = await listFolders(store, '');
-    if (folder !== '' && folders.some((one) => /^t\d{8}$/.test(one))) {
-      const above = posix.dirname(folder);
-      return [{ name: nameOf(posix.basename(folder)), store: { storeFolder: above === '.' ? undefined : above } }];
-    }
-    const isCluster = async (one: string): Promise<boolean> =>
-      nameOf(one) === wanted ||
-      folders.length > FOLDERS_MAX ||
-      (await listFolders(store, `${one}/`)).some((inner) => OF_REPOSITORY.test(inner));
-    const usable = folders.filter(isKeyPart);
-    const verdicts = await Promise.all(usable.map(isCluster));
-    return usable.filter((_, index) => verdicts[index]).map((one) => ({ name: nameOf(one) }));
-  });
-  return found ?? [];
+  const folders = await listFolders(store, '');
+  if (folder !== '' && folders.some((one) => /^t\d{8}$/.test(one))) {
+    const above = posix.dirname(folder);
+    return [{ name: nameOf(posix.basename(folder)), store: { storeFolder: above === '.' ? undefined : above } }];
+  }
+  const isCluster = async (one: string): Promise<boolean> =>
+    nameOf(one) === wanted ||
+    folders.length > FOLDERS_MAX ||
+    (await listFolders(store, `${one}/`)).some((inner) => OF_REPOSITORY.test(inner));
+  const usable = folders.filter(isKeyPart);
+  const verdicts = await Promise.all(usable.map(isCluster));
+  return usable.filter((_, index) => verdicts[index]).map((one) => ({ name: nameOf(one) }));
 }
 
 /** Other tools do not encode the names of their folders. */

@@ -1,0 +1,44 @@
+import { explainByVersions, mayLieInVersions } from '@etcd-ops/actions/versions';
+import { EtcdOpsError, isEtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import type { ChosenStoreOptions } from '../store/chosen-store.ts';
+import type { Options } from '../store/places.ts';
+import { clustersIn, severalStored } from '../store/stored-clusters.ts';
+
+/**
+ * Adds to a failure about missing or damaged backups what a remote bucket shows: its versions, and the clusters that it does have.
+ * `explainFailure` names the clusters of a folder.
+ */
+export async function withBucket(error: unknown, options: Options): Promise<unknown> {
+  const { storageProvider = 'Local', clusterName: cluster, fromFile, versions } = options;
+  const readsVersions = mayLieInVersions(error) && versions !== false;
+  if (!readsVersions && !mayBeMisnamed(error, options)) return error;
+  if (storageProvider === 'Local' || typeof cluster !== 'string' || fromFile !== undefined) return error;
+  let explained = error;
+  try {
+    // The command has closed its store by now, so this opens another one. Only failures pay for that.
+    const { openChosenStore } = await import('../store/chosen-store.ts');
+    const store = await openChosenStore(options as ChosenStoreOptions);
+    try {
+      if (readsVersions) explained = await explainByVersions(error, { store, cluster });
+      return mayBeMisnamed(explained, options) ? await withClusters(explained, store, options) : explained;
+    } finally {
+      await store.close?.();
+    }
+  } catch {
+    // The first failure is the one to report.
+    return explained;
+  }
+}
+
+/** The name is right where the versions show that its backups were deleted, or where its record has led to a destination. */
+function mayBeMisnamed(error: unknown, { destination }: Options): error is EtcdOpsError {
+  return isEtcdOpsError(error, 'NO_BACKUP') && error.facts['versions'] !== 'changed' && destination === undefined;
+}
+
+async function withClusters(error: EtcdOpsError, bucket: ObjectStore, options: Options): Promise<EtcdOpsError> {
+  const stored = await clustersIn(bucket, options);
+  const isThere = stored.some(({ name, store }) => name === options['clusterName'] && store === undefined);
+  if (stored.length === 0 || isThere) return error;
+  const { message, facts, cause } = error;
+  return new EtcdOpsError('NO_BACKUP', { message, facts, cause, remedy: severalStored(stored, options) });
+}
