@@ -56,7 +56,7 @@ describe('a configuration file', () => {
   });
 
   test('may be empty', () => {
-    expect(parse('# nothing yet\n')).toEqual({ values: [], problems: [] });
+    expect(parse('# nothing yet\n')).toMatchObject({ values: [], problems: [] });
   });
 
   test('takes precedence over defaults, but not over the environment', () => {

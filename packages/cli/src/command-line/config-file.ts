@@ -15,7 +15,11 @@ export interface ConfigFile {
   readonly values: readonly FileValue[];
   readonly problems: readonly UsageProblem[];
   readonly warning?: LocalizedText;
+  /** Returns the values that the same file has for another command. */
+  valuesOf(command: Command): readonly FileValue[];
 }
+
+const NO_SETTINGS: ConfigFile = { values: [], problems: [], valuesOf: () => [] };
 
 /**
  * Reads default flag values from a YAML file. Keys are flag names. Top-level keys apply to every command that has the flag; keys below a
@@ -32,7 +36,7 @@ export async function readConfigFile(path: string, command: Command): Promise<Co
       en: `The file ${path} is empty: only flags, variables and defaults apply`,
       zh: `文件 ${path} 是空的：只使用参数、环境变量与默认值`,
     };
-    return { values: [], problems: [], warning };
+    return { ...NO_SETTINGS, warning };
   }
   const name = basename(path);
   const file = withEtcdConfigRefused(name, text, () => parseConfigFile(text, { name, command, commands: COMMANDS }));
@@ -69,7 +73,7 @@ export function parseConfigFile(
       })),
     );
   }
-  if (document.contents === null) return { values: [], problems: [] };
+  if (document.contents === null) return NO_SETTINGS;
   if (!isMap(document.contents)) {
     throw new UsageError([
       {
@@ -83,15 +87,16 @@ export function parseConfigFile(
   }
   const reader = new SectionReader(name, lines, commands);
   const top = reader.readTop(document.contents);
-  const section = reader.sections.get(command.name);
-  const flags = settingsByName(flagsOf(command));
-  const values = [...top, ...(section ?? [])].flatMap((setting) => {
-    const named = setting.claimed ?? flags.get(setting.name);
-    return named === undefined
-      ? []
-      : [{ key: named.key, name: setting.name, texts: setting.texts, where: `${setting.name} (${setting.where})` }];
-  });
-  return { values, problems: reader.problems };
+  const valuesOf = (one: Command): FileValue[] => {
+    const flags = settingsByName(flagsOf(one));
+    return [...top, ...(reader.sections.get(one.name) ?? [])].flatMap((setting) => {
+      const named = setting.claimed ?? flags.get(setting.name);
+      return named === undefined
+        ? []
+        : [{ key: named.key, name: setting.name, texts: setting.texts, where: `${setting.name} (${setting.where})` }];
+    });
+  };
+  return { values: valuesOf(command), problems: reader.problems, valuesOf };
 }
 
 interface Setting {

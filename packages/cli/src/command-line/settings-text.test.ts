@@ -30,5 +30,9 @@ test.each([
 });
 
 test('an empty device means that no file is wanted', async () => {
-  expect(await readConfigFile('/dev/null', snapshotCommand)).toEqual({ values: [], problems: [] });
+  expect(await readConfigFile('/dev/null', snapshotCommand)).toEqual({
+    values: [],
+    problems: [],
+    valuesOf: expect.any(Function),
+  });
 });

@@ -1,5 +1,6 @@
 import { accessSync, constants } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
+import { UsageError } from '@etcd-ops/texts';
 import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
 import type { Command } from '../options/define-command.ts';
 import { addressOf } from '../options/etcd-spec.ts';
@@ -48,7 +49,10 @@ export async function withDefaultConfig(
   if (path === undefined) return line;
 
   const { snapshotCommand } = await import('../commands/snapshot.ts');
-  const saved = ((await readCommandLine(snapshotCommand, ['--config', path], {})) as Line).options;
+  const { readConfigFile } = await import('../command-line/config-file.ts');
+  const file = await readConfigFile(path, snapshotCommand);
+  if (file.problems.length > 0) throw new UsageError(file.problems);
+  const saved = ((await readCommandLine(snapshotCommand, [], {}, file.values)) as Line).options;
   const endpoints =
     (options['endpoints'] as string[] | undefined) ?? (host.environment['ETCDCTL_ENDPOINTS'] || undefined)?.split(',');
   const addresses = new Set((saved['endpoints'] as string[] | undefined)?.map(addressOf));
@@ -62,15 +66,12 @@ export async function withDefaultConfig(
     }
   }
 
-  const { readConfigFile } = await import('../command-line/config-file.ts');
   const isWithheld = ({ key }: FileValue): boolean =>
     isOtherEtcd &&
     (key === 'endpoints' ||
       USERS.test(key) ||
       (CERTIFICATES.test(key) && endpoints.some((one) => one.startsWith('http:'))));
-  const values = (await readConfigFile(path, command)).values.filter(
-    (value) => !isWithheld(value) && !isOverruled(value, command, line),
-  );
+  const values = file.valuesOf(command).filter((value) => !isWithheld(value) && !isOverruled(value, command, line));
   if (!isForPrograms(options)) host.tell({ en: `Settings from ${path}`, zh: `设置取自 ${path}` });
   return (await readCommandLine(command, args, host.environment, values)) as Line;
 }
