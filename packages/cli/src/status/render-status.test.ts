@@ -52,11 +52,11 @@ function shown(status: Partial<ClusterStatus>, report: FleetLine = REPORT): Show
 
 function render(
   clusters: ShownCluster[],
-  options: { language?: Language; verbose?: boolean; services?: typeof ALL_RUN } = {},
+  options: { language?: Language; verbose?: boolean; services?: typeof ALL_RUN; named?: string } = {},
 ) {
-  const { language = 'en', verbose = false, services = ALL_RUN } = options;
+  const { language = 'en', verbose = false, services = ALL_RUN, named } = options;
   const problems = describeProblems(judgeServices(services), undefined, language);
-  return renderStatus(problems, clusters, { nowMs: NOW, language, verbose });
+  return renderStatus(problems, clusters, { nowMs: NOW, language, verbose, named });
 }
 
 function rowsOf(status: Partial<ClusterStatus>): Map<string, string> {
@@ -134,6 +134,14 @@ test('in a fleet, the clusters with problems come first, and each other one take
     'b: 1 problem',
     'a: all is well; restorable until 2026-11-20 11:59:59Z (1 s ago), revision 2,000',
   ]);
+});
+
+test('a named cluster of a fleet is shown alone, and a wrong name is not taken for one', () => {
+  const fleet = [shown({ cluster: 'a' }), shown({ cluster: 'b', problems: describeProblems(PROBLEMS, 'b', 'en') })];
+  const text = render(fleet, { named: 'a' });
+  expect(text).toMatch(/^a: all is well\n[^]*\nNot shown: 1 other cluster, 1 with problems\.\n/);
+  expect(text).not.toContain('--cluster-name b');
+  expect(render(fleet, { named: 'c' })).toBe(`No cluster here is called c, so all are shown.\n\n${render(fleet)}`);
 });
 
 test('the details have the range, the size and lasting errors', () => {

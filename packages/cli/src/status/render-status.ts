@@ -27,11 +27,13 @@ export interface RenderOptions {
   nowMs: number;
   language: Language;
   verbose: boolean;
+  /** The cluster that the user has named. */
+  named?: string | undefined;
 }
 
 /**
  * Renders the verdict and the problems, the most urgent first, and then what can be restored. Among several clusters, one without a
- * problem takes one line.
+ * problem takes one line, and those beside a named one are only counted.
  * @param ofServices The problems of the daemon or fleet as a whole.
  */
 export function renderStatus(
@@ -41,14 +43,15 @@ export function renderStatus(
 ): string {
   const texts = STATUS_TEXTS[options.language];
   const hint = options.verbose || clusters.length === 0 ? [] : [texts.moreWithVerbose];
-  const [only] = clusters;
-  if (only !== undefined && clusters.length === 1) {
+  const only = clusters.length === 1 ? clusters[0] : clusters.find(({ status }) => status.cluster === options.named);
+  const troubled = clusters.filter((cluster) => cluster !== only && cluster.status.problems.length > 0);
+  if (only !== undefined) {
     // No daemon can help before etcd is back.
     const isOut = ({ id }: DescribedProblem): number => Number(id === 'etcd-unreachable' || id === 'no-quorum');
     const problems = bySeverity([...ofServices, ...only.status.problems].toSorted((a, b) => isOut(b) - isOut(a)));
-    return [renderCluster(only, problems, options), ...hint].join('\n\n');
+    const others = clusters.length === 1 ? [] : [texts.notShown(troubled.length, clusters.length - 1)];
+    return [renderCluster(only, problems, options), ...others, ...hint].join('\n\n');
   }
-  const troubled = clusters.filter(({ status }) => status.problems.length > 0);
   const isCritical = ({ status }: ShownCluster): number => Number(status.problems[0]?.severity === 'critical');
   const fine = clusters.filter(({ status }) => status.problems.length === 0);
   const fineLines = fine.map((cluster) => {
@@ -57,6 +60,7 @@ export function renderStatus(
     return texts.oneLine(isUnreported ? cluster.status.cluster : verdictOf(cluster, options), restorable[1]);
   });
   return [
+    options.named === undefined || clusters.length === 0 ? '' : texts.notAmong(options.named),
     ...(ofServices.length === 0 ? [] : [renderProblems(texts.services, ofServices, options)]),
     // Without their services, clusters are not called free of problems.
     ofServices.length > 0 && clusters.every(({ facts }) => facts.report === undefined)

@@ -100,11 +100,12 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     problems: describeProblems(problems, undefined, language),
     clusters: clusters.map((cluster) => cluster.status),
   };
+  // Programs rely on finding all clusters in the document, also when one is named.
   if (options.output === 'json') emitJson(status);
   else if (answer !== undefined || isEmpty || clusters.length > 0) {
-    emitText(
-      renderStatus(status.problems, clusters, { nowMs: Date.now(), language, verbose: options.verbose === true }),
-    );
+    const named = options.clusterName === DEFAULT_CLUSTER ? undefined : options.clusterName;
+    const verbose = options.verbose === true;
+    emitText(renderStatus(status.problems, clusters, { nowMs: Date.now(), language, verbose, named }));
   }
   if (asked instanceof EtcdOpsError && absence?.isFailure === true) {
     const daemon = isFleet ? undefined : await readConnectionFile(stateDir);

@@ -29,6 +29,9 @@ const EN = {
         ? `None of the ${formatCount(all)} clusters has a problem.`
         : `${formatCount(troubled)} of ${formatCount(all)} clusters ${troubled === 1 ? 'has' : 'have'} problems.`,
   oneLine: (verdict: string, restorable: string) => `${verdict}; restorable ${restorable}`,
+  notShown: (troubled: number, others: number) =>
+    `Not shown: ${formatNumberOf(others, 'other cluster')}, ${troubled === 0 ? 'none' : formatCount(troubled)} with problems.`,
+  notAmong: (cluster: string) => `No cluster here is called ${cluster}, so all are shown.`,
   moreWithVerbose: 'Add --verbose for the capture, the tasks and the store.',
   rows: {
     restorable: 'restorable',
@@ -141,6 +144,8 @@ const ZH: StatusTexts = {
         ? `${formatCount(all)} 个集群均没有问题。`
         : `${formatCount(all)} 个集群中有 ${formatCount(troubled)} 个存在问题。`,
   oneLine: (verdict, restorable) => `${verdict}；可恢复：${restorable}`,
+  notShown: (troubled, others) => `未显示其他 ${formatCount(others)} 个集群，其中 ${formatCount(troubled)} 个有问题。`,
+  notAmong: (cluster) => `此处没有名为 ${cluster} 的集群，因此显示全部集群。`,
   moreWithVerbose: '加上 --verbose 可查看捕获、任务与存储的详情。',
   rows: {
     restorable: '可恢复',
