@@ -1,4 +1,5 @@
 export { ERROR_CODES, type ErrorCode } from './base/error-codes.ts';
+export { parseEnvironmentFile } from './base/environment-file.ts';
 export { firstIndex } from './base/first-index.ts';
 export { PackBehind } from './repository/pack-behind.ts';
 export { Random } from './base/random.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { parseEnv } from 'node:util';
+import { parseEnvironmentFile } from '@etcd-ops/core';
 import { readFleetFile, stateDirectory } from '@etcd-ops/daemon';
 import { providerOf, REMOTE_PROVIDER_NAMES } from '@etcd-ops/core/providers';
 import { readCommandLine } from '../command-line/command-line.ts';
@@ -75,7 +75,7 @@ export async function clustersOfUpService({ settings, state }: ServiceFolders): 
 /** Reads an EnvironmentFile of systemd; one that is missing sets nothing. */
 export function readVariables(path: string): Record<string, string> {
   try {
-    return parseEnv(readFileSync(path, 'utf8').replaceAll(/^\s*;.*$/gm, '')) as Record<string, string>;
+    return Object.fromEntries(parseEnvironmentFile(readFileSync(path, 'utf8')));
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return {};
     throw error;

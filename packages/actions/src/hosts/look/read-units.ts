@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { parseEnvironmentFile } from '@etcd-ops/core';
 import { programOf, type HostService } from './host-service.ts';
 import type { Parts } from './survey-host.ts';
 
@@ -19,7 +20,10 @@ export function readUnits(parts: Parts): HostService[] {
     const files = [...all('EnvironmentFiles'), ...all('EnvironmentFile')].map(
       (line) => parts('environment').get(line.replace(/ \(ignore_errors=\w+\)$/, '')) ?? '',
     );
-    const variables = variablesOf([...splitWords(one('Environment') ?? ''), ...files.flatMap(assignmentsOfFile)]);
+    const variables = {
+      ...variablesOf(splitWords(one('Environment') ?? '')),
+      ...Object.fromEntries(files.flatMap(parseEnvironmentFile)),
+    };
     const text = (parts('unit-text').get(name) ?? '')
       .split(/^(?=# \/)/m)
       .filter((file) => !file.split('\n', 1)[0]!.endsWith(JOIN_FILE))
@@ -46,17 +50,6 @@ export function readUnits(parts: Parts): HostService[] {
 export function variablesOf(assignments: readonly string[]): Record<string, string> {
   const pairs = assignments.map((one) => /^(\w+)=(.*)$/s.exec(one)).filter((found) => found !== null);
   return Object.fromEntries(pairs.map(([, name, value]) => [name!, value!]));
-}
-
-/** Unlike in a shell, blanks and `#` inside a value belong to it, and nothing is expanded. */
-function assignmentsOfFile(text: string): string[] {
-  const line = /^[ \t]*(\w+)[ \t]*=[ \t]*(?:"((?:\\.|[^"\\])*)"|'([^']*)')?[ \t]*((?:\\.|[^\n\\])*)/gms;
-  const unescape = (value: string, escaped: RegExp): string =>
-    value.replaceAll(escaped, (_, character: string) => (character === '\n' ? '' : character));
-  return [...text.replaceAll('\r\n', '\n').matchAll(line)].map(
-    ([, name, double = '', single = '', plain = '']) =>
-      `${name}=${unescape(double, /\\(["\\`$\n])/g)}${single}${unescape(plain.trimEnd(), /\\(.)/gs)}`,
-  );
 }
 
 function commandOf(text: string, specifiers: Record<string, string>, variables: Record<string, string>): string[] {
