@@ -12,6 +12,7 @@
  * - The plan changes nothing, and each of its questions has a flag.
  * - No key is replaced, and no setting without consent.
  * - The file has no secret, and names private files instead.
+ * - No host joins without a receiver where the others have one, because it may be the only one that survives.
  * - A host that joins keeps what the other hosts keep, because its daemon may one day run the retention.
  */
 import { mkdtempDisposable } from 'node:fs/promises';
@@ -19,7 +20,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
-import { terminalLanguage } from '@etcd-ops/texts';
+import { terminalLanguage, type LocalizedText } from '@etcd-ops/texts';
 import type { InitOptions } from './options/init-options.ts';
 import { cancelOnSignal } from './output/cancel-on-signal.ts';
 import { emitJson, emitText } from './output/emit.ts';
@@ -64,15 +65,17 @@ export async function runInit(given: InitOptions): Promise<number | void> {
     const language = terminalLanguage();
     const show = (text: string): void => (given.output === 'json' ? undefined : emitText(text));
     show(`${renderPlan(plan, result, language)}\n`);
-    for (const warning of context.warnings) show(`${renderWarning(warning[language], language)}\n`);
+    const warn = (warning: LocalizedText): void => show(`${renderWarning(warning[language], language)}\n`);
+    for (const warning of context.warnings) warn(warning);
     if (!given.plan) {
       await requireConsent(result, context);
       await applyInit(plan, context);
+      for (const warning of context.warnings.slice(result.warnings.length)) warn(warning);
       show(
         `\n${renderOutcome(plan, result, { language, config: path === user || path === system ? [] : ['--config', path] })}`,
       );
     }
-    if (given.output === 'json') emitJson(result);
+    if (given.output === 'json') emitJson({ ...result, warnings: context.warnings.map(({ en }) => en) });
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error;
     writeStderr(error.message);

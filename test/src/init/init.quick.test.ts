@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { decodeClusterRecord } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import { skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
@@ -12,8 +13,7 @@ import {
   startProduction,
   type Production,
 } from '../fixture/index.ts';
-
-const configOf = ({ home }: Seat): string => join(home, '.config', 'etcd-ops', 'config.yaml');
+import { besideMember, configOf, runInit } from './init-machines.ts';
 
 /** Returns the texts of the settings and secrets of a machine, by their paths. */
 function filesOf({ home }: Seat): Record<string, string> {
@@ -35,18 +35,8 @@ describe('init', skipFor(missingProduction()), () => {
     recoveryKey = join(first.home, 'etcd-recovery-key.txt');
   });
 
-  /** Only this call has the keys of the bucket. The role and the file are named, because the machine has other etcds, and root's file is in /etc. */
-  const init = (seat: Seat, flags: readonly string[]) =>
-    seat.run(['init', ...production.bucketFlags, '--config', configOf(seat), ...flags], {
-      env: production.s3.variables,
-    });
-  const beside = (index: 0 | 1): string[] => [
-    '--role',
-    'host',
-    '--endpoints',
-    production.hosts[index].member.endpoint,
-    ...production.tlsFlags,
-  ];
+  const init = (seat: Seat, flags: readonly string[]) => runInit(production, seat, flags);
+  const beside = (index: 0 | 1): string[] => besideMember(production, index);
 
   async function storedKeys(): Promise<string[]> {
     const keys: string[] = [];
@@ -85,12 +75,22 @@ describe('init', skipFor(missingProduction()), () => {
   });
 
   test('replaces nothing in a second run', async () => {
-    const before = filesOf(first);
+    const sealed = async () => decodeClusterRecord(await production.store.get('etcd/cluster.json')).hostSecrets;
+    const [before, sealedBefore] = [filesOf(first), await sealed()];
     const refused = await init(first, ['--yes', '--notify-url', `${production.webhook.url}/other`]);
     expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--overwrite') });
     const again = await init(first, ['--yes']);
     expect(again.exitCode, again.stderr).toBe(0);
     expect(filesOf(first)).toEqual(before);
+    expect(await sealed()).toBe(sealedBefore);
+  });
+
+  test('lets no second host join that would notify nobody', async () => {
+    const refused = await init(second, [...beside(1), '--yes']);
+    expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(/silent[^]*--identity-file/) });
+    expect(existsSync(configOf(second))).toBe(false);
+    const keyless = await init(second, [...beside(1), '--notify-url', production.webhook.url, '--plan']);
+    expect(keyless).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('This machine has no key') });
   });
 
   test('gives a second host the same secrets for the recovery key, which it does not keep', async () => {

@@ -1,6 +1,7 @@
 import { requireWritableStore } from '@etcd-ops/actions/check';
-import { readInventory, restorableRanges, systemClock } from '@etcd-ops/core';
+import { isEtcdOpsError, orError, readInventory, restorableRanges, systemClock } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { failureLine } from '@etcd-ops/texts/failures';
 import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitStep } from '../commands/init-result.ts';
@@ -8,7 +9,7 @@ import { runOwnCommand } from './own-command.ts';
 import { configureService, serviceFailure, startService } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
 import { optionsOf } from './settings-draft.ts';
-import { writeSharedSecrets } from './shared-secrets.ts';
+import { hasReceiver, hasSharedKey, shareWithHosts } from './shared-secrets.ts';
 import { writeFiles } from './write-files.ts';
 
 const POLL_MS = 2_000;
@@ -70,13 +71,10 @@ const STEPS: Record<InitStep, Step> = {
       runOwnCommand(['snapshot', '--once', '--log-level', 'error', '--progress', 'none'], plan, context),
   },
   secrets: {
-    en: 'Storing what further hosts need, encrypted',
-    zh: '正在加密保存其他主机所需的信息',
-    isDue: (plan) =>
-      isHost(plan) &&
-      plan.draft.has('encryptionRecipients') &&
-      plan.draft.get('identityFile') === plan.draft.secretPath('identityFile'),
-    run: ({ store, name, draft }) => writeSharedSecrets(store, name, draft),
+    en: 'Storing what further hosts need',
+    zh: '正在保存其他主机所需的信息',
+    isDue: (plan) => isHost(plan) && (hasSharedKey(plan.draft) || hasReceiver(plan.draft)),
+    run: shareOrWarn,
   },
   proof: {
     en: 'Restoring the backup, and comparing it with etcd',
@@ -102,6 +100,18 @@ export async function applyInit(plan: InitPlan, context: InitContext): Promise<v
     if (context.given.output !== 'json') tell({ en: `${step.en} ...`, zh: `${step.zh}……` });
     await step.run(plan, context);
   }
+}
+
+/** The backups of this host do not depend on this step, and no further run would get past a lock. */
+async function shareOrWarn({ store, name, draft }: InitPlan, { warnings }: InitContext): Promise<void> {
+  const failure = await orError(() => shareWithHosts(store, name, draft));
+  if (!isEtcdOpsError(failure)) return;
+  if (failure.retriable) throw failure;
+  const { en, zh } = failureLine(failure);
+  warnings.push({
+    en: `Further hosts cannot learn the webhook and the key from the bucket: ${en}. Give them --notify-url, and --identity-file with a copy of this host's key.`,
+    zh: `其他主机无法从 bucket 得知 webhook 与密钥：${zh}。请为它们给出 --notify-url，并用 --identity-file 给出本机密钥的副本。`,
+  });
 }
 
 /** Waits until the service says that it is ready, and the bucket has what etcd held when this command began. */

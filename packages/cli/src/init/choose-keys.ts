@@ -7,15 +7,23 @@ import {
   EtcdOpsError,
   Identities,
   isEtcdOpsError,
+  orError,
   type ObjectStore,
 } from '@etcd-ops/core';
+import { failureLine } from '@etcd-ops/texts/failures';
 import { parsePath } from '@etcd-ops/texts/parse';
 import { identitiesOf } from '../options/packing-options.ts';
+import { say } from '../output/say.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 import { adoptReceivers, readSharedSecrets } from './shared-secrets.ts';
+
+const WHICH_KEY = {
+  en: 'The backups are encrypted. Paste the recovery key (AGE-SECRET-KEY-1...) that the first host wrote, or the path of its file.',
+  zh: '备份已加密。请粘贴第一台主机生成的恢复密钥（AGE-SECRET-KEY-1...），或其文件的路径。',
+};
 
 /** A key that the user has to take away from this host. */
 export interface RecoveryKey {
@@ -85,7 +93,7 @@ export async function obtainKey(
   adoptLeftKey(draft);
   const own = await identitiesOf(await draft.options());
   const isOwnEnough = own !== undefined && given.identityFile === undefined && (await opensWith(own)) === undefined;
-  const key = isOwnEnough ? own : await askForKey(context);
+  const key = isOwnEnough ? own : await obtainFromUser(context, opensWith);
   if (key === undefined) {
     if (own !== undefined) throw (await opensWith(own))!;
     warnings.push({
@@ -94,8 +102,6 @@ export async function obtainKey(
     });
     return;
   }
-  const closed = await opensWith(key);
-  if (closed !== undefined) throw closed;
   // After a rotation by hand, the shared secrets belong to an earlier key.
   const shared = await readSharedSecrets(store, name, key).catch((error: unknown) => {
     if (isEtcdOpsError(error, 'IDENTITY_MISSING')) return undefined;
@@ -111,17 +117,29 @@ export async function obtainKey(
   );
 }
 
-async function askForKey({ given, ask }: InitContext): Promise<Identities | undefined> {
-  if (given.identityFile !== undefined) return await Identities.fromFiles(given.identityFile);
-  const text = await ask.secret({
-    en: 'The backups are encrypted. Paste the line AGE-SECRET-KEY-1... of the recovery key, or the path of its file.',
-    zh: '备份已加密。请粘贴恢复密钥中的 AGE-SECRET-KEY-1... 一行，或该文件的路径。',
-  });
-  if (text === undefined) return undefined;
-  // What is no file may be a mistyped key, which no message may repeat as a path.
-  return await Identities.from(
-    existsSync(parsePath(text)) ? { files: [parsePath(text)] } : { texts: [{ name: '--identity-file', text }] },
-  );
+/** Returns a key that opens the backups. After a wrong answer it asks again, so that the earlier answers are not lost. */
+async function obtainFromUser(
+  { given, ask }: InitContext,
+  whyClosedTo: (key: Identities) => Promise<EtcdOpsError | undefined>,
+): Promise<Identities | undefined> {
+  const tried = async (sources: Parameters<typeof Identities.from>[0]): Promise<Identities> => {
+    const key = await Identities.from(sources);
+    const closed = await whyClosedTo(key);
+    if (closed !== undefined) throw closed;
+    return key;
+  };
+  if (given.identityFile !== undefined) return await tried({ files: given.identityFile });
+  for (;;) {
+    const text = await ask.secret(WHICH_KEY, { skipsComments: true });
+    if (text === undefined) return undefined;
+    // What is no file may be a mistyped key, which no message may repeat as a path.
+    const path = parsePath(text);
+    const key = await orError(() =>
+      tried(existsSync(path) ? { files: [path] } : { texts: [{ name: '--identity-file', text }] }),
+    );
+    if (!isEtcdOpsError(key)) return key;
+    say(failureLine(key));
+  }
 }
 
 /** Returns undefined if the keys open the newest backup, or if there is none. */

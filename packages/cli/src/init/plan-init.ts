@@ -2,10 +2,10 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';
-import { terminalLanguage } from '@etcd-ops/texts';
 import { notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
 import { createKeys, obtainKey, type RecoveryKey } from './choose-keys.ts';
+import { chooseReceiver } from './choose-receiver.ts';
 import { takeGivenSettings } from './given-settings.ts';
 import { inheritedSettings } from './inherited-settings.ts';
 import type { InitContext } from './init-context.ts';
@@ -37,7 +37,7 @@ export async function planInit(context: InitContext, packaged: PackagedService |
   if (chosen.etcd === undefined) return plan;
 
   if (!draft.earlier.has('standby')) await chooseSchedule(context, chosen);
-  await chooseReceiver(context);
+  await chooseReceiver(context, reached.store, chosen);
   const options = await draft.options();
   // A wrong address of a receiver is refused before anything is written.
   await notificationsFromOptions(options);
@@ -70,21 +70,4 @@ async function chooseSchedule({ draft }: InitContext, { name, stored }: ChosenCl
     });
   }
   for (const [key, texts] of await inheritedSettings(stored.spec)) draft.offer(key, texts);
-}
-
-async function chooseReceiver({ draft, ask, warnings }: InitContext): Promise<void> {
-  if (draft.has('notifyUrlFile', 'notifyCommand')) return;
-  const url = await ask.secret({
-    en: 'Which webhook is told of problems? Paste its URL (Slack, DingTalk, Feishu, WeCom or your own), or leave it empty.',
-    zh: '出现问题时通知哪个 webhook？请粘贴其 URL（Slack、钉钉、飞书、企业微信或自建），或留空。',
-  });
-  if (url === undefined) {
-    warnings.push({
-      en: 'Nobody is told of problems. Run init again with --notify-url.',
-      zh: '出现问题时不会通知任何人。请带上 --notify-url 再次运行 init。',
-    });
-    return;
-  }
-  draft.setSecret('notifyUrlFile', url);
-  draft.offer('notifyLanguage', terminalLanguage());
 }

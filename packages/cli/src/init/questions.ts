@@ -5,8 +5,8 @@ import { ownText, type LocalizedText } from '@etcd-ops/texts';
 /** Each answer is undefined if it was left empty, or if nobody can be asked. */
 export interface Questions {
   text(question: LocalizedText): Promise<string | undefined>;
-  /** The answer is not shown. */
-  secret(question: LocalizedText): Promise<string | undefined>;
+  /** The answer is not shown. With `skipsComments`, a whole file may be pasted, whose first lines begin with #. */
+  secret(question: LocalizedText, options?: { skipsComments: boolean }): Promise<string | undefined>;
   choice(question: LocalizedText, choices: readonly string[]): Promise<string | undefined>;
   yesOrNo(question: LocalizedText, preselected: boolean): Promise<boolean | undefined>;
 }
@@ -19,7 +19,13 @@ const about = (question: LocalizedText) => ({ message: ownText(question), output
 /** Ctrl-C throws EtcdOpsError CANCELLED. */
 export const TERMINAL: Questions = {
   text: async (question) => typed(await text(about(question))),
-  secret: async (question) => typed(await password(about(question))),
+  secret: async (question, options) => {
+    const validate = (line = '') =>
+      options?.skipsComments === true && line.trimStart().startsWith('#')
+        ? ownText({ en: 'That line is a comment.', zh: '这一行是注释。' })
+        : undefined;
+    return typed(await password({ ...about(question), validate, clearOnError: true }));
+  },
   choice: async (question, choices) =>
     answered(await select({ ...about(question), options: choices.map((value) => ({ value })) })),
   yesOrNo: async (question, initialValue) => {

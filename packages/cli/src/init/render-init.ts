@@ -1,3 +1,4 @@
+import { readValue } from '@etcd-ops/core';
 import { renderTable, shellLine, type Language } from '@etcd-ops/texts';
 import { flagName } from '../options/define-command.ts';
 import type { InitResult } from '../commands/init-result.ts';
@@ -102,7 +103,7 @@ export function renderPlan({ name, draft, etcd, service }: InitPlan, result: Ini
   };
   // The path of a webhook is its secret.
   const receivers = (['notifyUrlFile', 'heartbeatUrlFile'] as const).map(
-    (key) => URL.parse(draft.readSecret(key) ?? '')?.host,
+    (key) => URL.parse(readValue(draft.readSecret(key) ?? '', 'word'))?.host,
   );
   const ofHost = etcd && [
     [labels.etcd, texts.members(draft.values.get('endpoints')!.join(','), etcd.members.toSorted())],

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
   checkRecipients,
   clusterRecordKey,
@@ -5,10 +6,13 @@ import {
   decryptBuffer,
   encodeClusterRecord,
   encryptBuffer,
+  orError,
+  type ClusterRecord,
   type Identities,
   type ObjectStore,
 } from '@etcd-ops/core';
 import { z } from 'zod';
+import { identitiesOf } from '../options/packing-options.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
@@ -25,11 +29,7 @@ export async function readSharedSecrets(
   cluster: string,
   identities: Identities,
 ): Promise<SharedSecrets> {
-  const key = clusterRecordKey(cluster);
-  const { hostSecrets } = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX }));
-  if (hostSecrets === undefined) return {};
-  const plain = await decryptBuffer(key, Buffer.from(hostSecrets, 'base64'), identities);
-  return z.record(z.string(), z.string()).parse(JSON.parse(plain.toString()));
+  return z.record(z.string(), z.string()).parse(JSON.parse(await unseal(await readRecord(store, cluster), identities)));
 }
 
 /** Gives the draft the receivers of the other hosts, except where it has its own. */
@@ -41,18 +41,55 @@ export function adoptReceivers(draft: SettingsDraft, shared: SharedSecrets): voi
   for (const key of WORDS.filter(isOpen)) draft.set(key, shared[key]!);
 }
 
-/** The draft must have recipients, and the key of the daemons. */
-export async function writeSharedSecrets(store: ObjectStore, cluster: string, draft: SettingsDraft): Promise<void> {
+export function hasReceiver(draft: SettingsDraft): boolean {
+  return draft.has('notifyUrlFile', 'notifyCommand');
+}
+
+/** Returns whether `init` has given some host of the cluster a receiver. That fact needs no key. */
+export async function doHostsNotify(store: ObjectStore, cluster: string): Promise<boolean> {
+  return (await readRecord(store, cluster)).hostsNotify === true;
+}
+
+/** Only a key in the private folder is shared, because any other one belongs to the user. */
+export function hasSharedKey(draft: SettingsDraft): boolean {
+  return draft.has('encryptionRecipients') && draft.get('identityFile') === draft.secretPath('identityFile');
+}
+
+/**
+ * Stores what further hosts need, unless the repository already has just that. A locked bucket may refuse to replace the record.
+ * @throws EtcdOpsError of the store.
+ */
+export async function shareWithHosts(store: ObjectStore, cluster: string, draft: SettingsDraft): Promise<void> {
+  const record = await readRecord(store, cluster);
+  const wanted = {
+    ...record,
+    ...(hasReceiver(draft) && { hostsNotify: true }),
+    ...(hasSharedKey(draft) && { hostSecrets: await sealSecrets(record, draft) }),
+  };
+  if (!isDeepStrictEqual(wanted, record)) await store.put(clusterRecordKey(cluster), encodeClusterRecord(wanted));
+}
+
+async function sealSecrets(record: ClusterRecord, draft: SettingsDraft): Promise<string> {
   const recipients = draft.values.get('encryptionRecipients')!;
-  const shared = {
+  const plain = JSON.stringify({
     identity: draft.readSecret('identityFile'),
+    // An age file does not name its recipients, and a new one must be able to open it.
+    recipients: recipients.toSorted().join(),
     ...Object.fromEntries([
       ...FILES.map((key) => [key, draft.readSecret(key)]),
       ...WORDS.map((key) => [key, draft.get(key)]),
     ]),
-  };
-  const sealed = await encryptBuffer(Buffer.from(JSON.stringify(shared)), await checkRecipients(recipients));
-  const key = clusterRecordKey(cluster);
-  const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX }));
-  await store.put(key, encodeClusterRecord({ ...record, hostSecrets: sealed.toString('base64') }));
+  });
+  const earlier = await orError(async () => await unseal(record, (await identitiesOf(await draft.options()))!));
+  if (earlier === plain) return record.hostSecrets!;
+  return (await encryptBuffer(Buffer.from(plain), await checkRecipients(recipients))).toString('base64');
+}
+
+async function unseal({ cluster, hostSecrets }: ClusterRecord, identities: Identities): Promise<string> {
+  if (hostSecrets === undefined) return '{}';
+  return String(await decryptBuffer(clusterRecordKey(cluster), Buffer.from(hostSecrets, 'base64'), identities));
+}
+
+async function readRecord(store: ObjectStore, cluster: string): Promise<ClusterRecord> {
+  return decodeClusterRecord(await store.get(clusterRecordKey(cluster), { bytesMax: RECORD_BYTES_MAX }));
 }

@@ -20,6 +20,8 @@ export const clusterRecordSchema = lazily(() =>
     specAt: timeField().exactOptional(),
     /** An age file in base64, with which `init` hands the key and the receivers of the daemons to further hosts. */
     hostSecrets: z.string().exactOptional(),
+    /** Set by `init` on a host that sends notifications, so that a further host without a key knows that it lacks them. */
+    hostsNotify: z.boolean().exactOptional(),
   }),
 );
 export type ClusterRecord = z.infer<ReturnType<typeof clusterRecordSchema>>;

@@ -1,0 +1,62 @@
+import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
+import { terminalLanguage } from '@etcd-ops/texts';
+import type { ChosenCluster } from './choose-cluster.ts';
+import type { InitContext } from './init-context.ts';
+import type { SettingsDraft } from './settings-draft.ts';
+import { doHostsNotify, hasReceiver } from './shared-secrets.ts';
+
+const FIRST = {
+  en: 'Which webhook is told of problems? Paste its URL (Slack, DingTalk, Feishu, WeCom or your own), or leave it empty.',
+  zh: '出现问题时通知哪个 webhook？请粘贴其 URL（Slack、钉钉、飞书、企业微信或自建），或留空。',
+};
+const FURTHER = {
+  en: 'The other hosts tell a webhook of problems, and this one must, too. Paste its URL.',
+  zh: '其他主机会把问题通知给一个 webhook，本机也必须如此。请粘贴其 URL。',
+};
+
+/**
+ * Asks for a webhook, unless a flag, the file or the secrets of the other hosts have named a receiver.
+ * @throws EtcdOpsError USAGE when this host would be silent among hosts that notify.
+ */
+export async function chooseReceiver(
+  { draft, ask, warnings }: InitContext,
+  store: ObjectStore,
+  { name, stored }: ChosenCluster,
+): Promise<void> {
+  const isExpected = stored?.spec !== undefined && (await doHostsNotify(store, name));
+  const url = hasReceiver(draft) ? undefined : await ask.secret(isExpected ? FURTHER : FIRST);
+  if (url !== undefined) {
+    draft.setSecret('notifyUrlFile', url);
+    draft.offer('notifyLanguage', terminalLanguage());
+  }
+  if (!hasReceiver(draft)) {
+    if (isExpected) throw silentHost(draft, stored.spec?.encryption !== undefined);
+    warnings.push({
+      en: 'Nobody is told of problems. Run init again with --notify-url.',
+      zh: '出现问题时不会通知任何人。请带上 --notify-url 再次运行 init。',
+    });
+  } else if (stored !== undefined && !isExpected) {
+    warnings.push({
+      en: 'If other hosts back this cluster up, they may notify nobody. Run init on each of them afterwards.',
+      zh: '若还有其他主机在备份该集群，它们可能不会通知任何人。请随后在每台主机上运行 init。',
+    });
+  }
+}
+
+function silentHost(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsError {
+  const withKey = {
+    en: "Give the recovery key with --identity-file: it opens their webhook and the daemons' key, and is not kept. With --notify-url instead, this host notifies but cannot prove backups.",
+    zh: '请用 --identity-file 给出恢复密钥：它会打开其他主机的 webhook 与守护进程的密钥，自身不会被保存。若改用 --notify-url，本机可以通知，但不能验证备份。',
+  };
+  const withUrl = {
+    en: `Give --notify-url, or write a notify-command into ${draft.path}.`,
+    zh: `请给出 --notify-url，或在 ${draft.path} 中写入 notify-command。`,
+  };
+  return new EtcdOpsError('USAGE', {
+    message: {
+      en: 'The other hosts send notifications, but this one would be silent when they are lost',
+      zh: '其他主机会发送通知，而它们丢失后本机将无法通知任何人',
+    },
+    remedy: isEncrypted && !draft.has('identityFile', 'identityCommand') ? withKey : withUrl,
+  });
+}
