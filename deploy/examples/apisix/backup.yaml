@@ -1,4 +1,4 @@
-# For the release `apisix` of the chart apisix/apisix, in the namespace apisix. Runbook: docs/operations/examples.md
+# For the release `apisix` of the chart apisix/apisix, in the namespace apisix. README.md has the runbook.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdBackup
 metadata:

@@ -1,5 +1,5 @@
 # For the release `kamaji-etcd` of the chart clastix/kamaji-etcd. One backup holds all tenants of this DataStore.
-# Runbook: docs/operations/examples.md
+# README.md has the runbook.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdBackup
 metadata:

@@ -1,4 +1,4 @@
-# For the release `milvus` of the chart milvus/milvus, in the namespace milvus. Runbook: docs/operations/examples.md
+# For the release `milvus` of the chart milvus/milvus, in the namespace milvus. README.md has the runbook.
 # This is the metadata alone: the vectors are files in Milvus' own bucket.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdBackup

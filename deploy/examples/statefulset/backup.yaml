@@ -1,4 +1,4 @@
-# Backs up the etcd of etcd.yaml into the store of the chart. Runbook: docs/operations/examples.md
+# Backs up the etcd of etcd.yaml into the store of the chart. README.md has the runbook.
 apiVersion: etcd-ops.io/v1alpha1
 kind: EtcdBackup
 metadata:

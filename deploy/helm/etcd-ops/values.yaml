@@ -118,6 +118,7 @@ fleet:
   # The restorers may then reach the ports 443 and 6443.
   kubeTargets: {}
   # For store.podIdentity: { eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/etcd-ops }
+  # The role must trust all service accounts whose name begins with etcd-ops.
   serviceAccountAnnotations: {}
   # The services may reach DNS, NATS, etcd's ports 2379 and 2380, port 443 and the port of store.endpoint.
   networkPolicies:

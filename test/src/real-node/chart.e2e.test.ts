@@ -13,6 +13,7 @@ import { closedEgress, memberHosts, tenantEtcd, tenantLimits, type TenantEtcd } 
 /** A checkout of an earlier version. The test then installs that one first, and upgrades it. */
 const EARLIER = process.env['ETCD_OPS_TEST_EARLIER'];
 const OPTIONS = { ...skipFor(missingRealNode() ?? missingOpenssl()), timeout: NODE_TIMEOUT_MS };
+const EXAMPLE = 'deploy/examples/statefulset/README.md';
 const PASSWORD = 'the-password-of-root';
 const BILLING: TenantEtcd = {
   namespace: 'billing',
@@ -55,7 +56,7 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
 
   async function addShop(): Promise<void> {
     await node.apply(...tenantLimits('shop', SHOP_PODS + 1));
-    await node.shell(`cd deploy/examples && ${commandOf('examples', 'kubectl apply -f statefulset/etcd.yaml')}`);
+    await node.shell(`cd deploy/examples && ${commandOf(EXAMPLE, 'kubectl apply -f statefulset/etcd.yaml')}`);
     await platform.apply('shop', ...tenantEtcd(LOCKS), ...closedEgress());
     await platform.untilMembersReady('shop');
     await platform.untilMembersReady('shop', 1, 'locks');
@@ -101,7 +102,7 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
     await platform.install(EARLIER);
     await Promise.all([addShop(), addBilling()]);
     await platform.apply('rival', manifest('EtcdBackup', 'theirs', { etcd: { endpoints: ['etcd-0.etcd.shop:2379'] } }));
-    await node.shell(commandOf('examples', 'kubectl -n shop wait etcdbackup/etcd --for=condition=Ready '));
+    await node.shell(commandOf(EXAMPLE, 'kubectl -n shop wait etcdbackup/etcd --for=condition=Ready '));
     await platform.untilReady('billing/etcdbackups/etcd');
   });
 
@@ -157,7 +158,7 @@ describe('the chart, installed by the manual on a real node', OPTIONS, () => {
 
   test('stops no etcd for Jobs that are refused, or that cannot reach the backups', async () => {
     const pods = await shopPodIds();
-    await node.shell(`cd deploy/examples && ${commandOf('examples', 'kubectl apply -f statefulset/restore.yaml')}`);
+    await node.shell(`cd deploy/examples && ${commandOf(EXAMPLE, 'kubectl apply -f statefulset/restore.yaml')}`);
     await platform.approve('shop/etcdtasks/restore');
     expect((await platform.untilPhase('shop/etcdtasks/restore', 'Failed')).message).toMatch(
       /maximum cpu usage per Container is 1.*restore\.jobs.*has not stopped etcd/,

@@ -3,9 +3,12 @@ import { join } from 'node:path';
 import { documentedCommands, RECORDED_BLOCK } from '../recipes/documented-commands.ts';
 import { ROOT } from './node-host.ts';
 
-/** Returns the first command of a page in docs/operations that begins with these words, from a block or from a sentence. */
+/**
+ * Returns the first command of a page that begins with these words, from a block or from a sentence.
+ * The name is that of a page in docs/operations, or the path of another page.
+ */
 export function commandOf(name: string, beginning: string): string {
-  const page = `docs/operations/${name}.md`;
+  const page = name.endsWith('.md') ? name : `docs/operations/${name}.md`;
   const inBlocks = [...documentedCommands(ROOT, page), ...documentedCommands(ROOT, page, RECORDED_BLOCK)];
   const inSentences = readFileSync(join(ROOT, page), 'utf8').match(/(?<= `)[^`\n]+(?=`)/g) ?? [];
   const found = [...inBlocks.map(({ text }) => text), ...inSentences].find((text) => text.startsWith(beginning));

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { globSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { documentedCommands, RECORDED_BLOCK, twinOf } from './documented-commands.ts';
@@ -9,6 +9,7 @@ const pagesIn = (folder: string): string[] =>
 
 const TRANSLATED = [
   'README.md',
+  ...globSync('deploy/**/README.zh.md', { cwd: repository }).map((twin) => twin.replace('.zh.md', '.md')),
   ...pagesIn('docs/zh').map((name) => `docs/${name}`),
   ...pagesIn('docs/operations').map((name) => `docs/operations/${name}`),
 ];

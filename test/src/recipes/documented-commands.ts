@@ -28,7 +28,7 @@ const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
 /** Returns the path of the Chinese twin of an English page. */
 export function twinOf(page: string): string {
-  return page === 'README.md' ? 'README.zh.md' : page.replace('docs/', 'docs/zh/');
+  return page.startsWith('docs/') ? page.replace('docs/', 'docs/zh/') : page.replace(/\.md$/, '.zh.md');
 }
 
 /** The editions of the manual. `pathOf` takes the path of an English page. */

@@ -49,7 +49,7 @@ for (const scenario of named.length > 0 ? named : SCENARIOS) {
   await Promise.all(
     EDITIONS.map(async ({ pathOf, locale }) => {
       for (const [name, outcomes] of Map.groupBy(await runScenario(scenario, locale), (one) => one.name)) {
-        const page = pathOf(`${PAGES}/${name}.md`);
+        const page = pathOf(name.endsWith('.md') ? name : `${PAGES}/${name}.md`);
         const path = join(repository, page);
         writeFileSync(path, withOutputs(readFileSync(path, 'utf8'), outcomes, RECORDED_BLOCK));
         recorded.set(page, [...(recorded.get(page) ?? []), ...outcomes]);

@@ -14,6 +14,7 @@ fail() {
 }
 
 # show PAGE EXIT_CODE COMMAND: after another exit code, the command is not recorded, and the scenario fails at its end.
+# PAGE is the name of a page in docs/operations, or the path of another page.
 show() {
   output=$(eval "$3" 2>&1 </dev/null)
   code=$?

@@ -12,7 +12,7 @@ ctl put /config/limits 100
 show encryption 0 'age-keygen -o key.txt'
 show encryption 0 'age-keygen -o escrow.txt'
 show encryption 0 '(age-keygen -y key.txt && age-keygen -y escrow.txt) > recipients.txt'
-show encryption 0 'etcd-ops snapshot --once --encryption-recipients-file recipients.txt --log-level warn'
+show encryption 0 'etcd-ops snapshot --once --preset recommended --encryption-recipients-file recipients.txt --log-level warn'
 show encryption 0 'etcd-ops check --no-etcd --no-probe --identity-file escrow.txt'
 show encryption 13 'etcd-ops restore --data-dir restored'
 show encryption 0 'etcd-ops restore --data-dir restored --identity-file key.txt'
@@ -32,20 +32,17 @@ show copies 0 'etcd-ops copy --kept-only --keep-daily 30 --bucket /var/backups/e
 show copies 0 'etcd-ops gc apply --yes --keep-daily 30 $off_site'
 show copies 0 'etcd-ops check --no-etcd --no-probe --max-age 25h --max-delta-age 15m $off_site'
 
-show locked-buckets 0 'mc mb --with-lock minio/etcd-backups'
-show locked-buckets 0 'mc retention set --default compliance 30d minio/etcd-backups'
-show locked-buckets 0 'mc ilm rule add --noncurrent-expire-days 30 --expire-delete-marker minio/etcd-backups'
+show deploy/buckets/README.md 0 'mc mb --with-lock minio/etcd-backups'
+show deploy/buckets/README.md 0 'mc retention set --default compliance 30d minio/etcd-backups'
+show deploy/buckets/README.md 0 'mc ilm rule add --noncurrent-expire-days 30 --expire-delete-marker minio/etcd-backups'
 export ETCD_OPS_STORAGE_PROVIDER=S3 ETCD_OPS_BUCKET=etcd-backups ETCD_OPS_CLUSTER_NAME=prod
 start_daemon --state-dir /var/lib/state-s3
 put_stored /config/limits 250
 put_stored /orders/1 paid
 show storage 0 'etcd-ops check --no-etcd --storage-provider S3 --bucket etcd-backups --cluster-name prod'
 stop $daemon
-show locked-buckets 0 'etcd-ops list'
 show locked-buckets 0 'etcd-ops protect --yes'
 
-mc rm "$(mc find minio/etcd-backups/prod/t00000001/delta | sort | tail -n 1)" >rm.log
-show locked-buckets 5 'etcd-ops restore --data-dir restored'
 mc rm --recursive --force minio/etcd-backups/prod/ >rm.log
 show locked-buckets 6 'etcd-ops restore --data-dir restored'
 whole=$(echo "$output" | grep -om 1 -- '--store-as-of [0-9T:.-]*Z')

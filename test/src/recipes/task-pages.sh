@@ -63,7 +63,7 @@ show copies 0 'etcd-ops import --from-dir ~/default.bkp --from-cluster-name etcd
 
 mkdir -p /etc/kubernetes/pki && cp ca.crt /etc/kubernetes/pki/ && cp client.key /etc/kubernetes/pki/sa.key
 age-keygen -o files-key.txt 2>age.log && age-keygen -y files-key.txt >files-key.pub
-show kubernetes 0 'etcd-ops snapshot --once --with-files /etc/kubernetes --files-recipients "$(cat files-key.pub)" --log-level warn'
+show kubernetes 0 'etcd-ops snapshot --once --preset recommended --with-files /etc/kubernetes --files-recipients "$(cat files-key.pub)" --log-level warn'
 show kubernetes 0 'etcd-ops restore --files-to /var/tmp/files --identity-file files-key.txt'
 
 show retention 0 'etcd-ops gc plan --keep-daily 30 --keep-monthly 12 --point-in-time-window 7d'
@@ -108,7 +108,7 @@ export ETCD_OPS_NATS_URL=nats://nats:4222
 etcd-ops up --config clusters.yaml --nats $ETCD_OPS_NATS_URL 2>up.log &
 up=$!
 await 'grep -q full-stored up.log'
-show fleet 0 'etcd-ops cluster add --cluster-name staging --endpoints http://10.0.0.2:2379 --bucket /var/backups/fleet --label env=staging'
+show fleet 0 'etcd-ops cluster add --preset recommended --cluster-name staging --endpoints http://10.0.0.2:2379 --bucket /var/backups/fleet --label env=staging'
 await '[ "$(grep -c full-stored up.log)" -ge 2 ]'
 show fleet 0 'etcd-ops cluster edit --cluster-name staging --set snapshots.schedule="0 */6 * * *"'
 stop $up

@@ -7,7 +7,7 @@
 {{- /* A single server and a cluster keep their streams in different ways. Only an installed release can be asked. */}}
 {{- $running := dig "spec" "replicas" 0 (lookup "apps/v1" "StatefulSet" $namespace "nats") | int }}
 {{- if and $running (ne $running $count) }}
-{{- fail (printf "fleet.nats.replicas: NATS runs with %d and cannot be changed to %d in place; see docs/operations/helm.md" $running $count) }}
+{{- fail (printf "fleet.nats.replicas: NATS runs with %d and cannot be changed to %d in place; see the chart's README.md" $running $count) }}
 {{- end }}
 {{- $nodes := list }}
 {{- range until $count }}{{ $nodes = append $nodes (printf "nats-%d=nats-%d.nats-nodes.%s.svc" . . $namespace) }}{{ end }}

@@ -5,7 +5,7 @@ import { quietTime, runTask } from './story-steps.ts';
 
 /** Keys are deleted; then two members lose their volumes and stay down. */
 export async function plainStatefulSet(site: ManualSite): Promise<void> {
-  const next = site.page('examples').section('A plain StatefulSet');
+  const next = site.page('deploy/examples/statefulset/README.md').whole();
   await next();
   const etcd = await site.etcdOf('shop');
   await etcd('etcdctl put /orders/1001 paid; etcdctl put /orders/1002 shipped; etcdctl del --prefix /orders/');
@@ -19,7 +19,7 @@ export async function plainStatefulSet(site: ManualSite): Promise<void> {
 
 /** Routes are deleted; a wrong change is made; then all members lose their volumes, and start again empty. */
 export async function apisix(site: ManualSite): Promise<void> {
-  const next = site.page('examples').section('APISIX');
+  const next = site.page('deploy/examples/apisix/README.md').whole();
   await site.run('kubectl create namespace apisix');
   const compaction = { ETCD_AUTO_COMPACTION_MODE: 'periodic', ETCD_AUTO_COMPACTION_RETENTION: '1h' };
   await site.installEtcd('apisix', [bitnamiEtcd('apisix', { image: 'bitnamilegacy/etcd:latest' }, compaction)]);
@@ -46,7 +46,7 @@ export async function apisix(site: ManualSite): Promise<void> {
 
 /** All members lose their volumes, and start again empty. */
 export async function milvus(site: ManualSite): Promise<void> {
-  const next = site.page('examples').section('Milvus');
+  const next = site.page('deploy/examples/milvus/README.md').whole();
   await site.run('kubectl create namespace milvus');
   const lifecycle = { preStop: { exec: { command: ['/opt/bitnami/scripts/etcd/prestop.sh'] } } };
   const settings = {

@@ -11,7 +11,7 @@ const BACKUP = `${NAMESPACE}/etcdbackups/kamaji-etcd`;
 
 /** A real API server is the tenant, with an etcd user for its prefix. It deletes a namespace, and makes a wrong change; then etcd is lost. */
 export async function kamaji(site: ManualSite): Promise<void> {
-  const next = site.page('examples').section('A Kamaji data store');
+  const next = site.page('deploy/examples/kamaji/README.md').whole();
   const authority = await addCertificates(site, NAMESPACE, 'kamaji-etcd-certs');
   const root = authority.issue('root');
   await site.apply(NAMESPACE, [

@@ -62,9 +62,9 @@ export class ManualSite implements AsyncDisposable {
     this.kubelet = this.#started.use(new Kubelet(this.kubernetes, join(this.directory, 'pods')));
   }
 
-  page(name: string): RecordedPage {
-    const page = this.#pages.get(name) ?? new RecordedPage(REPOSITORY, name, (...given) => this.run(...given));
-    this.#pages.set(name, page);
+  page(path: string): RecordedPage {
+    const page = this.#pages.get(path) ?? new RecordedPage(REPOSITORY, path, (...given) => this.run(...given));
+    this.#pages.set(path, page);
     return page;
   }
 

@@ -9,7 +9,7 @@ const EXAMPLE_TIME = '2026-12-01T10:00:00Z';
 
 /** The resources of operator.md, for an etcd with TLS and a password that is named by its Service. */
 export async function operatorPage(site: ManualSite): Promise<void> {
-  const page = site.page('operator');
+  const page = site.page('docs/operations/operator.md');
   const authority = await addCertificates(site, 'billing', 'etcd-members', ['etcd.billing.svc']);
   const client = authority.issue('client');
   await site.apply('billing', [

@@ -9,8 +9,8 @@ import { ManualSite, REPOSITORY } from './manual-site.ts';
 import { operatorPage } from './operator-story.ts';
 
 /**
- * Part of bin/refresh-manual: follows helm.md, operator.md and examples.md on a real API server, and writes the output into their blocks
- * `console recorded`. It runs in namespaces of its own, where the names of Services resolve.
+ * Part of bin/refresh-manual: follows helm.md, operator.md and the READMEs of the chart and the examples on a real API server, and writes
+ * the output into their blocks `console recorded`. It runs in namespaces of its own, where the names of Services resolve.
  * Usage: record-pages.ts [--rendered DIRECTORY] [STORY...]
  * The story `helm` is the rest of helm.md, and needs another story before it.
  * The directory may have `<namespace>.yaml` from `helm template` of a product's chart, which then replaces its stand-in.
@@ -25,7 +25,7 @@ const { values, positionals } = parseArgs({
 
 async function record(): Promise<void> {
   await using site = await ManualSite.start(values.rendered);
-  const helm = site.page('helm');
+  const helm = site.page('docs/operations/helm.md');
   await helm.section('Install')();
   const isWhole = positionals.length === 0;
   const chosen = Object.entries(STORIES).filter(([name]) => isWhole || positionals.includes(name));
@@ -43,7 +43,7 @@ async function record(): Promise<void> {
   await using _ = await site.forwardNats();
   await helm.section('Add a cluster')();
   await helm.section('Upgrade the release')();
-  await helm.section('Keys')();
+  await site.page('deploy/helm/etcd-ops/README.md').section('Keys')();
   await helm.section('Uninstall')();
   site.writePages();
 }

@@ -15,29 +15,37 @@ export type Shell = (command: string, variables: Variables) => Promise<string>;
 /** Runs the next block of a section, and returns the output of its last command. */
 export type NextBlock = (variables?: Variables) => Promise<string>;
 
-/** A page of docs/operations with its Chinese twin. The commands are read from the page, so what it shows is what has run. */
+/** A page with its Chinese twin. The commands are read from the page, so what it shows is what has run. */
 export class RecordedPage {
   readonly #repository: string;
-  readonly #name: string;
+  readonly #path: string;
   readonly #shell: Shell;
   readonly #english: Outcome[] = [];
   readonly #chinese: Outcome[] = [];
 
-  constructor(repository: string, name: string, shell: Shell) {
+  constructor(repository: string, path: string, shell: Shell) {
     this.#repository = repository;
-    this.#name = `docs/operations/${name}.md`;
+    this.#path = path;
     this.#shell = shell;
-    const [english, chinese] = [this.#name, twinOf(this.#name)].map((page) =>
+    const [english, chinese] = [this.#path, twinOf(this.#path)].map((page) =>
       documentedCommands(repository, page, RECORDED_BLOCK).map(({ text }) => text),
     );
-    if (english!.join() !== chinese!.join()) throw new Error(`${name}.md and its twin have different commands`);
+    if (english!.join() !== chinese!.join()) throw new Error(`${path} and its twin have different commands`);
   }
 
   section(heading: string): NextBlock {
-    const blocks = [...this.#textOf(heading).matchAll(RECORDED_BLOCK)];
+    return this.#blocksOf(this.#textOf(heading), `"${heading}" of ${this.#path}`);
+  }
+
+  whole(): NextBlock {
+    return this.#blocksOf(this.#read(), this.#path);
+  }
+
+  #blocksOf(text: string, place: string): NextBlock {
+    const blocks = [...text.matchAll(RECORDED_BLOCK)];
     return async (variables = {}) => {
       const [, , kind = '', block] = blocks.shift() ?? [];
-      if (block === undefined) throw new Error(`"${heading}" of ${this.#name} has no further block`);
+      if (block === undefined) throw new Error(`${place} has no further block`);
       let output = '';
       for (const command of commandsOf(kind, block)) {
         output = await this.#shell(command, variables);
@@ -59,18 +67,22 @@ export class RecordedPage {
 
   write(): void {
     for (const [page, outcomes] of Object.entries({
-      [this.#name]: this.#english,
-      [twinOf(this.#name)]: this.#chinese,
+      [this.#path]: this.#english,
+      [twinOf(this.#path)]: this.#chinese,
     })) {
       const path = join(this.#repository, page);
       writeFileSync(path, withOutputs(readFileSync(path, 'utf8'), outcomes, RECORDED_BLOCK));
     }
   }
 
+  #read(): string {
+    return readFileSync(join(this.#repository, this.#path), 'utf8');
+  }
+
   #textOf(heading: string): string {
-    const sections = readFileSync(join(this.#repository, this.#name), 'utf8').split(/^## /m);
+    const sections = this.#read().split(/^## /m);
     const found = sections.find((section) => section.startsWith(`${heading}\n`));
-    if (found === undefined) throw new Error(`${this.#name} has no section "${heading}"`);
+    if (found === undefined) throw new Error(`${this.#path} has no section "${heading}"`);
     return found;
   }
 }

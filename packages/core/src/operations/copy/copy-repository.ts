@@ -16,6 +16,20 @@ import { planCopy, type CopyItem, type CopyPlan, type CopyPlanOptions, type Copy
 import type { CopyScope } from './copy-scope.ts';
 import type { Warning } from '../../base/warnings.ts';
 
+// A copy adds to one repository what another has and it lacks.
+//
+// 1. It holds the source against retention, and lists both sides once.
+// 2. copy-scope.ts selects fulls and deltas, and beyond-policy.ts leaves out what the target's retention would remove at once.
+// 3. copy-plan.ts orders them in stages: the newest chain first, and in a chain the full, its manifest, and then its deltas.
+// 4. copy-object.ts checks each object in transit. If a merged delta proves damaged, the smaller ones that it covers are planned after all.
+//
+// Deltas that a larger one covers, incomplete fulls, holds, marks and files of other programs stay behind.
+//
+// What always holds:
+// - The target is a valid repository at every moment, though it may show a gap until the copy ends.
+// - Nothing is overwritten or deleted, so a copy may be interrupted, repeated, or run beside another.
+// - An object that fails a check never becomes visible, and nothing is decrypted.
+
 const PARALLEL_DEFAULT = 4;
 
 export interface CopyProgress {

@@ -25,6 +25,25 @@ import { asIt, isUnreadableHere, UNREADABLE_REMEDY, unreadableFinding } from './
 import { verdictOf, type Finding, type VerifyDepth, type VerifyReport } from './verify-report.ts';
 import { leasesOf, scopeOf, type Scoped, type VerifyScope } from './verify-scope.ts';
 
+// A verification reads the backups, and a proof compares them with the cluster. Each depth includes the ones before it:
+//
+// 1. listing-findings.ts judges names, sizes and chains.
+// 2. check-full-object.ts and check-delta-object.ts read every byte, and shared-revisions.ts compares deltas that overlap.
+// 3. prove-chain.ts restores a chain, and compares its HashKV with later fulls and with witnesses. That finds whatever would break a
+//    restore, and a sound chain with other data than the cluster's. prove-outcome.ts then judges the newest state by the quota, which finds
+//    a database that is exact but refuses writes.
+//
+// The uploader runs prove-edge.ts at each full. It compares the full with the deltas before it, row by row, and so finds wrong deltas, a
+// full of a corrupt member, and an unnoticed fork. proof-doubts.ts in repository/ decides which side is then in doubt.
+//
+// A witness is a hash that a member reported for one revision; the maintainer collects them after compactions. It is unusable for a chain
+// to which it does not apply. A proof is `open` if nothing could be compared.
+//
+// What always holds:
+// - A problem of an object is a finding, not an error, so it never hides the next one.
+// - An object that cannot be read here, or that retention removed meanwhile, does not count as damaged.
+// - Only fulls that came from the cluster confirm a chain.
+
 const PROOF_REMEDY = 'Do not trust this chain alone. See "A proof failed" in docs/operations/retention.md.';
 
 export interface VerifyOptions {

@@ -10,6 +10,19 @@ import { RemoteStore } from './remote-store.ts';
 import { retryingBucket } from './retrying-bucket.ts';
 import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } from '../common/store-spec.ts';
 
+// All object storage services share this folder. A call passes these layers, from the caller to the service:
+//
+// 1. remote-store.ts is the ObjectStore. It applies the prefix, and splits a call into requests: pages (remote-list.ts), resumed reads
+//    (remote-read.ts), and parts (multipart-upload.ts) or, for a store that takes bytes only in order, pieces (resumable-upload.ts).
+// 2. retrying-bucket.ts repeats a request until its deadline.
+// 3. This file limits the requests in flight, and the rate of uploads.
+// 4. An adapter in s3/, oss/, azure/ or gcs/ sends the request, with the checksum that its service checks. remote-bucket.ts is its contract.
+//
+// What always holds:
+// - Requests are retried in one layer only. The retries of the SDKs are off.
+// - An object becomes visible only when all its bytes have arrived.
+// - A server that ignores "only if absent" is detected (conditional-puts.ts), and one that lists out of byte order is refused.
+
 interface BucketLoadLimits {
   requestsInFlightMax: number;
   /** Upload rate. */
