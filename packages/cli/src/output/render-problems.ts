@@ -1,11 +1,19 @@
 import { describeProblem, type DescribedProblem, type HealthProblem } from '@etcd-ops/actions/health';
-import { formatAgo, formatCount, formatNumberOf, visibleShellWord, type Language } from '@etcd-ops/texts';
+import {
+  formatAgo,
+  formatCount,
+  formatNumberOf,
+  formatSpan,
+  isInFuture,
+  visibleShellWord,
+  type Language,
+} from '@etcd-ops/texts';
 import { reachFlags, withReachInText } from './reach-flags.ts';
 
 const EN = {
   verdict: (name: string, count: number) => `${name}: ${formatNumberOf(count, 'problem')}`,
   severities: { critical: 'CRITICAL', warning: 'WARNING' },
-  since: (ago: string) => `since ${ago}`,
+  lasts: (span: string) => `for ${span}`,
   seenNow: 'seen just now',
   head: (severity: string, age: string, message: string) => `${severity} (${age}): ${message}`,
   manual: (page: string) => `Manual: ${page}`,
@@ -14,7 +22,7 @@ const EN = {
 const ZH: typeof EN = {
   verdict: (name, count) => `${name}：有 ${formatCount(count)} 个问题`,
   severities: { critical: '严重', warning: '警告' },
-  since: (ago) => `始于 ${ago}`,
+  lasts: (span) => `已持续 ${span}`,
   seenNow: '刚刚发现',
   head: (severity, age, message) => `${severity}（${age}）：${message}`,
   manual: (page) => `手册：${page}`,
@@ -53,11 +61,17 @@ export function renderProblems(
 ): string {
   const texts = TEXTS[language];
   const paragraphs = problems.map(({ severity, since, message, advice, command, manual }) => {
-    const age = since === undefined ? texts.seenNow : texts.since(formatAgo(since, nowMs, language));
-    const head = texts.head(texts.severities[severity], age, message);
+    const head = texts.head(texts.severities[severity], ageOf(since, nowMs, language), message);
     return [head, `  ${advice}`, `    ${command.map(visibleShellWord).join(' ')}`, `  ${texts.manual(manual)}`].join(
       '\n',
     );
   });
   return [texts.verdict(name, problems.length), ...paragraphs].join('\n\n');
+}
+
+function ageOf(since: string | undefined, nowMs: number, language: Language): string {
+  if (since === undefined) return TEXTS[language].seenNow;
+  const sinceMs = Date.parse(since);
+  if (isInFuture(sinceMs, nowMs)) return formatAgo(since, nowMs, language);
+  return TEXTS[language].lasts(formatSpan(nowMs - sinceMs, language));
 }

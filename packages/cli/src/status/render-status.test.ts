@@ -104,7 +104,7 @@ test('problems come first, each with its age, its command and its page', () => {
     '    etcd-ops service uploader',
     '  Manual: docs/operations/monitoring.md#backups-stand-still',
     '',
-    'CRITICAL (since 5 min ago): etcd refuses writes, because its database has reached the quota (NOSPACE).',
+    'CRITICAL (for 5 min): etcd refuses writes, because its database has reached the quota (NOSPACE).',
     '  Make room, and disarm the alarm:',
     '    etcd-ops recover space --cluster-name prod',
     '  Manual: docs/operations/database-full.md',
@@ -228,7 +228,7 @@ test('speaks Chinese as well, with the remedy for the very cause of a failure', 
   const status = { problems, next: { gc: iso(-90) }, failures: [failure], repository: { ...WELL, newestFull } };
   const text = render([shown(status)], { language: 'zh', verbose: true });
   expect(text).toMatch(
-    /^prod：有 1 个问题\n\n严重（始于 30 秒前）：增量备份失败：存储操作失败：prod\/a.*\n +文件系统是只读的：/,
+    /^prod：有 1 个问题\n\n严重（已持续 30 秒）：增量备份失败：存储操作失败：prod\/a.*\n +文件系统是只读的：/,
   );
   expect(text).toContain('手册：docs/zh/operations/monitoring.md#backups-stand-still');
   expect(text).toMatch(/上次全量备份 +revision 1,700，1\.0 kB，2026-11-20 11:58:20Z（100 秒前）/);
