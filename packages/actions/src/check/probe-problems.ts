@@ -12,10 +12,10 @@ const OUTAGES: readonly ProblemId[] = [
 
 /** The problems that are the cause of a finding, beside those that `REPORTED_AS` names. */
 const CAUSES: Readonly<Record<string, readonly ProblemId[]>> = {
-  'etcd.endpoint': [...OUTAGES, 'member-down', 'member-joining'],
+  'etcd.endpoint': [...OUTAGES, 'member-down', 'member-returned', 'member-joining'],
   'etcd.quorum': OUTAGES,
   'etcd.lag': [...OUTAGES, 'member-down', 'member-behind'],
-  'etcd.members': [...OUTAGES, 'member-down', 'member-removed', 'member-joining', 'member-address'],
+  'etcd.members': [...OUTAGES, 'member-down', 'member-removed', 'member-returned', 'member-joining', 'member-address'],
   'etcd.data': ['corrupt'],
   'etcd.space': ['refuses-writes', 'almost-full'],
   'etcd.alarms': ['refuses-writes', 'corrupt'],

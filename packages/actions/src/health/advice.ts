@@ -137,8 +137,8 @@ function outsiderAdvice({ facts: { removed = [], endpoints }, members, listed }:
       problem: 'member-foreign',
       members: [word],
       message: {
-        en: `The etcd at ${urls} is not the member ${word}: it runs as the cluster ${id}, as after a start without data and with --initial-cluster-state new.`,
-        zh: `${urls} 上的 etcd 不是成员 ${word}：它属于集群 ${id}，通常是因为在没有数据时以 --initial-cluster-state new 启动。`,
+        en: `The etcd at ${urls} is not the member ${word}: it runs as the cluster ${id}, as after a recovery without it, or a start without data and with --initial-cluster-state new.`,
+        zh: `${urls} 上的 etcd 不是成员 ${word}：它属于集群 ${id}，通常是因为恢复时没有包含它，或它在没有数据时以 --initial-cluster-state new 启动。`,
       },
       command: runCommand(['recover', 'member', word], {
         en: 'Get its settings, and let it join',

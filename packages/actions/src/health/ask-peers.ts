@@ -68,10 +68,12 @@ export interface PeerCluster {
   clusterId: bigint;
   /** The cluster had a quorum once, so it may have taken writes. */
   hadQuorum: boolean;
+  /** Of its members. */
+  names: string[];
 }
 
 /** A member publishes its client URLs through raft as soon as there is a quorum; restored data has none. */
-const membersSchema = z.array(z.object({ clientURLs: z.array(z.string()).optional() }));
+const membersSchema = z.array(z.object({ name: z.string().default(''), clientURLs: z.array(z.string()).optional() }));
 
 /**
  * Asks an etcd for its cluster on a peer URL, where it answers even while it waits for a quorum (etcd
@@ -83,7 +85,8 @@ export async function clusterOfPeer(peerUrl: string, tls: EtcdTlsAccess | undefi
     return await getFromEtcd({ endpoint: peerUrl, tls, path: '/members' }, async (answer) => {
       const clusterId = BigInt(`0x${String(answer.headers['x-etcd-cluster-id'])}`);
       const members = membersSchema.parse(JSON.parse(await bodyOf(answer)));
-      return { clusterId, hadQuorum: members.some(({ clientURLs = [] }) => clientURLs.length > 0) };
+      const hadQuorum = members.some(({ clientURLs = [] }) => clientURLs.length > 0);
+      return { clusterId, hadQuorum, names: members.map(({ name }) => name) };
     });
   } catch {
     return undefined;

@@ -18,7 +18,9 @@ export function judgeMembers(etcd: EtcdFacts): HealthProblem[] {
     sides === undefined
       ? [...judgeVotes(etcd), ...judgeData(etcd), ...judgeSpace(etcd)]
       : [{ id: 'split', facts: { sides } }];
-  if (removed !== undefined) problems.push({ id: 'member-removed', facts: { members: removed } });
+  const returned = returnedOf(etcd);
+  if (returned.length > 0) problems.push({ id: 'member-returned', facts: { members: returned } });
+  else if (removed !== undefined) problems.push({ id: 'member-removed', facts: { members: removed } });
   return problems.map((problem) => ({ ...problem, since: etcd.problemsSince?.[problem.id] }));
 }
 
@@ -32,7 +34,14 @@ function names(members: readonly Member[]): string[] {
   return members.map(({ name }) => name);
 }
 
-function judgeVotes({ members, verdict }: EtcdFacts): HealthProblem[] {
+/** Beside a learner that stands for a former member, those that run outside of the cluster were left out of a recovery. */
+function returnedOf({ members, removed = [] }: EtcdFacts): string[] {
+  const awaited = members.find(({ learner, replacement }) => learner === true && replacement === true);
+  return [...new Set(awaited && [...(awaited.foreign === true ? [awaited.name] : []), ...removed])];
+}
+
+function judgeVotes(etcd: EtcdFacts): HealthProblem[] {
+  const { members, verdict } = etcd;
   const voting = members.filter(({ learner }) => learner !== true);
   const silent = voting.filter(({ version }) => version === undefined);
   const counts = { voters: verdict?.voters ?? voting.length, answering: voting.length - silent.length };
@@ -55,7 +64,7 @@ function judgeVotes({ members, verdict }: EtcdFacts): HealthProblem[] {
   if (behind.length > 0) problems.push({ id: 'member-behind', facts: { members: behind } });
   // Each command repairs one member, and the next one shows after it.
   const learner = members.find((member) => member.learner === true && member.differs !== true);
-  if (learner !== undefined) {
+  if (learner !== undefined && !returnedOf(etcd).includes(learner.name)) {
     const { name: member, peerUrl = '', state, version, replacement = false } = learner;
     const isRunning = version !== undefined || state === 'unreachable';
     const isWanted = isVoteWanted(counts.voters, replacement);

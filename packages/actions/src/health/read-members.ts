@@ -39,6 +39,7 @@ import { splitRefusal } from './need-facts.ts';
 import { readSideWrites } from './side-writes.ts';
 import {
   besideMajority,
+  findLeftOut,
   findReturned,
   findWaysIn,
   majorityElsewhere,
@@ -204,11 +205,12 @@ export class MemberReader implements Disposable {
     }
     const { sides, removed } = await findSides([...new Set([...ways.links, ...links.values(), ...kin])], listed, call);
     if (sides.length > 0) return { atMs, endpoints, ...(await splitFacts(sides, split !== 'sides', call)) };
-    removed.push(...outdated);
     const elsewhere = known === undefined ? [] : await majorityElsewhere(known, listed, this.#access);
     if (elsewhere.length > 0) failure ??= besideMajority(urls, elsewhere);
     const found = await this.#observe(listed, { ways, links }, call);
     const clusterId = this.#clusterId ?? 0n;
+    const leftOut = known === undefined ? [] : await findLeftOut(known, { members: found, clusterId }, this.#access);
+    removed.push(...outdated, ...leftOut.filter((one) => !outdated.some(({ id }) => id === one.id)));
     const isSmall = found.every(({ status }) => (status?.dbInUseBytes ?? 0) <= HASHED_BYTES_MAX);
     const isHashed = (hash === 'always' || (hash === 'auto' && isSmall)) && !(isMajorityEnough && found.length === 1);
     const members = isHashed

@@ -19,11 +19,15 @@ describe('one endpoint of three members', skipFor(missingServers()), () => {
       localEndpoints: endpoints,
       ...nextMembership(undefined, members),
     };
-    const expectProblem = async (changes: Partial<RecordedCluster>, problem: object): Promise<void> =>
+    const further: string[] = [];
+    const expectProblem = async (changes: Partial<RecordedCluster>, ...problems: object[]): Promise<void> =>
       await eventually(async () => {
-        using reader = new MemberReader({ endpoints, recorded: { ...recorded, ...changes } }, { isPolling: true });
+        using reader = new MemberReader(
+          { endpoints: [...endpoints, ...further], recorded: { ...recorded, ...changes } },
+          { isPolling: true },
+        );
         const facts = await reader.observe({ hash: 'never', split: 'sides' });
-        expect(judgeMembers(describeEtcd(assessCluster(facts)))).toMatchObject([problem]);
+        expect(judgeMembers(describeEtcd(assessCluster(facts)))).toMatchObject(problems);
       });
     const first = etcd.members[0]!;
     await first.kill();
@@ -43,5 +47,19 @@ describe('one endpoint of three members', skipFor(missingServers()), () => {
     // A rebuild would have raised its revision above theirs.
     await fetch(`${first.endpoint}/v3/kv/put`, { method: 'POST', body: JSON.stringify({ key: btoa('later') }) });
     await expectProblem(changes, { id: 'member-removed', facts: { members: ['m2', 'm3'] } });
+
+    // A recovery over ssh adds a learner for the first member that it leaves out. The second one is found without a quorum, too.
+    const second = etcd.members[1]!;
+    const body = JSON.stringify({ peerURLs: [second.peerUrl], isLearner: true });
+    await fetch(`${first.endpoint}/v3/cluster/member/add`, { method: 'POST', body });
+    await expectProblem(changes, { id: 'member-returned', facts: { members: ['m2', 'm3'] } });
+    further.push(...etcd.endpoints.slice(1));
+    await expectProblem(changes, { id: 'member-returned', facts: { members: ['m2', 'm3'] } });
+    await second.kill();
+    await expectProblem(
+      changes,
+      { id: 'member-joining', facts: { member: 'm2' } },
+      { id: 'member-returned', facts: { members: ['m3'] } },
+    );
   });
 });

@@ -3,7 +3,7 @@ import { listMembers, type CallOptions, type EtcdAccess, type MemberInfo } from 
 import { manual } from './advice.ts';
 import type { Link } from './ask-endpoint.ts';
 import { clusterOfPeer, hangs, listeningAddresses } from './ask-peers.ts';
-import { isAccessFailure, memberName, type MemberFacts } from './member-facts.ts';
+import { isAccessFailure, memberName, type ClusterFacts, type MemberFacts } from './member-facts.ts';
 import { isAmong, isLoopback, ownClientUrls, sharesPeerUrl, trustedUrls, urlsFromHere } from './member-urls.ts';
 import { Refusal } from './way-out.ts';
 
@@ -34,7 +34,12 @@ export async function findWaysIn(
   if (recorded === undefined || given.some(({ facts }) => isAccessFailure(facts.failure))) return { links: given };
   const isOurs = ({ facts }: Link): boolean => facts.status?.clusterId === recorded.clusterId;
   const hasServed = ({ facts }: Link): boolean => facts.readRevision !== undefined;
-  if (given.filter(isOurs).some(hasServed)) return { links: given, recorded };
+  const current = given.filter(isOurs).find(hasServed);
+  if (current !== undefined) {
+    const isOutdated = (link: Link): boolean =>
+      link.facts.status !== undefined && superseded([link], current, recorded).length > 0;
+    return { links: given.map((link) => (isOutdated(link) ? ofCluster(link, recorded.clusterId) : link)), recorded };
+  }
   const foreign = given.filter((link) => link.facts.status !== undefined && !isOurs(link));
   const impostors = await Promise.all(foreign.map(async (link) => await identify(link, call)));
   const local = [
@@ -112,6 +117,30 @@ export function superseded(
       ? []
       : former.filter(({ id }) => id === facts.status!.memberId).map((member) => ({ ...member, ...facts })),
   );
+}
+
+/**
+ * Returns the former members that run the cluster from before a recovery, with or without a quorum. A learner stands for one member that was
+ * left out, because etcd accepts no second one. While it does, the others are sought at their peer URLs, which are open without a quorum.
+ */
+export async function findLeftOut(
+  { former }: RecordedCluster,
+  { members, clusterId }: Pick<ClusterFacts, 'members' | 'clusterId'>,
+  { endpoints, tls }: Pick<EtcdAccess, 'endpoints' | 'tls'>,
+): Promise<MemberFacts[]> {
+  if (!members.some(({ isLearner, replaces }) => isLearner && replaces !== undefined)) return [];
+  const ifRunning = async (member: MemberInfo): Promise<MemberFacts[]> => {
+    const [url] = await listeningAddresses(urlsFromHere(member.peerUrls, endpoints));
+    if (url === undefined) return [];
+    // A peer URL may refuse the certificate. If it answers, the address may serve an unrelated cluster by now.
+    const found = await clusterOfPeer(url, tls);
+    const isOld = found === undefined || (found.clusterId !== clusterId && found.names.includes(member.name));
+    return isOld ? [{ ...member, endpoint: member.clientUrls[0] ?? url }] : [];
+  };
+  const isUnexplained = ({ replaces, peer, isConnected, otherClusterId }: MemberFacts): boolean =>
+    replaces !== undefined && peer === 'listens' && isConnected === false && otherClusterId === undefined;
+  const unlisted = former.filter((one) => members.filter((member) => sharesPeerUrl(member, one)).every(isUnexplained));
+  return (await Promise.all(unlisted.map(ifRunning))).flat();
 }
 
 /** Returns the recorded voters that a member list lacks, if they are a majority. */

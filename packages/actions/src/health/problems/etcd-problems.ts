@@ -171,6 +171,19 @@ export const ETCD_PROBLEMS = {
     describe: (facts) => asProblem(diagnoseAddress(facts)),
   }),
 
+  'member-returned': problemKind<{ members: string[] }>({
+    severity: 'warning',
+    page: MEMBER_PAGE,
+    describe: ({ members }) => ({
+      message: {
+        en: `etcd runs again on ${listed(members).en}, outside of this cluster, so clients can read old data there and lose their writes.`,
+        zh: `${listed(members).zh} 上的 etcd 又在本集群之外运行，客户端可能从那里读到旧数据，写入也可能丢失。`,
+      },
+      advice: { en: 'Let it join this cluster at once:', zh: '请立即让其加入本集群：' },
+      command: ['recover', 'member', ...members],
+    }),
+  }),
+
   'member-joining': problemKind<JoinFacts>({
     severity: 'warning',
     page: MEMBER_PAGE,

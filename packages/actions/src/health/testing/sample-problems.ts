@@ -19,6 +19,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'almost-full': { bytes: 9, quotaBytes: 10 },
   'majority-elsewhere': { members: ['m2', 'm3'] },
   'member-address': { member: 'm1', peerUrl: 'http://localhost:2380', actualPeerUrls: ['https://10.0.0.1:2380'] },
+  'member-returned': { members: ['m3'] },
   'member-joining': { member: 'm3', peerUrl: 'https://10.0.0.3:2380', isRunning: false, isWanted: true },
   'member-removed': { members: ['m3'] },
   'member-behind': { members: ['m3'] },
