@@ -9,7 +9,10 @@ test.each([
   ['cluster --ssh admin@cp1.invalid:2222', 8, 'Host key verification failed.'],
 ])('recover %s is refused', async (words, exitCode, text) => {
   await using scratch = tempDir();
-  const ssh = '#!/bin/sh\necho "$*" >"$0.words"; echo Host key verification failed. >&2; exit 255\n';
+  const ssh = `#!/bin/sh
+if [ "$1" = -G ]; then echo ciphers aes256-ctr,aes256-gcm@openssh.com; exit; fi
+echo "$*" >"$0.words"; echo Host key verification failed. >&2; exit 255
+`;
   writeFileSync(scratch.file('ssh'), ssh, { mode: 0o755 });
   const args = ['recover', ...words.split(' '), '--bucket', scratch.file('backups'), '--yes'];
   expect(await runCli(args, { env: { PATH: scratch.path } })).toMatchObject({
@@ -17,6 +20,8 @@ test.each([
     stderr: expect.stringContaining(text),
   });
   if (exitCode === 8) {
-    expect(readFileSync(scratch.file('ssh.words'), 'utf8')).toContain('-- ssh://admin@cp1.invalid:2222 sh -c');
+    expect(readFileSync(scratch.file('ssh.words'), 'utf8')).toContain(
+      'Ciphers=aes256-gcm@openssh.com,aes256-ctr -- ssh://admin@cp1.invalid:2222 sh -c',
+    );
   }
 });

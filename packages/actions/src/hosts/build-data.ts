@@ -60,6 +60,8 @@ export async function buildData(
       dataDirs: [{ member: members[0]!.name, dataDir }],
       initialCluster: members,
       token,
+      // Each host syncs its own copy.
+      isDurable: false,
       receipt: { id: token, resultOf: describeRestore },
     },
     { signal, onProgress },

@@ -1,6 +1,6 @@
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createWriteStream } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { Readable } from 'node:stream';
 import {
   computeMembership,
   encodeRaftFiles,
@@ -9,6 +9,7 @@ import {
   isEtcdOpsError,
   makeDirectories,
   orError,
+  readAhead,
   RECEIPT_NAME,
   type EtcdTarget,
 } from '@etcd-ops/core';
@@ -33,10 +34,15 @@ interface Copying {
 
 const CHUNK_BYTES = 1024 * 1024;
 
-/** It takes no lock, because the folder belongs to this call alone, and a transfer that hangs must not block the next call. */
+/**
+ * It takes no lock, because the folder belongs to this call alone, and a transfer that hangs must not block the next call. The file is synced
+ * while it arrives, because an etcd that still runs on that disk would wait behind one large sync.
+ */
 const RECEIVE = `umask 022; mkdir -p -m 700 "$data"; umask 077
 mkdir -p "$data/$token/member/snap" "$data/$token/member/wal"; cd "$data/$token/member"
-cat >snap/db || { rm snap/db; exit 1; }
+: >snap/db; exec 3<&0; cat <&3 >snap/db & copy=$! pause=0.1
+while sleep $pause; kill -0 $copy 2>/dev/null; do pause=0.3; sync snap/db || { kill $copy; rm snap/db; exit 1; }; done
+wait $copy || { rm snap/db; exit 1; }
 printf %s "$snap" | base64 -d >"snap/$snapName"
 printf %s "$wal" | base64 -d >wal/${FIRST_WAL_NAME}; truncate -s "$walFileBytes" wal/${FIRST_WAL_NAME}
 printf %s "$receipt" >${RECEIPT_NAME}
@@ -58,17 +64,14 @@ export async function sendData(
   const files = encodeRaftFiles(membership, id, { confStateInWal: target !== '3.4' });
   const [wal, snap] = [files.wal.toString('base64'), files.snap.toString('base64')];
   async function* chunks(): AsyncGenerator<Buffer> {
-    for await (const chunk of createReadStream(database, { highWaterMark: CHUNK_BYTES })) {
-      yield chunk as Buffer;
-      onBytes((chunk as Buffer).length);
+    await using file = await open(database);
+    for await (const chunk of readAhead(file)) {
+      yield chunk;
+      onBytes(chunk.length);
     }
   }
   const values = { ...files, wal, snap, data: host.dataDir, token, receipt };
-  const read = await runScript(host.shell, RECEIVE, {
-    values,
-    input: Readable.from(chunks(), { objectMode: false }),
-    signal,
-  });
+  const read = await runScript(host.shell, RECEIVE, { values, input: chunks(), signal });
   if (read.trim() === checksum) return;
   const { label } = host.shell;
   throw new EtcdOpsError('PROOF_FAILED', {

@@ -18,7 +18,8 @@ export interface HostShell {
 export interface ScriptOptions {
   /** Variables of the script. Names and paths reach it only in this way, so they stay text. */
   values?: Readonly<Record<string, string | number | undefined>>;
-  input?: Readable;
+  /** Each chunk is sent before the next one is asked for, so its buffer may be used again. */
+  input?: AsyncIterable<Uint8Array>;
   /** Receives the standard output, which is then not returned. */
   output?: Writable;
   signal?: AbortSignal | undefined;
@@ -78,15 +79,14 @@ export function startScript(shell: HostShell, script: string, values: ScriptOpti
  * @throws EtcdOpsError HOST_UNREACHABLE, HOST_FAILED, BINARY_MISSING, CANCELLED.
  */
 export async function runScript(shell: HostShell, script: string, options: ScriptOptions = {}): Promise<string> {
-  const { values, input, output, signal } = options;
+  const { values, input = [], output, signal } = options;
   if (signal?.aborted) throw cancelled();
   const started = startScript(shell, script, values);
   const { child } = started;
   const stop = (): void => endScript(started);
   signal?.addEventListener('abort', stop);
-  if (input === undefined) child.stdin.end();
   const [sent, received] = await Promise.allSettled([
-    input && pipeline(input, child.stdin),
+    send(input, child.stdin),
     output === undefined ? textOf(child.stdout) : pipeline(child.stdout, output).then(() => ''),
   ]);
   const failure = await started.ended;
@@ -110,6 +110,16 @@ export async function firstOutput({ child, ended }: StartedScript): Promise<stri
 export function endScript({ child }: StartedScript): void {
   for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
   child.kill();
+}
+
+async function send(chunks: AsyncIterable<Uint8Array> | readonly Uint8Array[], stream: Writable): Promise<void> {
+  try {
+    for await (const chunk of chunks) {
+      await new Promise<void>((resolve, reject) => stream.write(chunk, (error) => (error ? reject(error) : resolve())));
+    }
+  } finally {
+    stream.end();
+  }
 }
 
 async function textOf(stream: Readable): Promise<string> {

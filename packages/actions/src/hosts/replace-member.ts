@@ -1,4 +1,3 @@
-import { Readable } from 'node:stream';
 import { EtcdOpsError, isEtcdOpsError, orError, type MemberSpec } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { runCommand } from '../health/advice.ts';
@@ -273,7 +272,6 @@ async function keepSnapshot(
   using member = new EtcdMember((endpoints ?? access.endpoints)[0]!, access);
   const { revision, dbBytes } = await member.status({ signal });
   const values = { kib: Math.ceil((dbBytes + LOG_BYTES) / 1024) };
-  const input = Readable.from(member.snapshot({ signal }));
-  await runScript(shell, KEEP, { values, input, signal });
+  await runScript(shell, KEEP, { values, input: member.snapshot({ signal }), signal });
   return { key: SNAPSHOT_FILE, revision, place: `${shell.label}:${SNAPSHOT_FILE}`, captured: undefined };
 }

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { hostname, networkInterfaces } from 'node:os';
 import { EtcdOpsError, isEtcdOpsError, makeScratch, orError } from '@etcd-ops/core';
 import { shellLine } from '@etcd-ops/texts';
@@ -39,13 +39,30 @@ export const connectHost: Connect = async (destination, signal) => {
       spawn: (words) => spawn('ssh', ['-T', ...options, '--', destination, shellLine(words)]),
     };
   };
-  const master = startScript(shellWith('ControlMaster=yes'), 'echo; exec cat >/dev/null');
+  const master = startScript(
+    shellWith('ControlMaster=yes', ...(await cipherOptions(destination, signal))),
+    'echo; exec cat >/dev/null',
+  );
   opened.defer(() => endScript(master));
   await firstOutput(master);
   const shell = await asRoot(shellWith('ControlMaster=no', 'BatchMode=yes'), signal);
   const kept = opened.move();
   return { ...shell, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 };
+
+/**
+ * Puts AES-GCM first among the ciphers that the user's configuration allows. Processors have instructions for it, so it copies a database
+ * with a fraction of the CPU time of ChaCha20, which ssh prefers.
+ */
+async function cipherOptions(destination: string, signal: AbortSignal): Promise<string[]> {
+  // An ssh that fails here fails again when it connects, and says why.
+  const settings = await new Promise<string>((resolve) => {
+    execFile('ssh', ['-G', '--', destination], { signal }, (_, output) => resolve(output));
+  });
+  const allowed = /^ciphers (\S+)$/m.exec(settings)?.[1]?.split(',') ?? [];
+  const fast = allowed.filter((name) => name.includes('-gcm@'));
+  return fast.length === 0 ? [] : [`Ciphers=${[...new Set([...fast, ...allowed])].join(',')}`];
+}
 
 async function asRoot(shell: HostShell, signal: AbortSignal): Promise<HostShell> {
   const { label } = shell;
