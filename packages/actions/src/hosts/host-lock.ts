@@ -18,7 +18,7 @@ flock -w 2 9 || { echo "held $(cat ${RUN_LOCK})"; exit; }
 printf %s "$holder" >${RUN_LOCK}
 (${AWAIT_STEP})
 echo locked
-exec bash -c 'while read -r -t 90; do :; done'`;
+exec bash --norc -c 'while read -r -t 90; do :; done'`;
 
 /** Begins each step that changes a host. A command that has lost its lock, to a reboot or to another command, changes nothing more. */
 export const WHILE_LOCKED = `${AWAIT_STEP}

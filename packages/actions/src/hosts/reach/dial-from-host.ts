@@ -14,8 +14,11 @@ export interface Port {
   tls?: ConnectionOptions | undefined;
 }
 
-/** Hardened hosts forbid the port forwarding of ssh, so Bash makes the connection. Before version 4.3, it has no `wait -n`. */
-const RELAY = `exec bash -c 'exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit 1
+/**
+ * Hardened hosts forbid the port forwarding of ssh, so Bash makes the connection. Before version 4.3, it has no `wait -n`. With a socket as
+ * its input, it would run `.bashrc`, whose output would mix with the data.
+ */
+const RELAY = `exec bash --norc -c 'exec 3<>"/dev/tcp/$0/$1" 4<&0 || exit 1
 echo
 cat <&3 & from=$!
 cat <&4 >&3 & to=$!
