@@ -13,7 +13,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { findBinary, initialClusterOf, planMembers, tempDir } from '@etcd-ops/test-kit';
 import { Keys, Repository, untilServing } from '../fixture/index.ts';
 
-type Request = Partial<Parameters<typeof planRebuild>[0]>;
+type Request = Partial<Parameters<typeof planRebuild>[0] & Pick<HostsContext, 'credentials'>>;
 export type FolderCluster = Awaited<ReturnType<typeof startFolderCluster>>;
 
 /**
@@ -68,8 +68,11 @@ export async function startFolderCluster(count: number) {
   const kept = owned.move();
   return {
     hosts,
-    async recover(action: HostAction, { cutAt, ...request }: Request & { cutAt?: keyof typeof STEPS } = {}) {
-      const context = contextFor(cutAt && STEPS[cutAt].en);
+    async recover(
+      action: HostAction,
+      { cutAt, credentials = {}, ...request }: Request & { cutAt?: keyof typeof STEPS } = {},
+    ) {
+      const context = { ...contextFor(cutAt && STEPS[cutAt].en), credentials };
       await using plan = await planRebuild(
         { ...common, action, wanted: { to: { kind: 'latest' } }, wish: [], ...request },
         context,

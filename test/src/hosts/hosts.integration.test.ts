@@ -41,6 +41,29 @@ describe(
       expect(await cluster.values()).toEqual(['last', 'last']);
     });
 
+    test('does not take a cluster that refuses the user for one without a quorum, and undoes without a user', async () => {
+      await using cluster = await startFolderCluster(1);
+      const host = cluster.hosts[0]!;
+      const calls = {
+        'user/add': { name: 'root', password: 'secret' },
+        'user/grant': { user: 'root', role: 'root' },
+        enable: {},
+      };
+      for (const [path, body] of Object.entries(calls)) {
+        await fetch(`${host.endpoint}/v3/auth/${path}`, { method: 'POST', body: JSON.stringify(body) });
+      }
+      const credentials = { auth: { username: 'root', passwordFile: host.shell.write('password', 'wrong') } };
+      await expect(cluster.recover('quorum', { credentials })).rejects.toMatchObject({ code: 'ETCD_AUTH' });
+      await cluster.recover('cluster');
+      await cluster.recover('undo', { credentials });
+
+      await host.systemctl('stop');
+      await expect(cluster.recover('quorum')).rejects.toMatchObject({
+        code: 'ETCD_AUTH',
+        remedy: expect.stringContaining('Run the same command again, with --user'),
+      });
+    });
+
     test('refuses the data of another cluster, and a distribution', async () => {
       await using cluster = await startFolderCluster(1);
       await using other = await startFolderCluster(1);

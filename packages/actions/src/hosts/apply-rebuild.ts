@@ -1,5 +1,13 @@
 import { tmpdir } from 'node:os';
-import { EtcdOpsError, isEtcdOpsError, makeScratch, orError, pause, readInventory } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  isEtcdOpsError,
+  makeScratch,
+  orError,
+  pause,
+  readInventory,
+  type ErrorCode,
+} from '@etcd-ops/core';
 import { EtcdMember, proveWrite } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
@@ -18,9 +26,9 @@ import {
 } from './host-services.ts';
 import { onEach, runSteps, STEPS, type StepName, type StepWork } from './host-steps.ts';
 import type { HostsContext, HostsResult } from './hosts-request.ts';
-import { clusterIdsOf } from './known-backups.ts';
+import { clusterIdsOf, mayBeLater } from './known-backups.ts';
 import { readDisk } from './look/read-disk.ts';
-import { askCluster, writeRecord, type MemberHost } from './member-host.ts';
+import { askCluster, hasLeader, writeRecord, type MemberHost } from './member-host.ts';
 import { describeRebuild, type RebuildPlan } from './plan-rebuild.ts';
 import { dropReminders, remindOfAbsent } from './remind-of-absent.ts';
 
@@ -93,18 +101,15 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
   return {
     'read-disks': {
       async each(host) {
-        const { clusterId } = (await readDisk(host.shell, host.etcd, signal)).identity ?? {};
+        const { identity, entries } = await readDisk(host.shell, host.etcd, signal);
+        const clusterId = identity?.clusterId;
         if (clusterId !== undefined && clusterId !== (previousClusterId(record) ?? clusterId)) {
           return await tell(run, {
             en: `the disk of ${host.name} is not used: it holds the cluster ${clusterId.toString(16)}`,
             zh: `不使用 ${host.name} 的磁盘：它属于集群 ${clusterId.toString(16)}`,
           });
         }
-        // An etcd that has started anew may have the old id, but its revisions say nothing about an earlier timeline.
-        const timelines =
-          plan.known.inventory?.timelines.filter((one) => one.timeline > (plan.restore?.plan.timeline ?? Infinity)) ??
-          [];
-        if (clusterIdsOf({ timelines }).some((id) => id === (clusterId ?? id))) {
+        if (entries.includes('member') && mayBeLater(identity, plan.restore?.plan.timeline, plan.known)) {
           return await tell(run, {
             en: `the disk of ${host.name} is not used: it may continue a later timeline`,
             zh: `不使用 ${host.name} 的磁盘：它可能属于更晚的时间线`,
@@ -165,7 +170,7 @@ function workOfUndo(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
           await awaitService(host, host.etcd.service, wait, async () => {
             if (!hasMajority()) return (await askCluster(host)) !== undefined;
             const status = await orError(() => member.status({ signal: wait.signal }));
-            if (isEtcdOpsError(status, 'ETCD_AUTH')) throw status;
+            if (isEtcdOpsError(status, 'ETCD_AUTH')) return await hasLeader(host);
             return !isEtcdOpsError(status) && status.leaderId !== 0n;
           });
         });
@@ -210,7 +215,8 @@ async function compare(run: Run): Promise<void> {
     ...wait,
     timeoutMs: Math.min(wait.timeoutMs, COMPARE_MS_MAX),
   }).catch((error: unknown) => {
-    throw isEtcdOpsError(error, 'ETCD_UNREACHABLE') ? uncompared(failureTexts(error).message) : error;
+    const isOpen = isEtcdOpsError(error, 'ETCD_UNREACHABLE') || isEtcdOpsError(error, 'ETCD_AUTH');
+    throw isOpen ? uncompared(failureTexts(error).message, error.code) : error;
   });
   if (equal.value !== 'yes' && hosts.length > 1) throw uncompared(equal.reason);
   using member = new EtcdMember(access.endpoints[0]!, access);
@@ -218,8 +224,8 @@ async function compare(run: Run): Promise<void> {
   await remindOfAbsent(site, hosts, record.absent, request, context);
 }
 
-function uncompared({ en, zh }: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('ETCD_UNREACHABLE', {
+function uncompared({ en, zh }: LocalizedText, code: ErrorCode = 'ETCD_UNREACHABLE'): EtcdOpsError {
+  return new EtcdOpsError(code, {
     message: {
       en: `The new members have started, but could not be compared: ${en}`,
       zh: `新成员已启动，但无法比较：${zh}`,

@@ -11,6 +11,7 @@ import { writersOf } from '../restore/backup-origin.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
 import type { HostsContext } from './hosts-request.ts';
+import type { HostDisk } from './look/read-disk.ts';
 import type { MemberHost } from './member-host.ts';
 
 /** What the backups say about the cluster. */
@@ -40,6 +41,24 @@ export function clusterIdsOf({ timelines }: Pick<Inventory, 'timelines'>): bigin
   return timelines
     .flatMap(({ fulls }) => fulls.map(({ manifest }) => BigInt(`0x${manifest.clusterId}`)))
     .filter(Boolean);
+}
+
+/**
+ * Whether a disk may belong to a timeline after the one that is restored, so that its revisions say nothing about that one. An etcd that has
+ * started anew can have the old cluster id, as kubeadm's first member does. The members that it has left behind are not part of it.
+ */
+export function mayBeLater(
+  identity: HostDisk['identity'],
+  timeline: number | undefined,
+  { inventory, recorded }: Pick<KnownBackups, 'inventory' | 'recorded'>,
+): boolean {
+  const timelines = inventory?.timelines.filter((one) => one.timeline > (timeline ?? Infinity)) ?? [];
+  const ids = clusterIdsOf({ timelines });
+  if (identity === undefined) return ids.length > 0;
+  const { clusterId, memberId } = identity;
+  const sources = timelines.flatMap(({ fulls }) => fulls.map(({ manifest }) => BigInt(`0x${manifest.memberId}`)));
+  const isLeftBehind = recorded?.former.some(({ id }) => id === memberId) === true && !sources.includes(memberId);
+  return ids.includes(clusterId) && !isLeftBehind;
 }
 
 /**

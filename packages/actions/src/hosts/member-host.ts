@@ -134,6 +134,11 @@ export async function askCluster({ ports }: Pick<MemberHost, 'ports'>): Promise<
   return { clusterId: BigInt(`0x${String(id)}`), members };
 }
 
+/** Asks the metrics, which need no user. An etcd older than 3.6 that has had no quorum since its start does not answer. */
+export async function hasLeader({ ports }: Pick<MemberHost, 'ports'>): Promise<boolean> {
+  return /^etcd_server_has_leader 1$/m.test((await getFromPort(ports.client, '/metrics'))?.body ?? '');
+}
+
 export async function writeRecord(host: MemberHost, record: HostRecord): Promise<void> {
   await host.change(`printf %s "$record" | put "$root${RECORD_FILE}"`, { record: JSON.stringify(record) });
 }

@@ -13,10 +13,10 @@ import { findHosts, type Absentee } from './find-hosts.ts';
 import { currentClusterId, newClusterId, type HostRecord } from './host-record.ts';
 import { kubernetesOf } from './host-services.ts';
 import { HostSite } from './host-site.ts';
-import { hasSwapped, stepsLeft, type StepName } from './host-steps.ts';
+import { hasSwapped, onEach, stepsLeft, type StepName } from './host-steps.ts';
 import type { HostsContext, HostsResult, RebuildRequest } from './hosts-request.ts';
 import { clusterIdsOf, readKnownBackups, refuseOtherCluster, type KnownBackups } from './known-backups.ts';
-import { failedOn, isSameMember, type MemberHost } from './member-host.ts';
+import { failedOn, hasLeader, isSameMember, type MemberHost } from './member-host.ts';
 
 /** The hosts and the backups, as one call has found them. */
 interface Situation {
@@ -114,12 +114,21 @@ async function statusesOf(site: HostSite, signal: AbortSignal): Promise<MemberSt
   return answers.flatMap((answer) => (isEtcdOpsError(answer) ? [] : [answer]));
 }
 
-/** A member that has started anew leads a cluster of its own, so most of all known members must follow one leader. */
-function hasQuorum({ site, absent, statuses }: Situation): boolean {
-  const followers = (id: bigint): number => statuses.filter(({ leaderId }) => leaderId === id).length;
-  return statuses.some(
-    ({ leaderId }) => leaderId !== 0n && 2 * followers(leaderId) > site.hosts.length + absent.length,
+/**
+ * A member that has started anew leads a cluster of its own, so most of all known members must have one member list, and a leader. A status
+ * may be missing only because the member is slow, or asks for a user.
+ */
+async function hasQuorum({ site: { hosts }, absent, statuses }: Situation): Promise<boolean> {
+  const isMajority = ({ length }: readonly unknown[]): boolean => 2 * length > hosts.length + absent.length;
+  const lists = Map.groupBy(
+    hosts.filter(({ running }) => running !== undefined),
+    ({ running }) => [running!.clusterId, ...running!.members.map(({ id }) => id)].join(),
   );
+  const isLed = async (host: MemberHost): Promise<boolean> => {
+    const status = statuses.find(({ memberId }) => memberId === host.disk.identity?.memberId);
+    return status === undefined ? await hasLeader(host) : status.leaderId !== 0n;
+  };
+  return isMajority((await onEach([...lists.values()].find(isMajority) ?? [], isLed)).filter(Boolean));
 }
 
 function isRepeated({ request: { action, wish }, site: { record } }: Situation): boolean {
@@ -196,8 +205,11 @@ async function planAnew(found: Situation, opened: AsyncDisposableStack, context:
   const { hosts, record: earlier } = site;
   if (request.allowOtherCluster !== true) refuseOtherCluster(hosts, known.clusterIds, earlier);
   const isHalted = hosts.some(({ look }) => look.services.some(({ isHeld }) => isHeld));
-  // It refuses where a repair without an outage will do.
-  if (action === 'quorum' && !isHalted && hasQuorum(found)) await readLastState(site.accessTo(hosts), context.signal);
+  if (action === 'quorum' && !isHalted && (await hasQuorum(found))) {
+    // It refuses where a repair without an outage will do, and that may be so where the members cannot be asked.
+    const { cluster } = await readLastState(site.accessTo(hosts), context.signal);
+    if (isEtcdOpsError(cluster)) throw cluster;
+  }
   const restore = opened.use(await planBackups(found, context));
   const forecast = restore && (await forecastRestore(restore, { signal: context.signal }));
   await refuseFullDisks(found, forecast?.plan.expectedDbBytes ?? 0, context);

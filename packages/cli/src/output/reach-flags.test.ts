@@ -13,3 +13,8 @@ test('only the same recovery goes on with the past of the bucket', () => {
   expect(reachFlags(['recover', 'quorum'], line)).toEqual(line.slice(2));
   expect(reachFlags(['recover', 'space'], line)).toEqual([]);
 });
+
+test('the command that puts the old data back names no user', () => {
+  const line = 'recover cluster --user root:pw --bucket /b'.split(' ');
+  expect(reachFlags(['recover', 'undo'], line)).toEqual(['--bucket', '/b']);
+});

@@ -91,6 +91,8 @@ export function reachFlags(advised: readonly string[] = [], args: readonly strin
     const { name = '', flag } = known.get(spelling) ?? {};
     if (flag === undefined || flag.secret === 'whole' || advised.includes(`--${name}`)) return [];
     if (isDaemon && !OF_ANY_HOST.test(name)) return [];
+    // It needs no user, and would fail with one whose password is left out.
+    if (command === 'recover' && action === 'undo' && /^etcd-(?:username|password-file)$/.test(name)) return [];
     if (flag.kind === 'boolean') return [argument];
     const value = attached ?? args[index + 1] ?? '';
     return [`--${name}`, flag.secret === undefined ? value.replaceAll(/(?<=\/\/)[^/,]*@/g, '') : value.split(':')[0]!];
