@@ -1,38 +1,50 @@
 // `recover cluster --ssh` beside a script of the usual procedure, in turns on the same three hosts:
 //   bin/real-node workstation node bench/src/hosts-bench.ts --megabytes 1000 --runs 3
 // Both restore the same full snapshot, and end when the cluster works. No daemon runs, so neither waits for a backup.
-import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { bash, startSshCluster, type SshHost } from '@etcd-ops/test';
-import { eventually, findBinary, programMain } from '@etcd-ops/test-kit';
+import { eventually, findBinary } from '@etcd-ops/test-kit';
+import { makeData, SHAPES } from './engine-data.ts';
 import { median, timedRun, type TimedRun } from './timed-run.ts';
 
 const { values } = parseArgs({
   options: { megabytes: { type: 'string', default: '1000' }, runs: { type: 'string', default: '3' } },
 });
 const VALUE_BYTES = 8_000;
-const BATCH = 125;
+/** What such a value takes in the file. */
+const ROW_BYTES = 8_192;
 const PROBE_MS = 100;
+const LAUNCHER = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
 const DATA = '/var/lib/etcd/default';
+/** etcd compacts after a start with a raised revision, which must not count for the next run. */
+const AWAIT_COMPACTION = `start=$(systemctl show --value -p InvocationID etcd)
+  timeout 120 sh -c "until journalctl _SYSTEMD_INVOCATION_ID=$start | grep -q 'finished scheduled compaction'; do sleep 0.5; done"`;
 
 // Debian 12 has etcd 3.4, which has no etcdutl.
 const cluster = await startSshCluster((host) => {
   for (const name of ['etcd', 'etcdutl'] as const) {
     host.write(`/usr/bin/${name}`, readFileSync(findBinary(name, '3.5')!), 0o755);
   }
-  return '--quota-backend-bytes 8000000000 --snapshot-count 100';
+  return '--quota-backend-bytes 8000000000';
 });
-const { hosts, repository, initialCluster } = cluster;
+const { hosts, initialCluster } = cluster;
 const keys = cluster.keys[0]!;
-const ops = (...words: string[]): string[] => [process.execPath, programMain(), ...words, ...repository.flags];
-
-for (let batch = 0; batch * BATCH * VALUE_BYTES < Number(values.megabytes) * 1e6; batch++) {
-  const pairs = Array.from({ length: BATCH }, (_, index) => [`/${batch}/${index}`, randomBytes(VALUE_BYTES)] as const);
-  await eventually(() => keys.putAll(pairs));
-}
-await timedRun(ops('snapshot', '--once', ...cluster.etcdFlags));
-const full = (await repository.fulls())[0]!;
+const rows = Math.round((Number(values.megabytes) * 1e6) / ROW_BYTES);
+const shape = { ...SHAPES['1gb'], fullRows: rows, keys: rows, valueBytes: VALUE_BYTES };
+const data = await makeData('/var/backups', shape);
+const ops = (...words: string[]): string[] => [
+  LAUNCHER,
+  ...words,
+  '--bucket',
+  data.bucket,
+  '--cluster-name',
+  data.cluster,
+];
+const recover = ops('recover', 'cluster', '--ssh', hosts[0]!.destination, '--allow-other-cluster', '--yes');
+// This gives the cluster its size.
+await timedRun(recover);
 
 /** Each step runs on all hosts at once, which is the best case of that procedure. */
 function usualScript(token: string): string {
@@ -44,7 +56,7 @@ function usualScript(token: string): string {
     chown -R etcd: ${DATA}`;
   return [
     onAll((host) => host.command('systemctl stop etcd')),
-    onAll((host) => `${host.command(`cat >${DATA}.db`)} <${repository.path(full)}`),
+    onAll((host) => `${host.command(`cat >${DATA}.db`)} <${data.fullPath}`),
     onAll((host) => host.command(restore(host))),
     onAll((host) => host.command('systemctl start etcd')),
   ].join('\n');
@@ -52,7 +64,7 @@ function usualScript(token: string): string {
 
 /** etcd counts as away for the longest time between two acknowledged writes. */
 async function measure(command: string[]): Promise<TimedRun & { awayMs: number }> {
-  for (const host of hosts) await host.run(`rm -rf ${DATA}.* ${DATA}/member.lost-*`);
+  for (const host of hosts) await host.run(`${AWAIT_COMPACTION}; rm -rf ${DATA}.* ${DATA}/member.lost-*`);
   await bash('sync -f /var');
   const put = (): Promise<number> => keys.put('probe', '').then(() => performance.now());
   const acknowledged = [await eventually(put)];
@@ -71,12 +83,10 @@ async function measure(command: string[]): Promise<TimedRun & { awayMs: number }
 
 const runs = { usual: [] as Awaited<ReturnType<typeof measure>>[], ours: [] as Awaited<ReturnType<typeof measure>>[] };
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
-console.log(`a snapshot of ${Math.round(full.manifest.storedBytes / 1e6)} MB, three hosts on one machine`);
+console.log(`a snapshot of ${Math.round(data.fullBytes / 1e6)} MB, three hosts on one machine`);
 for (let run = 1; run <= Number(values.runs); run++) {
   runs.usual.push(await measure(['bash', '-ec', usualScript(`usual-${run}`)]));
-  runs.ours.push(
-    await measure(ops('recover', 'cluster', '--ssh', hosts[0]!.destination, '--allow-other-cluster', '--yes')),
-  );
+  runs.ours.push(await measure(recover));
   for (const [name, all] of Object.entries(runs)) {
     console.log(`run ${run}, ${name}: away ${seconds(all.at(-1)!.awayMs)}, whole ${seconds(all.at(-1)!.wallMs)}`);
   }
