@@ -18,6 +18,8 @@ import type { DiffReadRequest } from './read-requests.ts';
 import type { DiffResult, ReadResult, ValuesOfChange } from './read-results.ts';
 import { historyOfBackups, selectForRead, type ReadSelection } from './select-for-read.ts';
 
+/** Opens the running cluster. An API server needs the other side, to tell which of its objects are as stored. */
+type OpenLive = (openOther: () => Promise<Moment>) => Promise<Moment>;
 type Compared = ReadResult & { compared: Comparison };
 
 /**
@@ -27,23 +29,38 @@ type Compared = ReadResult & { compared: Comparison };
 export async function readDiff(request: DiffReadRequest, context: ReadContext): Promise<DiffResult> {
   if ('restorers' in context) return await (await import('./ask-for-lists.ts')).askForDiff(request, context);
   const { backups } = context;
+  const served = context.api && new (await import('./served-side.ts')).ServedSide(context.api, request, context);
+  const openLive: OpenLive = async (openOther) =>
+    await (served === undefined ? context.cluster!.moment() : served.open(await openOther()));
   const { compared, explainMissing } = await ('file' in backups
-    ? compareInFile(request, context)
-    : compareInRepository(request, backups, context));
+    ? compareInFile(request, openLive, context)
+    : compareInRepository(request, { backups, openLive }, context));
   const readValues = async (change: KeyChange): Promise<ValuesOfChange> => {
     const moments = momentsOf(compared, change)!;
     const [old, fresh] = await Promise.all([moments.before.get(change.key), moments.after.get(change.key)]);
     return { before: old?.value, after: fresh?.value };
   };
   const { before, after, changes } = compared;
-  return { before, after, changes, explainMissing, readValues: request.values === true ? readValues : undefined };
+  return {
+    before,
+    after,
+    changes: served?.known(changes) ?? changes,
+    explainMissing,
+    assertComplete: served && (() => served.assertComplete()),
+    readValues: request.values === true ? readValues : undefined,
+  };
 }
 
-async function compareInFile(request: DiffReadRequest, context: LocalReadContext): Promise<Compared> {
+async function compareInFile(
+  request: DiffReadRequest,
+  openLive: OpenLive,
+  context: LocalReadContext,
+): Promise<Compared> {
   const { from, to } = request;
   const file = await context.backups.open({});
-  const momentAt = async (word: MomentWord): Promise<Moment> => {
-    if (word.kind === 'live') return await context.cluster!.moment();
+  const momentAt = async (word: MomentWord, other: MomentWord): Promise<Moment> => {
+    if (word.kind === 'live')
+      return await openLive(() => momentAt(other.kind === 'live' ? { kind: 'latest' } : other, word));
     if (word.kind === 'latest') return file;
     if (word.kind === 'revision' && word.timeline === undefined) return file.at(word.revision);
     throw new EtcdOpsError('USAGE', {
@@ -51,7 +68,7 @@ async function compareInFile(request: DiffReadRequest, context: LocalReadContext
       remedy: { en: 'Name revisions of it, latest or live.', zh: '请指定其中的 revision、latest 或 live。' },
     });
   };
-  const [earlier, later] = [await momentAt(from), await momentAt(to)];
+  const [earlier, later] = [await momentAt(from, to), await momentAt(to, from)];
   const { selection, explainMissing } = await selectInBoth(request, [async () => later, async () => earlier], context);
   const isOneHistory = from.kind !== 'live' && to.kind !== 'live';
   return { compared: compareMoments(earlier, later, { selection, isOneHistory }), explainMissing };
@@ -59,7 +76,7 @@ async function compareInFile(request: DiffReadRequest, context: LocalReadContext
 
 async function compareInRepository(
   request: DiffReadRequest,
-  backups: Extract<ReadBackups, { repository: unknown }>,
+  { backups, openLive }: { backups: Extract<ReadBackups, { repository: unknown }>; openLive: OpenLive },
   context: LocalReadContext,
 ): Promise<Compared> {
   const { from, to, timeline, allowOlder, values = false } = request;
@@ -79,7 +96,9 @@ async function compareInRepository(
   const opening = new Map<RestorePlan | undefined, Promise<Moment>>();
   const open = (plan: RestorePlan | undefined): Promise<Moment> => {
     if (!opening.has(plan)) {
-      opening.set(plan, plan === undefined ? context.cluster!.moment() : backups.openPlanned(plan));
+      const openOther = (): Promise<Moment> =>
+        (before ?? after) === undefined ? backups.open({}) : open(before ?? after);
+      opening.set(plan, plan === undefined ? openLive(openOther) : backups.openPlanned(plan));
     }
     return opening.get(plan)!;
   };

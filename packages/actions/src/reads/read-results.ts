@@ -37,6 +37,11 @@ export interface DiffResult extends ReadResult {
   before: ComparedSide;
   after: ComparedSide;
   changes: AsyncIterable<KeyChange> | Iterable<KeyChange>;
+  /**
+   * Call it after reading the changes.
+   * @throws EtcdOpsError KUBERNETES_FAILED if an API server has refused to show some of the selected objects.
+   */
+  assertComplete?: (() => void) | undefined;
   /** Is there if the request asked for values. */
   readValues?: ((change: KeyChange) => Promise<ValuesOfChange>) | undefined;
 }

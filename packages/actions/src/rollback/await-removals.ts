@@ -1,8 +1,7 @@
 import { keyText, retry, systemClock } from '@etcd-ops/core';
 import { awaitedBy, readLifecycle } from '@etcd-ops/kubernetes/objects';
 import type { RollbackRemoval } from '@etcd-ops/undo/rollback';
-import { openValue, type LiveKey } from '@etcd-ops/undo/undelete';
-import { plannedKeys, type PlannedScope } from './planned-keys.ts';
+import { openValue, type LiveKey, type ReadableStore } from '@etcd-ops/undo/undelete';
 import type { LocalRollbackContext } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
@@ -15,19 +14,26 @@ export interface RemovalsOutcome {
   remaining: NonNullable<RollbackResult['remaining']>;
 }
 
+/** Returns the removals that are under way, although some deletions were not written. */
+export function begunRemovals(removals: readonly RollbackRemoval[], unwritten: readonly Buffer[]): RollbackRemoval[] {
+  const spared = new Set(unwritten.map((key) => key.toString('latin1')));
+  return removals.filter(({ key, goesWith }) =>
+    [key, goesWith].every((one) => !spared.has(one?.toString('latin1') ?? '')),
+  );
+}
+
 /** Reads the deleted keys until Kubernetes has run their finalizers and removed them, or the time is up. */
 export async function awaitRemovals(
   removals: readonly RollbackRemoval[],
-  { waitMs, planned: among }: { waitMs: number; planned: PlannedScope },
+  { waitMs, store }: { waitMs: number; store: Pick<ReadableStore, 'read'> },
   context: LocalRollbackContext,
 ): Promise<RemovalsOutcome> {
-  const { cluster, encryption, signal, onProgress } = context;
+  const { encryption, signal, onProgress } = context;
   const isSameLife = ({ key, object, today: planned }: RollbackRemoval, today: LiveKey): boolean => {
     if (object === undefined) return false;
     const [then, now] = [planned, today].map(({ value }) => readLifecycle(encryption?.open(key, value) ?? value)?.uid);
     return then === undefined || now === undefined ? planned.createRevision === today.createRevision : then === now;
   };
-  const store = plannedKeys(among, cluster.store, { keysOnly: removals.every(({ object }) => object === undefined) });
   const endsMs = Date.now() + waitMs;
   const createdAgain: { key: string }[] = [];
   let waiting = removals;

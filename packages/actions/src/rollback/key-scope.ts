@@ -1,6 +1,5 @@
 import { EtcdOpsError, keyAfter, prefixRange, type Moment } from '@etcd-ops/core';
 import type { LiveKey, RangeSelection } from '@etcd-ops/undo/undelete';
-import type { TargetCluster } from '../undelete/target-cluster.ts';
 import type { LocalRollbackContext } from './rollback-request.ts';
 
 /** As for the keys of the moment: all values are held in memory. */
@@ -43,7 +42,11 @@ export async function versionsIn(moment: Pick<Moment, 'keys'>, scope: KeyScope):
 }
 
 /** @param revision 0: now. */
-export async function liveVersions({ keys }: TargetCluster, scope: KeyScope, revision = 0): Promise<KeyVersions> {
+export async function liveVersions(
+  { keys }: LocalRollbackContext['cluster'],
+  scope: KeyScope,
+  revision = 0,
+): Promise<KeyVersions> {
   const versions: KeyVersions = new Map();
   for (const prefix of scope.prefixes) {
     for await (const page of keys.scan(prefix, { keysOnly: true, revision })) {
@@ -86,7 +89,7 @@ export async function readLive(
 /** Reads keys by their names, a part at a time. */
 export async function* readNamed(
   names: readonly string[],
-  { store }: TargetCluster,
+  { store }: LocalRollbackContext['cluster'],
 ): AsyncGenerator<Map<string, LiveKey>, void, undefined> {
   for (let start = 0; start < names.length; start += NAMES_A_PART) {
     yield await store.read(names.slice(start, start + NAMES_A_PART).map((name) => Buffer.from(name, 'latin1')));

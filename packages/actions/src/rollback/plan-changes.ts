@@ -12,8 +12,10 @@ import { isProtectedKey, openValue, type LeftOutKey } from '@etcd-ops/undo/undel
 import { momentSource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { SelectionError } from '../selection/selection-error.ts';
+import type { PlannedObjects } from '../undelete/api-server/api-planner.ts';
+import { existingAt } from '../undelete/api-server/existing-objects.ts';
 import { keysThatChange } from '../undelete/changing-keys.ts';
-import { confirmationFrom, stepsOfBusyKeys } from '../undelete/confirm-plan.ts';
+import { confirmationFrom, planOutdated, stepsOfBusyKeys } from '../undelete/confirm-plan.ts';
 import { heldNamespaces, objectsInEtcd } from '../undelete/held-namespaces.ts';
 import { existingIn, missingReferences } from '../undelete/missing-references.ts';
 import { namingOtherRegistries } from '../undelete/other-registries.ts';
@@ -22,6 +24,7 @@ import { describeChosenMoment } from '../undelete/read-saved-keys.ts';
 import { selectionOf } from '../undelete/search-deletions.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, plannerOptions } from '../undelete/undelete-request.ts';
 import { describeVolumes } from '../undelete/volumes/describe-volumes.ts';
+import { planThroughApi, type ServedSteps } from './api-server/plan-through-api.ts';
 import { diffOfStep } from './describe-diff.ts';
 import { plannedKeys, type PlannedScope } from './planned-keys.ts';
 import { readRollback, type RollbackSides } from './read-rollback.ts';
@@ -32,6 +35,8 @@ export interface PlannedChanges extends PlannedScope, Pick<RollbackSides, 'saved
   request: RollbackRequest;
   steps: readonly RollbackStep[];
   removals: readonly RollbackRemoval[];
+  /** Through an API server: the requests that create and revert objects. */
+  objects?: PlannedObjects | undefined;
   result: RollbackResult;
   /** Identifies the plan for a client that approves it in a second request. */
   confirmation: string;
@@ -49,7 +54,8 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
   const { cluster, encryption, signal } = context;
   const { store } = cluster;
   const { scope, saved, live, head, isPinnable, unfinished, unknown } = await readRollback(request, context);
-  if (saved.keys.length + live.size === 0 && unfinished === undefined) {
+  const isKnown = !('served' in cluster) || cluster.served.refusalsAmong(request).length === 0;
+  if (saved.keys.length + live.size === 0 && unfinished === undefined && isKnown) {
     throw namingOtherRegistries(await nothingSelected(request, saved, context), saved);
   }
   const { keep = [], release, kind, keys } = request;
@@ -60,14 +66,11 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
     isRelease: release !== undefined,
     isNamed: (kind ?? keys) !== undefined,
   };
-  const plan = await planSteps({
-    saved: saved.keys,
-    selected: live,
-    moment: saved.moment,
-    store,
-    options,
-    nowMs: Date.now(),
-  });
+  const input = { saved: saved.keys, selected: live, moment: saved.moment, store, options, nowMs: Date.now() };
+  const { objects, otherCluster, ...plan }: ServedSteps =
+    'served' in cluster
+      ? await planThroughApi(input, { request, saved, served: cluster.served }, context)
+      : await planSteps(input);
 
   const scopeKeysMax = live.size + plan.steps.filter(({ today }) => today === undefined).length;
   // The writer keeps up with the status of an object, but to revert a heartbeat would be in vain.
@@ -84,22 +87,27 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
   const changes = await describeChanges({ steps, removals, saved }, request, context);
   const confirm = GUARDED.filter((word) => changes.some(({ guard }) => guard === word));
   const { deletions: _, accidents: _accidents, ...moment } = describeChosenMoment(saved);
+  const existing = 'served' in cluster ? existingAt(cluster.served.api, saved.registryPrefixes) : existingIn(store);
   const result: RollbackResult = {
     ...moment,
-    ...(await missingReferences(steps, { existing: existingIn(store), encryption })),
+    ...(await missingReferences(steps, { existing, encryption })),
     ...(unfinished === undefined ? {} : { continues: unfinished.target.createdAt }),
     ...(isPinnable ? {} : { unpinnable: true }),
     changes,
     ...(confirm.length === 0 ? {} : { confirm }),
-    ...describeGuards({ ...plan, leftOut }, { saved, head, notFound: await namesNotFound(request, saved, store) }),
+    ...describeGuards(
+      { ...plan, leftOut },
+      { saved, head: 'served' in cluster ? undefined : head, notFound: await namesNotFound(request, saved, store) },
+    ),
+    ...(otherCluster && { otherCluster }),
     ...(await describeVolumes(plan, saved, encryption)),
     ...(await heldNamespaces(plan.terminatingNamespaces, saved, objectsInEtcd(store, encryption))),
   };
   const confirmation = confirmationFrom(
     await hashOf({ steps, removals }, saved.moment.facts.revision, context),
-    head.revision,
+    'served' in cluster ? 0 : head.revision,
   );
-  return { request, scope, scopeKeysMax, saved, unfinished, steps, removals, result, confirmation };
+  return { request, scope, scopeKeysMax, saved, unfinished, steps, removals, objects, result, confirmation };
 }
 
 type Writes = Pick<PlannedChanges, 'steps' | 'removals'>;
@@ -188,6 +196,8 @@ export async function withoutBusyChanges(
   { cluster }: Pick<LocalRollbackContext, 'cluster'>,
 ): Promise<PlannedChanges> {
   const plain = plan.steps.filter(({ object }) => object === undefined);
+  if ('served' in cluster)
+    return confirmation === plan.confirmation ? plan : Promise.reject(planOutdated('ROLLBACK_INCOMPLETE'));
   const skipped = await stepsOfBusyKeys({ ...plan, steps: plain }, confirmation, cluster, 'ROLLBACK_INCOMPLETE');
   const keys = new Set(skipped.map(({ key }) => keyText(key)));
   const { changes, leftOut } = plan.result;

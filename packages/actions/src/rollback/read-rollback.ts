@@ -10,7 +10,7 @@ import { awaitBackups, endOfBackups, type BackupsEnd } from './await-backups.ts'
 import { rangeSelection, readLive, type KeyScope } from './key-scope.ts';
 import { beforeLastChange } from './last-change.ts';
 import { unfinishedRollback, type RollbackPins } from './rollback-pins.ts';
-import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
+import { searchContextOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 import { selectScope, withLiveRegistries } from './select-scope.ts';
 import { withReleases } from './select-releases.ts';
 
@@ -34,7 +34,9 @@ export async function readRollback(request: RollbackRequest, context: LocalRollb
   const head = { ...(await cluster.head()), seenMs: performance.now() };
   const repository = await backups.repository(false);
   const end = repository && endOfBackups(repository);
-  const followed = repository && clusterIdsOf(repository, end?.timeline).includes(head.clusterId) ? end : undefined;
+  const ids = repository === undefined ? [] : clusterIdsOf(repository, end?.timeline);
+  const isFollowed = 'served' in cluster ? ids.length > 0 && !cluster.isOther : ids.includes(head.clusterId);
+  const followed = isFollowed ? end : undefined;
   const unfinished = followed && (await unfinishedRollback(request, repository!));
   const facts = { head, isPinnable: followed !== undefined, unfinished };
 
@@ -67,6 +69,10 @@ async function readLastChange(
     context,
   );
   const revision = begun ?? (await beforeLastChange(scope, request, context));
+  // Only etcd could tell of a deletion that is in no backup yet.
+  if (revision === undefined && 'served' in context.cluster) {
+    await awaitBackups((await context.cluster.head()).revision, request, context);
+  }
   const saved =
     begun !== undefined || revision === undefined ? await beforeDeletion(request, revision, context) : undefined;
   if (saved === undefined) await awaitBackups(revision!, request, context);
@@ -93,8 +99,8 @@ async function readAt(
   const live = await readLive(found, context);
   const scope = { ...found, registryPrefixes: withLiveRegistries(found.registryPrefixes, live) };
   const selection = { ...rangeSelection(scope), kinds: selected.kinds, otherRegistries: selected.otherRegistries };
-  const saved = await readSelected(request, { moment, selection, keepsDeleting: true }, context);
-  return { scope, saved: await withLaterFacts(saved, request, context), live, unknown };
+  const saved = await readSelected(request, { moment, selection, keepsDeleting: true }, searchContextOf(context));
+  return { scope, saved: await withLaterFacts(saved, request, searchContextOf(context)), live, unknown };
 }
 
 /** The backups are seconds behind the cluster. A moment in those seconds is awaited, because an older one would undo too much. */
@@ -126,10 +132,10 @@ async function beforeDeletion(
   context: LocalRollbackContext,
 ): Promise<SavedKeys | undefined> {
   try {
-    const saved = await readSavedKeys(request, context);
+    const saved = await readSavedKeys(request, searchContextOf(context));
     if (revision !== undefined && saved.moment.facts.revision !== revision) return undefined;
     await awaitBackups(saved.moment.facts.revision, request, context);
-    return await withLaterFacts(saved, request, context);
+    return await withLaterFacts(saved, request, searchContextOf(context));
   } catch (error) {
     const hasNone = isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || isEtcdOpsError(error, 'USAGE');
     if (revision === undefined || !hasNone) throw error;

@@ -1,10 +1,13 @@
 import type { RollbackRequest as RollbackMessage } from '@etcd-ops/bus';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import type { UndeleteOptions } from '@etcd-ops/undo/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
+import type { ReadKeysContext } from '../undelete/read-saved-keys.ts';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import type { UndeleteBackups } from '../undelete/undelete-backups.ts';
 import { namesMoment } from '../undelete/undelete-request.ts';
 import type { UndoContext } from '../undelete/undo-plan.ts';
+import type { ServedTarget } from './api-server/served-target.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
 /** What to roll back, to when, and how. Its schema is `rollbackRequestSchema` of the bus, without the fields of the envelope. */
@@ -13,11 +16,19 @@ export type RollbackRequest = Omit<RollbackMessage, 'cluster' | 'write' | 'user'
 /** What a rollback needs in the process that reaches the backups and the cluster. */
 export interface LocalRollbackContext extends UndoContext<RollbackResult> {
   backups: UndeleteBackups;
-  cluster: TargetCluster;
+  cluster: TargetCluster | ServedTarget;
   /** The keys of the API server. */
   encryption?: UndeleteOptions['encryption'];
   /** A process that also serves other requests limits the memory of all plans with this. */
   memory?: { take: (bytes: number) => void } | undefined;
+}
+
+/** The same with an API server in place of etcd. */
+export type ApiRollbackContext = Omit<LocalRollbackContext, 'cluster'> & { api: KubernetesApi };
+
+/** Only etcd can tell what has happened since the newest backup. */
+export function searchContextOf(context: LocalRollbackContext): ReadKeysContext {
+  return { ...context, cluster: 'served' in context.cluster ? undefined : context.cluster };
 }
 
 const SELECTION_FIELDS = ['keys', 'prefix', 'namespace', 'kind', 'objectName', 'selector', 'release'] as const;

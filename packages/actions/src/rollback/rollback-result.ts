@@ -4,7 +4,7 @@ import type { EtcdOpsError } from '@etcd-ops/core';
 import { objectShape, undeleteResultSchema } from '../undelete/undelete-result.ts';
 import { missingKeys, undoFailure } from '../undelete/missing-keys.ts';
 
-const { timeline, present, leftOut, changedMeanwhile } = undeleteResultSchema.shape;
+const { timeline, present, leftOut, changedMeanwhile, refused, withoutManagers } = undeleteResultSchema.shape;
 
 /** A plan, and after writing its outcome. It has the fields of the answer over NATS, with the names of objects added. */
 export const rollbackResultSchema = z.object({
@@ -15,6 +15,8 @@ export const rollbackResultSchema = z.object({
   present,
   leftOut,
   changedMeanwhile,
+  refused,
+  withoutManagers,
 });
 export type RollbackResult = z.infer<typeof rollbackResultSchema>;
 export type RollbackChange = RollbackResult['changes'][number];

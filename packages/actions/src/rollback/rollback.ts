@@ -1,28 +1,33 @@
 import { describeMoment } from '../reads/restorers.ts';
+import type { TargetCluster } from '../undelete/target-cluster.ts';
 import { requestFields } from '../undelete/undelete-request.ts';
 import type { ApprovedRequest, HeldPlan, RemoteUndoContext, UndoPlan } from '../undelete/undo-plan.ts';
 import { UndoPreparation, type UndoDialog } from '../undelete/undo-preparation.ts';
 import { UndoSequence } from '../undelete/undo-sequence.ts';
-import { volumesInEtcd } from '../undelete/volumes/volume-access.ts';
+import { volumesInEtcd, volumesThroughApi } from '../undelete/volumes/volume-access.ts';
+import { ServedTarget } from './api-server/served-target.ts';
 import { rollbackOverNats } from './ask-restorers.ts';
 import { endOfBackups } from './await-backups.ts';
 import { planChanges, withoutBusyChanges, type PlannedChanges } from './plan-changes.ts';
 import {
   checkRollbackRequest,
   selectionFieldsOf,
+  type ApiRollbackContext,
   type LocalRollbackContext,
   type RollbackRequest,
 } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 import { assertAllowed, writeChanges } from './write-changes.ts';
 
-export type RollbackContext = LocalRollbackContext | RemoteUndoContext<RollbackResult>;
+type HereContext = (LocalRollbackContext & { cluster: TargetCluster }) | ApiRollbackContext;
+export type RollbackContext = HereContext | RemoteUndoContext<RollbackResult>;
 export type RollbackPlan = UndoPlan<RollbackRequest, RollbackResult>;
 
-const SEQUENCE = /* @__PURE__ */ new UndoSequence<RollbackRequest, RollbackResult, LocalRollbackContext>({
+const SEQUENCE = /* @__PURE__ */ new UndoSequence<RollbackRequest, RollbackResult, HereContext>({
   check: checkRollbackRequest,
   plan: (request, context) => (context.skipsWait === true ? planAtOnce : planHere)(request, context),
-  volumes: (context) => volumesInEtcd(context.cluster.store, context),
+  volumes: (context) =>
+    'api' in context ? volumesThroughApi(context.api) : volumesInEtcd(context.cluster.store, context),
   askRestorers: rollbackOverNats,
   assertAllowed,
 });
@@ -58,7 +63,7 @@ export async function applyRollback(
 /** The moment of the request is in no backup yet. The newest one is seconds older, and has the same claims. */
 async function planAtOnce(
   request: RollbackRequest,
-  context: LocalRollbackContext,
+  context: HereContext,
 ): Promise<HeldPlan<RollbackRequest, RollbackResult>> {
   const { revision, timeline } = endOfBackups((await context.backups.repository(true))!);
   const options = requestFields(request, ['registryPrefix', 'cancelDeletion', 'orphans', 'allowOtherCluster']);
@@ -67,20 +72,18 @@ async function planAtOnce(
 
 async function planHere(
   request: RollbackRequest,
-  context: LocalRollbackContext,
+  context: HereContext,
 ): Promise<HeldPlan<RollbackRequest, RollbackResult>> {
-  return hold(await planChanges(request, context), context);
-}
-
-function hold(plan: PlannedChanges, context: LocalRollbackContext): HeldPlan<RollbackRequest, RollbackResult> {
-  const { request, result, confirmation, saved } = plan;
-  return {
+  const cluster = 'api' in context ? await ServedTarget.open(request, context) : context.cluster;
+  const local = { ...context, cluster };
+  const hold = (plan: PlannedChanges): HeldPlan<RollbackRequest, RollbackResult> => ({
     request,
-    result,
-    confirmation,
-    moment: describeMoment(saved.moment.facts),
-    asApproved: async (approved) => hold(await withoutBusyChanges(plan, approved, context), context),
+    result: plan.result,
+    confirmation: plan.confirmation,
+    moment: describeMoment(plan.saved.moment.facts),
+    asApproved: async (approved) => hold(await withoutBusyChanges(plan, approved, local)),
     refresh: () => planHere(request, context),
-    write: () => writeChanges(plan, context),
-  };
+    write: () => writeChanges(plan, local),
+  });
+  return hold(await planChanges(request, local));
 }

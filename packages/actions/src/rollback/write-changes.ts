@@ -6,7 +6,9 @@ import { objectsInEtcd } from '../undelete/held-namespaces.ts';
 import { assertWritable, ttlsOf, writeProgress } from '../undelete/write-to-etcd.ts';
 import { collectorPause } from '../undelete/await-collector.ts';
 import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';
-import { awaitRemovals } from './await-removals.ts';
+import type { TargetCluster } from '../undelete/target-cluster.ts';
+import { writeThroughApi } from './api-server/write-through-api.ts';
+import { awaitRemovals, begunRemovals } from './await-removals.ts';
 import type { PlannedChanges } from './plan-changes.ts';
 import { plannedKeys } from './planned-keys.ts';
 import { pinPresent, releaseTarget, undoPointOf } from './rollback-pins.ts';
@@ -18,16 +20,30 @@ import type { RollbackResult } from './rollback-result.ts';
  * @throws EtcdOpsError as `pinPresent` with nothing written, and ETCD_... with some keys written.
  */
 export async function writeChanges(plan: PlannedChanges, context: LocalRollbackContext): Promise<RollbackResult> {
-  const { request, scope, saved, steps, removals, unfinished } = plan;
-  const { cluster, encryption, signal, onProgress } = context;
-  const { store } = cluster;
+  const { request, saved, steps, unfinished } = plan;
+  const { cluster, onProgress } = context;
+  const scope = 'served' in cluster ? cluster.shownPart(plan.scope) : plan.scope;
   const needsPin = request.withoutPin !== true && steps.length > 0;
   const pins = needsPin
     ? await pinPresent({ request, scope, moment: saved.moment.facts, unfinished }, context)
     : unfinished;
   const undo = pins && undoPointOf(pins);
   if (undo !== undefined) onProgress?.({ phase: 'pinned', undo });
+  const outcome = await ('served' in cluster
+    ? writeThroughApi(plan, cluster.served, context)
+    : writeToEtcd(plan, cluster, context));
+  if (pins !== undefined) await releaseTarget(pins, context);
+  return { ...plan.result, ...(undo === undefined ? {} : { undo }), ...outcome };
+}
 
+async function writeToEtcd(
+  plan: PlannedChanges,
+  cluster: TargetCluster,
+  context: LocalRollbackContext,
+): Promise<Partial<RollbackResult>> {
+  const { request, saved, steps, removals } = plan;
+  const { encryption, signal, onProgress } = context;
+  const { store } = cluster;
   const beganMs = Date.now();
   const puts = steps.filter(isPut);
   const byKey = new Map(steps.map((step) => [step.key, step]));
@@ -38,7 +54,7 @@ export async function writeChanges(plan: PlannedChanges, context: LocalRollbackC
     signal,
     ttlOf: ttlsOf(request, saved),
     beforeStage: await collectorPause(puts, { encryption, signal, onProgress }),
-    liveLeases: await leasesThatLive(plan, context),
+    liveLeases: await leasesThatLive(plan, cluster),
     rebase: (key, today) => {
       const step = rebaseStep(byKey.get(key)!, today, { encryption, nowMs: Date.now() });
       return typeof step === 'object' ? toWrite(step) : step;
@@ -48,11 +64,13 @@ export async function writeChanges(plan: PlannedChanges, context: LocalRollbackC
 
   onProgress?.({ phase: 'read-back' });
   const skipped = new Set(report.changedMeanwhile);
-  const spared = new Set(report.changedMeanwhile.map((key) => key.toString('latin1')));
-  const begun = removals.filter(
-    ({ key, goesWith }) => !skipped.has(key) && !spared.has(goesWith?.toString('latin1') ?? ''),
+  const begun = begunRemovals(removals, report.changedMeanwhile);
+  const keysOnly = begun.every(({ object }) => object === undefined);
+  const removed = await awaitRemovals(
+    begun,
+    { waitMs: waitMsOf(request), store: plannedKeys(plan, store, { keysOnly }) },
+    context,
   );
-  const removed = await awaitRemovals(begun, { waitMs: waitMsOf(request), planned: plan }, context);
   // GitOps or an operator may put the newer content back.
   const isOverwritten = (step: UndeleteStep, today: Buffer): boolean => {
     if (step.action !== 'revert' || step.isGenerated === true) return false;
@@ -65,10 +83,7 @@ export async function writeChanges(plan: PlannedChanges, context: LocalRollbackC
     puts.filter(({ key }) => !skipped.has(key)),
     { cluster, saved, encryption, signal, isOverwritten, store: plannedKeys(plan, cluster.store) },
   );
-  if (pins !== undefined) await releaseTarget(pins, context);
   return {
-    ...plan.result,
-    ...(undo === undefined ? {} : { undo }),
     written: report.written,
     changedMeanwhile: steps
       .filter((step) => skipped.has(step.key) && !(isPut(step) && isRecreatedByControllers(step)))
@@ -86,7 +101,7 @@ function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
 }
 
 /** A key goes back to a lease that its holder still renews; with a new one, it would expire. Another TTL shows that the id was granted again. */
-async function leasesThatLive({ steps, saved }: PlannedChanges, { cluster }: LocalRollbackContext): Promise<bigint[]> {
+async function leasesThatLive({ steps, saved }: PlannedChanges, cluster: TargetCluster): Promise<bigint[]> {
   const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));
   const alive: bigint[] = [];
   for (const lease of new Set(steps.map((step) => step.lease))) {

@@ -5,7 +5,7 @@ import {
   findHolders,
   openValue,
   type StoredKind,
-  type TargetStore,
+  type ReadableStore,
   type UndeleteOptions,
 } from '@etcd-ops/undo/undelete';
 import { collectionPath, objectPath, refusalInPlan, type ServedObject } from './api-server/object-paths.ts';
@@ -44,7 +44,7 @@ export async function heldNamespaces(
   return held.length === 0 ? {} : { heldNamespaces: held };
 }
 
-export function objectsInEtcd(store: TargetStore, encryption: UndeleteOptions['encryption']): LiveObjects {
+export function objectsInEtcd(store: ReadableStore, encryption: UndeleteOptions['encryption']): LiveObjects {
   const decode = (key: string, value: Buffer): JsonObject | undefined => {
     const { stored } = openValue(key, value, encryption);
     return 'object' in stored ? stored.object : undefined;

@@ -2,7 +2,7 @@
  * Undelete, and the steps that rollback shares with it. The rules for single keys and objects are in `@etcd-ops/undo`.
  *
  * 1. Read: choose the moment, and read the selected keys from it (`choose-keys.ts`, `read-saved-keys.ts`).
- * 2. Plan: compare them with etcd (`plan-in-etcd.ts`) or with an API server (`api-server/`).
+ * 2. Plan: compare them with etcd (`plan-in-etcd.ts`) or with an API server (`api-server/`, which also serves rollback and diff).
  * 3. Prepare, only for a user who waits: keep endangered volumes, and plan again until terminating claims and namespaces are gone
  *    (`undo-preparation.ts`).
  * 4. Apply (`undo-sequence.ts`): check the approval, keep the volumes, write the keys, read them back, and return the volumes' policies.

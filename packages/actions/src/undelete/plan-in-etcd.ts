@@ -3,7 +3,7 @@ import { selectObjects, type ObjectLocation } from '@etcd-ops/kubernetes/objects
 import {
   gatherEvidence,
   planUndelete as planSteps,
-  type TargetStore,
+  type ReadableStore,
   type UndeleteOptions,
   type UndeletePlan as CorePlan,
 } from '@etcd-ops/undo/undelete';
@@ -21,7 +21,7 @@ import { describeVolumes } from './volumes/describe-volumes.ts';
 
 interface PlanContext {
   /** The live cluster, or for a plan that is only shown a later moment. */
-  cluster: TargetCluster | { store: TargetStore };
+  cluster: TargetCluster | { store: ReadableStore };
   encryption?: UndeleteOptions['encryption'];
   signal?: AbortSignal | undefined;
 }
@@ -110,7 +110,7 @@ export function describeKey({ key, object }: { key: Buffer; object: ObjectLocati
 export async function namesNotFound(
   request: UndeleteRequest,
   saved: SavedKeys,
-  store: Pick<TargetStore, 'read' | 'names'>,
+  store: Pick<ReadableStore, 'read' | 'names'>,
 ): Promise<string[]> {
   if (request.keys !== undefined) {
     const found = new Set(saved.keys.map(({ key }) => key.toString('latin1')));

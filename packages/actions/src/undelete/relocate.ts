@@ -3,7 +3,7 @@ import {
   belowPrefix,
   intoNamespace,
   type Relocated,
-  type TargetStore,
+  type ReadableStore,
   type UndeleteOptions,
 } from '@etcd-ops/undo/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
@@ -53,7 +53,7 @@ export function assertNoKubeTarget({ kubeTarget }: UndeleteRequest): void {
 export async function relocate(
   request: UndeleteRequest,
   saved: SavedKeys,
-  store: TargetStore,
+  store: ReadableStore,
   options: UndeleteOptions,
 ): Promise<Relocated> {
   const { prefix = '', toPrefix, toNamespace } = request;

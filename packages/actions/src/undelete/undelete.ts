@@ -1,9 +1,8 @@
 import { prefixRange, type Moment } from '@etcd-ops/core';
 import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
-import type { TargetStore } from '@etcd-ops/undo/undelete';
+import type { ReadableStore } from '@etcd-ops/undo/undelete';
 import { describeMoment } from '../reads/restorers.ts';
-import { applyThroughApi } from './api-server/apply-through-api.ts';
-import { planThroughApi } from './api-server/plan-through-api.ts';
+import { applyThroughApi, planThroughApi } from './api-server/undelete-through-api.ts';
 import { undeleteOverNats } from './ask-restorers.ts';
 import { chooseKeys } from './choose-keys.ts';
 import { planOutdated, withoutBusyKeys } from './confirm-plan.ts';
@@ -171,10 +170,7 @@ async function compare(request: UndeleteRequest, saved: SavedKeys, context: Loca
 }
 
 /** Gives a moment the interface of a running cluster. */
-function readOnlyStore(moment: Moment): TargetStore {
-  const refuse = (): never => {
-    throw new TypeError('a plan writes nothing');
-  };
+function readOnlyStore(moment: Moment): ReadableStore {
   const entry = (pair: { key: Uint8Array; value: Uint8Array; modRevision: number; lease: bigint }) =>
     [
       Buffer.from(pair.key).toString('latin1'),
@@ -193,7 +189,5 @@ function readOnlyStore(moment: Moment): TargetStore {
       for await (const { key } of moment.keys(prefixRange(prefix))) names.push(key);
       return names;
     },
-    putAll: refuse,
-    grantLease: refuse,
   };
 }

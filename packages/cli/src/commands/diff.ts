@@ -4,6 +4,7 @@ import { destinationFlags } from '../options/destination-option.ts';
 import { boolean, count } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { cacheFlags, fileSourceFlags, keysFlags, repositoryFlagsBesideKeys } from '../options/keys-options.ts';
+import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
 import { encryptionAtRestFlags, kubernetesFlags } from '../options/kubernetes-options.ts';
 import { adoptingFlags } from '../options/layout-options.ts';
 import { liveReadFlags } from '../options/live-options.ts';
@@ -45,6 +46,10 @@ export const diffCommand = defineCommand({
     ...fileSourceFlags,
     ...remoteReadFlags,
     ...cacheFlags,
+    ...kubeconfigFlags({
+      en: 'read `live` through the API server of this kubeconfig instead of etcd',
+      zh: '通过该 kubeconfig 的 API server 而非 etcd 读取 `live`',
+    }),
     ...liveReadFlags,
     ...identityFlags,
     ...repositoryFlagsBesideKeys,
@@ -77,6 +82,11 @@ export const diffCommand = defineCommand({
       command: 'etcd-ops diff 1h live --prefix /config/ --values',
       en: 'the running cluster compared with an hour ago, with values',
       zh: '比较运行中的集群与一小时前的值',
+    },
+    {
+      command: 'etcd-ops diff --from-file nightly.db -n shop --kubeconfig admin.conf',
+      en: 'what has changed since a snapshot, without access to etcd',
+      zh: '无需访问 etcd，查看某个快照之后的变化',
     },
   ],
   exitCodes: [4, 5, 6, 8, 9, 12, 13],

@@ -1,6 +1,7 @@
 import type { RollbackRequestOptions } from '@etcd-ops/bus';
 import { defineCommand, type FlagsFor } from '../options/define-command.ts';
 import { boolean, choice, duration, list, text } from '../options/flag.ts';
+import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
 import { liveWriteFlags } from '../options/live-write-options.ts';
 import type { ConvertedRollbackOption } from '../rollback/rollback-options.ts';
 import type { ConvertedOption } from '../undelete/undelete-options.ts';
@@ -67,6 +68,10 @@ export const rollbackCommand = defineCommand({
       zh: '首次写入前固定现状；使用 --no-pin 时回滚无法撤销',
     }),
     pinFor: duration({ default: '7d', en: 'how long the present stays pinned', zh: '现状保持固定的时长' }),
+    ...kubeconfigFlags({
+      en: 'read and write through the API server of this kubeconfig instead of etcd; restored objects get new uids',
+      zh: '通过该 kubeconfig 的 API server 而非 etcd 读写；恢复的对象会获得新的 uid',
+    }),
     generated: boolean({
       en: 'include what controllers make (pods, endpoint slices, jobs of cron jobs), events and leases; --kind or naming the keys includes them, too',
       zh: '同时回滚控制器生成的对象（Pod、EndpointSlice、CronJob 的 Job）以及事件和租约；指定 --kind 或 key 时同样如此',
@@ -122,6 +127,11 @@ export const rollbackCommand = defineCommand({
       command: 'etcd-ops rollback deploy/web -n shop --last-change',
       en: 'undo the newest edit of one object',
       zh: '撤销某个对象最近一次修改',
+    },
+    {
+      command: 'etcd-ops rollback --from-file nightly.db -n shop --kubeconfig admin.conf --no-pin',
+      en: 'back to a snapshot file, without access to etcd',
+      zh: '无需访问 etcd，回滚到某个快照文件',
     },
   ],
   exitCodes: [4, 5, 6, 8, 9, 12, 13],

@@ -1,6 +1,7 @@
 import type { UndeleteRequestOptions } from '@etcd-ops/bus';
 import { defineCommand, type FlagsFor } from '../options/define-command.ts';
-import { boolean, choice, duration, file, list, text, time } from '../options/flag.ts';
+import { boolean, choice, duration, list, text, time } from '../options/flag.ts';
+import { kubeconfigFlags } from '../options/kubeconfig-options.ts';
 import { liveWriteFlags } from '../options/live-write-options.ts';
 import type { ConvertedOption } from '../undelete/undelete-options.ts';
 
@@ -55,17 +56,10 @@ export const undeleteCommand = defineCommand({
       en: 'restore the objects into this namespace, as new objects; the original stays as it is',
       zh: '把对象作为新对象恢复到该命名空间；原对象保持不变',
     }),
-    kubeconfig: file({
-      lineOnly: true,
+    ...kubeconfigFlags({
       conflicts: ['kube-target'],
       en: 'restore through the API server of this kubeconfig instead of etcd, also into another cluster; objects get new uids',
       zh: '通过该 kubeconfig 的 API server 而非 etcd 恢复，也可恢复到另一个集群；对象会获得新的 uid',
-    }),
-    context: text({
-      value: 'name',
-      lineOnly: true,
-      en: 'context of --kubeconfig; default: its current one',
-      zh: '--kubeconfig 中的 context；默认为当前 context',
     }),
     kubeTarget: text({
       value: 'name',

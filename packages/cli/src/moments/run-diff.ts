@@ -1,8 +1,9 @@
 import { readDiff } from '@etcd-ops/actions/reads';
 import { namesObjects } from '@etcd-ops/actions/selection';
-import { UsageError } from '@etcd-ops/texts';
+import { shellLine, UsageError } from '@etcd-ops/texts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { namesMomentOfFile } from '../options/keys-options.ts';
+import type { KubeconfigOptions } from '../options/kubeconfig-options.ts';
 import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -15,6 +16,7 @@ import { printChanges } from './print-changes.ts';
 import { given } from './remote-reads.ts';
 import { settleWords } from './selection-words.ts';
 import { requestOf } from './keys-request.ts';
+import { checkKubeconfigFlags, openApiServer } from './open-api-server.ts';
 import { openDecryption } from './open-decryption.ts';
 import { keysAt, openReadContext } from './read-context.ts';
 
@@ -22,6 +24,7 @@ export interface DiffOptions
   extends
     SourceOptions,
     SelectionOptions,
+    KubeconfigOptions,
     KubernetesOptions,
     EncryptionAtRestOptions,
     RemoteReadOptions,
@@ -38,6 +41,8 @@ export async function runDiff(typed: DiffOptions, first: string | undefined, mor
     ? ['latest', 'live', first === undefined ? [] : [first, ...more]]
     : [first!, ...splitArguments(typed, more)];
   const [before, after] = [await readMomentWord(from, typed), await readMomentWord(to, typed)];
+  checkKubeconfigFlags(typed);
+  if (typed.kubeconfig !== undefined && before.kind !== 'live' && after.kind !== 'live') throw noLiveSide(from);
   const decryption = await openDecryption(typed);
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();
@@ -46,7 +51,10 @@ export async function runDiff(typed: DiffOptions, first: string | undefined, mor
   const { timeline, destination, allowOlder, values, output } = typed;
   const fields = given({ timeline, destination, allowOlder: allowOlder || undefined, values: values || undefined });
   const request = { ...requestOf(settled, { nothing: true }), ...fields, from: before, to: after };
-  await printChanges(await readDiff(request, context), { output, decryption });
+  const api = await openApiServer(typed, { opened, signal: cancel.signal });
+  const compared = await readDiff(request, { ...context, ...(api && { api }) });
+  await printChanges(compared, { output, decryption });
+  compared.assertComplete?.();
 }
 
 /** The second argument is the later moment, unless it is none and can be a key or a kind: `diff 10m /app/ --prefix`, `diff 10m cm -A`. */
@@ -75,6 +83,22 @@ function noMoment(): UsageError {
       remedy: {
         en: 'Name a time or a revision, as in `etcd-ops diff 1h`, or a snapshot with --from-file.',
         zh: '请给出时间或 revision（如 `etcd-ops diff 1h`），或用 --from-file 指定快照。',
+      },
+    },
+  ]);
+}
+
+function noLiveSide(from: string): UsageError {
+  const command = shellLine(['etcd-ops', 'diff', from, 'live']);
+  return new UsageError([
+    {
+      message: {
+        en: '--kubeconfig is for the running cluster, but neither moment is live',
+        zh: '--kubeconfig 用于运行中的集群，但两个时刻都不是 live',
+      },
+      remedy: {
+        en: `Write \`${command}\`, or leave --kubeconfig away.`,
+        zh: `请写 \`${command}\`，或去掉 --kubeconfig。`,
       },
     },
   ]);

@@ -5,6 +5,7 @@ import {
   failureRows,
   guardParagraphs,
   guessedTtlLines,
+  managerLines,
   paragraphs,
   reportOf,
   tableLines,
@@ -57,6 +58,7 @@ export function renderRollbackOutcome(result: RollbackResult, style: ReportStyle
     changes.length === 0 ? [] : [texts.verified(changes.length, verified)],
     tableLines([key, because], rows, report),
     volumeOutcomeLines(result, report),
+    managerLines(result, report),
     undo === undefined ? [] : [texts.pinned(formatCount(undo.revision), formatTime(undo.until!)), `  ${undo.command}`],
   ]);
 }

@@ -17,6 +17,7 @@ import { writerAccess } from '../daemon/writer-access.ts';
 import { namesFile } from '../moments/database-file.ts';
 import { backupsOfFlags } from '../moments/flag-backups.ts';
 import { historyOfFlags } from '../moments/read-context.ts';
+import { checkKubeconfigFlags, openApiServer } from '../moments/open-api-server.ts';
 import { openSource } from '../moments/open-source.ts';
 import { momentFields } from '../moments/remote-reads.ts';
 import { settleWords } from '../moments/selection-words.ts';
@@ -58,6 +59,7 @@ async function rollBack(
   const history = historyOfFlags(typed, { opened, signal });
   const { options, keys } = await settleWords(typed, words, history);
   const request = rollbackRequestOf(await withEndOfFile(options, signal), keys);
+  checkKubeconfigFlags(options);
   const run = { options, request, opened, signal };
   const { context, target } = await openContext(run);
   await planAndApply(options, {
@@ -103,7 +105,7 @@ async function askToWrite(
     allowed = { ...allowed, allowDelete: guards };
   }
   assertAllowed({ request: allowed, result });
-  if (options.nats === undefined) requireWriter(options);
+  if ((options.nats ?? options.kubeconfig) === undefined) requireWriter(options);
   const deleted = changes.filter(({ action }) => action === 'delete').length;
   if (changes.length > 0) {
     const what = inEachLanguage((language) => ROLLBACK_TEXTS[language].question(changes.length, deleted, target));
@@ -123,9 +125,11 @@ async function openContext({
     return { context: { ...shared, restorers: await openRestorers(options, opened) }, target: options.clusterName };
   }
   const encryption = await readEncryptionConfig(options.encryptionConfig);
+  const backups = backupsOfFlags(options, opened, signal);
+  const api = await openApiServer(options, { opened, signal });
+  if (api !== undefined) return { context: { ...shared, backups, api, encryption }, target: api.server };
   const access = opened.use(await writerAccess(options)).value;
   const cluster = opened.use(new TargetCluster(access, signal));
-  const backups = backupsOfFlags(options, opened, signal);
   return { context: { ...shared, backups, cluster, encryption }, target: access.endpoints.join(', ') };
 }
 

@@ -147,12 +147,22 @@ function recover(options: Options, [action]: readonly string[]): Uses {
   return { repository: when(!isOn(options, 'fromFile'), 'finds'), etcd: 'if-named', idle };
 }
 
-function undelete(options: Options): Uses {
+function diff(options: Options, words: readonly string[]): Uses {
+  if (isOn(options, 'kubeconfig')) {
+    const because = { en: 'with --kubeconfig, the API server is read', zh: '使用 --kubeconfig 时读取的是 API server' };
+    return readsMoments(options, { idle: [{ sections: ['etcd'], because }] });
+  }
+  const isFileAlone = isOn(options, 'fromFile', 'dataDir') && !namesMomentOfFile(words[0]);
+  return readsLive(options, isFileAlone || words.slice(0, 2).some((word) => word.toLowerCase() === 'live'), 'live');
+}
+
+/** @param idleWithApi The further options that an API server does without. */
+function undo(options: Options, idleWithApi: readonly string[]): Uses {
   if (isOn(options, 'kubeconfig') && options['output'] !== 'yaml') {
     const because = { en: 'with --kubeconfig, the API server writes', zh: '使用 --kubeconfig 时由 API server 写入' };
     return readsMoments(options, {
       writes: when(!isOn(options, 'plan'), { options: ['kubeconfig'] }),
-      idle: [{ sections: ['etcd', 'write'], options: ['accept', 'allowOtherCluster'], because }],
+      idle: [{ sections: ['etcd', 'write'], options: ['accept', ...idleWithApi], because }],
     });
   }
   if (options['output'] !== 'yaml') {
@@ -243,13 +253,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   compact: changesBackups,
   copy: (options) => ({ ...TENDS, writes: when(!isOn(options, 'dryRun'), { options: ['toBucket'] }) }),
   deleted: (options) => readsMoments(options),
-  diff: (options, words) =>
-    readsLive(
-      options,
-      words.slice(0, 2).some((word) => word.toLowerCase() === 'live') ||
-        (isOn(options, 'fromFile', 'dataDir') && !namesMomentOfFile(words[0])),
-      'live',
-    ),
+  diff,
   // It runs unattended before etcd starts, so it must not take the backups of whichever cluster is known.
   ensure: (options) => ({
     repository: 'named',
@@ -283,7 +287,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   protect: (options) => ({ ...TENDS, writes: when(!isOn(options, 'plan'), 'repository') }),
   recover,
   restore,
-  rollback: undelete,
+  rollback: (options) => undo(options, ['leaseUnknownTtl']),
   snapshot: (options) => ({
     repository: isOn(options, 'likeDaemon') ? 'finds' : 'creates',
     etcd: 'of-backups',
@@ -296,7 +300,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   'ui-user': (options, [action]) => ({
     writes: when(action !== 'list', isOn(options, 'nats') ? 'fleet' : { options: ['usersFile'] }),
   }),
-  undelete,
+  undelete: (options) => undo(options, ['allowOtherCluster']),
   unpin: changesBackups,
   usage: (options) => readsMoments(options),
   v2: (options, [action]) => {

@@ -6,21 +6,25 @@ import type { UndeleteCommandOptions, UndoCommandOptions } from './undelete-opti
 const { encryptionConfig, writeUsername, writePasswordFile, insecureSkipTlsVerify } = liveWriteFlags;
 
 /** Returns the flags with which another rollback reaches the same backups and cluster. None of them contains a secret. */
-export function reachFlagsOf({ destination: _inRequest, ...options }: UndoCommandOptions): string[] {
+export function reachFlagsOf({
+  destination: _inRequest,
+  kubeconfig,
+  context,
+  ...options
+}: UndoCommandOptions): string[] {
   if (options.nats !== undefined) return ['--cluster-name', options.clusterName, ...fleetFlagsOf(options)];
   // With --user, the password file is a temporary one.
   const writer = options.etcdUsername === options.writeUsername ? {} : { writeUsername, writePasswordFile };
-  return [...flagsOf(options), ...flagsOf(options, { insecureSkipTlsVerify, encryptionConfig, ...writer })];
+  const own = flagsOf(options, { insecureSkipTlsVerify, encryptionConfig, ...writer });
+  return [...flagsOf(options), ...own, ...wordsOf({ kubeconfig, context })];
 }
 
-/** Returns the same for an undelete, which may also go through an API server. */
-export function undeleteFlagsOf(
-  options: UndoCommandOptions & Pick<UndeleteCommandOptions, 'kubeconfig' | 'context' | 'kubeTarget'>,
-): string[] {
-  const { destination, kubeconfig, context, kubeTarget } = options;
-  const own = Object.entries({ destination, kubeconfig, context, kubeTarget });
-  return [
-    ...reachFlagsOf(options),
-    ...own.flatMap(([name, value]) => (value === undefined ? [] : [`--${flagName(name)}`, value])),
-  ];
+/** Returns the same for an undelete, whose request does not have the destination. */
+export function undeleteFlagsOf(options: UndoCommandOptions & Pick<UndeleteCommandOptions, 'kubeTarget'>): string[] {
+  const { destination, kubeTarget } = options;
+  return [...reachFlagsOf(options), ...wordsOf({ destination, kubeTarget })];
+}
+
+function wordsOf(values: Record<string, string | undefined>): string[] {
+  return Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [`--${flagName(name)}`, value]));
 }

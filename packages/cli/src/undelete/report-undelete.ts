@@ -114,17 +114,21 @@ export function renderPlan(result: UndeleteResult, style: ReportStyle): string {
 export function renderOutcome(result: UndeleteResult, style: ReportStyle): string {
   const report = reportOf(result, style);
   const { texts } = report;
-  const { written = 0, verified, leftOut, withoutManagers = [] } = result;
-  const [unmanaged] = withoutManagers;
+  const { written = 0, verified, leftOut } = result;
   const rows = failureRows(result, report);
   const changed = leftOut.filter(({ reason }) => reason === 'changed').length;
   return paragraphs([
     [verified === undefined ? texts.written(written) : texts.verified(written, verified)],
     tableLines([texts.headings.key, texts.headings.because], rows, report),
     volumeOutcomeLines(result, report),
-    unmanaged === undefined ? [] : [texts.withoutManagers(withoutManagers.length, oneLine(unmanaged.message))],
+    managerLines(result, report),
     changed === 0 ? [] : [texts.stayChanged(changed)],
   ]);
+}
+
+export function managerLines({ withoutManagers = [] }: Guards, { texts }: Report): string[] {
+  const [first] = withoutManagers;
+  return first === undefined ? [] : [texts.withoutManagers(withoutManagers.length, oneLine(first.message))];
 }
 
 export function guessedTtlLines(

@@ -16,6 +16,7 @@ import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { refusePastTarget } from '../at/past-target.ts';
 import { writerAccess } from '../daemon/writer-access.ts';
 import { backupsOfFlags } from '../moments/flag-backups.ts';
+import { checkKubeconfigFlags, openApiServer } from '../moments/open-api-server.ts';
 import { historyOfFlags } from '../moments/read-context.ts';
 import { settleWords } from '../moments/selection-words.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
@@ -56,17 +57,8 @@ async function undelete(
   const history = historyOfFlags(typed, { opened, signal: cancel.signal });
   const { options, keys } = await settleWords(typed, words, history);
   const request = undeleteRequestOf(options, keys);
-  if (options.kubeconfig !== undefined && options.nats !== undefined) throw neverSent();
+  checkKubeconfigFlags(options, { hasKubeTarget: true });
   if (options.nats === undefined) assertNoKubeTarget(request);
-  if (options.context !== undefined && options.kubeconfig === undefined) {
-    throw new EtcdOpsError('USAGE', {
-      message: { en: '--context needs --kubeconfig', zh: '--context 需要 --kubeconfig' },
-      remedy: {
-        en: 'Name the file, such as --kubeconfig ~/.kube/config.',
-        zh: '请指定该文件，如 --kubeconfig ~/.kube/config。',
-      },
-    });
-  }
   const run = { options, request, opened, signal: cancel.signal };
   if (options.output === 'yaml') return await printManifests(run, checkRegistry);
   const { context, target } = await openContext(run);
@@ -95,13 +87,8 @@ async function openContext({
   }
   const encryption = await readEncryptionConfig(options.encryptionConfig);
   const local = { ...shared, encryption, backups: backupsOfFlags(options, opened, signal) };
-  if (options.kubeconfig !== undefined) {
-    const { openKubeconfig } = await import('@etcd-ops/service-kit/kubeconfig');
-    const api = opened.use(
-      await openKubeconfig(options.kubeconfig, { context: options.context, isAttended: true, signal }),
-    );
-    return { context: { ...local, target: { kind: 'api-server', api } }, target: api.server };
-  }
+  const api = await openApiServer(options, { opened, signal });
+  if (api !== undefined) return { context: { ...local, target: { kind: 'api-server', api } }, target: api.server };
   const access = opened.use(await writerAccess(options)).value;
   const cluster = opened.use(new TargetCluster(access, signal));
   return { context: { ...local, target: { kind: 'etcd', cluster } }, target: access.endpoints.join(', ') };
@@ -120,19 +107,6 @@ async function askToWrite(
   const what = inEachLanguage((language) => UNDELETE_TEXTS[language].question(returns.length, reverted, target));
   await confirm({ what, yes: options.yes });
   return allowed;
-}
-
-function neverSent(): EtcdOpsError {
-  return new EtcdOpsError('USAGE', {
-    message: {
-      en: '--kubeconfig cannot be used with --nats: a kubeconfig is never sent to restorers',
-      zh: '--kubeconfig 不能与 --nats 同用：kubeconfig 绝不会发送给 restorer',
-    },
-    remedy: {
-      en: 'Leave --nats away, or choose a kubeconfig that the restorers have with --kube-target.',
-      zh: '请去掉 --nats，或用 --kube-target 选择 restorer 已有的 kubeconfig。',
-    },
-  });
 }
 
 async function printManifests(

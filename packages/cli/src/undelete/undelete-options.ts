@@ -5,6 +5,7 @@ import { UsageError } from '@etcd-ops/texts';
 import type { SourceOptions } from '../moments/open-source.ts';
 import { isoTime, momentFields } from '../moments/remote-reads.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
+import type { KubeconfigOptions } from '../options/kubeconfig-options.ts';
 import type { EncryptionAtRestOptions, KubernetesOptions } from '../options/kubernetes-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 
@@ -16,6 +17,7 @@ export interface UndoCommandOptions
   extends
     Omit<UndoRequestOptions, ConvertedOption>,
     SourceOptions,
+    KubeconfigOptions,
     KubernetesOptions,
     EncryptionAtRestOptions,
     RemoteReadOptions,
@@ -34,8 +36,6 @@ export interface UndoCommandOptions
 export interface UndeleteCommandOptions extends UndoCommandOptions, Omit<UndeleteRequestOptions, ConvertedOption> {
   deletion?: string[];
   since?: number;
-  kubeconfig?: string;
-  context?: string;
   output: 'table' | 'json' | 'yaml';
 }
 

@@ -32,7 +32,7 @@ const EN = {
   moreDeletions: (count: number) => `... and ${formatNumberOf(count, 'other deletion')}; --show-all lists all`,
   registry: (prefixes: string) => `Kubernetes objects are below ${prefixes}.`,
   otherCluster: (backups: string, live: string) =>
-    `These are the backups of ANOTHER CLUSTER: they were taken of ${backups}, and the endpoints belong to ${live}.`,
+    `These are the backups of ANOTHER CLUSTER: they were taken of ${backups}, and the target is ${live}.`,
   guessedTtl: (count: number, first: string, seconds: number) =>
     `No backup has the TTL of the lease of ${first}${count > 1 ? ` and ${formatCount(count - 1)} more` : ''}. ${seconds} s is a guess; --lease-unknown-ttl names the right one.`,
   stayChanged: (count: number) =>
@@ -138,7 +138,7 @@ const ZH: typeof EN = {
   earlierLine: (when, revision, what) => `  --revision ${revision}：${when}，${what}`,
   moreDeletions: (count) => `……另有 ${formatCount(count)} 次删除；--show-all 列出全部`,
   registry: (prefixes) => `Kubernetes 对象位于 ${prefixes} 之下。`,
-  otherCluster: (backups, live) => `这些备份属于【另一个集群】：备份来自 ${backups}，而 endpoints 属于 ${live}。`,
+  otherCluster: (backups, live) => `这些备份属于【另一个集群】：备份来自 ${backups}，而目标集群是 ${live}。`,
   guessedTtl: (count, first, seconds) =>
     `备份中没有 ${first}${count > 1 ? ` 等 ${formatCount(count)} 个 key` : ''} 的租约 TTL。${seconds} 秒只是猜测；可用 --lease-unknown-ttl 指定正确的值。`,
   stayChanged: (count) => `${formatCount(count)} 个 key 已有更新的值，【未】还原；--overwrite 可将其还原。`,

@@ -10,15 +10,14 @@ import type { UndoCommandOptions } from './undelete-options.ts';
 import { VOLUME_TEXTS } from './volume-texts.ts';
 
 type Planned = Omit<UndeleteResult, 'returns'>;
-type Options = UndoCommandOptions & { kubeconfig?: string };
 
 /** Keeps volumes before the plan is shown, and remembers that for the report. */
 export class UrgentVolumes implements VolumeDialog<Planned> {
-  readonly #options: Options;
+  readonly #options: UndoCommandOptions;
   readonly #kept = new Map<string, NonNullable<VolumeReport['volumes']>[number]>();
   readonly #cancelled: NonNullable<VolumeReport['pendingDeletions']> = [];
 
-  constructor(options: Options) {
+  constructor(options: UndoCommandOptions) {
     this.#options = options;
   }
 
@@ -48,6 +47,8 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
     const options = this.#options;
     const open =
       planned.pendingDeletions?.filter(({ lostOwner }) => lostOwner === undefined || options.orphans === true) ?? [];
+    // No API server takes a deletionTimestamp away.
+    if (options.kubeconfig !== undefined) return false;
     if (open.length === 0 || options.plan || options.cancelDeletion === true || !canAsk(options)) return false;
     const names = open.map(({ key }) => namingOf(planned).fullNameOf(key)).join(', ');
     return await isConfirmed(

@@ -32,7 +32,7 @@ const EN = {
     leave: 'goes on when nothing uses the object any more',
   } satisfies Record<Action, string>,
   lostOwner: (owner: string) => `its owner ${owner} is gone, so cancelling also needs --orphans`,
-  cancelHint: '--cancel-deletion takes them out of their deletion; --yes does not confirm that.',
+  cancelHint: '--cancel-deletion takes them out of their deletion, with access to etcd; --yes does not confirm that.',
   cancelQuestion: (names: string) =>
     `The deletion of ${names} can be cancelled by a write to etcd. Kubernetes itself offers no way to do that.`,
   awaitClaims: (count: number) =>
@@ -63,7 +63,7 @@ const ZH: typeof EN = {
     leave: '该对象不再被使用时继续进行',
   },
   lostOwner: (owner) => `其属主 ${owner} 已不存在，取消删除还需要 --orphans`,
-  cancelHint: '--cancel-deletion 可取消这些删除；--yes 不包含此项确认。',
+  cancelHint: '--cancel-deletion 可通过 etcd 取消这些删除；--yes 不包含此项确认。',
   cancelQuestion: (names) => `可通过写入 etcd 取消 ${names} 的删除。Kubernetes 本身不提供这种操作。`,
   awaitClaims: (count) => `正在等待 Pod 停止，以便找回 ${formatCount(count)} 个 PVC；--cancel-deletion 则无需等待`,
 };

@@ -142,9 +142,9 @@ export class KubernetesApi implements Disposable {
     return await this.#send('PATCH', path + query, object, 'application/apply-patch+yaml');
   }
 
-  /** A missing object is no error. What the object owns is deleted with it. */
-  async delete(path: string): Promise<void> {
-    await this.#send('DELETE', path, { propagationPolicy: 'Background' }).catch(unlessMissing);
+  /** A missing object is no error. What the object owns is deleted with it. Fails with 409 unless the preconditions hold. */
+  async delete(path: string, preconditions?: { uid: string; resourceVersion: string }): Promise<void> {
+    await this.#send('DELETE', path, { propagationPolicy: 'Background', preconditions }).catch(unlessMissing);
   }
 
   /** Returns an informer for a collection; it is not started. */

@@ -72,7 +72,7 @@ export {
   REGISTRY_PREFIX,
   REGISTRY_WITNESS,
 } from './registry-prefixes.ts';
-export { builtInSpellings, pluralsOf, resourceNamed } from './resources.ts';
+export { builtInSpellings, isBuiltInGroup, pluralsOf, resourceNamed } from './resources.ts';
 export { selectObjects, type ObjectSelection } from './select-objects.ts';
 export { selectionOfObjects } from './selection-of-objects.ts';
 export { toServedVersion } from './served-version.ts';

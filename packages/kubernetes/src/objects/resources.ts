@@ -83,6 +83,10 @@ export function resourceNamed(plural: string): StoredResource | undefined {
   return BY_PLURAL.get(plural);
 }
 
+export function isBuiltInGroup(group: string): boolean {
+  return RESOURCES.some(({ groups }) => groups.includes(group));
+}
+
 export function shortNamesOf(plural: string): string[] {
   return Object.keys(SHORT_NAMES).filter((short) => SHORT_NAMES[short] === plural);
 }

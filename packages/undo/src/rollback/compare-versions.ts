@@ -51,15 +51,11 @@ export function compareVersions(saved: SavedObject, today: LiveKey, circumstance
       : compareWithLive(saved, today, options);
   }
   const [old, now] = [saved.stored.object, live.stored.object];
-  const { uid, owners } = factsOf(now);
-  const isRecreated = factsOf(old).uid !== uid;
+  const isRecreated = factsOf(old).uid !== factsOf(now).uid;
   if (isRecreated && saved.location.kind === 'Node') return compareWithLive(saved, today, options);
   const moved = isRecreated ? movedAddresses(saved.location.kind ?? '', old, now) : undefined;
   if (moved !== undefined) return moved;
-  const mayLackOwners = owners.length === 0 && (options.orphans || adopterOf(saved) !== undefined);
-  const hasOtherOwners = !isRecreated && !mayLackOwners && !isDeepStrictEqual(ownerNamesOf(old), ownerNamesOf(now));
-  // The garbage collector would delete it with a new owner.
-  const takesOwners = hasOtherOwners || owners.some((owner) => removedUids.has(owner.uid));
+  const takesOwners = takesOldOwners(saved, { old, now }, { orphans: options.orphans, removedUids });
   if (!takesOwners && hasSameContent(old, now, withStatus)) return 'present';
   const refusal = refusalOf(saved.location.kind ?? '', { old, now, isRecreated });
   if (refusal !== undefined) return refusal;
@@ -68,6 +64,19 @@ export function compareVersions(saved: SavedObject, today: LiveKey, circumstance
   if (withStatus) parts.push('status');
   const plain = replaceContent(plainValue(live), plainValue(saved), parts);
   return plain === undefined ? { reason: isRecreated ? 'identity' : 'immutable', detail: 'apiVersion' } : { plain };
+}
+
+/** True if an object has got other owners, or one with which the garbage collector would delete it. */
+export function takesOldOwners(
+  saved: SavedObject,
+  { old, now }: Record<'old' | 'now', JsonObject>,
+  { orphans, removedUids }: { orphans: boolean; removedUids: ReadonlySet<string> },
+): boolean {
+  const { uid, owners } = factsOf(now);
+  const mayLackOwners = owners.length === 0 && (orphans || adopterOf(saved) !== undefined);
+  const isSame = factsOf(old).uid === uid;
+  const hasOtherOwners = isSame && !mayLackOwners && !isDeepStrictEqual(ownerNamesOf(old), ownerNamesOf(now));
+  return hasOtherOwners || owners.some((owner) => removedUids.has(owner.uid));
 }
 
 function refusalOf(

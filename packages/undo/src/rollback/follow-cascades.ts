@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 import { ownerKeysOf } from '../undelete/gather-evidence.ts';
 import { openValue, rootOf } from '../undelete/decode-key.ts';
-import type { TargetStore } from '../undelete/target-store.ts';
+import type { ReadableStore } from '../undelete/target-store.ts';
 import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete/undelete-types.ts';
 import { guardOf } from './plan-removals.ts';
 import type { Removal } from './rollback-types.ts';
@@ -25,7 +25,7 @@ export interface Cascade extends Removal {
 }
 
 interface Scope extends Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'> {
-  store: TargetStore;
+  store: ReadableStore;
   /** By `nameOfKey`: objects that get their old owners before anything is deleted. */
   reverted: ReadonlySet<string>;
 }

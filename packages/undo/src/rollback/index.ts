@@ -11,12 +11,14 @@
  * - Objects are deleted in the last stage, and one with finalizers only gets a deletionTimestamp.
  * - A removal that may take data has a guard, which needs a confirmation of its own. Keeping it withdraws the writes that cause it.
  */
-export { contentOf, hasSameContent, ownerNamesOf } from './object-content.ts';
-export { planRollback } from './plan-rollback.ts';
+export { takesOldOwners } from './compare-versions.ts';
+export { contentOf, hasOwnStatus, hasSameContent, ownerNamesOf } from './object-content.ts';
+export { planRollback, type RollbackInput } from './plan-rollback.ts';
 export { rebaseStep } from './rebase-step.ts';
 export {
   GUARDED,
   type Guarded,
+  type PlannedWrites,
   type Removal as RollbackRemoval,
   type RollbackStep,
   type RollbackSteps,

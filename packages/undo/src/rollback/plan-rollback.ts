@@ -3,14 +3,14 @@ import { definitionKeyOf, factsOf, isBeingDeleted, locateIn, type StoredObject }
 import { gatherEvidence } from '../undelete/gather-evidence.ts';
 import { planUndelete } from '../undelete/plan-undelete.ts';
 import { openValue, decodeKey, type SavedObject, type DecodedKey } from '../undelete/decode-key.ts';
-import type { TargetStore } from '../undelete/target-store.ts';
+import type { ReadableStore } from '../undelete/target-store.ts';
 import { nameOfKey, type LiveKey, type SavedKey } from '../undelete/undelete-types.ts';
 import { byNeed } from '../undelete/write-order.ts';
 import { compareVersions } from './compare-versions.ts';
 import { containersOf, followCascades } from './follow-cascades.ts';
 import { hasOwnStatus } from './object-content.ts';
 import { deletionValue, judgeNewObjects, type NewObject, type RemovalOptions } from './plan-removals.ts';
-import type { Guarded, Removal, RollbackStep, RollbackSteps } from './rollback-types.ts';
+import type { Guarded, PlannedWrites, Removal, RollbackStep, RollbackSteps } from './rollback-types.ts';
 import { claimsLostByScaling } from './scaled-claims.ts';
 import { untouchedReason } from './untouched-keys.ts';
 
@@ -20,10 +20,12 @@ export interface RollbackInput {
   /** By `nameOfKey`: the selected keys of the running cluster. */
   selected: ReadonlyMap<string, LiveKey>;
   moment: Pick<Moment, 'get'>;
-  store: TargetStore;
+  store: ReadableStore;
   /** `isNamed`: the request names kinds or keys. */
   options: RemovalOptions & { keep: readonly Guarded[]; isNamed: boolean };
   nowMs: number;
+  /** Plans the creations and reverts of objects, for a target other than etcd. */
+  planWrites?: (saved: readonly SavedObject[], removedUids: ReadonlySet<string>) => Promise<PlannedWrites>;
 }
 
 /** Finds the writes that make the selected keys equal to the moment. Creations and reverts pass all guards of undelete. Writes nothing. */
@@ -103,7 +105,7 @@ class RollbackPlanner {
   }
 
   async #planObjects(saved: readonly SavedObject[], newObjects: readonly NewObject[]): Promise<void> {
-    const { store, moment, options, nowMs } = this.#input;
+    const { options, nowMs, planWrites } = this.#input;
     const judged = judgeNewObjects(newObjects, options);
     const removed = new Set(judged.removals.map(({ key }) => nameOfKey(key)));
     const removedUids = new Set(
@@ -111,27 +113,12 @@ class RollbackPlanner {
         removed.has(nameOfKey(key)) && 'object' in stored ? [factsOf(stored.object).uid] : [],
       ),
     );
-    const { live, evidence } = await gatherEvidence(saved, { ...options, store, moment });
-    const definitions = new Map<string, StoredObject | undefined>();
-    const withStatus = ({ location }: Pick<SavedObject, 'location'>): boolean => {
-      const key = definitionKeyOf(location) ?? '';
-      const value = live.get(key)?.value;
-      if (!definitions.has(key)) definitions.set(key, value && openValue(key, value, options.encryption).stored);
-      return hasOwnStatus(location, definitions.get(key));
-    };
-    const { steps, present, leftOut, ...findings } = planUndelete({
-      saved,
-      live,
-      evidence,
-      options: { ...options, overwrite: true },
-      compare: (one, today, given) =>
-        compareVersions(one, today, { options: given, removedUids, withStatus: withStatus(one) }),
-    });
-    const wanted = steps.map((step): RollbackStep => ({
-      ...step,
-      today: step.action === 'create' ? undefined : live.get(nameOfKey(step.key)),
-      withStatus: withStatus({ location: step.object! }),
-    }));
+    const {
+      steps: wanted,
+      present,
+      leftOut,
+      ...findings
+    } = await (planWrites?.(saved, removedUids) ?? this.#planWrites(saved, removedUids));
     const { writes, scaledAway } = await this.#guardScaling(wanted);
     const plan = this.#plan;
     Object.assign(plan, findings);
@@ -155,6 +142,32 @@ class RollbackPlanner {
       removals,
       scaledAway.filter(({ key }) => !listed.has(nameOfKey(key))),
     );
+  }
+
+  async #planWrites(saved: readonly SavedObject[], removedUids: ReadonlySet<string>): Promise<PlannedWrites> {
+    const { store, moment, options } = this.#input;
+    const { live, evidence } = await gatherEvidence(saved, { ...options, store, moment });
+    const definitions = new Map<string, StoredObject | undefined>();
+    const withStatus = ({ location }: Pick<SavedObject, 'location'>): boolean => {
+      const key = definitionKeyOf(location) ?? '';
+      const value = live.get(key)?.value;
+      if (!definitions.has(key)) definitions.set(key, value && openValue(key, value, options.encryption).stored);
+      return hasOwnStatus(location, definitions.get(key));
+    };
+    const plan = planUndelete({
+      saved,
+      live,
+      evidence,
+      options: { ...options, overwrite: true },
+      compare: (one, today, given) =>
+        compareVersions(one, today, { options: given, removedUids, withStatus: withStatus(one) }),
+    });
+    const steps = plan.steps.map((step): RollbackStep => ({
+      ...step,
+      today: step.action === 'create' ? undefined : live.get(nameOfKey(step.key)),
+      withStatus: withStatus({ location: step.object! }),
+    }));
+    return { ...plan, steps };
   }
 
   /** Finds the claims that go with surplus replicas, or withdraws the revert if claims are to be kept. */

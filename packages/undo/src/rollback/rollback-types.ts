@@ -35,3 +35,5 @@ export interface RollbackSteps extends Omit<UndeletePlan, 'steps'> {
   /** The keys of the steps that delete, and those that Kubernetes deletes. */
   removals: Removal[];
 }
+
+export type PlannedWrites = Omit<RollbackSteps, 'removals'>;

@@ -1,13 +1,13 @@
 import { claimKeysOf, fieldAt, locateIn, referencesOf } from '@etcd-ops/kubernetes/objects';
 import { openValue } from '../undelete/decode-key.ts';
-import type { TargetStore } from '../undelete/target-store.ts';
+import type { ReadableStore } from '../undelete/target-store.ts';
 import type { UndeleteOptions } from '../undelete/undelete-types.ts';
 import type { Removal, RollbackStep } from './rollback-types.ts';
 
 /** Returns the claims that Kubernetes deletes because a step takes replicas from a StatefulSet with `whenScaled: Delete`. */
 export async function claimsLostByScaling(
   { key, object, value, today }: RollbackStep,
-  store: TargetStore,
+  store: ReadableStore,
   { encryption, registryPrefixes }: UndeleteOptions,
 ): Promise<Removal[]> {
   if (object?.kind !== 'StatefulSet' || value === undefined || today === undefined) return [];

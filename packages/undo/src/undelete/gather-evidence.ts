@@ -17,7 +17,7 @@ import { volumeKeyOf } from './claim-volumes.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { gatherForms, isAsThen, type Scope } from './gather-forms.ts';
 import { openValue, type SavedObject, type DecodedKey } from './decode-key.ts';
-import type { TargetStore } from './target-store.ts';
+import type { ReadableStore } from './target-store.ts';
 import { nameOfKey, type LiveKey } from './undelete-types.ts';
 import { snapshotContentKeyOf } from './volume-snapshots.ts';
 
@@ -29,7 +29,7 @@ export interface Gathered {
 }
 
 export interface GatherOptions {
-  store: TargetStore;
+  store: ReadableStore;
   registryPrefixes: readonly string[];
   encryption?: EncryptionConfig | undefined;
   /** The moment that the saved keys were read from. Without it, a key name is trusted to stand for the same secret as then. */
@@ -131,7 +131,7 @@ async function readOwners(
 
 interface OwnerSearch {
   root: string;
-  store: TargetStore;
+  store: ReadableStore;
   /** A cache, shared between calls. */
   pluralsByGroup: Map<string, readonly string[]>;
 }

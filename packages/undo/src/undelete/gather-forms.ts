@@ -3,10 +3,10 @@ import type { EncryptionConfig, EncryptionKey } from '@etcd-ops/kubernetes/encry
 import { locateObject, readEncryption } from '@etcd-ops/kubernetes/objects';
 import { encryptionOf, PLAIN, type ClusterEvidence, type LiveForms } from './cluster-evidence.ts';
 import { openValue, rootOf, type SavedObject } from './decode-key.ts';
-import type { TargetStore } from './target-store.ts';
+import type { ReadableStore } from './target-store.ts';
 
 export interface Scope {
-  store: TargetStore;
+  store: ReadableStore;
   roots: readonly string[];
   encryption: EncryptionConfig | undefined;
   moment: Pick<Moment, 'get'> | undefined;

@@ -30,12 +30,19 @@ export { planUndelete } from './plan-undelete.ts';
 export { oldUidOf, oldVolumeOf, portableObjects, type PortableObject } from './portable-objects.ts';
 export { isProtectedKey } from './protected-keys.ts';
 export { endingOf, hasEnding, isFinished } from './object-endings.ts';
-export { isScratchClaim, judgeVolume, replacementOf, withVolumeStates } from './plan-volumes.ts';
+export {
+  isCondemnedSince,
+  isScratchClaim,
+  judgeVolume,
+  replacementOf,
+  withAwaitedClaims,
+  withVolumeStates,
+} from './plan-volumes.ts';
 export { editValue, openValue, decodeKey, type DecodedKey, type Ending } from './decode-key.ts';
 export { belowPrefix, intoNamespace, type Relocated } from './relocate-keys.ts';
 export { reserveNodePorts } from './reserve-node-ports.ts';
 export { resolveOwners } from './resolve-owners.ts';
-export type { TargetStore } from './target-store.ts';
+export type { ReadableStore, TargetStore } from './target-store.ts';
 export {
   ACCEPTABLE,
   CLAIM_DATA,
@@ -51,6 +58,7 @@ export {
   type LeftOutKey,
   type LeftOutReason,
   type LiveKey,
+  type PendingDeletion,
   type ReplacedClaim,
   type UndeleteOptions,
   type UndeletePlan,

@@ -16,6 +16,7 @@ import {
   withoutDeletion,
   withPolicies,
   type JsonObject,
+  type ObjectLocation,
 } from '@etcd-ops/kubernetes/objects';
 import { volumeKeyOf } from './claim-volumes.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
@@ -85,7 +86,7 @@ export function reprieveClaim(
     : undefined;
 }
 
-function isCondemnedSince(old: JsonObject, today: JsonObject): boolean {
+export function isCondemnedSince(old: JsonObject, today: JsonObject): boolean {
   return condemningPodOf(today) !== undefined && condemningPodOf(old) === undefined;
 }
 
@@ -98,6 +99,17 @@ export function withVolumeStates(claims: readonly ClaimVolume[], volumes: readon
     if (volume.state === 'endangered') return { ...one, data: 'deleting' };
     return { ...one, data: volume.wasReleased === true ? 'unknown' : 'kept' };
   });
+}
+
+/** The pods of a deleted workload are stopping. Its restored controller would replace their claims by empty ones, so these must go first. */
+export function withAwaitedClaims(
+  pending: readonly PendingDeletion[],
+  created: readonly ObjectLocation[],
+): PendingDeletion[] {
+  const busy = new Set(created.flatMap(({ kind, namespace }) => (POD_MAKERS.has(kind) ? (namespace ?? []) : [])));
+  return pending.map((one) =>
+    one.action === 'leave' && busy.has(one.object.namespace ?? '') ? { ...one, action: 'await' } : one,
+  );
 }
 
 /** Plans what happens to volumes before and after the other writes. */
@@ -125,18 +137,8 @@ export class VolumePlanner {
   /** Adds the volumes and the pending deletions to a plan that was made against `live`. */
   complete(plan: UndeletePlan): UndeletePlan {
     const steps = plan.steps.map((step) => (step.object?.kind === 'PersistentVolume' ? this.#asKept(step) : step));
-    const busy = new Set(
-      steps.flatMap(({ action, object }) =>
-        action === 'create' && POD_MAKERS.has(object?.kind) ? [object!.namespace] : [],
-      ),
-    );
-    // The pods of a deleted workload are stopping. Its restored controller would replace their claims by empty ones.
-    const pendingDeletions = [...this.#pending.values()].map((one): PendingDeletion => {
-      const { namespace } = one.object;
-      return one.action === 'leave' && namespace !== undefined && busy.has(namespace)
-        ? { ...one, action: 'await' }
-        : one;
-    });
+    const created = steps.flatMap(({ action, object }) => (action === 'create' ? (object ?? []) : []));
+    const pendingDeletions = withAwaitedClaims([...this.#pending.values()], created);
     const volumes = [...this.#volumes.values()];
     const claims = withVolumeStates(plan.claims, volumes);
     return { ...plan, steps, claims, volumes, pendingDeletions, replacedClaims: this.#replaced };

@@ -14,7 +14,7 @@ import {
 import { isProtectedKey } from './protected-keys.ts';
 import { oldUidOf, oldVolumeOf, portableObjects, type PortableObject } from './portable-objects.ts';
 import { decodeKey, type DecodedKey } from './decode-key.ts';
-import type { TargetStore } from './target-store.ts';
+import type { ReadableStore } from './target-store.ts';
 import { nameOfKey, type ClaimVolume, type LeftOutKey, type UndeleteOptions } from './undelete-types.ts';
 
 /** Prefixes of API servers have no more folders; see `findRegistries`. */
@@ -43,7 +43,7 @@ export async function belowPrefix(
     to,
     store,
     encryption,
-  }: { from: Buffer; to: Buffer; store: TargetStore } & Pick<UndeleteOptions, 'encryption'>,
+  }: { from: Buffer; to: Buffer; store: ReadableStore } & Pick<UndeleteOptions, 'encryption'>,
 ): Promise<Relocated> {
   const relocated = { keys: [] as DecodedKey[], leftOut: [] as LeftOutKey[] };
   const originals = new Set(saved.map(({ key }) => nameOfKey(key)));
@@ -67,7 +67,7 @@ export async function belowPrefix(
 }
 
 /** An object that names another namespace than its key, or bytes that are no object, break the API server's lists. */
-async function refuseRegistries(keys: readonly DecodedKey[], store: TargetStore): Promise<void> {
+async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStore): Promise<void> {
   // An API server shows itself by the key of one namespace that it always has. This maps each such key to a copy below its prefix.
   const registryKeys = new Map<string, Buffer>();
   for (const { key } of keys) {

@@ -33,3 +33,6 @@ export interface TargetStore {
   /** @returns the id of a new lease. */
   grantLease(ttlSeconds: number): Promise<bigint>;
 }
+
+/** A plan only reads. */
+export type ReadableStore = Pick<TargetStore, 'read' | 'scan' | 'names'>;

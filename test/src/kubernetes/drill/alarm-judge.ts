@@ -5,7 +5,7 @@ const PIPELINE_RUNS = 3;
 /** An alarm may begin or end some deltas after its cause. */
 const LATE_MS = 20_000;
 
-export async function revisionNow({ call }: ApplicationCluster): Promise<number> {
+export async function revisionNow({ call }: Pick<ApplicationCluster, 'call'>): Promise<number> {
   return Number((await call('GET', '/api/v1/namespaces?limit=1')).metadata['resourceVersion']);
 }
 

@@ -5,7 +5,7 @@ import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 /** `apiOptions` refuses the first, and `checkDestination` and the flags refuse the second. */
 type RefusedOption = 'cancelDeletion' | 'toPrefix';
 /** The caller has chosen the API server, which may be of any cluster, and which assigns leases, versions and addresses itself. */
-type IdleOption = 'kubeTarget' | 'allowOtherCluster' | 'accept' | 'leasedKeys' | 'leaseUnknownTtlSeconds';
+export type IdleOption = 'kubeTarget' | 'allowOtherCluster' | 'accept' | 'leasedKeys' | 'leaseUnknownTtlSeconds';
 
 export interface ApiOptions {
   generated: boolean;

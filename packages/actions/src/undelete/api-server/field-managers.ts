@@ -1,7 +1,7 @@
 import { fieldAt, objectIn, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import type { PortableObject } from '@etcd-ops/undo/undelete';
 
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 /**
  * Returns the merge patch that gives a written object its old field managers. An API server makes the writer the owner of every field that a

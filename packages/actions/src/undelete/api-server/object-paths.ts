@@ -9,7 +9,7 @@ export type ServedObject = JsonObject & { metadata: JsonObject & { uid: string; 
 
 type Place = Pick<ObjectLocation, 'plural' | 'namespace' | 'name'>;
 
-function groupPath(apiVersion: string): string {
+export function groupPath(apiVersion: string): string {
   return `${apiVersion.includes('/') ? '/apis' : '/api'}/${apiVersion.split('/').map(encodeURIComponent).join('/')}`;
 }
 
@@ -63,6 +63,18 @@ export function refusalInPlan(error: unknown): KubernetesError {
   if (!isKubernetesError(error, 429)) return refusalIn(error);
   throw new EtcdOpsError('KUBERNETES_FAILED', {
     message: { en: 'The API server keeps answering that it has too many requests', zh: 'API server 持续答复请求过多' },
+  });
+}
+
+/** @throws EtcdOpsError KUBERNETES_FAILED for the refusal of a read without which nothing can be compared. */
+export function readRefused(error: unknown): never {
+  const { message } = refusalInPlan(error);
+  throw new EtcdOpsError('KUBERNETES_FAILED', {
+    message: { en: `The API server refuses a read: ${message}`, zh: `API server 拒绝了读取：${message}` },
+    remedy: {
+      en: 'Use a kubeconfig with this right, or select fewer objects with --namespace and --kind.',
+      zh: '请改用具有该权限的 kubeconfig，或用 --namespace 和 --kind 缩小范围。',
+    },
   });
 }
 

@@ -1,41 +1,75 @@
 import { isDeepStrictEqual } from 'node:util';
-import { cleanManifest, type JsonObject, type JsonValue } from '@etcd-ops/kubernetes/objects';
+import {
+  addressesOf,
+  cleanManifest,
+  factsOf,
+  listIn,
+  objectIn,
+  toServedVersion,
+  type JsonObject,
+  type JsonValue,
+} from '@etcd-ops/kubernetes/objects';
 
 /** Whether an object that an API server has is what a manifest says, apart from what controllers add. */
-export async function isAsManifest(served: JsonObject, manifest: JsonObject): Promise<boolean> {
+export function isAsManifest(served: JsonObject, manifest: JsonObject): boolean {
+  const isService = manifest['kind'] === 'Service' && manifest['apiVersion'] === 'v1';
   const [left, right] = [served, manifest].map((object) => {
-    const { metadata, spec, ...rest } = cleanManifest(object) as Record<'metadata' | 'spec', JsonObject | undefined>;
-    const { finalizers: _finalizers, ...names } = metadata ?? {};
-    // The API server names the type of claim templates only while it answers.
-    const templates = spec?.['volumeClaimTemplates'] as JsonObject[] | undefined;
-    const claims = templates?.map(({ apiVersion: _version, kind: _kind, ...claim }) => claim) ?? null;
-    const isStatefulSet = object['kind'] === 'StatefulSet' && object['apiVersion'] === 'apps/v1';
-    const content = isStatefulSet
-      ? { ...spec, volumeClaimTemplates: claims }
-      : object['kind'] === 'Service'
-        ? withoutAddresses(spec)
-        : spec;
-    return pruned({ ...rest, metadata: names, spec: content ?? null });
+    const { metadata, spec, ...rest } = cleanManifest(asStored(object));
+    const { finalizers: _finalizers, ...names } = objectIn(metadata);
+    return pruned({ ...rest, metadata: names, spec: isService ? withoutAddresses(objectIn(spec)) : (spec ?? null) });
   });
+  return isDeepStrictEqual(left, right) && (!isService || hasChosenAddresses(served, manifest));
+}
+
+/** Whether two versions of an object differ only in their status and finalizers. */
+export function isSameButForStatus(left: JsonObject, right: JsonObject): boolean {
+  const [one, other] = [left, right].map((object) => [factsOf(object), object['spec']]);
+  return isDeepStrictEqual(one, other) && isAsManifest(left, cleanManifest(right));
+}
+
+/** Whether an object that an API server has is a stored one in all fields. */
+export function isAsStored(served: JsonObject, stored: JsonObject): boolean {
+  const [left, right] = [served, toServedVersion(structuredClone(stored))].map((object) => pruned(asStored(object)));
   return isDeepStrictEqual(left, right);
 }
 
-/** A manifest has no managedFields, so cleaning it again drops the addresses that a user chose. */
+/** Removes what an API server adds only while it answers: the revision, and the type of claim templates. */
+export function asStored(object: JsonObject): JsonObject {
+  const { resourceVersion: _revision, ...metadata } = objectIn(object['metadata']);
+  const spec = objectIn(object['spec']);
+  const isStatefulSet = object['kind'] === 'StatefulSet' && object['apiVersion'] === 'apps/v1';
+  if (!isStatefulSet || !('volumeClaimTemplates' in spec)) return { ...object, metadata };
+  const volumeClaimTemplates = listIn(spec['volumeClaimTemplates'])
+    .map(objectIn)
+    .map(({ apiVersion: _version, kind: _kind, ...claim }) => claim);
+  return { ...object, metadata, spec: { ...spec, volumeClaimTemplates } };
+}
+
+/** A manifest has only the addresses that a user chose, and no managedFields, so cleaning it again drops those. */
 function withoutAddresses({
   clusterIP,
   clusterIPs: _all,
   healthCheckNodePort: _port,
-  ports = [],
+  ports,
   ...spec
-}: JsonObject = {}): JsonObject {
-  const bare = Array.isArray(ports) ? (ports as JsonObject[]).map(({ nodePort: _nodePort, ...port }) => port) : ports;
+}: JsonObject): JsonObject {
+  const bare = listIn(ports)
+    .map(objectIn)
+    .map(({ nodePort: _nodePort, ...port }) => port);
   return { ...spec, ports: bare, isHeadless: clusterIP === 'None' };
 }
 
-/** An API server prints an empty message as null, as {} or not at all. */
+function hasChosenAddresses(served: JsonObject, manifest: JsonObject): boolean {
+  const [present, chosen] = [served, manifest].map((service) => Object.values(addressesOf(service)).flat());
+  return chosen!.every((address) => present!.includes(address));
+}
+
+/** An API server prints an empty message as null, as {} or not at all. An empty selector stays, because it selects everything. */
 function pruned(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return value.map(pruned);
   if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? Number(value) : value;
   const fields = Object.entries(value).map(([name, field]) => [name, pruned(field)] as const);
-  return Object.fromEntries(fields.filter(([, field]) => field !== null && !isDeepStrictEqual(field, {})));
+  return Object.fromEntries(
+    fields.filter(([name, field]) => field !== null && (/selector$/i.test(name) || !isDeepStrictEqual(field, {}))),
+  );
 }

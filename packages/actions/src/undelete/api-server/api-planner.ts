@@ -1,19 +1,19 @@
-import { createHash } from 'node:crypto';
 import { keyBytes } from '@etcd-ops/core';
 import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import {
+  cleanManifest,
   condemningPodOf,
   definitionKeyOf,
   factsOf,
   fieldAt,
   objectIn,
-  readLifecycle,
   textIn,
   withNodeSettings,
 } from '@etcd-ops/kubernetes/objects';
 import {
   byNeed,
   decodeKey,
+  isCondemnedSince,
   isScratchClaim,
   judgeVolume,
   namespaceOf,
@@ -25,24 +25,22 @@ import {
   reachesBeyond,
   replacementOf,
   resolveOwners,
+  withAwaitedClaims,
   withVolumeStates,
   type ClaimVolume,
   type DecodedKey,
   type KeptVolume,
   type LeftOutKey,
+  type PendingDeletion,
   type PortableObject,
   type ReplacedClaim,
   type UndeleteOptions,
+  type UndeletePlan,
 } from '@etcd-ops/undo/undelete';
-import { describeGuards, describeKey, namesNotFound } from '../plan-in-etcd.ts';
-import { describeChosenMoment, type SavedKeys } from '../read-saved-keys.ts';
-import type { UndeleteRequest } from '../undelete-request.ts';
-import type { OnUndeleteProgress, UndeleteResult } from '../undelete-result.ts';
-import { heldNamespaces, objectsThroughApi } from '../held-namespaces.ts';
-import { missingReferences } from '../missing-references.ts';
-import { describeVolumes } from '../volumes/describe-volumes.ts';
-import { apiOptions, type ApiOptions } from './api-options.ts';
-import { existingAt } from './existing-objects.ts';
+import type { SavedKeys } from '../read-saved-keys.ts';
+import type { OnUndeleteProgress } from '../undelete-result.ts';
+import type { ApiOptions } from './api-options.ts';
+import { otherClusterAt } from './cluster-identity.ts';
 import { eachOf, findOwner, objectPath, refusalInPlan, type ServedObject } from './object-paths.ts';
 import { isAsManifest } from './same-manifest.ts';
 
@@ -57,43 +55,53 @@ export interface ApiStep extends PortableObject {
   /** The object that is replaced; undefined: it is created. */
   today: ServedObject | undefined;
   isOrphaned: boolean;
+  /** The replaced object gets its old owners. */
+  takesOwners?: boolean;
   /** Owners have lower stages than what they own. */
   stage: number;
   /** Of a claim: the released volume that still names the deleted claim's uid. */
   volume?: ServedObject | undefined;
 }
 
-export interface ApiPlan {
-  request: UndeleteRequest;
+/** The writes that bring saved objects back through an API server. */
+export interface PlannedObjects {
   steps: readonly ApiStep[];
   /** By their old uids: the uids of the objects that exist. */
   uids: ReadonlyMap<string, string>;
-  result: UndeleteResult;
-  /** Identifies the plan for a client that confirms it in a second request. */
-  confirmation: string;
+  facts: Omit<UndeletePlan, 'steps'>;
 }
 
-type Wanted = Pick<ApiStep, keyof PortableObject | 'today' | 'volume'>;
+/** `present`: nothing is to do. Otherwise what replaces the object, or why it stays. */
+export type ServedComparison =
+  | 'present'
+  | Pick<LeftOutKey, 'reason' | 'detail'>
+  | Pick<ApiStep, 'manifest' | 'takesOwners'>;
+
+export interface PlannerOptions extends ApiOptions {
+  /** Judges a selected object that exists. By default, only its manifest counts, and claims and volumes stay as they are. */
+  compare?: (one: PortableObject, today: ServedObject) => Promise<ServedComparison>;
+}
+
+type Wanted = Pick<ApiStep, keyof PortableObject | 'today' | 'volume' | 'takesOwners'>;
 
 /**
- * Compares the saved keys with what an API server has, which may be that of another cluster; writes nothing.
+ * Compares saved objects with what an API server has, which may be that of another cluster; writes nothing.
  * @throws EtcdOpsError KUBERNETES_FAILED; SelectionError
  */
-export async function planThroughApi(
-  request: UndeleteRequest,
+export async function planObjects(
   saved: SavedKeys,
+  options: PlannerOptions,
   context: ApiContext,
-): Promise<ApiPlan> {
+): Promise<PlannedObjects> {
   try {
-    return await new ApiPlanner(request, saved, context).plan();
+    return await new ApiPlanner(saved, options, context).plan();
   } catch (error) {
     throw refusalInPlan(error);
   }
 }
 
 class ApiPlanner {
-  readonly #request: UndeleteRequest;
-  readonly #options: ApiOptions;
+  readonly #options: PlannerOptions;
   readonly #saved: SavedKeys;
   readonly #context: ApiContext;
   readonly #uids = new Map<string, string>();
@@ -102,19 +110,18 @@ class ApiPlanner {
   readonly #claims: ClaimVolume[] = [];
   readonly #volumes: KeptVolume[] = [];
   readonly #replaced: ReplacedClaim[] = [];
+  readonly #pending: PendingDeletion[] = [];
   readonly #terminating = new Set<string>();
 
-  constructor(request: UndeleteRequest, saved: SavedKeys, context: ApiContext) {
-    this.#request = request;
-    this.#options = apiOptions(request);
+  constructor(saved: SavedKeys, options: PlannerOptions, context: ApiContext) {
+    this.#options = options;
     this.#saved = saved;
     this.#context = context;
   }
 
-  async plan(): Promise<ApiPlan> {
-    const [request, saved] = [this.#request, this.#saved];
+  async plan(): Promise<PlannedObjects> {
     const { generated, toNamespace, orphans } = this.#options;
-    const { objects, leftOut } = portableObjects(saved.keys, { generated, toNamespace });
+    const { objects, leftOut } = portableObjects(this.#saved.keys, { generated, toNamespace });
     const definitions = portableObjects(await this.#definitionsOf(objects), { generated }).objects;
     let wanted: Wanted[] = [];
     const consider = async (one: PortableObject): Promise<void> => void wanted.push(...(await this.#consider(one)));
@@ -131,14 +138,15 @@ class ApiPlanner {
       const { location, stored, value, decrypted } = one.source;
       const metadata = {
         uid: factsOf(stored.object).uid,
-        ownerReferences: one.today === undefined ? one.ownerReferences : [],
+        ownerReferences: one.today === undefined || one.takesOwners === true ? one.ownerReferences : [],
       };
       return {
         one,
         location,
         plain: decrypted?.plain ?? value,
         stored: { ...stored, object: { metadata } },
-        earliest: 0,
+        // Until its StatefulSet is reverted, the controller would hand a claim to the stopping pod again.
+        earliest: Number(one.today !== undefined && location.kind === 'PersistentVolumeClaim'),
       };
     });
     const evidence = { ...NO_EVIDENCE, ownerUids: new Set(this.#uids.keys()) };
@@ -155,43 +163,14 @@ class ApiPlanner {
       claims: withVolumeStates(this.#claims.toSorted(byKey), this.#volumes),
       replacedClaims: this.#replaced,
       volumes: this.#volumes.toSorted((left, right) => left.key.localeCompare(right.key)),
+      pendingDeletions: withAwaitedClaims(
+        this.#pending,
+        steps.flatMap(({ today, location }) => (today === undefined ? location : [])),
+      ).filter(({ action }) => action === 'await'),
       terminatingNamespaces: terminating,
       skipsTerminating,
     };
-    const nothing = { read: async () => new Map(), names: async () => [] };
-    const result: UndeleteResult = {
-      ...describeChosenMoment(saved),
-      ...(await missingReferences(
-        steps.map((step) => ({ ...placed(step), value: step.source.decrypted?.plain ?? step.source.value })),
-        { existing: existingAt(this.#context.api, saved.registryPrefixes) },
-      )),
-      returns: steps.map((step) => ({
-        ...describeKey(placed(step)),
-        action: step.today === undefined ? 'create' : 'revert',
-        orphaned: step.isOrphaned,
-      })),
-      ...describeGuards(facts, { saved, head: undefined, notFound: await namesNotFound(request, saved, nothing) }),
-      ...(await describeVolumes({ ...facts, steps }, saved, this.#context.encryption)),
-      ...(await heldNamespaces(terminating, saved, objectsThroughApi(this.#context.api))),
-    };
-    return { request, steps, uids: this.#uids, result, confirmation: this.#confirmationOf(steps) };
-  }
-
-  /** A new status of an object with a generation outdates no plan. */
-  #confirmationOf(steps: readonly ApiStep[]): string {
-    const hash = createHash('sha256').update(this.#context.api.server);
-    for (const { key, source, today, isOrphaned } of steps) {
-      const version = today && [today.metadata.uid, today.metadata['generation'] ?? today.metadata.resourceVersion];
-      hash
-        .update(JSON.stringify([key.toString('latin1'), source.value.length, version, isOrphaned]))
-        .update(source.value);
-    }
-    for (const claim of withVolumeStates(this.#claims, this.#volumes)
-      .map(({ key, data }) => `${key.toString('latin1')} ${data}`)
-      .toSorted()) {
-      hash.update(claim);
-    }
-    return hash.digest('hex');
+    return { steps, uids: this.#uids, facts };
   }
 
   #leaveOut({ key, location }: PortableObject, refusal: Pick<LeftOutKey, 'reason' | 'detail'>): [] {
@@ -241,6 +220,9 @@ class ApiPlanner {
     }
     await this.#noteVolume(one, today);
     if (today !== undefined && factsOf(today).isBeingDeleted) {
+      if (location.kind === 'PersistentVolumeClaim' && !isScratchClaim(source.stored.object)) {
+        this.#pending.push({ key: key.toString('latin1'), object: location, action: 'leave' });
+      }
       if (location.kind !== 'Namespace') return this.#leaveOut(one, { reason: 'terminating' });
       this.#terminating.add(location.name);
       today = undefined;
@@ -250,13 +232,25 @@ class ApiPlanner {
     if (today === undefined) return [{ ...one, today, volume: await this.#settleClaim(one) }];
     this.#uids.set(oldUidOf(one), today.metadata.uid);
     if (!isSame && location.kind === 'Node') return this.#considerNewNode(one, today);
-    const isVolume = location.kind === 'PersistentVolumeClaim' || location.kind === 'PersistentVolume';
-    if (isVolume && (await this.#lacksItsDisk(one, today))) return this.#leaveOut(one, { reason: 'volume' });
-    if (isImplied || isVolume || (await isAsManifest(today, manifest))) {
-      this.#present.push(key);
-      return [];
+    const compared = await this.#compare(one, today, isImplied);
+    if (compared === 'present') this.#present.push(key);
+    else if ('reason' in compared) this.#leaveOut(one, compared);
+    else return [{ ...one, ...compared, today }];
+    return [];
+  }
+
+  async #compare(one: PortableObject, today: ServedObject, isImplied: boolean): Promise<ServedComparison> {
+    const { overwrite, compare } = this.#options;
+    const { location, manifest, source } = one;
+    const isClaim = location.kind === 'PersistentVolumeClaim';
+    if (isClaim && (await this.#lacksItsDisk(one, today))) return { reason: 'volume' };
+    if (isClaim && overwrite && isCondemnedSince(source.stored.object, today)) {
+      return { manifest: cleanManifest(today), takesOwners: true };
     }
-    return this.#options.overwrite ? [{ ...one, today }] : this.#leaveOut(one, { reason: 'changed' });
+    if (isImplied) return 'present';
+    if (compare !== undefined) return await compare(one, today);
+    if (isClaim || location.kind === 'PersistentVolume' || isAsManifest(today, manifest)) return 'present';
+    return overwrite ? { manifest } : { reason: 'changed' };
   }
 
   #considerNewNode(one: PortableObject, today: ServedObject): Wanted[] {
@@ -303,17 +297,11 @@ class ApiPlanner {
     return volume !== undefined && fieldAt(today, 'spec', 'volumeName') !== volume && !(await this.#isCopy());
   }
 
-  /** A copy is expected to start without data. The uid of the namespace kube-system tells clusters apart. */
+  /** A copy is expected to start without data. */
   async #isCopy(): Promise<boolean> {
     if (this.#options.toNamespace !== undefined) return true;
-    const { api, encryption } = this.#context;
-    const key = Buffer.from(`${this.#saved.registryPrefixes[0]}/namespaces/kube-system`);
-    const value = (await this.#saved.moment.get(key))?.value;
-    const then = value && readLifecycle(encryption?.open(key, value) ?? value);
-    const now = await api
-      .get<ServedObject>('/api/v1/namespaces/kube-system')
-      .catch((error: unknown) => void refusalInPlan(error));
-    return then !== undefined && now !== undefined && then.uid !== now.metadata.uid;
+    const [{ api, encryption }, { moment, registryPrefixes }] = [this.#context, this.#saved];
+    return (await otherClusterAt(api, { moment, root: registryPrefixes[0]!, encryption })) !== undefined;
   }
 
   /**

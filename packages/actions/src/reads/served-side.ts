@@ -1,0 +1,113 @@
+import { EtcdOpsError, keyText, type KeyChange, type Moment } from '@etcd-ops/core';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import {
+  describeLocation,
+  factsOf,
+  jsonValue,
+  locateObject,
+  objectIn,
+  parseJson,
+  textIn,
+  toServedVersion,
+} from '@etcd-ops/kubernetes/objects';
+import { formatCount } from '@etcd-ops/texts';
+import { isRestless } from '@etcd-ops/undo/rollback';
+import { isProtectedKey, openValue } from '@etcd-ops/undo/undelete';
+import { objectPath, refusalInPlan, type ServedObject } from '../undelete/api-server/object-paths.ts';
+import { asStored, isAsStored } from '../undelete/api-server/same-manifest.ts';
+import { ServedCluster, type ServedPair } from '../undelete/api-server/served-cluster.ts';
+import type { LocalReadContext } from './read-context.ts';
+import type { DiffReadRequest } from './read-requests.ts';
+
+const NAMED_MAX = 3;
+
+/** The running cluster in a comparison, as its API server shows it. */
+export class ServedSide {
+  readonly #api: KubernetesApi;
+  readonly #request: DiffReadRequest;
+  readonly #context: LocalReadContext;
+  /** Selected keys of the backups that no API server shows. */
+  readonly #plainKeys = { count: 0, first: '' };
+  #served: ServedCluster | undefined;
+
+  constructor(api: KubernetesApi, request: DiffReadRequest, context: LocalReadContext) {
+    this.#api = api;
+    this.#request = request;
+    this.#context = context;
+  }
+
+  /** An object that is as the other side has it gets the bytes of that side, so the two compare as equal. */
+  async open(other: Moment): Promise<Moment> {
+    const { registryPrefix, namespace: namespaces } = this.#request;
+    this.#served = await ServedCluster.open(this.#api, other, { registryPrefix, namespaces });
+    return this.#served.moment(await this.#served.revision(), (pair) => this.#valueOf(pair, other));
+  }
+
+  /** Leaves out the keys that only seem to be gone, because the API server does not show them. */
+  async *known(changes: AsyncIterable<KeyChange> | Iterable<KeyChange>): AsyncGenerator<KeyChange, void, undefined> {
+    for await (const change of changes) {
+      const [served, name] = [this.#served!, change.key.toString('latin1')];
+      if (served.shows(name)) yield change;
+      else if (!served.isObject(name) && !isOwnKey(name, served.root) && this.#plainKeys.count++ === 0) {
+        this.#plainKeys.first = keyText(change.key);
+      }
+    }
+  }
+
+  /** @throws EtcdOpsError KUBERNETES_FAILED unless all selected keys were compared. */
+  assertComplete(): void {
+    const refusals = this.#served!.refusalsAmong(this.#request);
+    if (refusals.length > 0) {
+      const kinds = [...new Set(refusals.map(({ location }) => describeLocation(location)))];
+      const [names, more] = [kinds.slice(0, NAMED_MAX).join(', '), kinds.length - NAMED_MAX];
+      const { message } = refusals[0]!;
+      throw new EtcdOpsError('KUBERNETES_FAILED', {
+        message: {
+          en: `It is unknown whether ${names}${more > 0 ? ` and ${more} more kinds` : ''} have changed: ${message}`,
+          zh: `无法得知 ${names}${more > 0 ? ` 及另外 ${more} 种类型` : ''} 是否有变化：${message}`,
+        },
+        remedy: {
+          en: 'Use a kubeconfig that may list them, or select the other kinds with --kind.',
+          zh: '请改用可以列出它们的 kubeconfig，或用 --kind 选择其他类型。',
+        },
+      });
+    }
+    const { count, first } = this.#plainKeys;
+    if (count === 0) return;
+    throw new EtcdOpsError('KUBERNETES_FAILED', {
+      message: {
+        en: `The API server does not show ${formatCount(count)} of the selected keys, such as ${first}, so they were not compared`,
+        zh: `所选 key 中有 ${formatCount(count)} 个（如 ${first}）不是 API server 提供的对象，因此未作比较`,
+      },
+      remedy: {
+        en: 'Select objects with --namespace or --kind, or name the endpoints of etcd instead of --kubeconfig.',
+        zh: '请用 --namespace 或 --kind 选择对象，或改为指定 etcd 的 endpoints。',
+      },
+    });
+  }
+
+  async #valueOf({ key, value, modRevision }: ServedPair, other: Moment): Promise<Uint8Array> {
+    const then = await other.get(key);
+    if (then === undefined) return value;
+    const { stored } = openValue(key, Buffer.from(then.value), this.#context.encryption);
+    const listed = objectIn(parseJson(value));
+    // The revision tells this also of an encrypted object, and of one to which a newer server adds defaults.
+    const isSameLife = !('object' in stored) || factsOf(stored.object).uid === factsOf(listed).uid;
+    if (isSameLife && then.modRevision === modRevision) return then.value;
+    if (!('object' in stored)) return value;
+    const version = textIn(toServedVersion(structuredClone(stored.object))['apiVersion']);
+    const today = version === listed['apiVersion'] ? listed : ((await this.#readIn(version, key)) ?? listed);
+    return isAsStored(today, stored.object) ? then.value : jsonValue(asStored(today));
+  }
+
+  async #readIn(apiVersion: string, key: Buffer): Promise<ServedObject | undefined> {
+    const path = objectPath(apiVersion, locateObject(key.toString('latin1'), this.#served!.root)!);
+    return await this.#api.get<ServedObject>(path).catch((error: unknown) => void refusalInPlan(error));
+  }
+}
+
+/** API servers keep their heartbeats and their tables of addresses in keys that are no objects. */
+function isOwnKey(name: string, root: string): boolean {
+  const location = locateObject(name, root);
+  return isProtectedKey(name) || name === `${root}/health` || (location !== undefined && isRestless(location));
+}

@@ -1,0 +1,141 @@
+import { definitionKeyOf, fieldAt, jsonValue, objectIn, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import {
+  hasOwnStatus,
+  isRestless,
+  planRollback,
+  type PlannedWrites,
+  type RollbackInput,
+  type RollbackStep,
+  type RollbackSteps,
+} from '@etcd-ops/undo/rollback';
+import { isProtectedKey, openValue, type DecodedKey, type LeftOutKey } from '@etcd-ops/undo/undelete';
+import { planObjects, type ApiStep, type PlannedObjects } from '../../undelete/api-server/api-planner.ts';
+import { otherClusterAt } from '../../undelete/api-server/cluster-identity.ts';
+import { asStored } from '../../undelete/api-server/same-manifest.ts';
+import type { ServedCluster } from '../../undelete/api-server/served-cluster.ts';
+import type { SavedKeys } from '../../undelete/read-saved-keys.ts';
+import type { LocalRollbackContext, RollbackRequest } from '../rollback-request.ts';
+import type { RollbackResult } from '../rollback-result.ts';
+import { rollbackApiOptions } from './api-options.ts';
+import { compareServed } from './compare-served.ts';
+
+export interface ServedSteps extends RollbackSteps {
+  objects?: PlannedObjects | undefined;
+  otherCluster?: RollbackResult['otherCluster'] | undefined;
+}
+
+interface Sides {
+  request: RollbackRequest;
+  saved: SavedKeys;
+  served: ServedCluster;
+}
+
+/**
+ * Plans a rollback through an API server. Its deletions and their guards are planned as for etcd, and its other writes as for an undelete.
+ * @throws EtcdOpsError KUBERNETES_FAILED, also if the API server does not show what a deletion would take along.
+ */
+export async function planThroughApi(
+  input: RollbackInput,
+  { request, saved, served }: Sides,
+  { encryption, signal }: LocalRollbackContext,
+): Promise<ServedSteps> {
+  const { api, root } = served;
+  const otherCluster = await otherClusterAt(api, { moment: saved.moment, root, encryption });
+  const isObject = ({ key, location }: DecodedKey): boolean =>
+    location !== undefined && key.toString('latin1').startsWith(`${root}/`);
+  // The revision tells this also without the key of an encrypted object.
+  const isUnchanged = ({ key, stored, modRevision }: DecodedKey): boolean =>
+    stored?.form === 'encrypted' &&
+    otherCluster === undefined &&
+    input.selected.get(key.toString('latin1'))?.modRevision === modRevision;
+  const withStatus = async (location: ObjectLocation): Promise<boolean> => {
+    const key = definitionKeyOf(location);
+    const definition = key === undefined ? undefined : await saved.moment.get(Buffer.from(key, 'latin1'));
+    return hasOwnStatus(location, definition && openValue(key!, Buffer.from(definition.value), encryption).stored);
+  };
+  let objects: PlannedObjects | undefined;
+  const planWrites = async (old: readonly DecodedKey[], removedUids: ReadonlySet<string>): Promise<PlannedWrites> => {
+    const options = rollbackApiOptions(request);
+    objects = await planObjects(
+      { ...saved, keys: old.filter((one) => !isUnchanged(one)) },
+      {
+        ...options,
+        compare: async (one, today) =>
+          compareServed(one, today, { ...options, removedUids, withStatus: await withStatus(one.location) }),
+      },
+      { api, encryption, signal },
+    );
+    const present = [...objects.facts.present, ...old.filter(isUnchanged).map(({ key }) => key)];
+    return { ...objects.facts, present, steps: objects.steps.map(rollbackStepOf) };
+  };
+  const plan = await planRollback({
+    ...input,
+    saved: input.saved.filter(isObject),
+    store: served.strict().store,
+    planWrites,
+  });
+  const others = input.saved
+    .filter((one) => !isObject(one))
+    .map(({ key, location }): LeftOutKey => ({
+      key,
+      object: location,
+      reason: isProtectedKey(key.toString('latin1')) ? 'protected' : 'no-object',
+    }));
+  return {
+    ...plan,
+    leftOut: [...plan.leftOut, ...others, ...unlisted(request, served, input.options)],
+    objects,
+    otherCluster,
+  };
+}
+
+/** Of a kind that the user may not list, it is unknown whether it has new objects. */
+function unlisted(
+  request: RollbackRequest,
+  served: ServedCluster,
+  { generated }: RollbackInput['options'],
+): LeftOutKey[] {
+  return served
+    .refusalsAmong(request)
+    .filter(({ location }) => generated || !isRestless(location))
+    .map(({ key, location, message }) => ({
+      key: Buffer.from(key, 'latin1'),
+      object: location,
+      reason: 'refused',
+      detail: message,
+    }));
+}
+
+/** Describes a request for the guards and the diff of a rollback. */
+function rollbackStepOf({
+  key,
+  location,
+  manifest,
+  source,
+  today,
+  takesOwners,
+  ownerReferences,
+  isOrphaned,
+  stage,
+}: ApiStep): RollbackStep {
+  const metadata = {
+    ...objectIn(manifest['metadata']),
+    ownerReferences:
+      today === undefined || takesOwners === true ? ownerReferences : (today.metadata['ownerReferences'] ?? []),
+    // They tell which addresses of a Service a user chose.
+    managedFields: fieldAt(source.stored.object, 'metadata', 'managedFields') ?? [],
+  };
+  const modRevision = Number(today?.metadata.resourceVersion ?? 0);
+  return {
+    action: today === undefined ? 'create' : 'revert',
+    key,
+    value: jsonValue(asStored({ ...manifest, metadata })),
+    today: today && { value: jsonValue(asStored(today)), modRevision, lease: 0n },
+    expectedModRevision: modRevision,
+    lease: 0n,
+    stage,
+    object: location,
+    isOrphaned,
+    withStatus: 'status' in manifest,
+  };
+}

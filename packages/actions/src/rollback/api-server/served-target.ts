@@ -1,0 +1,61 @@
+import type { Moment } from '@etcd-ops/core';
+import type { ReadableStore } from '@etcd-ops/undo/undelete';
+import { otherClusterAt } from '../../undelete/api-server/cluster-identity.ts';
+import { ServedCluster, type ServedPair } from '../../undelete/api-server/served-cluster.ts';
+import type { KeyScope } from '../key-scope.ts';
+import type { ApiRollbackContext, RollbackRequest } from '../rollback-request.ts';
+import { rollbackApiOptions } from './api-options.ts';
+
+/** Answers the reads that a rollback makes of etcd, from an API server. */
+export class ServedTarget {
+  readonly served: ServedCluster;
+  readonly store: ReadableStore;
+  /** The newest backup is known to be of another cluster. */
+  readonly isOther: boolean;
+  readonly keys = {
+    scan: (prefix: Buffer, { revision }: { keysOnly: boolean; revision: number }) => this.#scan(prefix, revision),
+    read: (keys: readonly Buffer[], revision: number): Promise<ServedPair[]> => this.served.getAll(keys, revision),
+    /** An API server shows no leases. */
+    grantedTtl: (_lease: bigint): Promise<number> => Promise.resolve(0),
+  };
+
+  /** @throws EtcdOpsError KUBERNETES_FAILED; SelectionError */
+  static async open(request: RollbackRequest, { api, backups, encryption }: ApiRollbackContext): Promise<ServedTarget> {
+    rollbackApiOptions(request);
+    const { registryPrefix, namespace: namespaces, release } = request;
+    const moment = await backups.open(backups.isFile === true ? {} : { allowOlder: true });
+    // A Helm release may have parts in other namespaces.
+    const served = await ServedCluster.open(api, moment, {
+      registryPrefix,
+      namespaces,
+      triesAll: release !== undefined,
+    });
+    return new ServedTarget(
+      served,
+      (await otherClusterAt(api, { moment, root: served.root, encryption })) !== undefined,
+    );
+  }
+
+  private constructor(served: ServedCluster, isOther: boolean) {
+    this.served = served;
+    this.store = served.store;
+    this.isOther = isOther;
+  }
+
+  async head(): Promise<{ clusterId: string; revision: number }> {
+    return { clusterId: this.served.api.server, revision: await this.served.revision() };
+  }
+
+  async moment(revision: number): Promise<Moment> {
+    return this.served.moment(revision);
+  }
+
+  /** Returns the keys of a scope that the API server shows. No other one is written, so only these need a pin. */
+  shownPart(scope: KeyScope): KeyScope {
+    return { ...scope, isSelected: (name) => scope.isSelected?.(name) !== false && this.served.shows(name) };
+  }
+
+  async *#scan(prefix: Buffer, revision: number): AsyncGenerator<ServedPair[], void, undefined> {
+    yield await this.served.below(prefix, revision);
+  }
+}

@@ -1,0 +1,58 @@
+import { keyText } from '@etcd-ops/core';
+import { objectIn, parseJson } from '@etcd-ops/kubernetes/objects';
+import { ApiWriter } from '../../undelete/api-server/api-writer.ts';
+import { eachOf } from '../../undelete/api-server/object-paths.ts';
+import type { ServedCluster } from '../../undelete/api-server/served-cluster.ts';
+import { describeKey } from '../../undelete/plan-in-etcd.ts';
+import { awaitRemovals, begunRemovals } from '../await-removals.ts';
+import type { PlannedChanges } from '../plan-changes.ts';
+import { waitMsOf, type LocalRollbackContext } from '../rollback-request.ts';
+import type { RollbackResult } from '../rollback-result.ts';
+
+/**
+ * Creates, reverts and then deletes the objects of a plan, and reads back what has held.
+ * @throws EtcdOpsError KUBERNETES_FAILED with some objects written.
+ */
+export async function writeThroughApi(
+  { request, steps, removals, objects, result }: PlannedChanges,
+  served: ServedCluster,
+  context: LocalRollbackContext,
+): Promise<Partial<RollbackResult>> {
+  // A guard may have withdrawn some of the requests.
+  const planned = new Set(steps.map(({ key }) => key));
+  const requests = {
+    steps: objects?.steps.filter(({ key }) => planned.has(key)) ?? [],
+    uids: objects?.uids ?? new Map(),
+  };
+  const writer = new ApiWriter(requests, { ...context, api: served.api, orphans: request.orphans === true });
+  const unwritten = await writer.writeAll();
+
+  const deletions = steps.filter(({ action }) => action === 'delete');
+  // The garbage collector would take an object along that still has its new owner.
+  const endangered = unwritten.find(({ takesOwners }) => takesOwners === true);
+  const withheld = endangered === undefined ? [] : deletions;
+  const spared = [...unwritten, ...withheld].map(({ key }) => key);
+  let deleted = 0;
+  for (const group of Map.groupBy(
+    endangered === undefined ? deletions : [],
+    ({ object }) => object!.kindPrefix,
+  ).values()) {
+    await eachOf(group, async ({ key, object, today }) => {
+      if (await writer.delete(key, object!, objectIn(parseJson(today!.value)))) deleted++;
+      else spared.push(key);
+    });
+  }
+
+  const waiting = { waitMs: waitMsOf(request), store: served.strict().store };
+  const removed = await awaitRemovals(begunRemovals(removals, spared), waiting, context);
+  const outcome = await writer.readBack({ checksContent: true });
+  const kept = withheld.map((one) => ({ ...describeKey(one), reason: 'kept', detail: keyText(endangered!.key) }));
+  return {
+    ...outcome,
+    leftOut: [...result.leftOut, ...outcome.leftOut, ...kept],
+    written: outcome.written + deleted,
+    verified: outcome.verified + removed.gone,
+    changedAgain: [...outcome.changedAgain, ...removed.createdAgain],
+    remaining: removed.remaining,
+  };
+}

@@ -1,0 +1,287 @@
+import { cancelled, keyText, systemClock } from '@etcd-ops/core';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
+import {
+  cleanManifest,
+  factsOf,
+  fieldAt,
+  isDefaultAccount,
+  objectIn,
+  textIn,
+  type JsonObject,
+  type ObjectLocation,
+} from '@etcd-ops/kubernetes/objects';
+import { oldUidOf, type LeftOutKey } from '@etcd-ops/undo/undelete';
+import { blockedWorkloads } from '../blocked-workloads.ts';
+import { objectsThroughApi } from '../held-namespaces.ts';
+import { describeKey } from '../plan-in-etcd.ts';
+import type { UndeleteResult, VanishedKey } from '../undelete-result.ts';
+import type { ApiContext, ApiStep, PlannedObjects } from './api-planner.ts';
+import { LAST_APPLIED, managersPatch, withLastApplied } from './field-managers.ts';
+import { collectionPath, eachOf, objectPath, refusalIn, type ServedObject } from './object-paths.ts';
+import { asStored, isAsManifest, isSameButForStatus } from './same-manifest.ts';
+
+/** An API server serves a kind a moment after its definition was created, and sheds load with 429. */
+const PATIENCE_MS = 30_000;
+const RETRY_MS = 500;
+/** As for a write to etcd: the garbage collector acts on a watch event. */
+const SETTLED_MS = 3_000;
+/** Each conflict means that a controller wrote the status at the same time. */
+const CONFLICTS_MAX = 8;
+
+type ApiOutcome = Required<
+  Pick<
+    UndeleteResult,
+    'leftOut' | 'written' | 'changedMeanwhile' | 'refused' | 'verified' | 'vanished' | 'changedAgain'
+  >
+> &
+  Pick<UndeleteResult, 'withoutManagers' | 'blockedWorkloads'>;
+
+/**
+ * Writes objects through an API server. One that admission refuses is reported, and the others go on. Its methods throw EtcdOpsError
+ * KUBERNETES_FAILED with some objects written.
+ */
+export class ApiWriter {
+  /** As the API server has taken them. */
+  readonly #written = new Map<ApiStep, ServedObject>();
+  readonly #changedMeanwhile: string[] = [];
+  readonly #refused: ApiOutcome['refused'] = [];
+  readonly #withoutManagers: NonNullable<UndeleteResult['withoutManagers']> = [];
+  readonly #ownerless: LeftOutKey[] = [];
+  readonly #steps: readonly ApiStep[];
+  readonly #context: ApiContext & { orphans: boolean };
+  readonly #uids: Map<string, string>;
+  /** Groups whose definitions were created just now. */
+  readonly #newGroups = new Set<string>();
+  readonly #beganMs = Date.now();
+
+  constructor({ steps, uids }: Omit<PlannedObjects, 'facts'>, context: ApiContext & { orphans: boolean }) {
+    this.#steps = steps;
+    this.#context = context;
+    this.#uids = new Map(uids);
+  }
+
+  /** Writes owners first, and returns the steps that were not written. */
+  async writeAll(): Promise<ApiStep[]> {
+    // The objects of one kind do not depend on each other.
+    for (const group of Map.groupBy(this.#steps, ({ stage, location }) => `${stage} ${location.kindPrefix}`).values()) {
+      await eachOf(group, (step) => this.#write(step));
+    }
+    return this.#steps.filter((step) => !this.#written.has(step));
+  }
+
+  /** Begins the deletion of an object, unless more than its status has changed since it was read. Returns whether it has begun. */
+  async delete(key: Buffer, location: ObjectLocation, planned: JsonObject): Promise<boolean> {
+    const { api, signal } = this.#context;
+    if (signal?.aborted === true) throw cancelled(signal.reason);
+    const path = objectPath(textIn(planned['apiVersion']), location);
+    try {
+      for (let conflicts = 0; conflicts < CONFLICTS_MAX; conflicts++) {
+        const today = await api.get<ServedObject>(path);
+        if (today === undefined) return true;
+        const { uid, resourceVersion } = today.metadata;
+        if (uid === factsOf(planned).uid && factsOf(today).isBeingDeleted) return true;
+        if (!isSameButForStatus(asStored(today), planned)) break;
+        if (await api.delete(path, { uid, resourceVersion }).then(() => true, falseForConflict)) return true;
+      }
+      this.#changedMeanwhile.push(keyText(key));
+    } catch (error) {
+      this.#noteRefusal(key, error);
+    }
+    return false;
+  }
+
+  /**
+   * Reads the written objects again, after the controllers have had time for them.
+   * @param checksContent A replaced object whose content another writer has changed again does not count as verified.
+   */
+  async readBack({ checksContent }: { checksContent: boolean }): Promise<ApiOutcome> {
+    const { api, signal, onProgress } = this.#context;
+    onProgress?.({ phase: 'read-back' });
+    if (this.#written.size > 0) await systemClock.sleep(SETTLED_MS, signal);
+    const [vanished, changedAgain]: [VanishedKey[], { key: string }[]] = [[], []];
+    await eachOf([...this.#written], async ([step, ours]) => {
+      const key = keyText(step.key);
+      try {
+        const served = await this.#patiently(step, () => api.get<ServedObject>(this.#pathOf(step)));
+        if (served?.metadata.uid !== ours.metadata.uid || factsOf(served).isBeingDeleted) {
+          vanished.push({ key, reason: step.ownerReferences.length > 0 ? 'owner' : 'deleted' });
+        } else if (checksContent && step.today !== undefined && !isAsManifest(served, cleanManifest(ours))) {
+          changedAgain.push({ key });
+        }
+      } catch (error) {
+        this.#written.delete(step);
+        this.#noteRefusal(step.key, error);
+      }
+    });
+    const written = [...this.#written.keys()].map(({ key, location }) => ({ key, object: location }));
+    return {
+      leftOut: this.#ownerless.map(({ reason, detail, ...one }) => ({ ...describeKey(one), reason, detail: detail! })),
+      written: written.length,
+      changedMeanwhile: this.#changedMeanwhile,
+      refused: this.#refused,
+      ...(this.#withoutManagers.length > 0 && { withoutManagers: this.#withoutManagers }),
+      verified: written.length - vanished.length - changedAgain.length,
+      vanished,
+      changedAgain,
+      ...(await blockedWorkloads(written, objectsThroughApi(api), this.#beganMs)),
+    };
+  }
+
+  async #write(step: ApiStep): Promise<void> {
+    const { signal, onProgress } = this.#context;
+    if (signal?.aborted === true) throw cancelled(signal.reason);
+    const { key, location, today } = step;
+    const manifest = today === undefined || step.takesOwners === true ? this.#withOwners(step) : step.manifest;
+    if (manifest === undefined) return;
+    try {
+      const served = await this.#patiently(step, () =>
+        today === undefined ? this.#create(step, manifest) : this.#replace({ ...step, manifest }, today),
+      );
+      if (served === undefined) return void this.#changedMeanwhile.push(keyText(key));
+      this.#written.set(step, served);
+      this.#uids.set(oldUidOf(step), served.metadata.uid);
+      if (location.kind === 'CustomResourceDefinition') {
+        this.#newGroups.add(location.name.slice(location.name.indexOf('.') + 1));
+      }
+      await this.#restoreManagers(step);
+    } catch (error) {
+      this.#noteRefusal(key, error);
+    }
+    onProgress?.({
+      phase: 'write',
+      keysDone: this.#written.size,
+      keysTotal: this.#steps.length,
+      bytesDone: 0,
+      bytesTotal: 0,
+    });
+  }
+
+  /** The object is back even if this is refused, as it is for a user who may create but not patch. */
+  async #restoreManagers(step: ApiStep): Promise<void> {
+    const managers = managersPatch(step);
+    if (managers === undefined) return;
+    try {
+      await this.#patiently(step, () => this.#context.api.patch(this.#pathOf(step), managers));
+    } catch (error) {
+      this.#withoutManagers.push({ key: keyText(step.key), message: refusalIn(error).message });
+    }
+  }
+
+  /** Fills in the new uids of its owners. Undefined: none of them exists, so Kubernetes would delete it. */
+  #withOwners({ key, location, manifest, ownerReferences, isOrphaned }: ApiStep): JsonObject | undefined {
+    const owners = ownerReferences.flatMap((owner) => {
+      const uid = this.#uids.get(textIn(owner['uid']));
+      return uid === undefined ? [] : [{ ...owner, uid }];
+    });
+    if (owners.length > 0) {
+      return { ...manifest, metadata: { ...objectIn(manifest['metadata']), ownerReferences: owners } };
+    }
+    const [first] = ownerReferences;
+    if (first === undefined || isOrphaned || this.#context.orphans) return manifest;
+    this.#ownerless.push({
+      key,
+      object: location,
+      reason: 'no-owner',
+      detail: `${textIn(first['kind'])} ${textIn(first['name'])}`,
+    });
+    return undefined;
+  }
+
+  /** @returns undefined when another client has created it with other content. */
+  async #create(step: ApiStep, manifest: JsonObject): Promise<ServedObject | undefined> {
+    const { api } = this.#context;
+    const { location, volume } = step;
+    if (volume !== undefined) {
+      const path = objectPath('v1', {
+        plural: 'persistentvolumes',
+        namespace: undefined,
+        name: textIn(volume.metadata['name']),
+      });
+      // It stays reserved for a claim of this name. The revision makes this fail if another claim has taken it.
+      const today = await api.get<ServedObject>(path);
+      const isUntaken = today !== undefined && fieldAt(today, 'spec', 'claimRef', 'uid') === oldUidOf(step);
+      const { resourceVersion } = (isUntaken ? today : volume).metadata;
+      await api.patch(path, {
+        metadata: { resourceVersion },
+        spec: { claimRef: { uid: null, resourceVersion: null } },
+      });
+      step.volume = undefined;
+    }
+    try {
+      return await api.create(collectionPath(this.#versionOf(step), location), withLastApplied(manifest, step));
+    } catch (error) {
+      const today = isKubernetesError(error, 409) ? await api.get<ServedObject>(this.#pathOf(step)) : undefined;
+      if (today === undefined) throw error;
+      if (isAsManifest(today, manifest)) return today;
+      // A controller makes this one with each namespace, without the settings that it had.
+      return isDefaultAccount(location) ? await this.#replace(step, today) : undefined;
+    }
+  }
+
+  /**
+   * Keeps uid and finalizers. Controllers write a status many times a second while a release fails, so that alone stops no write.
+   * @returns undefined when anything else has changed since the object was read.
+   */
+  async #replace(step: ApiStep, planned: ServedObject): Promise<ServedObject | undefined> {
+    const { api } = this.#context;
+    const {
+      labels = {},
+      annotations,
+      ownerReferences = [],
+    } = objectIn(withLastApplied(step.manifest, step)['metadata']);
+    let today: ServedObject | undefined = planned;
+    for (let conflicts = 0; conflicts < CONFLICTS_MAX; conflicts++) {
+      const metadata = {
+        ...today.metadata,
+        labels,
+        annotations: { ...annotationsOfControllers(today), ...objectIn(annotations) },
+        ...(step.takesOwners === true && { ownerReferences }),
+      };
+      const served = await api
+        .replace<ServedObject>(this.#pathOf(step), { ...step.manifest, metadata })
+        .catch(falseForConflict);
+      if (served !== false) return served;
+      today = await api.get<ServedObject>(this.#pathOf(step));
+      if (today === undefined || !isSameButForStatus(today, planned)) break;
+    }
+    return undefined;
+  }
+
+  async #patiently<Result>({ location }: ApiStep, send: () => Promise<Result>): Promise<Result> {
+    const passing = this.#newGroups.has(location.group) ? [404, 429] : [429];
+    for (const endsMs = Date.now() + PATIENCE_MS; ; await systemClock.sleep(RETRY_MS, this.#context.signal)) {
+      try {
+        return await send();
+      } catch (error) {
+        if (!isKubernetesError(error, ...passing) || Date.now() >= endsMs) throw error;
+      }
+    }
+  }
+
+  #noteRefusal(key: Buffer, error: unknown): void {
+    const { status, message } = refusalIn(error);
+    if (status === 409) this.#changedMeanwhile.push(keyText(key));
+    else this.#refused.push({ key: keyText(key), status, message });
+  }
+
+  #versionOf({ manifest }: ApiStep): string {
+    return textIn(manifest['apiVersion']);
+  }
+
+  #pathOf(step: ApiStep): string {
+    return objectPath(this.#versionOf(step), step.location);
+  }
+}
+
+function falseForConflict(error: unknown): false {
+  if (!isKubernetesError(error, 409)) throw error;
+  return false;
+}
+
+/** Returns the annotations that Kubernetes writes for itself. Without them, it would take a bound claim for a new one. */
+function annotationsOfControllers(object: JsonObject): JsonObject {
+  const annotationsOf = (one: JsonObject): JsonObject => objectIn(fieldAt(one, 'metadata', 'annotations'));
+  const written = annotationsOf(cleanManifest(object));
+  const entries = Object.entries(annotationsOf(object));
+  return Object.fromEntries(entries.filter(([name]) => !(name in written) && name !== LAST_APPLIED));
+}

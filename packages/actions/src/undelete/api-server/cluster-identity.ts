@@ -1,0 +1,26 @@
+import type { Moment } from '@etcd-ops/core';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { readLifecycle } from '@etcd-ops/kubernetes/objects';
+import type { UndeleteOptions } from '@etcd-ops/undo/undelete';
+import type { UndeleteResult } from '../undelete-result.ts';
+import { refusalInPlan, type ServedObject } from './object-paths.ts';
+
+interface Backup extends Pick<UndeleteOptions, 'encryption'> {
+  moment: Pick<Moment, 'get'>;
+  root: string;
+}
+
+/** Returns the uids of the namespace kube-system, which tell clusters apart, if both can be read and differ. */
+export async function otherClusterAt(
+  api: KubernetesApi,
+  { moment, root, encryption }: Backup,
+): Promise<UndeleteResult['otherCluster']> {
+  const key = Buffer.from(`${root}/namespaces/kube-system`);
+  const value = (await moment.get(key))?.value;
+  const backups = value && readLifecycle(encryption?.open(key, value) ?? value)?.uid;
+  const namespace = await api
+    .get<ServedObject>('/api/v1/namespaces/kube-system')
+    .catch((error: unknown) => void refusalInPlan(error));
+  const live = namespace?.metadata.uid;
+  return backups === undefined || live === undefined || backups === live ? undefined : { backups, live };
+}

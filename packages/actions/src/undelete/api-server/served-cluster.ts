@@ -1,0 +1,353 @@
+import { EtcdOpsError, keyText, prefixRange, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
+import { isKubernetesError, type KubernetesApi } from '@etcd-ops/kubernetes/api';
+import {
+  isCustom,
+  jsonValue,
+  locateObject,
+  normalPrefix,
+  REGISTRY_PREFIX,
+  REGISTRY_WITNESS,
+  selectObjects,
+  textIn,
+  type ObjectLocation,
+} from '@etcd-ops/kubernetes/objects';
+import { findRegistries, type LiveKey, type ReadableStore } from '@etcd-ops/undo/undelete';
+import type { KeysRequest } from '../../selection/select-keys.ts';
+import { SelectionError } from '../../selection/selection-error.ts';
+import { collectionPath, eachOf, objectPath, readRefused, refusalInPlan, type ServedObject } from './object-paths.ts';
+import { asStored } from './same-manifest.ts';
+import { discoverKinds, type Discovery, type ServedKind } from './served-kinds.ts';
+
+/** kubectl asks for as many. */
+const PAGE_OBJECTS = 500;
+
+export type ServedPair = KeyValue & { key: Buffer; value: Buffer };
+
+/** The key of a whole kind ends with a star. */
+interface Refused {
+  key: string;
+  location: ObjectLocation;
+  message: string;
+}
+
+interface Reach {
+  /** Other namespaces are listed only with `triesAll`, and only if the user may. */
+  namespaces?: readonly string[] | undefined;
+  triesAll?: boolean;
+  /** A refusal is an error. Otherwise it is noted, and the objects are absent. */
+  isStrict?: boolean;
+}
+
+/**
+ * Shows the objects of an API server under the keys that they have in etcd. A value is the object as JSON, and its revision is the
+ * resourceVersion. Each kind is listed once, when it is first needed. Names of keys are latin1 text.
+ */
+export class ServedCluster {
+  readonly api: KubernetesApi;
+  readonly root: string;
+  readonly #discovery: Discovery;
+  readonly #reach: Reach;
+  /** By the prefix or key that is hidden. */
+  readonly #refusals: Map<string, string>;
+  /** By revision and prefix. */
+  readonly #listings = new Map<string, ReadonlyMap<string, ServedPair>>();
+
+  /**
+   * @param backup Tells the registry prefix, and the custom kinds.
+   * @throws EtcdOpsError KUBERNETES_FAILED; SelectionError
+   */
+  static async open(
+    api: KubernetesApi,
+    backup: Pick<Moment, 'get' | 'keys'>,
+    { registryPrefix, ...reach }: Reach & { registryPrefix?: readonly string[] | undefined },
+  ): Promise<ServedCluster> {
+    const root = await rootIn(backup, registryPrefix);
+    return new ServedCluster(api, root, await discoverKinds(api, { root, backup }), reach);
+  }
+
+  private constructor(api: KubernetesApi, root: string, discovery: Discovery, reach: Reach) {
+    this.api = api;
+    this.root = root;
+    this.#discovery = discovery;
+    this.#reach = reach;
+    this.#refusals = new Map(discovery.refusals);
+  }
+
+  /** Returns a view that reads anew, in all namespaces, and fails where the API server refuses. */
+  strict(): ServedCluster {
+    return new ServedCluster(this.api, this.root, this.#discovery, { isStrict: true });
+  }
+
+  /** False for a key of which it is unknown whether it exists: it is no object, or was refused in a read so far. */
+  shows(name: string): boolean {
+    return this.isObject(name) && ![...this.#refusals.keys()].some((hidden) => covers(hidden, name));
+  }
+
+  isObject(name: string): boolean {
+    const location = locateObject(name, this.root);
+    if (location === undefined) return false;
+    const { kind, kindPrefix } = location;
+    return kind !== undefined || this.#discovery.defined.has(kindPrefix) || this.#kindOf(location) !== undefined;
+  }
+
+  /** Returns what the API server has refused to show so far, among the kinds and namespaces of a selection. */
+  refusalsAmong({ namespace: namespaces, kind }: Pick<KeysRequest, 'namespace' | 'kind'>): Refused[] {
+    const kinds = kind?.map((word) => word.replace(/\/.*/s, ''));
+    const selector = selectObjects({ namespaces, kinds, registryPrefixes: [this.root] });
+    return [...this.#refusals].flatMap(([hidden, message]) => {
+      const isUnplaced = this.#discovery.refusals.has(hidden) && namespaces !== undefined;
+      const key = hidden.endsWith('/') ? `${hidden}${isUnplaced ? `${namespaces[0]}/` : ''}*` : hidden;
+      const location = selector.select(key);
+      return location === undefined ? [] : { location, key, message };
+    });
+  }
+
+  /** Returns the present revision of etcd, which every list names. */
+  async revision(): Promise<number> {
+    const namespace = this.#reach.namespaces?.[0] ?? 'default';
+    let refusal: unknown;
+    // Events may be in an etcd of their own.
+    for (const { apiVersion, plural, isNamespaced, kind } of this.#discovery.kinds) {
+      if (!isNamespaced || kind === 'Event') continue;
+      try {
+        const list = await this.api.get<ServedObject>(
+          `${collectionPath(apiVersion, { plural, namespace, name: '' })}?limit=1`,
+        );
+        if (list !== undefined) return Number(list.metadata.resourceVersion);
+      } catch (error) {
+        refusal ??= refusalInPlan(error);
+      }
+    }
+    return readRefused(refusal);
+  }
+
+  /**
+   * Yields the objects in the order of their keys.
+   * @param revision 0: now.
+   */
+  async *range({ from, to }: KeyRange, revision = 0): AsyncGenerator<ServedPair, void, undefined> {
+    const [first = '', end] = [from, to].map((key) => key && Buffer.from(key).toString('latin1'));
+    const overlaps = (prefix: string): boolean => first < endOf(prefix) && (end === undefined || prefix < end);
+    for (const kind of this.#discovery.kinds.filter(({ kindPrefix }) => overlaps(kindPrefix))) {
+      const listings = await this.#listKind(kind, onlyNamespace(kind, first, end), revision);
+      const found = listings
+        .flatMap((one) => [...one])
+        .filter(([name]) => first <= name && (end === undefined || name < end));
+      for (const [, pair] of found.toSorted(([left], [right]) => (left < right ? -1 : 1))) yield pair;
+    }
+  }
+
+  /**
+   * @param revision 0: now.
+   * @throws EtcdOpsError ETCD_COMPACTED
+   */
+  async get(key: Uint8Array, revision = 0): Promise<ServedPair | undefined> {
+    const name = Buffer.from(key).toString('latin1');
+    const location = locateObject(name, this.root);
+    const kind = location && this.#kindOf(location);
+    if (kind === undefined || kind.isNamespaced !== (location!.namespace !== undefined)) return undefined;
+    const { namespace, name: own } = location!;
+    const listing = [kind.kindPrefix, `${kind.kindPrefix}${namespace}/`]
+      .map((prefix) => this.#listings.get(`${revision} ${prefix}`))
+      .find((one) => one !== undefined);
+    if (listing !== undefined) return listing.get(name);
+    return await this.#unlessRefused(name, async () => {
+      if (revision === 0) {
+        const object = await this.api.get<ServedObject>(objectPath(kind.apiVersion, location!));
+        return object && pairOf(kind, object);
+      }
+      // Only a list can be asked for an exact revision.
+      const text = Buffer.from(own, 'latin1').toString();
+      const fieldSelector = `metadata.name=${text.replaceAll(/[\\,=]/g, '\\$&')}`;
+      return (await this.#readList(kind, namespace, revision, { fieldSelector })).get(name);
+    });
+  }
+
+  async below(prefix: Buffer, revision = 0): Promise<ServedPair[]> {
+    const pairs: ServedPair[] = [];
+    for await (const pair of this.range(prefixRange(prefix), revision)) pairs.push(pair);
+    return pairs;
+  }
+
+  async getAll(keys: readonly Buffer[], revision = 0): Promise<ServedPair[]> {
+    const found: ServedPair[] = [];
+    await eachOf(keys, async (key) => {
+      const pair = await this.get(key, revision);
+      if (pair !== undefined) found.push(pair);
+    });
+    return found;
+  }
+
+  get store(): ReadableStore {
+    const byName = (pairs: readonly ServedPair[]) =>
+      new Map(
+        pairs.map(({ key, value, modRevision }): [string, LiveKey] => [
+          key.toString('latin1'),
+          { value, modRevision, lease: 0n },
+        ]),
+      );
+    const below = (prefix: Buffer) => this.below(prefix);
+    return {
+      read: async (keys) => byName(await this.getAll(keys)),
+      scan: async function* (prefix) {
+        yield byName(await below(prefix));
+      },
+      names: async (prefix) => (await below(prefix)).map(({ key }) => key),
+    };
+  }
+
+  /** @param valueOf Replaces the value of an object. */
+  moment(revision: number, valueOf = async ({ value }: ServedPair): Promise<Uint8Array> => value): Moment {
+    const range = (keys: KeyRange = {}) => this.range(keys);
+    const unused = (): never => {
+      throw new TypeError('an API server shows no history');
+    };
+    return {
+      facts: { source: this.api.server, revision, compactRevision: revision, leasesUnknown: [], warnings: [] },
+      get: async (key) => {
+        const pair = await this.get(key);
+        return pair && { ...pair, value: await valueOf(pair) };
+      },
+      keys: async function* (keys) {
+        for await (const { key, modRevision } of range(keys)) yield { key, modRevision, storedBytes: 0 };
+      },
+      range: async function* (keys) {
+        for await (const pair of range(keys)) yield { ...pair, value: await valueOf(pair) };
+      },
+      versions: unused,
+      at: unused,
+      leaseTtlSeconds: () => undefined,
+      [Symbol.asyncDispose]: () => Promise.resolve(),
+    };
+  }
+
+  #kindOf(location: ObjectLocation): ServedKind | undefined {
+    if (location.kind === undefined && !isCustom(location)) return undefined;
+    return this.#discovery.kinds.find(({ kindPrefix }) => kindPrefix === location.kindPrefix);
+  }
+
+  async #listKind(
+    kind: ServedKind,
+    only: string | undefined,
+    revision: number,
+  ): Promise<ReadonlyMap<string, ServedPair>[]> {
+    const { namespaces, triesAll = false } = this.#reach;
+    const wanted = !kind.isNamespaced ? undefined : only === undefined ? namespaces : [only];
+    if (wanted === undefined || (triesAll && only === undefined)) {
+      const whole = await this.#list(kind, undefined, revision);
+      if (whole !== undefined || wanted === undefined) return whole === undefined ? [] : [whole];
+      this.#refusals.delete(kind.kindPrefix);
+    }
+    const parts = [];
+    for (const namespace of new Set(wanted)) parts.push(await this.#list(kind, namespace, revision));
+    return parts.filter((one) => one !== undefined);
+  }
+
+  /** Returns undefined if the API server refuses. */
+  async #list(kind: ServedKind, namespace: string | undefined, revision: number) {
+    const prefix = namespace === undefined ? kind.kindPrefix : `${kind.kindPrefix}${namespace}/`;
+    const known = this.#listings.get(`${revision} ${prefix}`);
+    const listing = known ?? (await this.#unlessRefused(prefix, () => this.#readList(kind, namespace, revision)));
+    if (listing !== undefined) this.#listings.set(`${revision} ${prefix}`, listing);
+    return listing;
+  }
+
+  async #readList(
+    kind: ServedKind,
+    namespace: string | undefined,
+    revision: number,
+    filter: { fieldSelector?: string } = {},
+  ): Promise<ReadonlyMap<string, ServedPair>> {
+    const path = collectionPath(kind.apiVersion, { plural: kind.plural, namespace, name: '' });
+    const pairs = new Map<string, ServedPair>();
+    let position: object | undefined =
+      revision === 0 ? {} : { resourceVersion: revision, resourceVersionMatch: 'Exact' };
+    while (position !== undefined) {
+      const query = new URLSearchParams({ limit: String(PAGE_OBJECTS), ...filter, ...position });
+      const page = await this.api.get<{ items: ServedObject[] | null; metadata: { continue?: string } }>(
+        `${path}?${query.toString()}`,
+      );
+      for (const pair of page?.items?.map((item) => pairOf(kind, item)) ?? []) {
+        pairs.set(pair.key.toString('latin1'), pair);
+      }
+      const next = page?.metadata.continue ?? '';
+      position = next === '' ? undefined : { continue: next };
+    }
+    return pairs;
+  }
+
+  async #unlessRefused<Value>(hidden: string, read: () => Promise<Value>): Promise<Value | undefined> {
+    try {
+      return await read();
+    } catch (error) {
+      if (isKubernetesError(error, 410)) {
+        throw new EtcdOpsError('ETCD_COMPACTED', {
+          message: `${keyText(Buffer.from(hidden, 'latin1'))}: ${error.message}`,
+        });
+      }
+      if (this.#reach.isStrict === true) readRefused(error);
+      this.#refusals.set(hidden, refusalInPlan(error).message);
+      return undefined;
+    }
+  }
+}
+
+function pairOf({ apiVersion, kind, kindPrefix }: ServedKind, object: ServedObject): ServedPair {
+  const { namespace, name, resourceVersion } = object.metadata;
+  const path = [textIn(namespace), textIn(name)].filter((part) => part !== '').join('/');
+  return {
+    key: Buffer.concat([Buffer.from(kindPrefix, 'latin1'), Buffer.from(path)]),
+    // The items of a list do not name their kind.
+    value: jsonValue(asStored({ apiVersion, kind, ...object })),
+    modRevision: Number(resourceVersion),
+    createRevision: 0,
+    version: 0,
+    lease: 0n,
+  };
+}
+
+/** Returns the namespace in which a whole range lies. */
+function onlyNamespace({ kindPrefix }: ServedKind, first: string, end: string | undefined): string | undefined {
+  const [namespace] = first.slice(kindPrefix.length).split('/');
+  const folder = `${kindPrefix}${namespace}/`;
+  return first.startsWith(folder) && end !== undefined && end <= endOf(folder) ? namespace : undefined;
+}
+
+function covers(hidden: string, name: string): boolean {
+  return hidden.endsWith('/') ? name.startsWith(hidden) : name === hidden;
+}
+
+/** Returns the first key after those with a prefix that ends with a slash. */
+function endOf(prefix: string): string {
+  return `${prefix.slice(0, -1)}0`;
+}
+
+async function rootIn(
+  backup: Pick<Moment, 'get' | 'keys'>,
+  given: readonly string[] = [REGISTRY_PREFIX],
+): Promise<string> {
+  for (const root of given.map(normalPrefix)) {
+    if ((await backup.get(Buffer.from(root + REGISTRY_WITNESS))) !== undefined) return root;
+  }
+  const found = await findRegistries(backup);
+  if (found.length === 1) return found[0]!;
+  if (found.length === 0) {
+    throw new SelectionError(
+      { en: 'The backups hold no objects of Kubernetes', zh: '备份中没有 Kubernetes 对象' },
+      {
+        en: 'Name the endpoints of etcd instead of --kubeconfig.',
+        zh: '请改为指定 etcd 的 endpoints，不要使用 --kubeconfig。',
+      },
+    );
+  }
+  throw new SelectionError(
+    {
+      en: `The backups hold several Kubernetes clusters: ${found.join(', ')}`,
+      zh: `备份中有多个 Kubernetes 集群：${found.join('、')}`,
+    },
+    {
+      en: 'Name that of the kubeconfig with --registry-prefix.',
+      zh: '请用 --registry-prefix 指定 kubeconfig 对应的集群。',
+    },
+  );
+}

@@ -1,0 +1,103 @@
+import { prefixRange, type Moment } from '@etcd-ops/core';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { DEFINITIONS_PATH, isBuiltInGroup, resourceNamed, splitApiVersion } from '@etcd-ops/kubernetes/objects';
+import { eachOf, groupPath, readRefused, refusalInPlan } from './object-paths.ts';
+
+/** A kind that an API server keeps in etcd. */
+export interface ServedKind {
+  apiVersion: string;
+  kind: string;
+  plural: string;
+  isNamespaced: boolean;
+  kindPrefix: string;
+}
+
+export interface Discovery {
+  /** In the order of their keys. */
+  kinds: ServedKind[];
+  /** By the prefix of their keys: custom kinds of which the API server does not say who stores them. */
+  refusals: Map<string, string>;
+  /** The prefixes of the custom kinds that the backups define. */
+  defined: ReadonlySet<string>;
+}
+
+interface Resource {
+  name: string;
+  kind: string;
+  namespaced: boolean;
+  verbs?: string[];
+}
+
+/**
+ * Finds the kinds whose objects have keys below a registry prefix. Those of extension servers, such as metrics or Calico's views of its
+ * own resources, are in no backup, so they would all look new.
+ * @throws EtcdOpsError KUBERNETES_FAILED
+ */
+export async function discoverKinds(
+  api: KubernetesApi,
+  { root, backup }: { root: string; backup: Pick<Moment, 'get' | 'keys'> },
+): Promise<Discovery> {
+  const defined = await definedKinds(backup, root);
+  const kinds = new Map<string, ServedKind>();
+  const isStored = (group: string): boolean =>
+    isBuiltInGroup(group) || [...defined].some((prefix) => prefix.startsWith(`${root}/${group}/`));
+  for (const [apiVersion, resources] of await readResources(api, isStored)) {
+    const { group } = splitApiVersion(apiVersion);
+    for (const { name: plural, kind, namespaced: isNamespaced, verbs = [] } of resources) {
+      if (!verbs.includes('list') || !verbs.includes('delete')) continue;
+      const builtIn = resourceNamed(plural);
+      const isKnown = builtIn?.groups.includes(group) === true;
+      if (!isKnown && isBuiltInGroup(group)) continue;
+      const kindPrefix = `${root}/${isKnown ? builtIn.path : `${group}/${plural}`}/`;
+      if (!kinds.has(kindPrefix)) kinds.set(kindPrefix, { apiVersion, kind, plural, isNamespaced, kindPrefix });
+    }
+  }
+  const refusals = new Map<string, string>();
+  await eachOf([...kinds.values()], async ({ apiVersion, plural, kindPrefix }) => {
+    const { group, version } = splitApiVersion(apiVersion);
+    if (isBuiltInGroup(group) || defined.has(kindPrefix)) return;
+    try {
+      const name = encodeURIComponent(`${plural}.${group}`);
+      if (await api.get(`/apis/apiextensions.k8s.io/v1/customresourcedefinitions/${name}`)) return;
+    } catch (error) {
+      const { message } = refusalInPlan(error);
+      const service = Buffer.from(`${root}/apiregistration.k8s.io/apiservices/${version}.${group}`);
+      const wasExtension = !isStored(group) && (await backup.get(service)) !== undefined;
+      if (!wasExtension) refusals.set(kindPrefix, message);
+    }
+    kinds.delete(kindPrefix);
+  });
+  const sorted = [...kinds.values()].toSorted((left, right) => (left.kindPrefix < right.kindPrefix ? -1 : 1));
+  return { kinds: sorted, refusals, defined };
+}
+
+async function definedKinds(backup: Pick<Moment, 'keys'>, root: string): Promise<Set<string>> {
+  const folder = `${root}/${DEFINITIONS_PATH}/`;
+  const prefixes = new Set<string>();
+  for await (const { key } of backup.keys(prefixRange(Buffer.from(folder, 'latin1')))) {
+    const [plural, ...group] = key.toString('latin1', folder.length).split('.');
+    prefixes.add(`${root}/${group.join('.')}/${plural}/`);
+  }
+  return prefixes;
+}
+
+/** Returns the resources of each version, the preferred versions of a group first. */
+async function readResources(
+  api: KubernetesApi,
+  isStored: (group: string) => boolean,
+): Promise<Map<string, readonly Resource[]>> {
+  const { groups } = (await api
+    .get<{ groups: { versions: { groupVersion: string }[] }[] }>('/apis')
+    .catch(readRefused))!;
+  const names = ['v1', ...groups.flatMap(({ versions }) => versions.map(({ groupVersion }) => groupVersion))];
+  const byVersion = new Map<string, readonly Resource[]>(names.map((name) => [name, []]));
+  await eachOf(names, async (apiVersion) => {
+    try {
+      byVersion.set(apiVersion, (await api.get<{ resources: Resource[] }>(groupPath(apiVersion)))?.resources ?? []);
+    } catch (error) {
+      // An extension server that is down answers with 503.
+      if (isStored(splitApiVersion(apiVersion).group) || refusalInPlan(error).status !== 503) readRefused(error);
+    }
+  });
+  return byVersion;
+}

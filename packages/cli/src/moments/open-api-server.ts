@@ -1,0 +1,44 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { KubeconfigOptions } from '../options/kubeconfig-options.ts';
+import type { RemoteReadOptions } from '../options/nats-options.ts';
+
+/** @throws EtcdOpsError USAGE for flags that would leave --kubeconfig or --context without effect. */
+export function checkKubeconfigFlags(
+  { kubeconfig, context, nats }: KubeconfigOptions & RemoteReadOptions,
+  { hasKubeTarget = false } = {},
+): void {
+  if (kubeconfig !== undefined && nats !== undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: '--kubeconfig cannot be used with --nats: a kubeconfig is never sent to restorers',
+        zh: '--kubeconfig 不能与 --nats 同用：kubeconfig 绝不会发送给 restorer',
+      },
+      remedy: hasKubeTarget
+        ? {
+            en: 'Leave --nats away, or choose a kubeconfig that the restorers have with --kube-target.',
+            zh: '请去掉 --nats，或用 --kube-target 选择 restorer 已有的 kubeconfig。',
+          }
+        : { en: 'Leave one of them away.', zh: '请去掉其中之一。' },
+    });
+  }
+  if (context !== undefined && kubeconfig === undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: { en: '--context needs --kubeconfig', zh: '--context 需要 --kubeconfig' },
+      remedy: {
+        en: 'Name the file, such as --kubeconfig ~/.kube/config.',
+        zh: '请指定该文件，如 --kubeconfig ~/.kube/config。',
+      },
+    });
+  }
+}
+
+/** Returns undefined without --kubeconfig. */
+export async function openApiServer(
+  { kubeconfig, context }: KubeconfigOptions,
+  { opened, signal }: { opened: AsyncDisposableStack; signal: AbortSignal },
+): Promise<KubernetesApi | undefined> {
+  if (kubeconfig === undefined) return undefined;
+  const { openKubeconfig } = await import('@etcd-ops/service-kit/kubeconfig');
+  return opened.use(await openKubeconfig(kubeconfig, { context, isAttended: true, signal }));
+}

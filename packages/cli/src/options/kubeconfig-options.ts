@@ -1,0 +1,20 @@
+import type { LocalizedText } from '@etcd-ops/texts';
+import { file, text, type FlagSpec } from './flag.ts';
+
+export interface KubeconfigOptions {
+  kubeconfig?: string;
+  context?: string;
+}
+
+/** For the commands that can reach the running cluster through its API server. */
+export function kubeconfigFlags(kubeconfig: LocalizedText & Pick<FlagSpec, 'conflicts'>) {
+  return {
+    kubeconfig: file({ lineOnly: true, ...kubeconfig }),
+    context: text({
+      value: 'name',
+      lineOnly: true,
+      en: 'context of --kubeconfig; default: its current one',
+      zh: '--kubeconfig 中的 context；默认为当前 context',
+    }),
+  };
+}
