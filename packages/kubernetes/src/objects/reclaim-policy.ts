@@ -1,17 +1,44 @@
+/**
+ * The policies with which Kubernetes erases data. A VolumeSnapshotContent is to its VolumeSnapshot what a volume is to its claim, so
+ * "volume" and "claim" mean those, too.
+ */
 import { withAnnotation, withSpecText } from './edit-stored.ts';
-import { fieldAt, objectIn, textIn } from './object-facts.ts';
+import { factsOf, fieldAt, objectIn, textIn } from './object-facts.ts';
 import type { ObjectLocation } from './object-key.ts';
+import { readStoredObject } from './read-stored-object.ts';
 import type { JsonObject } from './stored-object.ts';
 
 /** A kept volume notes its own policy here, so that any later run can give it back. */
 const FORMER_POLICY = 'etcd-ops.io/reclaim-policy';
 /** Marks a volume that was kept only after its release, until a person has checked its disk. */
 const WAS_RELEASED = 'etcd-ops.io/released-before-kept';
-const POLICY = 'persistentVolumeReclaimPolicy';
 const RETAIN = 'Retain';
 /** With these policies, the data goes when the claim does. */
 const ERASING = ['Delete', 'Recycle'];
-const VOLUMES_PATH = 'persistentvolumes/';
+
+const SNAPSHOTS = 'snapshot.storage.k8s.io';
+const OF_DISKS = {
+  policy: 'persistentVolumeReclaimPolicy',
+  reference: 'claimRef',
+  path: 'persistentvolumes/',
+  claimPath: 'persistentvolumeclaims/',
+  word: 'pv',
+};
+const OF_SNAPSHOTS: typeof OF_DISKS = {
+  policy: 'deletionPolicy',
+  reference: 'volumeSnapshotRef',
+  path: `${SNAPSHOTS}/volumesnapshotcontents/`,
+  claimPath: `${SNAPSHOTS}/volumesnapshots/`,
+  word: 'volumesnapshotcontent',
+};
+
+function namesIn(volume: JsonObject): typeof OF_DISKS {
+  return volume['kind'] === 'VolumeSnapshotContent' ? OF_SNAPSHOTS : OF_DISKS;
+}
+
+export function isVolume({ kind, kindPrefix }: ObjectLocation): boolean {
+  return kind === 'PersistentVolume' || kindPrefix.endsWith(`/${OF_SNAPSHOTS.path}`);
+}
 
 /** The reclaim policy of a PersistentVolume, and the one that it is to get back. */
 export interface Policies {
@@ -23,7 +50,7 @@ export interface Policies {
 
 /** Returns the policy of a volume whose data goes with its claim. */
 export function erasingPolicyOf(volume: JsonObject): string | undefined {
-  const policy = textIn(fieldAt(volume, 'spec', POLICY));
+  const policy = textIn(fieldAt(volume, 'spec', namesIn(volume).policy));
   return ERASING.includes(policy) ? policy : undefined;
 }
 
@@ -52,14 +79,22 @@ export function wasKeptLate(volume: JsonObject): boolean {
 }
 
 /** Returns the merge patch (RFC 7386) that gives a volume these policies. */
-export function policyPatch({ policy, former, wasReleased }: Policies): { metadata: JsonObject; spec: JsonObject } {
+export function policyPatch(
+  { policy, former, wasReleased }: Policies,
+  volume: JsonObject = {},
+): { metadata: JsonObject; spec: JsonObject } {
   const mark = wasReleased === undefined ? {} : { [WAS_RELEASED]: wasReleased ? 'true' : null };
-  return { metadata: { annotations: { [FORMER_POLICY]: former ?? null, ...mark } }, spec: { [POLICY]: policy } };
+  return {
+    metadata: { annotations: { [FORMER_POLICY]: former ?? null, ...mark } },
+    spec: { [namesIn(volume).policy]: policy },
+  };
 }
 
 /** Does to the plain bytes of a volume what {@link policyPatch} does through an API server. */
 export function withPolicies(value: Uint8Array, { policy, former, wasReleased }: Policies): Buffer {
-  const edited = withAnnotation(withSpecText(value, POLICY, policy), FORMER_POLICY, former);
+  const stored = readStoredObject(value);
+  const field = namesIn('object' in stored ? stored.object : {}).policy;
+  const edited = withAnnotation(withSpecText(value, field, policy), FORMER_POLICY, former);
   return wasReleased === undefined ? edited : withAnnotation(edited, WAS_RELEASED, wasReleased ? 'true' : undefined);
 }
 
@@ -76,19 +111,41 @@ export function returnCommands(volumes: readonly NamedVolume[]): string[][] {
   }));
 }
 
-type NamedVolume = { name: string } & Omit<Policies, 'former'>;
+/** Only its key tells a VolumeSnapshotContent from a volume. */
+type NamedVolume = { name: string; key?: string } & Omit<Policies, 'former'>;
 
 function patchCommands(volumes: readonly NamedVolume[], policiesOf: (one: NamedVolume) => Policies): string[][] {
-  const byPatch = Map.groupBy(volumes, (one) => JSON.stringify(policyPatch(policiesOf(one))));
-  return [...byPatch].map(([patch, own]) => ['kubectl', 'patch', 'pv', ...own.map(({ name }) => name), '-p', patch]);
+  const kindOf = ({ key = '' }: NamedVolume): JsonObject =>
+    key.includes(`/${OF_SNAPSHOTS.path}`) ? { kind: 'VolumeSnapshotContent' } : {};
+  const byPatch = Map.groupBy(volumes, (one) => JSON.stringify(policyPatch(policiesOf(one), kindOf(one))));
+  return [...byPatch].map(([patch, own]) => {
+    const names = namesIn(kindOf(own[0]!));
+    // Custom resources do not take kubectl's default type of patch.
+    const type = names === OF_DISKS ? [] : ['--type', 'merge'];
+    return ['kubectl', 'patch', names.word, ...own.map(({ name }) => name), ...type, '-p', patch];
+  });
 }
 
 /**
  * True once Kubernetes has seen that the claim is gone. A provisioner deletes the disk of such a volume unless its policy is Retain.
- * Source: `shouldDelete` in sig-storage-lib-external-provisioner, controller/controller.go.
+ * Source: `shouldDelete` in sig-storage-lib-external-provisioner, controller/controller.go, and in the sidecar of external-snapshotter.
  */
 export function isReleased(volume: JsonObject): boolean {
+  if (namesIn(volume) === OF_SNAPSHOTS) return factsOf(volume).isBeingDeleted;
   return ['Released', 'Failed'].includes(textIn(fieldAt(volume, 'status', 'phase')));
+}
+
+/** A content has no phase: it belongs to the uid that it names. */
+export function isBound(volume: JsonObject): boolean {
+  return namesIn(volume) === OF_SNAPSHOTS || fieldAt(volume, 'status', 'phase') === 'Bound';
+}
+
+/** Returns the volume that a claim names; empty if it has none. */
+export function volumeNameOf(claim: JsonObject): string {
+  const isSnapshot = claim['kind'] === 'VolumeSnapshot';
+  return textIn(
+    isSnapshot ? fieldAt(claim, 'status', 'boundVolumeSnapshotContentName') : fieldAt(claim, 'spec', 'volumeName'),
+  );
 }
 
 /** The claim that a volume names. */
@@ -102,15 +159,16 @@ export interface ClaimReference {
 }
 
 export function claimOf(volume: JsonObject, { kindPrefix }: ObjectLocation): ClaimReference | undefined {
-  const reference = objectIn(fieldAt(volume, 'spec', 'claimRef'));
+  const names = namesIn(volume);
+  const reference = objectIn(fieldAt(volume, 'spec', names.reference));
   const [namespace, name] = [textIn(reference['namespace']), textIn(reference['name'])];
   if (name === '') return undefined;
-  const root = kindPrefix.slice(0, -VOLUMES_PATH.length);
+  const root = kindPrefix.slice(0, -names.path.length);
   return {
     namespace,
     name,
     uid: textIn(reference['uid']),
-    key: `${root}persistentvolumeclaims/${namespace}/${name}`,
+    key: `${root}${names.claimPath}${namespace}/${name}`,
     namespaceKey: `${root}namespaces/${namespace}`,
   };
 }

@@ -17,6 +17,7 @@
  * Terms: `saved` and `old` are of the moment, and `live`, `today` and `now` of the cluster. A role (`KeyRole`) says why a key was read
  * although it was not selected. A container is a namespace or a CustomResourceDefinition.
  */
+export { volumeKeyOf } from './claim-volumes.ts';
 export { keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';
 export { dependentsOf } from './collect-dependents.ts';
 export { collectKeys, type RangeSelection } from './collect-keys.ts';
@@ -38,7 +39,7 @@ export {
   withAwaitedClaims,
   withVolumeStates,
 } from './plan-volumes.ts';
-export { editValue, openValue, decodeKey, type DecodedKey, type Ending } from './decode-key.ts';
+export { editValue, openValue, decodeKey, rootOf, type DecodedKey, type Ending } from './decode-key.ts';
 export { belowPrefix, intoNamespace, type Relocated } from './relocate-keys.ts';
 export { reserveNodePorts } from './reserve-node-ports.ts';
 export { resolveOwners } from './resolve-owners.ts';
@@ -64,6 +65,6 @@ export {
   type UndeletePlan,
   type UndeleteStep,
 } from './undelete-types.ts';
-export { needsItsIdentity } from './volume-snapshots.ts';
+export { needsItsIdentity, snapshotContentKeyOf } from './volume-snapshots.ts';
 export { byNeed, isMadeWithNamespace, WORKLOADS } from './write-order.ts';
 export { writeSteps, type WriteReport } from './write-steps.ts';

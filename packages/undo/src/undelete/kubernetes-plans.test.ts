@@ -316,6 +316,25 @@ test.each([
   expect(planManifests(await savedKeysOf(saved), { generated: false }).omitted).toMatchObject([{ reason: 'snapshot' }]);
 });
 
+test.each([
+  { policy: 'Delete', metadata: {}, volumes: [{ policy: 'Delete', state: 'endangered' }] },
+  { policy: 'Delete', metadata: { deletionTimestamp: '2026-11-20T06:00:00Z' }, volumes: [{ wasReleased: true }] },
+  { policy: 'Retain', metadata: {}, volumes: [] },
+])('the content of a deleted VolumeSnapshot is kept like a volume: $policy, $metadata', async (given) => {
+  const group = 'snapshot.storage.k8s.io';
+  const [path, apiVersion] = [`${group}/volumesnapshots/shop/monday`, `${group}/v1`];
+  const volumeSnapshotRef = { namespace: 'shop', name: 'monday', uid: `uid of ${path}` };
+  const content = { apiVersion, kind: 'VolumeSnapshotContent', metadata: given.metadata };
+  const { volumes } = await planAgainst(
+    { [path]: { apiVersion, kind: 'VolumeSnapshot', status: { boundVolumeSnapshotContentName: 'a' } } },
+    {
+      ...SHOP,
+      [`${group}/volumesnapshotcontents/a`]: { ...content, spec: { deletionPolicy: given.policy, volumeSnapshotRef } },
+    },
+  );
+  expect(volumes).toMatchObject(given.volumes);
+});
+
 test('no namespace is written in another transaction than its default service account', async () => {
   const saved = Array.from(
     { length: 30 },

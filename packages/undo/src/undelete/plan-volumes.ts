@@ -7,8 +7,10 @@ import {
   formerPolicyOf,
   isBeingDeleted,
   isReleased,
+  isVolume,
   keeping,
   locateIn,
+  normalPrefix,
   removeOwnerReferences,
   returning,
   textIn,
@@ -20,7 +22,7 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 import { volumeKeyOf } from './claim-volumes.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
-import { editValue, openValue, plainValue, type DecodedKey, type SavedObject } from './decode-key.ts';
+import { editValue, openValue, plainValue, rootOf, type DecodedKey, type SavedObject } from './decode-key.ts';
 import {
   nameOfKey,
   type ClaimVolume,
@@ -32,6 +34,7 @@ import {
   type UndeletePlan,
   type UndeleteStep,
 } from './undelete-types.ts';
+import { snapshotContentKeyOf } from './volume-snapshots.ts';
 
 /** The kinds whose pods hold a claim until they have stopped. */
 const POD_MAKERS = new Set<string | undefined>(['Deployment', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob', 'Pod']);
@@ -127,16 +130,16 @@ export class VolumePlanner {
     this.#input = input;
     for (const one of input.saved) {
       if (one.location === undefined || !('object' in one.stored)) continue;
-      const { kind } = one.location;
-      if (kind === 'PersistentVolume') this.#considerVolume(one, one.stored.object);
-      if (kind === 'PersistentVolumeClaim' && isWanted(one)) this.#considerClaim(one, one.stored.object);
+      if (isVolume(one.location)) this.#considerVolume(one, one.stored.object);
+      const isClaim = one.location.kind === 'PersistentVolumeClaim' || snapshotContentKeyOf(one) !== undefined;
+      if (isClaim && isWanted(one)) this.#considerClaim(one, one.stored.object);
     }
     this.live = this.#edited.size === 0 ? input.live : new Map([...input.live, ...this.#edited]);
   }
 
   /** Adds the volumes and the pending deletions to a plan that was made against `live`. */
   complete(plan: UndeletePlan): UndeletePlan {
-    const steps = plan.steps.map((step) => (step.object?.kind === 'PersistentVolume' ? this.#asKept(step) : step));
+    const steps = plan.steps.map((step) => (step.object && isVolume(step.object) ? this.#asKept(step) : step));
     const created = steps.flatMap(({ action, object }) => (action === 'create' ? (object ?? []) : []));
     const pendingDeletions = withAwaitedClaims([...this.#pending.values()], created);
     const volumes = [...this.#volumes.values()];
@@ -146,19 +149,21 @@ export class VolumePlanner {
 
   #considerClaim(claim: SavedObject, old: JsonObject): void {
     const { uid, owners } = factsOf(old);
-    const key = volumeKeyOf(claim) ?? '';
+    const key = volumeKeyOf(claim) ?? snapshotContentKeyOf(claim) ?? '';
     const volume = this.#objectAt(key);
-    const [name, { kindPrefix, namespace }] = [nameOfKey(claim.key), claim.location];
+    const [name, { kind, namespace }] = [nameOfKey(claim.key), claim.location];
+    const root = rootOf(claim.location, this.#input.options.registryPrefixes.map(normalPrefix));
     const today = this.#objectAt(name);
-    const space = this.#objectAt(kindPrefix.replace(/persistentvolumeclaims\/$/, `namespaces/${namespace}`));
+    const space = this.#objectAt(`${root}/namespaces/${namespace}`);
     const isSpaceGoing = space !== undefined && factsOf(space).isBeingDeleted;
     if (isScratchClaim(old)) return;
     // The controller of a namespace that is being deleted would delete the claim again.
-    if (!isSpaceGoing) this.#notePending(claim, old);
+    const isStayingClaim = kind === 'PersistentVolumeClaim' && !isSpaceGoing;
+    if (isStayingClaim) this.#notePending(claim, old);
     const location = locateIn(key, this.#input.options.registryPrefixes);
     const holder = volume && location && claimOf(volume, location);
     if (volume === undefined || holder?.key !== name) return;
-    if (!isSpaceGoing) this.#replaced.push(...replacementOf(name, old, today));
+    if (isStayingClaim) this.#replaced.push(...replacementOf(name, old, today));
     const now = today && factsOf(today);
     const hasLostOwner =
       owners.length > 0 && now?.owners.some((one) => this.#input.evidence.ownerUids.has(one.uid)) === false;
@@ -179,7 +184,7 @@ export class VolumePlanner {
     if (today === undefined) return;
     // A released volume may be deleted because its provisioner has removed the disk.
     const isErased = wasKeptLate(today) || (isReleased(today) && erasingPolicyOf(today) !== undefined);
-    if (!isErased) this.#notePending(saved, old);
+    if (!isErased && saved.location.kind === 'PersistentVolume') this.#notePending(saved, old);
     const [former, claim] = [formerPolicyOf(today), claimOf(today, saved.location)];
     if (former === undefined || claim === undefined) return;
     if (isWanted(saved)) this.#volumes.set(key, { key, claim: claim.key, ...judgeVolume(today, false)! });

@@ -1,4 +1,4 @@
-import { fieldAt, isBeingDeleted, textIn } from '@etcd-ops/kubernetes/objects';
+import { fieldAt, isBeingDeleted, volumeNameOf } from '@etcd-ops/kubernetes/objects';
 import { openValue, type DecodedKey, type SavedObject } from './decode-key.ts';
 import { nameOfKey, type LiveKey, type UndeleteOptions } from './undelete-types.ts';
 
@@ -10,7 +10,7 @@ export function snapshotContentKeyOf({
   stored,
 }: SavedObject): string | undefined {
   if (group !== GROUP || plural !== 'volumesnapshots' || !('object' in stored)) return undefined;
-  const name = textIn(fieldAt(stored.object, 'status', 'boundVolumeSnapshotContentName'));
+  const name = volumeNameOf(stored.object);
   return name === '' ? undefined : `${kindPrefix.slice(0, -'s/'.length)}contents/${name}`;
 }
 

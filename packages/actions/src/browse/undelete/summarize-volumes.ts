@@ -17,7 +17,8 @@ export function summarizeVolumes(report: VolumeReport, nameOf: (key: string) => 
     policy,
     isEndangered: state === 'endangered',
   }));
-  const commands = keepCommands(volumes.filter(({ isEndangered }) => isEndangered));
+  const endangered = report.volumes?.filter(({ state }) => state === 'endangered') ?? [];
+  const commands = keepCommands(endangered.map((one) => ({ ...one, name: one.key.split('/').at(-1)! })));
   const emptied = claims.filter(({ data }) => ['gone', 'taken', 'empty'].includes(data));
   const manualSteps = [...pauseSteps(report), ...oldDiskSteps(report, []), ...policySteps(report)];
   return {

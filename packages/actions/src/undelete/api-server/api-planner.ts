@@ -1,11 +1,13 @@
 import { keyBytes } from '@etcd-ops/core';
 import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import {
+  claimOf,
   cleanManifest,
   condemningPodOf,
   definitionKeyOf,
   factsOf,
   fieldAt,
+  locateIn,
   objectIn,
   textIn,
   withNodeSettings,
@@ -25,6 +27,8 @@ import {
   reachesBeyond,
   replacementOf,
   resolveOwners,
+  snapshotContentKeyOf,
+  volumeKeyOf,
   withAwaitedClaims,
   withVolumeStates,
   type ClaimVolume,
@@ -41,7 +45,7 @@ import type { SavedKeys } from '../read-saved-keys.ts';
 import type { OnUndeleteProgress } from '../undelete-result.ts';
 import type { ApiOptions } from './api-options.ts';
 import { otherClusterAt } from './cluster-identity.ts';
-import { eachOf, findOwner, objectPath, refusalInPlan, type ServedObject } from './object-paths.ts';
+import { eachOf, findOwner, objectPath, refusalInPlan, stablePath, type ServedObject } from './object-paths.ts';
 import { isAsManifest } from './same-manifest.ts';
 
 export interface ApiContext {
@@ -263,28 +267,24 @@ class ApiPlanner {
 
   /** Notes the volume of a claim if it must be kept, or was kept. */
   async #noteVolume(claim: PortableObject, today: ServedObject | undefined): Promise<void> {
-    const name = oldVolumeOf(claim);
-    if (name === undefined || this.#options.toNamespace !== undefined || isScratchClaim(claim.source.stored.object)) {
+    const { source } = claim;
+    const volumeKey = volumeKeyOf(source) ?? snapshotContentKeyOf(source);
+    const location = volumeKey === undefined ? undefined : locateIn(volumeKey, this.#saved.registryPrefixes);
+    if (location === undefined || this.#options.toNamespace !== undefined || isScratchClaim(source.stored.object))
       return;
-    }
-    const volume = await this.#readVolume(name).catch((error: unknown) => void refusalInPlan(error));
-    const holder = objectIn(volume && fieldAt(volume, 'spec', 'claimRef'));
-    const { location, key } = claim;
-    if (volume === undefined || holder['name'] !== location.name || holder['namespace'] !== location.namespace) return;
-    this.#replaced.push(...replacementOf(key.toString('latin1'), claim.source.stored.object, today));
+    const volume = await this.#context.api
+      .get<ServedObject>(stablePath(location))
+      .catch((error: unknown) => void refusalInPlan(error));
+    const [key, holder] = [claim.key.toString('latin1'), volume && claimOf(volume, location)];
+    if (volume === undefined || holder?.key !== key) return;
+    if (oldVolumeOf(claim) !== undefined) this.#replaced.push(...replacementOf(key, source.stored.object, today));
     const isGoing =
       today === undefined ||
-      today.metadata.uid !== holder['uid'] ||
+      today.metadata.uid !== holder.uid ||
       factsOf(today).isBeingDeleted ||
       condemningPodOf(today) !== undefined;
-    const verdict = judgeVolume(
-      volume,
-      isGoing &&
-        textIn(holder['uid']) !== '' &&
-        (holder['uid'] === oldUidOf(claim) || holder['uid'] === today?.metadata.uid),
-    );
-    const volumeKey = location.kindPrefix.replace(/persistentvolumeclaims\/$/, `persistentvolumes/${name}`);
-    if (verdict !== undefined) this.#volumes.push({ key: volumeKey, claim: key.toString('latin1'), ...verdict });
+    const verdict = judgeVolume(volume, isGoing && [oldUidOf(claim), today?.metadata.uid].includes(holder.uid));
+    if (verdict !== undefined) this.#volumes.push({ key: volumeKey!, claim: key, ...verdict });
   }
 
   async #readVolume(name: string): Promise<ServedObject | undefined> {

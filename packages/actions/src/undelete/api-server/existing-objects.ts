@@ -1,6 +1,6 @@
 import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import { locateIn } from '@etcd-ops/kubernetes/objects';
-import { eachOf, objectPath, refusalInPlan } from './object-paths.ts';
+import { eachOf, refusalInPlan, stablePath } from './object-paths.ts';
 
 /** Returns a function that tells which of some objects an API server has. One that the user may not read is not called missing. */
 export function existingAt(
@@ -13,8 +13,7 @@ export function existingAt(
       const location = locateIn(key, registryPrefixes);
       if (location === undefined) return;
       // Every kind that objects refer to is stable.
-      const apiVersion = location.group === '' ? 'v1' : `${location.group}/v1`;
-      const found = await api.get(objectPath(apiVersion, location)).catch(refusalInPlan);
+      const found = await api.get(stablePath(location)).catch(refusalInPlan);
       if (found !== undefined) existing.push(key);
     });
     return existing;

@@ -23,6 +23,11 @@ export function objectPath(apiVersion: string, place: Place): string {
   return `${collectionPath(apiVersion, place)}/${encodeURIComponent(Buffer.from(place.name, 'latin1').toString())}`;
 }
 
+/** Returns the path of an object in the version v1 of its group. */
+export function stablePath(location: ObjectLocation): string {
+  return objectPath(location.group === '' ? 'v1' : `${location.group}/v1`, location);
+}
+
 /** Returns the object that an ownerReference names by kind and name, whatever its uid is now. */
 export async function findOwner(
   api: KubernetesApi,

@@ -1,6 +1,6 @@
 import { keyText } from '@etcd-ops/core';
-import type { GitOpsOwner } from '@etcd-ops/kubernetes/objects';
-import type { UndeleteOptions, UndeletePlan } from '@etcd-ops/undo/undelete';
+import { locateIn, type GitOpsOwner } from '@etcd-ops/kubernetes/objects';
+import { rootOf, type UndeleteOptions, type UndeletePlan } from '@etcd-ops/undo/undelete';
 import type { SavedKeys } from '../read-saved-keys.ts';
 import type { VolumeReport } from './keep-volumes.ts';
 import { SavedRelations } from './saved-relations.ts';
@@ -30,7 +30,8 @@ export async function describeVolumes(
   };
   const kept: VolumeReport['volumes'] = [];
   for (const { key, claim, ...rest } of volumes) {
-    const namespace = claim.replace(/[^/]+\/([^/]+)\/[^/]+$/, 'namespaces/$1');
+    const place = locateIn(claim, saved.registryPrefixes)!;
+    const namespace = `${rootOf(place, saved.registryPrefixes)}/namespaces/${place.namespace}`;
     const owner = noteOwner(claim, ...(await relations.usersOf(claim)), namespace, key);
     kept.push({ key: textOf(key), claim: textOf(claim), ...rest, ...(owner && { keptFrom: owner.controller }) });
   }

@@ -4,13 +4,14 @@ import {
   condemningPodOf,
   erasingPolicyOf,
   factsOf,
-  fieldAt,
   formerPolicyOf,
+  isBound,
   isReleased,
   keeping,
   locateIn,
   REGISTRY_PREFIX,
   returning,
+  volumeNameOf,
   type ObjectLocation,
 } from '@etcd-ops/kubernetes/objects';
 import { eachOf } from '../api-server/object-paths.ts';
@@ -140,9 +141,9 @@ async function giveBack(
     (one) => typeof one === 'object' && factsOf(one.object).isBeingDeleted,
   );
   const { uid } = factsOf(claim.object);
-  const isOurs = fieldAt(claim.object, 'spec', 'volumeName') === location.name && [uid, ''].includes(holder.uid);
+  const isOurs = volumeNameOf(claim.object) === location.name && [uid, ''].includes(holder.uid);
   if (isGoing || !isOurs || condemningPodOf(claim.object) !== undefined) return 'kept';
-  if (holder.uid !== uid || fieldAt(volume.object, 'status', 'phase') !== 'Bound') return 'unbound';
+  if (holder.uid !== uid || !isBound(volume.object)) return 'unbound';
   const former = formerPolicyOf(volume.object);
   if (former !== undefined && (keptFrom !== undefined || wasReleased === true)) return 'bound-and-kept';
   return former === undefined || (await volume.setPolicies(returning(former))) ? 'bound' : 'unbound';

@@ -10,7 +10,7 @@ import {
   type Policies,
 } from '@etcd-ops/kubernetes/objects';
 import { editValue, openValue, type TargetStore, type UndeleteOptions } from '@etcd-ops/undo/undelete';
-import { objectPath, refusalIn, type ServedObject } from '../api-server/object-paths.ts';
+import { refusalIn, stablePath, type ServedObject } from '../api-server/object-paths.ts';
 
 const RETRY_DEADLINE_MS = 60_000;
 
@@ -58,13 +58,13 @@ export function volumesThroughApi(api: KubernetesApi): VolumeAccess {
       return value;
     };
   return async (location) => {
-    const path = objectPath('v1', location);
+    const path = stablePath(location);
     const object = await api.get<ServedObject>(path).catch(unless('unreadable'));
     if (object === undefined || object === 'unreadable') return object;
     return {
       object,
       setPolicies: async (policies) => {
-        const { metadata, spec } = policyPatch(policies);
+        const { metadata, spec } = policyPatch(policies, object);
         const patch = { metadata: { ...metadata, resourceVersion: object.metadata.resourceVersion }, spec };
         return await api.patch(path, patch).then(() => true, unless(false));
       },
