@@ -4,11 +4,16 @@ import { factsOf, hasDeletionTimestamp, textIn } from '@etcd-ops/kubernetes/obje
 import { goesByItself } from '@etcd-ops/undo/deletions';
 import { oldUidOf, portableObjects, type DecodedKey } from '@etcd-ops/undo/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
+import { clusterUidsAt } from './api-server/cluster-identity.ts';
 import { objectPath, refusalInPlan, type ServedObject } from './api-server/object-paths.ts';
 import { readNamedMoment, readSavedKeys, type ReadKeysContext, type SavedKeys } from './read-saved-keys.ts';
+import { backupsReach, deletedAfterBackups } from './search-deletions.ts';
 import type { TargetCluster } from './target-cluster.ts';
 import { clusterIdsOf } from './undelete-backups.ts';
 import { namesMoment, type UndeleteRequest } from './undelete-request.ts';
+
+/** The first delta that arrives may have been cut just before the deletion. */
+const WAITS_MAX = 2;
 
 interface ChoosingContext extends ReadKeysContext {
   /** The target, if it is not etcd. */
@@ -22,7 +27,9 @@ interface ChoosingContext extends ReadKeysContext {
  */
 export async function chooseKeys(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys> {
   const isNamed = namesMoment(request) || (request.deletion ?? request.since) !== undefined;
-  if (isNamed || !(await hasOnlySnapshots(context))) return await readSavedKeys(request, context);
+  if (isNamed) return await readSavedKeys(request, context);
+  if (!(await hasOnlySnapshots(context)))
+    return (await awaitLoss(request, context)) ?? (await readSavedKeys(request, context));
   const end = await readEnd(request, context);
   if (end !== undefined && (await predatesLoss(end, request, context))) return end;
   try {
@@ -32,6 +39,30 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
     if (end !== undefined) return end;
     throw context.backups.isFile === true ? notInFile(error) : error;
   }
+}
+
+/**
+ * An API server has no history, and the newest deletion in the backups may be an older one than the user means. So this waits while they
+ * end with objects that the cluster has lost. Returns that end to a caller that cannot wait, for whom it shows the endangered volumes.
+ * @throws EtcdOpsError NEWEST_NOT_RESTORABLE when the backups of this cluster do not go on.
+ */
+async function awaitLoss(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
+  const { api, backups, encryption, isCopy = false, skipsWait = false } = context;
+  if (api === undefined || isCopy || request.timeline !== undefined) return undefined;
+  for (let waits = 0; waits < WAITS_MAX; waits++) {
+    const end = await readEnd({ ...request, allowOlder: true }, context);
+    if (end === undefined) return undefined;
+    const { moment, registryPrefixes } = end;
+    const uids = await clusterUidsAt(api, { moment, root: registryPrefixes[0]!, encryption });
+    const lost = uids?.backups === uids?.live ? await firstLostObject(api, await lastingKeys(end, request)) : undefined;
+    if (lost === undefined) return undefined;
+    if (skipsWait) return end;
+    const timeline = (await backups.repository(true))!.inventory.timelines.at(-1)!;
+    if (await backupsReach(moment.facts.revision + 1, { history: { timeline } }, context)) continue;
+    if (uids === undefined) return undefined;
+    throw deletedAfterBackups(lost, moment.facts.revision);
+  }
+  return undefined;
 }
 
 /** True if neither deltas nor the cluster's own history can tell what followed the backups. */
@@ -66,15 +97,25 @@ async function predatesLoss(
   request: UndeleteRequest,
   { cluster, api, isCopy = false }: ChoosingContext,
 ): Promise<boolean> {
+  const lasting = await lastingKeys(end, request);
+  if (isCopy || (cluster ?? api) === undefined) return lasting.length > 0;
+  if (api === undefined) return await lacksKey(cluster!, lasting, request);
+  // What cannot be compared may be lost, and the plan then says why it is left out.
+  const { leftOut } = portableObjects(lasting, { generated: false });
+  return (
+    leftOut.some(({ reason }) => reason === 'encrypted') ||
+    (await firstLostObject(api, lasting, { ...request, countsRefused: true })) !== undefined
+  );
+}
+
+/** Returns the keys that do not go by themselves; none if the backups end with the namespace half emptied. */
+async function lastingKeys(end: SavedKeys, request: UndeleteRequest): Promise<DecodedKey[]> {
   const lasting: DecodedKey[] = [];
   for (const one of askedKeys(end, request)) {
     if (!goesByItself((await end.moment.get(one.key))!, end.registryPrefixes)) lasting.push(one);
-    // The snapshot caught this namespace half emptied.
-    else if (one.location?.kind === 'Namespace' && request.namespace !== undefined) return false;
+    else if (one.location?.kind === 'Namespace' && request.namespace !== undefined) return [];
   }
-
-  if (isCopy || (cluster ?? api) === undefined) return lasting.length > 0;
-  return await (api === undefined ? lacksKey(cluster!, lasting, request) : lacksObject(api, lasting, request));
+  return lasting;
 }
 
 async function lacksKey(
@@ -90,21 +131,22 @@ async function lacksKey(
   });
 }
 
-async function lacksObject(
+async function firstLostObject(
   api: KubernetesApi,
   keys: readonly DecodedKey[],
-  { overwrite = false }: UndeleteRequest,
-): Promise<boolean> {
-  const { objects, leftOut } = portableObjects(keys, { generated: false });
-  // What cannot be compared may be lost, and the plan then says why it is left out.
-  if (leftOut.some(({ reason }) => reason === 'encrypted')) return true;
-  for (const one of objects) {
+  { overwrite = false, countsRefused = false } = {},
+): Promise<Buffer | undefined> {
+  for (const one of portableObjects(keys, { generated: false }).objects) {
     const path = objectPath(textIn(one.manifest['apiVersion']), one.location);
-    const today = await api.get<ServedObject>(path).catch((error: unknown) => void refusalInPlan(error));
-    if (today?.metadata.uid !== oldUidOf(one) || factsOf(today).isBeingDeleted) return true;
-    if (overwrite && today.metadata.resourceVersion !== String(one.source.modRevision)) return true;
+    const today = await api.get<ServedObject>(path).catch(refusalInPlan);
+    if (today instanceof Error) {
+      if (countsRefused) return one.key;
+      continue;
+    }
+    if (today?.metadata.uid !== oldUidOf(one) || factsOf(today).isBeingDeleted) return one.key;
+    if (overwrite && today.metadata.resourceVersion !== String(one.source.modRevision)) return one.key;
   }
-  return false;
+  return undefined;
 }
 
 function notInFile({ code }: EtcdOpsError): EtcdOpsError {

@@ -226,7 +226,7 @@ export async function backupsReach(
   return false;
 }
 
-function deletedAfterBackups(key: Buffer, newest: number): EtcdOpsError {
+export function deletedAfterBackups(key: Buffer, newest: number): EtcdOpsError {
   return new EtcdOpsError('NEWEST_NOT_RESTORABLE', {
     message: {
       en: `${keyText(key)} was deleted after the newest backup, of revision ${newest}, and its last value is unknown`,

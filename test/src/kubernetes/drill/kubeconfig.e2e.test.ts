@@ -1,14 +1,14 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { cp, readFile, writeFile } from 'node:fs/promises';
 import type { RollbackResult } from '@etcd-ops/actions/rollback';
 import { eventually, Random, skipFor } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Keys, runCli, type CliResult } from '../../fixture/index.ts';
+import { Keys, runCli, startCli, type CliResult } from '../../fixture/index.ts';
 import type { KubernetesObject } from '../start-kubernetes.ts';
 import { revisionNow } from './alarm-judge.ts';
 import { PATIENCE, phaseOf } from './cluster-state.ts';
 import { DrillWorld } from './drill-world.ts';
 import { missingForDrill } from './drill.ts';
-import { CONFIG_MAP, CUSTOM_KINDS, DEPLOYMENT, SECRET, Shop } from './shop.ts';
+import { CONFIG_MAP, CUSTOM_KINDS, definitionOf, DEFINITIONS, DEPLOYMENT, SECRET, Shop } from './shop.ts';
 import { at } from './stand-ins.ts';
 
 const TIMEOUT_MS = 900_000;
@@ -45,7 +45,9 @@ describe('diff and rollback with only a kubeconfig', { ...skipFor(missingForDril
   };
 
   beforeAll(async () => {
-    world = opened.use(await DrillWorld.start({ encrypted: ['secrets'], cbor: false, registryPrefix: '/registry' }, new Random(1)));
+    world = opened.use(
+      await DrillWorld.start({ encrypted: ['secrets'], cbor: false, registryPrefix: '/registry' }, new Random(1)),
+    );
     shop = new Shop('shop', world.kubernetes, new Random(1));
     await shop.open();
     await shop.deploy('web', await shop.make(CUSTOM_KINDS[0], 'main', { spec: { size: 1 }, status: { step: 'old' } }));
@@ -77,7 +79,9 @@ describe('diff and rollback with only a kubeconfig', { ...skipFor(missingForDril
     await patch('deployment/web', { spec: { replicas: 7 } });
     await kubectl('label', 'pvc/data', '--overwrite', 'chart=new');
     const { metadata } = await shop.make(CONFIG_MAP, 'stray', {});
-    await makeClaim('stray', { ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'stray', uid: metadata.uid }] });
+    await makeClaim('stray', {
+      ownerReferences: [{ apiVersion: 'v1', kind: 'ConfigMap', name: 'stray', uid: metadata.uid }],
+    });
     expect(await differences()).toEqual([
       'deleted configmaps/settings',
       'created configmaps/stray',
@@ -130,6 +134,74 @@ describe('diff and rollback with only a kubeconfig', { ...skipFor(missingForDril
     expect(at(await read(DEPLOYMENT, 'web'), 'spec.replicas')).toBe(3);
   });
 
+  test('an undelete waits for the deletion that the backups lack, instead of undoing an older one', async () => {
+    const { kubernetes, scratch, tasks } = world;
+    const catchUp = async (): Promise<void> => {
+      await tasks.store(await revisionNow(kubernetes));
+      // The daemon renames its temporary files meanwhile.
+      await eventually(() =>
+        cp(scratch.file('backups'), scratch.file('lagging'), { recursive: true, force: false }).then(() => true),
+      );
+    };
+    for (const name of ['retired', 'wanted']) await shop.make(CONFIG_MAP, name, {});
+    await kubectl('delete', 'configmap/retired');
+    await catchUp();
+    await kubectl('delete', 'configmap/wanted');
+    const lagging = [
+      '--bucket',
+      scratch.file('lagging'),
+      '--cluster-name',
+      'drill',
+      '--kubeconfig',
+      kubernetes.kubeconfig,
+    ];
+    await using undelete = startCli(['undelete', 'cm/retired', 'cm/wanted', '-n', 'shop', '--yes', ...lagging], {
+      env: { XDG_CACHE_HOME: scratch.file('cache') },
+    });
+    await undelete.printed('waiting for the backups');
+    await catchUp();
+    expect(await undelete.result).toMatchObject({ exitCode: 0 });
+    expect(await read(CONFIG_MAP, 'wanted')).toBeDefined();
+  });
+
+  test('the content of a deleted VolumeSnapshot is kept, and gets its policy back with the snapshot', async () => {
+    const { call, etcd } = world.kubernetes;
+    const group = 'snapshot.storage.k8s.io';
+    const kindOf = (kind: string) => ({ apiVersion: `${group}/v1`, kind, plural: `${kind.toLowerCase()}s` });
+    const [SNAPSHOT, CONTENT] = [kindOf('VolumeSnapshot'), kindOf('VolumeSnapshotContent')];
+    for (const [kind, scope] of [
+      [SNAPSHOT, 'Namespaced'],
+      [CONTENT, 'Cluster'],
+    ] as const) {
+      const annotations = { 'api-approved.kubernetes.io': 'unapproved, for a test' };
+      const { spec } = definitionOf(kind);
+      await call('POST', DEFINITIONS, {
+        metadata: { name: `${kind.plural}.${group}`, annotations },
+        spec: { ...spec!, group, scope },
+      });
+      await eventually(() => call('GET', `/apis/${group}/v1/${kind.plural}`), PATIENCE);
+    }
+    const { metadata } = await shop.make(SNAPSHOT, 'monday', { status: { boundVolumeSnapshotContentName: 'a' } });
+    const volumeSnapshotRef = { namespace: 'shop', name: 'monday', uid: metadata.uid };
+    const contents = `/apis/${group}/v1/${CONTENT.plural}`;
+    await call('POST', contents, {
+      ...CONTENT,
+      metadata: { name: 'a' },
+      spec: { deletionPolicy: 'Delete', volumeSnapshotRef },
+    });
+    const policy = async (): Promise<unknown> => at(await call('GET', `${contents}/a`), 'spec.deletionPolicy');
+    const undelete = ['undelete', '--from-file', world.scratch.file('monday.db'), '-n', 'shop', SNAPSHOT.plural];
+    await etcd.etcdctl('snapshot', 'save', undelete[2]!);
+    await call('DELETE', shop.pathOf(SNAPSHOT, 'monday'));
+
+    expect(await succeed(...undelete, '--plan')).toContain('kubectl patch volumesnapshotcontent a --type merge');
+    // Through an API server the snapshot would get a new uid, so only its data is saved.
+    expect([(await run([...undelete, '--yes'])).exitCode, await policy()]).toEqual([8, 'Retain']);
+    const { exitCode, stdout, stderr } = await runCli([...undelete, '--yes', '--endpoints', etcd.endpoint]);
+    expect([exitCode, await policy()], stdout + stderr).toEqual([0, 'Delete']);
+    expect(at(await read(SNAPSHOT, 'monday'), 'metadata.uid')).toBe(metadata.uid);
+  });
+
   test('what the user may not list is unknown, and is neither deleted nor called equal', async () => {
     await kubectl('create', 'role', 'maps', '--verb=*', '--resource=configmaps');
     await kubectl('create', 'rolebinding', 'maps', '--role=maps', '--user=jane');
@@ -142,10 +214,8 @@ describe('diff and rollback with only a kubeconfig', { ...skipFor(missingForDril
     expect([diff.exitCode, diff.stderr]).toEqual([8, expect.stringContaining('It is unknown whether')]);
     expect(diff.stdout).not.toContain('/deployments/');
     expect((await run(['diff', ...file, 'cm', '-n', 'shop'], limited)).exitCode).toBe(0);
-    const plan = await run(['rollback', ...file, '-n', 'shop', '--plan', '-o', 'json'], limited);
-    expect((JSON.parse(plan.stdout) as RollbackResult).leftOut).toContainEqual(
-      expect.objectContaining({ key: '/registry/statefulsets/shop/*', reason: 'refused' }),
-    );
+    const unseen = await run(['rollback', ...file, 'sts', '-n', 'shop', '--no-pin', '--yes'], limited);
+    expect([unseen.exitCode, unseen.stderr]).toEqual([8, expect.stringContaining('/registry/statefulsets/shop/*')]);
     // A claim may belong to it, and she cannot see claims.
     await shop.make(CONFIG_MAP, 'newer', {});
     const blind = await run(['rollback', ...file, 'cm', '-n', 'shop', '--no-pin', '--yes'], limited);

@@ -23,15 +23,16 @@ export const CONFIG_MAP = kindOf('v1', 'ConfigMap');
 export const SECRET = kindOf('v1', 'Secret');
 export const DEPLOYMENT = kindOf('apps/v1', 'Deployment');
 
-export function definitionOf({ kind, plural }: Kind): KubernetesObject {
+export function definitionOf({ apiVersion, kind, plural }: Kind): KubernetesObject {
+  const [group] = apiVersion.split('/');
   const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
   const additionalPrinterColumns = [{ name: 'Size', type: 'integer', jsonPath: '.spec.size' }];
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
-    metadata: { name: `${plural}.drill.example` },
+    metadata: { name: `${plural}.${group}` },
     spec: {
-      group: 'drill.example',
+      group,
       scope: 'Namespaced',
       names: { kind, plural },
       versions: [{ name: 'v1', served: true, storage: true, schema, additionalPrinterColumns }],

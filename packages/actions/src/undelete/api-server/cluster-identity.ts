@@ -10,8 +10,8 @@ interface Backup extends Pick<UndeleteOptions, 'encryption'> {
   root: string;
 }
 
-/** Returns the uids of the namespace kube-system, which tell clusters apart, if both can be read and differ. */
-export async function otherClusterAt(
+/** Returns the uids of the namespace kube-system, which tell clusters apart, if both can be read. */
+export async function clusterUidsAt(
   api: KubernetesApi,
   { moment, root, encryption }: Backup,
 ): Promise<UndeleteResult['otherCluster']> {
@@ -22,5 +22,11 @@ export async function otherClusterAt(
     .get<ServedObject>('/api/v1/namespaces/kube-system')
     .catch((error: unknown) => void refusalInPlan(error));
   const live = namespace?.metadata.uid;
-  return backups === undefined || live === undefined || backups === live ? undefined : { backups, live };
+  return backups === undefined || live === undefined ? undefined : { backups, live };
+}
+
+/** Returns those uids if they differ. */
+export async function otherClusterAt(api: KubernetesApi, backup: Backup): Promise<UndeleteResult['otherCluster']> {
+  const uids = await clusterUidsAt(api, backup);
+  return uids?.backups === uids?.live ? undefined : uids;
 }
