@@ -24,3 +24,15 @@ test('no start-up file of bash leads back to the running cluster, even when it i
   const { stdout } = spawnSync('bash', [...words.slice(1), '-i'], options);
   expect(stdout.match(/^=.*/gm)).toEqual(Array(3).fill('=/past --server-side'));
 });
+
+test('a plain sh, whose functions cannot be checked, reads no start-up file', async () => {
+  await using scratch = tempDir();
+  await writeFile(scratch.file('.shrc'), 'kp() { echo =live --kubeconfig=/live; }\nalias k=kp\n');
+  const environment = { ENV: scratch.file('.shrc'), PATH: process.env['PATH'], KUBECONFIG: '/past' };
+  const launch = await prepareShell('sh', { directory: scratch.path, label: 'past', environment });
+  const input = ['kp', `. ${environment.ENV}`, 'k', 'echo "=$KUBECONFIG"', 'export KUBECONFIG=/live', ''].join('\n');
+  const options = { env: launch.environment, input, encoding: 'utf8', detached: true } as const;
+  const { stdout, stderr } = spawnSync('sh', ['-i'], options);
+  expect(stdout.match(/^=.*/gm)).toEqual(['=/past']);
+  expect(stderr).toMatch(/command \. FILE.*KUBECONFIG: .*read ?only/s);
+});

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { shellWord } from '@etcd-ops/texts';
+import { ownText, shellWord } from '@etcd-ops/texts';
 import { CLIENTS, NAMES_CLUSTER, REMOVED_NAMES, type Environment } from './clients.ts';
 
 export interface Launch {
@@ -89,8 +89,15 @@ export async function prepareShell(named: string | undefined, options: ShellOpti
     await write('.zshrc', ['ZDOTDIR=$__etcd_ops_home', source('"$ZDOTDIR/.zshrc"'), ...reset, hook]);
     return { words: [shell], environment: { ...environment, ZDOTDIR: directory } };
   }
-  const users = environment['ENV'] === undefined ? [] : [source(shellWord(environment['ENV']))];
-  // Other shells run nothing before a prompt.
-  const lock = 'readonly KUBECONFIG ETCDCTL_ENDPOINTS';
-  return { words: [shell], environment: { ...environment, ENV: await write('shrc', [...users, ...reset, lock]) } };
+  // Other shells run nothing before a prompt, and dash cannot list its functions. So they read no start-up file, not even on request.
+  const refusal = ownText({
+    en: 'etcd-ops: a file could lead this shell to the running cluster. Use bash, zsh or fish, or insist with: command . FILE',
+    zh: 'etcd-ops: 文件可能使此 shell 访问运行中的集群。请改用 bash、zsh 或 fish；若仍要读取，请执行：command . FILE',
+  });
+  const lock = [
+    'readonly KUBECONFIG ETCDCTL_ENDPOINTS',
+    `__etcd_ops_refuse() { echo ${shellWord(refusal)} >&2; return 1; }`,
+    'alias .=__etcd_ops_refuse source=__etcd_ops_refuse',
+  ];
+  return { words: [shell], environment: { ...environment, ENV: await write('shrc', [...reset, ...lock]) } };
 }
