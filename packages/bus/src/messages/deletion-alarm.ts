@@ -60,6 +60,9 @@ export const deletionAlarmSchema = z.object({
     .object({ count: countSchema, ignore: z.string() })
     .describe('how many similar deletions it stands for, and the pattern for --alarm-ignore')
     .exactOptional(),
+  unreadClaims: countSchema
+    .describe('deleted claims that are encrypted, so the state of their disks is unknown')
+    .exactOptional(),
   missing: countSchema.describe('objects that are not as before, once others exist again').exactOptional(),
   isSum: z
     .boolean()

@@ -15,7 +15,10 @@ const NAMED_MAX = 5;
 /** A deletion that is worth an alarm. Names and keys are latin1 text. */
 export interface Accident
   extends
-    Pick<DeletionAlarm, 'id' | 'what' | 'name' | 'keys' | 'keysBefore' | 'revision' | 'release' | 'objects' | 'weight'>,
+    Pick<
+      DeletionAlarm,
+      'id' | 'what' | 'name' | 'keys' | 'keysBefore' | 'revision' | 'release' | 'objects' | 'weight' | 'unreadClaims'
+    >,
     Pick<Standing, 'disks' | 'nodes' | 'pattern'> {
   atMs: number;
   /** Several deletions added up to it, so no single id undoes it. */
@@ -33,6 +36,20 @@ export interface Accident
   span?: { scope: string; endMs: number };
 }
 
+/** An object whose deletion is worth an alarm by itself. */
+export interface VitalLoss {
+  key: string;
+  location: ObjectLocation;
+  registry: string;
+  began: number;
+  hasOwner: boolean;
+  isReadable: boolean;
+  /** Of a claim, and of a volume that could be read: the key of the claim. */
+  claim?: string;
+  /** It looks like the work of a pipeline. */
+  isYoung?: boolean;
+}
+
 export function weightOf({ weight = WEIGHT.usual }: Pick<DeletionAlarm, 'weight'>): number {
   return weight;
 }
@@ -46,7 +63,16 @@ export function namesOfObjects(objects: readonly ObjectLocation[]): string[] {
 }
 
 /** Returns the fields of an alarm that say what is lost. */
-export function subjectOf({ what, name, keys, keysBefore, release, objects, weight = WEIGHT.usual }: Accident) {
+export function subjectOf({
+  what,
+  name,
+  keys,
+  keysBefore,
+  release,
+  objects,
+  unreadClaims,
+  weight = WEIGHT.usual,
+}: Accident) {
   return {
     what,
     name: keyText(Buffer.from(name.slice(0, NAME_LENGTH_MAX), 'latin1')),
@@ -54,6 +80,7 @@ export function subjectOf({ what, name, keys, keysBefore, release, objects, weig
     ...(keysBefore !== undefined && { keysBefore }),
     ...(release && { release }),
     ...(objects && { objects }),
+    ...(unreadClaims !== undefined && { unreadClaims }),
     ...(weight !== WEIGHT.usual && { weight }),
   };
 }

@@ -6,6 +6,8 @@ import { isStaying, readObjects } from './read-objects.ts';
 
 /** An alarm must fit into a message. */
 export const DISKS_MAX = 100;
+/** Stands for the volume of an encrypted claim. Its state stays unknown, so only an undelete ends its alarm. */
+export const UNKNOWN_VOLUME = '';
 const CLAIM_PATH = /persistentvolumeclaims\/([^/]+)\/[^/]+$/;
 
 export interface DiskState {
@@ -54,7 +56,7 @@ export async function readDiskStates(
   const seen = await readObjects(cluster, keys, 0);
   return disks.map((disk, index) => {
     const [claim, volume, namespace] = seen.slice(3 * index, 3 * index + 3);
-    if (claim === 'unknown' || volume === 'unknown') return undefined;
+    if (claim === 'unknown' || volume === 'unknown' || disk.volume === UNKNOWN_VOLUME) return undefined;
     if (volume === undefined) return { isBack: false, now: 'lost', policy: undefined };
     const isReplaced = claim !== undefined && fieldAt(claim, 'spec', 'volumeName') !== disk.volume;
     const isGoing = [claim, volume, namespace].some((one) => typeof one === 'object' && !isStaying(one));

@@ -3,8 +3,8 @@
  *
  * 1. `review-changes.ts` lists the deletions of the delta. It asks etcd what the removed keys had been, because a tombstone shows neither
  *    lease nor owner, and recognises the marks of encrypted namespaces by their sizes (`hidden-marks.ts`).
- * 2. `find-accidents.ts` picks namespaces, definitions, Helm releases, large shares of a prefix, and vital objects. `find-scalings.ts` adds
- *    the claims that will go with their pods.
+ * 2. `find-accidents.ts` picks namespaces, definitions, Helm releases, large shares of a prefix, vital objects and applications.
+ *    `find-scalings.ts` adds the claims that will go with their pods.
  * 3. `weigh-accident.ts` reads what each takes. A young, numbered namespace is light. Disks, workloads and all nodes are heavy.
  * 4. `raise-alarms.ts` adds it to the alarm of its accident or series, or pins the state before it and raises a new one.
  * 5. `end-alarms.ts` ends an alarm when its objects exist again, its claims have their old volumes, and its nodes their labels.

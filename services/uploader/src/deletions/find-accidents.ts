@@ -10,10 +10,11 @@ import {
   type ListedDeletion,
   type SummaryRemoval,
 } from '@etcd-ops/undo/deletions';
-import { namesOfObjects, type Accident } from './accident.ts';
+import { namesOfObjects, type Accident, type VitalLoss } from './accident.ts';
 import type { ClusterReads } from './cluster-reads.ts';
+import { findApplications } from './find-applications.ts';
 import { findUninstall } from './find-uninstall.ts';
-import { findVitalLosses, type VitalLoss } from './find-vital-losses.ts';
+import { findVitalLosses, removedObjects } from './find-vital-losses.ts';
 import { IgnoredNames } from './ignored-names.ts';
 import { weighAccident } from './weigh-accident.ts';
 
@@ -102,10 +103,13 @@ class AccidentFinder {
     const earlier = this.#earlier.get(deletion.area);
     const goesOn = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
     const since = goesOn ? earlier.revision : deletion.revision;
-    const fresh = own.filter(({ removal }) => removal.began > this.#judged);
-    const vital = await findVitalLosses(fresh, { cluster, ignored, since, atMs: observedMs });
+    const fresh = removedObjects(own.filter(({ removal }) => removal.began > this.#judged));
+    const search = { cluster, ignored, since, atMs: observedMs };
+    const vital = await findVitalLosses(fresh, search);
     const accident = (await this.#ofMany(deletion, { own, lost, container })) ?? this.#ofVital(deletion, vital);
-    return accident && (await weighAccident(accident, { removals: own, vital }, cluster));
+    const applications = accident === undefined ? await findApplications(fresh, search) : [];
+    const found = accident ?? this.#ofVital(deletion, applications);
+    return found && (await weighAccident(found, { removals: own, vital, applications }, cluster));
   }
 
   async #ofMany(

@@ -8,12 +8,13 @@ import {
   locateObject,
   textIn,
   type JsonObject,
-  type ObjectLocation,
 } from '@etcd-ops/kubernetes/objects';
 import type { SummaryRemoval } from '@etcd-ops/undo/deletions';
 import { isFinished, isScratchClaim, judgeVolume, WORKLOADS } from '@etcd-ops/undo/undelete';
+import type { VitalLoss } from './accident.ts';
 import { DISKS_MAX, volumeKeyOfDisk } from './alarm-disks.ts';
 import type { ClusterReads } from './cluster-reads.ts';
+import { hiddenClaims, hiddenVolumes } from './hidden-disks.ts';
 import type { IgnoredNames } from './ignored-names.ts';
 import { isStaying, isYoung, readObjects } from './read-objects.ts';
 
@@ -23,18 +24,6 @@ const USERS_MAX = 200;
 const JOB_KINDS = /^(?:Pod|Job|Workflow|\w+Run)$/;
 const USER_FOLDERS = ['statefulsets', 'deployments', 'pods'];
 
-/** An object whose deletion is worth an alarm by itself. */
-export interface VitalLoss {
-  key: string;
-  location: ObjectLocation;
-  registry: string;
-  began: number;
-  hasOwner: boolean;
-  /** Of a claim or volume that could be read: the key of the claim. */
-  claim?: string;
-  isYoungClaim?: boolean;
-}
-
 interface Search {
   cluster: ClusterReads;
   ignored: IgnoredNames;
@@ -43,9 +32,9 @@ interface Search {
   atMs: number;
 }
 
-/** Returns the volumes in use, the workloads and Services of kube-system, and the nodes if none is left. */
-export async function findVitalLosses(removals: readonly SummaryRemoval[], search: Search): Promise<VitalLoss[]> {
-  const objects = removals.flatMap(({ removal: { key, object, began }, registry }) =>
+/** Returns the removed objects, any of which may be vital. */
+export function removedObjects(removals: readonly SummaryRemoval[]): VitalLoss[] {
+  return removals.flatMap(({ removal: { key, object, began }, registry }) =>
     object === undefined || registry === undefined
       ? []
       : {
@@ -57,15 +46,28 @@ export async function findVitalLosses(removals: readonly SummaryRemoval[], searc
           isReadable: object.uid !== undefined,
         },
   );
+}
+
+/** Returns the volumes in use, the workloads and Services of kube-system, and the nodes if none is left. */
+export async function findVitalLosses(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const ofKind = (kind: string) => objects.filter(({ location }) => location.kind === kind);
   const system = objects.filter(
     ({ location: { kind, namespace }, hasOwner }) =>
       namespace === 'kube-system' && !hasOwner && (kind === 'Service' || WORKLOADS.has(kind)),
   );
-  const claims = ofKind('PersistentVolumeClaim').filter(({ isReadable }) => isReadable);
+  const [claims, volumes] = [
+    await readBefore(ofKind('PersistentVolumeClaim'), search),
+    await readBefore(ofKind('PersistentVolume'), search),
+  ];
+  const isHidden = ({ object, isReadable }: Read): boolean => object === undefined && !isReadable;
   return [
-    ...(await doomedClaims(await readBefore(claims, search), search)),
-    ...(await boundVolumes(await readBefore(ofKind('PersistentVolume'), search), search)),
+    ...(await doomedClaims(
+      claims.filter((one) => !isHidden(one)),
+      search,
+    )),
+    ...(await boundVolumes(volumes, search)),
+    ...(await hiddenClaims(claims.filter(isHidden), search.cluster)),
+    ...(await hiddenVolumes(volumes.filter(isHidden), search.cluster)),
     ...(await readBefore(system, search)),
     ...((await areAllNodes(ofKind('Node'), search)) ? await readBefore(ofKind('Node'), search) : []),
   ];
@@ -109,12 +111,12 @@ async function doomedClaims(claims: readonly Read[], search: Search): Promise<Vi
     if (volume === undefined || judgeVolume(volume, true) === undefined) continue;
     if (isScratchClaim(object) || condemningPodOf(object) !== undefined) continue;
     const hasLastingOwner = factsOf(object).owners.some(({ kind }) => !JOB_KINDS.test(kind));
-    const isYoungClaim = isYoung(object, search.atMs);
-    if (isYoungClaim && !hasLastingOwner) {
+    const isRecent = isYoung(object, search.atMs);
+    if (isRecent && !hasLastingOwner) {
       mounted ??= await mountedClaims(one, search);
       if (mounted !== 'unknown' && !mounted.has(key)) continue;
     }
-    doomed.push({ ...one, claim: key, isYoungClaim });
+    doomed.push({ ...one, claim: key, isYoung: isRecent });
   }
   return doomed;
 }

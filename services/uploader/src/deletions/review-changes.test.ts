@@ -403,9 +403,9 @@ test('the list is the same from summaries, merged or damaged, and from deltas al
   };
   const summarized = await list({ withSummaries: true });
   expect(summarized.deletions).toMatchObject([
-    { firstKey: '/registry/namespaces/shop', keys: 21, back: 0, id: cluster.accidents[1]!.id },
-    { firstKey: '/config/0', keys: 40, back: 1, id: cluster.accidents[0]!.id },
-    { firstKey: web, keys: 3 },
+    { firstKey: '/registry/namespaces/shop', keys: 21, back: 0, id: cluster.accidents[2]!.id },
+    { firstKey: '/config/0', keys: 40, back: 1, id: cluster.accidents[1]!.id },
+    { firstKey: web, keys: 3, id: cluster.accidents[0]!.id },
     { firstKey: '/app/events/1', keys: 1 },
   ]);
   const bare = await list({ withSummaries: false });

@@ -48,6 +48,11 @@ class Scene {
     });
   }
 
+  /** Writes objects that are encrypted at rest. */
+  hide(...paths: string[]): void {
+    for (const path of paths) this.cluster.write({ key: `/registry/${path}`, value: 'k8s:enc:aescbc:v1:key1:xxxx' });
+  }
+
   remove(...paths: string[]): void {
     for (const path of paths) {
       this.#objects.delete(path);
@@ -102,6 +107,67 @@ test.each<[string, Act, Act, string[] | undefined]>([
   await scene.alarms();
   act(scene);
   expect(await scene.alarms()).toMatchObject(objects === undefined ? [] : [{ objects }]);
+});
+
+const [WEB, WORKER, SERVICE] = ['deployments/shop/web', 'deployments/shop/worker', 'services/specs/shop/web'];
+const KUSTOMIZATION = 'kustomize.toolkit.fluxcd.io/kustomizations/flux-system/shop';
+
+test.each<[string, string[][], boolean]>([
+  ['a workload with its Service', [[WEB, SERVICE]], true],
+  ['the same in two deltas', [[SERVICE], [WEB]], true],
+  ['the last workloads of a namespace', [[WEB, WORKER]], true],
+  ['a Kustomization', [[KUSTOMIZATION]], true],
+  ['one workload of two', [[WORKER]], false],
+  ['a Service', [[SERVICE]], false],
+])('the removal of %s may take an application', async (_name, deltas, isAlarm) => {
+  const scene = new Scene();
+  for (const path of [WEB, WORKER, SERVICE, KUSTOMIZATION]) scene.put(path);
+  // The next delta ends half a second later.
+  await scene.alarms(19_500);
+  for (const paths of deltas) {
+    scene.remove(...paths);
+    await scene.alarms(1_000);
+  }
+  expect(await scene.alarms()).toHaveLength(Number(isAlarm));
+  for (const path of deltas.flat()) scene.put(path);
+  expect(await scene.alarms()).toEqual([]);
+});
+
+test('an application that is replaced at once raises no alarm', async () => {
+  const scene = new Scene();
+  for (const path of [WEB, SERVICE]) scene.put(path);
+  await scene.alarms();
+  scene.remove(WEB, SERVICE);
+  for (const path of [WEB, SERVICE]) scene.put(path);
+  await scene.alarms();
+  expect(scene.cluster.watch!.alarms).toEqual([]);
+});
+
+const SCRATCH = ['persistentvolumeclaims/shop/db-0-scratch', 'persistentvolumes/scratch'];
+
+test.each<[string, string[], object[]]>([
+  ['a claim', [POD, CLAIM], [{ objects: ['persistentvolumeclaims/data-db-0 -n shop'], unreadClaims: 1, weight: 2 }]],
+  ['a volume under its claim', [VOLUME], [{ objects: [VOLUME], weight: 2 }]],
+  ['an ephemeral volume', [POD, ...SCRATCH], []],
+])('with encryption, the key names tell that %s went', async (_name, removed, alarms) => {
+  const scene = new Scene();
+  scene.hide(CLAIM, VOLUME, ...SCRATCH);
+  await scene.alarms();
+  for (const path of removed) {
+    scene.remove(path);
+    await scene.alarms();
+  }
+  expect(await scene.alarms()).toMatchObject(alarms);
+});
+
+test('an encrypted claim of the same name may have an empty disk, so it ends no alarm', async () => {
+  const scene = new Scene();
+  scene.hide(CLAIM, VOLUME);
+  await scene.alarms();
+  scene.remove(CLAIM);
+  await scene.alarms();
+  scene.hide(CLAIM);
+  expect(await scene.alarms()).toMatchObject([{ unreadClaims: 1 }]);
 });
 
 test('a pending deletion raises one alarm, which follows its volume and ends when it is cancelled', async () => {

@@ -1,10 +1,9 @@
 import { nodeSettingNames } from '@etcd-ops/kubernetes/objects';
 import type { SummaryRemoval } from '@etcd-ops/undo/deletions';
 import { namespaceOf, WORKLOADS } from '@etcd-ops/undo/undelete';
-import { WEIGHT, type Accident } from './accident.ts';
-import { DISKS_MAX, disksOf, joinDisks } from './alarm-disks.ts';
+import { WEIGHT, type Accident, type VitalLoss } from './accident.ts';
+import { DISKS_MAX, disksOf, joinDisks, UNKNOWN_VOLUME } from './alarm-disks.ts';
 import type { ClusterReads } from './cluster-reads.ts';
-import type { VitalLoss } from './find-vital-losses.ts';
 import { patternOfName } from './ignored-names.ts';
 import { isYoung, readObjects } from './read-objects.ts';
 
@@ -15,12 +14,14 @@ interface Lost {
   /** Without the content of namespaces and definitions. */
   removals: readonly SummaryRemoval[];
   vital: readonly VitalLoss[];
+  /** They are only searched for if nothing else is worth an alarm. */
+  applications: readonly VitalLoss[];
 }
 
 /** Adds what an accident of objects takes, how much that weighs, and the pattern of a series that it may belong to. */
 export async function weighAccident(
   accident: Accident,
-  { removals, vital }: Lost,
+  { removals, vital, applications }: Lost,
   cluster: ClusterReads,
 ): Promise<Accident> {
   const registry = removals.find(({ removal }) => removal.object !== undefined)?.registry;
@@ -33,8 +34,12 @@ export async function weighAccident(
     vital.flatMap(({ claim }) => claim ?? []),
     Math.min(...vital.map(({ began }) => began - 1)),
   );
-  const disks = joinDisks(content?.disks, owned);
-  const takesDisks = disks.disks !== undefined;
+  const hidden = vital.flatMap(({ claim, isReadable }) =>
+    claim === undefined || isReadable ? [] : { claim, volume: UNKNOWN_VOLUME },
+  );
+  const disks = joinDisks(content?.disks, owned, hidden);
+  const unreadClaims = joinDisks(hidden, content?.unread).disks?.length;
+  const takesDisks = disks.disks !== undefined || unreadClaims !== undefined;
   const takesWorkloads = content?.hasWorkloads ?? locations.some(({ kind }) => WORKLOADS.has(kind));
 
   const [home, ...others] = new Set(locations.map(namespaceOf));
@@ -50,10 +55,13 @@ export async function weighAccident(
   return {
     ...accident,
     ...disks,
+    ...(unreadClaims !== undefined && { unreadClaims }),
     registry,
     weight,
     ...(await nodesOf(vital, revision, cluster)),
-    ...(isShortLived ? { pattern } : (patternOfClaims(vital) ?? (await patternOfRelease(accident, cluster)))),
+    ...(isShortLived
+      ? { pattern }
+      : (patternOfClaims(vital) ?? patternOfApplications(applications) ?? (await patternOfRelease(accident, cluster)))),
   };
 }
 
@@ -69,7 +77,9 @@ async function readContent(
   const counts = await Promise.all(
     ['deployments', 'statefulsets', 'daemonsets'].map((plural) => cluster.count(folder(plural), revision)),
   );
+  const seen = await readObjects(cluster, then ?? [], revision);
   return {
+    unread: then?.flatMap((claim, index) => (seen[index] === 'unknown' ? { claim, volume: UNKNOWN_VOLUME } : [])),
     isKnown: then !== undefined,
     disks: await disksOf(cluster, claims ?? [], then === undefined ? 0 : revision),
     hasWorkloads: counts.some((count = 0) => count > 0),
@@ -91,14 +101,22 @@ async function nodesOf(
 /** A pipeline in a lasting namespace makes a claim for each run. */
 function patternOfClaims(vital: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
   const [pattern, ...others] = new Set(
-    vital.map(({ isYoungClaim, location: { kindPrefix, namespace, name } }) =>
-      isYoungClaim === true ? `${kindPrefix}${namespace}/${patternOfName(name).pattern}` : undefined,
+    vital.map(({ isYoung: isRecent, location: { kindPrefix, namespace, name } }) =>
+      isRecent === true ? `${kindPrefix}${namespace}/${patternOfName(name).pattern}` : undefined,
     ),
   );
   return pattern === undefined || others.length > 0 ? undefined : { pattern };
 }
 
-/** Such a pipeline may also install a numbered release for each run. Patterns know no releases, so this one is the namespace. */
+/** Such a pipeline may also apply its workloads for each run. */
+function patternOfApplications(applications: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
+  const [pattern, ...others] = new Set(
+    applications.map((one) => (one.isYoung === true ? one.location.namespace : undefined)),
+  );
+  return pattern === undefined || others.length > 0 ? undefined : { pattern };
+}
+
+/** It may also install a numbered release for each run. Patterns know no releases, so this one is the namespace. */
 async function patternOfRelease(
   { release, witnesses, revision, atMs }: Accident,
   cluster: ClusterReads,

@@ -101,13 +101,17 @@ export const DATA_PROBLEMS = {
 };
 
 /** Says why an alarm still stands, and how to prevent a series of them. */
-function describeCourse({ volumes = [], missing, series }: DeletionFacts): LocalizedText[] {
+function describeCourse({ volumes = [], unreadClaims, missing, series }: DeletionFacts): LocalizedText[] {
   const namesOf = (state: string): string =>
     volumes.flatMap(({ name, claim, now }) => (now === state ? `${name} (${claim})` : [])).join(', ');
   const [lost, replaced] = [namesOf('lost'), namesOf('replaced')];
   const flag = shellLine(['--alarm-ignore', series?.ignore ?? '']);
   return [
     lost !== '' && { en: `These volumes are gone: ${lost}. `, zh: `这些卷已被删除：${lost}。` },
+    unreadClaims !== undefined && {
+      en: `Encryption hides what becomes of the data of ${formatNumberOf(unreadClaims, 'claim')}; look at \`kubectl get pv\` now. `,
+      zh: `${formatCount(unreadClaims)} 个 PVC 已加密，无法得知其数据的情况；请立即查看 \`kubectl get pv\`。`,
+    },
     replaced !== '' && {
       en: `Claims were created anew, without the data on ${replaced}. `,
       zh: `PVC 已被重新创建，不含 ${replaced} 上的数据。`,

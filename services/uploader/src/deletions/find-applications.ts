@@ -1,0 +1,76 @@
+import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
+import { WORKLOADS } from '@etcd-ops/undo/undelete';
+import type { VitalLoss } from './accident.ts';
+import { DISKS_MAX } from './alarm-disks.ts';
+import type { ClusterReads } from './cluster-reads.ts';
+import { isStaying, isYoung, readObjects } from './read-objects.ts';
+
+/** Each costs a few requests. */
+const NAMESPACES_MAX = 8;
+const WORKLOAD_FOLDERS = ['deployments', 'statefulsets', 'daemonsets'];
+/** Their controllers prune all that they have applied. */
+const GITOPS_KINDS = new Set([
+  'applications.argoproj.io',
+  'applicationsets.argoproj.io',
+  'kustomizations.kustomize.toolkit.fluxcd.io',
+  'helmreleases.helm.toolkit.fluxcd.io',
+]);
+
+interface Search {
+  cluster: ClusterReads;
+  /** The last revision before the deletion, which may have begun in an earlier delta. */
+  since: number;
+  atMs: number;
+}
+
+/**
+ * Returns the objects whose deletion takes an application, even without a disk: what GitOps applies it from, workloads that go with a
+ * Service, and the last workloads of a namespace. What is back already, as after `kubectl replace --force`, does not count.
+ */
+export async function findApplications(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
+  const candidates = objects
+    .filter(({ location, hasOwner, isReadable }) => isReadable && !hasOwner && (isGitOps(location) || isPart(location)))
+    .slice(0, DISKS_MAX);
+  const { cluster, atMs } = search;
+  const keys = candidates.map(({ key }) => key);
+  const now = await readObjects(cluster, keys, 0);
+  const before = await readObjects(
+    cluster,
+    keys,
+    candidates.map(({ began }) => began - 1),
+  );
+  const gone = candidates.flatMap((one, index) =>
+    isStaying(before[index]) && !isStaying(now[index]) ? { ...one, isYoung: isYoung(before[index], atMs) } : [],
+  );
+  const lost = gone.filter(({ location }) => isGitOps(location));
+  const byNamespace = Map.groupBy(
+    gone.filter(({ location }) => isPart(location)),
+    ({ location }) => location.namespace,
+  );
+  for (const own of [...byNamespace.values()].slice(0, NAMESPACES_MAX)) {
+    if (await takeApplication(own, search)) lost.push(...own);
+  }
+  return lost;
+}
+
+function isGitOps({ plural, group }: ObjectLocation): boolean {
+  return GITOPS_KINDS.has(`${plural}.${group}`);
+}
+
+function isPart({ kind }: ObjectLocation): boolean {
+  return kind === 'Service' || WORKLOADS.has(kind);
+}
+
+/** The namespace is counted, because the other part of the deletion may be in another delta. */
+async function takeApplication([first]: readonly VitalLoss[], { cluster, since }: Search): Promise<boolean> {
+  const { registry, location } = first!;
+  const count = async (folders: readonly string[], revision: number): Promise<number> => {
+    const counts = await Promise.all(
+      folders.map((folder) => cluster.count(`${registry}/${folder}/${location.namespace}/`, revision)),
+    );
+    return counts.reduce<number>((sum, one) => sum + (one ?? NaN), 0);
+  };
+  const workloads = await count(WORKLOAD_FOLDERS, 0);
+  if (!(workloads < (await count(WORKLOAD_FOLDERS, since)))) return false;
+  return workloads === 0 || (await count(['services/specs'], 0)) < (await count(['services/specs'], since));
+}

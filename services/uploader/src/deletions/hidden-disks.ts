@@ -1,0 +1,45 @@
+import type { VitalLoss } from './accident.ts';
+import type { ClusterReads } from './cluster-reads.ts';
+import { patternOfName } from './ignored-names.ts';
+
+/**
+ * Returns the encrypted claims whose removal may take a disk. Their policies, owners and ages are unknown, so only the claim of an
+ * ephemeral volume is left out: it is called `<pod>-<volume>`, and is created after its pod.
+ */
+export async function hiddenClaims(claims: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
+  const doomed: VitalLoss[] = [];
+  for (const one of claims) {
+    const { key, began, registry, location } = one;
+    const [claim] = (await cluster.read([{ key, revision: began - 1 }])) ?? [];
+    const words = location.name.split('-');
+    const pods = words.slice(1).map((_, index) => ({
+      key: `${registry}/pods/${location.namespace}/${words.slice(0, index + 1).join('-')}`,
+      revision: claim?.createRevision ?? began - 1,
+    }));
+    if (pods.length > 0 && (await cluster.read(pods))?.some((pod) => pod !== undefined) === true) continue;
+    // An ordinal of a StatefulSet looks generated, too.
+    const isYoung = patternOfName(location.name.replace(/-\d{1,2}$/, '')).isGenerated;
+    doomed.push({ ...one, claim: key, isYoung });
+  }
+  return doomed;
+}
+
+/**
+ * Returns the encrypted volumes whose removal has left more claims than volumes. A provisioner removes a volume only after its claim, which
+ * leaves enough of them.
+ */
+export async function hiddenVolumes(volumes: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
+  const last = volumes.reduce<VitalLoss | undefined>(
+    (one, other) => (other.began > (one?.began ?? 0) ? other : one),
+    undefined,
+  );
+  if (last === undefined) return [];
+  const count = (plural: string, revision: number) => cluster.count(`${last.registry}/${plural}/`, revision);
+  const [claims, left] = [
+    await count('persistentvolumeclaims', last.began),
+    await count('persistentvolumes', last.began),
+  ];
+  if (claims === undefined || left === undefined) return [];
+  // If volumes were lacking before, claims are pending, and the numbers tell nothing.
+  return left < claims && left + volumes.length >= claims ? [...volumes] : [];
+}
