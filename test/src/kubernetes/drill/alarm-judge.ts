@@ -46,7 +46,7 @@ export async function faultsOfOrdinaryWork(cluster: ApplicationCluster, from: nu
     : [`ordinary work raised ${JSON.stringify(alarms)}`];
 }
 
-/** Every accident here takes a disk, so it raises an alarm, which ends only when the application is back. */
+/** Every accident here takes a disk or an application, so it raises an alarm, which ends only when the application is back. */
 export async function faultsOfAlarms(
   cluster: ApplicationCluster,
   { from, isBack }: { from: number; isBack: boolean },

@@ -3,12 +3,16 @@ import { promisify } from 'node:util';
 import { eventually } from '@etcd-ops/test-kit';
 import type { CliResult } from '../../fixture/index.ts';
 import { runCli } from '../../fixture/run-cli.ts';
+import type { KubernetesObject } from '../start-kubernetes.ts';
 import { faultsOfAlarms, readAlarms, revisionNow } from './alarm-judge.ts';
 import { CLAIM_NAME, type Application } from './application.ts';
 import type { ApplicationCluster } from './application-cluster.ts';
 import { PATIENCE } from './cluster-state.ts';
 import { ImitatedGitOps } from './gitops.ts';
+import { CUSTOM_KINDS, definitionOf, DEFINITIONS } from './shop.ts';
 import { at, itemsOf, keepDoing } from './stand-ins.ts';
+
+const KUSTOMIZATION = { apiVersion: 'kustomize.toolkit.fluxcd.io/v1', kind: 'Kustomization', plural: 'kustomizations' };
 
 /** A running application, just before its accident. */
 export interface Scene {
@@ -72,6 +76,48 @@ export const APPLICATION_ACCIDENTS = {
     return await cluster.etcdOps('undelete', '-n', app.name, '--revision', moment, ...through, '--yes');
   },
 
+  /** As `upgrade`, without access to etcd. */
+  async 'upgrade-by-kubeconfig'({ cluster, app, moment }) {
+    await app.writeChart('bad', { hasDatabase: false });
+    await cluster.run('helm', 'upgrade', 'shop', app.chart, '--namespace', app.name);
+    const through = ['--kubeconfig', cluster.kubeconfig];
+    return await cluster.etcdOps('rollback', '-n', app.name, '--revision', moment, ...through, '--yes');
+  },
+
+  /** The StatefulSet takes its claim along. */
+  async all(scene) {
+    await remove(scene, '--namespace', scene.app.name, 'all', '--all');
+    return await followAlarm(scene);
+  },
+
+  /** A resource owns the database, and its definition is deleted. */
+  async definition(scene) {
+    const { cluster, app } = scene;
+    const [{ apiVersion, kind, plural }] = CUSTOM_KINDS;
+    const { metadata } = await makeResource(scene, CUSTOM_KINDS[0]);
+    const owned = JSON.stringify({
+      metadata: { ownerReferences: [{ apiVersion, kind, name: app.name, uid: metadata.uid }] },
+    });
+    await cluster.run('kubectl', 'patch', 'sts/db', '-n', app.name, '-p', owned);
+    await remove(scene, 'crd', `${plural}.drill.example`);
+    return await followAlarm(scene);
+  },
+
+  /** Flux prunes the part of the application that has no disk. */
+  async kustomization(scene) {
+    const { name } = scene.app;
+    await makeResource(scene, KUSTOMIZATION);
+    await remove(scene, '--namespace', name, `kustomizations.kustomize.toolkit.fluxcd.io/${name}`);
+    await remove(scene, '--namespace', name, 'deployment/worker', 'configmap/worker');
+    return await followAlarm(scene, { takesDisk: false });
+  },
+
+  /** The volume stays while it is bound, and its class is gone at once. */
+  async storage(scene) {
+    await remove(scene, `storageclass/${scene.app.name}`, `pv/${scene.volume}`);
+    return await followAlarm(scene, { flags: ['--cancel-deletion'] });
+  },
+
   /** The claim and its volume are deleted while the database runs. They must stay when their pod and the controllers have restarted. */
   async pending(scene) {
     const { cluster, app, volume, faults } = scene;
@@ -89,11 +135,16 @@ export const APPLICATION_ACCIDENTS = {
   /** Kubernetes hands the claim to the stopping pod. */
   async scale(scene) {
     const { cluster, app } = scene;
-    const policy = JSON.stringify({ spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } } });
-    await cluster.run('kubectl', 'patch', 'sts/db', '-n', app.name, '-p', policy);
-    await cluster.run('kubectl', 'scale', 'sts/db', '-n', app.name, '--replicas=0');
+    await scaleAway(scene);
     if (cluster.hasPlainVolumes) return await followAlarm(scene);
     return await cluster.etcdOps('rollback', 'sts/db', '-n', app.name, '--last-change', '--yes');
+  },
+
+  async 'scale-by-kubeconfig'(scene) {
+    const { cluster, app } = scene;
+    await scaleAway(scene);
+    const through = ['--kubeconfig', cluster.kubeconfig];
+    return await cluster.etcdOps('rollback', 'sts/db', '-n', app.name, '--last-change', ...through, '--yes');
   },
 
   /** Git loses the database. The administrator pauses the controller only after it has pruned a second time. */
@@ -171,17 +222,41 @@ async function uninstall({ cluster, app }: Scene): Promise<void> {
   await cluster.run('helm', 'uninstall', 'shop', '--namespace', app.name);
 }
 
+async function scaleAway({ cluster, app }: Scene): Promise<void> {
+  const policy = JSON.stringify({ spec: { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } } });
+  await cluster.run('kubectl', 'patch', 'sts/db', '-n', app.name, '-p', policy);
+  await cluster.run('kubectl', 'scale', 'sts/db', '-n', app.name, '--replicas=0');
+}
+
+/** Creates a custom resource with the name of the application, and its definition if that is missing. */
+async function makeResource(
+  { cluster: { call }, app: { name } }: Scene,
+  type: typeof KUSTOMIZATION,
+): Promise<KubernetesObject> {
+  const { apiVersion, kind, plural } = type;
+  const definition = definitionOf(type);
+  await call('GET', `${DEFINITIONS}/${definition.metadata.name}`).catch(() => call('POST', DEFINITIONS, definition));
+  return await eventually(
+    () => call('POST', `/apis/${apiVersion}/namespaces/${name}/${plural}`, { apiVersion, kind, metadata: { name } }),
+    PATIENCE,
+  );
+}
+
 /** Runs the command of the alarm, which must be the only one, and must name the volume. */
-async function followAlarm({ cluster, volume, moment, faults }: Scene): Promise<CliResult> {
+async function followAlarm(
+  { cluster, volume, moment, faults }: Scene,
+  { takesDisk = true, flags = [] }: { takesDisk?: boolean; flags?: string[] } = {},
+): Promise<CliResult> {
+  const namesVolume = takesDisk && cluster.hasPlainVolumes;
   const [alarm] = await readAlarms(cluster, Number(moment), (raised) =>
-    cluster.hasPlainVolumes ? raised[0]?.volumes !== undefined : raised.length > 0,
+    namesVolume ? raised[0]?.volumes !== undefined : raised.length > 0,
   );
   if (alarm === undefined) throw new Error('no alarm was raised');
-  if (cluster.hasPlainVolumes && alarm.volumes?.some(({ name }) => name === volume) !== true) {
+  if (namesVolume && alarm.volumes?.some(({ name }) => name === volume) !== true) {
     faults.push(`the alarm does not name the volume: ${JSON.stringify(alarm)}`);
   }
   const [, command, ...args] = alarm.command.slice(0, alarm.command.indexOf('--cluster-name'));
-  const result = await cluster.etcdOps(command!, ...args, '--yes');
+  const result = await cluster.etcdOps(command!, ...args, ...flags, '--yes');
   const alarms = await readAlarms(cluster, Number(moment));
   if (alarms.length > 1) faults.push(`one accident raised ${alarms.length} alarms: ${JSON.stringify(alarms)}`);
   return result;
