@@ -59,8 +59,9 @@ async function compareInFile(
   const { from, to } = request;
   const file = await context.backups.open({});
   const momentAt = async (word: MomentWord, other: MomentWord): Promise<Moment> => {
-    if (word.kind === 'live')
+    if (word.kind === 'live') {
       return await openLive(() => momentAt(other.kind === 'live' ? { kind: 'latest' } : other, word));
+    }
     if (word.kind === 'latest') return file;
     if (word.kind === 'revision' && word.timeline === undefined) return file.at(word.revision);
     throw new EtcdOpsError('USAGE', {

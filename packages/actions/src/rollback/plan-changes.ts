@@ -196,8 +196,10 @@ export async function withoutBusyChanges(
   { cluster }: Pick<LocalRollbackContext, 'cluster'>,
 ): Promise<PlannedChanges> {
   const plain = plan.steps.filter(({ object }) => object === undefined);
-  if ('served' in cluster)
-    return confirmation === plan.confirmation ? plan : Promise.reject(planOutdated('ROLLBACK_INCOMPLETE'));
+  if ('served' in cluster) {
+    if (confirmation !== plan.confirmation) throw planOutdated('ROLLBACK_INCOMPLETE');
+    return plan;
+  }
   const skipped = await stepsOfBusyKeys({ ...plan, steps: plain }, confirmation, cluster, 'ROLLBACK_INCOMPLETE');
   const keys = new Set(skipped.map(({ key }) => keyText(key)));
   const { changes, leftOut } = plan.result;

@@ -5,6 +5,7 @@ import type { ApprovedRequest, HeldPlan, RemoteUndoContext, UndoPlan } from '../
 import { UndoPreparation, type UndoDialog } from '../undelete/undo-preparation.ts';
 import { UndoSequence } from '../undelete/undo-sequence.ts';
 import { volumesInEtcd, volumesThroughApi } from '../undelete/volumes/volume-access.ts';
+import { rollbackApiOptions } from './api-server/api-options.ts';
 import { ServedTarget } from './api-server/served-target.ts';
 import { rollbackOverNats } from './ask-restorers.ts';
 import { endOfBackups } from './await-backups.ts';
@@ -74,6 +75,8 @@ async function planHere(
   request: RollbackRequest,
   context: HereContext,
 ): Promise<HeldPlan<RollbackRequest, RollbackResult>> {
+  // An option that an API server cannot serve is refused before anything is read.
+  if ('api' in context) rollbackApiOptions(request);
   const cluster = 'api' in context ? await ServedTarget.open(request, context) : context.cluster;
   const local = { ...context, cluster };
   const hold = (plan: PlannedChanges): HeldPlan<RollbackRequest, RollbackResult> => ({

@@ -1,6 +1,7 @@
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
 import { hasSameContent, rebaseStep, type RollbackStep } from '@etcd-ops/undo/rollback';
 import { openValue, reserveNodePorts, writeSteps, type UndeleteStep } from '@etcd-ops/undo/undelete';
+import type { ServedCluster } from '../undelete/api-server/served-cluster.ts';
 import { blockedWorkloads } from '../undelete/blocked-workloads.ts';
 import { objectsInEtcd } from '../undelete/held-namespaces.ts';
 import { assertWritable, ttlsOf, writeProgress } from '../undelete/write-to-etcd.ts';
@@ -9,6 +10,7 @@ import { isRecreatedByControllers, readBack } from '../undelete/read-back.ts';
 import type { TargetCluster } from '../undelete/target-cluster.ts';
 import { writeThroughApi } from './api-server/write-through-api.ts';
 import { awaitRemovals, begunRemovals } from './await-removals.ts';
+import type { KeyScope } from './key-scope.ts';
 import type { PlannedChanges } from './plan-changes.ts';
 import { plannedKeys } from './planned-keys.ts';
 import { pinPresent, releaseTarget, undoPointOf } from './rollback-pins.ts';
@@ -22,7 +24,7 @@ import type { RollbackResult } from './rollback-result.ts';
 export async function writeChanges(plan: PlannedChanges, context: LocalRollbackContext): Promise<RollbackResult> {
   const { request, saved, steps, unfinished } = plan;
   const { cluster, onProgress } = context;
-  const scope = 'served' in cluster ? cluster.shownPart(plan.scope) : plan.scope;
+  const scope = 'served' in cluster ? shownPart(plan.scope, cluster.served) : plan.scope;
   const needsPin = request.withoutPin !== true && steps.length > 0;
   const pins = needsPin
     ? await pinPresent({ request, scope, moment: saved.moment.facts, unfinished }, context)
@@ -34,6 +36,11 @@ export async function writeChanges(plan: PlannedChanges, context: LocalRollbackC
     : writeToEtcd(plan, cluster, context));
   if (pins !== undefined) await releaseTarget(pins, context);
   return { ...plan.result, ...(undo === undefined ? {} : { undo }), ...outcome };
+}
+
+/** Returns the keys of a scope that an API server shows. No other one is written, so only these need a pin. */
+function shownPart(scope: KeyScope, served: ServedCluster): KeyScope {
+  return { ...scope, isSelected: (name) => scope.isSelected?.(name) !== false && served.shows(name) };
 }
 
 async function writeToEtcd(

@@ -28,8 +28,9 @@ interface ChoosingContext extends ReadKeysContext {
 export async function chooseKeys(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys> {
   const isNamed = namesMoment(request) || (request.deletion ?? request.since) !== undefined;
   if (isNamed) return await readSavedKeys(request, context);
-  if (!(await hasOnlySnapshots(context)))
+  if (!(await hasOnlySnapshots(context))) {
     return (await awaitLoss(request, context)) ?? (await readSavedKeys(request, context));
+  }
   const end = await readEnd(request, context);
   if (end !== undefined && (await predatesLoss(end, request, context))) return end;
   try {

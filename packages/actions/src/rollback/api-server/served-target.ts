@@ -1,10 +1,17 @@
+import type { RollbackRequest } from '@etcd-ops/bus';
 import type { Moment } from '@etcd-ops/core';
-import type { ReadableStore } from '@etcd-ops/undo/undelete';
+import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ReadableStore, UndeleteOptions } from '@etcd-ops/undo/undelete';
 import { otherClusterAt } from '../../undelete/api-server/cluster-identity.ts';
 import { ServedCluster, type ServedPair } from '../../undelete/api-server/served-cluster.ts';
-import type { KeyScope } from '../key-scope.ts';
-import type { ApiRollbackContext, RollbackRequest } from '../rollback-request.ts';
-import { rollbackApiOptions } from './api-options.ts';
+import type { UndeleteBackups } from '../../undelete/undelete-backups.ts';
+
+type Selection = Pick<RollbackRequest, 'registryPrefix' | 'namespace' | 'release'>;
+
+interface Sides extends Pick<UndeleteOptions, 'encryption'> {
+  api: KubernetesApi;
+  backups: UndeleteBackups;
+}
 
 /** Answers the reads that a rollback makes of etcd, from an API server. */
 export class ServedTarget {
@@ -20,8 +27,7 @@ export class ServedTarget {
   };
 
   /** @throws EtcdOpsError KUBERNETES_FAILED; SelectionError */
-  static async open(request: RollbackRequest, { api, backups, encryption }: ApiRollbackContext): Promise<ServedTarget> {
-    rollbackApiOptions(request);
+  static async open(request: Selection, { api, backups, encryption }: Sides): Promise<ServedTarget> {
     const { registryPrefix, namespace: namespaces, release } = request;
     const moment = await backups.open(backups.isFile === true ? {} : { allowOlder: true });
     // A Helm release may have parts in other namespaces.
@@ -48,11 +54,6 @@ export class ServedTarget {
 
   async moment(revision: number): Promise<Moment> {
     return this.served.moment(revision);
-  }
-
-  /** Returns the keys of a scope that the API server shows. No other one is written, so only these need a pin. */
-  shownPart(scope: KeyScope): KeyScope {
-    return { ...scope, isSelected: (name) => scope.isSelected?.(name) !== false && this.served.shows(name) };
   }
 
   async *#scan(prefix: Buffer, revision: number): AsyncGenerator<ServedPair[], void, undefined> {

@@ -270,8 +270,9 @@ class ApiPlanner {
     const { source } = claim;
     const volumeKey = volumeKeyOf(source) ?? snapshotContentKeyOf(source);
     const location = volumeKey === undefined ? undefined : locateIn(volumeKey, this.#saved.registryPrefixes);
-    if (location === undefined || this.#options.toNamespace !== undefined || isScratchClaim(source.stored.object))
+    if (location === undefined || this.#options.toNamespace !== undefined || isScratchClaim(source.stored.object)) {
       return;
+    }
     const volume = await this.#context.api
       .get<ServedObject>(stablePath(location))
       .catch((error: unknown) => void refusalInPlan(error));
