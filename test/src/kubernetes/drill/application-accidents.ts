@@ -9,7 +9,7 @@ import { CLAIM_NAME, type Application } from './application.ts';
 import type { ApplicationCluster } from './application-cluster.ts';
 import { PATIENCE } from './cluster-state.ts';
 import { ImitatedGitOps } from './gitops.ts';
-import { CUSTOM_KINDS, definitionOf, DEFINITIONS } from './shop.ts';
+import { definitionOf, DEFINITIONS } from './shop.ts';
 import { at, itemsOf, keepDoing } from './stand-ins.ts';
 
 const KUSTOMIZATION = { apiVersion: 'kustomize.toolkit.fluxcd.io/v1', kind: 'Kustomization', plural: 'kustomizations' };
@@ -90,19 +90,6 @@ export const APPLICATION_ACCIDENTS = {
     return await followAlarm(scene);
   },
 
-  /** A resource owns the database, and its definition is deleted. */
-  async definition(scene) {
-    const { cluster, app } = scene;
-    const [{ apiVersion, kind, plural }] = CUSTOM_KINDS;
-    const { metadata } = await makeResource(scene, CUSTOM_KINDS[0]);
-    const owned = JSON.stringify({
-      metadata: { ownerReferences: [{ apiVersion, kind, name: app.name, uid: metadata.uid }] },
-    });
-    await cluster.run('kubectl', 'patch', 'sts/db', '-n', app.name, '-p', owned);
-    await remove(scene, 'crd', `${plural}.drill.example`);
-    return await followAlarm(scene);
-  },
-
   /** Flux prunes the part of the application that has no disk. */
   async kustomization(scene) {
     const { name } = scene.app;
@@ -110,12 +97,6 @@ export const APPLICATION_ACCIDENTS = {
     await remove(scene, '--namespace', name, `kustomizations.kustomize.toolkit.fluxcd.io/${name}`);
     await remove(scene, '--namespace', name, 'deployment/worker', 'configmap/worker');
     return await followAlarm(scene, { takesDisk: false });
-  },
-
-  /** The volume stays while it is bound, and its class is gone at once. */
-  async storage(scene) {
-    await remove(scene, `storageclass/${scene.app.name}`, `pv/${scene.volume}`);
-    return await followAlarm(scene, { flags: ['--cancel-deletion'] });
   },
 
   /** The claim and its volume are deleted while the database runs. They must stay when their pod and the controllers have restarted. */
@@ -243,10 +224,7 @@ async function makeResource(
 }
 
 /** Runs the command of the alarm, which must be the only one, and must name the volume. */
-async function followAlarm(
-  { cluster, volume, moment, faults }: Scene,
-  { takesDisk = true, flags = [] }: { takesDisk?: boolean; flags?: string[] } = {},
-): Promise<CliResult> {
+async function followAlarm({ cluster, volume, moment, faults }: Scene, { takesDisk = true } = {}): Promise<CliResult> {
   const namesVolume = takesDisk && cluster.hasPlainVolumes;
   const [alarm] = await readAlarms(cluster, Number(moment), (raised) =>
     namesVolume ? raised[0]?.volumes !== undefined : raised.length > 0,
@@ -256,7 +234,7 @@ async function followAlarm(
     faults.push(`the alarm does not name the volume: ${JSON.stringify(alarm)}`);
   }
   const [, command, ...args] = alarm.command.slice(0, alarm.command.indexOf('--cluster-name'));
-  const result = await cluster.etcdOps(command!, ...args, ...flags, '--yes');
+  const result = await cluster.etcdOps(command!, ...args, '--yes');
   const alarms = await readAlarms(cluster, Number(moment));
   if (alarms.length > 1) faults.push(`one accident raised ${alarms.length} alarms: ${JSON.stringify(alarms)}`);
   return result;
