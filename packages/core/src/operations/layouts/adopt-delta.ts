@@ -9,7 +9,7 @@ import { blaming } from '../../base/damaged-object.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { EventScanner, type KeyEvent } from './event-scanner.ts';
 import { eventsToDeltas } from './events-to-deltas.ts';
-import { readHashed, writePlain } from './foreign-bytes.ts';
+import { readDeltaJson, writeNewFile } from './foreign-bytes.ts';
 import type { ForeignObject } from './foreign-repository.ts';
 
 /** A foreign delta above this size becomes several native ones, because each is held in memory while it is built. */
@@ -52,9 +52,10 @@ export async function adoptDelta(
   try {
     const chunks = source.stream(object.key, signal === undefined ? {} : { signal });
     await blaming(object.key, async () => {
-      await writePlain(chunks, path, { codec: object.codec, signal });
+      // The file stays compressed, because a few megabytes may unpack to fill a disk.
+      await writeNewFile(chunks, path, signal);
       // Read everything once for the hash first, so that nothing of a damaged delta is stored.
-      for await (const _ of readHashed(path, signal));
+      for await (const _ of readDeltaJson(path, object.codec, signal));
     });
     const identity = {
       clusterId,
@@ -63,7 +64,7 @@ export async function adoptDelta(
       codec: packing.codec,
       ...(packing.compressionLevel === undefined ? {} : { compressionLevel: packing.compressionLevel }),
     };
-    const pieces = eventsToDeltas(readEvents(path, signal), {
+    const pieces = eventsToDeltas(readEvents(readDeltaJson(path, object.codec, signal)), {
       identity,
       first,
       last,
@@ -85,9 +86,9 @@ export async function adoptDelta(
   }
 }
 
-async function* readEvents(path: string, signal: AbortSignal | undefined): AsyncGenerator<KeyEvent, void, undefined> {
+async function* readEvents(json: AsyncIterable<Buffer>): AsyncGenerator<KeyEvent, void, undefined> {
   const scanner = new EventScanner();
-  for await (const chunk of readHashed(path, signal)) yield* scanner.push(chunk);
+  for await (const chunk of json) yield* scanner.push(chunk);
   yield* scanner.finish();
 }
 

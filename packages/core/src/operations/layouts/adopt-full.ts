@@ -16,7 +16,8 @@ import { cloneOrCopy } from '../../base/file-copy/clone-file.ts';
 import { readAhead, SnapshotHasher, TRAILER_BYTES, type SnapshotHashes } from '../../base/file-copy/copy-with-hash.ts';
 import { blaming } from '../../base/damaged-object.ts';
 import type { AdoptTarget, ImportSource } from './adopt-delta.ts';
-import { writePlain } from './foreign-bytes.ts';
+import { decompressed, writeNewFile } from './foreign-bytes.ts';
+import { boundedDatabase } from './packed-snapshot.ts';
 import type { ForeignCodec } from './snapshot-name.ts';
 
 const NEVER = new AbortController().signal;
@@ -79,7 +80,8 @@ async function fetch(
   const local = full.codec === 'none' ? source.localPath?.(full.key) : undefined;
   if (local !== undefined) return await cloneOrCopy(local, path, signal);
   const chunks = source.stream(full.key, signal === undefined ? {} : { signal });
-  await writePlain(chunks, path, { codec: full.codec, signal });
+  const plain = full.codec === 'none' ? chunks : boundedDatabase(full.key, decompressed(chunks, full.codec));
+  await writeNewFile(plain, path, signal);
 }
 
 interface CheckedFull {

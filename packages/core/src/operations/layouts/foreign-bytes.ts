@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { pipeline } from 'node:stream/promises';
-import type { Transform } from 'node:stream';
+import { pipeline, Readable } from 'node:stream';
+import { pipeline as pipelineToEnd } from 'node:stream/promises';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { newFileSink } from '../../base/new-file-sink.ts';
 import { decompressStream } from '../../formats/codec/codec-stream.ts';
-import { LzwDecompress } from './lzw-stream.ts';
+import { lzwDecompress } from './lzw-stream.ts';
 import type { ForeignCodec } from './snapshot-name.ts';
 
 /** Maximum decompressed size of an object: far above any etcd database or delta. */
@@ -14,36 +14,49 @@ const SHA256_BYTES = 32;
 const CHUNK_BYTES = 512 * 1024;
 const NOTHING = Buffer.alloc(0);
 
-/** Returns a stream that decompresses up to that limit. Its errors are EtcdOpsError OBJECT_DAMAGED. */
-export function foreignDecompressStream(codec: ForeignCodec | 'zstd'): Transform {
-  return codec === 'lzw' ? new LzwDecompress() : decompressStream(codec, { plainBytesMax: PLAIN_BYTES_MAX });
+/** The remedy for a file that holds no snapshot. */
+export const OTHER_FILE = {
+  en: 'Name a file that `etcdctl snapshot save` has written, or an archive with one.',
+  zh: '请指定 `etcdctl snapshot save` 生成的文件，或包含该文件的归档。',
+};
+
+type Bytes = AsyncIterable<Buffer>;
+
+/**
+ * Decompresses only as fast as the caller reads, so that a check of the first bytes spares it the rest.
+ * @throws EtcdOpsError OBJECT_DAMAGED; errors of the source.
+ */
+export async function* decompressed(source: Bytes, codec: ForeignCodec | 'zstd'): AsyncGenerator<Buffer> {
+  if (codec === 'none') return yield* source;
+  if (codec === 'lzw') return yield* lzwDecompress(source);
+  const stream = decompressStream(codec, { plainBytesMax: PLAIN_BYTES_MAX });
+  // The pipeline passes an error on to the reader of its last stream.
+  yield* pipeline(Readable.from(source, { highWaterMark: 1 }), stream, () => undefined);
 }
 
-/** Writes the decompressed bytes of a source to a new file. */
-export async function writePlain(
-  source: AsyncIterable<Buffer>,
-  path: string,
-  { codec, signal }: { codec: ForeignCodec; signal?: AbortSignal | undefined },
-): Promise<void> {
-  const sink = await newFileSink(path);
-  const aborting = signal === undefined ? {} : { signal };
-  await pipeline(source, foreignDecompressStream(codec), sink, aborting);
+export async function writeNewFile(source: Bytes, path: string, signal: AbortSignal | undefined): Promise<void> {
+  await pipelineToEnd(source, await newFileSink(path), { signal });
 }
 
 /**
- * Yields the bytes of a file without its last 32, which are the SHA-256 of the rest.
- * @throws EtcdOpsError DELTA_DAMAGED at the end, when the hash does not match.
+ * Yields the JSON in the file of a delta: its plain bytes without the last 32, which are the SHA-256 of the rest.
+ * @throws EtcdOpsError DELTA_DAMAGED, for a hash that does not match only at the end; OBJECT_DAMAGED.
  */
-export async function* readHashed(path: string, signal?: AbortSignal): AsyncGenerator<Buffer, void, undefined> {
+export async function* readDeltaJson(
+  path: string,
+  codec: ForeignCodec,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Buffer, void, undefined> {
   const hash = createHash('sha256');
   let held: Buffer = NOTHING;
-  const source: AsyncIterable<Buffer> = createReadStream(path, { highWaterMark: CHUNK_BYTES, signal });
-  for await (const chunk of source) {
+  const stored = createReadStream(path, { highWaterMark: CHUNK_BYTES, signal });
+  for await (const chunk of decompressed(stored, codec)) {
     // Always hold back the last bytes: only the end of the file shows that they are the hash.
     const bytes = held.length === 0 ? chunk : Buffer.concat([held, chunk]);
     const end = Math.max(0, bytes.length - SHA256_BYTES);
     const body = bytes.subarray(0, end);
     held = Buffer.from(bytes.subarray(end));
+    if (body.includes(0)) throw wrong('it has zero bytes before the SHA-256 at its end, so it is no JSON');
     hash.update(body);
     if (end > 0) yield body;
   }

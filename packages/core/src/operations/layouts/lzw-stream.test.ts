@@ -1,9 +1,8 @@
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LzwDecompress } from './lzw-stream.ts';
+import { lzwDecompress } from './lzw-stream.ts';
 
 /** The textbook algorithm: codes from 9 to 12 bits; clears the table when it is full. */
 function compress(plain: Uint8Array): Buffer {
@@ -48,9 +47,7 @@ async function expand(stored: Buffer, chunkBytes = 1000): Promise<Buffer> {
   const chunks = Array.from({ length: Math.ceil(stored.length / chunkBytes) }, (_, index) =>
     stored.subarray(index * chunkBytes, (index + 1) * chunkBytes),
   );
-  const stream = new LzwDecompress();
-  const [, plain] = await Promise.all([pipeline(Readable.from(chunks), stream), buffer(stream)]);
-  return plain;
+  return await buffer(lzwDecompress(Readable.from(chunks)));
 }
 
 test('decompresses what was compressed, with any chunk size', async () => {
@@ -69,6 +66,14 @@ test('decompresses what was compressed, with any chunk size', async () => {
     ),
     { numRuns: 40 },
   );
+});
+
+test('expands no more than the caller reads', async () => {
+  // Nothing may follow the end, so a reader that ran ahead would fail here.
+  const stored = Buffer.concat([compress(Uint8Array.from({ length: 70_000 }, (_, at) => at % 251)), Buffer.alloc(3)]);
+  const plain = lzwDecompress(Readable.from([stored]));
+  expect((await plain.next()).value).toEqual(expect.any(Buffer));
+  await expect(buffer(plain)).rejects.toThrow('bytes follow its end');
 });
 
 test('a file of another program: Go 1.26 compress/lzw, "TOBEORNOTTOBEORTOBEORNOT" with least significant bits first', async () => {

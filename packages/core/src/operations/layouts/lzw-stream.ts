@@ -1,4 +1,3 @@
-import { Transform, type TransformCallback } from 'node:stream';
 import { EtcdOpsError } from '../../base/errors.ts';
 
 const CLEAR = 256;
@@ -12,7 +11,13 @@ const TABLE_LENGTH = 1 << WIDTH_MAX;
  * 12 bits, and a full table stays unchanged until it is cleared. Fails with OBJECT_DAMAGED on an invalid code, and on data without the end
  * code.
  */
-export class LzwDecompress extends Transform {
+export async function* lzwDecompress(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  const decoder = new LzwDecoder();
+  for await (const chunk of source) yield* decoder.expand(chunk);
+  if (!decoder.hasEnded) throw damaged('it is cut short');
+}
+
+class LzwDecoder {
   readonly #prefix = new Uint16Array(TABLE_LENGTH);
   readonly #suffix = new Uint8Array(TABLE_LENGTH);
   readonly #stack = new Uint8Array(TABLE_LENGTH);
@@ -24,20 +29,12 @@ export class LzwDecompress extends Transform {
   #last: number | undefined;
   #ended = false;
 
-  override _transform(chunk: Buffer, _encoding: string, callback: TransformCallback): void {
-    try {
-      this.#expand(chunk);
-      callback();
-    } catch (error) {
-      callback(error as Error);
-    }
+  get hasEnded(): boolean {
+    return this.#ended;
   }
 
-  override _flush(callback: TransformCallback): void {
-    callback(this.#ended ? null : damaged('it is cut short'));
-  }
-
-  #expand(chunk: Buffer): void {
+  /** A chunk may stand for thousands of times as many bytes, so they are yielded in pieces. */
+  *expand(chunk: Buffer): Generator<Buffer> {
     let output = Buffer.allocUnsafe(64 * 1024);
     let used = 0;
     for (const byte of chunk) {
@@ -50,14 +47,14 @@ export class LzwDecompress extends Transform {
         this.#bitCount -= this.#width;
         const length = this.#decode(code);
         if (used + length > output.length) {
-          this.push(output.subarray(0, used));
+          yield output.subarray(0, used);
           output = Buffer.allocUnsafe(64 * 1024);
           used = 0;
         }
         for (let index = length - 1; index >= 0; index--) output[used++] = this.#stack[index]!;
       }
     }
-    if (used > 0) this.push(output.subarray(0, used));
+    if (used > 0) yield output.subarray(0, used);
   }
 
   /** Pushes the bytes of a code onto the stack, last one first, and returns their number. */

@@ -72,6 +72,7 @@ test.each<[string, () => Buffer | Promise<Buffer>, RegExp]>([
   await expect(unpack(await make())).rejects.toMatchObject({
     code: 'OBJECT_DAMAGED',
     message: expect.stringMatching(message),
+    remedy: expect.not.stringContaining('the store'),
   });
 });
 

@@ -1,9 +1,8 @@
 import { createReadStream } from 'node:fs';
-import { pipeline, Readable } from 'node:stream';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { beginsDatabase, DATABASE_HEAD_BYTES, declaredBytes } from '../../formats/bolt/meta.ts';
 import { fileSource } from '../../formats/datadir/byte-source.ts';
-import { foreignDecompressStream } from './foreign-bytes.ts';
+import { decompressed, OTHER_FILE } from './foreign-bytes.ts';
 import { tarEntries } from './tar-entries.ts';
 import { zipEntries } from './zip-entries.ts';
 
@@ -43,11 +42,16 @@ export async function* unpackSnapshot(path: string, content?: Bytes): AsyncGener
   // The directory of a zip archive is at its end, so only a file can be read as one.
   if (content === undefined && packingOfFile(path) === 'zip') return yield* onlyDatabase(path, zipEntries(path));
   const plain = await decompress(content ?? createReadStream(path, { highWaterMark: CHUNK_BYTES }));
-  yield* packingOf(plain.head) === 'tar' ? onlyDatabase(path, tarEntries(path, plain.bytes)) : database(path, plain);
+  if (packingOf(plain.head) === 'tar') yield* onlyDatabase(path, tarEntries(path, plain.bytes));
+  else yield* boundedDatabase(path, plain.bytes);
 }
 
-/** A few megabytes may unpack to fill a disk, so the first bytes must be those of a database, and they limit the rest. */
-async function* database(path: string, { head, bytes }: Peeked): AsyncGenerator<Buffer> {
+/**
+ * A few megabytes may unpack to fill a disk, so the first bytes must be those of a database, and they limit the rest.
+ * @throws EtcdOpsError OBJECT_DAMAGED
+ */
+export async function* boundedDatabase(path: string, source: Bytes): AsyncGenerator<Buffer> {
+  const { head, bytes } = await peek(source);
   const declared = declaredBytes(head);
   let count = 0;
   for await (const chunk of bytes) {
@@ -61,9 +65,7 @@ async function* database(path: string, { head, bytes }: Peeked): AsyncGenerator<
 async function decompress(source: Bytes): Promise<Peeked> {
   const peeked = await peek(source);
   const codec = packingOf(peeked.head);
-  if (codec !== 'gzip' && codec !== 'zstd') return peeked;
-  // The pipeline passes an error on to the reader of its last stream.
-  return await peek(pipeline(Readable.from(peeked.bytes), foreignDecompressStream(codec), () => undefined));
+  return codec === 'gzip' || codec === 'zstd' ? await peek(decompressed(peeked.bytes, codec)) : peeked;
 }
 
 async function* onlyDatabase(
@@ -82,7 +84,7 @@ async function* onlyDatabase(
     }
     if (found !== undefined) throw severalSnapshots(path, found, name);
     found = name;
-    yield* database(path, { head, bytes });
+    yield* boundedDatabase(path, bytes);
   }
   if (found === undefined) throw noSnapshot(path, names);
 }
@@ -112,11 +114,6 @@ async function peek(source: Bytes): Promise<Peeked> {
   };
   return { head, bytes: all() };
 }
-
-const OTHER_FILE = {
-  en: 'Name a file that `etcdctl snapshot save` has written, or an archive with one.',
-  zh: '请指定 `etcdctl snapshot save` 生成的文件，或包含该文件的归档。',
-};
 
 function noDatabase(path: string): EtcdOpsError {
   const message = {

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { OTHER_FILE } from './foreign-bytes.ts';
 
 type Bytes = AsyncIterable<Buffer>;
 
@@ -23,7 +24,7 @@ export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ 
   const blame = (cause: unknown): never => {
     if (isEtcdOpsError(cause) || (cause instanceof Error && 'syscall' in cause)) throw cause;
     const message = { en: `${path} is not a usable tar archive`, zh: `${path} 不是可用的 tar 归档` };
-    throw new EtcdOpsError('OBJECT_DAMAGED', { message, facts: { path }, cause });
+    throw new EtcdOpsError('OBJECT_DAMAGED', { message, facts: { path }, remedy: OTHER_FILE, cause });
   };
   try {
     for await (const entry of archive) {

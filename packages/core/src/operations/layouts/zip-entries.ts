@@ -1,5 +1,6 @@
 import type { Entry, ZipFile } from 'yauzl';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { OTHER_FILE } from './foreign-bytes.ts';
 
 const FILES_MAX = 25_000;
 
@@ -44,5 +45,6 @@ function blame(path: string, error: unknown): unknown {
   return new EtcdOpsError('OBJECT_DAMAGED', {
     message: { en: `${path} is not a usable zip archive: ${error.message}`, zh: `${path} 不是可用的 zip 归档` },
     facts: { path },
+    remedy: OTHER_FILE,
   });
 }
