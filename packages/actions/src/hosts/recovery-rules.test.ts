@@ -1,0 +1,225 @@
+import assert from 'node:assert/strict';
+import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
+import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
+import { tempDir } from '@etcd-ops/test-kit';
+import fc from 'fast-check';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { applyRebuild } from './apply-rebuild.ts';
+import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
+import { HostSite } from './host-site.ts';
+import { STEP_NAMES, type HostAction, type StepName } from './host-steps.ts';
+import type { HostsContext } from './hosts-request.ts';
+import { clusterIdsOf } from './known-backups.ts';
+import type { MemberHost, RunningCluster } from './member-host.ts';
+import { planRebuild, type RebuildPlan } from './plan-rebuild.ts';
+import { planReplacement } from './replace-member.ts';
+
+const scratch = tempDir();
+const MEMBERS = ['m1', 'm2', 'm3'].map((name) => ({ name, peerUrls: [`http://${name}.invalid:2380`] }));
+const REQUEST = { ssh: ['m1'], timeoutMs: 1_000 };
+
+/** A host whose folders hold the id of a cluster in place of its data. It does what `host-functions.ts` does. */
+class ModelHost {
+  readonly folders = new Map<string, bigint>();
+  readonly member: (typeof MEMBERS)[number];
+  state: 'runs' | 'held' | 'down' = 'runs';
+  record: HostRecord | undefined;
+  /** It begins with only itself, so that no majority has to be asked for its leader. */
+  listed: object[];
+
+  constructor(member: (typeof MEMBERS)[number], clusterId: bigint) {
+    this.member = member;
+    this.listed = [{ ...member, id: BigInt(MEMBERS.indexOf(member)) }];
+    this.folders.set('member', clusterId);
+  }
+
+  get data(): bigint | undefined {
+    return this.folders.get('member');
+  }
+
+  get seen(): MemberHost {
+    const { data: clusterId, record } = this;
+    const change: MemberHost['change'] = async (script, { token } = {}) => {
+      if (script.startsWith('swap')) this.#swap(String(token));
+      if (script.startsWith('rm')) this.folders.delete(String(token));
+      return '';
+    };
+    const room = { usedBytes: 0, stagedBytes: 0, freeBytes: 1e12 };
+    return {
+      ...this.member,
+      shell: { label: this.member.name },
+      look: { way: 'unit', services: [{ words: ['etcd'], isHeld: this.state === 'held' }] },
+      etcd: { flags: new Map(), service: { id: 'etcd.service' } },
+      disk: { ...room, identity: clusterId && { clusterId, memberId: 7n }, entries: [...this.folders.keys()], record },
+      running: this.state === 'runs' ? ({ clusterId, members: this.listed } as RunningCluster) : undefined,
+      change,
+    } as unknown as MemberHost;
+  }
+
+  take(step: StepName, record: HostRecord): void {
+    const { token, keptAs } = record;
+    if (step === 'stop-etcd') this.state = 'held';
+    else if (step === 'prepare') this.folders.set(token, newClusterId(record));
+    else if (step === 'swap' && this.data !== newClusterId(record)) this.#swap(token);
+    else if (step === 'put-back' && (this.folders.has(`member.lost-${keptAs}`) || this.#has(record))) {
+      this.#move('member', `member.undone-${token}`);
+      this.#move(`member.lost-${keptAs}`, 'member');
+    } else if (step === 'start-etcd' && this.data !== undefined) this.state = 'runs';
+  }
+
+  #has(record: HostRecord): boolean {
+    return [record.token, record.keptAs].some((token) => this.data === newClusterId({ ...record, token }));
+  }
+
+  #swap(token: string): void {
+    assert(this.state === 'held' && this.folders.has(token), 'a swap needs a stopped etcd and its new data');
+    this.#move('member', `member.lost-${token}`);
+    this.#move(token, 'member');
+  }
+
+  #move(from: string, to: string): void {
+    if (this.folders.has(from)) this.folders.set(to, this.folders.get(from)!);
+    this.folders.delete(from);
+  }
+}
+
+let hosts: ModelHost[];
+let context: HostsContext;
+let backedUp: bigint;
+
+beforeAll(async () => {
+  const repository = new TestRepository(scratch.file('backups'));
+  writeModelStore(scratch.file('full'), rowsOfHistory([[{ key: 'k' }]]));
+  await repository.addFull(scratch.file('full'));
+  const inventory = await repository.inventory();
+  backedUp = clusterIdsOf(inventory)[0]!;
+  context = {
+    signal: new AbortController().signal,
+    credentials: {},
+    tempDir: scratch.path,
+    openBackups: async () => ({ kind: 'repository', store: repository.store, inventory }),
+    connect: () => Promise.reject(new Error('all hosts are known')),
+    onProgress() {
+      throw new EtcdOpsError('CANCELLED', { message: 'The model takes the steps' });
+    },
+  };
+  vi.spyOn(HostSite.prototype, 'enter').mockImplementation(async function (this: HostSite) {
+    this.hosts.push(...hosts.map(({ seen }) => seen));
+  });
+  vi.spyOn(HostSite.prototype, 'route').mockResolvedValue();
+  vi.spyOn(HostSite.prototype, 'accessTo').mockReturnValue({ endpoints: [] });
+});
+afterAll(async () => {
+  vi.restoreAllMocks();
+  await scratch.remove();
+});
+
+interface Call {
+  action: HostAction;
+  wish: string[];
+  /** It is interrupted in this step, after so many hosts. */
+  cut?: readonly [StepName, number] | null;
+  allowOtherCluster?: boolean;
+}
+
+const plan = (call: Call) =>
+  orError(() => planRebuild({ ...REQUEST, wanted: { to: { kind: 'latest' } }, ...call }, context));
+
+async function run(planned: RebuildPlan, cut: Call['cut']): Promise<void> {
+  // Up to its first step, it clears up after an earlier call.
+  await expect(applyRebuild(planned, context)).rejects.toMatchObject({ code: 'CANCELLED' });
+  for (const [at, step] of [...planned.steps, 'done' as const].entries()) {
+    const record = { ...planned.record, step, serial: planned.record.serial + 1 + at };
+    for (const host of hosts) host.record = record;
+    if (step === 'done') return;
+    for (const host of hosts.slice(0, step === cut?.[0] ? cut[1] : undefined)) host.take(step, record);
+    expect(new Set(hosts.filter(({ state }) => state === 'runs').map(({ data }) => data)).size).toBeLessThan(2);
+    if (step === cut?.[0]) return;
+  }
+}
+
+const CUTS = ['prepare', 'stop-etcd', 'swap', 'put-back', 'start-etcd', 'await-members', 'compare'] as const;
+const calls = fc.record({
+  action: fc.constantFrom<HostAction>('cluster', 'quorum', 'quorum', 'undo'),
+  wish: fc.constantFrom([], [], [], ['--revision', '2']).map((words): string[] => [...words]),
+  cut: fc.option(fc.tuple(fc.constantFrom(...CUTS), fc.nat(3)), { freq: 8 }),
+  before: fc.constantFrom('nothing', 'nothing', 'nothing', 'a crash', 'a lost disk'),
+});
+
+test('after any interrupted calls, no newer data is made again, no cluster splits, and an undo finds the data from before', async () => {
+  const reached = (step: StepName, { step: now }: HostRecord): boolean =>
+    now === 'done' || STEP_NAMES.indexOf(now) >= STEP_NAMES.indexOf(step);
+  const property = fc.asyncProperty(fc.noBias(fc.tuple(calls, calls)), async (drawn) => {
+    hosts = MEMBERS.map((member) => new ModelHost(member, backedUp));
+    let wayBack = hosts.map(({ data }) => data);
+    let isDiskLost = false;
+    for (const { before, ...given } of [...drawn, { action: 'undo', before: 'nothing', wish: [] } as const]) {
+      const call = { ...given, wish: given.action === 'undo' ? [] : [...given.wish], allowOtherCluster: true };
+      for (const host of hosts.slice(before === 'a crash' ? 1 : before === 'a lost disk' ? 2 : 3)) {
+        if (host.state === 'runs') host.state = 'down';
+        if (before !== 'a lost disk') continue;
+        host.folders.clear();
+        [wayBack[2], isDiskLost] = [undefined, true];
+      }
+      const last = hosts[0]!.record;
+      const isOpen = last !== undefined && last.step !== 'done' && (last.action === 'undo' || reached('swap', last));
+      const isSame = isOpen && last.action === call.action && last.wish.join() === call.wish.join();
+      const planned = await plan(call);
+      if (isEtcdOpsError(planned)) {
+        const hasNoRecovery = last === undefined || (last.action === 'undo' && last.step === 'done');
+        const isDue = call.action === 'undo' ? hasNoRecovery : isOpen && !isSame && !reached('await-members', last);
+        expect([planned.code, isDue]).toEqual([call.action === 'undo' ? 'NOTHING_TO_DO' : 'RECOVERY_RUNNING', true]);
+        continue;
+      }
+      await using _ = planned;
+      if (call.action !== 'undo') {
+        const isLostAgain = isSame && call.action === 'quorum' && reached('compare', last) && before === 'a crash';
+        const isContinued = isSame && !isLostAgain && before !== 'a lost disk';
+        expect(planned.steps.includes('build')).toBe(!isContinued);
+        expect(isOpen && !isSame && !reached('await-members', last)).toBe(false);
+        const newest = isOpen && last.action !== 'undo' ? newClusterId(last) : hosts[0]!.data;
+        if (!isContinued) expect(previousClusterId(planned.record)).toBe(newest);
+        if (!isContinued && last !== undefined && reached('compare', last)) wayBack = hosts.map(({ data }) => data);
+      }
+      await run(planned, 'cut' in call ? call.cut : null);
+      if (hosts[0]!.record!.step !== 'done') continue;
+      const wanted = call.action === 'undo' ? wayBack : hosts.map(() => newClusterId(planned.record));
+      expect(hosts.map(({ data }) => data)).toEqual(wanted);
+      if (!isDiskLost) expect(hosts.map(({ state }) => state)).toEqual(['runs', 'runs', 'runs']);
+    }
+  });
+  await fc.assert(property, { numRuns: 200 });
+});
+
+test('only the data of the backups, or of a recovery from them, is replaced without consent', async () => {
+  const codeOf = async (): Promise<string | undefined> => {
+    const planned = await plan({ action: 'cluster', wish: [] });
+    if (isEtcdOpsError(planned)) return planned.code;
+    await using _ = planned;
+    await run(planned, null);
+    return undefined;
+  };
+  hosts = MEMBERS.map((member, at) => new ModelHost(member, at === 2 ? 99n : backedUp));
+  expect(await codeOf()).toBe('DATA_DIR_FOREIGN');
+  hosts[2]!.folders.set('member', backedUp);
+  // The record of the second recovery no longer names the cluster of the backups.
+  expect([await codeOf(), await codeOf(), await codeOf()]).toEqual([undefined, undefined, 'DATA_DIR_FOREIGN']);
+});
+
+test('hosts that were left out are never the cluster that a member joins, and one that has joined ends the undo', async () => {
+  hosts = MEMBERS.map((member) => new ModelHost(member, backedUp));
+  const [first, ...others] = hosts.splice(0) as [ModelHost, ModelHost, ModelHost];
+  first.state = 'down';
+  hosts = [first];
+  await using planned = (await plan({ action: 'quorum', wish: [] })) as RebuildPlan;
+  await run({ ...planned, record: { ...planned.record, absent: MEMBERS.slice(1) } }, null);
+  first.listed = [first.member, { ...MEMBERS[1], name: '', isLearner: true }];
+  hosts = [...others, first];
+  const replace = (name: string) => planReplacement({ ...REQUEST, members: [name], hash: 'auto' }, context);
+  await expect(replace('m1')).rejects.toMatchObject({ code: 'MEMBER_CHANGE_REFUSED' });
+  await using replacement = await replace('m3');
+  expect(replacement.sound.map(({ name }) => name)).toEqual(['m1']);
+
+  others[1].folders.set('member', first.data!);
+  expect(await plan({ action: 'undo', wish: [] })).toMatchObject({ message: expect.stringMatching(/^m3 has joined/) });
+});
