@@ -1,3 +1,5 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { tempDir } from '@etcd-ops/test-kit';
@@ -12,12 +14,15 @@ const OTHERS = { 'data/lost+found/file': 'other' };
 const LOG_DONE = { 'wal/0.wal': 'new', [`wal/${ASIDE}/0.wal`]: 'old', [`wal/${ASIDE}/1.wal`]: 'old' };
 const DONE = { ...LOG_DONE, ...OTHERS, 'data/member/snap/db': 'new', [`data/${ASIDE}/member/snap/db`]: 'old' };
 
-async function swapped(files: Record<string, string>): Promise<Record<string, string>> {
+async function swapped(files: Record<string, string>, { isLocked = false } = {}): Promise<Record<string, string>> {
   await using root = tempDir();
   for (const [name, text] of Object.entries({ ...files, ...OTHERS })) {
     mkdirSync(dirname(root.file(name)), { recursive: true });
     writeFileSync(root.file(name), text);
   }
+  const lock = 'open(F, "<", shift); flock(F, 2); syswrite(STDOUT, 1); <STDIN>';
+  using holder = isLocked ? spawn('perl', ['-e', lock, root.file('data/member/snap/db')]) : undefined;
+  if (holder !== undefined) await once(holder.stdout, 'data');
   await swapVolume({ jobId: '0123abcd', jobDataDir: root.file('data'), jobWalDir: root.file('wal') });
   const paths = readdirSync(root.path, { recursive: true, withFileTypes: true }).flatMap((entry) =>
     entry.isFile() ? join(entry.parentPath, entry.name) : [],
@@ -41,6 +46,18 @@ test('a volume that was not filled keeps its data', async () => {
   await expect(swapped({ ...OLD_DATA, [`data/${STAGED}/new/member/snap/db`]: 'half' })).rejects.toThrow(
     'holds no restored data',
   );
+});
+
+test('nothing moves under a running etcd, and a finished swap does not mind one', async (context) => {
+  if (spawnSync('perl', ['-v']).status !== 0) context.skip('this system lacks perl');
+  await expect(swapped({ ...OLD_DATA, ...NEW_DATA, ...NEW_LOG }, { isLocked: true })).rejects.toThrow('is running');
+  expect(await swapped(DONE, { isLocked: true })).toEqual(DONE);
+});
+
+test('the empty data of a member that was started in between goes aside, too', async () => {
+  const files = await swapped({ ...DONE, ...NEW_DATA, 'data/member/snap/db': 'empty' });
+  expect(files).toMatchObject(DONE);
+  expect(Object.keys(files).find((path) => files[path] === 'empty')).toContain(`data/${ASIDE}/member.`);
 });
 
 test("the note with which Bitnami's image would delete the restored data goes aside, too", async () => {
