@@ -73,3 +73,9 @@ describe('scheduleProblems', () => {
     ]);
   });
 });
+
+it('refuses a schedule with a long run of blanks in linear time', () => {
+  expect(() => parseSchedule(`a${' '.repeat(2_000_000)}b`)).toThrow(
+    expect.objectContaining({ code: 'CONFIG_INVALID' }),
+  );
+});

@@ -43,7 +43,7 @@ export function parseSchedule(text: string, timezone = 'UTC'): Schedule {
 }
 
 function readSchedule(text: string, timezone: string): Schedule {
-  const [, zone = timezone, rest = ''] = /^\s*(?:(?:CRON_)?TZ=(\S*)\s+)?(.*?)\s*$/s.exec(text) ?? [];
+  const [, zone = timezone, rest = ''] = /^(?:(?:CRON_)?TZ=(\S*)\s+)?(.*)$/s.exec(text.trim()) ?? [];
   if (!isTimezone(zone)) throw invalid(text, { en: `there is no time zone ${zone}`, zh: `没有时区 ${zone}` });
   if (!rest.startsWith('@')) return cronSchedule(rest, zone);
   const every = /^@every\s+(\S+)$/.exec(rest)?.[1];

@@ -31,3 +31,7 @@ test("etcd's auto compaction settings mean what they mean to etcd", () => {
 test('a negative quota turns it off', () => {
   expect(['8Gi', '0', '-1'].map(parseQuota)).toEqual([8 * 2 ** 30, 0, -1]);
 });
+
+test.for([' ', '1'])('a long run of %j in a duration or a number is refused in linear time', (run) => {
+  expect(() => parseHistory(`1${run.repeat(1_000_000)}!`)).toThrow(ValueError);
+});

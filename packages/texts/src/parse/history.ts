@@ -12,7 +12,7 @@ export function parseHistory(text: string): WantedHistory {
   const word = text.trim().toLowerCase();
   if (word === 'cluster' || word === 'all' || word === 'none') return { kind: word };
   try {
-    const count = /^([\d,_ ]+?)\s*(?:revs?|revisions?)?$/.exec(word)?.[1];
+    const count = /^([\d,_]+(?: +[\d,_]+)*)\s*(?:revs?|revisions?)?$/.exec(word)?.[1];
     const wanted: WantedHistory =
       count === undefined
         ? { kind: 'duration', ms: parseDuration(text.trim()) }

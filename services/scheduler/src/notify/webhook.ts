@@ -146,7 +146,7 @@ export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' 
 function headersIn(text: string, path: string): [string, string][] {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   return lines.map((line, index): [string, string] => {
-    const match = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):[ \t]*([\t\x20-\x7e]*)$/.exec(line);
+    const match = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):[ \t]*(?![ \t])([\t\x20-\x7e]*)$/.exec(line);
     if (match === null) {
       throw unusable({
         en: `Line ${index + 1} of ${path} is not 'Name: value'`,

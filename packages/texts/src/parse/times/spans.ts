@@ -18,7 +18,8 @@ const UNITS: readonly (readonly [RegExp, Span])[] = [
   [/^(?:mo|months?|个月)$/, { ms: 0, months: 1 }],
   [/^(?:y|yrs?|years?|年)$/, { ms: 0, months: 12 }],
 ];
-const PART = /(\d+(?:\.\d+)?) ?([a-z]+|\p{sc=Han}+)/gu;
+/** Without the lookbehind, a long number would be scanned again from each of its digits. */
+const PART = /(?<!\d)(\d+(?:\.\d+)?) ?([a-z]+|\p{sc=Han}+)/gu;
 /** ISO 8601, without months: there, M means minutes only after the T. */
 const ISO_DURATION = /^-?p(?=\d|t\d)(\d+w)?(\d+d)?(?:t(\d+h)?(\d+m)?(\d+s)?)?$/i;
 const PAST = /^(?:now ?)?- ?(.+)$|^(.+?) ?(?:ago|earlier|[以之]?前)$/;
@@ -52,7 +53,7 @@ export function parseSpan(written: string): Span | undefined {
     .replace(ISO_DURATION, '$1$2$3$4$5')
     .replace(/\bhalf (?:an? )?(?=[a-z])/, '0.5 ')
     .replaceAll(/\ban? (?=[a-z])/g, '1 ')
-    .replace(/(\d+) ?个半/, '$1.5个')
+    .replace(/(?<!\d)(\d+) ?个半/, '$1.5个')
     .replace(/^半/, '0.5');
   const parts = [...text.matchAll(PART)];
   if (parts.length === 0 || text.replaceAll(PART, '').replaceAll(/\band\b|[ ,]/g, '') !== '') return undefined;
