@@ -11,7 +11,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   retention: {
     files: inFolder(
       'packages/core/src/operations/retention',
-      'kept-chains decide-deltas decide-leases window wanted-fulls superseded stage-removal remove-objects keep-last-state',
+      'plan-retention kept-chains decide-deltas decide-leases window wanted-fulls superseded stage-removal remove-objects keep-last-state',
     ),
     tests: ['packages/core/src/operations/retention/*.test.ts'],
   },
@@ -43,15 +43,39 @@ export const AREAS: Readonly<Record<string, Area>> = {
   rights: {
     files: inFolder(
       'services/gateway/src',
-      'access/grants http/rights http/routes http/live-routes http/undo-requests',
+      'access/grants access/signed-sessions http/guard http/rights http/routes http/live-routes http/undo-requests',
     ),
     tests: [
-      'services/gateway/src/http/{every-route,rights,undo-requests}.test.ts',
+      'services/gateway/src/access/signed-sessions.test.ts',
+      'services/gateway/src/http/{every-route,rights,sign-in-access,undo-requests}.test.ts',
       'test/src/console/rights.quick.test.ts',
     ],
   },
   replay: {
-    files: inFolder('packages/core/src/operations', 'replay/request-applier replay/auth-rules ensure/salvage-data-dir'),
-    tests: ['packages/core/src/operations/{replay,ensure}/*.test.ts'],
+    files: [
+      ...inFolder('packages/core/src/operations/replay', 'request-applier auth-rules auth-store alarms txn-checks'),
+      ...inFolder('packages/core/src/operations/ensure', 'salvage-data-dir compare-replay continue-backups'),
+    ],
+    tests: [
+      'packages/core/src/operations/{replay,ensure}/*.test.ts',
+      'packages/actions/src/recover/stored-history.quick.test.ts',
+    ],
+  },
+  hosts: {
+    files: inFolder(
+      'packages/actions/src/hosts',
+      'host-steps plan-rebuild apply-rebuild find-hosts known-backups host-record host-services',
+    ),
+    tests: ['packages/actions/src/hosts/*.test.ts', 'test/src/hosts/hosts.quick.test.ts'],
+  },
+  undo: {
+    files: [
+      ...inFolder('packages/actions/src/undelete', 'undo-sequence undo-preparation confirm-plan volumes/keep-volumes'),
+      'packages/undo/src/undelete/write-steps.ts',
+    ],
+    tests: [
+      'packages/actions/src/undelete/**/*.test.ts',
+      'packages/undo/src/undelete/{write-steps,other-writers}.test.ts',
+    ],
   },
 };

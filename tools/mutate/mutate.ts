@@ -7,14 +7,7 @@ import { parseArgs } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { kindOfTest } from '../test/test-tiers.ts';
 import { AREAS, type Area } from './areas.ts';
-
-/** The part of Stryker's report that is read here. */
-interface Report {
-  files: Record<
-    string,
-    { mutants: { status: string; replacement: string; location: { start: { line: number; column: number } } }[] }
-  >;
-}
+import { describeFaults, readFaults } from './faults.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -36,10 +29,14 @@ if (!areCounts || !names.every((name) => Object.hasOwn(AREAS, name))) {
 const copy = join(values.reports, 'checkout');
 copyCheckout();
 for (const name of names) {
-  if (runStryker(name, AREAS[name]!)) printResult(name);
+  if (runStryker(name, AREAS[name]!)) console.log(describeFaults(name, readFaults(reportOf(name))));
   else process.exitCode = 1;
 }
 rmSync(copy, { recursive: true });
+
+function reportOf(name: string): string {
+  return join(values.reports, `${name}.json`);
+}
 
 /** In Stryker's own sandbox, the links between packages lead back to the checkout, so a test would see no fault in another package. */
 function copyCheckout(): void {
@@ -58,6 +55,7 @@ function copyCheckout(): void {
 }
 
 function runStryker(name: string, { files, tests }: Area): boolean {
+  const testFiles = globSync(tests, { cwd: copy }).filter((path) => kindOfTest(path).tier === 'quick');
   const config = {
     plugins: [join(packages, 'vitest-runner', 'dist', 'src', 'index.js')],
     testRunner: 'vitest',
@@ -65,16 +63,18 @@ function runStryker(name: string, { files, tests }: Area): boolean {
     inPlace: true,
     disableTypeChecks: false,
     mutate: files.flatMap(chosenLines),
-    testFiles: globSync(tests, { cwd: copy }).filter((path) => kindOfTest(path).tier === 'quick'),
+    testFiles,
+    // Stryker would compare each chosen line with every file of the checkout, for minutes.
+    ignorePatterns: ['**', ...[...files, ...testFiles].map((path) => `!/${path}`)],
     // Nearly all strings are texts for people, and a fault in a constant needs a run of all tests.
     mutator: { excludedMutations: ['StringLiteral'] },
     ignoreStatic: true,
     concurrency: Number(values.workers),
-    // A timeout counts as caught, so a busy machine must not cause one.
+    // A timeout leaves its fault undecided, so a busy machine should not cause one.
     timeoutMS: 120_000,
     dryRunTimeoutMinutes: 60,
     reporters: ['progress-append-only', 'json', 'html'],
-    jsonReporter: { fileName: join(values.reports, `${name}.json`) },
+    jsonReporter: { fileName: reportOf(name) },
     htmlReporter: { fileName: join(values.reports, `${name}.html`) },
   };
   writeFileSync(join(copy, 'stryker.config.json'), JSON.stringify(config));
@@ -88,25 +88,5 @@ function chosenLines(path: string): string[] {
   if (values.every === '1') return [path];
   return lines.flatMap((line, at) =>
     line !== '' && crc32(line.trim()) % Number(values.every) === 0 ? `${path}:${at + 1}-${at + 1}` : [],
-  );
-}
-
-function printResult(name: string): void {
-  const { files } = JSON.parse(readFileSync(join(values.reports, `${name}.json`), 'utf8')) as Report;
-  const all = Object.entries(files).flatMap(([path, { mutants }]) => mutants.map((mutant) => ({ path, ...mutant })));
-  const having = (...statuses: string[]) => all.filter(({ status }) => statuses.includes(status));
-  const [caught, passed] = [having('Killed', 'Timeout').length, having('Survived', 'NoCoverage')];
-  for (const {
-    path,
-    location: { start },
-    status,
-    replacement,
-  } of passed) {
-    console.log(
-      `${path}:${start.line}:${start.column} ${status}: ${replacement.replaceAll(/\s+/g, ' ').slice(0, 100)}`,
-    );
-  }
-  console.log(
-    `${name}: ${caught} of ${caught + passed.length} faults were caught, ${having('Timeout').length} of them by a timeout`,
   );
 }
