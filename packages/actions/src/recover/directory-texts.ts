@@ -40,8 +40,8 @@ const DOUBTS: Readonly<Record<keyof Doubts, (count: number) => LocalizedText>> =
     zh: `无法从日志得知 etcd 如何处理了 ${count} 个读取失败的事务：3.7 之前，只有客户端正在等待的成员会拒绝它们。这些事务未被应用，请检查最新的 key`,
   }),
   duringAlarm: (count) => ({
-    en: `the log cannot tell what etcd did with ${formatNumberOf(count, 'request')} during an alarm: before 3.6, it refuses those only after a restart. Check the newest keys`,
-    zh: `无法从日志得知 etcd 如何处理了告警期间的 ${count} 个请求：3.6 之前，它只在重启后才拒绝它们。请检查最新的 key`,
+    en: `the log cannot tell what etcd did with ${formatNumberOf(count, 'request')} during an alarm: before 3.6, that depends on its restarts and its patch release. Check the newest keys`,
+    zh: `无法从日志得知 etcd 如何处理了告警期间的 ${count} 个请求：3.6 之前，这取决于它是否重启过及其补丁版本。请检查最新的 key`,
   }),
   unknownLease: (count) => ({
     en: `the log uses ${formatNumberOf(count, 'lease')} whose grant is not recorded. Those writes were applied, with a TTL of 60 seconds`,

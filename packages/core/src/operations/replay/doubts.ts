@@ -4,7 +4,7 @@ export interface Doubts {
   patchRelease?: number;
   /** Transactions with a read that fails. They are left out, because no client got an acknowledgement. */
   failedRead?: number;
-  /** Requests whose outcome depends on whether etcd was restarted during an alarm. */
+  /** Requests whose outcome depends on whether etcd was restarted during an alarm, or on its patch release. */
   duringAlarm?: number;
   /** Leases that are used, and whose grant is in neither the log nor the backups. They are taken to exist. */
   unknownLease?: number;

@@ -15,8 +15,9 @@ export interface TxnChecks {
 }
 
 /**
- * The first patch release with each check, by minor version of etcd 3. Source: checkTxnReqsPermission and costTxnReq at etcd's release
- * tags, and its CHANGELOG.
+ * The first patch release with each check, by minor version of etcd 3, up to 3.4.45, 3.5.37, 3.6.18 and 3.7.5. The line 3.4 ended with
+ * 3.4.45. Sources, at etcd's release tags: its CHANGELOG, checkTxnReqsPermission, costTxnReq, applierV3backend.Alarm in etcdserver/apply.go
+ * of 3.4 and 3.5, and restoreAlarms in etcdserver/apply/uber_applier.go from 3.6.0 on.
  */
 const FIRST_PATCH: Readonly<Record<keyof TxnChecks, Readonly<Record<number, number>>>> = {
   nestedRights: { 4: 42, 5: 28, 6: 9, 7: 0 },
