@@ -8,7 +8,7 @@ type Bytes = AsyncIterable<Buffer>;
 const OVERHEAD_BYTES_MAX = 128 * 1024 * 1024;
 
 /**
- * Yields the files of a tar archive. What the caller leaves unread of a file is skipped.
+ * Yields the files of a tar archive that are not empty. What the caller leaves unread of a file is skipped.
  * @throws EtcdOpsError OBJECT_DAMAGED
  */
 export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ name: string; content: Bytes }> {
@@ -29,7 +29,7 @@ export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ 
   try {
     for await (const entry of archive) {
       const { type, name, size } = entry.header;
-      if (type !== 'file') {
+      if (type !== 'file' || size === 0) {
         entry.resume();
         continue;
       }
