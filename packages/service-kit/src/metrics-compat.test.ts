@@ -39,7 +39,7 @@ describe('metrics under other names', () => {
     expect(await compatLines(world('off', ['prod']))).toEqual([]);
   });
 
-  it('have the names and labels of the older etcd-ops', async () => {
+  it('have the names and labels of the Go etcd-ops', async () => {
     const lines = await compatLines(world('seed', ['prod']));
     expect(lines).toEqual(
       expect.arrayContaining([

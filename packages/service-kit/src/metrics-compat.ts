@@ -49,7 +49,7 @@ export const COMPAT_NAMES: Readonly<Record<Exclude<MetricsCompat, 'off'>, Names>
 };
 
 /**
- * Serves the metrics of the older etcd-ops, or of gardener's etcd-backup-restore, beside ours, translated at each scrape, so that existing
+ * Serves the metrics of the Go etcd-ops, or of gardener's etcd-backup-restore, beside ours, translated at each scrape, so that existing
  * dashboards and alerts keep working. Those tools serve one cluster per process and have no label for it; with several clusters, each
  * series also has the label `cluster`.
  */

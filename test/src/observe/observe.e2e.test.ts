@@ -29,7 +29,7 @@ async function startHook() {
   };
 }
 
-test('a failed full is reported once, to the configured webhook; metrics have the names of the older etcd-ops in addition to ours', async (context) => {
+test('a failed full is reported once, to the configured webhook; metrics have the names of the Go etcd-ops in addition to ours', async (context) => {
   if (reason !== undefined) return context.skip(reason);
   await using scratch = tempDir();
   await using etcd = await startEtcd();

@@ -22,8 +22,8 @@ const MEMBERS = {
   long: 'etcd01=https://10.0.0.31:2380,etcd02=https://10.0.0.32:2380,etcd03=https://10.0.0.33:2380',
 };
 
-/** Runs the commands in the README and runbooks of the older etcd-ops word for word; only absolute paths are made relative. */
-describe('typed as in the README and the runbooks of the older etcd-ops', skipFor(reason), () => {
+/** Runs the commands in the README and runbooks of the Go etcd-ops word for word; only absolute paths are made relative. */
+describe('typed as in the README and the runbooks of the Go etcd-ops', skipFor(reason), () => {
   let scratch: TempDir;
   let etcd: TestEtcd;
 
@@ -36,7 +36,7 @@ describe('typed as in the README and the runbooks of the older etcd-ops', skipFo
     }
   });
 
-  /** Runs a command as typed for the older etcd-ops. Its default etcd is replaced by that of the test through variables. */
+  /** Runs a command as typed for the Go etcd-ops. Its default etcd is replaced by that of the test through variables. */
   function type(line: string, options: CliOptions = {}): Promise<CliResult> {
     const env = { ETCD_OPS_ENDPOINTS: etcd.endpoint, ...options.env };
     return runCli(line.trim().split(/\s+/).slice(1), { cwd: scratch.path, ...options, env });

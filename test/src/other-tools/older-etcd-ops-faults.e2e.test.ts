@@ -41,7 +41,7 @@ const reason = version === undefined ? missingBinary('etcd') : undefined;
 const AUTH = { username: 'root', password: 'secret' };
 const LARGE_TXN_OPS = 700;
 
-describe('the ten faults of the older etcd-ops', skipFor(reason), () => {
+describe('the ten faults of the Go etcd-ops', skipFor(reason), () => {
   let scratch: TempDir;
   let first: string;
   let second: string;

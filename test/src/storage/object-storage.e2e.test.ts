@@ -22,7 +22,7 @@ const reason = missingServers();
 /** A service with one bucket. */
 interface Service {
   secret: string;
-  /** A folder of credentials as in the older etcd-ops: one file per value. */
+  /** A folder of credentials as in the Go etcd-ops: one file per value. */
   credentials: Record<string, string>;
   keys(): readonly string[];
   body(key: string): Buffer;
@@ -32,7 +32,7 @@ interface Service {
   close(): Promise<void>;
 }
 
-/** The commands in the README of the older etcd-ops; `spelling`: its value for `--storage-provider`. */
+/** The commands in the README of the Go etcd-ops; `spelling`: its value for `--storage-provider`. */
 const SERVICES = [
   {
     provider: 'S3',

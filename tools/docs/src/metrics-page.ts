@@ -31,7 +31,7 @@ const HEAD = `# Metrics
 const COMPAT_HEAD = `
 ## Names of other tools
 
-\`--metrics-compat seed|gardener\`, \`metricsCompat\` in the file of \`up\`, or \`ETCD_OPS_METRICS_COMPAT\` adds the metrics of older etcd-ops or of gardener's etcd-backup-restore, for their dashboards and alerts. \`snapshot\` and \`up\` serve all of them, single services those whose source they have, mostly the scheduler. Kinds are \`Full\`, \`Incr\` and \`Chunk\` (always 0). With several clusters, all but the durations of snapshots and restores have the label \`cluster\`.
+\`--metrics-compat seed|gardener\`, \`metricsCompat\` in the file of \`up\`, or \`ETCD_OPS_METRICS_COMPAT\` adds the metrics of the Go etcd-ops or of gardener's etcd-backup-restore, for their dashboards and alerts. \`snapshot\` and \`up\` serve all of them, single services those whose source they have, mostly the scheduler. Kinds are \`Full\`, \`Incr\` and \`Chunk\` (always 0). With several clusters, all but the durations of snapshots and restores have the label \`cluster\`.
 
 `;
 

@@ -256,7 +256,7 @@ describe('spellings of other tools', () => {
     expect(read.notes.every((note) => !note.includes('\n'))).toBe(true);
   });
 
-  test('the commands in the README of the older etcd-ops work unchanged', async () => {
+  test('the commands in the README of the Go etcd-ops work unchanged', async () => {
     const snapshot = await optionsOf(snapshotCommand, [
       ...['--ca-cert', 'ca.crt', '--key', 'server.key', '--cert', 'server.crt', '--endpoints', '192.168.10.51:2379'],
       ...['--insecure-skip-tls-verify', 'false', '--garbage-collection-policy', 'LimitBased'],

@@ -13,13 +13,13 @@ export const exportCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'write backups in the format of another tool', zh: '以其他工具的格式导出备份' },
   description: {
-    en: 'Writes the fulls and deltas of a timeline exactly like older etcd-ops or gardener etcd-backup-restore, so that their restore accepts them: a way back during a migration. Writes only what is missing, so it can run on a schedule, and removes nothing. Their restore, unlike ours, drops leases and replays through an etcd. Exit code 3: nothing new.',
-    zh: '将一个时间线的全量备份及其间、其后的所有增量 revision，按旧版 etcd-ops 或 gardener etcd-backup-restore 的格式写出：名称、JSON 与 SHA-256 逐字节一致，可由它们恢复。读取时校验，用 --identity-file 解密。目标已有的内容不会重写，因此可定时运行：迁移期间保留退路。不删除目标中的任何内容。没有新内容时退出码为 3。',
+    en: 'Writes the fulls and deltas of a timeline exactly like the Go etcd-ops or gardener etcd-backup-restore, so that their restore accepts them: a way back during a migration. Writes only what is missing, so it can run on a schedule, and removes nothing. Their restore, unlike ours, drops leases and replays through an etcd. Exit code 3: nothing new.',
+    zh: '将一个时间线的全量备份及其间、其后的所有增量 revision，按 Go 版 etcd-ops 或 gardener etcd-backup-restore 的格式写出：名称、JSON 与 SHA-256 逐字节一致，可由它们恢复。读取时校验，用 --identity-file 解密。目标已有的内容不会重写，因此可定时运行：迁移期间保留退路。不删除目标中的任何内容。没有新内容时退出码为 3。',
   },
   flags: {
     layout: choice(['seed', 'gardener'], {
-      en: 'format: seed is older etcd-ops (Backup-YYYYMMDD/), gardener has v2/',
-      zh: '导出格式：旧版 etcd-ops（Backup-YYYYMMDD/）或 gardener（v2/）',
+      en: 'format: seed is the Go etcd-ops (Backup-YYYYMMDD/), gardener has v2/',
+      zh: '导出格式：Go 版 etcd-ops（Backup-YYYYMMDD/）或 gardener（v2/）',
     }),
     toDir: directory({
       conflicts: ['to-bucket'],
@@ -35,8 +35,8 @@ export const exportCommand = defineCommand({
       value: 'name',
       aliases: ['to-prefix', 'to-store-prefix'],
       defaultText: { en: '--cluster-name', zh: '同 --cluster-name' },
-      en: 'its folder there: --cluster-name of older etcd-ops, --store-prefix of gardener',
-      zh: '其中的目录：旧版 etcd-ops 的 --cluster-name，gardener 的 --store-prefix',
+      en: 'its folder there: --cluster-name of the Go etcd-ops, --store-prefix of gardener',
+      zh: '其中的目录：Go 版 etcd-ops 的 --cluster-name，gardener 的 --store-prefix',
     }),
     revision: revision({
       section: 'point',
@@ -83,8 +83,8 @@ export const exportCommand = defineCommand({
   },
   help: {
     about: {
-      en: "Writes the backups in the format of older etcd-ops or of gardener's etcd-backup-restore, as a way back during a migration. It writes only what is missing, and removes nothing.",
-      zh: '按旧版 etcd-ops 或 gardener etcd-backup-restore 的格式写出备份，为迁移保留退路。只写出缺少的部分，不删除任何内容。',
+      en: "Writes the backups in the format of the Go etcd-ops or of gardener's etcd-backup-restore, as a way back during a migration. It writes only what is missing, and removes nothing.",
+      zh: '按 Go 版 etcd-ops 或 gardener etcd-backup-restore 的格式写出备份，为迁移保留退路。只写出缺少的部分，不删除任何内容。',
     },
     flags: ['layout', 'toDir', 'toClusterName', 'newest', 'dryRun'],
     instead: [
@@ -104,8 +104,8 @@ export const exportCommand = defineCommand({
     },
     {
       command: 'etcd-ops export --layout seed --newest --to-dir old.bak',
-      en: 'only the newest state, for older etcd-ops',
-      zh: '为旧版 etcd-ops 只导出最新状态',
+      en: 'only the newest state, for the Go etcd-ops',
+      zh: '为 Go 版 etcd-ops 只导出最新状态',
     },
     {
       command: 'etcd-ops export --layout gardener --to-bucket backups --dry-run',

@@ -11,8 +11,8 @@ export const importCommand = defineCommand({
   task: 'maintain',
   summary: { en: 'import the backups of another tool', zh: '导入其他工具的备份' },
   description: {
-    en: 'Copies backups of older etcd-ops, gardener etcd-backup-restore, `etcdctl snapshot save` or k3s into a repository, with leases, and each history in its own timeline. Checks SHA-256, every page, and that no revision is missing; lists and skips damaged snapshots (exit code 4). Never changes the source, overwrites nothing, and continues after an interruption. The repository must be empty or contain only imports, so start capture afterwards. Exit code 3: already imported.',
-    zh: '将旧版 etcd-ops、gardener etcd-backup-restore、`etcdctl snapshot save` 或 k3s 的备份复制为本工具的仓库：全量备份带清单，增量备份为包含租约的完整行，每段历史为一个时间线。过程中全部校验：SHA-256、每一页、revision 连续性。损坏的备份会列出并跳过（退出码 4）。只读取来源，不覆盖任何内容，中断后可继续。只能导入空仓库或由导入生成的仓库：请在开始备份之前导入。全部已存在时退出码为 3。',
+    en: 'Copies backups of the Go etcd-ops, gardener etcd-backup-restore, `etcdctl snapshot save` or k3s into a repository, with leases, and each history in its own timeline. Checks SHA-256, every page, and that no revision is missing; lists and skips damaged snapshots (exit code 4). Never changes the source, overwrites nothing, and continues after an interruption. The repository must be empty or contain only imports, so start capture afterwards. Exit code 3: already imported.',
+    zh: '将 Go 版 etcd-ops、gardener etcd-backup-restore、`etcdctl snapshot save` 或 k3s 的备份复制为本工具的仓库：全量备份带清单，增量备份为包含租约的完整行，每段历史为一个时间线。过程中全部校验：SHA-256、每一页、revision 连续性。损坏的备份会列出并跳过（退出码 4）。只读取来源，不覆盖任何内容，中断后可继续。只能导入空仓库或由导入生成的仓库：请在开始备份之前导入。全部已存在时退出码为 3。',
   },
   flags: {
     fromFiles: files({
@@ -35,13 +35,13 @@ export const importCommand = defineCommand({
       value: 'name',
       aliases: ['from-prefix', 'from-store-prefix'],
       defaultText: { en: '--cluster-name', zh: '同 --cluster-name' },
-      en: 'its folder there: --cluster-name of older etcd-ops, --store-prefix of gardener',
-      zh: '其中的目录：旧版 etcd-ops 的 --cluster-name，gardener 的 --store-prefix',
+      en: 'its folder there: --cluster-name of the Go etcd-ops, --store-prefix of gardener',
+      zh: '其中的目录：Go 版 etcd-ops 的 --cluster-name，gardener 的 --store-prefix',
     }),
     layout: choice(['auto', 'seed', 'gardener'], {
       default: 'auto',
-      en: 'format: seed is older etcd-ops (Backup-YYYYMMDD/), gardener has v2/ or v1/; auto detects it',
-      zh: '备份格式：旧版 etcd-ops（Backup-YYYYMMDD/）或 gardener（v2/、v1/）；auto 自动识别',
+      en: 'format: seed is the Go etcd-ops (Backup-YYYYMMDD/), gardener has v2/ or v1/; auto detects it',
+      zh: '备份格式：Go 版 etcd-ops（Backup-YYYYMMDD/）或 gardener（v2/、v1/）；auto 自动识别',
     }),
     clusterId: text({
       value: 'id',
@@ -69,8 +69,8 @@ export const importCommand = defineCommand({
   },
   help: {
     about: {
-      en: 'Copies backups of older etcd-ops, gardener, `etcdctl snapshot save` or k3s into a new repository, and checks them. The source is never changed. Import before the daemon first starts.',
-      zh: '把旧版 etcd-ops、gardener、`etcdctl snapshot save` 或 k3s 的备份复制到新仓库并校验。不改动来源。请在守护进程首次启动前导入。',
+      en: 'Copies backups of the Go etcd-ops, gardener, `etcdctl snapshot save` or k3s into a new repository, and checks them. The source is never changed. Import before the daemon first starts.',
+      zh: '把 Go 版 etcd-ops、gardener、`etcdctl snapshot save` 或 k3s 的备份复制到新仓库并校验。不改动来源。请在守护进程首次启动前导入。',
     },
     flags: ['fromFiles', 'fromDir', 'fromClusterName', 'dryRun'],
     instead: [
@@ -99,8 +99,8 @@ export const importCommand = defineCommand({
     {
       command:
         'etcd-ops import --from-dir default.bak --from-cluster-name etcd.bak --bucket /var/backups/etcd --cluster-name prod --enable-compression --compression-policy zstd',
-      en: 'everything of older etcd-ops, compressed again',
-      zh: '导入旧版 etcd-ops 的全部备份并重新压缩',
+      en: 'everything of the Go etcd-ops, compressed again',
+      zh: '导入 Go 版 etcd-ops 的全部备份并重新压缩',
     },
   ],
   exitCodes: [3, 4, 6, 7, 9, 12],

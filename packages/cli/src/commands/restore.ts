@@ -48,7 +48,7 @@ const startFlags = {
 };
 
 /**
- * `etcd-ops restore`: builds a data directory from the store alone. Flags and defaults are those of the README of the older etcd-ops and of etcdctl.
+ * `etcd-ops restore`: builds a data directory from the store alone. Flags and defaults are those of the README of the Go etcd-ops and of etcdctl.
  */
 export const restoreCommand = defineCommand({
   name: 'restore',

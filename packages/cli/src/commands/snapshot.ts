@@ -15,7 +15,7 @@ import { lockFlags, retentionFlags } from '../options/retention-options.ts';
 import { gcPeriodFlag, scheduleFlags } from '../options/schedule-options.ts';
 import { serviceEndpointFlags } from '../options/unneeded-flags.ts';
 
-/** `etcd-ops snapshot`: backs up one cluster until it is stopped. Flags and defaults are those of the README of the older etcd-ops. */
+/** `etcd-ops snapshot`: backs up one cluster until it is stopped. Flags and defaults are those of the README of the Go etcd-ops. */
 export const snapshotCommand = defineCommand({
   name: 'snapshot',
   task: 'backup',

@@ -15,7 +15,7 @@ async function specOf(command: Command, line: string[]): Promise<ReturnType<type
   return clusterFromOptions(read.options as unknown as ClusterOptions);
 }
 
-test('the defaults are those in the README of the older etcd-ops', async () => {
+test('the defaults are those in the README of the Go etcd-ops', async () => {
   expect(await clusterOf()).toMatchObject({
     name: 'etcd.bak',
     endpoints: ['127.0.0.1:2379'],

@@ -13,7 +13,7 @@ import { flagWords } from '../options/flag-words.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
 
 export const LAYOUT_NAMES: Record<ForeignLayout, LocalizedText> = {
-  seed: { en: 'the older etcd-ops', zh: '旧版 etcd-ops' },
+  seed: { en: 'the Go etcd-ops', zh: 'Go 版 etcd-ops' },
   gardener: { en: 'gardener etcd-backup-restore', zh: 'gardener etcd-backup-restore' },
 };
 const NOT_THERE: readonly ErrorCode[] = ['NO_BACKUP', 'TIME_NOT_RESTORABLE', 'REVISION_NOT_RESTORABLE'];

@@ -22,7 +22,7 @@ export interface FlagSpec extends LocalizedText {
   /** Placeholder for its value in help: `--data-dir <path>`. */
   readonly value?: string;
   readonly short?: string;
-  /** Other spellings of the same flag: those of the older etcd-ops, etcdctl and gardener. */
+  /** Other spellings of the same flag: those of the Go etcd-ops, etcdctl and gardener. */
   readonly aliases?: readonly string[];
   /** Heading in help; default: that of the command itself. */
   readonly section?: SectionName;

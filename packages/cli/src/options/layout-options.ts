@@ -6,8 +6,8 @@ export const layoutFlags = {
   layout: choice(['auto', 'native', 'seed', 'gardener'], {
     section: 'repository',
     default: 'auto',
-    en: 'format of the backups: native, seed (older etcd-ops, Backup-YYYYMMDD/) or gardener (etcd-backup-restore, v2/); auto detects it',
-    zh: '备份的目录格式：本工具、旧版 etcd-ops（Backup-YYYYMMDD/）或 gardener etcd-backup-restore（v2/）；auto 自动识别',
+    en: 'format of the backups: native, seed (the Go etcd-ops, Backup-YYYYMMDD/) or gardener (etcd-backup-restore, v2/); auto detects it',
+    zh: '备份的目录格式：本工具、 Go 版 etcd-ops（Backup-YYYYMMDD/）或 gardener etcd-backup-restore（v2/）；auto 自动识别',
   }),
 };
 

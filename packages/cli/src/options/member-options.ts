@@ -1,7 +1,7 @@
 import type { OptionsOf } from './define-command.ts';
 import { choice, directory, list, text } from './flag.ts';
 
-/** Names and locations of restored members: etcdctl's flags, with the defaults of the older etcd-ops. */
+/** Names and locations of restored members: etcdctl's flags, with the defaults of the Go etcd-ops. */
 export const memberFlags = {
   dataDir: directory({
     section: 'member',

@@ -5,7 +5,7 @@ import { boolean, bytes, choice, clusterName, count, directory, file, place, tex
 export const DEFAULT_CLUSTER = 'etcd.bak';
 export const DEFAULT_BUCKET = 'default.bak';
 
-/** Location of the backups: the same flags on every command that reads or writes them, with the names and defaults of the older etcd-ops. */
+/** Location of the backups: the same flags on every command that reads or writes them, with the names and defaults of the Go etcd-ops. */
 export const repositoryFlags = {
   storageProvider: choice(STORE_PROVIDERS, {
     section: 'repository',

@@ -74,7 +74,7 @@ export const listSchema = z.object({
   protection: protectionSchema.describe('in a bucket with locks: until when which revisions are protected').optional(),
   layout: z
     .string()
-    .describe('native, seed (older etcd-ops) or gardener; for the latter two, only what object names tell is listed')
+    .describe('native, seed (the Go etcd-ops) or gardener; for the latter two, only what object names tell is listed')
     .optional(),
   otherLayout: z
     .object({

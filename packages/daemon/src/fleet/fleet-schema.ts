@@ -21,7 +21,7 @@ export const fleetFileSchema = z.strictObject({
   identityCommand: z.string().min(1).max(4096).exactOptional(),
   /** Receivers of notifications about failures. */
   notifications: notificationsSchema.exactOptional(),
-  /** Serves the metrics of the older etcd-ops or of gardener's etcd-backup-restore in addition to our own. */
+  /** Serves the metrics of the Go etcd-ops or of gardener's etcd-backup-restore in addition to our own. */
   metricsCompat: z.enum(METRICS_COMPAT).exactOptional(),
   nats: z
     .strictObject({

@@ -45,7 +45,7 @@ export const baseSettings = z.object({
   metricsCompat: z
     .enum(METRICS_COMPAT)
     .default('off')
-    .describe("Serves the metrics of the older etcd-ops, or of gardener's etcd-backup-restore, beside our own."),
+    .describe("Serves the metrics of the Go etcd-ops, or of gardener's etcd-backup-restore, beside our own."),
   logLevel: z.enum(LOG_LEVELS).default('info').describe('Lowest level that is logged.'),
   logFormat: z.enum(['json', 'pretty']).default('json').describe('`pretty` is for terminals.'),
   drainTimeoutMs: integerSetting({ min: 0, max: 3_600_000, default: 25_000 }).describe(

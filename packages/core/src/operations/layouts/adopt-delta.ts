@@ -37,7 +37,7 @@ export interface AdoptedDelta {
 }
 
 /**
- * Imports a delta of the older etcd-ops or of gardener into a native repository: checks it against its own SHA-256, then translates it row by
+ * Imports a delta of the Go etcd-ops or of gardener into a native repository: checks it against its own SHA-256, then translates it row by
  * row. The same delta gives the same objects, so a second import changes nothing.
  * @throws DamagedObjectError naming the foreign delta; EtcdOpsError STORE_..., CANCELLED.
  */

@@ -1,7 +1,7 @@
 import { scanKeyValue } from '../../formats/mvcc/key-value.ts';
 
 /**
- * Encodes an event as Go's encoding/json does for the older etcd-ops and gardener: fields in the order of their structs, zero values omitted,
+ * Encodes an event as Go's encoding/json does for the Go etcd-ops and gardener: fields in the order of their structs, zero values omitted,
  * bytes in padded base64, 64-bit numbers unquoted. A deletion has only key and mod_revision.
  */
 export function encodeEvent(row: {

@@ -13,7 +13,7 @@ const [OPEN_BRACKET, CLOSE_BRACKET, COMMA] = [0x5b, 0x5d, 0x2c];
 const DELETE = 1n;
 const TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/;
 
-/** One change of a key, as recorded in the deltas of the older etcd-ops and of gardener. */
+/** One change of a key, as recorded in the deltas of the Go etcd-ops and of gardener. */
 export interface KeyEvent {
   isDelete: boolean;
   /** A deletion has only key and modRevision. */
@@ -23,7 +23,7 @@ export interface KeyEvent {
 }
 
 /**
- * Reads a delta of the older etcd-ops or of gardener, a single JSON array of events, chunk by chunk. Holds one event at a time.
+ * Reads a delta of the Go etcd-ops or of gardener, a single JSON array of events, chunk by chunk. Holds one event at a time.
  * @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule, LIMIT_EXCEEDED for an event above EVENT_BYTES_MAX.
  */
 export class EventScanner {

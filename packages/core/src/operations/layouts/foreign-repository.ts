@@ -11,7 +11,7 @@ export interface ForeignObject extends ForeignKey, ObjectInfo {
   timeline: number;
 }
 
-/** The folder of one cluster as the older etcd-ops or gardener writes it. */
+/** The folder of one cluster as the Go etcd-ops or gardener writes it. */
 export interface ForeignRepository {
   layout: ForeignLayout;
   /** In the order of their creation. */
@@ -24,7 +24,7 @@ export interface ForeignRepository {
 }
 
 /**
- * Lists what the older etcd-ops or gardener wrote for a cluster, from the names alone.
+ * Lists what the Go etcd-ops or gardener wrote for a cluster, from the names alone.
  * @returns undefined when neither of them, or not `layout`, wrote anything there.
  * @throws EtcdOpsError STORE_KEY_INVALID for a folder that no store can have, STORE_FAILED, CANCELLED.
  */

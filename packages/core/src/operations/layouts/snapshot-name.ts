@@ -62,7 +62,7 @@ export function parseForeignKey(path: string): ForeignKey | undefined {
   const name = file === undefined ? undefined : parseSnapshotName(file);
   if (name === undefined) return undefined;
   if (seed !== undefined) {
-    // Names of the older etcd-ops have at most one suffix, and it supports neither lzw nor final snapshots.
+    // Names of the Go etcd-ops have at most one suffix, and it supports neither lzw nor final snapshots.
     return name.isFinal || name.codec === 'lzw' ? undefined : { ...name, layout: 'seed', version: 'seed' };
   }
   return { ...name, layout: 'gardener', version: (v1 ?? v2) as 'v1' | 'v2' };

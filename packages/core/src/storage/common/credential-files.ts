@@ -14,7 +14,7 @@ const ACCESS_KEY_REMEDY: LocalizedText = {
   zh: '请写成一个对象，如 {"accessKeyID": "...", ...}。SDK 的配置文件请改用 --store-profile 读取。',
 };
 
-/** Values under the names used by the older etcd-ops and gardener's tools: `accessKeyID`, `region`, ... */
+/** Values under the names used by the Go etcd-ops and gardener's tools: `accessKeyID`, `region`, ... */
 export type CredentialValues = Readonly<Record<string, string>>;
 
 /** A folder with one file per value, or one JSON file. */

@@ -13,7 +13,7 @@ import { lazily } from '../../base/lazily.ts';
 import { rule } from '../../base/schema-issues.ts';
 import { isKeyPart, KEY_BYTES_MAX } from './key-rules.ts';
 
-/** The smallest part that S3 accepts; also the default of the older etcd-ops. */
+/** The smallest part that S3 accepts; also the default of the Go etcd-ops. */
 export const PART_BYTES_MIN = 5 * 1024 * 1024;
 const PART_BYTES_MAX = 512 * 1024 * 1024;
 export const PARTS_IN_FLIGHT_MAX_DEFAULT = 5;

@@ -8,7 +8,7 @@ import type { OssCredentials, OssCredentialSource } from './oss-credentials.ts';
 const FILE_BYTES_MAX = 64 * 1024;
 
 /**
- * Reads the older etcd-ops' directory of files, or gardener's JSON file: `accessKeyID`, `accessKeySecret`, `storageEndpoint`, and our additions
+ * Reads the Go etcd-ops' directory of files, or gardener's JSON file: `accessKeyID`, `accessKeySecret`, `storageEndpoint`, and our additions
  * `securityToken` and `region`.
  */
 export function credentialPlace(place: CredentialPlace): OssCredentialSource {

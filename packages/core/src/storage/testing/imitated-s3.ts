@@ -13,7 +13,7 @@ export const BUCKET = 'backups';
 /** A server and a folder with matching credentials. */
 export class ImitatedS3 implements AsyncDisposable {
   readonly server: S3Server;
-  /** Folder with one file per value, as in the older etcd-ops. */
+  /** Folder with one file per value, as in the Go etcd-ops. */
   readonly credentials: string;
   readonly directory: string;
 
