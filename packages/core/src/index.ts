@@ -50,12 +50,7 @@ export {
 export { rowsAbove } from './formats/mvcc/rows-above.ts';
 export { digestOfRevision, readStoreInfo, ROW_BUCKET, type StoreInfo } from './formats/mvcc/store-info.ts';
 export { RevisionDigest, RowBlock, RowBlockBuilder } from './formats/rows/row-block.ts';
-export {
-  decodeLeaseRecords,
-  encodeLeaseRecords,
-  LEASE_RECORD_BYTES,
-  type LeaseRecord,
-} from './formats/mvcc/lease-record.ts';
+export { decodeLeaseRecords, encodeLeaseRecords, type LeaseRecord } from './formats/mvcc/lease-record.ts';
 export type { BucketFacts, LifecycleRule, ObjectInfo, ObjectStore } from './storage/common/object-store.ts';
 export { decryptBuffer, encryptBuffer } from './formats/encryption/age-buffer.ts';
 export { readSourceFacts } from './formats/encryption/age-source.ts';

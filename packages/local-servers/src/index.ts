@@ -16,4 +16,4 @@ export { freePorts } from './free-port.ts';
 export { spawnGuarded, type GuardedProcess } from './guarded-process.ts';
 export { initialClusterOf, planMembers, startEtcd, type LocalEtcd } from './start-etcd.ts';
 export { tempDir, type TempDir } from './temp-dir.ts';
-export { QUIET_SCHEDULE, QUIET_VARIABLES, quietVariablesFor } from './quiet-schedule.ts';
+export { QUIET_SCHEDULE } from './quiet-schedule.ts';

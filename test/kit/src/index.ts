@@ -8,8 +8,6 @@ export {
   missingBinary,
   planMembers,
   QUIET_SCHEDULE,
-  QUIET_VARIABLES,
-  quietVariablesFor,
   runEtcdctl,
   runEtcdutl,
   spawnGuarded,
@@ -21,6 +19,7 @@ export {
   type LocalEtcd as TestEtcd,
   type TempDir,
 } from '@etcd-ops/local-servers';
+export { QUIET_VARIABLES, quietVariablesFor } from './quiet-variables.ts';
 export {
   findBuiltFile,
   findVersitygw,

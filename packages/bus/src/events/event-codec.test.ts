@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { headers as createHeaders } from 'nats';
 import { expect, test } from 'vitest';
 import { rowsEvent, startEvent } from '../testing/rows.ts';
-import { decodeHeaders, decodePayload, encodeHeaders, encodePayload, payloadByteLength } from './event-codec.ts';
+import { decodeHeaders, decodePayload, encodeHeaders, encodePayload } from './event-codec.ts';
 import { headersOf, START_CAUSES, startOf, type EventHeaders } from './event-message.ts';
 
 const revision = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER - 1_000_000 });
@@ -53,7 +53,7 @@ test('payloads survive encoding and decoding', () => {
   const leases = [{ id: -5n, grantedTtlSeconds: 60, askedAtRevision: 12, source: 'ttl' as const }];
   const event = rowsEvent(3, 20, { leases });
   const payload = encodePayload(event);
-  expect(payload).toHaveLength(payloadByteLength(event.rowBlock.length, 1));
+  expect(payload).toHaveLength(4 + event.rowBlock.length + 32);
   const { rows, leases: decoded } = decodePayload(payload);
   expect(rows.bytes.equals(event.rowBlock)).toBe(true);
   expect(decoded).toEqual(leases);

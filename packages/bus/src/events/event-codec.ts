@@ -1,4 +1,4 @@
-import { decodeLeaseRecords, encodeLeaseRecords, LEASE_RECORD_BYTES, RowBlock, type LeaseRecord } from '@etcd-ops/core';
+import { decodeLeaseRecords, encodeLeaseRecords, RowBlock, type LeaseRecord } from '@etcd-ops/core';
 import { MsgHdrsImpl, type MsgHdrs } from 'nats';
 import { newerVersion } from '../messages/read-tolerantly.ts';
 import { invalid, START_CAUSES, type EventHeaders, type EventMessage } from './event-message.ts';
@@ -48,11 +48,6 @@ export function decodePayload(payload: Buffer): { rows: RowBlock; leases: LeaseR
     rows: RowBlock.parse(payload.subarray(ROW_BLOCK_LENGTH_BYTES, end)),
     leases: decodeLeaseRecords(payload.subarray(end)),
   };
-}
-
-/** Size of the payload that `encodePayload` would make; the writer cuts its batches by it. */
-export function payloadByteLength(rowBlockBytes: number, leases: number): number {
-  return ROW_BLOCK_LENGTH_BYTES + rowBlockBytes + leases * LEASE_RECORD_BYTES;
 }
 
 export function encodeHeaders(facts: EventHeaders): MsgHdrs {
