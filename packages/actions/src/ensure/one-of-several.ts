@@ -103,7 +103,7 @@ export function olderStateWarnings(
   return [
     {
       en: `More was captured: revision ${newest.revision} of timeline ${newest.timeline} is the newest. --revision is meant for this restore only: remove it when all members have started.`,
-      zh: `还捕获了更新的数据：最新的是 timeline ${newest.timeline} 的 revision ${newest.revision}。--revision 只用于本次恢复，请在全部成员启动后将其去掉。`,
+      zh: `还捕获了更新的数据：最新的是时间线 ${newest.timeline} 的 revision ${newest.revision}。--revision 只用于本次恢复，请在全部成员启动后将其去掉。`,
     },
   ];
 }

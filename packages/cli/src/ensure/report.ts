@@ -42,7 +42,7 @@ function restoredRows(ensured: Ensured): FactRow[] {
   if (isRebuilt(ensured)) return [['revision', revision], ...changeRows(report)];
   return [
     ...originRows(ensured.origin),
-    ['revision', { en: `${revision} of timeline ${timeline}`, zh: `timeline ${timeline} 的 ${revision}` }],
+    ['revision', { en: `${revision} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${revision}` }],
     [{ en: 'as of', zh: '对应时间' }, describeObserved(report.latestObservedMs)],
     ...changeRows(report),
   ];
