@@ -32,3 +32,15 @@ test('the comments, spellings and other sections of a user stay', async () => {
     '# Mine.\nstore-container: /new\nprefix: 007\nrestore:\n  name: m1 # always\n',
   );
 });
+
+test.each(['```yaml\nbucket: /old\nprefix: a\n```\n', 'bucket:\u00A0/old\nprefix: a\n'])(
+  'the pasted file %j, which commands accept, can be changed',
+  async (text) => {
+    await using scratch = tempDir();
+    const path = scratch.file('config.yaml');
+    writeFileSync(path, text);
+    const settings = new Map(Object.entries({ bucket: ['/new'], clusterName: ['a'] }));
+    writeFileSync(path, await renderSettings(path, settings));
+    expect(await readSettings(path)).toEqual(settings);
+  },
+);

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
+import { readYaml } from '@etcd-ops/service-kit/settings-files';
 import { ownText, UsageError, type LocalizedText } from '@etcd-ops/texts';
-import { isMap, isScalar, Pair, parseDocument, Scalar, YAMLMap, type Document } from 'yaml';
+import { isMap, isScalar, Pair, Scalar, YAMLMap, type Document } from 'yaml';
 import { readConfigFile, readConfigText } from '../command-line/config-file.ts';
 import { snapshotCommand } from '../commands/snapshot.ts';
 import { flagName } from '../options/define-command.ts';
@@ -58,7 +59,7 @@ export async function renderSettings(path: string, settings: Settings): Promise<
   const earlier = await readSettings(path);
   const text = existsSync(path) ? await readConfigText(path) : '';
   // With this schema every value is text, as it is for the flags.
-  const document: Document = parseDocument(text, { schema: 'failsafe' });
+  const document: Document = readYaml(text, { schema: 'failsafe', uniqueKeys: false }).document;
   if (!isMap(document.contents)) {
     document.commentBefore ??= ownText(HEADING);
     document.contents = new YAMLMap();
