@@ -43,7 +43,7 @@ async function serveReleases(scratch: TempDir, { isDamaged = false } = {}) {
       for (const program of PROGRAMS[name]!) writeProgram(scratch.file(folder, program), `echo ${version}`);
     }
     const [packer, ...flags] = archive.endsWith('.zip') ? ['zip', '-qr'] : ['tar', '-czf'];
-    if (!existsSync(scratch.file(archive))) execFileSync(packer!, [...flags, archive, folder], { cwd: scratch.path });
+    if (!existsSync(scratch.file(archive))) execFileSync(packer, [...flags, archive, folder], { cwd: scratch.path });
     const bytes = readFileSync(scratch.file(archive));
     if (file === 'SHA256SUMS') {
       response.end(`${hash('sha256', 'other')}  other.zip\n${hash('sha256', bytes)}  ${archive}\n`);
