@@ -86,7 +86,6 @@ describe('withPinnedTargets', () => {
       withPinnedTargets(target(path), [dir.file('root')], work);
     await expect(run(dir.file('root', 'file', 'x'))).rejects.toMatchObject({ code: 'TARGET_REFUSED' });
     await expect(run(dir.file('root', 'file'))).rejects.toMatchObject({ code: 'TARGET_REFUSED' });
-    if (cannotPin !== undefined) return;
     const second = (): Promise<void> =>
       expect(run(dir.file('root', 'x'))).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });
     await run(dir.file('root', 'x'), second);

@@ -32,9 +32,8 @@ export async function withPinnedTargets<Result>(
   const names = new Map<string, string>();
   const pin = async (path: string): Promise<string> => {
     const place = await assertBelowRoots(path, roots);
-    if (!(await canPin())) return place.path;
     const pinned = await openPlace(place, pins);
-    names.set(pinned, place.path);
+    if (pinned !== place.path) names.set(pinned, place.path);
     return pinned;
   };
   const pinned: Target[] = [];
@@ -67,15 +66,21 @@ async function openPlace({ root, path }: PlaceBelowRoot, pins: AsyncDisposableSt
   }
   inUse.add(path);
   pins.defer(() => void inUse.delete(path));
-  let at = await keep(open(root, DIRECTORY), root, pins);
+  // Without /proc, the same steps and checks go by name, so a link that is placed afterwards is followed.
+  const isPinned = await canPin();
+  const enter = async (way: string, named: string): Promise<string> => {
+    const { fd } = await keep(open(way, DIRECTORY), named, pins);
+    return isPinned ? join(OPENED, String(fd)) : way;
+  };
+  let at = await enter(root, root);
   for (const name of relative(root, path).split(sep)) {
-    const next = join(OPENED, String(at.fd), name);
+    const next = join(at, name);
     const made = await makeOrFind(next, path);
     // Removes directories that were created and stayed empty.
     if (made) pins.defer(() => rmdir(next).catch(() => undefined));
-    at = await keep(open(next, DIRECTORY), path, pins);
+    at = await enter(next, path);
   }
-  return join(OPENED, String(at.fd));
+  return at;
 }
 
 async function makeOrFind(path: string, target: string): Promise<boolean> {
