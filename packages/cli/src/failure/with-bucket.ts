@@ -13,7 +13,7 @@ export async function withBucket(error: unknown, options: Options): Promise<unkn
   const readsVersions = mayLieInVersions(error) && versions !== false;
   if (!readsVersions && !mayBeMisnamed(error, options)) return error;
   if (storageProvider === 'Local' || typeof cluster !== 'string' || fromFile !== undefined) return error;
-  let explained = error;
+  let explained: unknown = error;
   try {
     // The command has closed its store by now, so this opens another one. Only failures pay for that.
     const { openChosenStore } = await import('../store/chosen-store.ts');
