@@ -148,3 +148,15 @@ test('a loss stays open through a second one, and a restore closes it', () => {
   expect(openAfter(begun(3, 1))).toMatchObject([{ before: { timeline: 1 }, now: { timeline: 3 } }]);
   expect(openAfter(begun(3, 400, from(400)))).toEqual([]);
 });
+
+test.each([
+  ['a restore with a raised revision closes the loss', 9, []],
+  ['writes during an outage of the backups leave it open', 6_000_900, [400]],
+])('when the empty etcd is followed by a gap under the same cluster id, %s', (_, raftIndex, open) => {
+  const old = full(400, 300);
+  const empty = { revision: 1, ...anew, manifest: { keys: 0, clusterId: 'a', raftIndex: 4, origins: [] } };
+  const manifest = { keys: 300, clusterId: 'a', raftIndex, compactRevision: 6_000_000, cause: 'gap' };
+  const later = { revision: 6_000_000, timeline: 2, createdAtMs: minute(200), manifest };
+  const lost = lostStates(pinned(inventoryOf([old, empty, later], []), old, 2));
+  expect(lost.map(({ before }) => before.revision)).toEqual(open);
+});

@@ -92,13 +92,15 @@ export function openLosses(inventory: Inventory): LostState[] {
 }
 
 /**
- * Returns whether a timeline began without the history before it, and not by a restore. Counts of keys cannot tell: clients fill an empty
+ * Returns whether a timeline began without the history before it, and has seen no restore. Counts of keys cannot tell: clients fill an empty
  * etcd again, and the old keys may all be in deltas. They decide only for fulls that record nothing better.
  */
 function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean {
   const ended = timelines.findLast(({ timeline, fulls }) => timeline < begun.timeline && fulls.length > 0);
   const first = begun.fulls.find(isOfCluster)?.manifest;
   if (ended === undefined || first === undefined) return false;
+  // A restore that keeps the cluster id and raises the revision begins no timeline, so a later full may be the one that shows it.
+  if (begun.fulls.some((full) => isOfCluster(full) && wasRestored(full.manifest))) return false;
   const { raftIndex, revision, compactRevision, origins, encryption, cause } = first;
   const origin = forkOriginOf(begun);
   const start = begun.record?.startedAtRevision ?? revision;
@@ -107,11 +109,15 @@ function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean 
   if (raftIndex === undefined) {
     return origin === undefined && (isTraced || areMostKeysLost(ended.fulls.at(-1)!.manifest, first));
   }
-  if (raftIndex + 1 < revision) return false;
   // A client that fills an empty etcd may repeat the first writes of the old history.
   if (origin !== undefined) return origin.timeline === ended.timeline && 2 * start + START_ENTRIES_MAX < end;
   // Without the key, only a file that was never compacted is sure to show what it shares.
   return isTraced || compactRevision === -1 || 2 * start < end;
+}
+
+/** Each revision takes a raft entry, and only a restore begins the log anew. */
+function wasRestored({ raftIndex, revision }: FullManifest): boolean {
+  return raftIndex !== undefined && raftIndex + 1 < revision;
 }
 
 /** Returns the restore that followed the end of a timeline, or the one from it that the newest full descends from. */
