@@ -57,7 +57,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
         await onChange(`${/stop|start|launch|set_aside/.exec(script)?.[0]} ${id}`);
         return '';
       },
-    } as unknown as unknown as MemberHost;
+    } as unknown as MemberHost;
   }
 
   beforeAll(async () => {
@@ -92,7 +92,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
         initialCluster: list === 'request' ? `m2=${member.peerUrls[0]}` : undefined,
       } as unknown as RebuildRequest;
       const site = new HostSite(request, {} as HostsContext);
-      site.hosts.push(own as MemberHost);
+      site.hosts.push(own as unknown as MemberHost);
       vi.spyOn(site, 'seek').mockImplementation(async ({ name }) =>
         name === 'm1' ? { host: site.hosts[0]! } : visits[visit]!,
       );
