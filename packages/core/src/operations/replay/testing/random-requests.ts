@@ -69,8 +69,10 @@ async function contentOf(file: BoltFile, above: number): Promise<object> {
     if (main > above) rows.push(`${main} ${latin1(scanKeyValue(cursor.value).key)} ${cursor.value.toString('hex')}`);
   }
   const { revision, compactRevision, alarms } = readStoreInfo(file);
-  const { auth, authRoles } = await AuthStore.read(file).encode();
-  return { rows, revision, compactRevision, alarms, leases: readLeases(file), auth, authRoles };
+  const { auth, authRoles, authUsers } = await AuthStore.read(file).encode();
+  // A replay of etcd 3.4 hashes each password with a salt of its own, so each hash is compared as an empty field.
+  const users = authUsers.map(({ value }) => latin1(value).replace(/<\$2.\$.{56}/, '\0')).sort();
+  return { rows, revision, compactRevision, alarms, leases: readLeases(file), auth, authRoles, users };
 }
 
 class RandomClient {
@@ -132,20 +134,35 @@ class RandomClient {
   }
 
   #request(): Request {
-    const die = this.#random.below(20);
+    const die = this.#random.below(24);
     if (die < 4) return ['kv/put', this.#put()];
-    if (die < 6) return ['kv/deleterange', { ...this.#range(), prev_kv: this.#chance(3) }];
+    if (die < 6) return ['kv/deleterange', { ...this.#range('\0'), prev_kv: this.#chance(3) }];
     if (die < 15) return ['kv/txn', this.#txn(1)];
     if (die < 16) return ['lease/grant', { ID: 3, TTL: this.#pick(-5, 0, 1, 9e9, 9e9 + 1) }];
     if (die < 18) return ['lease/grant', { ID: this.#pick(1, -2), TTL: this.#pick(600, 900, 9e9 + 1) }];
     if (die < 19) return ['lease/revoke', { ID: this.#lease() }];
-    const key = btoa(this.#pick('b/1', 'c'));
+    return this.#authRequest();
+  }
+
+  /** The users root and app stay, with their passwords and their own roles. Few permissions share a key, because etcd's sort is not stable. */
+  #authRequest(): Request {
+    const [key, end] = this.#pick(['b/1', 'b0'], ['c', ''], ['c', '\0']);
+    const range = { key: btoa(key!), range_end: btoa(end!) };
+    const perm = { permType: this.#pick('READ', 'WRITE', 'READWRITE'), ...range };
+    const [role, user] = [this.#pick('app', 'app', 'other'), this.#pick('app', 'guest')];
+    const root = this.flags.length > 0 ? 'root' : 'none';
     return this.#pick<Request>(
-      ['auth/role/grant', { name: this.#pick('app', 'none'), perm: { permType: this.#pick('READ', 'WRITE'), key } }],
-      ['auth/role/revoke', { role: 'app', key }],
-      ['auth/role/add', { name: 'other' }],
-      ['auth/role/delete', { role: 'other' }],
-      [this.#pick('auth/user/grant', 'auth/user/revoke'), { user: 'app', name: 'app', role: 'other' }],
+      ['auth/role/grant', { name: role, perm }],
+      ['auth/role/revoke', { role, ...range }],
+      ['auth/role/add', { name: role }],
+      ['auth/role/delete', { role: this.#pick('other', root) }],
+      ['auth/user/grant', { user, role: this.#pick('other', 'app') }],
+      ['auth/user/revoke', this.#pick({ name: user, role: 'other' }, { name: root, role: 'root' })],
+      ['auth/user/add', { name: user, ...this.#pick<object>({ password: user }, { options: { no_password: true } }) }],
+      this.#pick<Request>(
+        ['auth/user/delete', { name: this.#pick('guest', root) }],
+        ['auth/user/changepw', { name: 'guest', password: 'new' }],
+      ),
     );
   }
 
@@ -157,7 +174,7 @@ class RandomClient {
       if (die < 4) return { request_put: this.#put() };
       if (die < 5) return { request_delete_range: { ...this.#range(), prev_kv: this.#chance(3) } };
       if (die < 7) {
-        return { request_range: { ...this.#range(), revision: this.#pick(0, 0, 2, -1, this.#nearRevision()) } };
+        return { request_range: { ...this.#range('\0'), revision: this.#pick(0, 0, 2, -1, this.#nearRevision()) } };
       }
       return { request_txn: this.#txn(depth - 1) };
     };
@@ -172,7 +189,7 @@ class RandomClient {
       { target: 'VALUE', value: this.#value() },
       { target: 'LEASE', lease: this.#pick(0, 1) },
     );
-    return { ...this.#range(), result: this.#pick('EQUAL', 'GREATER', 'LESS', 'NOT_EQUAL'), ...target };
+    return { ...this.#range('\0'), result: this.#pick('EQUAL', 'GREATER', 'LESS', 'NOT_EQUAL'), ...target };
   }
 
   #put(): object {
@@ -184,9 +201,14 @@ class RandomClient {
     };
   }
 
-  /** No range is open: etcd panics if a transaction deletes a key that way and then keeps its value. */
-  #range(): object {
-    return { key: btoa(this.#pick(...KEYS)), range_end: btoa(this.#chance(3) ? this.#pick('a0', 'b', 'd') : '') };
+  /**
+   * A transaction deletes no open range: etcd panics if it then keeps the value of such a key. A range ends before it begins only at the
+   * first two permissions. At later ones, etcd allows it or not by the shape of its interval tree, which a replay does not know.
+   */
+  #range(farEnd = 'd'): object {
+    const key = this.#pick(...KEYS);
+    const ends = key > 'b' ? ['c0', farEnd] : ['a0', 'b', farEnd];
+    return { key: btoa(key), range_end: btoa(this.#chance(3) ? this.#pick(...ends) : '') };
   }
 
   #value(): string {
