@@ -4,8 +4,10 @@ import { distinctEtcdVersions, missingBinary, startEtcd, tempDir, type TempDir }
 import { skipFor } from '@etcd-ops/test-servers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
+import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { FIRST_WAL_NAME } from '../../formats/datadir/wal-format.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
+import { encodeLeaseRow } from '../../formats/mvcc/leases.ts';
 import { LiveStore } from '../../formats/mvcc/testing/live-store.ts';
 import { readRows } from '../replay/match-log.ts';
 import { inspectDataDir } from './inspect-data-dir.ts';
@@ -88,6 +90,21 @@ describe(
       const salvaged = await salvage(copy().dataDir);
       await expectAllWrites(salvaged, 'log');
       expect([salvaged.disagreement, salvaged.state?.doubts]).toEqual([undefined, {}]);
+    });
+
+    test.for([
+      ['leases', 'lease', encodeLeaseRow(7n, 60)],
+      ['users', 'auth', { key: Buffer.from('authRevision'), value: Buffer.from('0000000000000005', 'hex') }],
+    ] as const)('a database with other %s than its log is kept, and that is reported', async ([about, bucket, row]) => {
+      const { dataDir, db } = copy();
+      {
+        using writer = BoltWriter.open(db);
+        writer.replaceBucket(bucket, [row]);
+        writer.commit({ sync: false });
+      }
+      const salvaged = await salvage(dataDir);
+      await expectAllWrites(salvaged, 'database');
+      expect(salvaged.disagreement).toEqual({ about, trusted: 'database' });
     });
 
     test('a database from the leader counts, although etcd has not renamed it yet', async () => {
@@ -176,9 +193,16 @@ describe(
     test('the log replaces only a value that no request has written', async () => {
       await using etcd = await startEtcd({ extraFlags: fast });
       const [store, db] = [LiveStore.of(etcd), join(etcd.dataDir, 'member', 'snap', 'db')];
-      await store.ask('kv/txn', { success: [put('a', 'taken')], failure: [put('a', 'Vaken')] });
+      await store.ask('kv/txn', {
+        success: [put('kilo', 'taken')],
+        failure: [put('kilo', 'Vaken'), put('Vilo', 'taken')],
+      });
       await store.ask('maintenance/hash', {});
       await etcd.kill();
+      const sound = readFileSync(db);
+      spoil(db, 'kilo');
+      expect(await valuesOf(etcd.dataDir)).toMatchObject({ disagreement: { trusted: 'database' } });
+      writeFileSync(db, sound);
       spoil(db, 'taken');
       expect(await valuesOf(etcd.dataDir)).toMatchObject({ values: ['Vaken'], disagreement: { trusted: 'database' } });
       spoil(db, 'aken');
