@@ -147,7 +147,7 @@ class RandomClient {
   /** The users root and app stay, with their passwords and their own roles. Few permissions share a key, because etcd's sort is not stable. */
   #authRequest(): Request {
     const [key, end] = this.#pick(['b/1', 'b0'], ['c', ''], ['c', '\0']);
-    const range = { key: btoa(key!), range_end: btoa(end!) };
+    const range = { key: btoa(key), range_end: btoa(end) };
     const perm = { permType: this.#pick('READ', 'WRITE', 'READWRITE'), ...range };
     const [role, user] = [this.#pick('app', 'app', 'other'), this.#pick('app', 'guest')];
     const root = this.flags.length > 0 ? 'root' : 'none';
