@@ -1,7 +1,7 @@
-import { orError } from '@etcd-ops/core';
+import { EtcdOpsError, orError } from '@etcd-ops/core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { confirmationOf, isPlanOutdated, withoutBusyKeys } from './confirm-plan.ts';
+import { confirmationOf, isPlanOutdated, planOutdated, withoutBusyKeys } from './confirm-plan.ts';
 import type { EtcdPlan } from './etcd-plan.ts';
 import type { TargetCluster } from './target-cluster.ts';
 
@@ -55,4 +55,9 @@ test('a key that was written after the approval is never overwritten, and is onl
     else expect(written).toMatchObject({ steps: [], result: { returns: [], leftOut: [{ key: 'a', reason: 'busy' }] } });
   });
   await fc.assert(property, { numRuns: 200 });
+});
+
+test('a rollback that has failed halfway is not taken for one that has written nothing', () => {
+  const halfway = new EtcdOpsError('ROLLBACK_INCOMPLETE', { message: 'Some keys were changed meanwhile' });
+  expect([halfway, planOutdated('ROLLBACK_INCOMPLETE')].map(isPlanOutdated)).toEqual([false, true]);
 });

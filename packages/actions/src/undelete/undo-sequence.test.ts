@@ -1,7 +1,8 @@
 import { ONLY_VOLUMES } from '@etcd-ops/bus';
+import { systemClock } from '@etcd-ops/core';
 import { keeping, policyPatch, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Restorers } from '../reads/restorers.ts';
 import { planOutdated } from './confirm-plan.ts';
 import { undeleteFailure } from './missing-keys.ts';
@@ -131,6 +132,7 @@ test('no destructive step begins early, whichever part is late or fails', async 
     'outdated',
     'other cluster',
     'early plan',
+    'no destination',
     'terminating',
     'volumes only',
   );
@@ -152,13 +154,14 @@ test('no destructive step begins early, whichever part is late or fails', async 
     const sequence = sequenceOf({ plan: async (request) => scene.plan(request, facts), volumes: () => scene.access });
     const request = { atOnce: obstacle === 'early plan' };
     await sequence.plan(request, {});
+    if (obstacle === 'no destination') Object.assign(request, { toPrefix: '' });
     expect(calls).toBe(0);
 
     const confirmation = obstacle === 'volumes only' ? ONLY_VOLUMES : obstacle === 'outdated' ? 'earlier' : 'current';
     const outcome = await scheduler.waitFor(sequence.apply({ request, confirmation }, {}).catch(() => undefined));
     expect(scene.faults).toEqual([]);
     if (obstacle !== 'none') expect(scene.keys).toBe('untouched');
-    if (['outdated', 'other cluster', 'early plan'].includes(obstacle)) expect(calls).toBe(0);
+    if (['outdated', 'other cluster', 'early plan', 'no destination'].includes(obstacle)) expect(calls).toBe(0);
     else if (calls > failing) expect(outcome).toBeUndefined();
     else if (obstacle !== 'none') expect(scene.policies).not.toContain('Delete');
     else {
@@ -190,4 +193,20 @@ test('volumes are kept while a restorer waits for the backups, and its plan is t
   };
   await new UndoPreparation(sequence, { restorers: {} as Restorers }, dialog).run({});
   expect(asked).toEqual(['plan', 'early', ONLY_VOLUMES, 'plan']);
+});
+
+test('no plan is offered while its namespace is still being deleted', async () => {
+  using _sleep = vi.spyOn(systemClock, 'sleep').mockResolvedValue();
+  const facts = [{ terminating: ['shop'] }, { terminating: ['shop'] }, { present: 1 }, { present: 2 }];
+  const sequence = sequenceOf({
+    askRestorers: async (request) => ({
+      request,
+      moment: MOMENT,
+      confirmation: 'current',
+      result: { ...EMPTY, ...facts.shift() },
+    }),
+  });
+  const dialog = { waitMs: 3_600_000, review: async () => {} };
+  const { result } = await new UndoPreparation(sequence, { restorers: {} as Restorers }, dialog).run({});
+  expect(result).toEqual({ ...EMPTY, present: 1 });
 });
