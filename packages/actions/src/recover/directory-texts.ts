@@ -43,6 +43,10 @@ const DOUBTS: Readonly<Record<keyof Doubts, (count: number) => LocalizedText>> =
     en: `the log cannot tell what etcd did with ${formatNumberOf(count, 'request')} during an alarm: before 3.6, that depends on its restarts and its patch release. Check the newest keys`,
     zh: `无法从日志得知 etcd 如何处理了告警期间的 ${count} 个请求：3.6 之前，这取决于它是否重启过及其补丁版本。请检查最新的 key`,
   }),
+  reversedRange: (count) => ({
+    en: `the log cannot tell whether etcd permitted ${formatNumberOf(count, 'transaction')} with a range that ends before it begins. The writes were applied, so check the newest keys`,
+    zh: `无法从日志得知 etcd 是否允许了 ${count} 个范围终点在起点之前的事务。相应写入已应用，请检查最新的 key`,
+  }),
   unknownLease: (count) => ({
     en: `the log uses ${formatNumberOf(count, 'lease')} whose grant is not recorded. Those writes were applied, with a TTL of 60 seconds`,
     zh: `日志用到了 ${count} 个没有授予记录的 lease。相应写入已应用，TTL 为 60 秒`,

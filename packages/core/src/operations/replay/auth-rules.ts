@@ -14,6 +14,8 @@ const PERMISSION_TYPES: Readonly<Record<Right, readonly number[]>> = { read: [0,
 export class AuthRules {
   /** While this is set, everything is allowed, and it counts what would have been refused. */
   waived: number | undefined;
+  /** Counts the permitted ranges that end before they begin. etcd refuses some of those, by the shape of its interval tree. */
+  reversedRanges = 0;
   readonly #store: AuthStore;
   /** The key ranges of each right and user, as of `#cachedRevision`. */
   readonly #spans = new Map<string, KeySpan[]>();
@@ -32,9 +34,11 @@ export class AuthRules {
   }
 
   allows(caller: Caller, right: Right, key: string, rangeEnd = ''): boolean {
-    // For a range that ends before it begins, etcd's interval tree finds only the permissions for its key.
+    // For a range that ends before it begins, etcd's interval tree finds at most the permissions for its key.
     const isEmpty = rangeEnd !== '\0' && rangeEnd <= key;
-    return this.#permits(caller, right, spanOf(key, isEmpty ? '' : rangeEnd)) || this.#waive();
+    if (!this.#permits(caller, right, spanOf(key, isEmpty ? '' : rangeEnd))) return this.#waive();
+    if (isEmpty && rangeEnd !== '' && !this.isRoot(caller)) this.reversedRanges++;
+    return true;
   }
 
   #waive(): boolean {

@@ -6,6 +6,8 @@ export interface Doubts {
   failedRead?: number;
   /** Requests whose outcome depends on whether etcd was restarted during an alarm, or on its patch release. */
   duringAlarm?: number;
+  /** Writes that a user other than root sent with a range that ends before it begins. They are applied if its first key is permitted. */
+  reversedRange?: number;
   /** Leases that are used, and whose grant is in neither the log nor the backups. They are taken to exist. */
   unknownLease?: number;
   /** Requests whose login is newer than the known users and roles. */

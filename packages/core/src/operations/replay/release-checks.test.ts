@@ -122,3 +122,15 @@ test.for(
   }
   expect(await outcomeOf(undefined)).toEqual(['applied', inDoubt]);
 });
+
+test.each([
+  ['of a user is in doubt', APP, 'a', { reversedRange: 1 }],
+  ['of root is certain', { ...APP, user: 'root' }, 'a', {}],
+  ['without that range is certain', APP, '', {}],
+])('a write beside a range that ends before it begins: that %s', async (_, caller, rangeEnd, doubts) => {
+  using file = BoltFile.open(scratch.file('empty'));
+  const requests = [...SET_UP, { caller, ...txn(put('own')), failure: [{ ...remove('own'), rangeEnd }] }];
+  const options = { onRow: () => undefined, etcdVersion: '3.7.1', signal: undefined };
+  const { applier } = await applyRequests(file, requests, options);
+  expect([applier.revision, applier.doubts]).toEqual([3, doubts]);
+});

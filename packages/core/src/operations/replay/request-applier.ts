@@ -75,9 +75,12 @@ export class RequestApplier {
     if (request.kind === 'alarm') return this.alarms.apply(request, this.#checks.certain.despiteAlarms);
     const effects = this.#effects;
     this.#rules.waived = this.alarms.skipsPermissions && !this.#checks.certain.rightsInAlarm ? 0 : undefined;
+    this.#rules.reversedRanges = 0;
     this.#carryOut(request);
+    if (this.#effects === effects) return;
     const isUnchecked = this.alarms.skipsAnAlarm || (this.#rules.waived ?? 0) > 0;
-    if (isUnchecked && this.#effects > effects) addDoubts(this.doubts, { duringAlarm: 1 });
+    if (isUnchecked) addDoubts(this.doubts, { duringAlarm: 1 });
+    if (this.#rules.reversedRanges > 0) addDoubts(this.doubts, { reversedRange: 1 });
   }
 
   /** Rises with every request that changes keys, leases or users. */

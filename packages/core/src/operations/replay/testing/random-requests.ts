@@ -55,7 +55,7 @@ export async function expectReplayAgrees(version: string, rounds: number): Promi
     const doubts = await replayInto(replayed, entries, { etcdVersion: etcd.version });
     using ours = BoltFile.open(replayed);
     expect(await contentOf(ours, compactRevision), sent).toEqual(await contentOf(theirs, compactRevision));
-    if (etcd.version.startsWith('3.7')) expect(doubts).toEqual({});
+    if (etcd.version.startsWith('3.7')) expect(doubts).toEqual({ reversedRange: doubts.reversedRange });
     expect(doubts.unknownUsers).toBeUndefined();
   }
   return [...client.errors].join('\n');
@@ -203,7 +203,7 @@ class RandomClient {
 
   /**
    * A transaction deletes no open range: etcd panics if it then keeps the value of such a key. A range ends before it begins only at the
-   * first two permissions. At later ones, etcd allows it or not by the shape of its interval tree, which a replay does not know.
+   * first two permissions. At later ones, etcd allows it or not by the shape of its interval tree, so a replay reports a doubt.
    */
   #range(farEnd = 'd'): object {
     const key = this.#pick(...KEYS);
