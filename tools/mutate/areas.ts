@@ -5,19 +5,21 @@ export interface Area {
   tests: readonly string[];
 }
 
-const inFolder = (folder: string, names: string): string[] => names.split(' ').map((name) => `${folder}/${name}.ts`);
+const inFolder = (folder: string, ...names: string[]): string[] =>
+  names.flatMap((line) => line.split(' ')).map((name) => `${folder}/${name}.ts`);
 
 export const AREAS: Readonly<Record<string, Area>> = {
   retention: {
     files: inFolder(
       'packages/core/src/operations/retention',
-      'plan-retention kept-chains decide-deltas decide-leases window wanted-fulls superseded stage-removal remove-objects keep-last-state',
+      'plan-retention kept-chains decide-deltas decide-leases window wanted-fulls superseded',
+      'collect stage-removal apply-collection remove-objects keep-last-state superseded-pins',
     ),
     tests: ['packages/core/src/operations/retention/*.test.ts'],
   },
   operator: {
     files: [
-      ...inFolder('services/operator/src/restore', 'advance-restore member-pods'),
+      ...inFolder('services/operator/src/restore', 'advance-restore member-pods plan-members restore-target'),
       'services/operator/src/volume-job/swap-volume.ts',
     ],
     tests: ['services/operator/src/{restore,volume-job}/*.test.ts'],
@@ -27,6 +29,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'services/mirror/src',
         'revision-writer plan-transaction applied-changes source-revision watched-revisions',
+        'claim-range foreign-writes range-guard state-copier repository-follower',
       ),
       ...inFolder('packages/etcd-client/src/mirror-records', 'key-mapping compare-sides'),
     ],
@@ -44,10 +47,11 @@ export const AREAS: Readonly<Record<string, Area>> = {
     files: inFolder(
       'services/gateway/src',
       'access/grants access/signed-sessions http/guard http/rights http/routes http/live-routes http/undo-requests',
+      'http/sign-in-access http/link-access http/undelete-routes http/rollback-routes',
     ),
     tests: [
       'services/gateway/src/access/signed-sessions.test.ts',
-      'services/gateway/src/http/{every-route,rights,sign-in-access,undo-requests}.test.ts',
+      'services/gateway/src/http/{every-route,gateway,rights,sign-in-access,undelete-routes,undo-requests}.test.ts',
       'test/src/console/rights.quick.test.ts',
     ],
   },
@@ -64,18 +68,18 @@ export const AREAS: Readonly<Record<string, Area>> = {
   hosts: {
     files: inFolder(
       'packages/actions/src/hosts',
-      'host-steps plan-rebuild apply-rebuild find-hosts known-backups host-record host-services',
+      'host-steps plan-rebuild apply-rebuild find-hosts known-backups host-record host-services replace-member',
     ),
     tests: ['packages/actions/src/hosts/*.test.ts', 'test/src/hosts/hosts.quick.test.ts'],
   },
   undo: {
     files: [
       ...inFolder('packages/actions/src/undelete', 'undo-sequence undo-preparation confirm-plan volumes/keep-volumes'),
-      'packages/undo/src/undelete/write-steps.ts',
+      ...inFolder(
+        'packages/undo/src',
+        'undelete/write-steps undelete/compare-live rollback/plan-rollback rollback/plan-removals',
+      ),
     ],
-    tests: [
-      'packages/actions/src/undelete/**/*.test.ts',
-      'packages/undo/src/undelete/{write-steps,other-writers}.test.ts',
-    ],
+    tests: ['packages/actions/src/undelete/**/*.test.ts', 'packages/undo/src/{undelete,rollback}/*.test.ts'],
   },
 };

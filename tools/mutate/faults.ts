@@ -1,45 +1,46 @@
-import { readFileSync } from 'node:fs';
+export type Verdict = 'caught' | 'missed' | 'undecided';
 
-/** The part of a mutant in Stryker's report that is read here. */
-export interface Mutant {
-  status: string;
-  statusReason?: string;
-  replacement: string;
-  location: { start: { line: number; column: number } };
-}
-
-export interface Fault extends Mutant {
+export interface Fault {
+  /** The number by which the instrumented code switches it on. */
+  id: string;
+  /** Names the fault in every run, also after its line has moved. */
+  name: string;
   path: string;
+  line: number;
+  original: string;
+  replacement: string;
 }
 
-type Verdict = 'caught' | 'missed' | 'undecided';
+export interface TriedFault extends Fault {
+  verdict: Verdict;
+  /** The failure of a test, or why there was none. */
+  reason: string;
+}
 
 /** Stryker ends a loop that runs a hundred times as often as without the fault. No clock takes part in that. */
-const ENDLESS_LOOP = /^Hit limit reached/;
+export const ENDLESS_LOOP = 'the fault makes a loop endless';
 /** The words of vitest, of the test servers and of gRPC for a wait that ran out. */
 const OUT_OF_TIME = /timed out|in time|not within|DEADLINE_EXCEEDED/i;
 
-export function readFaults(report: string): Fault[] {
-  const { files } = JSON.parse(readFileSync(report, 'utf8')) as { files: Record<string, { mutants: Mutant[] }> };
-  return Object.entries(files).flatMap(([path, { mutants }]) => mutants.map((mutant) => ({ path, ...mutant })));
-}
-
-/** Stryker counts a timeout as caught, but a busy machine causes one as well. Returns undefined for a fault that was not planted. */
-export function verdictOf({ status, statusReason = '' }: Mutant): Verdict | undefined {
-  if (status === 'Ignored') return undefined;
-  if (status === 'Survived' || status === 'NoCoverage') return 'missed';
-  if (status === 'Killed') return OUT_OF_TIME.test(statusReason) ? 'undecided' : 'caught';
-  return ENDLESS_LOOP.test(statusReason) ? 'caught' : 'undecided';
+/** A timeout does not count as caught, because a busy machine causes one as well. */
+export function verdictOf(failure: string | undefined): Verdict {
+  if (failure === undefined) return 'missed';
+  return OUT_OF_TIME.test(failure) ? 'undecided' : 'caught';
 }
 
 /** Returns a line for each fault that was not caught, and then the counts. */
-export function describeFaults(area: string, faults: readonly Fault[]): string {
-  const having = (verdict: Verdict): Fault[] => faults.filter((fault) => verdictOf(fault) === verdict);
+export function describeFaults(area: string, faults: readonly TriedFault[]): string {
+  const sorted = faults.toSorted((left, right) => left.path.localeCompare(right.path) || left.line - right.line);
+  const having = (verdict: Verdict): TriedFault[] => sorted.filter((fault) => fault.verdict === verdict);
   const [caught, missed, undecided] = [having('caught'), having('missed'), having('undecided')];
   const lines = [...missed, ...undecided].map(
-    ({ path, location: { start }, status, replacement }) =>
-      `${path}:${start.line}:${start.column} ${status}: ${replacement.replaceAll(/\s+/g, ' ').slice(0, 100)}`,
+    ({ path, line, reason, original, replacement }) =>
+      `${path}:${line} (${short(reason)}) ${short(original)}  =>  ${short(replacement)}`,
   );
-  const counts = `${caught.length} caught, ${missed.length} missed, ${undecided.length} undecided by a timeout or a crash`;
-  return [...lines, `${area}: of ${caught.length + lines.length} faults, ${counts}`].join('\n');
+  const counts = `${caught.length} caught, ${missed.length} missed, ${undecided.length} undecided by a timeout`;
+  return [...lines, `${area}: of ${faults.length} faults, ${counts}`].join('\n');
+}
+
+function short(text: string): string {
+  return text.replaceAll(/\s+/g, ' ').slice(0, 100);
 }

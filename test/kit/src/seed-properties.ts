@@ -4,5 +4,5 @@ import fc from 'fast-check';
 fc.configureGlobal({
   seed: Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226),
   // `bin/mutate` only needs to know that a property fails, and shrinking its input would take most of the time.
-  endOnFailure: process.env['STRYKER_MUTATOR_WORKER'] !== undefined,
+  endOnFailure: process.env['ETCD_OPS_MUTATE_SOCKET'] !== undefined,
 });

@@ -1,0 +1,80 @@
+// Runs in the worker of vitest. Each of its files is a stub that asks `WarmWorker` which test file to be.
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { createInterface } from 'node:readline';
+import { pathToFileURL } from 'node:url';
+import { afterEach, aroundAll, beforeEach, type RunnerTask } from 'vitest';
+import { ENDLESS_LOOP } from './faults.ts';
+import { SET_UP, type Outcome, type Turn } from './turns.ts';
+
+/** What the code from Stryker's instrumenter reads and writes. */
+interface Switches {
+  activeMutant?: string | undefined;
+  currentTestId?: string | undefined;
+  hitCount?: number;
+  hitLimit?: number;
+  mutantCoverage?: { static: Record<string, number>; perTest: Record<string, Record<string, number>> };
+}
+
+const switches: Switches = Reflect.get(globalThis, '__stryker__') ?? {};
+Reflect.set(globalThis, '__stryker__', switches);
+
+const socket = connect(process.env['ETCD_OPS_MUTATE_SOCKET']!);
+const orders = createInterface({ input: socket });
+// Without its parent, nobody would end the worker and its servers.
+socket.once('close', () => process.kill(0, 'SIGKILL'));
+
+let outcome: Outcome = { msOf: {} };
+let turns = 0;
+for (const event of ['unhandledRejection', 'uncaughtException']) {
+  process.on(event, (error: unknown) => void (outcome.stray ??= String(error)));
+}
+
+export async function takeTurn(): Promise<void> {
+  // The outcome is sent only now, when the last file has removed what it had set up.
+  socket.write(`${JSON.stringify(outcome)}\n`);
+  const [line] = (await once(orders, 'line')) as [string];
+  const { file, sources, tests, fault } = JSON.parse(line) as Turn;
+  // What a module computes as it loads belongs to no test, because it is loaded only once.
+  for (const source of sources) await import(pathToFileURL(source).href);
+  outcome = { msOf: {} };
+  if (switches.mutantCoverage !== undefined) switches.mutantCoverage.perTest = {};
+  Object.assign(switches, { activeMutant: fault?.id, hitCount: 0, hitLimit: fault?.hitLimit, currentTestId: SET_UP });
+
+  let startedMs = 0;
+  beforeEach(({ task, skip }) => {
+    if (outcome.failure !== undefined || tests?.includes(nameOf(task)) === false) skip();
+    [switches.currentTestId, startedMs] = [nameOf(task), performance.now()];
+  });
+  afterEach(({ task }) => {
+    if (switches.currentTestId === SET_UP) return;
+    switches.currentTestId = SET_UP;
+    outcome.msOf[nameOf(task)] = performance.now() - startedMs;
+    noteFailure(task);
+  });
+  // oxlint-disable-next-line no-empty-pattern -- vitest reads the names of fixtures from this pattern
+  aroundAll(async (runFile, {}, suite) => {
+    await runFile().catch((error: unknown) => void (outcome.failure ??= String(error)));
+    noteFailure(suite);
+    const { perTest = {}, static: atLoad = {} } = switches.mutantCoverage ?? {};
+    if (fault === undefined) Object.assign(outcome, { hitsOf: perTest, atLoad: Object.keys(atLoad) });
+    Object.assign(switches, { activeMutant: undefined, currentTestId: undefined });
+  });
+  // The query makes Node run the file again, but not what it imports.
+  await import(`${pathToFileURL(file).href}?turn=${turns++}`).catch((error: unknown) => {
+    outcome.failure = String(error);
+  });
+}
+
+function noteFailure(task: RunnerTask): void {
+  if (outcome.failure !== undefined) return;
+  if (switches.hitCount! > switches.hitLimit!) outcome.failure = ENDLESS_LOOP;
+  else if (task.result?.state === 'fail' && task.result.errors?.[0] !== undefined) {
+    outcome.failure = task.result.errors[0].message;
+    if (task.type === 'test') outcome.failedTest = nameOf(task);
+  } else if (task.type === 'suite') for (const inner of task.tasks) noteFailure(inner);
+}
+
+function nameOf({ suite, name }: RunnerTask): string {
+  return suite === undefined ? name : `${nameOf(suite)} > ${name}`;
+}

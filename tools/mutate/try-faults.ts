@@ -1,0 +1,88 @@
+import { basename } from 'node:path';
+import { verdictOf, type Fault, type TriedFault } from './faults.ts';
+import { SET_UP, type Outcome, type Turn } from './turns.ts';
+
+export interface Worker {
+  run(turn: Turn, limitMs: number): Promise<Outcome>;
+}
+
+/** What a test file does without a fault. */
+interface TestFile extends Required<Pick<Outcome, 'msOf' | 'hitsOf'>> {
+  file: string;
+  setUpMs: number;
+  /** By the name of a test that has caught a fault. One that needs the tests before it would fail without any fault. */
+  passesAlone: Map<string, boolean>;
+  /** By the path of a source. */
+  catches: Map<string, number>;
+}
+
+const FIRST_RUN_MS_MAX = 900_000;
+const sum = (values: number[]): number => values.reduce((total, value) => total + value, 0);
+
+/** Runs, for each fault, only the tests that come by its place, and those first that are quick and have caught its neighbours. */
+export class Trials {
+  readonly #sources: readonly string[];
+  readonly #files: TestFile[] = [];
+  readonly #atLoad = new Set<string>();
+
+  constructor(sources: readonly string[]) {
+    this.#sources = sources;
+  }
+
+  /** @throws Error when the file fails without a fault. */
+  async learn(file: string, worker: Worker): Promise<void> {
+    const startedMs = performance.now();
+    const {
+      failure,
+      msOf,
+      hitsOf = {},
+      atLoad = [],
+    } = await worker.run({ file, sources: this.#sources }, FIRST_RUN_MS_MAX);
+    if (failure !== undefined) throw new Error(`${file} fails without a fault: ${failure}`);
+    const setUpMs = performance.now() - startedMs - sum(Object.values(msOf));
+    for (const id of atLoad) this.#atLoad.add(id);
+    this.#files.push({ file, msOf, hitsOf, setUpMs, passesAlone: new Map(), catches: new Map() });
+  }
+
+  /** Whether its place runs only while its module loads, where it cannot be switched on. */
+  isConstant({ id }: Fault): boolean {
+    return this.#atLoad.has(id) && !this.#files.some(({ hitsOf }) => Object.values(hitsOf).some((hits) => id in hits));
+  }
+
+  async try(fault: Fault, worker: Worker): Promise<TriedFault> {
+    const runs = this.#files.flatMap((known) => {
+      const tests = Object.keys(known.hitsOf).filter((test) => fault.id in known.hitsOf[test]!);
+      if (tests.length === 0) return [];
+      const chosen = tests.includes(SET_UP) ? undefined : tests;
+      return { known, tests: chosen, cost: msFor(known, chosen) / (1 + 3 * (known.catches.get(fault.path) ?? 0)) };
+    });
+    for (const { known, tests } of runs.toSorted((left, right) => left.cost - right.cost)) {
+      const failure = await this.#failureOf(known, tests, fault, worker);
+      if (failure === undefined) continue;
+      known.catches.set(fault.path, (known.catches.get(fault.path) ?? 0) + 1);
+      return { ...fault, verdict: verdictOf(failure), reason: `${basename(known.file)}: ${failure.slice(0, 200)}` };
+    }
+    return { ...fault, verdict: 'missed', reason: runs.length > 0 ? 'passes' : 'not reached' };
+  }
+
+  async #failureOf(
+    known: TestFile,
+    tests: string[] | undefined,
+    { id }: Fault,
+    worker: Worker,
+  ): Promise<string | undefined> {
+    const run = (turn: Pick<Turn, 'tests' | 'fault'>): Promise<Outcome> =>
+      worker.run({ ...turn, file: known.file, sources: this.#sources }, 10_000 + 3 * msFor(known, turn.tests));
+    const fault = { id, hitLimit: 100 * sum(Object.values(known.hitsOf).map((hits) => hits[id] ?? 0)) };
+    const { failure, failedTest } = await run({ tests, fault });
+    if (failedTest === undefined || tests === undefined) return failure;
+    if (!known.passesAlone.has(failedTest)) {
+      known.passesAlone.set(failedTest, (await run({ tests: [failedTest] })).failure === undefined);
+    }
+    return known.passesAlone.get(failedTest) === true ? failure : (await run({ fault })).failure;
+  }
+}
+
+function msFor({ setUpMs, msOf }: TestFile, tests: readonly string[] = Object.keys(msOf)): number {
+  return setUpMs + sum(tests.map((test) => msOf[test] ?? 0));
+}
