@@ -47,6 +47,10 @@ const DOUBTS: Readonly<Record<keyof Doubts, (count: number) => LocalizedText>> =
     en: `the log cannot tell whether etcd permitted ${formatNumberOf(count, 'transaction')} with a range that ends before it begins. The writes were applied, so check the newest keys`,
     zh: `无法从日志得知 etcd 是否允许了 ${count} 个范围终点在起点之前的事务。相应写入已应用，请检查最新的 key`,
   }),
+  repeatedGrant: (count) => ({
+    en: `the log cannot tell whether etcd replaced a permission or added a second one for ${formatNumberOf(count, 'grant')} to a role with several permissions on one key. Check the roles and the newest keys`,
+    zh: `有 ${count} 次授权的角色在同一个 key 上有多条权限，无法从日志得知 etcd 是替换了其中一条还是新增了一条。请检查角色和最新的 key`,
+  }),
   unknownLease: (count) => ({
     en: `the log uses ${formatNumberOf(count, 'lease')} whose grant is not recorded. Those writes were applied, with a TTL of 60 seconds`,
     zh: `日志用到了 ${count} 个没有授予记录的 lease。相应写入已应用，TTL 为 60 秒`,

@@ -23,6 +23,11 @@ interface User {
 const ROOT = 'root';
 /** The default of --bcrypt-cost. */
 const BCRYPT_COST = 10;
+/**
+ * etcd sorts the permissions of a role by their key alone, with Go's sort.Sort. That keeps the order of equal keys only in a list of up to
+ * 6, or from Go 1.19 on up to 12, and a log does not tell the version of Go.
+ */
+const STABLE_SORT_MAX = 6;
 const NO_HASH = { hash: new Uint8Array(0) };
 
 /** The fields of InternalRaftRequest that change users or roles. Source: etcd api/etcdserverpb/raft_internal.proto. */
@@ -45,8 +50,12 @@ export class AuthStore {
   isEnabled = false;
   /** etcd raises it with every change except `auth enable`. */
   revision = 1;
+  /** Counts the grants that replace a permission or add a second one, depending on an order that is unknown. */
+  uncertainGrants = 0;
   readonly #users = new Map<string, User>();
   readonly #roles = new Map<string, Permission[]>();
+  /** The roles whose permissions etcd may keep in another order. */
+  readonly #unordered = new Set<string>();
 
   /** @throws EtcdOpsError MVCC_DAMAGED */
   static read(file: BoltFile): AuthStore {
@@ -55,7 +64,10 @@ export class AuthStore {
     store.isEnabled = authEnabled;
     store.revision = Math.max(Number(authRevision), 1);
     for (const role of readMessages(file, 'authRoles')) {
-      store.#roles.set(latin1(role[1]?.[0]), (role[2] ?? []).map(decodePermission));
+      const [name, permissions] = [latin1(role[1]?.[0]), (role[2] ?? []).map(decodePermission)];
+      store.#roles.set(name, permissions);
+      // An earlier part of this replay may have written the file.
+      if (permissions.length > STABLE_SORT_MAX) store.#unordered.add(name);
     }
     for (const user of readMessages(file, 'authUsers')) {
       store.#users.set(latin1(user[1]?.[0]), {
@@ -72,7 +84,11 @@ export class AuthStore {
   }
 
   permissions(user: string): Permission[] {
-    return (this.#users.get(user)?.roles ?? []).flatMap((role) => this.#roles.get(role) ?? []);
+    return (this.#users.get(user)?.roles ?? []).flatMap((role) => this.permissionsOfRole(role));
+  }
+
+  permissionsOfRole(role: string): readonly Permission[] {
+    return this.#roles.get(role) ?? [];
   }
 
   /** Applies a request of an authorised caller. Returns false if etcd refuses or ignores it. */
@@ -155,9 +171,10 @@ export class AuthStore {
       case FIELDS.deleteRole:
         if (this.isEnabled && name === ROOT) return false;
         for (const user of this.#users.values()) user.roles = user.roles.filter((one) => one !== name);
+        this.#unordered.delete(name);
         return this.#roles.delete(name);
       case FIELDS.grantPermission:
-        return fields[2] !== undefined && grant(permissions, decodePermission(fields[2]));
+        return fields[2] !== undefined && this.#grant(name, permissions, decodePermission(fields[2]));
       case FIELDS.revokePermission: {
         const left = permissions.filter((one) => one.key !== latin1(fields[2]) || one.rangeEnd !== latin1(fields[3]));
         this.#roles.set(name, left);
@@ -167,16 +184,21 @@ export class AuthStore {
         return false;
     }
   }
-}
 
-/** etcd replaces a permission only if it is the first one with its key, and otherwise adds a second one. */
-function grant(permissions: Permission[], granted: Permission): boolean {
-  const { key, rangeEnd } = granted;
-  if (key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key)) return false;
-  const first = permissions.find((one) => one.key === key);
-  if (first?.rangeEnd === rangeEnd) first.type = granted.type;
-  else permissions.splice(permissions.findLastIndex((one) => one.key <= key) + 1, 0, granted);
-  return true;
+  /** etcd replaces a permission only if it is the first one with its key, and otherwise adds a second one. */
+  #grant(role: string, permissions: Permission[], granted: Permission): boolean {
+    const { key, rangeEnd } = granted;
+    if (key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key)) return false;
+    const ofKey = permissions.filter((one) => one.key === key);
+    const outcomes = new Set(ofKey.map((one) => (one.rangeEnd === rangeEnd ? one.type : 'added')));
+    if (this.#unordered.has(role) && outcomes.size > 1) this.uncertainGrants++;
+    if (ofKey[0]?.rangeEnd === rangeEnd) ofKey[0].type = granted.type;
+    else {
+      permissions.splice(permissions.findLastIndex((one) => one.key <= key) + 1, 0, granted);
+      if (permissions.length > STABLE_SORT_MAX) this.#unordered.add(role);
+    }
+    return true;
+  }
 }
 
 function choosePassword(typed: Uint8Array | undefined, base64: Uint8Array | undefined): User['password'] {

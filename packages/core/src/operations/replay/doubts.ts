@@ -8,6 +8,8 @@ export interface Doubts {
   duringAlarm?: number;
   /** Writes that a user other than root sent with a range that ends before it begins. They are applied if its first key is permitted. */
   reversedRange?: number;
+  /** Grants of a permission that a large role has already, beside others on the same key. etcd may have replaced it, or kept both. */
+  repeatedGrant?: number;
   /** Leases that are used, and whose grant is in neither the log nor the backups. They are taken to exist. */
   unknownLease?: number;
   /** Requests whose login is newer than the known users and roles. */

@@ -134,3 +134,20 @@ test.each([
   const { applier } = await applyRequests(file, requests, options);
   expect([applier.revision, applier.doubts]).toEqual([3, doubts]);
 });
+
+test.each([
+  ['in a small role is certain', 4, 'b1', {}],
+  ['in a larger one is in doubt', 5, 'b1', { repeatedGrant: 1 }],
+  ['of a new range is certain', 5, 'b3', {}],
+])('a grant beside others on its key: that %s', async (_, others, rangeEnd, doubts) => {
+  using file = BoltFile.open(scratch.file('empty'));
+  const grant = (key: string, end: string): RaftRequest =>
+    auth(1203, 'app', new ProtoWriter().bytes(2, Buffer.from(key)).bytes(3, Buffer.from(end)).finish());
+  const requests = [
+    auth(1200, 'app'),
+    ...Array.from({ length: others }, (__, at) => grant(`c${at}`, '')),
+    ...['b1', 'b2', rangeEnd].map((end) => grant('a', end)),
+  ];
+  const options = { onRow: () => undefined, etcdVersion: '3.7.1', signal: undefined };
+  expect((await applyRequests(file, requests, options)).applier.doubts).toEqual(doubts);
+});

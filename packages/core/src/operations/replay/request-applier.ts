@@ -91,7 +91,9 @@ export class RequestApplier {
   #carryOut(request: Exclude<RaftRequest, { kind: 'alarm' }>): void {
     const { caller } = request;
     if (request.kind === 'auth') {
+      const { uncertainGrants } = this.#auth;
       if (this.#rules.mayAdminister(caller) && this.#auth.apply(request.field, request.body)) this.authChanges++;
+      addDoubts(this.doubts, { repeatedGrant: this.#auth.uncertainGrants - uncertainGrants });
       return;
     }
     if (this.alarms.enforces(CORRUPT)) return;

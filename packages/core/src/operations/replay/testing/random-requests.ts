@@ -17,6 +17,8 @@ type Request = [path: string, body: object];
 const KEYS = ['a', 'a/1', 'a/2', 'ab', 'b', 'b/1', 'c'];
 const USERS = ['root', 'app'];
 const ROUND_REQUESTS = 50;
+/** A role with many permissions on few keys. No user has it, so a doubt about it leaves all else to be compared. */
+const CROWDED = 'crowded';
 const SET_UP: readonly Request[] = [
   ...USERS.flatMap((name): Request[] => [
     ['auth/user/add', { name, password: name }],
@@ -55,7 +57,9 @@ export async function expectReplayAgrees(version: string, rounds: number): Promi
     const doubts = await replayInto(replayed, entries, { etcdVersion: etcd.version });
     using ours = BoltFile.open(replayed);
     expect(await contentOf(ours, compactRevision), sent).toEqual(await contentOf(theirs, compactRevision));
-    if (etcd.version.startsWith('3.7')) expect(doubts).toEqual({ reversedRange: doubts.reversedRange });
+    const { reversedRange, repeatedGrant } = doubts;
+    if (repeatedGrant === undefined) expect(crowdedIn(ours), sent).toEqual(crowdedIn(theirs));
+    if (etcd.version.startsWith('3.7')) expect(doubts).toEqual({ reversedRange, repeatedGrant });
     expect(doubts.unknownUsers).toBeUndefined();
   }
   return [...client.errors].join('\n');
@@ -72,7 +76,16 @@ async function contentOf(file: BoltFile, above: number): Promise<object> {
   const { auth, authRoles, authUsers } = await AuthStore.read(file).encode();
   // A replay of etcd 3.4 hashes each password with a salt of its own, so each hash is compared as an empty field.
   const users = authUsers.map(({ value }) => latin1(value).replace(/<\$2.\$.{56}/, '\0')).sort();
-  return { rows, revision, compactRevision, alarms, leases: readLeases(file), auth, authRoles, users };
+  const roles = authRoles.filter(({ key }) => latin1(key) !== CROWDED);
+  return { rows, revision, compactRevision, alarms, leases: readLeases(file), auth, roles, users };
+}
+
+/** The order of the permissions on one key is left to etcd's sort. */
+function crowdedIn(file: BoltFile): string[] {
+  return AuthStore.read(file)
+    .permissionsOfRole(CROWDED)
+    .map((one) => JSON.stringify(one))
+    .sort();
 }
 
 class RandomClient {
@@ -127,10 +140,23 @@ class RandomClient {
       await this.send(this.#request(), this.#pick(...USERS));
     }
     for (const name of ['NOSPACE', 'CORRUPT']) await alarm('DEACTIVATE', name);
+    await this.#crowdRole();
     // etcd 3.4 stores its index only with a write of keys, so no lease may expire between the last one and the snapshot.
     if (this.#etcd.version.startsWith('3.4')) await this.send(['lease/revoke', { ID: 3 }]);
     await this.send(['kv/put', { key: btoa('round') }]);
     return this.#sent.join('\n');
+  }
+
+  /** Makes the role anew, with different ranges and then some repeated ones. Go sorts more than 12 in another way. */
+  async #crowdRole(): Promise<void> {
+    await this.send(['auth/role/delete', { role: CROWDED }]);
+    await this.send(['auth/role/add', { name: CROWDED }]);
+    const count = this.#pick(2, 4, 5, 14);
+    const ranges = Array.from({ length: count }, (_, at) => [this.#pick('a', 'b', 'c'), `d${at}`] as const);
+    for (const [key, end] of [...ranges, this.#pick(...ranges), this.#pick(...ranges)]) {
+      const perm = { permType: this.#pick('READ', 'WRITE', 'READWRITE'), key: btoa(key), range_end: btoa(end) };
+      await this.send(['auth/role/grant', { name: CROWDED, perm }]);
+    }
   }
 
   #request(): Request {
@@ -144,7 +170,7 @@ class RandomClient {
     return this.#authRequest();
   }
 
-  /** The users root and app stay, with their passwords and their own roles. Few permissions share a key, because etcd's sort is not stable. */
+  /** The users root and app stay, with their passwords and their own roles. These get so few permissions that etcd's sort keeps their order. */
   #authRequest(): Request {
     const [key, end] = this.#pick(['b/1', 'b0'], ['c', ''], ['c', '\0']);
     const range = { key: btoa(key), range_end: btoa(end) };
