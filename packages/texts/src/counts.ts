@@ -29,7 +29,13 @@ export function revisionOfTimeline(revision: number, timeline: number): Localize
   return { en: `${count} of timeline ${timeline}`, zh: `${count}（时间线 ${timeline}）` };
 }
 
-/** `5 to 1,200`. */
+/** `5 to 1,200`, or only `5`. */
 export function revisionRange(first: number, last: number): LocalizedText {
+  if (first === last) return { en: formatCount(first), zh: formatCount(first) };
   return { en: `${formatCount(first)} to ${formatCount(last)}`, zh: `${formatCount(first)} 至 ${formatCount(last)}` };
+}
+
+/** For the Chinese sentences of failures and warnings, whose numbers can be pasted into a command. */
+export function plainRangeZh(first: unknown, last: unknown): string {
+  return first === last ? String(first) : `${String(first)} 至 ${String(last)}`;
 }

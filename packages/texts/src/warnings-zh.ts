@@ -1,4 +1,5 @@
 import type { SentWarnings, Warning, WarningFacts, WarningId } from '@etcd-ops/core';
+import { plainRangeZh } from './counts.ts';
 import type { Language, LocalizedText } from './language.ts';
 
 const objects = ({ key, others }: { key: string; others: number }): string =>
@@ -9,7 +10,7 @@ function later({ laterTimeline, capturedTo, gapFirst, gapLast }: WarningFacts<'m
     return `时间线 ${laterTimeline} 的数据已到 revision ${capturedTo}，但没有可用的全量备份`;
   }
   if (gapLast === undefined) return `直到 revision ${capturedTo} 的对象无法使用`;
-  return `缺少 revision ${gapFirst} 至 ${gapLast}，其后的增量备份已到 ${capturedTo}`;
+  return `缺少 revision ${plainRangeZh(gapFirst, gapLast)}，其后的增量备份已到 ${capturedTo}`;
 }
 
 const megabytes = (bytes: number): string =>

@@ -132,7 +132,7 @@ const ROWS: readonly Row[] = [
     damage: ({ deltas }) => rmSync(deltas[1]!),
     code: 'NEWEST_NOT_RESTORABLE',
     exitCode: 5,
-    says: /Revision \d+ of timeline 1 .* revisions \d+ to \d+ are missing, though deltas behind them reach \d+/,
+    says: /Revision \d+ of timeline 1 .* revisions? [\d to]+ (is|are) missing, though deltas behind (it|them) reach \d+/,
     remedy: /--revision \d+ --timeline 1.*--allow-older/,
   },
   {
@@ -318,7 +318,7 @@ describe('restore', skipFor(reason), () => {
     const check = await runCli(['check', ...repository, '--no-etcd']);
     expect({ exitCode: check.exitCode, stdout: check.stdout }).toMatchObject({
       exitCode: 5,
-      stdout: expect.stringMatching(/FAIL +chains .* revisions \d+ to \d+ are missing/),
+      stdout: expect.stringMatching(/FAIL +chains .* revisions? [\d to]+ (is|are) missing/),
     });
     expect(left()).toEqual([]);
     for (const { exitCode, stdout, stderr } of [

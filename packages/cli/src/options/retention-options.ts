@@ -1,4 +1,5 @@
 import type { ClusterSpecInput } from '@etcd-ops/bus';
+import type { LocalizedText } from '@etcd-ops/texts';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, duration, text } from './flag.ts';
 import { presetFlags } from './preset-option.ts';
@@ -6,6 +7,21 @@ import { presetFlags } from './preset-option.ts';
 // The names of the core's policies, repeated here so that help and completion need not load the core.
 const POLICIES = ['LimitBased', 'KeepAlways', 'Exponential', 'KeepRules'] as const;
 const DELTA_RULES = ['with-base', 'newest-chain'] as const;
+
+const KEEP_RULES = ['keepLast', 'keepHourly', 'keepDaily', 'keepWeekly', 'keepMonthly', 'keepYearly', 'keepWithin'];
+
+/** Says why `--max-backups` does not count. It follows the core's `policyNameOf`. */
+function whyNotCounted(options: Readonly<Record<string, unknown>>): LocalizedText | undefined {
+  const policy = options['garbageCollectionPolicy'] as (typeof POLICIES)[number] | undefined;
+  if (policy === undefined && KEEP_RULES.some((key) => Number(options[key]) > 0)) {
+    return {
+      en: 'beside a --keep-... rule, only such rules count. To keep a number of the newest fulls as well, write --keep-last',
+      zh: '指定了 --keep-... 规则时，只按这些规则保留。若还要保留最新的若干份全量备份，请改用 --keep-last',
+    };
+  }
+  if (policy === undefined || policy === 'LimitBased') return undefined;
+  return { en: `the policy is ${policy}, and not LimitBased`, zh: `保留策略是 ${policy}，而不是 LimitBased` };
+}
 
 function keep(period: { en: string; zh: string }) {
   return count({
@@ -31,6 +47,7 @@ export const retentionFlags = {
   maxBackups: count({
     section: 'retention',
     default: 240,
+    whyIgnored: whyNotCounted,
     en: 'number of fulls kept by LimitBased',
     zh: 'LimitBased 最多保留多少份全量备份',
   }),

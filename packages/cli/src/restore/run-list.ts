@@ -30,6 +30,7 @@ import {
   fullsAndDeltas,
   ownText,
   renderTable,
+  revisionRange,
 } from '@etcd-ops/texts';
 import { describeOther, findForeign, LAYOUT_NAMES, otherLayoutLine } from '../layouts/other-layout.ts';
 import { readLayout } from '../layouts/read-layout.ts';
@@ -211,10 +212,12 @@ export function renderInventory(inventory: Inventory, terminalWidth?: number): s
 }
 
 function gapLine({ timeline, after, before }: Gap): string {
-  const [first, last] = [formatCount(after + 1), before === undefined ? undefined : formatCount(before - 1)];
+  const first = formatCount(after + 1);
+  const span =
+    before === undefined ? { en: `${first} onwards`, zh: `${first} 起` } : revisionRange(after + 1, before - 1);
   return ownText({
-    en: `Gap: timeline ${timeline}, revisions ${first} ${last === undefined ? 'onwards' : `to ${last}`} cannot be restored`,
-    zh: `缺口：时间线 ${timeline} 的 revision ${first} ${last === undefined ? '起' : `至 ${last} `}无法恢复`,
+    en: `Gap: timeline ${timeline}, ${before === after + 2 ? 'revision' : 'revisions'} ${span.en} cannot be restored`,
+    zh: `缺口：时间线 ${timeline} 的 revision ${span.zh}${before === undefined ? '' : ' '}无法恢复`,
   });
 }
 

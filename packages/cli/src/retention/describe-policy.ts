@@ -33,11 +33,11 @@ export function describeSettings(settings: PolicySettings): Record<string, numbe
 }
 
 const PERIODS: Readonly<Record<string, LocalizedText>> = {
-  keepHourly: { en: 'hours', zh: '个小时' },
-  keepDaily: { en: 'days', zh: '天' },
-  keepWeekly: { en: 'weeks', zh: '周' },
-  keepMonthly: { en: 'months', zh: '个月' },
-  keepYearly: { en: 'years', zh: '年' },
+  keepHourly: { en: 'hour', zh: '个小时' },
+  keepDaily: { en: 'day', zh: '天' },
+  keepWeekly: { en: 'week', zh: '周' },
+  keepMonthly: { en: 'month', zh: '个月' },
+  keepYearly: { en: 'year', zh: '年' },
 };
 
 function describeKeepRule(name: string, value: number): LocalizedText {
@@ -45,7 +45,10 @@ function describeKeepRule(name: string, value: number): LocalizedText {
     return { en: `fulls no older than ${describeDuration(value)}`, zh: `${describeDuration(value)} 以内的全量备份` };
   }
   const period = PERIODS[name];
-  return period === undefined
-    ? { en: `the newest ${value} fulls`, zh: `最新的 ${value} 个全量备份` }
-    : { en: `the newest full of each of ${value} ${period.en}`, zh: `${value} ${period.zh}中各自最新的全量备份` };
+  if (period === undefined) {
+    return { en: value === 1 ? 'the newest full' : `the newest ${value} fulls`, zh: `最新的 ${value} 个全量备份` };
+  }
+  return value === 1
+    ? { en: `the newest full of 1 ${period.en}`, zh: `1 ${period.zh}中最新的全量备份` }
+    : { en: `the newest full of each of ${value} ${period.en}s`, zh: `${value} ${period.zh}中各自最新的全量备份` };
 }

@@ -170,7 +170,7 @@ export function describeRemoval({ stage, losses }: Collection, { graceMs }: { gr
   const now = graceMs === 0 ? [...remove, ...mark] : remove;
   const later = graceMs === 0 ? [] : mark;
   const lost = losses.lost.slice(-3).map(({ timeline, from, to }) => {
-    const span = from === to ? { en: formatCount(from), zh: formatCount(from) } : revisionRange(from, to);
+    const span = revisionRange(from, to);
     return { en: `${span.en} of timeline ${timeline}`, zh: `时间线 ${timeline} 的 ${span.zh}` };
   });
   const sentences = [
@@ -312,9 +312,10 @@ function nameOf({ keys, kind }: RetentionDecision): string {
     });
   }
   if (parsed?.kind === 'delta') {
+    const span = revisionRange(parsed.first, parsed.last);
     return ownText({
-      en: `delta ${formatCount(parsed.first)} to ${formatCount(parsed.last)}, timeline ${parsed.timeline}`,
-      zh: `增量备份 ${formatCount(parsed.first)} 至 ${formatCount(parsed.last)}，时间线 ${parsed.timeline}`,
+      en: `delta ${span.en}, timeline ${parsed.timeline}`,
+      zh: `增量备份 ${span.zh}，时间线 ${parsed.timeline}`,
     });
   }
   if (parsed?.kind === 'leases') {

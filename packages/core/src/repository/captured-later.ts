@@ -1,4 +1,5 @@
 import { EtcdOpsError } from '../base/errors.ts';
+import { missingRevisionsText } from '../base/revisions-text.ts';
 import type { Inventory, TimelineInventory } from './inventory.ts';
 import { parseObjectKey } from './object-key.ts';
 import { Warning } from '../base/warnings.ts';
@@ -72,7 +73,8 @@ export function describeLater(later: CapturedLater): string {
     return `timeline ${laterTimeline} has rows up to revision ${capturedTo}, but no full that can be used${named}`;
   }
   if (resumesAt === undefined) return `objects that reach revision ${capturedTo} cannot be used${named}`;
-  return `revisions ${revision + 1} to ${resumesAt - 1} are missing, though deltas behind them reach ${capturedTo}${named}`;
+  const [gapFirst, gapLast] = [revision + 1, resumesAt - 1];
+  return `${missingRevisionsText(gapFirst, gapLast)}, though deltas behind ${gapFirst === gapLast ? 'it' : 'them'} reach ${capturedTo}${named}`;
 }
 
 /** Warns that a plan for the newest state ends before what was captured. */

@@ -1,4 +1,5 @@
 import { EtcdOpsError } from '../base/errors.ts';
+import { revisionsText } from '../base/revisions-text.ts';
 import { gapsOf, raisesOf, rangesOf, type Gap, type RestorableRange } from './coverage.ts';
 import type { Inventory, TimelineInventory } from './inventory.ts';
 import { parseObjectKey } from './object-key.ts';
@@ -134,12 +135,13 @@ function shortRanges(ranges: readonly RestorableRange[]): string {
     .join(', ');
 }
 
-/** Describes a gap as far as it is known: `revisions 101 to 199 were not captured`. */
+/** Describes a gap as far as it is known: `revisions 101 to 199 of timeline 1 are covered by no chain`. */
 export function describeGap(gap: Gap): string {
   const first = gap.after + 1;
   const captured = gap.capturedTo === undefined ? '' : `, though deltas hold some up to ${gap.capturedTo}`;
   if (gap.before === undefined) return `there is no unbroken chain from ${first} on${captured}`;
-  return `revisions ${first} to ${gap.before - 1} of timeline ${gap.timeline} are covered by no chain${captured}`;
+  const last = gap.before - 1;
+  return `${revisionsText(first, last)} of timeline ${gap.timeline} ${first === last ? 'is' : 'are'} covered by no chain${captured}`;
 }
 
 export function describeRanges(ranges: readonly RestorableRange[]): string {
@@ -148,7 +150,7 @@ export function describeRanges(ranges: readonly RestorableRange[]): string {
       range.fromTimeMs === undefined
         ? ''
         : `, ${new Date(range.fromTimeMs).toISOString()} to ${new Date(range.toTimeMs!).toISOString()}`;
-    return `revisions ${range.from} to ${range.to} (timeline ${range.timeline}${times})`;
+    return `${revisionsText(range.from, range.to)} (timeline ${range.timeline}${times})`;
   });
   const more = ranges.length > RANGES_NAMED_MAX ? `${ranges.length - RANGES_NAMED_MAX} older ranges, ` : '';
   return `${more}${named.join(', ')}`;

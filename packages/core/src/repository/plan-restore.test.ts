@@ -201,16 +201,14 @@ test('refuses the newest state when more was captured, unless an older one is ac
       code: 'NEWEST_NOT_RESTORABLE',
       exitCode: 5,
       message:
-        'Revision 20 of timeline 1 is the newest that can be restored, but more was captured: revisions 21 to 21 are missing, though deltas behind them reach 30',
+        'Revision 20 of timeline 1 is the newest that can be restored, but more was captured: revision 21 is missing, though deltas behind it reach 30',
       remedy: expect.stringMatching(/--revision 20 --timeline 1.*--allow-older/),
     }),
   );
   expect(planRestore(inventory, { kind: 'latest' }, { allowOlder: true })).toMatchObject({
     revision: 20,
     latestObservedMs: minute(20),
-    warnings: [
-      { text: 'More was captured than this: revisions 21 to 21 are missing, though deltas behind them reach 30.' },
-    ],
+    warnings: [{ text: 'More was captured than this: revision 21 is missing, though deltas behind it reach 30.' }],
   });
   expect(planRestore(inventory, { kind: 'revision', revision: 20 }).warnings.map(String)).toEqual([]);
 });

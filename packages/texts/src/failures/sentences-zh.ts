@@ -1,4 +1,5 @@
 import type { ErrorCode, FailureFacts } from '@etcd-ops/core';
+import { plainRangeZh } from '../counts.ts';
 import { DAMAGED_ZH } from './damage-sentences-zh.ts';
 import { ETCD_ZH } from './etcd-sentences-zh.ts';
 import { at, type FailureSentences } from './sentence.ts';
@@ -22,7 +23,7 @@ const REPOSITORY = {
     what: ({ revision, below, above, gapFirst, gapLast }) =>
       [
         revision === undefined ? '该 revision 无法恢复' : `revision ${revision} 无法恢复`,
-        ...(gapFirst === undefined ? [] : [`它位于缺口中（${gapFirst} 至 ${gapLast ?? '最新'} 没有备份）`]),
+        ...(gapFirst === undefined ? [] : [`它位于缺口中（${plainRangeZh(gapFirst, gapLast ?? '最新')} 没有备份）`]),
         ...(below === undefined ? [] : [`之前最近可恢复的是 ${below}`]),
         ...(above === undefined ? [] : [`之后最近可恢复的是 ${above}`]),
       ].join('；'),
@@ -45,7 +46,9 @@ const REPOSITORY = {
         ...(capturedTo === undefined
           ? []
           : [`但备份已到${laterTimeline === undefined ? '' : `时间线 ${laterTimeline} 的`} ${capturedTo}`]),
-        ...(gapFirst === undefined ? [] : [`${gapFirst} ${gapLast === undefined ? '起' : `至 ${gapLast} `}缺失`]),
+        ...(gapFirst === undefined
+          ? []
+          : [gapLast === undefined ? `${gapFirst} 起缺失` : `${plainRangeZh(gapFirst, gapLast)} 缺失`]),
         ...(key === undefined ? [] : [`不可用的对象${at(key)}`]),
       ].join('；'),
     why: '较新的备份无法恢复：中间的对象缺失或损坏。',

@@ -193,8 +193,8 @@ describe('revisions must match the name', () => {
   test.each([
     [[nine, nineToo], 9, 10, 'ends at revision 9'],
     [[], 9, 10, 'holds no event'],
-    [[ten], 9, 10, 'the revisions 9 to 9 are missing'],
-    [[nine, at(12)], 9, 12, 'the revisions 10 to 11 are missing'],
+    [[ten], 9, 10, 'revision 9 is missing'],
+    [[nine, at(12)], 9, 12, 'revisions 10 to 11 are missing'],
     [[nine, ten, nineToo], 9, 10, 'revision 9 comes behind revision 10'],
     [[nine, ten], 9, 9, 'its name ends at 9'],
     [[at(8), nine], 9, 9, 'revision 8 comes behind'],

@@ -1,3 +1,4 @@
+import { missingRevisionsText } from '../../base/revisions-text.ts';
 import { Yielder } from '../../base/yielding.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { DeltaEncoder, type FinishedDelta } from '../../formats/delta/delta-encoder.ts';
@@ -59,7 +60,7 @@ function requireNext(found: number, revision: number, last: number): void {
   if (found === revision + 1 && found <= last) return;
   if (found <= revision) throw damaged(`revision ${found} comes behind revision ${revision}`);
   if (found > last) throw damaged(`it holds revision ${found}, and its name ends at ${last}`);
-  throw damaged(`the revisions ${revision + 1} to ${found - 1} are missing`);
+  throw damaged(missingRevisionsText(revision + 1, found - 1));
 }
 
 class Piece {

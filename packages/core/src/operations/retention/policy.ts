@@ -104,9 +104,9 @@ export function describeRule(rule: RetentionRule): string {
     case 'always':
       return 'the policy keeps everything';
     case 'last':
-      return `among the newest ${rule.count} fulls`;
+      return rule.count === 1 ? 'the newest full' : `among the newest ${rule.count} fulls`;
     case 'each':
-      return `the newest of its ${rule.period}, for ${rule.count} ${rule.period}s`;
+      return `the newest of its ${rule.period}, for ${rule.count} ${rule.period}${rule.count === 1 ? '' : 's'}`;
     case 'within':
       return `younger than ${describeDuration(rule.durationMs)}`;
     case 'exponential':
