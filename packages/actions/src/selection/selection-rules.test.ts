@@ -2,6 +2,7 @@ import { openFileMoment, selectedMoment, spanOf, type KeyRange, type Moment } fr
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { scopeOf } from '@etcd-ops/undo/deletions';
+import { resolveSelection } from '@etcd-ops/undo/undelete';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applyRestoreToFile } from '../restore/apply-restore.ts';
@@ -47,6 +48,8 @@ const PLAIN = [
   'b',
   'b/a',
   '/registry',
+  '/registry/pods',
+  '/registry/pods/shop/shop/deeper',
   '/registry2/pods/shop/shop',
 ];
 const ALL = [...PLAIN, ...OBJECTS.map(({ key }) => key)].sort();
@@ -175,10 +178,22 @@ test.for<KeysRequest>([
   { fromKey: true },
   { key: 'a', prefix: 'a' },
   { key: 'a', end: 'b', fromKey: true },
+  { prefix: 'a', fromKey: true },
   { prefix: 'a', kind: ['po'] },
 ])('%j is refused, and not taken for more keys', async (request) => {
   await expect(selectKeys(request, { sources })).rejects.toMatchObject({ code: 'USAGE' });
 });
+
+test('a read without words has all keys', async () => {
+  await expectRead({}, ALL);
+});
+
+test.for([{}, { keys: ['a'], prefix: 'a' }, { keys: ['a'], namespaces: ['shop'] }, { prefix: '', kinds: ['po'] }])(
+  'an undo does not choose between the ways of %j',
+  (words) => {
+    expect(resolveSelection({ ...words, registryPrefixes: ['/registry'] })).toBeUndefined();
+  },
+);
 
 test('a restore of some prefixes has exactly their keys', async () => {
   const repository = new TestRepository(scratch.file('backups'));

@@ -78,6 +78,15 @@ test('a list reads only its namespace, and names what it leaves out', async () =
   expect(read).toEqual(['/registry/pods/shop/sealed', '/registry/pods/shop/web']);
 });
 
+test.for([
+  'labelSelector=app in shop',
+  'fieldSelector=spec.other=1',
+  'fieldSelector=metadata.name',
+  `continue=${Buffer.from('pods/other/a').toString('base64url')}`,
+])('a list with %s is refused, and not taken for more objects', async (query) => {
+  await expect(open().get(`/api/v1/namespaces/shop/pods?${query}`)).rejects.toMatchObject({ code: 400 });
+});
+
 test('a streamed list ends with a bookmark, and a watch from a revision is silent', async () => {
   const { get } = open();
   const { body, isWatch } = await get('/api/v1/namespaces/other/pods?watch=true&sendInitialEvents=true');
