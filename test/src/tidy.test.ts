@@ -21,6 +21,7 @@ import {
   noMachineIsNamed,
   noModuleIsReplaced,
   noPackageServerIsNamed,
+  noPatternSearchesForItsEnd,
   noTestIsRetried,
   skipsSayWhy,
   noTestRunsAlone,
@@ -307,6 +308,13 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [file('docs/a.md', joined('(/home', '/anna/etcd)'))],
       [file('docs/a.md', joined('/Users', '/anna'))],
     ],
+  },
+  'no pattern searches for a run at the end of a text': {
+    rule: noPatternSearchesForItsEnd,
+    good: [source('packages/core/src/a.ts', String.raw`a.replace(/(?<!\d)\d+$/, '').replace(/^\d+$/, '');`)],
+    bad: [String.raw`/\d+$/`, String.raw`/\/+$/`, String.raw`/([^/]+)\/[^/]*$/`].map((pattern) => [
+      source('packages/core/src/a.ts', `a.replace(${pattern}, '');`),
+    ]),
   },
   'a disabled lint rule says why': {
     rule: disabledLintRulesSayWhy,

@@ -71,7 +71,7 @@ export function taskSubject(task: TaskAddress): string {
 /** Matches the tasks of a kind for one cluster, and for one destination, whatever their ids are. */
 export function laneFilter(lane: Omit<TaskAddress, 'id'>): string {
   const subject = taskSubject({ ...lane, id: 'id' });
-  return KINDS_WITH_ID.includes(lane.kind) ? subject.replace(/[^.]+$/, '*') : subject;
+  return KINDS_WITH_ID.includes(lane.kind) ? subject.replace(/(?<![^.])[^.]+$/, '*') : subject;
 }
 
 /** Last part of the subject, which separates tasks of one kind and cluster that may wait at the same time. */

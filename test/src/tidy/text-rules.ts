@@ -102,3 +102,11 @@ export const noCodeBranchesOnLanguage: Rule = (files) =>
       ...(COMPARES_LANGUAGE.test(text) ? [`${path} compares the language; pick from { en, zh } or a table`] : []),
       ...(TAKES_TWO_TEXTS.test(text) ? [`${path} takes the languages as two parameters; take a LocalizedText`] : []),
     ]);
+
+/** Such a pattern reads a long run again from each of its letters, and the name of a key can have a million. */
+export const noPatternSearchesForItsEnd: Rule = (files) =>
+  find(
+    files,
+    (path) => /^(?:packages|services)\//.test(path) && isTypeScript(path) && !isTestFile(path),
+    /(?<=[(=] ?)\/\(?(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[\w ])[+*](?:\\.|\[[^\]\n]*\]|[^/\\[\n])*\$\//g,
+  ).map(({ file, found }) => `${file.path} has ${found}, which takes quadratic time; begin it with ^ or a lookbehind`);

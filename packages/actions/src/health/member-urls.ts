@@ -43,7 +43,7 @@ export function isAmong(endpoint: string, urls: readonly string[]): boolean {
 
 /** Removes a trailing slash, so that two spellings of an endpoint compare equal. */
 export function plainEndpoint(url: string): string {
-  return url.replace(/\/+$/, '').toLowerCase();
+  return url.replace(/(?<!\/)\/+$/, '').toLowerCase();
 }
 
 export function sharesPeerUrl(one: Pick<MemberInfo, 'peerUrls'>, other: Pick<MemberInfo, 'peerUrls'>): boolean {

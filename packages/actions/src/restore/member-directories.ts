@@ -100,7 +100,7 @@ function memberAt(
 export function placeFor(path: string, name: string, several: boolean): string {
   const file = fileName(name);
   if (path.includes(NAME_PLACE)) return path.replaceAll(NAME_PLACE, file);
-  return several ? `${path.replace(/\/+$/, '')}-${file}` : path;
+  return several ? `${path.replace(/(?<!\/)\/+$/, '')}-${file}` : path;
 }
 
 /** Applies etcdctl's rule: the URLs that a member advertises must be those of its name in the initial cluster. */

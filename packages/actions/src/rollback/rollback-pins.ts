@@ -67,7 +67,7 @@ export async function unfinishedRollback(
   const target = pins.findLast(
     ({ id, until = '' }) => id.endsWith(`-${tags.target}`) && Date.parse(until) > Date.now(),
   );
-  const present = pins.find(({ id }) => id === target?.id.replace(/[^-]+$/, tags.present));
+  const present = pins.find(({ id }) => id === target?.id.replace(/(?<![^-])[^-]+$/, tags.present));
   return target && present && { target, present };
 }
 

@@ -22,7 +22,7 @@ export async function blockedWorkloads(
   );
   const blocked: NonNullable<UndeleteResult['blockedWorkloads']> = [];
   for (const [namespace = '', own] of [...Map.groupBy(workloads, (one) => one.namespace)].slice(0, LISTED_MAX)) {
-    const kindPrefix = own[0]!.kindPrefix.replace(/[^/]+\/$/, 'events/');
+    const kindPrefix = own[0]!.kindPrefix.replace(/(?<=\/)[^/]+\/$/, 'events/');
     // The objects are back, so a user who may not read events only misses this hint.
     const events = await orError(() => live.list({ plural: 'events', group: '', kindPrefix }, namespace));
     const refusals = (Array.isArray(events) ? events : [])

@@ -11,7 +11,7 @@ export interface FullProgress {
  * skipped.
  */
 export function followProgress(bus: Bus, cluster: string, receiver: FullProgress): Disposable {
-  const subject = progressSubject('full', cluster, 'any').replace(/[^.]+$/, '*');
+  const subject = progressSubject('full', cluster, 'any').replace(/(?<![^.])[^.]+$/, '*');
   const subscription = bus.nc.subscribe(subject, {
     callback: (error, message) => {
       if (error !== null) return;

@@ -11,7 +11,7 @@ const REPLICAS_MAX = 10_000;
  * Source: kubernetes/pkg/controller/statefulset/stateful_set_utils.go.
  */
 export function claimKeysOf(location: ObjectLocation, object: JsonObject): string[] {
-  const folder = location.kindPrefix.replace(/[^/]+\/$/, `persistentvolumeclaims/${location.namespace}/`);
+  const folder = location.kindPrefix.replace(/(?<=\/)[^/]+\/$/, `persistentvolumeclaims/${location.namespace}/`);
   const named = referencesOf(location, object).flatMap(({ key }) => (key.startsWith(folder) ? key : []));
   if (location.kind !== 'StatefulSet') return named;
   const first = Number(fieldAt(object, 'spec', 'ordinals', 'start') ?? 0);

@@ -64,7 +64,7 @@ export function oldRepository(old: string, now: string): OldPlace | undefined {
 }
 
 function wayTo(old: string, flag: string | undefined): LocalizedText {
-  const aside = `mv ${visibleShellWord(old)} ${visibleShellWord(`${old.replace(/[\p{Cc}\s"']+$/u, '')}-old`)}`;
+  const aside = `mv ${visibleShellWord(old)} ${visibleShellWord(`${old.replace(/(?<![\p{Cc}\s"'])[\p{Cc}\s"']+$/u, '')}-old`)}`;
   if (flag === undefined) {
     return { en: `Give it a plain name, and use that: ${aside}.`, zh: `请改为普通名称后使用：${aside}。` };
   }

@@ -15,7 +15,7 @@ const OWN_FINALIZER = 'kubernetes';
 /** Source of the conditions and their words: pkg/controller/namespace/deletion/status_condition_utils.go in Kubernetes. */
 const CONTENT_REMAINING = 'NamespaceContentRemaining';
 const FINALIZERS_REMAINING = 'NamespaceFinalizersRemaining';
-const REMAINING_KIND = /([a-z0-9-]+)\.([a-z0-9.-]*) has \d+ resource instances/g;
+const REMAINING_KIND = /(?<![a-z0-9.-])([a-z0-9-]+)\.([a-z0-9.-]*) has \d+ resource instances/g;
 
 export type StoredKind = Pick<ObjectLocation, 'plural' | 'group' | 'kindPrefix'>;
 

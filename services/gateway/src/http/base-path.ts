@@ -1,6 +1,6 @@
 /** Returns the path below which browsers reach this server, without a slash at its end: `/etcd`, or '' at the root. */
 export function basePathOf(url: string | undefined): string {
-  return url === undefined ? '' : new URL(url).pathname.replace(/\/+$/, '');
+  return url === undefined ? '' : new URL(url).pathname.replace(/(?<!\/)\/+$/, '');
 }
 
 /** Our own paths, which a base such as `/api` also begins. */

@@ -37,7 +37,7 @@ export class EtcdFlags {
     this.#script = this.#words
       .slice(1)
       .join('\n')
-      .replaceAll(/^\s*#.*$/gm, '');
+      .replaceAll(/^[ \t]*#.*$/gm, '');
     if (!this.#variables.has('HOSTNAME')) this.#variables.set('HOSTNAME', pod.name);
     const assigned = new Map<string, string>();
     for (const [, name = '', word = ''] of this.#script.matchAll(ASSIGNMENT)) {

@@ -51,7 +51,7 @@ export async function findScalings(
     accidents.push({
       id: deletionId(timeline, revision + 1, set),
       what: 'keys',
-      name: key.replace(/\d+$/, ''),
+      name: key.replace(/(?<!\d)\d+$/, ''),
       objects: namesOfObjects(claims.map((one) => one.location)),
       keys: claims.length,
       weight: WEIGHT.heavy,

@@ -21,7 +21,7 @@ export async function findUninstall(
   if (marked !== undefined) return marked;
   for (const record of records.filter(({ removal }) => removal.object!.uid === undefined).slice(-COUNTED_MAX)) {
     const { key, began } = record.removal;
-    if ((await cluster.count(key.replace(/\d+$/, ''), began)) === 0) return record;
+    if ((await cluster.count(key.replace(/(?<!\d)\d+$/, ''), began)) === 0) return record;
   }
   return undefined;
 }

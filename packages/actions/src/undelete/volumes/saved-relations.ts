@@ -24,7 +24,7 @@ export class SavedRelations {
   async usersOf(claim: string): Promise<string[]> {
     const { moment, registryPrefixes } = this.#saved;
     for (const plural of USER_FOLDERS) {
-      const folder = claim.replace(/[^/]+\/([^/]+)\/[^/]+$/, `${plural}/$1/`);
+      const folder = claim.replace(/(?<=\/)[^/]+\/([^/]+)\/[^/]+$/, `${plural}/$1/`);
       if (this.#readFolders.has(folder)) continue;
       this.#readFolders.add(folder);
       for await (const { key, value, modRevision } of moment.range?.(prefixRange(Buffer.from(folder, 'latin1'))) ??

@@ -48,7 +48,7 @@ export function orderOf(
   { wanted, moment, root, fileFolder = 'snapshot', safeBump }: Answers,
   peers: readonly Peer[],
 ): RestoreOrder {
-  const folder = root.replace(/\/+$/, '');
+  const folder = root.replace(/(?<!\/)\/+$/, '');
   return {
     ...(moment === undefined ? {} : { revision: moment.revision, timeline: moment.timeline }),
     members: (isWholeCluster(wanted) ? peers : [LONE]).map(({ name, peerUrl }) => ({

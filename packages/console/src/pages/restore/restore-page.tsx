@@ -82,7 +82,7 @@ function Wizard({
     safeBump,
     fileFolder: `snapshot-${openedAt}`,
     // Directories of an earlier attempt have other data than those of the next one, and must not be mixed with them.
-    root: wanted === 'hosts' ? `${root.replace(/\/+$/, '')}/restore-${openedAt}` : root,
+    root: wanted === 'hosts' ? `${root.replace(/(?<!\/)\/+$/, '')}/restore-${openedAt}` : root,
   };
   const [typedPeers, setPeers] = useKept<string | undefined>('peers', undefined);
   const known = votersOf(state?.members ?? []);

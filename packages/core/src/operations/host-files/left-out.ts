@@ -17,7 +17,7 @@ export async function isEtcdData(path: Buffer): Promise<boolean> {
 export function isExcluded(path: string, patterns: readonly string[]): boolean {
   const names = path.split('/');
   return patterns.some((given) => {
-    const pattern = given.replace(/^\.\//, '').replace(/\/+$/, '');
+    const pattern = given.replace(/^\.\//, '').replace(/(?<!\/)\/+$/, '');
     const compared = pattern.startsWith('/') ? [path] : names.map((_, start) => names.slice(start).join('/'));
     return compared.some((end) => end === pattern || matchesGlob(end, pattern));
   });

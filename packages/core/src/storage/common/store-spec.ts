@@ -195,7 +195,7 @@ export function resolveStorePaths(spec: StoreSpec, directory: string): StoreSpec
 
 /** Identifies a store's location, as far as the configuration shows it. */
 export function storePlace(spec: StoreSpec): string {
-  if (spec.provider === 'Local') return `Local ${spec.bucket.replace(/(?<=.)\/+$/, '')}`;
+  if (spec.provider === 'Local') return `Local ${spec.bucket.replace(/(?<=^\/|[^/])\/+$/, '')}`;
   const { provider, bucket, prefix = '', endpoint = '' } = spec;
   const { placeSetting = '' } = providerOf(provider);
   const owner = (spec as Readonly<Record<string, unknown>>)[placeSetting];
