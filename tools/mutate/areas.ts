@@ -20,7 +20,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
   operator: {
     files: [
       ...inFolder('services/operator/src/restore', 'advance-restore member-pods plan-members restore-target'),
-      'services/operator/src/volume-job/swap-volume.ts',
+      ...inFolder('services/operator/src/volume-job', 'fill-volume swap-volume'),
     ],
     tests: ['services/operator/src/{restore,volume-job}/*.test.ts'],
   },

@@ -4,7 +4,7 @@ import { describeFaults, ENDLESS_LOOP, verdictOf } from './faults.ts';
 test('a fault is caught by a failure or an endless loop, and never by the clock', () => {
   const failures = ['expected 1 to be 2', ENDLESS_LOOP, undefined, 'timed out', 'Test timed out in 360000ms.'];
   const faults = failures.map((failure, at) => {
-    const place = { id: String(at), name: String(at), path: 'a.ts', line: at + 1 };
+    const place = { id: String(at), name: String(at), path: 'a.ts', line: at + 1, lineHash: 0 };
     return { ...place, original: 'a', replacement: 'true', verdict: verdictOf(failure), reason: failure ?? 'passes' };
   });
   const lines = describeFaults('area', faults).split('\n');

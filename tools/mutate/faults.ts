@@ -7,6 +7,8 @@ export interface Fault {
   name: string;
   path: string;
   line: number;
+  /** Of the text of its line. It chooses the sample, which changes elsewhere in the file therefore leave as it is. */
+  lineHash: number;
   original: string;
   replacement: string;
 }
@@ -33,12 +35,13 @@ export function describeFaults(area: string, faults: readonly TriedFault[]): str
   const sorted = faults.toSorted((left, right) => left.path.localeCompare(right.path) || left.line - right.line);
   const having = (verdict: Verdict): TriedFault[] => sorted.filter((fault) => fault.verdict === verdict);
   const [caught, missed, undecided] = [having('caught'), having('missed'), having('undecided')];
-  const lines = [...missed, ...undecided].map(
-    ({ path, line, reason, original, replacement }) =>
-      `${path}:${line} (${short(reason)}) ${short(original)}  =>  ${short(replacement)}`,
-  );
+  const lines = [...missed, ...undecided].map((fault) => `${describeFault(fault)}  (${short(fault.reason)})`);
   const counts = `${caught.length} caught, ${missed.length} missed, ${undecided.length} undecided by a timeout`;
   return [...lines, `${area}: of ${faults.length} faults, ${counts}`].join('\n');
+}
+
+export function describeFault({ path, line, original, replacement }: Fault): string {
+  return `${path}:${line} ${short(original)}  =>  ${short(replacement)}`;
 }
 
 function short(text: string): string {

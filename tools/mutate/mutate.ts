@@ -6,7 +6,7 @@ import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { kindOfTest } from '../test/test-tiers.ts';
 import { AREAS } from './areas.ts';
-import { describeFaults, type TriedFault } from './faults.ts';
+import { describeFault, describeFaults, type TriedFault } from './faults.ts';
 import { plantFaults } from './plant-faults.ts';
 import { Trials } from './try-faults.ts';
 import { WarmWorker, writeStubs } from './warm-worker.ts';
@@ -28,12 +28,15 @@ if (!areCounts || !names.every((name) => Object.hasOwn(AREAS, name))) {
   process.exit(2);
 }
 
+// The workers have process groups of their own, which are ended at the exit.
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130));
+
 const copy = join(values.reports, 'checkout');
 for (const name of names) {
   copyCheckout();
   writeStubs(copy);
   try {
-    console.log(describeFaults(name, await tryArea(name)));
+    await tryArea(name);
   } catch (error) {
     console.error(`${name}: ${String(error)}`);
     process.exitCode = 1;
@@ -41,12 +44,12 @@ for (const name of names) {
 }
 rmSync(copy, { recursive: true });
 
-async function tryArea(name: string): Promise<TriedFault[]> {
+async function tryArea(name: string): Promise<void> {
   const { files, tests } = AREAS[name]!;
   const report = join(values.reports, `${name}.json`);
   const earlier = values.again && existsSync(report) ? (JSON.parse(readFileSync(report, 'utf8')) as TriedFault[]) : [];
   const caught = new Map(earlier.filter(({ verdict }) => verdict === 'caught').map((fault) => [fault.name, fault]));
-  const planted = await plantFaults(files, { root: copy, stryker: values.stryker, every: Number(values.every) });
+  const planted = await plantFaults(files, { root: copy, stryker: values.stryker });
 
   using workers = new DisposableStack();
   const pool = Array.from({ length: Number(values.workers) }, () => workers.use(new WarmWorker(copy)));
@@ -63,15 +66,24 @@ async function tryArea(name: string): Promise<TriedFault[]> {
   console.log(`${name}: running ${testFiles.length} test files without a fault`);
   await shareOut(testFiles, (path, worker) => trials.learn(join(copy, path), worker));
 
-  const tried = planted.flatMap((fault) => caught.get(fault.name) ?? []);
-  const open = planted.filter((fault) => !caught.has(fault.name) && !trials.isConstant(fault));
+  const faults = planted.filter((fault) => !trials.isConstant(fault));
+  const unreached = faults.filter((fault) => !trials.isReached(fault));
+  writeFileSync(
+    join(values.reports, `${name}-unreached.txt`),
+    unreached.map((one) => `${describeFault(one)}\n`).join(''),
+  );
+  console.log(`${name}: all lines have ${faults.length} faults, of which no test reaches ${unreached.length}`);
+
+  const sample = faults.filter(({ lineHash }) => lineHash % Number(values.every) === 0);
+  const tried = sample.flatMap((fault) => caught.get(fault.name) ?? []);
+  const open = sample.filter((fault) => !caught.has(fault.name));
   console.log(`${name}: trying ${open.length} faults`);
   await shareOut(open, async (fault, worker) => {
     tried.push(await trials.try(fault, worker));
     // An interrupted run can be continued with --again.
     writeFileSync(report, JSON.stringify(tried, undefined, 2));
   });
-  return tried;
+  console.log(describeFaults(name, tried));
 }
 
 /** The links between the packages are copied as they are, so that a test also sees a fault in another package. */

@@ -23,13 +23,10 @@ interface Instrumenter {
 /** Nearly all strings are texts for people, and the compiler refuses most emptied objects and invented arrays. */
 const LEFT_OUT = ['StringLiteral', 'ObjectLiteral', 'ArrayDeclaration'];
 
-/**
- * Rewrites files below `root`, so that each fault can be switched on while they run. A line is chosen by its text, so that changes
- * elsewhere in its file leave the sample as it is.
- */
+/** Rewrites files below `root`, so that each fault within one line can be switched on while they run. */
 export async function plantFaults(
   paths: readonly string[],
-  { root, stryker, every }: { root: string; stryker: string; every: number },
+  { root, stryker }: { root: string; stryker: string },
 ): Promise<Fault[]> {
   const main = join(stryker, 'node_modules', '@stryker-mutator', 'instrumenter', 'dist', 'src', 'index.js');
   const library = (await import(pathToFileURL(main).href)) as { Instrumenter: new (log: object) => Instrumenter };
@@ -38,20 +35,47 @@ export async function plantFaults(
   const sources = [...linesOf].map(([name, lines]) => ({
     name,
     content: lines.join('\n'),
-    mutate: lines.flatMap((text, line) =>
-      crc32(text.trim()) % every === 0 ? { start: { line, column: 0 }, end: { line, column: text.length } } : [],
-    ),
+    mutate: lines.map((text, line) => ({ start: { line, column: 0 }, end: { line, column: text.length } })),
   }));
   const options = { plugins: null, excludedMutations: LEFT_OUT, ignorers: [] };
   const { files, mutants } = await instrumenter.instrument(sources, options);
-  for (const { name, content } of files) writeFileSync(join(root, name), content);
-  return mutants
+  const faults = mutants
     .filter(({ status }) => status !== 'Ignored')
     .map(({ id, fileName: path, location: { start, end }, replacement }) => {
       const lines = linesOf.get(path)!;
       const text = lines[start.line]!;
       const twinsBefore = lines.slice(0, start.line).filter((other) => other === text).length;
       const name = JSON.stringify([path, text, twinsBefore, start.column, end.column, replacement]);
-      return { id, name, path, line: start.line + 1, original: text.slice(start.column, end.column), replacement };
+      const original = text.slice(start.column, end.column);
+      return { id, name, path, line: start.line + 1, lineHash: crc32(text.trim()), original, replacement };
     });
+  for (const { name, content } of files) writeFileSync(join(root, name), withNotedValues(content, faults));
+  return faults;
+}
+
+/** Matches a condition that changes something: by an assignment, or by a call that is not known to be a mere question. */
+const HAS_EFFECT =
+  /[^=!<>]=[^=>]|\+\+|--|await |(?<![\w#])(?!#?(?:is|has)(?:[A-Z]|\()|(?:includes|startsWith|endsWith|equals|some|every)\()[\w#]+(?:\?\.)?\(/;
+
+/**
+ * Lets each condition report its value to `noteValue` of `take-turn.ts`. To put `false` in place of a condition changes nothing for a test in
+ * which it is never true, so that test need not run.
+ */
+export function withNotedValues(
+  code: string,
+  faults: readonly Pick<Fault, 'id' | 'original' | 'replacement'>[],
+): string {
+  const constants = new Map(
+    faults
+      .filter(({ original, replacement }) => /^(?:true|false)$/.test(replacement) && !HAS_EFFECT.test(original))
+      .map(({ id, replacement }) => [id, replacement === 'true']),
+  );
+  return code.replaceAll(/\((stryCov_9fa48\(([^)]*)\)), /g, (whole, count: string, ids: string) => {
+    const own = (JSON.parse(`[${ids}]`) as string[]).flatMap((id) =>
+      constants.has(id) ? [[id, constants.get(id)]] : [],
+    );
+    return own.length === 0
+      ? whole
+      : `(${count}, globalThis.noteValue?.(${JSON.stringify(own)}) ?? ((value) => value))(`;
+  });
 }

@@ -30,6 +30,16 @@ for (const event of ['unhandledRejection', 'uncaughtException']) {
   process.on(event, (error: unknown) => void (outcome.stray ??= String(error)));
 }
 
+Reflect.set(globalThis, 'noteValue', (constants: [id: string, value: boolean][]) => {
+  const { activeMutant, currentTestId } = switches;
+  if (activeMutant !== undefined || currentTestId === undefined) return undefined;
+  return (value: unknown): unknown => {
+    const changes = ((outcome.changesOf ??= {})[currentTestId] ??= {});
+    for (const [id, constant] of constants) changes[id] ||= value !== constant;
+    return value;
+  };
+});
+
 export async function takeTurn(): Promise<void> {
   // The outcome is sent only now, when the last file has removed what it had set up.
   socket.write(`${JSON.stringify(outcome)}\n`);

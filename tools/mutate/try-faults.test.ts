@@ -3,7 +3,7 @@ import type { Fault } from './faults.ts';
 import { Trials, type Worker } from './try-faults.ts';
 import type { Outcome, Turn } from './turns.ts';
 
-/** Each file has one test `first` and one `second`, and only the second comes by the faults 1 and 2. */
+/** Each file has one test `first` and one `second`, and only the second comes by faults. Number 4 would change nothing for it. */
 async function learn(failureOf: (turn: Turn) => string | undefined) {
   const turns: string[] = [];
   const worker: Worker = {
@@ -12,7 +12,12 @@ async function learn(failureOf: (turn: Turn) => string | undefined) {
       const failure = failureOf(turn);
       if (failure !== undefined) return { failure, failedTest: 'second', msOf: {} };
       const msOf = { first: 0, second: turn.file === 'slow' ? 1e6 : 1 };
-      return { msOf, hitsOf: { second: { 1: 1, 2: 1 } }, atLoad: ['2', '3'] };
+      return {
+        msOf,
+        hitsOf: { second: { 1: 1, 2: 1, 4: 1 } },
+        changesOf: { second: { 1: true, 4: false } },
+        atLoad: ['2', '3'],
+      };
     },
   };
   const trials = new Trials([]);

@@ -7,7 +7,7 @@ export interface Worker {
 }
 
 /** What a test file does without a fault. */
-interface TestFile extends Required<Pick<Outcome, 'msOf' | 'hitsOf'>> {
+interface TestFile extends Required<Pick<Outcome, 'msOf' | 'hitsOf' | 'changesOf'>> {
   file: string;
   setUpMs: number;
   /** By the name of a test that has caught a fault. One that needs the tests before it would fail without any fault. */
@@ -32,16 +32,12 @@ export class Trials {
   /** @throws Error when the file fails without a fault. */
   async learn(file: string, worker: Worker): Promise<void> {
     const startedMs = performance.now();
-    const {
-      failure,
-      msOf,
-      hitsOf = {},
-      atLoad = [],
-    } = await worker.run({ file, sources: this.#sources }, FIRST_RUN_MS_MAX);
+    const outcome = await worker.run({ file, sources: this.#sources }, FIRST_RUN_MS_MAX);
+    const { failure, msOf, hitsOf = {}, changesOf = {}, atLoad = [] } = outcome;
     if (failure !== undefined) throw new Error(`${file} fails without a fault: ${failure}`);
     const setUpMs = performance.now() - startedMs - sum(Object.values(msOf));
     for (const id of atLoad) this.#atLoad.add(id);
-    this.#files.push({ file, msOf, hitsOf, setUpMs, passesAlone: new Map(), catches: new Map() });
+    this.#files.push({ file, msOf, hitsOf, changesOf, setUpMs, passesAlone: new Map(), catches: new Map() });
   }
 
   /** Whether its place runs only while its module loads, where it cannot be switched on. */
@@ -49,9 +45,14 @@ export class Trials {
     return this.#atLoad.has(id) && !this.#files.some(({ hitsOf }) => Object.values(hitsOf).some((hits) => id in hits));
   }
 
+  /** Whether any test could notice the fault. That is known without a run. */
+  isReached(fault: Fault): boolean {
+    return this.#files.some((known) => testsFor(fault, known).length > 0);
+  }
+
   async try(fault: Fault, worker: Worker): Promise<TriedFault> {
     const runs = this.#files.flatMap((known) => {
-      const tests = Object.keys(known.hitsOf).filter((test) => fault.id in known.hitsOf[test]!);
+      const tests = testsFor(fault, known);
       if (tests.length === 0) return [];
       const chosen = tests.includes(SET_UP) ? undefined : tests;
       return { known, tests: chosen, cost: msFor(known, chosen) / (1 + 3 * (known.catches.get(fault.path) ?? 0)) };
@@ -81,6 +82,10 @@ export class Trials {
     }
     return known.passesAlone.get(failedTest) === true ? failure : (await run({ fault })).failure;
   }
+}
+
+function testsFor({ id }: Fault, { hitsOf, changesOf }: TestFile): string[] {
+  return Object.keys(hitsOf).filter((test) => id in hitsOf[test]! && changesOf[test]?.[id] !== false);
 }
 
 function msFor({ setUpMs, msOf }: TestFile, tests: readonly string[] = Object.keys(msOf)): number {

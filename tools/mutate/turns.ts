@@ -17,6 +17,8 @@ export interface Outcome {
   msOf: Record<string, number>;
   /** In a turn without a fault: how often each test came by the place of each fault. */
   hitsOf?: Record<string, Record<string, number>>;
+  /** In such a turn: whether a constant in place of a condition would have changed its value, by test and fault. */
+  changesOf?: Record<string, Record<string, boolean>>;
   /** In such a turn: the faults whose place ran outside of any test file. */
   atLoad?: string[];
 }

@@ -72,10 +72,12 @@ async function start(root: string) {
   const end = (): void => {
     if (hasEnded) return;
     hasEnded = true;
+    process.off('exit', end);
     if (child.exitCode === null) process.kill(-child.pid!, 'SIGKILL');
     server.close();
     rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
   };
+  process.once('exit', end);
   const [socket] = (await once(server, 'connection', { signal: AbortSignal.timeout(START_MS_MAX) })) as [Socket];
   const lines = createInterface({ input: socket.on('error', () => undefined) })[Symbol.asyncIterator]();
   const next = async (limitMs: number): Promise<Outcome> => {
