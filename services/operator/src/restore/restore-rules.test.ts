@@ -45,6 +45,7 @@ async function turn(cluster: ModelCluster, die: number): Promise<void> {
 }
 
 const dice = fc.noBias(fc.infiniteStream(fc.nat(8 * 15 - 1)));
+const shuffled = (): Iterator<number, undefined> => fc.sample(dice, 1)[0]!;
 const policies = fc.constantFrom('Parallel', 'OrderedReady');
 
 async function runUntil(
@@ -87,7 +88,7 @@ test.for([
 ] as const)('a %s without progress is given %i minutes, and leads to %s', async ([step, minutes, next]) => {
   const cluster = new ModelCluster('Parallel');
   const state = (): string | undefined => cluster.task.status?.[cluster.isOver ? 'phase' : 'step'];
-  await runUntil(cluster, fc.sample(dice, 1)[0]!, () => state() === step);
+  await runUntil(cluster, shuffled(), () => state() === step);
   for (const [passedMs, expected] of [
     [minutes * MINUTE_MS - 1_000, step],
     [2_000, next],
@@ -98,11 +99,82 @@ test.for([
   }
 });
 
+const OTHER_ETCD = 'http://etcd-0.etcd.bank.svc:2379';
+
+/** Returns a cluster whose task has reached a phase or a step. */
+async function clusterAt(state: string, prepare?: (cluster: ModelCluster) => void): Promise<ModelCluster> {
+  const cluster = new ModelCluster('OrderedReady');
+  prepare?.(cluster);
+  await runUntil(cluster, shuffled(), () =>
+    [cluster.task.status?.phase ?? 'Pending', cluster.task.status?.step].includes(state),
+  );
+  return cluster;
+}
+
+test.for<[Partial<Pick<ModelCluster, 'endpoint' | 'obstacle'>>, from: string, phase: string]>([
+  [{ endpoint: OTHER_ETCD }, 'Pending', 'Failed'],
+  [{ endpoint: OTHER_ETCD }, 'Probe', 'Failed'],
+  [{ obstacle: 'a claim is missing' }, 'Pending', 'Pending'],
+  [{ obstacle: 'another task runs' }, 'Pending', 'AwaitingApproval'],
+  [{ obstacle: 'pods are refused' }, 'Pending', 'Failed'],
+  [{ obstacle: 'the StatefulSet is gone' }, 'Probe', 'Running'],
+])('with %j from %s on, etcd is not stopped, and the task is %s', async ([change, from, phase]) => {
+  const cluster = Object.assign(await clusterAt(from), change);
+  let turns = 0;
+  await runUntil(cluster, shuffled(), () => ++turns > 200);
+  expect([cluster.task.status?.phase ?? 'Pending', cluster.set.spec.replicas]).toEqual([phase, MEMBERS.length]);
+});
+
+test.for(['Probe', 'Save'])('a data directory that changes during %s needs another approval', async (step) => {
+  const cluster = await clusterAt(step);
+  cluster.moveData();
+  await runUntil(cluster, shuffled(), () => cluster.task.status?.step === 'Check');
+  expect(cluster.task.status?.plan?.members?.[0]?.data.path).toBe('/data/moved');
+});
+
+test('another etcd is restored on request, without a pin of a state that is not its own', async () => {
+  const { volumes } = await clusterAt('Check', (cluster) => {
+    cluster.endpoint = OTHER_ETCD;
+    cluster.task.spec.restore!.allowOtherCluster = true;
+  });
+  expect(volumes.map(({ data }) => data)).toEqual(['new', 'new', 'new']);
+});
+
+test.for([
+  ['was stopped before the task', 0, 0],
+  ['is scaled to another size meanwhile', MEMBERS.length, 5],
+] as const)('a restore that is given up leaves a StatefulSet alone that %s', async ([, before, after]) => {
+  const cluster = await clusterAt('Fill', (fresh) => {
+    fresh.task.spec.restore!.replicas = MEMBERS.length;
+    fresh.scale(before);
+  });
+  cluster.scale(after);
+  cluster.task.metadata.creationTimestamp = new Date(cluster.nowMs - MINUTE_MS).toISOString();
+  cluster.task.spec.activeDeadlineSeconds = 60;
+  await runUntil(cluster, shuffled(), () => cluster.isOver);
+  expect([cluster.task.status?.failure, cluster.set.spec.replicas]).toEqual([
+    expect.stringContaining('activeDeadlineSeconds'),
+    after,
+  ]);
+});
+
+test.for([
+  ['Stop', 'The data of etcd is unchanged'],
+  ['Fill', 'The data of etcd is unchanged'],
+  ['Swap', 'Some of its volumes may hold the restored data'],
+  ['Start', 'Its volumes hold the restored data'],
+])('a StatefulSet that is deleted during %s ends the task with: %s', async ([step, state]) => {
+  const cluster = await clusterAt(step!);
+  cluster.obstacle = 'the StatefulSet is gone';
+  await runUntil(cluster, shuffled(), () => cluster.isOver);
+  expect(cluster.task.status).toMatchObject({ phase: 'Failed', message: expect.stringContaining(state!) });
+});
+
 test('a pod of another owner is not deleted, and the task ends although the members do not return', async () => {
   const cluster = new ModelCluster('OrderedReady');
   const { metadata } = cluster.pods.get('etcd-1')!;
   metadata.ownerReferences = [];
-  await runUntil(cluster, fc.sample(dice, 1)[0]!, () => cluster.pods.size === 1);
+  await runUntil(cluster, shuffled(), () => cluster.pods.size === 1);
   expect(metadata.deletionTimestamp).toBeUndefined();
   for (const minutes of [11, 2]) {
     cluster.nowMs += minutes * MINUTE_MS;

@@ -2,13 +2,14 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { KubernetesError } from '@etcd-ops/kubernetes/api';
 import type { Operator } from '../../operator.ts';
 import { APPROVAL, type EtcdTask } from '../../resources/etcd-task.ts';
-import { TaskRun, TaskWaits, type TaskSurroundings } from '../../tasks/task-run.ts';
+import { TaskFailure, TaskRun, TaskWaits, type TaskSurroundings } from '../../tasks/task-run.ts';
 import { advanceRestore } from '../advance-restore.ts';
 import type { Pod, StatefulSet } from '../stateful-set.ts';
 
 export const MEMBERS = [0, 1, 2];
 const REVISION = 50;
 const BUMP = 1_000;
+const OWN_ENDPOINT = 'http://etcd-0.etcd.shop.svc:2379';
 
 interface Job {
   metadata: { name: string; uid: string };
@@ -31,9 +32,13 @@ export class ModelCluster {
     spec: { backupName: 'etcd', restore: { statefulSetName: 'etcd', to: { revision: REVISION } } },
   } as EtcdTask;
   nowMs = Date.UTC(2026, 0);
+  /** Where the backup says that its etcd is. */
+  endpoint = OWN_ENDPOINT;
+  obstacle: 'another task runs' | 'pods are refused' | 'a claim is missing' | 'the StatefulSet is gone' | undefined;
   /** The newest revision of etcd, which rises as long as a member has a pod. */
   #head = 100;
   #approvedUid: string | undefined;
+  #isProbeExcused = false;
   readonly #pins = new Set<number>();
   #callsToOutage = Infinity;
 
@@ -68,7 +73,8 @@ export class ModelCluster {
     try {
       await advanceRestore(new TaskRun(structuredClone(this.task), this.#surroundings()));
     } catch (error) {
-      if (!(error instanceof TaskWaits) && this.#callsToOutage >= 0) throw error;
+      if (error instanceof TaskFailure) this.task.status = { phase: 'Failed', message: error.message };
+      else if (!(error instanceof TaskWaits) && this.#callsToOutage >= 0) throw error;
     }
   }
 
@@ -89,6 +95,14 @@ export class ModelCluster {
   replaceSet(): void {
     this.set.metadata.uid += '+';
     for (const name of this.pods.keys()) this.#addPod(name);
+  }
+
+  /** Gives etcd another data directory, which no earlier approval covers. */
+  moveData(): void {
+    this.set.spec.template.spec.containers[0]!.args![0] = '--data-dir=/data/moved';
+    this.#approvedUid = undefined;
+    // Jobs that only probe change nothing.
+    this.#isProbeExcused = true;
   }
 
   /** In order, the controller gets no further than one pod, because no member is ready without a quorum. */
@@ -151,9 +165,10 @@ export class ModelCluster {
     const claims = JSON.stringify(job.spec.template.spec.volumes).match(/data-etcd-\d/g) ?? [];
     this.#require(`the ${step} of ${member} began`, {
       'it had the right volume': claims.join() === (step === 'probe' ? '' : `data-${member}`),
-      'this StatefulSet was approved': this.#approvedUid === this.set.metadata.uid,
+      'this StatefulSet was approved':
+        this.#approvedUid === this.set.metadata.uid || (step === 'probe' && this.#isProbeExcused),
       'all members had stopped': step === 'probe' || (this.pods.size === 0 && this.set.spec.replicas === 0),
-      'the last state was pinned': step === 'probe' || this.#pins.has(this.#head),
+      'the last state was pinned': step === 'probe' || this.#pins.has(this.#head) === (this.endpoint === OWN_ENDPOINT),
       'all volumes were filled': step !== 'swap' || this.volumes.every(({ isFilled }) => isFilled),
       'it knew its member and revisions':
         step !== 'fill' ||
@@ -186,11 +201,13 @@ export class ModelCluster {
     const api = {
       list: remote(() => []),
       get: remote((path: string) => {
-        if (path.includes('/statefulsets/')) return this.set;
+        if (path.includes('/statefulsets/')) return this.obstacle === 'the StatefulSet is gone' ? undefined : this.set;
+        if (path.endsWith('claims/data-etcd-2') && this.obstacle === 'a claim is missing') return undefined;
         return /\/(?:pods|jobs)\//.test(path) ? (this.pods.get(nameIn(path)) ?? this.jobs.get(nameIn(path))) : {};
       }),
       create: remote((path: string, body: Job) => {
         if (path.endsWith('/jobs')) return this.#createJob(body);
+        if (path.includes('/pods') && this.obstacle === 'pods are refused') throw new KubernetesError(403, 'a policy');
         if (this.pods.has(body.metadata.name)) throw new KubernetesError(409, 'it exists');
         if (path.endsWith('dryRun=All')) return body;
         this.#requireStartAllowed();
@@ -232,12 +249,14 @@ export class ModelCluster {
         },
       },
     } as unknown as Operator;
-    const cluster = { name: 'etcd', endpoints: ['http://etcd-0.etcd.shop.svc:2379'], snapshots: { deltaPeriodMs: 0 } };
+    const cluster = { name: 'etcd', endpoints: [this.endpoint], snapshots: { deltaPeriodMs: 0 } };
     return {
       operator,
       cluster: () => cluster as never,
       reportedMembers: () => [],
-      takeTurn: () => undefined,
+      takeTurn: () => {
+        if (this.obstacle === 'another task runs') throw new TaskWaits('Another task runs.');
+      },
       savedAt: { ms: -Infinity },
     };
   }

@@ -1,0 +1,71 @@
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { BoltFile, openFileMoment, readStoreInfo } from '@etcd-ops/core';
+import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
+import { tempDir } from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { fillVolume } from './fill-volume.ts';
+import type { JobSettings } from './job-settings.ts';
+import { swapVolume } from './swap-volume.ts';
+
+const scratch = tempDir();
+const backups = new TestRepository(scratch.file('backups'));
+const { signal } = new AbortController();
+const SETTINGS = {
+  jobId: '0123abcd',
+  jobDataDir: scratch.file('volume/data'),
+  jobWalDir: scratch.file('volume/wal'),
+  jobCluster: 'test',
+  jobTimeline: 1,
+  jobRevision: 3,
+  jobBumpRevision: 1_000,
+  jobMember: 'etcd-0',
+  jobInitialCluster: 'etcd-0=http://etcd-0.etcd:2380',
+  jobClusterToken: 'token',
+} as JobSettings;
+/** The old member, the one that an earlier restore has replaced, and a folder that is not of etcd-ops. */
+const KEPT = ['data/member/snap/db', 'wal/0.wal', 'data/before-restore-ffffffff/db', 'data/restore-notes/file'];
+const GIVEN_UP = 'data/restore-ffffffff/filled';
+
+const onVolume = (name: string): string => scratch.file(`volume/${name}`);
+const expectKept = (): void => expect(KEPT.map((name) => readFileSync(onVolume(name), 'utf8'))).toEqual(KEPT);
+
+beforeAll(async () => {
+  for (const timeline of [1, 2]) {
+    const path = scratch.file(`full-${timeline}`);
+    writeModelStore(path, rowsOfHistory([2, 3, 4].map((revision) => [{ key: `${revision}@${timeline}` }])));
+    await backups.addFull(path, { timeline });
+  }
+});
+beforeEach(() => {
+  rmSync(onVolume(''), { recursive: true, force: true });
+  for (const name of [...KEPT, GIVEN_UP]) {
+    mkdirSync(dirname(onVolume(name)), { recursive: true });
+    writeFileSync(onVolume(name), name);
+  }
+});
+afterAll(() => scratch.remove());
+
+test('a volume is filled beside its old data, with the named moment at a raised revision', async () => {
+  await fillVolume(SETTINGS, backups.store, signal);
+  expectKept();
+  expect(readdirSync(onVolume('data'))).not.toContain('restore-ffffffff');
+  // A Job that is repeated finds its work done.
+  await fillVolume({ ...SETTINGS, jobRevision: 99 }, backups.store, signal);
+
+  await swapVolume(SETTINGS);
+  expect(readdirSync(onVolume('wal'))).toContain('0000000000000000-0000000000000000.wal');
+  using file = BoltFile.open(onVolume('data/member/snap/db'));
+  expect(readStoreInfo(file)).toMatchObject({ revision: 1_003, compactRevision: 1_003 });
+  const cache = { directory: scratch.file('cache'), bytesMax: 0, ageMsMax: 0 };
+  await using moment = await openFileMoment(onVolume('data/member/snap/db'), { cache });
+  expect(await Array.fromAsync(moment.keys(), ({ key }) => key.toString())).toEqual(['2@1', '3@1']);
+});
+
+test('a fill that fails leaves the old data, and nothing that could be swapped in', async () => {
+  const filled = fillVolume({ ...SETTINGS, jobRevision: 99 }, backups.store, signal);
+  await expect(filled).rejects.toMatchObject({ code: 'REVISION_NOT_RESTORABLE' });
+  await expect(swapVolume(SETTINGS)).rejects.toMatchObject({ code: 'DATA_DIR_BROKEN' });
+  expectKept();
+  expect(['data', 'wal'].flatMap((name) => readdirSync(onVolume(name)))).not.toContain('restore-0123abcd');
+});
