@@ -80,6 +80,10 @@ export const AREAS: Readonly<Record<string, Area>> = {
         'undelete/write-steps undelete/compare-live rollback/plan-rollback rollback/plan-removals',
       ),
     ],
-    tests: ['packages/actions/src/undelete/**/*.test.ts', 'packages/undo/src/{undelete,rollback}/*.test.ts'],
+    tests: [
+      'packages/actions/src/undelete/**/*.test.ts',
+      'packages/undo/src/{undelete,rollback}/*.test.ts',
+      'test/src/rollback/rollback-rules.quick.test.ts',
+    ],
   },
 };
