@@ -10,8 +10,10 @@ import {
   isEtcdOpsError,
   orError,
 } from '@etcd-ops/core';
+import { TestRepository } from '@etcd-ops/core/testing';
 import { freePorts, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { applyRebuild } from './apply-rebuild.ts';
 import { sendData } from './copy-data.ts';
 import { findHosts } from './find-hosts.ts';
 import type { HostRecord } from './host-record.ts';
@@ -21,6 +23,7 @@ import type { HostsContext, RebuildRequest } from './hosts-request.ts';
 import { joinHost } from './join-host.ts';
 import type { KnownBackups } from './known-backups.ts';
 import type { MemberHost } from './member-host.ts';
+import type { RebuildPlan } from './plan-rebuild.ts';
 import { folderHost, missingHostPrograms } from './testing/folder-host.ts';
 
 describe('what has to be seen before a host is changed', skipFor(missingHostPrograms()), () => {
@@ -31,7 +34,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
   let member: { name: string; peerUrls: [string] };
   /** It answers on the peer URL, as an etcd that has joined. */
   const etcd = createServer((_, response) => {
-    const listed = `[{"id":${idOf('new')},"name":"m2","peerURLs":[]}]`;
+    const listed = `[{"id":${idOf('new')},"name":"m2","peerURLs":[],"clientURLs":["http://m2.invalid"]}]`;
     response.writeHead(200, { 'x-etcd-cluster-id': '1' }).end(listed);
   });
   const idOf = (token: string): bigint => computeMembership([member], token).members[0]!.id;
@@ -60,6 +63,34 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
     } as unknown as MemberHost;
   }
 
+  /** Returns a data directory with the log of the cluster of that token. */
+  function dataOf(token: string): string {
+    const dataDir = scratch.file(token);
+    const { wal } = encodeRaftFiles(computeMembership([member], token), idOf(token), { confStateInWal: true });
+    mkdirSync(join(dataDir, 'member', 'wal'), { recursive: true });
+    writeFileSync(join(dataDir, 'member', 'wal', FIRST_WAL_NAME), wal);
+    return dataDir;
+  }
+
+  /** Runs one step of a recovery of the cluster with the token `old`. Returns whether it has copied from the host. */
+  async function runStep(step: string, host: MemberHost, known: object): Promise<boolean> {
+    const previousId = computeMembership([member], 'old').clusterId.toString(16);
+    const record = { action: 'quorum', members: [member], absent: [], token: 'new', previousId };
+    const plan = {
+      site: {},
+      hosts: [host],
+      steps: [step],
+      request: { timeoutMs: 0 },
+      record,
+      known,
+      restore: { plan: { timeline: 1 } },
+    };
+    let hasCopied = false;
+    const context = { ...wait, tempDir: scratch.path, onProgress: String, onRestoreProgress: () => (hasCopied = true) };
+    await applyRebuild(plan as unknown as RebuildPlan, context as unknown as HostsContext);
+    return hasCopied;
+  }
+
   beforeAll(async () => {
     [port] = (await freePorts(1)) as [number];
     member = { name: 'm2', peerUrls: [`http://127.0.0.1:${port}`] };
@@ -78,7 +109,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       blank: { blank: shell },
       'only data': { blank: withData },
     };
-    const outcomeOf = async (list: string, visit: string, consent = 'none'): Promise<string> => {
+    const outcomeOf = async (list: string, visit: string, consent = 'none', silentNames = 0): Promise<string> => {
       const only = (name: string) => (list === name ? [member] : []);
       const step = consent === 'in a finished recovery' ? 'done' : 'build';
       const members = [{ name: 'm1', peerUrls: ['http://m1.invalid:1'] }, ...only('record')];
@@ -93,6 +124,8 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       } as unknown as RebuildRequest;
       const site = new HostSite(request, {} as HostsContext);
       site.hosts.push(own as unknown as MemberHost);
+      for (let at = 0; at < silentNames; at++)
+        site.unreached.push(new EtcdOpsError('HOST_UNREACHABLE', { message: 'off' }));
       vi.spyOn(site, 'seek').mockImplementation(async ({ name }) =>
         name === 'm1' ? { host: site.hosts[0]! } : visits[visit]!,
       );
@@ -115,8 +148,34 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
     ] as const) {
       expect(await outcomeOf('backups', visit, consent), `${visit}, ${consent}`).toBe(outcome);
     }
+    // A named host that is silent may be a member which no list has.
+    expect(await outcomeOf('backups', 'unreachable', 'by name', 1)).toBe('without m2');
+    expect(await outcomeOf('backups', 'unreachable', 'by name', 2)).toBe('HOST_UNREACHABLE');
     await setListening(true);
     expect(await outcomeOf('backups', 'blank', 'by name')).toBe('DATA_DIR_IN_USE');
+  });
+
+  test.for([
+    ['old', 1, true],
+    ['other', 1, false],
+    ['old', 2, false],
+  ] as const)(
+    'a disk of the %s cluster, whose backups reach timeline %i, may continue the first: %s',
+    async ([token, timeline, isUsed]) => {
+      const manifest = { clusterId: computeMembership([member], 'old').clusterId.toString(16), memberId: '1' };
+      const known = { inventory: { timelines: [{ timeline, fulls: [{ manifest }] }] } };
+      expect(await runStep('read-disks', hostWith(String, dataOf(token)), known)).toBe(isUsed);
+    },
+  );
+
+  test('a recovery does not end while another cluster answers, or before a backup of the new one', async () => {
+    await setListening(true);
+    await expect(runStep('await-members', hostWith(String), {})).rejects.toThrow('etcd is not ready');
+    const { store } = new TestRepository(scratch.path);
+    const backups = { kind: 'repository', store, inventory: { cluster: 'test' } };
+    await expect(runStep('await-backups', hostWith(String), { backups })).rejects.toMatchObject({
+      code: 'BACKUP_STALE',
+    });
   });
 
   test('etcd counts as stopped only if its port refuses', async () => {
@@ -149,10 +208,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
     'a member that joins with the data of its %s id is stopped first, and then has %j',
     async ([token, moves]) => {
       await setListening(true);
-      const dataDir = scratch.file(token);
-      const { wal } = encodeRaftFiles(computeMembership([member], token), idOf(token), { confStateInWal: true });
-      mkdirSync(join(dataDir, 'member', 'wal'), { recursive: true });
-      writeFileSync(join(dataDir, 'member', 'wal', FIRST_WAL_NAME), wal);
+      const dataDir = dataOf(token);
       const steps: string[] = [];
       const host = hostWith(async (step) => {
         steps.push(step);

@@ -1,18 +1,22 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
-import { tempDir } from '@etcd-ops/test-kit';
+import { freePorts, skipFor, tempDir } from '@etcd-ops/test-kit';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { applyRebuild } from './apply-rebuild.ts';
+import { buildData } from './build-data.ts';
 import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
 import { HostSite } from './host-site.ts';
 import { STEP_NAMES, type HostAction, type StepName } from './host-steps.ts';
-import type { HostsContext } from './hosts-request.ts';
+import type { HostsContext, RebuildRequest } from './hosts-request.ts';
 import { clusterIdsOf } from './known-backups.ts';
 import type { MemberHost, RunningCluster } from './member-host.ts';
 import { planRebuild, type RebuildPlan } from './plan-rebuild.ts';
 import { planReplacement } from './replace-member.ts';
+import { folderHost, missingHostPrograms } from './testing/folder-host.ts';
 
 const scratch = tempDir();
 const MEMBERS = ['m1', 'm2', 'm3'].map((name) => ({ name, peerUrls: [`http://${name}.invalid:2380`] }));
@@ -24,6 +28,9 @@ class ModelHost {
   readonly member: (typeof MEMBERS)[number];
   state: 'runs' | 'held' | 'down' = 'runs';
   record: HostRecord | undefined;
+  freeBytes = 1e12;
+  usedBytes = 0;
+  ports: object | undefined;
   /** It begins with only itself, so that no majority has to be asked for its leader. */
   listed: object[];
 
@@ -44,14 +51,16 @@ class ModelHost {
       if (script.startsWith('rm')) this.folders.delete(String(token));
       return '';
     };
-    const room = { usedBytes: 0, stagedBytes: 0, freeBytes: 1e12 };
+    const room = { usedBytes: this.usedBytes, stagedBytes: 0, freeBytes: this.freeBytes };
     return {
       ...this.member,
       shell: { label: this.member.name },
+      dataDir: '/var/lib/etcd',
       look: { way: 'unit', services: [{ words: ['etcd'], isHeld: this.state === 'held' }] },
       etcd: { flags: new Map(), service: { id: 'etcd.service' } },
       disk: { ...room, identity: clusterId && { clusterId, memberId: 7n }, entries: [...this.folders.keys()], record },
       running: this.state === 'runs' ? ({ clusterId, members: this.listed } as RunningCluster) : undefined,
+      ports: this.ports,
       change,
     } as unknown as MemberHost;
   }
@@ -86,10 +95,11 @@ class ModelHost {
 let hosts: ModelHost[];
 let context: HostsContext;
 let backedUp: bigint;
+let endpoints: string[] = [];
 
 beforeAll(async () => {
   const repository = new TestRepository(scratch.file('backups'));
-  writeModelStore(scratch.file('full'), rowsOfHistory([[{ key: 'k' }]]));
+  writeModelStore(scratch.file('full'), rowsOfHistory([[{ key: 'k' }], [{ key: 'later' }]]));
   await repository.addFull(scratch.file('full'));
   const inventory = await repository.inventory();
   backedUp = clusterIdsOf(inventory)[0]!;
@@ -107,23 +117,22 @@ beforeAll(async () => {
     this.hosts.push(...hosts.map(({ seen }) => seen));
   });
   vi.spyOn(HostSite.prototype, 'route').mockResolvedValue();
-  vi.spyOn(HostSite.prototype, 'accessTo').mockReturnValue({ endpoints: [] });
+  vi.spyOn(HostSite.prototype, 'accessTo').mockImplementation(() => ({ endpoints }));
 });
 afterAll(async () => {
   vi.restoreAllMocks();
   await scratch.remove();
 });
 
-interface Call {
+interface Call extends Partial<RebuildRequest> {
   action: HostAction;
   wish: string[];
   /** It is interrupted in this step, after so many hosts. */
   cut?: readonly [StepName, number] | null;
-  allowOtherCluster?: boolean;
 }
 
-const plan = (call: Call) =>
-  orError(() => planRebuild({ ...REQUEST, wanted: { to: { kind: 'latest' } }, ...call }, context));
+const plan = (call: Call, more: Partial<HostsContext> = {}) =>
+  orError(() => planRebuild({ ...REQUEST, wanted: { to: { kind: 'latest' } }, ...call }, { ...context, ...more }));
 
 async function run(planned: RebuildPlan, cut: Call['cut']): Promise<void> {
   // Up to its first step, it clears up after an earlier call.
@@ -150,7 +159,7 @@ test('after any interrupted calls, no newer data is made again, no cluster split
   const reached = (step: StepName, { step: now }: HostRecord): boolean =>
     now === 'done' || STEP_NAMES.indexOf(now) >= STEP_NAMES.indexOf(step);
   const property = fc.asyncProperty(fc.noBias(fc.tuple(calls, calls)), async (drawn) => {
-    hosts = MEMBERS.map((member) => new ModelHost(member, backedUp));
+    startHosts();
     let wayBack = hosts.map(({ data }) => data);
     let isDiskLost = false;
     for (const { before, ...given } of [...drawn, { action: 'undo', before: 'nothing', wish: [] } as const]) {
@@ -207,8 +216,7 @@ test('only the data of the backups, or of a recovery from them, is replaced with
 });
 
 test('hosts that were left out are never the cluster that a member joins, and one that has joined ends the undo', async () => {
-  hosts = MEMBERS.map((member) => new ModelHost(member, backedUp));
-  const [first, ...others] = hosts.splice(0) as [ModelHost, ModelHost, ModelHost];
+  const [first, ...others] = startHosts();
   first.state = 'down';
   hosts = [first];
   await using planned = (await plan({ action: 'quorum', wish: [] })) as RebuildPlan;
@@ -222,4 +230,137 @@ test('hosts that were left out are never the cluster that a member joins, and on
 
   others[1].folders.set('member', first.data!);
   expect(await plan({ action: 'undo', wish: [] })).toMatchObject({ message: expect.stringMatching(/^m3 has joined/) });
+});
+
+function startHosts(): [ModelHost, ModelHost, ModelHost] {
+  hosts = MEMBERS.map((member) => new ModelHost(member, backedUp));
+  return hosts as [ModelHost, ModelHost, ModelHost];
+}
+
+async function outcomeOf(...given: Parameters<typeof plan>): Promise<string> {
+  const planned = await plan(...given);
+  if (isEtcdOpsError(planned)) return planned.code;
+  await planned[Symbol.asyncDispose]();
+  return 'planned';
+}
+
+async function runCall(call: Call): Promise<RebuildPlan> {
+  await using planned = (await plan(call)) as RebuildPlan;
+  await run(planned, call.cut);
+  return planned;
+}
+
+test(
+  'a cluster of which most members share a leader is not rebuilt, also if no status arrives',
+  skipFor(missingHostPrograms()),
+  async () => {
+    const [port, closed] = await freePorts(2);
+    let hasLeader = 0;
+    await using metrics = createServer((_, response) => response.end(`etcd_server_has_leader ${hasLeader}\n`));
+    await once(metrics.listen(port, '127.0.0.1'), 'listening');
+    const client = { shell: folderHost(scratch.file('host')), url: `http://127.0.0.1:${port}` };
+    const outcomes: string[] = [];
+    for (const [together, leader] of [
+      [2, 1],
+      [3, 0],
+      [1, 1],
+    ] as const) {
+      hasLeader = leader;
+      for (const host of startHosts().slice(0, together)) {
+        Object.assign(host, {
+          ports: { client },
+          listed: MEMBERS.map((member, id) => ({ ...member, id: BigInt(id) })),
+        });
+      }
+      endpoints = [`http://127.0.0.1:${closed}`];
+      outcomes.push(await outcomeOf({ action: 'quorum', wish: [] }).finally(() => (endpoints = [])));
+    }
+    expect(outcomes).toEqual(['ETCD_UNREACHABLE', 'planned', 'planned']);
+  },
+);
+
+test('nothing stops while a host or this machine lacks the room', async () => {
+  startHosts()[2].freeBytes = 1e8;
+  expect(await outcomeOf({ action: 'cluster', wish: [] })).toBe('HOST_FAILED');
+  await expect(planReplacement({ ...REQUEST, members: ['m3'], hash: 'auto' }, context)).rejects.toThrow(
+    'm3: /var/lib/etcd needs',
+  );
+  Object.assign(startHosts()[0], { usedBytes: 2e12, freeBytes: 1e20 });
+  expect(await outcomeOf({ action: 'quorum', wish: [] })).toBe('HOST_FAILED');
+  for (const host of hosts) Object.assign(host, { usedBytes: 1e18, freeBytes: 1e20 });
+  expect(await outcomeOf({ action: 'quorum', wish: [] })).toBe('DISK_FAILED');
+});
+
+test('without backups, only a disk can be the source, and a store that fails is not taken for an empty one', async () => {
+  const repository = new TestRepository(scratch.file('backups'));
+  const inventory = { ...(await repository.inventory()), timelines: [] };
+  const backups = { kind: 'repository', store: repository.store, inventory } as const;
+  const none = { openBackups: async () => backups };
+  const failing = { openBackups: () => Promise.reject(new EtcdOpsError('STORE_FAILED', { message: 'down' })) };
+  const quorum: Call = { action: 'quorum', wish: [] };
+  startHosts();
+  expect(await outcomeOf(quorum, none)).toBe('planned');
+  expect(await outcomeOf(quorum, failing)).toBe('STORE_FAILED');
+  expect(await outcomeOf({ ...quorum, wanted: { to: { kind: 'revision', revision: 99 } } })).toBe(
+    'REVISION_NOT_RESTORABLE',
+  );
+  expect(await outcomeOf({ action: 'cluster', wish: [] }, none)).toBe('NO_BACKUP');
+  for (const host of hosts) Object.assign(host, { state: 'down' }).folders.clear();
+  expect(await outcomeOf(quorum, none)).toBe('NO_BACKUP');
+});
+
+test('a repeated call with a relative time restores the moment of the first one', async () => {
+  startHosts();
+  const call: Call = { action: 'cluster', wish: ['--time', '10m'], cut: ['prepare', 1] };
+  await runCall({ ...call, wanted: { to: { kind: 'revision', revision: 2 } } });
+  const later = { ...call, wanted: { to: { kind: 'time', timeMs: Date.now() } } } as const;
+  expect((await runCall(later)).record.state?.revision).toBe(2);
+  expect((await runCall({ ...later, wish: ['--time', '5m'] })).record.state?.revision).toBe(3);
+});
+
+test('a swap that cannot be continued is finished before the disks are read, because its data may be the newest', async () => {
+  const [first, second, third] = startHosts();
+  const { record } = await runCall({ action: 'quorum', wish: [], cut: ['swap', 1] });
+  third.folders.clear();
+  await runCall({ action: 'quorum', wish: [], cut: ['read-disks', 0] });
+  expect([first.data, second.data]).toEqual([newClusterId(record), newClusterId(record)]);
+  await runCall({ action: 'quorum', wish: [] });
+  await runCall({ action: 'undo', wish: [] });
+  expect([first.data, second.data]).toEqual([backedUp, backedUp]);
+});
+
+test('a quorum that is lost again before the end of its recovery is recovered from the new disks', async () => {
+  startHosts();
+  const { record } = await runCall({ action: 'quorum', wish: [], cut: ['compare', 0] });
+  for (const host of hosts.slice(1)) host.state = 'down';
+  const again = await runCall({ action: 'quorum', wish: [] });
+  expect([again.steps.includes('read-disks'), previousClusterId(again.record)]).toEqual([true, newClusterId(record)]);
+});
+
+test('no undo moves the data away when the old one is gone', async () => {
+  startHosts();
+  const { record } = await runCall({ action: 'cluster', wish: [] });
+  for (const host of hosts) host.folders.delete(`member.lost-${record.token}`);
+  expect(await plan({ action: 'undo', wish: [] })).toMatchObject({
+    message: expect.stringMatching(/^No host has the old data/),
+  });
+});
+
+test('the new revision is above all that clients may have seen', async () => {
+  startHosts();
+  await using planned = (await plan({ action: 'cluster', wish: [] })) as RebuildPlan;
+  const raisedWith = async (liveRevision: number, raisedTo: number): Promise<number> => {
+    await using folder = tempDir();
+    const site = { record: { raisedTo } } as HostSite;
+    return (await buildData({ ...planned, liveRevision, site }, folder.path, context)).raisedTo;
+  };
+  expect(await raisedWith(1e12, 0)).toBeGreaterThan(1e12);
+  expect(await raisedWith(0, 1e12)).toBeGreaterThan(1e12);
+});
+
+test('a host that no list has is not replaced while it holds another cluster', async () => {
+  startHosts()[2].folders.set('member', 99n);
+  hosts[2]!.state = 'down';
+  const replaced = planReplacement({ ...REQUEST, members: ['m3'], hash: 'auto' }, context);
+  await expect(replaced).rejects.toMatchObject({ code: 'DATA_DIR_FOREIGN' });
 });
