@@ -1,10 +1,17 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { shellCommand } from './shell-command.ts';
+import { shellCommand, shellLine } from './shell-command.ts';
 
 test('a shell reads the same words', () => {
   const words = ['printf', '%s\\n', "it's $HOME", '--prefix', '', '`ls`\n;"x"', '欢迎', '--overwrite'];
   expect(execFileSync('sh', ['-c', shellCommand(words)]).toString()).toBe(`${words.slice(2).join('\n')}\n`);
+});
+
+test('a line that is pasted from a terminal keeps its control characters', () => {
+  const name = "m\u001b[31m's\\\n";
+  const line = shellLine(['printf', '%s', name]);
+  expect(line).not.toMatch(/\p{Cc}/u);
+  expect(execFileSync('bash', ['-c', line]).toString()).toBe(name);
 });
 
 test('stands in lines that one can read', () => {

@@ -17,9 +17,9 @@ function escapeControl(letter: string): string {
   return names[letter] ?? `\\x${letter.codePointAt(0)!.toString(16).padStart(2, '0')}`;
 }
 
-/** Formats a command for a POSIX shell on one line. */
+/** Formats a command on one line, for a person to paste. A terminal would not show its control characters, so they are escaped. */
 export function shellLine(words: readonly string[]): string {
-  return words.map(shellWord).join(' ');
+  return words.map(visibleShellWord).join(' ');
 }
 
 /** Formats a command for a POSIX shell, with each flag and its value on a line. */

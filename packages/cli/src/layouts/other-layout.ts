@@ -7,7 +7,7 @@ import {
   type ForeignRepository,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { formatTime, fullsAndDeltas, restoreCommandWords, visibleShellWord, type LocalizedText } from '@etcd-ops/texts';
+import { formatTime, fullsAndDeltas, restoreCommandWords, shellLine, type LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { flagWords } from '../options/flag-words.ts';
 import { repositoryFlags, type RepositoryOptions } from '../options/repository-options.ts';
@@ -54,7 +54,7 @@ export function describeOther(options: RepositoryOptions, { layout, objects }: F
     deltas: objects.length - fulls,
     fromTime: new Date(Math.min(...times)).toISOString(),
     toTime: new Date(Math.max(...times)).toISOString(),
-    command: `${words.map((word) => visibleShellWord(word)).join(' ')} --data-dir <directory>`,
+    command: `${shellLine(words)} --data-dir <directory>`,
   };
 }
 

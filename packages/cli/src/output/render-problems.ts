@@ -5,7 +5,7 @@ import {
   formatNumberOf,
   formatSpan,
   isInFuture,
-  visibleShellWord,
+  shellLine,
   type Language,
 } from '@etcd-ops/texts';
 import { reachFlags, withReachInText } from './reach-flags.ts';
@@ -62,9 +62,7 @@ export function renderProblems(
   const texts = TEXTS[language];
   const paragraphs = problems.map(({ severity, since, message, advice, command, manual }) => {
     const head = texts.head(texts.severities[severity], ageOf(since, nowMs, language), message);
-    return [head, `  ${advice}`, `    ${command.map(visibleShellWord).join(' ')}`, `  ${texts.manual(manual)}`].join(
-      '\n',
-    );
+    return [head, `  ${advice}`, `    ${shellLine(command)}`, `  ${texts.manual(manual)}`].join('\n');
   });
   return [texts.verdict(name, problems.length), ...paragraphs].join('\n\n');
 }

@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { hostname, networkInterfaces } from 'node:os';
 import { EtcdOpsError, isEtcdOpsError, makeScratch, orError } from '@etcd-ops/core';
-import { shellLine } from '@etcd-ops/texts';
+import { shellWord } from '@etcd-ops/texts';
 import { endScript, firstOutput, localShell, runScript, startScript, type HostShell } from '../host-shell.ts';
 import { hostOfDestination } from './destinations.ts';
 
@@ -36,7 +36,7 @@ export const connectHost: Connect = async (destination, signal) => {
     return {
       label: destination,
       sudo: [],
-      spawn: (words) => spawn('ssh', ['-T', ...options, '--', destination, shellLine(words)]),
+      spawn: (words) => spawn('ssh', ['-T', ...options, '--', destination, words.map(shellWord).join(' ')]),
     };
   };
   const master = startScript(
