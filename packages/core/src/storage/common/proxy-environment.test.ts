@@ -42,14 +42,17 @@ test('an invalid proxy loses its password, which the error would quote', () => {
   });
 });
 
-test('a SOCKS proxy causes a notice without its password, unless the host needs no proxy', () => {
-  const notices: unknown[] = [];
-  const note = (notice: unknown): void => void notices.push(notice);
-  subscribe('etcd-ops:notice', note);
-  const env = { HTTPS_PROXY: 'socks5://me:s3cret@proxy:1080', NO_PROXY: 'near.invalid' };
-  const chosen = ['https://near.invalid', 'https://far.invalid'].map((endpoint) => proxyEnvironment(endpoint, env));
-  unsubscribe('etcd-ops:notice', note);
-  expect(chosen).toEqual([{}, {}]);
-  expect(notices).toMatchObject([{ en: expect.stringMatching(/socks5 proxy.*far.invalid/) }]);
-  expect(JSON.stringify(notices)).not.toContain('s3cret');
-});
+test.for(['HTTPS_PROXY', 'ALL_PROXY'])(
+  'a SOCKS proxy in %s causes a notice without its password, unless the host needs no proxy',
+  (name) => {
+    const notices: unknown[] = [];
+    const note = (notice: unknown): void => void notices.push(notice);
+    subscribe('etcd-ops:notice', note);
+    const env = { [name]: 'socks5://me:s3cret@proxy:1080', NO_PROXY: 'near.invalid' };
+    const chosen = ['https://near.invalid', 'https://far.invalid'].map((endpoint) => proxyEnvironment(endpoint, env));
+    unsubscribe('etcd-ops:notice', note);
+    expect(chosen).toEqual([{}, {}]);
+    expect(notices).toMatchObject([{ en: expect.stringMatching(`^${name} .*far.invalid`) }]);
+    expect(JSON.stringify(notices)).not.toContain('s3cret');
+  },
+);

@@ -1,5 +1,6 @@
 import { channel } from 'node:diagnostics_channel';
 import { BlockList, isIP } from 'node:net';
+import type { LocalizedText } from '../../base/localized-text.ts';
 
 /** Variables by name. */
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -13,14 +14,27 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export function proxyEnvironment(endpoint: string, env: Environment): Record<string, string> {
   const named = namedProxy(endpoint, env);
   const [[name, address] = ['', '']] = Object.entries(named);
-  if (address === '' || /^https?:/i.test(address)) return named;
-  // A refusal would stop the backups of hosts that have always connected directly. The command prints the notice.
-  const [variable, scheme, { host }] = [name.toUpperCase(), address.split(':', 1)[0], new URL(endpoint)];
-  channel('etcd-ops:notice').publish({
-    en: `${variable} names a ${scheme} proxy, which is not supported, so ${host} is reached WITHOUT a proxy. Name an HTTP proxy, or add the host to NO_PROXY.`,
-    zh: `${variable} 指定的是 ${scheme} 代理，不受支持，因此将不经代理直接连接 ${host}。请改用 HTTP 代理，或把该主机加入 NO_PROXY。`,
-  });
+  if (/^https?:/i.test(address)) return named;
+  const url = new URL(endpoint);
+  const scheme = address.split(':', 1)[0];
+  if (address !== '') {
+    noteDirect(url, {
+      en: `${name.toUpperCase()} names a ${scheme} proxy, which is not supported`,
+      zh: `${name.toUpperCase()} 指定的是 ${scheme} 代理，不受支持`,
+    });
+  } else if ((env['all_proxy'] || env['ALL_PROXY']) && !isDirect(url, env)) {
+    noteDirect(url, { en: 'ALL_PROXY is not supported', zh: 'ALL_PROXY 不受支持' });
+  }
   return {};
+}
+
+/** A refusal would stop the backups of hosts that have always connected directly. The command prints the notice. */
+function noteDirect({ host, protocol }: URL, why: LocalizedText): void {
+  const variable = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
+  channel('etcd-ops:notice').publish({
+    en: `${why.en}, so ${host} is reached WITHOUT a proxy. Name an HTTP proxy in ${variable}, or add the host to NO_PROXY.`,
+    zh: `${why.zh}，因此将不经代理直接连接 ${host}。请在 ${variable} 中指定 HTTP 代理，或把该主机加入 NO_PROXY。`,
+  });
 }
 
 /** The same with any scheme, for a client that also speaks SOCKS. */
@@ -28,20 +42,20 @@ export function namedProxy(endpoint: string, env: Environment): Record<string, s
   const url = new URL(endpoint);
   const name = url.protocol === 'https:' ? 'https_proxy' : 'http_proxy';
   const proxy = (env[name] || env[name.toUpperCase()] || '').trim();
-  if (proxy === '' || isDirect(url, env['no_proxy'] || env['NO_PROXY'] || '')) return {};
+  if (proxy === '' || isDirect(url, env)) return {};
   const address = /^[a-z][a-z0-9+.-]*:\/\//i.test(proxy) ? proxy : `http://${proxy}`;
   // Node's error would quote an invalid address with its password.
   return { [name]: URL.canParse(address) ? address : address.replace(/\/\/.*@/s, '//') };
 }
 
 /** Addresses of this machine and of its link, such as a cloud's metadata service, never use a proxy, which would treat them as its own. */
-function isDirect({ hostname, port, protocol }: URL, noProxy: string): boolean {
+function isDirect({ hostname, port, protocol }: URL, env: Environment): boolean {
   const host = hostname.replaceAll(/[[\]]/g, '').toLowerCase();
   if (host === 'localhost' || host.endsWith('.localhost') || isWithin(host, ['127.0.0.0/8', '::1', '169.254.0.0/16'])) {
     return true;
   }
   const hostPort = port === '' ? (protocol === 'https:' ? '443' : '80') : port;
-  const entries = noProxy
+  const entries = (env['no_proxy'] || env['NO_PROXY'] || '')
     .toLowerCase()
     .split(/[\s,]+/)
     .filter((entry) => entry !== '');
