@@ -187,9 +187,7 @@ function notesOf({ options, used }: ResolvedOptions, environment: Environment): 
         zh: `无需 ${origin}：${flag.zh}。已忽略。`,
       }[language];
     }
-    const why = flag.whyIgnored?.(options);
-    if (why !== undefined)
-      return { en: `${origin} has no effect: ${why.en}.`, zh: `${origin} 不起作用：${why.zh}。` }[language];
+    if (flag.note !== undefined) return flag.note(origin, options)?.[language] ?? [];
     if (flag.warning === undefined || options[key] === false) return [];
     return { en: `Beware of ${origin}: ${flag.warning.en}.`, zh: `注意 ${origin}：${flag.warning.zh}。` }[language];
   });

@@ -39,8 +39,8 @@ export interface FlagSpec extends LocalizedText {
   readonly defaultText?: LocalizedText;
   /** Printed to standard error when the flag is used. */
   readonly warning?: LocalizedText;
-  /** Returns why the other options leave this flag without effect, which is then printed to standard error. */
-  readonly whyIgnored?: (options: Readonly<Record<string, unknown>>) => LocalizedText | undefined;
+  /** The same for a remark that depends on the values. `origin` is the flag, variable or line that has set it. */
+  readonly note?: (origin: string, options: Readonly<Record<string, unknown>>) => LocalizedText | undefined;
   /** Shell completion for its value. */
   readonly completes?: 'file' | 'directory';
   /** Part of the value to hide from the process list: all of it, or what follows a colon. */

@@ -1,4 +1,4 @@
-import { terminalLanguage, UsageError, ValueError } from '@etcd-ops/texts';
+import { UsageError, ValueError } from '@etcd-ops/texts';
 import { historyOfAutoCompaction, parseHistory, parseQuota } from '@etcd-ops/texts/parse';
 import type { OptionsOf } from './define-command.ts';
 import { bytes, choice, text, type Flag } from './flag.ts';
@@ -30,6 +30,15 @@ const quotaBackendBytes: Flag<number | undefined> = {
     zh: '恢复出的 etcd 启动时的配额；为不超出配额，会略去较早的历史',
   }),
   parse: parseQuota,
+  note(origin, options) {
+    const quota = Number(options['quotaBackendBytes']);
+    if (!(quota > 0 && quota < QUOTA_BYTES_MIN)) return undefined;
+    const meant = `${quota}${quota < 100 ? 'GiB' : 'MiB'}`;
+    return {
+      en: `${origin} ${quota} counts bytes, and no database is that small. Did you mean ${meant}?`,
+      zh: `${origin} ${quota} 的单位是字节，没有这么小的数据库。您是否想写 ${meant}？`,
+    };
+  },
 };
 
 /** How much history a restored database keeps. The flags for auto compaction are those of etcd and of gardener's tool. */
@@ -62,14 +71,6 @@ export function wantedHistoryOf(options: HistoryOptions): { keepHistory?: string
     autoCompactionRetention: retention,
     quotaBackendBytes: quota,
   } = options;
-  if (quota !== undefined && quota > 0 && quota < QUOTA_BYTES_MIN) {
-    const meant = `${quota}${quota < 100 ? 'GiB' : 'MiB'}`;
-    const question = {
-      en: `--quota-backend-bytes ${quota} counts bytes, and no database is that small. Did you mean ${meant}?`,
-      zh: `--quota-backend-bytes ${quota} 的单位是字节，没有这么小的数据库。您是否想写 ${meant}？`,
-    };
-    process.stderr.write(`etcd-ops: ${question[terminalLanguage()]}\n`);
-  }
   try {
     const kept =
       options.keepHistory ?? (retention === undefined ? undefined : historyOfAutoCompaction(mode, retention));

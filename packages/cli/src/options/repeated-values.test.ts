@@ -25,6 +25,10 @@ test.each([
   { line: 'restore --revision 7 --revision 9', notes: ['--revision 7 has no effect: only the last one counts.'] },
   { line: 'members --user a:secret --user b:secret', notes: ['--user ... has no effect: only the last one counts.'] },
   { line: 'undelete --prefix /a --prefix /a', notes: [] },
+  {
+    line: 'restore --quota-backend-bytes 8GiB --quota-backend-bytes 8',
+    notes: [expect.stringContaining('mean 8GiB?')],
+  },
   { line: 'snapshot --max-backups 3 --max-backups 4 -o json -o table', notes: [] },
 ])('$line has the notes $notes', async ({ line, notes }) => {
   expect(await read(line)).toMatchObject({ notes });

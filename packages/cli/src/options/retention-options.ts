@@ -47,7 +47,10 @@ export const retentionFlags = {
   maxBackups: count({
     section: 'retention',
     default: 240,
-    whyIgnored: whyNotCounted,
+    note(origin, options) {
+      const why = whyNotCounted(options);
+      return why && { en: `${origin} has no effect: ${why.en}.`, zh: `${origin} 不起作用：${why.zh}。` };
+    },
     en: 'number of fulls kept by LimitBased',
     zh: 'LimitBased 最多保留多少份全量备份',
   }),

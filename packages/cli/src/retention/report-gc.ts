@@ -82,7 +82,7 @@ export function emitPlan(collection: Collection, { settings, output }: GcContext
       ...section(ownText({ en: 'Becomes unrestorable', zh: '将不再可恢复' }), rangeTable(losses.lost)),
       ...section(ownText({ en: 'Stays restorable', zh: '仍可恢复' }), rangeTable(losses.left)),
       ownText({
-        en: `${countObjects(plan.remove).en} to remove; ${countObjects(plan.keep).en} stay.`,
+        en: `${countObjects(plan.remove).en} to remove; ${countObjects(plan.keep).en} ${plan.keep.length > 1 ? 'stay' : 'stays'}.`,
         zh: `删除：${countObjects(plan.remove).zh}；保留：${countObjects(plan.keep).zh}。`,
       }),
     ].join('\n'),
@@ -176,11 +176,14 @@ export function describeRemoval({ stage, losses }: Collection, { graceMs }: { gr
   const sentences = [
     now.length === 0
       ? undefined
-      : { en: `${countObjects(now).en} are removed.`, zh: `将删除 ${countObjects(now).zh}。` },
+      : {
+          en: `${countObjects(now).en} ${now.length > 1 ? 'are' : 'is'} removed.`,
+          zh: `将删除 ${countObjects(now).zh}。`,
+        },
     later.length === 0
       ? undefined
       : {
-          en: `${countObjects(later).en} are marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
+          en: `${countObjects(later).en} ${later.length > 1 ? 'are' : 'is'} marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
           zh: `将标记 ${countObjects(later).zh}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
         },
     lost.length === 0
