@@ -353,16 +353,33 @@ describe('interruptions and refusals', () => {
     expect(await revisions()).toEqual({ fulls: [10, 30, 40], deltas: [16, 31, 36, 41] });
   });
 
-  test('keeps an orphan that received its other half meanwhile', async () => {
+  test.for(['data', 'manifest'])('keeps an orphaned %s that received its other half meanwhile', async (half) => {
     const late = await putFull(store, { revision: 5 });
-    const bytes = await store.get(manifestKey(late.key));
-    await store.delete([manifestKey(late.key)]);
+    const [orphan, other] = half === 'data' ? [late.key, manifestKey(late.key)] : [manifestKey(late.key), late.key];
+    const bytes = await store.get(other);
+    await store.delete([other]);
     const settings = optionsOf({ graceMs: 0, settings: { maxBackups: 240 } });
     const collection = await planCollection(settings);
-    expect(collection.plan.remove.map(({ keys }) => keys)).toEqual([[late.key]]);
-    await store.put(manifestKey(late.key), bytes);
+    expect(collection.plan.remove.map(({ keys }) => keys)).toEqual([[orphan]]);
+    await store.put(other, bytes);
     expect((await applyCollection(collection, settings)).removed).toEqual([]);
-    expect(await store.stat(late.key)).toBeDefined();
+    expect(await store.stat(orphan)).toBeDefined();
+  });
+
+  test('removes nothing more once it is cancelled', async () => {
+    const stop = new AbortController();
+    const settings = { ...optionsOf({ graceMs: 0 }), signal: stop.signal, onRemoved: () => stop.abort() };
+    await expect(applyCollection(await planCollection(settings), settings)).rejects.toMatchObject({
+      code: 'CANCELLED',
+    });
+    expect((await revisions()).fulls).toEqual([20, 30, 40]);
+  });
+
+  test('of the records that cannot be read, only a mark is removed, and a hold still protects', async () => {
+    const [hold, mark] = ['hold', 'mark'].map((kind) => `prod/${kind}/${Date.now()}-0123abcd.json`);
+    for (const key of [hold!, mark!]) await store.put(key, Buffer.from('{}'));
+    expect((await run({ graceMs: 0 })).report.removed).toEqual([]);
+    expect((await readRetentionRecords(store, 'prod')).damaged.map(({ key }) => key)).toEqual([hold]);
   });
 });
 

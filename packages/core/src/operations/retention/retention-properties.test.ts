@@ -276,6 +276,33 @@ describe('over random histories', () => {
     );
   });
 
+  test('the newest files of each host are kept, and other files go with their full, before its data', () => {
+    fc.assert(
+      fc.property(scenario, ({ inventory, policy, held, some }) => {
+        const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+        for (const full of fulls) {
+          const hosts = ['a', 'b'].filter(() => some.next().value === true);
+          full.hostFiles = hosts.map((host) => ({
+            ...full,
+            cluster: 'prod',
+            host,
+            key: `${full.key}.${host}`,
+            modifiedAtMs: 0,
+          }));
+        }
+        const gone = planRetention(inventory, policy, heldOptions(inventory, held)).remove.flatMap(({ keys }) => keys);
+        for (const { key, hostFiles = [] } of fulls) {
+          for (const files of hostFiles) {
+            const newest = fulls.findLast((one) => one.hostFiles!.some(({ host }) => host === files.host))!;
+            expect(gone.slice(0, gone.indexOf(key) + 1).includes(files.key)).toBe(gone.includes(key));
+            expect(gone.includes(files.key)).toBe(gone.includes(key) && newest.key !== key);
+          }
+        }
+      }),
+      { numRuns: 100, seed: SEED },
+    );
+  });
+
   test('moments in the window stay restorable', { timeout: 600_000 }, () => {
     fc.assert(
       fc.property(retentionHistoryOnTime, retentionPolicy, retentionHeld, (inventory, policy, held) => {
