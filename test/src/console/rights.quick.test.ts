@@ -101,6 +101,8 @@ const ROUTES: Readonly<Record<string, [shows: Mark[], inputs?: Input[]]>> = {
   'POST /live/writes': [BOTH, ['app/plain', 'app/secrets/token', 'copy/later'].map((key) => ({ key }))],
   'POST /live/prefix-deletions': [BOTH, ['app/p', 'app/', 'copy/'].map((prefix) => ({ prefix, revision: 1e6 }))],
 };
+/** The same etcd, for which the console has no credential that writes. */
+const READ_ONLY = 'read-only';
 const BELOW_CLUSTER = '/api/v1/clusters/:cluster';
 
 describe('a marked value reaches only those who may read it', skipFor(missingServers()), () => {
@@ -130,10 +132,14 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
       await openMoment({ ...repository, cache, restoreTo: { kind: 'revision', revision: FIRST } }),
     );
     const access = { endpoints: etcd.endpoints };
-    const live = await LiveCluster.open({ read: access, write: access }, [], {
+    const backups = {
       open: () => ({ open: async () => moment, repository: async () => ({ ...repository, isImitated: true }) }),
       flags: () => [],
-    });
+    };
+    const live = new Map([
+      [CLUSTER, await LiveCluster.open({ read: access, write: access }, [], backups)],
+      [READ_ONLY, await LiveCluster.open({ read: access }, [], backups)],
+    ]);
     const users = new FileUsers(scratch.file('users.json'));
     const password = await hashPassword('password', { ln: 4, r: 8, p: 1 });
     for (const [name, [grants]] of Object.entries(USERS)) {
@@ -142,7 +148,7 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     gateway = owned.use(
       await createGateway({
         reads: new LocalReads([source], cache),
-        live: new Map([[CLUSTER, live]]),
+        live,
         version: '0.0.0',
         signIn: { config: accessConfigSchema.parse({}), users, labelsOf: () => ({ env: 'prod', team: 'shop' }) },
         describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
@@ -160,14 +166,19 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     while (!(await ask('admin', 'GET /moments/:moment/snapshot', {})).text.includes('"ready"')) await sleep(20);
   });
 
-  async function ask(user: string, route: string, given: Input): Promise<{ status: number; text: string }> {
+  async function ask(
+    user: string,
+    route: string,
+    given: Input,
+    cluster = CLUSTER,
+  ): Promise<{ status: number; text: string }> {
     const [method, path] = route.split(' ') as ['GET' | 'POST', string];
     // What these two delete comes back in their answers, for the undo.
     const revision = /writes|deletions/.test(path) ? await write(1) : 0;
     const input = path === '/live/writes' ? { changes: [{ ...given, expect: revision }] } : given;
     const answer = await gateway.app.inject({
       method,
-      url: `${BELOW_CLUSTER}${path}`.replace(':cluster', CLUSTER).replace(':moment', `${FIRST}@1`),
+      url: `${BELOW_CLUSTER}${path}`.replace(':cluster', cluster).replace(':moment', `${FIRST}@1`),
       headers: { cookie: cookies.get(user)!, 'sec-fetch-site': 'same-origin', 'last-event-id': '1' },
       payloadAsStream: true,
       ...(method === 'GET' ? { query: input as Record<string, string> } : { payload: input }),
@@ -209,6 +220,16 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     // A plan observes its keys for a second.
     if (route.endsWith('plan')) await Promise.all(Object.keys(USERS).map(expectOf));
     else for (const user of Object.keys(USERS)) await expectOf(user);
+  });
+
+  test('without a credential for writing, not even an admin changes the cluster', async () => {
+    const writing = gateway.rights.filter(
+      ({ method, needs }) => method === 'POST' && ['write', 'admin'].includes(needs),
+    );
+    expect(writing).toHaveLength(6);
+    for (const route of writing.map(({ url }) => `POST ${url.slice(BELOW_CLUSTER.length)}`)) {
+      expect((await ask('admin', route, ROUTES[route]![1]![0]!, READ_ONLY)).text, route).toContain('WRITES_OFF');
+    }
   });
 
   test('the audit trail has no value, and nothing of this cluster for the admins of another', async () => {

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import { EndedInMemory } from './ended-sessions.ts';
-import type { Grant } from './grants.ts';
+import type { Grant, Labels } from './grants.ts';
 import { SignedSessions } from './signed-sessions.ts';
 
 const MINUTE = 60_000;
 const ADA = { way: 'password', user: 'ada', groups: [] } as const;
+const LABELS: Readonly<Record<string, Labels>> = { prod: { env: 'prod' }, shop: { env: 'prod', team: 'shop' } };
 
 /** Two replicas that share the list of ended sessions, on one clock. */
 function replicas() {
@@ -14,7 +15,7 @@ function replicas() {
     lifetimeMs: 120 * MINUTE,
     ended: new EndedInMemory(120 * MINUTE),
     grantsOf: async () => state.grants,
-    labelsOf: () => undefined,
+    labelsOf: (cluster: string) => LABELS[cluster],
     now: () => state.nowMs,
   };
   const first = new SignedSessions(options);
@@ -78,4 +79,21 @@ test('another role applies at once, and a removed user is out', async () => {
   expect((await first.find(cookie))!.session.can('read')).toBe(false);
   state.grants = undefined;
   expect(await first.find(cookie)).toBeUndefined();
+});
+
+test('a grant for some clusters gives nothing on others, also not on one whose labels are unknown', async () => {
+  using shared = replicas();
+  const { state, first } = shared;
+  state.grants = [
+    { role: 'admin', clusters: { env: 'prod', team: 'shop' } },
+    { role: 'viewer', clusters: { env: 'prod' } },
+  ];
+  const { session } = (await first.find(first.begin({ ...ADA, groups: [] })))!;
+  expect(
+    ['shop', 'prod', 'unknown'].map((one) => [session.roleFor(one), session.can('see', one), session.can('read', one)]),
+  ).toEqual([
+    ['admin', true, true],
+    ['viewer', true, false],
+    [undefined, false, false],
+  ]);
 });

@@ -2,15 +2,17 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
 import type { Reads } from '@etcd-ops/actions/browse';
 import { expect, test } from 'vitest';
+import type { KubeTarget } from '../undo/kube-target.ts';
 import { createGateway } from './gateway.ts';
 
 const HOST = { host: '127.0.0.1' };
 const SELECT = { select: { prefix: '' }, overwrite: false };
 
 /** Sends a request to a console that reaches no running cluster, as that of a fleet. */
-async function ask(reads: Partial<Reads>, path: string, payload: object): Promise<Problem> {
+async function ask(reads: Partial<Reads>, path: string, payload: object, kubeTarget?: KubeTarget): Promise<Problem> {
   await using gateway = await createGateway({
     version: '0.0.0',
+    kubeTarget,
     onFault: () => undefined,
     reads: { [Symbol.asyncDispose]: async () => undefined, ...reads } as unknown as Reads,
     describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
@@ -53,4 +55,15 @@ test('a fleet plans against its newest backup, and names the command that undele
   const problem = await ask({}, '/return', { ...SELECT, plan: '0'.repeat(64) });
   expect(problem).toMatchObject({ status: 404, code: 'CLUSTER_NOT_REACHED' });
   expect(problem.remedy).toContain('`etcd-ops undelete`');
+});
+
+test.for([
+  ['prod', 'own', 'PLAN_OUTDATED'],
+  ['staging', 'own', 'WRITES_OFF'],
+  ['prod', 'other', 'CLUSTER_NOT_REACHED'],
+])('an API server for the backups of %s is asked for as %s: %s', async ([allowed, kubeTarget, code]) => {
+  const target = { api: { context: 'own' }, flags: [], mayWrite: (cluster: string) => cluster === allowed };
+  const withBackups: Reads['withBackups'] = (_place, _body, use) => use({ backups: undefined as never, flags: [] });
+  const order = { ...SELECT, kubeTarget, plan: '0'.repeat(64) };
+  expect(await ask({ withBackups }, '/return', order, target as unknown as KubeTarget)).toMatchObject({ code });
 });
