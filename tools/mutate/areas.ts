@@ -50,8 +50,8 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'http/sign-in-access http/link-access http/undelete-routes http/rollback-routes',
     ),
     tests: [
-      'services/gateway/src/access/signed-sessions.test.ts',
-      'services/gateway/src/http/{every-route,gateway,rights,sign-in-access,undelete-routes,undo-requests}.test.ts',
+      'services/gateway/src/access/{oidc-provider,signed-sessions}.test.ts',
+      'services/gateway/src/http/{every-route,gateway,link-access,rights,sign-in-access,undelete-routes,undo-requests}.test.ts',
       'test/src/console/rights.quick.test.ts',
     ],
   },

@@ -73,7 +73,7 @@ export class Trials {
     worker: Worker,
   ): Promise<string | undefined> {
     const run = (turn: Pick<Turn, 'tests' | 'fault'>): Promise<Outcome> =>
-      worker.run({ ...turn, file: known.file, sources: this.#sources }, 10_000 + 3 * msFor(known, turn.tests));
+      worker.run({ ...turn, file: known.file, sources: this.#sources }, 30_000 + 6 * msFor(known, turn.tests));
     const fault = { id, hitLimit: 100 * sum(Object.values(known.hitsOf).map((hits) => hits[id] ?? 0)) };
     const { failure, failedTest } = await run({ tests, fault });
     if (failedTest === undefined || tests === undefined) return failure;

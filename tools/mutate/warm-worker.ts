@@ -10,7 +10,7 @@ import type { Outcome, Turn } from './turns.ts';
 /** A worker is replaced after so many turns, which also limits what the tests can leak. */
 const TURNS_MAX = 300;
 const START_MS_MAX = 300_000;
-const LOAD_MS_MAX = 30_000;
+const LOAD_MS_MAX = 120_000;
 
 /** Writes the files that vitest takes for the tests, into a copy of the checkout. */
 export function writeStubs(root: string): void {
