@@ -23,6 +23,15 @@ function setOf(container: Partial<Container>, spec: Partial<StatefulSet['spec']>
   };
 }
 
+function withSharedClaim(replicas: number): StatefulSet {
+  const set = setOf(PLAIN, { replicas, volumeClaimTemplates: [] });
+  set.spec.template.spec.volumes = ['other', 'data'].map((name) => ({
+    name,
+    persistentVolumeClaim: { claimName: name },
+  }));
+  return set;
+}
+
 function plan(set: StatefulSet, restore: object = {}) {
   return planMembers(set, { statefulSetName: 'etcd', ...restore });
 }
@@ -89,7 +98,15 @@ test('a log on a volume of its own is found', () => {
   expect(members[0]!.wal).toMatchObject({ claim: 'log-etcd-0', subPath: 'etcd-0' });
 });
 
-test.for<[string, StatefulSet]>([
+test.for<[string, StatefulSet, object?]>([
+  ['has 2 replicas, and the task names 1', setOf(PLAIN), { replicas: 1 }],
+  ['Name the container', setOf({ ...PLAIN, name: 'other' })],
+  ['a --wal-dir that cannot be read', setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=wal'] })],
+  [
+    'subPathExpr',
+    setOf({ ...PLAIN, volumeMounts: [{ name: 'data', mountPath: '/var/lib/etcd', subPathExpr: '$(NODE)' }] }),
+  ],
+  ['a PersistentVolumeClaim of its own', withSharedClaim(2)],
   ['would delete its volumes', setOf(PLAIN, { persistentVolumeClaimRetentionPolicy: { whenScaled: 'Delete' } })],
   ['by a snapshot of its own', setOf({ ...PLAIN, env: [POD, { name: 'ETCD_DISASTER_RECOVERY', value: 'yes' }] })],
   [
@@ -117,8 +134,12 @@ test.for<[string, StatefulSet]>([
       ],
     }),
   ],
-])('a restore is refused: %s', ([message, set]) => {
-  expect(() => plan(set)).toThrow(message);
+])('a restore is refused: %s', ([message, set, restore]) => {
+  expect(() => plan(set, restore)).toThrow(message);
+});
+
+test('a single member may have a claim without a template', () => {
+  expect(plan(withSharedClaim(1)).members).toMatchObject([{ data: { claim: 'data' } }]);
 });
 
 test('the plan names the owner that would start the StatefulSet again', () => {

@@ -115,6 +115,7 @@ test.for<[Partial<Pick<ModelCluster, 'endpoint' | 'obstacle'>>, from: string, ph
   [{ endpoint: OTHER_ETCD }, 'Pending', 'Failed'],
   [{ endpoint: OTHER_ETCD }, 'Probe', 'Failed'],
   [{ obstacle: 'a claim is missing' }, 'Pending', 'Pending'],
+  [{ obstacle: 'no pin is stored' }, 'Pending', 'Running'],
   [{ obstacle: 'another task runs' }, 'Pending', 'AwaitingApproval'],
   [{ obstacle: 'pods are refused' }, 'Pending', 'Failed'],
   [{ obstacle: 'the StatefulSet is gone' }, 'Probe', 'Running'],
@@ -123,6 +124,14 @@ test.for<[Partial<Pick<ModelCluster, 'endpoint' | 'obstacle'>>, from: string, ph
   let turns = 0;
   await runUntil(cluster, shuffled(), () => ++turns > 200);
   expect([cluster.task.status?.phase ?? 'Pending', cluster.set.spec.replicas]).toEqual([phase, MEMBERS.length]);
+});
+
+test('no volume is filled while the last state cannot be pinned', async () => {
+  const cluster = await clusterAt('Stop');
+  cluster.obstacle = 'no pin is stored';
+  let turns = 0;
+  await runUntil(cluster, shuffled(), () => ++turns > 200);
+  expect([cluster.task.status?.step, cluster.pods.size]).toEqual(['Stop', 0]);
 });
 
 test.for(['Probe', 'Save'])('a data directory that changes during %s needs another approval', async (step) => {
@@ -173,7 +182,7 @@ test.for([
 test('a pod of another owner is not deleted, and the task ends although the members do not return', async () => {
   const cluster = new ModelCluster('OrderedReady');
   const { metadata } = cluster.pods.get('etcd-1')!;
-  metadata.ownerReferences = [];
+  metadata.ownerReferences![0]!.uid = 'another';
   await runUntil(cluster, shuffled(), () => cluster.pods.size === 1);
   expect(metadata.deletionTimestamp).toBeUndefined();
   for (const minutes of [11, 2]) {

@@ -62,6 +62,13 @@ test('a volume is filled beside its old data, with the named moment at a raised 
   expect(await Array.fromAsync(moment.keys(), ({ key }) => key.toString())).toEqual(['2@1', '3@1']);
 });
 
+test('without a folder of its own, the log is restored with the data', async () => {
+  const settings = { ...SETTINGS, jobWalDir: undefined };
+  await fillVolume(settings, backups.store, signal);
+  await swapVolume(settings);
+  expect([readdirSync(onVolume('data/member')), readdirSync(onVolume('wal'))]).toEqual([['snap', 'wal'], ['0.wal']]);
+});
+
 test('a fill that fails leaves the old data, and nothing that could be swapped in', async () => {
   const filled = fillVolume({ ...SETTINGS, jobRevision: 99 }, backups.store, signal);
   await expect(filled).rejects.toMatchObject({ code: 'REVISION_NOT_RESTORABLE' });

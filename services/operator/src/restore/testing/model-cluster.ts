@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { KubernetesError } from '@etcd-ops/kubernetes/api';
 import type { Operator } from '../../operator.ts';
 import { APPROVAL, type EtcdTask } from '../../resources/etcd-task.ts';
@@ -34,7 +34,15 @@ export class ModelCluster {
   nowMs = Date.UTC(2026, 0);
   /** Where the backup says that its etcd is. */
   endpoint = OWN_ENDPOINT;
-  obstacle: 'another task runs' | 'pods are refused' | 'a claim is missing' | 'the StatefulSet is gone' | undefined;
+  /** A real etcd, which the check of the restore then finds. */
+  realEndpoint: string | undefined;
+  obstacle:
+    | 'another task runs'
+    | 'pods are refused'
+    | 'a claim is missing'
+    | 'no pin is stored'
+    | 'the StatefulSet is gone'
+    | undefined;
   /** The newest revision of etcd, which rises as long as a member has a pod. */
   #head = 100;
   #approvedUid: string | undefined;
@@ -74,7 +82,8 @@ export class ModelCluster {
       await advanceRestore(new TaskRun(structuredClone(this.task), this.#surroundings()));
     } catch (error) {
       if (error instanceof TaskFailure) this.task.status = { phase: 'Failed', message: error.message };
-      else if (!(error instanceof TaskWaits) && this.#callsToOutage >= 0) throw error;
+      else if (!(error instanceof TaskWaits || isEtcdOpsError(error, 'STORE_UNREACHABLE')) && this.#callsToOutage >= 0)
+        throw error;
     }
   }
 
@@ -183,6 +192,9 @@ export class ModelCluster {
     subject: string,
     { revision = this.#head, timeline = 2, safeBump }: Record<string, number>,
   ): object {
+    if (subject.endsWith('.pin') && this.obstacle === 'no pin is stored') {
+      throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'the store is down' });
+    }
     if (subject.endsWith('.pin')) this.#pins.add(revision);
     if (safeBump) this.#require('the raise was planned', { 'its moment was known': revision === REVISION });
     const bumped = safeBump && { by: this.#head + BUMP - revision, revision: this.#head + BUMP };
@@ -245,7 +257,10 @@ export class ModelCluster {
         logger: { info: () => undefined },
         ops: { nc: { request } },
         etcd: {
-          accessOf: () => Promise.reject(new EtcdOpsError('ETCD_UNREACHABLE', { message: 'the model has no etcd' })),
+          accessOf: async () => {
+            if (this.realEndpoint !== undefined) return { endpoints: [this.realEndpoint] };
+            throw new EtcdOpsError('ETCD_UNREACHABLE', { message: 'the model has no etcd' });
+          },
         },
       },
     } as unknown as Operator;

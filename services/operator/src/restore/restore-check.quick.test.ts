@@ -1,0 +1,24 @@
+import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { MEMBERS, ModelCluster } from './testing/model-cluster.ts';
+
+test('a restore fails if etcd comes back without the raised revision', skipFor(missingServers()), async () => {
+  await using etcd = await startEtcd();
+  const cluster = new ModelCluster('Parallel');
+  cluster.realEndpoint = etcd.endpoint;
+  for (let turn = 0; turn < 30 && !cluster.isOver; turn++) {
+    await cluster.reconcile();
+    cluster.approve();
+    cluster.runController();
+    for (const member of MEMBERS) {
+      cluster.endPod(member);
+      cluster.endJob(member, 'Complete');
+    }
+  }
+  expect(cluster.task.status).toMatchObject({
+    phase: 'Failed',
+    message: expect.stringMatching(
+      /did not start from the restored data.*To go back, create a restore with to: \{ pin/,
+    ),
+  });
+});
