@@ -210,6 +210,7 @@ test('only the data of the backups, or of a recovery from them, is replaced with
   };
   hosts = MEMBERS.map((member, at) => new ModelHost(member, at === 2 ? 99n : backedUp));
   expect(await codeOf()).toBe('DATA_DIR_FOREIGN');
+  expect(await outcomeOf({ action: 'cluster', wish: [], allowOtherCluster: true })).toBe('planned');
   hosts[2]!.folders.set('member', backedUp);
   // The record of the second recovery no longer names the cluster of the backups.
   expect([await codeOf(), await codeOf(), await codeOf()]).toEqual([undefined, undefined, 'DATA_DIR_FOREIGN']);
@@ -242,6 +243,15 @@ async function outcomeOf(...given: Parameters<typeof plan>): Promise<string> {
   if (isEtcdOpsError(planned)) return planned.code;
   await planned[Symbol.asyncDispose]();
   return 'planned';
+}
+
+async function withoutBackups(): ReturnType<HostsContext['openBackups']> {
+  const repository = new TestRepository(scratch.file('backups'));
+  return {
+    kind: 'repository',
+    store: repository.store,
+    inventory: { ...(await repository.inventory()), timelines: [] },
+  };
 }
 
 async function runCall(call: Call): Promise<RebuildPlan> {
@@ -292,10 +302,7 @@ test('nothing stops while a host or this machine lacks the room', async () => {
 });
 
 test('without backups, only a disk can be the source, and a store that fails is not taken for an empty one', async () => {
-  const repository = new TestRepository(scratch.file('backups'));
-  const inventory = { ...(await repository.inventory()), timelines: [] };
-  const backups = { kind: 'repository', store: repository.store, inventory } as const;
-  const none = { openBackups: async () => backups };
+  const none = { openBackups: withoutBackups };
   const failing = { openBackups: () => Promise.reject(new EtcdOpsError('STORE_FAILED', { message: 'down' })) };
   const quorum: Call = { action: 'quorum', wish: [] };
   startHosts();
@@ -315,6 +322,8 @@ test('a repeated call with a relative time restores the moment of the first one'
   await runCall({ ...call, wanted: { to: { kind: 'revision', revision: 2 } } });
   const later = { ...call, wanted: { to: { kind: 'time', timeMs: Date.now() } } } as const;
   expect((await runCall(later)).record.state?.revision).toBe(2);
+  expect((await runCall(call)).record.state?.revision, 'the newest state is not fixed').toBe(3);
+  await runCall({ ...call, wanted: { to: { kind: 'revision', revision: 2 } } });
   expect((await runCall({ ...later, wish: ['--time', '5m'] })).record.state?.revision).toBe(3);
 });
 
@@ -363,4 +372,23 @@ test('a host that no list has is not replaced while it holds another cluster', a
   hosts[2]!.state = 'down';
   const replaced = planReplacement({ ...REQUEST, members: ['m3'], hash: 'auto' }, context);
   await expect(replaced).rejects.toMatchObject({ code: 'DATA_DIR_FOREIGN' });
+});
+
+test('no member that is to be replaced counts as sound', async () => {
+  const [first, , third] = startHosts();
+  // An interrupted call has added the third member, and has not started it.
+  first.listed = [first.member, { ...third.member, id: 7n }];
+  third.state = 'held';
+  await using replacement = await planReplacement({ ...REQUEST, members: ['m2', 'm3'], hash: 'auto' }, context);
+  expect(replacement.sound.map(({ name }) => name)).toEqual(['m1']);
+});
+
+test('without backups, the disks of two clusters name none as the one that is replaced', async () => {
+  const none = { openBackups: withoutBackups };
+  startHosts();
+  for (const expected of [backedUp, undefined]) {
+    await using planned = (await plan({ action: 'quorum', wish: [] }, none)) as RebuildPlan;
+    expect(previousClusterId(planned.record)).toBe(expected);
+    hosts[2]!.folders.set('member', 99n);
+  }
 });
