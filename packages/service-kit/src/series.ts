@@ -83,10 +83,12 @@ export class Series {
   /** For readers of the registry: everything at once. */
   async get(): Promise<MetricObjectWithValues<MetricValue<string>>> {
     const { name, help, type } = this;
-    const values = [...this.#samples()].map(({ group, cluster, value }) => ({
-      labels: this.#hasCluster ? { cluster, ...group.labels } : group.labels,
-      value,
-    }));
+    const values = [...this.#groups.values()].flatMap((group) =>
+      this.#mapSamples(group, (cluster, value) => ({
+        labels: this.#hasCluster ? { cluster, ...group.labels } : group.labels,
+        value,
+      })),
+    );
     return { name, help, type: type as never, aggregator: 'sum', collect: () => undefined, values };
   }
 
@@ -94,28 +96,27 @@ export class Series {
   *text(): Generator<string> {
     const { name, help, type } = this;
     let piece = `# HELP ${name} ${escaped(help)}\n# TYPE ${name} ${type}\n`;
-    let last: Group | undefined;
-    let others = '';
-    for (const { group, cluster, value } of this.#samples()) {
-      if (group !== last) others = Object.entries(group.labels).map(labelText).join(',');
-      last = group;
-      const labels = this.#hasCluster
-        ? `${labelText(['cluster', cluster])}${others === '' ? '' : ','}${others}`
-        : others;
-      piece += `${name}${labels === '' ? '' : `{${labels}}`} ${value}\n`;
-      if (piece.length < PIECE_LENGTH) continue;
-      yield piece;
-      piece = '';
+    for (const group of this.#groups.values()) {
+      const others = Object.entries(group.labels).map(([label, value]) => `${label}="${labelValue(value)}"`);
+      const labels = (this.#hasCluster ? ['cluster="\n"', ...others] : others).join(',');
+      // No escaped value has a line break, so it marks the place of the cluster.
+      const [before = '', after = ''] = `${name}${labels === '' ? '' : `{${labels}}`} `.split('\n');
+      const lineOf = (cluster: string, value: number): string => `${before}${labelValue(cluster)}${after}${value}\n`;
+      for (const line of this.#mapSamples(group, lineOf)) {
+        piece += line;
+        if (piece.length < PIECE_LENGTH) continue;
+        yield piece;
+        piece = '';
+      }
     }
     yield `${piece}\n`;
   }
 
-  *#samples(): Generator<{ group: Group; cluster: string; value: number }> {
-    for (const group of this.#groups.values()) {
-      for (const [cluster, value] of group.values) yield { group, cluster, value };
-      if (!group.isExpected) continue;
-      for (const cluster of this.#clusters) if (!group.values.has(cluster)) yield { group, cluster, value: 0 };
-    }
+  #mapSamples<T>({ values, isExpected }: Group, map: (cluster: string, value: number) => T): T[] {
+    const mapped: T[] = [];
+    values.forEach((value, cluster) => mapped.push(map(cluster, value)));
+    if (isExpected) for (const cluster of this.#clusters) if (!values.has(cluster)) mapped.push(map(cluster, 0));
+    return mapped;
   }
 
   #groupOf(labels: LabelMap): Group {
@@ -130,8 +131,8 @@ export class Series {
   }
 }
 
-function labelText([name, value]: [string, string]): string {
-  return `${name}="${escaped(value).replaceAll('"', '\\"')}"`;
+function labelValue(value: string): string {
+  return /["\\\n]/.test(value) ? escaped(value).replaceAll('"', '\\"') : value;
 }
 
 function escaped(text: string): string {
