@@ -28,6 +28,18 @@ describe('ticks', () => {
     await ended;
   });
 
+  it('searches its schedule no more often for a tick that is far away', async () => {
+    const clock = new ManualClock(0);
+    const hourly = periodSchedule(3_600_000);
+    let searches = 0;
+    const next = (afterMs: number): number | undefined => (searches++, hourly.next(afterMs));
+    const { seen, stop, ended } = follow({ clock }, { ...hourly, next });
+    await clock.advance(3_600_000);
+    expect({ seen, searches }).toEqual({ seen: [{ tick: 3_600_000, at: 3_600_000 }], searches: 2 });
+    stop.abort();
+    await ended;
+  });
+
   it('merges missed ticks into the newest', async () => {
     const clock = new ManualClock(10_300);
     const { seen, stop, ended } = follow({ clock, afterMs: 2_000 });

@@ -37,7 +37,12 @@ export async function* ticks(schedule: Schedule, options: TicksOptions): AsyncGe
     const next = schedule.next(afterMs);
     if (next === undefined) return;
     try {
-      await clock.sleep(Math.min(Math.max(next + delayMs() - nowMs, 1), NAP_MS_MAX), signal);
+      // A search in a cron schedule is too costly for each nap of each cluster.
+      for (let atMs = nowMs; ;) {
+        await clock.sleep(Math.min(Math.max(next + delayMs() - atMs, 1), NAP_MS_MAX), signal);
+        atMs = clock.now();
+        if (atMs < nowMs || atMs >= next + delayMs()) break;
+      }
     } catch {
       // Only the signal ends a sleep early.
       return;
