@@ -23,13 +23,3 @@ test('admits the first caller at once, and the others one per interval, also aft
   await come();
   expect(through.at(-1)).toBe(1_300);
 });
-
-test('callers beyond the longest wait are admitted at its end, and leave no debt', async () => {
-  const clock = new ManualClock(0);
-  const pace = new Pace({ periodMs: 100, waitMsMax: 150, clock, monotonicMs: () => clock.now() });
-  const come = (): Promise<number> => pace.turn().then(() => clock.now());
-  const all = Promise.all([come(), come(), come(), come(), come()]);
-  await clock.advance(250);
-  expect(await all).toEqual([0, 100, 150, 150, 150]);
-  expect(await come()).toBe(250);
-});

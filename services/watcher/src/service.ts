@@ -40,8 +40,6 @@ const RENEWAL_PACE_MS = 1_000;
 const LATER_PERIOD_MS = 250;
 /** Between two checks of users by one watcher: at 333 clusters, each is checked every 7 seconds. */
 const AUTH_PACE_MS = 20;
-/** The status of a check also shows the head. If it came later than this, the head would need a query of its own every ten seconds. */
-const AUTH_WAIT_MS_MAX = 6_000;
 
 /** Captures every change of the clusters that this process owns into their event streams. Any number of replicas. */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings): Service {
@@ -66,7 +64,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
       });
       const slots = new OpeningSlots({ slots: OPENING_MAX, lentMsMax: OPENING_MS_MAX });
       const later = new Pace({ periodMs: LATER_PERIOD_MS, clock });
-      const authPace = new Pace({ periodMs: AUTH_PACE_MS, waitMsMax: AUTH_WAIT_MS_MAX, clock });
+      const authPace = new Pace({ periodMs: AUTH_PACE_MS, clock });
       const running = fleet.run(signal);
       const { claimOf, isLast } = claimsOf({ context, settings, fleet, share, signal });
       await runClusterJobs({

@@ -65,7 +65,7 @@ export const watcherSettings = z.object({
   reconnectDelayMs: integerSetting({ min: 1, max: 60_000, default: 250 }).describe(RECONNECT),
   reconnectDelayMsMax: integerSetting({ min: 1, max: 600_000, default: 5_000 }).describe(RECONNECT),
   authPollMs: integerSetting({ min: 100, max: 86_400_000, default: 3_000 }).describe(
-    'Interval of checks for changed users and roles. A watcher with more than 50 checks a second delays each by up to 6 s. After a write, a check is a raft proposal.',
+    'Interval of checks for changed users and roles, at most 50 a second in one watcher. After a write, a check is a raft proposal.',
   ),
   fullRequestDelayMs: integerSetting({ min: 10, max: 600_000, default: 2_000 }).describe(
     'Delay before a busy queue is asked again for the full snapshot that a new history needs.',
