@@ -22,7 +22,7 @@ export interface ServiceContext extends AsyncDisposable {
   readonly etcd: EtcdConnections;
   readonly openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>;
   /** Counts the operations of this process that have succeeded on a store of `openStore`. */
-  readonly successesOf: (store: ObjectStore) => number;
+  readonly successesOf: (spec: ClusterSpec['store']) => number;
   /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
   readonly secrets: SecretFiles;
   /** Data that must survive the process. */
@@ -94,7 +94,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     clusters,
     etcd,
     openStore: async (spec) => await stores.open(await withLocalCredentials(spec, secrets)),
-    successesOf: (store) => stores.successesOf(store),
+    successesOf: (spec) => stores.successesOf(spec),
     secrets,
     stateDir: options.stateDir,
     spoolDir: options.spoolDir,

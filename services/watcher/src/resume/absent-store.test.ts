@@ -52,8 +52,8 @@ test('the clusters of a watcher take turns in asking an absent store, and all se
   const { clock, counts, toolsOf } = stage(async (_, time) => {
     if (time.now() < 60_000) throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'refused' });
   });
-  const pace = new Pace({ periodMs: 1_000, clock, monotonicMs: () => clock.now() });
-  const all = Promise.all(Array.from({ length: 40 }, (_, index) => awaitStore(toolsOf(`c${index}`), pace)));
+  const later = new Pace({ periodMs: 1_000, clock, monotonicMs: () => clock.now() });
+  const all = Promise.all(Array.from({ length: 40 }, (_, index) => awaitStore({ ...toolsOf(`c${index}`), later })));
   await clock.advance(60_000);
   expect(counts.listings).toBeLessThanOrEqual(60);
   await clock.advance(45_000);

@@ -38,11 +38,11 @@ export async function namesUnlessAbsent(tools: StoreTools): Promise<RepositoryNa
  * Returns true once the repository can be listed again, and false when the signal is aborted. The clusters of a watcher take turns, because
  * a thousand of them that all ask every few seconds keep their store too busy to answer any.
  */
-export async function awaitStore(tools: StoreTools, pace: Pick<Pace, 'turn'>): Promise<boolean> {
+export async function awaitStore(tools: StoreTools & { later: Pick<Pace, 'turn'> }): Promise<boolean> {
   try {
     do {
       await tools.context.clock.sleep(PATIENCE_MS, tools.signal);
-      await pace.turn(tools.signal);
+      await tools.later.turn(tools.signal);
     } while (isEtcdOpsError(await namesUnlessAbsent(tools)));
     return true;
   } catch {
@@ -55,13 +55,10 @@ export async function awaitStore(tools: StoreTools, pace: Pick<Pace, 'turn'>): P
  * clusters share one queue, so the time that a single one takes says nothing about the store.
  */
 async function silenceOf(opening: Promise<ObjectStore>, { context, spec, signal }: StoreTools): Promise<EtcdOpsError> {
-  let store: ObjectStore | undefined;
-  opening.then((opened) => (store = opened)).catch(() => undefined);
-  const successes = (): number => (store === undefined ? 0 : context.successesOf(store));
   const staysSilent = async (): Promise<boolean> => {
-    const before = successes();
+    const before = context.successesOf(spec.store);
     await context.clock.sleep(PATIENCE_MS, signal);
-    return successes() === before;
+    return context.successesOf(spec.store) === before;
   };
   for (;;) {
     if (!(await staysSilent())) continue;

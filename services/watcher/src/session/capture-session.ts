@@ -162,7 +162,7 @@ function withoutStore(
   if (!('watch' in next)) throw error;
   tools.telemetry.logger.warn({ error }, 'The store does not answer; capture continues into NATS');
   side.run(async (signal) => {
-    if (await awaitStore({ ...tools, signal }, tools.later)) next.watch.cancel();
+    if (await awaitStore({ ...tools, signal })) next.watch.cancel();
   });
   return { ...next, isWithoutStore: true };
 }
