@@ -45,7 +45,7 @@ export class DurabilityCheck {
     while (!this.#stop.signal.aborted) {
       try {
         await context.clock.sleep(periodMs, this.#stop.signal);
-        const now = await this.#poll();
+        const now = before !== undefined && this.#isAtRest(before) ? before : await this.#poll();
         const hasHole = before !== undefined && isStuck(before, now) && (await this.#hasHole(before.captured));
         if (hasHole || (await this.#hasLostTail())) {
           this.#options.watch.giveUp('hole');
@@ -61,6 +61,13 @@ export class DurabilityCheck {
         }
       }
     }
+  }
+
+  /** Nothing was captured since a poll that found all of it durable. */
+  #isAtRest({ durable }: Poll): boolean {
+    const { publisher, ttls } = this.#options;
+    const { timeline, revision } = publisher.point;
+    return durable?.timeline === timeline && durable.revision === revision && ttls.waiting === 0;
   }
 
   async #poll(): Promise<Poll> {
