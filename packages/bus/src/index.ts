@@ -47,6 +47,7 @@ export {
   jobs,
   lastDone,
   mirrorReports,
+  ownerNames,
   owners,
   positions,
   noticeRecords,

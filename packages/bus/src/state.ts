@@ -23,6 +23,13 @@ export function owners(bus: Bus): Documents<Owner> {
   return new Documents<Owner>(bus, OWNERS_BUCKET, ownerSchema);
 }
 
+const ownerNameSchema = ownerSchema.pick({ version: true, watcher: true });
+
+/** Reads the entries of `owners` without their facts, whose check would cost each watcher as much as all its own renewals. */
+export function ownerNames(bus: Bus): Pick<Documents<Pick<Owner, 'watcher'>>, 'watch' | 'ttlMs'> {
+  return new Documents(bus, OWNERS_BUCKET, ownerNameSchema);
+}
+
 /** Position up to which each cluster is durable; keys by `positionKey`. */
 export function positions(bus: Bus): Documents<Position> {
   return new Documents<Position>(bus, STATE_BUCKET, positionSchema);

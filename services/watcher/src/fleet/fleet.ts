@@ -1,5 +1,6 @@
 import {
   clusterKey,
+  ownerNames,
   owners,
   watcherKey,
   WATCHER_SILENCE_MS,
@@ -194,7 +195,7 @@ export class Fleet {
   }
 
   async #read(signal: AbortSignal): Promise<void> {
-    const bucket = owners(this.#options.bus);
+    const bucket = ownerNames(this.#options.bus);
     const ttlMs = await bucket.ttlMs();
     this.#view.begin();
     const onInitialized = (): void => {
