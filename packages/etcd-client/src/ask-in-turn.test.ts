@@ -33,6 +33,17 @@ test('the next one is asked at once after a failure, and after a while of silenc
   });
 });
 
+test.for(['before', 'during'])('a signal that is aborted %s the request cancels it with its reason', async (when) => {
+  const stop = new AbortController();
+  if (when === 'before') stop.abort('enough');
+  const ask = async (_: string, signal: AbortSignal): Promise<unknown> => {
+    stop.abort('enough');
+    return signal.reason;
+  };
+  const found = await askInTurn(['a'], ask, { patienceMs: 1, signal: stop.signal, onFailure: () => {} });
+  expect(found).toEqual({ answer: 'enough' });
+});
+
 test('returns undefined when all fail', async () => {
   expect(await askAll([BROKEN, BROKEN], 1)).toMatchObject({ found: undefined, failed: [BROKEN, BROKEN] });
   expect(await askAll([], 1)).toMatchObject({ found: undefined });

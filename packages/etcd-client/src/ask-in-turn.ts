@@ -15,14 +15,17 @@ export async function askInTurn<Asked, Answer>(
   ask: (one: Asked, signal: AbortSignal) => Promise<Answer>,
   { patienceMs, signal, onFailure }: AskInTurnOptions,
 ): Promise<{ answer: Answer } | undefined> {
-  const answered = new AbortController();
-  const asking = signal === undefined ? answered.signal : AbortSignal.any([signal, answered.signal]);
+  // `AbortSignal.any` leaves weak references that only a full collection frees, and a fleet asks a hundred times a second.
+  const asking = new AbortController();
+  const cancel = (): void => asking.abort(signal?.reason);
+  if (signal?.aborted === true) cancel();
+  signal?.addEventListener('abort', cancel, { once: true });
   const open = new Map<
     number,
     Promise<{ turn: number; given: { answer: Answer } } | { turn: number; error: unknown }>
   >();
   const begin = (turn: number): void => {
-    const outcome = ask(all[turn]!, asking).then(
+    const outcome = ask(all[turn]!, asking.signal).then(
       (answer) => ({ turn, given: { answer } }),
       (error: unknown) => ({ turn, error }),
     );
@@ -39,7 +42,8 @@ export async function askInTurn<Asked, Answer>(
     }
     return undefined;
   } finally {
-    answered.abort();
+    signal?.removeEventListener('abort', cancel);
+    if (open.size > 0) asking.abort();
   }
 }
 

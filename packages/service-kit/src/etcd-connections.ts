@@ -99,7 +99,7 @@ export class EtcdConnections implements AsyncDisposable {
 
   /** Returns the access to a cluster, with the Secrets that it refers to as local files. @throws EtcdOpsError SECRET_UNREADABLE */
   async accessOf(spec: ClusterSpec): Promise<EtcdAccess> {
-    const access = structuredClone(etcdAccess(spec));
+    const access = etcdAccess(spec);
     const { tls = {}, auth, maintenanceAuth } = access;
     for (const file of ['caFile', 'certFile', 'keyFile'] as const) {
       if (tls[file] !== undefined) tls[file] = await this.#locate(tls[file]);
@@ -202,14 +202,14 @@ async function connectLazily(access: EtcdAccess): Promise<EtcdCluster> {
   return client.EtcdCluster.connect(access);
 }
 
-/** The parts of a spec that define the access to etcd. Passwords stay in their files. */
+/** Returns a copy of the parts of a spec that define the access to etcd. Passwords stay in their files. */
 export function etcdAccess(spec: ClusterSpec): EtcdAccess {
   return {
-    endpoints: spec.endpoints,
+    endpoints: [...spec.endpoints],
     connectTimeoutMs: spec.timeouts.connectMs,
     requestTimeoutMs: spec.timeouts.requestMs,
-    ...(spec.tls === undefined ? {} : { tls: spec.tls }),
-    ...(spec.auth === undefined ? {} : { auth: spec.auth }),
-    ...(spec.maintenanceAuth === undefined ? {} : { maintenanceAuth: spec.maintenanceAuth }),
+    ...(spec.tls === undefined ? {} : { tls: { ...spec.tls } }),
+    ...(spec.auth === undefined ? {} : { auth: { ...spec.auth } }),
+    ...(spec.maintenanceAuth === undefined ? {} : { maintenanceAuth: { ...spec.maintenanceAuth } }),
   };
 }

@@ -2,7 +2,7 @@ import { EtcdOpsError } from '../base/errors.ts';
 
 /** Maximum length of an encoded name: it must fit into one part of an object key, and into a stream name with a prefix. */
 const ENCODED_BYTES_MAX = 200;
-const PLAIN = /^[A-Za-z0-9_-]$/;
+const NOT_PLAIN = /[^A-Za-z0-9_-]+/g;
 const ENCODED = /^(?:[A-Za-z0-9_-]|=[0-9A-F]{2})+$/;
 
 /**
@@ -19,11 +19,9 @@ export function encodeClusterName(name: string): string {
       },
     });
   }
-  const parts = Array.from(Buffer.from(name, 'utf8'), (byte) => {
-    const letter = String.fromCharCode(byte);
-    return PLAIN.test(letter) ? letter : `=${byte.toString(16).toUpperCase().padStart(2, '0')}`;
-  });
-  const encoded = parts.join('');
+  const encoded = name.replaceAll(NOT_PLAIN, (run) =>
+    Buffer.from(run, 'utf8').toString('hex').toUpperCase().replaceAll(/../g, '=$&'),
+  );
   if (encoded.length > ENCODED_BYTES_MAX) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {

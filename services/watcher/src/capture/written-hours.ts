@@ -27,10 +27,12 @@ export class WrittenHours {
   /** Revisions of the last 24 hours, the present one last; null for unknown ones. Undefined while nothing is known. */
   at(nowMs: number): (number | null)[] | undefined {
     if (this.#hours.length === 0) return undefined;
-    const present = Math.floor(nowMs / HOUR_MS);
-    return Array.from({ length: HOURS }, (_, index) => {
-      const found = this.#hours.filter(({ hour }) => hour === present - HOURS + 1 + index);
-      return found.length === 0 ? null : found.reduce((sum, { from, to }) => sum + to - from, 0);
-    });
+    const first = Math.floor(nowMs / HOUR_MS) - HOURS + 1;
+    const counts = Array<number | null>(HOURS).fill(null);
+    for (const { hour, from, to } of this.#hours) {
+      const count = counts[hour - first];
+      if (count !== undefined) counts[hour - first] = (count ?? 0) + to - from;
+    }
+    return counts;
   }
 }

@@ -110,7 +110,7 @@ async function own(firstRevision: number, options: OwnershipOptions): Promise<vo
     await clock.sleep(renewMs(), pause.signal).catch(() => undefined);
     if (ending.aborted) break;
     // Before the renewal: facts that change during it need another one.
-    pause = new AbortController();
+    if (pause.signal.aborted) pause = new AbortController();
     if (options.spread?.mustYield() === true) {
       options.logger.info({}, 'Released the cluster to a watcher with fewer clusters');
       lost.abort();
