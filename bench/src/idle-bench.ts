@@ -4,14 +4,15 @@
  *     node bench/src/idle-bench.ts --beside ../etcd-ops-0.4 [--clusters 1000] [--seconds 300]
  *
  * Each version has a fleet like that of scale.ts, in one `up`. Both are measured at the same time, so other load on the machine disturbs
- * them alike, and both meet the same ticks of their schedules. Needs Linux.
+ * them alike, and both meet the same ticks of their schedules. The first of two windows has the work that follows a start: the checks of
+ * rights, the first writer records, and a reading of each repository. Needs Linux.
  */
 import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-servers';
-import { describeWindow, measureFor, type Window } from './scale/measure.ts';
+import { describeWindow, measureFor, type SampledWindow } from './scale/measure.ts';
 import { sum } from './scale/process-facts.ts';
 import { ScaleStage } from './scale/stage.ts';
 
@@ -53,29 +54,37 @@ async function start({ name, stage }: (typeof fleets)[number]): Promise<void> {
 }
 
 /** Of the services and their NATS together. */
-function costOf({ from, to, seconds }: Window): { cpu: number; mb: number } {
+function costOf({ from, to, seconds, meanRssMb }: SampledWindow): { cpu: number; mb: number } {
   const [before, after] = [from, to].map(({ services, nats }) =>
     sum([...services, nats].map(({ cpuSeconds }) => cpuSeconds)),
   );
-  return { cpu: (after! - before!) / seconds, mb: sum([...to.services, to.nats].map(({ rssMb }) => rssMb)) };
+  return { cpu: (after! - before!) / seconds, mb: meanRssMb + to.nats.rssMb };
+}
+
+async function compare(when: string): Promise<void> {
+  const windows = await Promise.all(fleets.map(({ stage }) => measureFor(stage, Number(values.seconds))));
+  for (const [index, { name }] of fleets.entries()) {
+    const window = windows[index]!;
+    console.log([`${name}, idle for ${values.seconds} s ${when}:`, ...describeWindow(window, clusters)].join('\n'));
+    const { cpu, mb } = costOf(window);
+    console.log(`  with NATS: ${cpu.toFixed(2)} cores and ${mb.toFixed(0)} MB on average`);
+    const { watched, calls } = window.to.standIn;
+    const fulls = calls['Maintenance/Snapshot'] ?? 0;
+    if (watched === clusters && fulls <= 1) continue;
+    console.log(`  NOT IDLE: ${watched} watches, ${fulls} fulls`);
+    process.exitCode = 1;
+  }
+  const [ownCost, oldCost] = [costOf(windows[0]!), costOf(windows[1]!)];
+  console.log(
+    `${when}: ratio of CPU ${(ownCost.cpu / oldCost.cpu).toFixed(2)}, of memory ${(ownCost.mb / oldCost.mb).toFixed(2)}; ` +
+      `load ${loadavg()[0]!.toFixed(1)}`,
+  );
 }
 
 await Promise.all(fleets.map(start));
 await delay(SETTLE_MS);
-const windows = await Promise.all(fleets.map(({ stage }) => measureFor(stage, Number(values.seconds))));
-for (const [index, { name, stage }] of fleets.entries()) {
-  console.log([`${name}, idle for ${values.seconds} s:`, ...describeWindow(windows[index]!, clusters)].join('\n'));
-  const { cpu, mb } = costOf(windows[index]!);
-  console.log(`  with NATS: ${cpu.toFixed(2)} cores and ${mb.toFixed(0)} MB`);
-  for (const [text, count] of await stage.services.complaints()) console.log(`  warned ${count} times: ${text}`);
-  const { watched, calls } = windows[index]!.to.standIn;
-  const fulls = calls['Maintenance/Snapshot'] ?? 0;
-  if (watched === clusters && fulls <= 1) continue;
-  console.log(`  NOT IDLE: ${watched} watches, ${fulls} fulls`);
-  process.exitCode = 1;
+await compare('after the start');
+await compare('at rest');
+for (const { name, stage } of fleets) {
+  for (const [text, count] of await stage.services.complaints()) console.log(`${name} warned ${count} times: ${text}`);
 }
-const [ownCost, oldCost] = [costOf(windows[0]!), costOf(windows[1]!)];
-console.log(
-  `ratio of CPU ${(ownCost.cpu / oldCost.cpu).toFixed(2)}, of memory ${(ownCost.mb / oldCost.mb).toFixed(2)}; ` +
-    `load ${loadavg()[0]!.toFixed(1)}`,
-);

@@ -25,6 +25,11 @@ export interface Window {
   to: Sample;
 }
 
+export interface SampledWindow extends Window {
+  /** The mean RSS of all services. A single reading depends on when their heaps were last collected. */
+  meanRssMb: number;
+}
+
 export async function sample({ services, nats, s3, standIn }: ScaleStage): Promise<Sample> {
   return {
     atMs: performance.now(),
@@ -39,18 +44,22 @@ export async function sample({ services, nats, s3, standIn }: ScaleStage): Promi
 
 /** Same as in deploy/prometheus. */
 const SCRAPE_PERIOD_MS = 15_000;
+const MEMORY_PERIOD_MS = 2_000;
 
 /** Measures a period, during which all services are scraped. */
-export async function measureFor(stage: ScaleStage, seconds: number): Promise<Window> {
+export async function measureFor(stage: ScaleStage, seconds: number): Promise<SampledWindow> {
   stage.services.forgetPeaks();
   const from = await sample(stage);
   const endMs = from.atMs + seconds * 1_000;
+  const rssOf = (services: ServiceReading[]): number => sum(services.map(({ rssMb }) => rssMb));
+  const rss = [rssOf(from.services)];
+  using _ = setInterval(() => rss.push(rssOf(stage.services.readings())), MEMORY_PERIOD_MS);
   for (let leftMs = endMs - performance.now(); leftMs > 0; leftMs = endMs - performance.now()) {
     await delay(Math.min(SCRAPE_PERIOD_MS, leftMs), undefined, { signal: stage.signal });
     if (performance.now() < endMs) await stage.services.scrape();
   }
   const to = await sample(stage);
-  return { seconds: (to.atMs - from.atMs) / 1_000, from, to };
+  return { seconds: (to.atMs - from.atMs) / 1_000, from, to, meanRssMb: sum(rss) / rss.length };
 }
 
 /** Describes a period in a few lines, without numbers of no interest. */
