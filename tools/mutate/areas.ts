@@ -40,8 +40,13 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder('packages/kubernetes/src', 'objects/select-objects objects/object-key serve/select-entries'),
       ...inFolder('packages/actions/src', 'selection/select-keys rollback/key-scope'),
       'packages/undo/src/undelete/resolve-selection.ts',
+      ...inFolder('packages/cli/src/at', 'clients past-target'),
     ],
-    tests: ['packages/actions/src/selection/*.test.ts', 'packages/kubernetes/src/{objects,serve}/*.test.ts'],
+    tests: [
+      'packages/actions/src/selection/*.test.ts',
+      'packages/kubernetes/src/{objects,serve}/*.test.ts',
+      'packages/cli/src/at/clients.test.ts',
+    ],
   },
   rights: {
     files: inFolder(
@@ -74,7 +79,12 @@ export const AREAS: Readonly<Record<string, Area>> = {
   },
   undo: {
     files: [
-      ...inFolder('packages/actions/src/undelete', 'undo-sequence undo-preparation confirm-plan volumes/keep-volumes'),
+      ...inFolder(
+        'packages/actions/src/undelete',
+        'undo-sequence undo-preparation confirm-plan volumes/keep-volumes',
+        'api-server/api-writer',
+      ),
+      ...inFolder('packages/actions/src/rollback', 'plan-changes write-changes rollback-pins'),
       ...inFolder(
         'packages/undo/src',
         'undelete/write-steps undelete/compare-live rollback/plan-rollback rollback/plan-removals',

@@ -116,6 +116,28 @@ describe('a rollback', { ...skipFor(missingServers()), concurrent: true }, () =>
     },
   );
 
+  test('of the last change goes back one write of the one key, and passes over those of a status', async () => {
+    const key = '/registry/pods/shop/last';
+    const write = (label: string, phase: string): Promise<number> =>
+      keys.put(
+        key,
+        JSON.stringify({
+          apiVersion: 'v1',
+          kind: 'Pod',
+          metadata: { name: 'last', labels: { label } },
+          status: { phase },
+        }),
+      );
+    await write('first', 'Pending');
+    await write('second', 'Pending');
+    const changed = await write('third', 'Pending');
+    await write('third', 'Running');
+    const { plan } = await startBackups({});
+    const lastChange = { lastChange: true, revision: undefined as never };
+    expect((await plan({ ...lastChange, keys: [key] })).result.revision).toBe(changed - 1);
+    await expect(plan({ ...lastChange, prefix: key })).rejects.toThrow('takes one key or object');
+  });
+
   test('of another cluster needs consent, and a second one for the missing way back', async () => {
     const { plan, apply } = await startBackups({ prefix: '/other/' }, '2');
     await keys.put('/other/a', 'new');

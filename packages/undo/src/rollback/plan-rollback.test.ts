@@ -85,6 +85,7 @@ describe('a write after the plan', () => {
     ['content', widgetOf(3, {}, {})],
     ['labels', widgetOf(2, { labels: { a: 'b' } }, {})],
     ['uid', widgetOf(2, { uid: 'new' }, {})],
+    ['owners', widgetOf(2, ownedBy('Mill', 'a.io/mills/shop/new'), {})],
     ['deletionTimestamp', widgetOf(2, { deletionTimestamp: '2026-11-20T06:00:00Z' }, {})],
   ])('of the %s is never overwritten', async (_field, today) => {
     expect(await rebased(today)).toBeUndefined();
