@@ -63,6 +63,7 @@ describe('a rollback', { ...skipFor(missingServers()), concurrent: true }, () =>
     };
     return {
       backUp,
+      cluster,
       pins: async () =>
         (await readRetentionRecords(repository.store, 'test')).pins.map(({ record }) => record.revision),
       plan: (more: RollbackRequest = {}) => planRollback({ ...request, ...more }, context),
@@ -145,6 +146,38 @@ describe('a rollback', { ...skipFor(missingServers()), concurrent: true }, () =>
     await expect(apply(planned, { withoutPin: true })).rejects.toMatchObject({ code: 'ETCD_WRONG_CLUSTER' });
     await expect(apply(planned, { allowOtherCluster: true })).rejects.toThrow('do not follow this cluster');
     expect(await keys.get('/other/a')).toBe('new');
+    await apply(await plan({ allowOtherCluster: true, withoutPin: true }));
+    expect(await keys.get('/other/a')).toBeUndefined();
+  });
+
+  test('leaves and names a key that is written after its plan', async () => {
+    await keys.putAll([
+      ['/late/a', 'old'],
+      ['/late/b', 'old'],
+    ]);
+    const { plan, apply } = await startBackups({ prefix: '/late/', withoutPin: true });
+    await keys.putAll(['a', 'b', 'c'].map((name) => [`/late/${name}`, 'new']));
+    const planned = await plan();
+    await keys.putAll([
+      ['/late/b', 'late'],
+      ['/late/c', 'late'],
+    ]);
+    expect((await apply(planned)).result).toMatchObject({ changedMeanwhile: ['/late/b', '/late/c'], verified: 1 });
+    expect(await keys.values('/late/')).toEqual({ '/late/a': 'old', '/late/b': 'late', '/late/c': 'late' });
+  });
+
+  test('that was interrupted keeps its first way back', async () => {
+    await keys.put('/cut/a', 'old');
+    const { backUp, cluster, plan, apply, pins } = await startBackups({ prefix: '/cut/' });
+    await keys.put('/cut/a', 'before the rollback');
+    await backUp();
+    vi.spyOn(cluster.store, 'putAll').mockRejectedValueOnce(new Error('interrupted'));
+    await expect(apply(await plan())).rejects.toThrow('interrupted');
+    const first = Math.max(...(await pins()));
+    await keys.put('/cut/a', 'half rolled back');
+    await backUp();
+    expect((await apply(await plan())).result.undo?.revision).toBe(first);
+    expect(await keys.get('/cut/a')).toBe('old');
   });
 
   const CONFIG_MAP = '/registry/configmaps/shop/';

@@ -210,3 +210,59 @@ test('no plan is offered while its namespace is still being deleted', async () =
   const { result } = await new UndoPreparation(sequence, { restorers: {} as Restorers }, dialog).run({});
   expect(result).toEqual({ ...EMPTY, present: 1 });
 });
+
+test('a restorer gets the approval of a plan', async () => {
+  const askRestorers = vi.fn<Steps['askRestorers']>();
+  const context = { restorers: {} as Restorers };
+  await sequenceOf({ askRestorers }).apply({ request: {}, confirmation: 'approved' }, context);
+  expect(askRestorers.mock.calls).toEqual([[{}, context, 'approved']]);
+});
+
+const heldFor = (seconds: number) => ({
+  since: new Date(Date.UTC(2026, 0) - seconds * 1_000).toISOString(),
+  holders: [],
+});
+const SKIPPING = { terminating: ['shop'], skipsTerminating: true };
+
+test.for<[facts: object, waitMs: number, waits: boolean]>([
+  [{ pendingDeletions: [{ action: 'await' }] }, 300_000, true],
+  [{ pendingDeletions: [{ action: 'cancel' }] }, 300_000, false],
+  [{ ...SKIPPING, heldNamespaces: [heldFor(61)] }, 300_000, false],
+  [{ ...SKIPPING, heldNamespaces: [heldFor(61)] }, 600_000, true],
+  [{ ...SKIPPING, heldNamespaces: [heldFor(61), heldFor(59)] }, 300_000, true],
+  [{ terminating: ['shop'], heldNamespaces: [heldFor(61)] }, 300_000, true],
+  [SKIPPING, 300_000, true],
+  [SKIPPING, 0, false],
+])('with %j and %i ms to wait, the plan is made again: %s', async ([first, waitMs, waits]) => {
+  using _sleep = vi.spyOn(systemClock, 'sleep').mockResolvedValue();
+  using _now = vi.spyOn(Date, 'now').mockReturnValue(Date.UTC(2026, 0));
+  const facts = [first, {}];
+  const sequence = sequenceOf({
+    askRestorers: async (request) => ({
+      request,
+      moment: MOMENT,
+      confirmation: 'current',
+      result: { ...EMPTY, ...facts.shift() },
+    }),
+  });
+  await new UndoPreparation(sequence, { restorers: {} as Restorers }, { waitMs, review: async () => {} }).run({});
+  expect(facts.length === 0).toBe(waits);
+});
+
+test('volumes are kept before this process waits for the backups, but only with a dialog that consents', async () => {
+  for (const consents of [true, false]) {
+    const scene = new Scene([{ claim: 'back', isReleased: false, hasGitOps: false, conflicts: 0 }], async () => {});
+    let duringWait: string[] = [];
+    const sequence = sequenceOf({
+      volumes: () => scene.access,
+      plan: async (request, { beforeWait }) => {
+        await beforeWait?.();
+        duringWait = [...scene.policies];
+        return scene.plan(request, {});
+      },
+    });
+    const volumes = consents ? { askToKeep: async () => ({}), onKept: () => undefined } : undefined;
+    await new UndoPreparation(sequence, {}, { waitMs: 0, review: async () => {}, volumes }).run({});
+    expect([duringWait, scene.policies].flat()).toEqual(consents ? ['Retain', 'Retain'] : ['Delete', 'Delete']);
+  }
+});

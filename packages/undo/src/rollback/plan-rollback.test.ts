@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { EncryptionConfig, encryptValue } from '@etcd-ops/kubernetes/encryption';
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
 import { collectKeys } from '../undelete/collect-keys.ts';
 import { OPTIONS, ownedBy } from '../undelete/testing/saved-objects.ts';
@@ -111,6 +112,53 @@ describe('objects that were created since', () => {
       deletionTimestamp: '2026-11-20T06:01:00Z',
       deletionGracePeriodSeconds: 60,
     });
+  });
+
+  test('stay encrypted when they are marked', async () => {
+    const path = 'secrets/shop/held';
+    const [key, secret] = [
+      Buffer.from(`/registry/${path}`),
+      { provider: 'aesgcm', name: 'key1', secret: Buffer.alloc(32) } as const,
+    ];
+    const encryption = new EncryptionConfig([[{ resources: ['secrets'], transformers: [secret] }]]);
+    const sealed = encryptValue(secret, key, bytesOf(path, { kind: 'Secret', metadata: { finalizers: ['a.io/b'] } }));
+    const value = (await planOf({}, { [path]: sealed }, { encryption })).stepOf(path).value!;
+    expect([String(value).startsWith('k8s:enc:'), String(encryption.open(key, value))]).toEqual([
+      true,
+      expect.stringContaining('deletionTimestamp'),
+    ]);
+  });
+
+  test("stay by Helm's resource policy in the rollback of a release", async () => {
+    const metadata = { annotations: { 'helm.sh/resource-policy': 'keep' } };
+    const live = {
+      'configmaps/shop/kept': { kind: 'ConfigMap', metadata },
+      'configmaps/shop/new': { kind: 'ConfigMap' },
+    };
+    const outcomesOf = async (isRelease: boolean) =>
+      Object.entries((await planOf({}, live, { isRelease })).outcome)
+        .sort()
+        .map(([, one]) => one);
+    expect([await outcomesOf(true), await outcomesOf(false)]).toEqual([
+      ['kept', 'delete'],
+      ['delete', 'delete'],
+    ]);
+  });
+
+  test('include those whose deletion had begun at the moment, and go with their namespace', async () => {
+    const ending = { kind: 'ConfigMap', metadata: { deletionTimestamp: '2026-11-20T05:00:00Z' } };
+    const live = {
+      'configmaps/shop/ended': { kind: 'ConfigMap' },
+      'namespaces/new': { kind: 'Namespace' },
+      'configmaps/new/inside': { kind: 'ConfigMap' },
+    };
+    const { outcome, steps } = await planOf({ 'configmaps/shop/ended': ending }, live);
+    expect(outcome).toEqual({
+      'configmaps/shop/ended': 'delete',
+      'namespaces/new': 'delete namespaces',
+      'configmaps/new/inside': 'delete with namespaces/new',
+    });
+    expect(steps).toHaveLength(2);
   });
 
   test('stay if they describe machines, belong to controllers, or hide their finalizers', async () => {

@@ -1,6 +1,7 @@
+import { systemClock } from '@etcd-ops/core';
 import { KubernetesError } from '@etcd-ops/kubernetes/api';
 import { locateObject } from '@etcd-ops/kubernetes/objects';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { ApiContext, ApiStep } from './api-planner.ts';
 import { ApiWriter } from './api-writer.ts';
 
@@ -105,3 +106,17 @@ test.for([
   await writerOf([stepOf(mill(size, 'owner')), owned], orphans).writeAll();
   expect(stored.has('web') ? stored.get('web')!.metadata.ownerReferences : 'not written').toEqual(owners);
 });
+
+test.for(Object.entries(OTHER_WRITES))(
+  'another %s after the write is seen when it is read back',
+  async ([field, write]) => {
+    using _sleep = vi.spyOn(systemClock, 'sleep').mockResolvedValue();
+    const { planned, writerOf } = serverWith([mill('planned')], { before: 1, write });
+    const writer = writerOf([stepOf(mill('old'), { today: planned[0] })]);
+    await writer.writeAll();
+    const { verified, vanished, changedAgain } = await writer.readBack({ checksContent: true });
+    expect([verified, vanished.length, changedAgain.length]).toEqual(
+      { status: [1, 0, 0], uid: [0, 1, 0] }[field] ?? [0, 0, 1],
+    );
+  },
+);
