@@ -72,8 +72,13 @@ test.for<[string, Partial<Container>]>([
 test('the task names what a file of settings hides', () => {
   const set = setOf({ args: ['--config-file=/etc/etcd.yaml', ...PLAIN.args], env: [POD] }, { ordinals: { start: 4 } });
   expect(() => plan(set)).toThrow('Name it in restore.peerUrl');
-  const { members, warnings } = plan(set, { dataDir: '/var/lib/etcd/new', peerUrl: 'https://{pod}.peers:2380' });
+  const { members, warnings } = plan(set, {
+    dataDir: '/var/lib/etcd/new',
+    peerUrl: 'https://{pod}.peers:2380',
+    memberName: 'of-{pod}',
+  });
   expect(members[0]).toMatchObject({
+    name: 'of-etcd-4',
     pod: 'etcd-4',
     peerUrls: ['https://etcd-4.peers:2380'],
     data: { claim: 'data-etcd-4' },
@@ -100,6 +105,7 @@ test('a log on a volume of its own is found', () => {
 
 test.for<[string, StatefulSet, object?]>([
   ['has 2 replicas, and the task names 1', setOf(PLAIN), { replicas: 1 }],
+  ['a --wal-dir that cannot be read', setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=$(NODE)'] })],
   ['Name the container', setOf({ ...PLAIN, name: 'other' })],
   ['a --wal-dir that cannot be read', setOf({ ...PLAIN, args: [...PLAIN.args, '--wal-dir=wal'] })],
   [

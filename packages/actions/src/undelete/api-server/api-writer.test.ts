@@ -44,6 +44,7 @@ function serverWith(objects: Mill[], other?: { before: number; write: (present: 
       return store(object);
     },
     async delete(path: string, preconditions?: Mill['metadata']) {
+      if (stored.get('web')!.spec.size === 'forbidden') throw new KubernetesError(403, 'a policy refuses it');
       check(path, preconditions);
       stored.delete('web');
     },
@@ -120,3 +121,13 @@ test.for(Object.entries(OTHER_WRITES))(
     );
   },
 );
+
+test('a creation and a deletion that are refused are both reported', async () => {
+  const { planned, writerOf } = serverWith([mill('forbidden')]);
+  const [created, deleted] = [stepOf(mill('forbidden', 'other')), stepOf(planned[0]!)];
+  const writer = writerOf([created]);
+  await writer.writeAll();
+  await writer.delete(deleted.key, deleted.location, planned[0] as never);
+  const { refused } = await writer.readBack({ checksContent: false });
+  expect(refused.map(({ key }) => key)).toEqual([created, deleted].map(({ key }) => String(key)));
+});
