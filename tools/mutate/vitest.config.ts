@@ -1,21 +1,14 @@
 import { defineConfig } from 'vitest/config';
 import usual from '../../vitest.config.ts';
 
-const { env, execArgv, globalSetup, projects } = usual.test!;
-const { setupFiles, testTimeout, hookTimeout, expect } = (projects![0] as typeof usual).test!;
+const { projects, sequence: _, ...common } = usual.test!;
+const { sequence: __, ...ofProject } = (projects![0] as typeof usual).test!;
 
 export default defineConfig({
   test: {
-    env,
-    execArgv,
-    globalSetup,
-    setupFiles,
-    testTimeout,
-    hookTimeout,
-    expect,
+    ...common,
+    ...ofProject,
     include: ['turns/*.js'],
-    pool: 'forks',
-    isolate: false,
     maxWorkers: 1,
     // Each hit of a fault's place is counted for the one test that runs.
     maxConcurrency: 1,

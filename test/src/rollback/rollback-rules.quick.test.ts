@@ -4,7 +4,7 @@ import { backupsInStore, TargetCluster } from '@etcd-ops/actions/undelete';
 import { readRetentionRecords } from '@etcd-ops/core';
 import { TestRepository } from '@etcd-ops/core/testing';
 import { EtcdMember } from '@etcd-ops/etcd-client';
-import { missingServers, skipFor, startEtcd, tempDir, type LocalEtcd } from '@etcd-ops/test-kit';
+import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test, vi } from 'vitest';
 import { beforeSuite, Keys } from '../fixture/index.ts';
 
@@ -30,7 +30,7 @@ test.for<RollbackRequest>([
 
 // Each plan observes its keys for a second, so the tests run at once, each with its own keys and backups.
 describe('a rollback', { ...skipFor(missingServers()), concurrent: true }, () => {
-  let etcd: LocalEtcd;
+  let etcd: Awaited<ReturnType<typeof startEtcd>>;
   let keys: Keys;
   let owned: AsyncDisposableStack;
   beforeSuite(async (stack) => {
@@ -59,7 +59,10 @@ describe('a rollback', { ...skipFor(missingServers()), concurrent: true }, () =>
     const cache = { directory: scratch.file('cache'), bytesMax: 1e9, ageMsMax: 3_600_000 };
     const context = {
       cluster,
-      backups: backupsInStore({ cluster: 'test', reach: async () => repository, cache }, owned),
+      backups: backupsInStore(
+        { cluster: 'test', reach: async () => ({ store: repository.store, identities: undefined }), cache },
+        owned,
+      ),
     };
     return {
       backUp,

@@ -106,7 +106,7 @@ async function clusterAt(state: string, prepare?: (cluster: ModelCluster) => voi
   const cluster = new ModelCluster('OrderedReady');
   prepare?.(cluster);
   await runUntil(cluster, shuffled(), () =>
-    [cluster.task.status?.phase ?? 'Pending', cluster.task.status?.step].includes(state),
+    [cluster.task.status?.phase ?? 'Pending', cluster.task.status?.step].some((one) => one === state),
   );
   return cluster;
 }

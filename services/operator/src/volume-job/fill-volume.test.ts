@@ -59,7 +59,9 @@ test('a volume is filled beside its old data, with the named moment at a raised 
   expect(readStoreInfo(file)).toMatchObject({ revision: 1_003, compactRevision: 1_003 });
   const cache = { directory: scratch.file('cache'), bytesMax: 0, ageMsMax: 0 };
   await using moment = await openFileMoment(onVolume('data/member/snap/db'), { cache });
-  expect(await Array.fromAsync(moment.keys(), ({ key }) => key.toString())).toEqual(['2@1', '3@1']);
+  const keys: string[] = [];
+  for await (const { key } of moment.keys()) keys.push(key.toString());
+  expect(keys).toEqual(['2@1', '3@1']);
 });
 
 test('without a folder of its own, the log is restored with the data', async () => {
