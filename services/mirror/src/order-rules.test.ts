@@ -1,6 +1,6 @@
 import { systemClock, type Clock } from '@etcd-ops/core';
-import type { Skip } from '@etcd-ops/etcd-client/mirror-records';
-import { expect, test } from 'vitest';
+import { MirrorTarget, type Skip } from '@etcd-ops/etcd-client/mirror-records';
+import { expect, test, vi } from 'vitest';
 import type { MirrorOptions } from './mirror-options.ts';
 import { MemoryEtcd } from './testing/memory-etcd.ts';
 import { follow, Pair, type Change, type SetUp } from './testing/mirror-pair.ts';
@@ -107,6 +107,41 @@ test.for([8, 9, 12])(
   },
 );
 
+test.for(['is killed', 'is paused'].flatMap((how) => [1, 2].map((after) => ({ how, after }))))(
+  'a copy that $how after $after transactions does not pass for a state, and is finished by the next run',
+  async ({ how, after }) => {
+    await using backups = modelBackups();
+    const pair = await backedUp(asRevisions(counting(4)), backups);
+    const write = pair.target.write.bind(pair.target);
+    let writes = 0;
+    vi.spyOn(pair.target, 'write').mockImplementation(async (...request) => {
+      if (writes++ !== after) return await write(...request);
+      if (how === 'is killed') throw new Error('killed');
+      await pair.order({ paused: true });
+      return await write(...request);
+    });
+    const ended = await catchUp(pair, backups.options).catch(() => 'killed');
+    expect([ended, pair.revision]).toEqual([how === 'is killed' ? 'killed' : 'stopped', undefined]);
+    await pair.order({});
+    await catchUp(pair, backups.options);
+    expect(pair.revision).toBe(5);
+  },
+);
+
+test.for([
+  [{ clusterId: '2' }, 'MIRROR_RANGE_OCCUPIED'],
+  [{ timeline: 2 }, 'stopped'],
+] as const)('a target that has the source %j gets nothing from these backups: %s', async ([other, outcome]) => {
+  await using backups = modelBackups();
+  const pair = await backedUp(asRevisions(counting(4)), backups);
+  await catchUp(pair, { ...backups.options, delayMs: HOUR_MS }, timeOf(2) + HOUR_MS);
+  const target = new MirrorTarget(pair.target.keys, { name: 'prod' });
+  await target.load();
+  await target.advance([], { ...target.checkpoint!, source: { ...target.checkpoint!.source, ...other } });
+  const ended = await catchUp(pair, backups.options).catch(({ code }: { code: string }) => code);
+  expect([ended, pair.revision]).toEqual([outcome, 2]);
+});
+
 /** The accident is in the backups, but not in the source of the pair, with which the target is compared. */
 const ACCIDENT = 9;
 const SKIPS: Readonly<Record<string, Skip>> = {
@@ -144,3 +179,19 @@ test.for([
     expect(pair.revision).toBe(last);
   },
 );
+
+test('a skipped accident does not arrive with a new timeline that was restored from after it', async () => {
+  await using backups = modelBackups();
+  const historyWith = (accident: Change[]) => asRevisions([[put('app/kept', 'x')], accident, ...counting(3)]);
+  const pair = new Pair(PLAIN);
+  for (const changes of historyWith([])) pair.write(changes);
+  const history = historyWith([put('app/kept')]);
+  const [old, restored] = [backups.of(history), backups.of(history, 2)];
+  await old.addFull(2);
+  await catchUp(pair, backups.options);
+  await pair.order({ skips: [{ revision: 3, timeline: 1 }] });
+  await old.addDelta(3, 4);
+  await restored.addFull(restored.last);
+  await catchUp(pair, backups.options);
+  expect(pair.revision).toBe(restored.last);
+});

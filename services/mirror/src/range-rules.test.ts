@@ -1,6 +1,6 @@
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { KeyMapping, MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { claimRange } from './claim-range.ts';
 import type { MirrorOptions } from './mirror-options.ts';
 import { MemoryEtcd } from './testing/memory-etcd.ts';
@@ -134,6 +134,36 @@ test.for(
     }
   },
 );
+
+test('a put of another client is found after the target has compacted its event', async () => {
+  const { pair, write, stop } = await copied();
+  await stop();
+  pair.foreign.add('copy/b');
+  for (const key of ['copy/b', 'copy0']) pair.target.commit([row(key, 'own')]);
+  pair.target.compactRevision = pair.target.revision;
+  write('app/b');
+  const run = follow(pair);
+  await run.until();
+  await expect(run.ended).rejects.toMatchObject({ code: 'MIRROR_RANGE_CHANGED', facts: { key: 'copy/b' } });
+});
+
+test('a value that the target refuses ends the mirror before its revision, in a change and in a copy', async () => {
+  const { pair, write, run } = await copied();
+  const accept = pair.target.write.bind(pair.target);
+  vi.spyOn(pair.target, 'write').mockImplementation(async (guards, writes) =>
+    writes.some(({ key }) => String(key) === 'copy/large')
+      ? { outcome: 'too-large', revision: 0 }
+      : accept(guards, writes),
+  );
+  for (const key of ['app/a', 'app/large', 'app/b']) write(key);
+  await run.until();
+  await expect(run.ended).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' });
+  expect(pair.revision).toBe(pair.source.revision - 2);
+  const again = follow(pair, { replace: true });
+  await again.until();
+  await expect(again.ended).rejects.toMatchObject({ code: 'LIMIT_EXCEEDED' });
+  expect(pair.revision).toBeUndefined();
+});
 
 test('writes beside the range do not stop a mirror, and a repair does not excuse the next write in it', async () => {
   const { pair, write, run } = await copied();

@@ -114,6 +114,14 @@ describe('objects that were created since', () => {
     });
   });
 
+  test('go in an order in which no controller creates a claim again', async () => {
+    const live = {
+      'persistentvolumeclaims/shop/default': { kind: 'PersistentVolumeClaim' },
+      'statefulsets/shop/db': { apiVersion: 'apps/v1', kind: 'StatefulSet' },
+    };
+    expect((await planOf({}, live)).steps.map(({ key }) => pathOf(key))).toEqual(Object.keys(live).toReversed());
+  });
+
   test('stay encrypted when they are marked', async () => {
     const path = 'secrets/shop/held';
     const [key, secret] = [

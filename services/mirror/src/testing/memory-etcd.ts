@@ -24,6 +24,8 @@ const PAGE_KEYS = 3;
 /** The keys of an etcd, with their history, leases and watches, in memory. */
 export class MemoryEtcd {
   revision = 1;
+  /** A watch from before this revision is cancelled. */
+  compactRevision = 0;
   /** The TTL of each lease. */
   readonly leases = new Map<bigint, number>();
   readonly #options: MemoryEtcdOptions;
@@ -144,7 +146,9 @@ export class MemoryEtcd {
     signal?.addEventListener('abort', cancel);
     queueMicrotask(() => {
       sink.created(this.revision, this.#clusterId, 1n);
-      send();
+      if (startRevision >= this.compactRevision) return send();
+      this.#watches.delete(send);
+      closed.resolve({ kind: 'canceled', compactRevision: this.compactRevision });
     });
     return {
       closed: closed.promise,
