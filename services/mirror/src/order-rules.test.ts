@@ -1,4 +1,4 @@
-import { systemClock, type Clock } from '@etcd-ops/core';
+import { systemClock, type Clock, type EtcdOpsError } from '@etcd-ops/core';
 import { MirrorTarget, type Skip } from '@etcd-ops/etcd-client/mirror-records';
 import { expect, test, vi } from 'vitest';
 import type { MirrorOptions } from './mirror-options.ts';
@@ -138,7 +138,7 @@ test.for([
   const target = new MirrorTarget(pair.target.keys, { name: 'prod' });
   await target.load();
   await target.advance([], { ...target.checkpoint!, source: { ...target.checkpoint!.source, ...other } });
-  const ended = await catchUp(pair, backups.options).catch(({ code }: { code: string }) => code);
+  const ended = await catchUp(pair, backups.options).catch((error: unknown) => (error as EtcdOpsError).code);
   expect([ended, pair.revision]).toEqual([outcome, 2]);
 });
 

@@ -10,7 +10,7 @@ import { beforeSuite, Keys } from '../fixture/index.ts';
 
 /** A value, and `+` for a lease. */
 const STATES = ['none', 'a', 'b', 'a+'];
-const CHANGES = STATES.flatMap((then) => STATES.map((now) => ({ name: `${then} to ${now}`, then, now })));
+const CHANGES = STATES.flatMap((old) => STATES.map((now) => ({ name: `${old} to ${now}`, old, now })));
 
 const objectOf = (kind: string, name: string, data = {}): string =>
   JSON.stringify({ apiVersion: 'v1', kind, metadata: { name, uid: name }, data });
@@ -82,12 +82,12 @@ describe('a rollback', { ...skipFor(missingServers()), concurrent: true }, () =>
       const set = (key: string, state: string) =>
         state === 'none' ? keys.delete(key) : keys.put(key, state[0]!, state.endsWith('+') ? { lease } : {});
       const states = async (): Promise<string[]> => {
-        const found = new Map((await keys.list(prefix)).map((one) => [String(one.key), one]));
+        const found = new Map((await keys.list(prefix)).map((one) => [one.key, one]));
         return CHANGES.map(({ name }) => found.get(prefix + name)).map((one) =>
-          one === undefined ? 'none' : `${String(one.value)}${String(one.lease) === lease ? '+' : ''}`,
+          one === undefined ? 'none' : `${one.value}${one.lease === lease ? '+' : ''}`,
         );
       };
-      for (const { name, then } of CHANGES) await set(prefix + name, then);
+      for (const { name, old } of CHANGES) await set(prefix + name, old);
       const { backUp, plan, apply, pins } = await startBackups({ prefix, leasedKeys });
       for (const { name, now } of CHANGES) await set(prefix + name, now);
       await keys.put(`/${leasedKeys}0`, 'beside');
@@ -95,7 +95,7 @@ describe('a rollback', { ...skipFor(missingServers()), concurrent: true }, () =>
 
       const { undo } = (await apply(await plan())).result;
       const staysLeased = (name: string): boolean => leasedKeys === 'leave-out' && name.includes('+');
-      expect(await states()).toEqual(CHANGES.map(({ name, then, now }) => (staysLeased(name) ? now : then)));
+      expect(await states()).toEqual(CHANGES.map(({ name, old, now }) => (staysLeased(name) ? now : old)));
       expect(await keys.get(`/${leasedKeys}0`)).toBe('beside');
       expect(await pins()).toEqual([undo!.revision]);
       await apply(await plan({ revision: undo!.revision, withoutPin: true }));

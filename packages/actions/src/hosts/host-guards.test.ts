@@ -124,8 +124,9 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       } as unknown as RebuildRequest;
       const site = new HostSite(request, {} as HostsContext);
       site.hosts.push(own as unknown as MemberHost);
-      for (let at = 0; at < silentNames; at++)
+      for (let at = 0; at < silentNames; at++) {
         site.unreached.push(new EtcdOpsError('HOST_UNREACHABLE', { message: 'off' }));
+      }
       vi.spyOn(site, 'seek').mockImplementation(async ({ name }) =>
         name === 'm1' ? { host: site.hosts[0]! } : visits[visit]!,
       );

@@ -143,10 +143,10 @@ describe('objects that were created since', () => {
       'configmaps/shop/kept': { kind: 'ConfigMap', metadata },
       'configmaps/shop/new': { kind: 'ConfigMap' },
     };
-    const outcomesOf = async (isRelease: boolean) =>
-      Object.entries((await planOf({}, live, { isRelease })).outcome)
-        .sort()
-        .map(([, one]) => one);
+    const outcomesOf = async (isRelease: boolean) => {
+      const { outcome } = await planOf({}, live, { isRelease });
+      return Object.keys(live).map((path) => outcome[path]);
+    };
     expect([await outcomesOf(true), await outcomesOf(false)]).toEqual([
       ['kept', 'delete'],
       ['delete', 'delete'],

@@ -28,7 +28,7 @@ export function modelBackups() {
     const last = history.length + 1;
     return {
       last,
-      async addFull(revision: number): Promise<void> {
+      addFull: async (revision: number): Promise<void> => {
         const path = scratch.file(`full-${timeline}-${revision}`);
         writeModelStore(
           path,
@@ -37,7 +37,7 @@ export function modelBackups() {
         );
         await backups.addFull(path, { timeline, createdAtMs: timeOf(revision, timeline) });
       },
-      async addDelta(first: number, end = last): Promise<void> {
+      addDelta: async (first: number, end = last): Promise<void> => {
         const leases = [...TTLS].map(([id, grantedTtlSeconds]) => ({
           id,
           grantedTtlSeconds,

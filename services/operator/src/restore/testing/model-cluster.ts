@@ -81,9 +81,9 @@ export class ModelCluster {
     try {
       await advanceRestore(new TaskRun(structuredClone(this.task), this.#surroundings()));
     } catch (error) {
+      const mayPass = error instanceof TaskWaits || isEtcdOpsError(error, 'STORE_UNREACHABLE');
       if (error instanceof TaskFailure) this.task.status = { phase: 'Failed', message: error.message };
-      else if (!(error instanceof TaskWaits || isEtcdOpsError(error, 'STORE_UNREACHABLE')) && this.#callsToOutage >= 0)
-        throw error;
+      else if (!mayPass && this.#callsToOutage >= 0) throw error;
     }
   }
 
