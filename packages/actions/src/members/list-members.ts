@@ -6,7 +6,6 @@ import { NO_ANSWER } from '../health/advice.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { fragmentationOf, healthResult, roleOf, type MembersResult, type Role } from '../health/health-result.ts';
-import { memberName } from '../health/member-facts.ts';
 import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
 import { readMembers, type HashMode, type ObserveOptions, type ReaderOptions } from '../health/read-members.ts';
 import { splitSentences } from '../health/split-advice.ts';
@@ -77,7 +76,7 @@ export function describeMember(member: AssessedMember): {
   role: Role;
   fragmentation?: number | undefined;
 } {
-  return { name: memberName(member), role: roleOf(member), fragmentation: fragmentationOf(member) };
+  return { name: member.name || member.word, role: roleOf(member), fragmentation: fragmentationOf(member) };
 }
 
 /** Returns the sentences below the table of members: the votes, the advice, and what was not compared. */

@@ -49,6 +49,14 @@ describe('the table', () => {
     expect(text).toContain('3 voting members, 1 healthy');
   });
 
+  test('calls a member that has not started by the name of the one that it stands for', () => {
+    const replaces = { ...sampleCluster([{}, {}, {}]).facts.members[2]!, id: 9n };
+    const awaiting = sampleCluster([{}, {}, { name: '', answers: false, isLearner: true, replaces }]);
+    expect(renderMembers([{ assessment: awaiting }], { language: 'en', terminalWidth: 200 })).toMatch(
+      /^m3 +3 +not started /m,
+    );
+  });
+
   test.each(['en', 'zh'] as const)('stays within 80 columns in %s, and repeats the member in each part', (language) => {
     const text = renderMembers([{ cluster: 'prod', assessment }], { language, terminalWidth: 80 });
     const table = text.slice(0, text.lastIndexOf('\n\n'));
