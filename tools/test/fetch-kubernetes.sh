@@ -52,12 +52,16 @@ ensure_test_minio() {
   ensure_from_conda mc "$conda_mc_version" minio-client mc
 }
 
+ensure_test_kubeadm() {
+  ensure_test_kubernetes
+  ensure_from_conda kubelet "$conda_kubernetes_version" 'kubernetes-server kubernetes-node' 'kubeadm kubelet kube-proxy kube-scheduler'
+}
+
 # What a real node needs beyond the programs of the machine (test/src/real-node). Nothing is fetched where no node can run.
 ensure_test_kubelet() {
   if [ "$(id -u)" != 0 ] || ! command -v containerd >/dev/null 2>&1; then return 0; fi
-  ensure_test_kubernetes
+  ensure_test_kubeadm
   ensure_test_minio
-  ensure_from_conda kubelet "$conda_kubernetes_version" 'kubernetes-server kubernetes-node' 'kubeadm kubelet kube-proxy kube-scheduler'
   ensure_from_conda helm "$conda_node_helm_version" kubernetes-helm helm
   ensure_from_conda coredns "$conda_coredns_version" coredns coredns
   [ -z "${ETCD_OPS_TEST_BUILD:-}" ] || ensure_built crictl "$crictl_version" 'a minute or two'

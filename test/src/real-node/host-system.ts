@@ -1,14 +1,17 @@
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { toolsDirectory } from '@etcd-ops/test-kit';
 import { findOnMachine } from './node-programs.ts';
 
-export const SYSTEMD_CGROUPS = '/sys/fs/cgroup/systemd';
+const SYSTEMD_CGROUPS = '/sys/fs/cgroup/systemd';
+const PACKAGES =
+  'systemd,openssh-server,sudo,etcd-server,containerd,runc,containernetworking-plugins,iptables,iproute2,haproxy';
 
-/** The files of a small Debian with its own etcd, which all hosts begin with. */
+/** The files of a small Debian with its own etcd and containerd, which all hosts begin with. Other packages give it another folder. */
 export function hostSystem(): string {
-  return join(toolsDirectory(), 'host-system');
+  return join(toolsDirectory(), `host-system-${createHash('sha256').update(PACKAGES).digest('hex').slice(0, 8)}`);
 }
 
 export function missingHosts(): string | undefined {
@@ -24,13 +27,7 @@ export function installHostSystem(): void {
   console.error('Installing Debian for the hosts (one time) ...');
   const part = `${hostSystem()}.part`;
   rmSync(part, { recursive: true, force: true });
-  const install = [
-    'debootstrap',
-    '--variant=minbase',
-    '--include=systemd,openssh-server,sudo,etcd-server',
-    'bookworm',
-    part,
-  ];
+  const install = ['debootstrap', '--variant=minbase', `--include=${PACKAGES}`, 'bookworm', part];
   execFileSync('unshare', ['--mount', '--pid', '--fork', ...install], { encoding: 'utf8' });
   renameSync(part, hostSystem());
 }

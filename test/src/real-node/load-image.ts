@@ -25,8 +25,15 @@ export interface Image {
   config?: { Entrypoint?: string[]; Env?: string[]; User?: string; WorkingDir?: string };
 }
 
-/** Makes an image of one layer from files of this machine, and gives it to the node's containerd. */
+/** Gives an image to the node's containerd. */
 export async function loadImage(host: NodeHost, image: Image): Promise<void> {
+  await using scratch = tempDir();
+  await saveImage(image, scratch.file('image.tar'));
+  await host.shell(`${IMPORT_IMAGES} - <"$ARCHIVE"`, { variables: { ARCHIVE: scratch.file('image.tar') } });
+}
+
+/** Makes an image of one layer from files of this machine. */
+export async function saveImage(image: Image, archive: string): Promise<void> {
   await using scratch = tempDir();
   await stage(scratch.file('root'), image);
   const layer = scratch.file('layer.tar');
@@ -43,9 +50,7 @@ export async function loadImage(host: NodeHost, image: Image): Promise<void> {
   const manifest = [{ Config: 'config.json', RepoTags: [image.name], Layers: ['layer.tar'] }];
   await writeFile(scratch.file('config.json'), JSON.stringify(description));
   await writeFile(scratch.file('manifest.json'), JSON.stringify(manifest));
-  await host.shell(`tar --create -C "$FOLDER" manifest.json config.json layer.tar | ${IMPORT_IMAGES} -`, {
-    variables: { FOLDER: scratch.path },
-  });
+  await run('tar', ['--create', '--file', archive, '-C', scratch.path, 'manifest.json', 'config.json', 'layer.tar']);
 }
 
 async function stage(root: string, { programs, copies = {}, texts = {}, folders = {} }: Image): Promise<void> {

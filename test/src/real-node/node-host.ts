@@ -21,7 +21,7 @@ const CPU_SHARES = 4096;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The kubelet writes these for the whole kernel (setupKernelTunables in pkg/kubelet/cm), so it gets copies of them. */
-const KERNEL_SETTINGS =
+export const KERNEL_SETTINGS =
   'vm/overcommit_memory vm/panic_on_oom kernel/panic kernel/panic_on_oops kernel/keys/root_maxkeys kernel/keys/root_maxbytes';
 
 /** The first process of the namespaces. It reaps orphans, and the kernel ends all other processes with it. */
@@ -147,6 +147,12 @@ function cgroupHierarchies(): string[] {
     .flatMap((line) => /^\S+ (\S+) cgroup2? /.exec(line)?.[1] ?? []);
 }
 
+/** Returns the folders of this process in the hierarchies of version 1. Hosts get theirs below these, so that its limits hold for them. */
+export function ownCgroups(): string[] {
+  const lines = readFileSync('/proc/self/cgroup', 'utf8').matchAll(/^\d+:(?:name=)?([^:\n]+):(.*)$/gm);
+  return [...lines].map(([, controllers, path]) => join('/sys/fs/cgroup', controllers!, path!));
+}
+
 function createCgroups(): void {
   for (const hierarchy of cgroupHierarchies()) {
     const own = join(hierarchy, CGROUP);
@@ -167,7 +173,7 @@ function removeCgroups(): void {
     }
     rmdirSync(folder);
   };
-  for (const hierarchy of cgroupHierarchies()) {
-    if (existsSync(join(hierarchy, CGROUP))) remove(join(hierarchy, CGROUP));
+  for (const parent of [...cgroupHierarchies(), ...ownCgroups()]) {
+    if (existsSync(join(parent, CGROUP))) remove(join(parent, CGROUP));
   }
 }

@@ -19,8 +19,8 @@ export function controlPlaneEtcdVersion(): string {
   return etcdVersions({ withBuilt: true }).findLast((one) => /^3\.[56]\./.test(one))!;
 }
 
-export async function loadKubernetesImages(host: NodeHost): Promise<void> {
-  const images: Image[] = [
+export function controlPlaneImages(): Image[] {
+  return [
     {
       name: PAUSE_IMAGE,
       programs: inPath([findOnMachine('sleep')!]),
@@ -31,6 +31,12 @@ export async function loadKubernetesImages(host: NodeHost): Promise<void> {
       name: `registry.k8s.io/${name}:v${kubernetesVersion()}`,
       programs: inPath([findFetched(name)!]),
     })),
+  ];
+}
+
+export async function loadKubernetesImages(host: NodeHost): Promise<void> {
+  const images: Image[] = [
+    ...controlPlaneImages(),
     {
       name: `registry.k8s.io/coredns/coredns:v${versionOf('coredns')}`,
       programs: inPath([findFetched('coredns')!]),

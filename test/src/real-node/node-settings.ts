@@ -22,7 +22,7 @@ export function nodeSettings(): Record<string, string> {
     JSON.stringify({ spec: container(name, cpu) }),
   ]);
   return {
-    'containerd.toml': containerdSettings(),
+    'containerd.toml': containerdSettings(findCniFolder()!, `${OWN_FOLDER}/cni`),
     'kubeadm.yaml': kubeadmSettings()
       .map((document) => JSON.stringify(document))
       .join('\n---\n'),
@@ -34,7 +34,7 @@ export function nodeSettings(): Record<string, string> {
   };
 }
 
-function containerdSettings(): string {
+export function containerdSettings(cniPrograms: string, cniSettings: string): string {
   return `version = 2
 # This plugin writes below /opt, which the node shares with the machine.
 disabled_plugins = ["io.containerd.internal.v1.opt"]
@@ -44,7 +44,7 @@ sandbox_image = "${PAUSE_IMAGE}"
 # A lower OOM score needs CAP_SYS_RESOURCE, and a profile of AppArmor would stay in the kernel.
 restrict_oom_score_adj = true
 disable_apparmor = true
-cni = { bin_dir = "${findCniFolder()}", conf_dir = "${OWN_FOLDER}/cni" }
+cni = { bin_dir = "${cniPrograms}", conf_dir = "${cniSettings}" }
 `;
 }
 
@@ -79,24 +79,24 @@ function kubeadmSettings(): object[] {
       controllerManager: { extraArgs: [alone, { name: 'flex-volume-plugin-dir', value: VOLUME_PLUGINS }] },
       scheduler: { extraArgs: [alone] },
     },
-    {
-      apiVersion: 'kubelet.config.k8s.io/v1beta1',
-      kind: 'KubeletConfiguration',
-      cgroupDriver: 'cgroupfs',
-      cgroupRoot: `/${CGROUP}`,
-      failCgroupV1: false,
-      failSwapOn: false,
-      volumePluginDir: VOLUME_PLUGINS,
-      resolvConf: '/etc/resolv.conf',
-      // The defaults of these two need CAP_SYS_RESOURCE.
-      oomScoreAdj: 0,
-      maxOpenFiles: 4096,
-      // The disk is the machine's, and an image that was removed cannot be pulled again.
-      imageGCHighThresholdPercent: 100,
-      evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '500Mi', 'imagefs.available': '500Mi' },
-    },
+    { ...KUBELET_SETTINGS, cgroupRoot: `/${CGROUP}`, volumePluginDir: VOLUME_PLUGINS },
   ];
 }
+
+export const KUBELET_SETTINGS = {
+  apiVersion: 'kubelet.config.k8s.io/v1beta1',
+  kind: 'KubeletConfiguration',
+  cgroupDriver: 'cgroupfs',
+  failCgroupV1: false,
+  failSwapOn: false,
+  resolvConf: '/etc/resolv.conf',
+  // The defaults of these two need CAP_SYS_RESOURCE.
+  oomScoreAdj: 0,
+  maxOpenFiles: 4096,
+  // The disk is the machine's, and an image that was removed cannot be pulled again.
+  imageGCHighThresholdPercent: 100,
+  evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '500Mi', 'imagefs.available': '500Mi' },
+};
 
 const KUBE_PROXY = {
   apiVersion: 'kubeproxy.config.k8s.io/v1alpha1',

@@ -1,25 +1,27 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { createAuthority } from '@etcd-ops/test-kit';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { createAuthority, type CertificateFiles } from '@etcd-ops/test-kit';
 import { Keys, Repository, untilServing } from '../fixture/index.ts';
 import { OWN_FOLDER } from './node-host.ts';
 import { setUpSsh, SshHost } from './ssh-host.ts';
 
-export type SshCluster = Awaited<ReturnType<typeof startSshCluster>>;
+export type SshCluster = Awaited<ReturnType<typeof servingCluster>>;
+
+const BUCKET = '/var/backups';
 
 /**
  * Starts Debian's etcd with TLS on three hosts.
  * @param prepare Changes a host before its first boot, and returns further flags of its etcd.
  */
-export async function startSshCluster(prepare: (host: SshHost) => string) {
-  if (!existsSync(OWN_FOLDER)) throw new Error('Hosts start only inside `bin/real-node workstation`.');
-  await setUpSsh();
-  const hosts = [1, 2, 3].map((number) => new SshHost(number));
+export async function startSshCluster(
+  prepare: (host: SshHost) => string,
+): Promise<SshCluster & { initialCluster: string }> {
+  const hosts = await threeHosts();
   const subjectAltName = hosts.map(({ address }) => `IP:${address}`).join(',');
   const tls = createAuthority(OWN_FOLDER, 'hosts').issue('etcd', { subjectAltName });
   const initialCluster = hosts.map(({ name, address }) => `${name}=https://${address}:2380`).join(',');
-  const endpoints = hosts.map(({ address }) => `https://${address}:2379`);
   const files = Object.entries({ TRUSTED_CA: tls.caFile, CERT: tls.certFile, KEY: tls.keyFile });
   for (const host of hosts) {
+    host.install(['etcd']);
     for (const [name, path] of files) host.write(`/etc/etcd/${name}.pem`, readFileSync(path), 0o600);
     const lines = [
       `ETCD_INITIAL_CLUSTER=${initialCluster}`,
@@ -31,11 +33,28 @@ export async function startSshCluster(prepare: (host: SshHost) => string) {
     host.write('/etc/default/etcd', `${lines.join('\n')}\n`);
     await host.boot();
   }
+  const showLog = 'journalctl --identifier etcd --identifier systemd --lines 12';
+  return { ...(await servingCluster(hosts, tls, showLog)), initialCluster };
+}
+
+/** Returns the hosts, which can all read the backups. */
+export async function threeHosts(): Promise<SshHost[]> {
+  await setUpSsh();
+  mkdirSync(BUCKET);
+  const hosts = [1, 2, 3].map((number) => new SshHost(number));
+  for (const host of hosts) host.shared.add(BUCKET);
+  return hosts;
+}
+
+/**
+ * Waits for the members on these hosts.
+ * @param showLog Prints on a host why its member may not serve.
+ */
+export async function servingCluster(hosts: SshHost[], tls: CertificateFiles, showLog: string) {
+  const endpoints = hosts.map(({ address }) => `https://${address}:2379`);
   const serving = (): Promise<void> =>
     untilServing(endpoints, { tls }).catch(async (cause: unknown) => {
-      const logs = await Promise.all(
-        hosts.map((host) => host.run('journalctl --identifier etcd --identifier systemd --lines 12')),
-      );
+      const logs = await Promise.all(hosts.map((host) => host.run(showLog)));
       throw new Error(`The members do not serve:\n${logs.join('\n')}`, { cause });
     });
   await serving();
@@ -43,10 +62,9 @@ export async function startSshCluster(prepare: (host: SshHost) => string) {
     hosts,
     endpoints,
     tls,
-    initialCluster,
     serving,
     keys: endpoints.map((endpoint) => new Keys({ endpoint }, tls)),
-    repository: new Repository('/var/backups'),
+    repository: new Repository(BUCKET),
     /** For backups. A recovery gets none of them. */
     etcdFlags: [
       '--endpoints',

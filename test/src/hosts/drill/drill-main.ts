@@ -1,0 +1,44 @@
+// bin/chaos hosts --rounds 10 --seed 7: the recoveries over ssh, each with a kill or a loss of power at a random moment.
+import { parseArgs } from 'node:util';
+import { Random } from '@etcd-ops/test-kit';
+import { chaosSeed } from '../../chaos/world/chaos-env.ts';
+import { startDaemon } from '../../fixture/index.ts';
+import { DAYS, judgeRound } from './days.ts';
+import { startDebianSite } from './debian-site.ts';
+import { startKubeadmSite } from './kubeadm-site.ts';
+import { Operator } from './operator.ts';
+
+const { values } = parseArgs({
+  options: {
+    rounds: { type: 'string', default: '10' },
+    seed: { type: 'string' },
+    kubeadm: { type: 'boolean', default: false },
+    days: { type: 'string' },
+    verbose: { type: 'boolean', default: false },
+  },
+});
+const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.seed);
+const random = new Random(seed);
+const possible = Object.keys(DAYS).filter((day) => values.kubeadm || day !== 'blank');
+const days = values.days?.split(',') ?? possible;
+if (!days.every((day) => possible.includes(day))) throw new Error(`--days takes ${possible.join(', ')}.`);
+
+console.log(`seed ${seed}`);
+const site = await (values.kubeadm ? startKubeadmSite() : startDebianSite());
+const { hosts, repository, etcdFlags } = site.cluster;
+await using daemon = await startDaemon([...repository.flags, ...etcdFlags], { stateDir: repository.stateDir });
+for (let number = 1; number <= Number(values.rounds); number++) {
+  const day = days[(number - 1) % days.length]!;
+  const round = { site, daemon, random, operator: new Operator(site, random), value: `of round ${number}` };
+  console.log(`round ${number}: ${day}`);
+  try {
+    await DAYS[day]!(round);
+    await judgeRound(round);
+  } catch (error) {
+    console.log(round.operator.transcript);
+    throw error;
+  }
+  if (values.verbose) console.log(round.operator.transcript);
+}
+for (const host of hosts) await host.cutPower();
+console.log(`seed ${seed}: all rounds ended with the right data on three voters`);

@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually, type Random } from '@etcd-ops/test-kit';
+import { runCli, startCli, type CliResult, type RunningCli } from '../../fixture/index.ts';
+import type { SshHost } from '../../real-node/ssh-host.ts';
+import type { Site } from './site.ts';
+
+const NOTHING_TO_DO = 3;
+const COMMAND_MS_MAX = 1_200_000;
+/** The end of ssh does not end a command on a host, so that leaves its process id there. */
+const PID_FILE = '/run/command.pid';
+
+/** Types the commands of one round, and keeps what they print. */
+export class Operator {
+  readonly #site: Site;
+  readonly #random: Random;
+  readonly #commands: { line: string; command: Pick<RunningCli, 'output' | 'errors'> }[] = [];
+
+  constructor(site: Site, random: Random) {
+    this.#site = site;
+    this.#random = random;
+  }
+
+  get transcript(): string {
+    return this.#commands.map(({ line, command }) => `$ ${line}\n${command.output()}${command.errors()}`).join('');
+  }
+
+  /** Runs a command that reads etcd and the backups. */
+  async ask(words: readonly string[]): Promise<CliResult> {
+    const { repository, etcdFlags } = this.#site.cluster;
+    return await runCli([...words, ...repository.flags, ...etcdFlags], {
+      onStarted: (command) => this.#commands.push({ line: words.join(' '), command }),
+    });
+  }
+
+  /** Starts `recover` on the workstation, or on the host `seat`. */
+  start(words: readonly string[], entry: SshHost, seat?: SshHost): RunningCli {
+    const all = ['recover', ...words, '--ssh', entry.destination];
+    const through = seat && ['ssh', seat.destination, `sudo sh -c 'echo $$ >${PID_FILE}; exec "$@"' sh`];
+    const command = startCli([...all, ...this.#site.cluster.repository.flags, '--yes'], {
+      timeoutMs: COMMAND_MS_MAX,
+      ...(through && { through }),
+    });
+    const line = `${all.join(' ')}${seat ? `, on ${seat.name}` : ''}`;
+    console.log(`  ${line}`);
+    this.#commands.push({ line, command });
+    return command;
+  }
+
+  /**
+   * Runs `recover`, kills it or cuts a host's power some time after one of its lines, and then runs it once more.
+   * @param hosts Those that are up.
+   */
+  async recover(words: readonly string[], hosts = this.#site.cluster.hosts): Promise<void> {
+    const random = this.#random;
+    const [entry, seat] = [random.pick(hosts), random.pick([random.pick(hosts), undefined, undefined])];
+    const victim = random.pick([...hosts, undefined, undefined]);
+    const [count, delayMs] = [random.integer(2, words[0] === 'member' ? 6 : 11), random.integer(0, this.#site.stepMs)];
+    const first = this.start(words, entry, seat);
+    const lines = (): string[] => first.errors().match(/^etcd-ops: .*/gm) ?? [];
+    await eventually(() => lines().length >= count || first.child.exitCode !== null, { timeoutMs: COMMAND_MS_MAX });
+    await Promise.race([sleep(delayMs), first.result]);
+    if (first.child.exitCode !== null) return assert.equal(first.child.exitCode, 0, 'An undisturbed command failed');
+
+    console.log(`  ${victim === undefined ? 'killed' : `${victim.name} lost its power`} after "${lines().at(-1)}"`);
+    if (victim === undefined) await seat?.run(`kill -KILL $(cat ${PID_FILE}) || :`);
+    await victim?.cutPower();
+    if (victim === undefined || victim === seat) await first.stop('SIGKILL');
+    await victim?.boot();
+    if ((await first.result).exitCode === 0) return;
+    const { exitCode } = await this.start(words, entry, seat).result;
+    assert.ok(exitCode === 0 || exitCode === NOTHING_TO_DO, `The repeated command ended with ${exitCode}`);
+  }
+}
