@@ -1,7 +1,7 @@
 // `recover cluster --ssh` beside a script of the usual procedure, in turns on the same three hosts:
 //   bin/real-node workstation node bench/src/hosts-bench.ts --megabytes 1000 --runs 3
 // Both restore the same full snapshot, and end when the cluster works. No daemon runs, so neither waits for a backup.
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { bash, startSshCluster, type SshHost } from '@etcd-ops/test';
@@ -17,6 +17,7 @@ const VALUE_BYTES = 8_000;
 const ROW_BYTES = 8_192;
 const PROBE_MS = 100;
 const LAUNCHER = join(import.meta.dirname, '..', '..', 'bin', 'etcd-ops');
+const RESTORED = '/var/restored';
 const DATA = '/var/lib/etcd/default';
 /** etcd compacts after a start with a raised revision, which must not count for the next run. */
 const AWAIT_COMPACTION = `start=$(systemctl show --value -p InvocationID etcd)
@@ -82,6 +83,7 @@ async function measure(command: string[]): Promise<TimedRun & { awayMs: number }
 }
 
 const runs = { usual: [] as Awaited<ReturnType<typeof measure>>[], ours: [] as Awaited<ReturnType<typeof measure>>[] };
+const restores: TimedRun[] = [];
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 console.log(`a snapshot of ${Math.round(data.fullBytes / 1e6)} MB, three hosts on one machine`);
 for (let run = 1; run <= Number(values.runs); run++) {
@@ -90,13 +92,18 @@ for (let run = 1; run <= Number(values.runs); run++) {
   for (const [name, all] of Object.entries(runs)) {
     console.log(`run ${run}, ${name}: away ${seconds(all.at(-1)!.awayMs)}, whole ${seconds(all.at(-1)!.wallMs)}`);
   }
+  restores.push(await timedRun(ops('restore', '--safe-bump', '--data-dir', RESTORED)));
+  rmSync(RESTORED, { recursive: true });
 }
-const middle = (name: keyof typeof runs, field: 'awayMs' | 'wallMs' | 'rssMb'): number =>
+const middle = (name: keyof typeof runs, field: 'awayMs' | 'wallMs'): number =>
   median(runs[name].map((run) => run[field]));
 const ratio = (field: 'awayMs' | 'wallMs'): string => (middle('ours', field) / middle('usual', field)).toFixed(2);
-const restore = await timedRun(ops('restore', '--safe-bump', '--data-dir', '/var/restored'));
+const memory = (all: readonly TimedRun[]): string => {
+  const peaks = all.map(({ rssMb }) => Math.round(rssMb));
+  return `${median(peaks)} MB (${Math.min(...peaks)} to ${Math.max(...peaks)})`;
+};
 console.log(
   `away: ${ratio('awayMs')} times the usual procedure (target 0.5); whole: ${ratio('wallMs')} times (target 1)`,
 );
-console.log(`memory: ${Math.round(middle('ours', 'rssMb'))} MB; a restore: ${Math.round(restore.rssMb)} MB`);
+console.log(`memory: ${memory(runs.ours)}; a restore: ${memory(restores)}`);
 for (const host of hosts) await host.cutPower();

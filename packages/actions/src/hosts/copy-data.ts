@@ -9,7 +9,6 @@ import {
   isEtcdOpsError,
   makeDirectories,
   orError,
-  readAhead,
   RECEIPT_NAME,
   type EtcdTarget,
 } from '@etcd-ops/core';
@@ -33,6 +32,7 @@ interface Copying {
 }
 
 const CHUNK_BYTES = 1024 * 1024;
+const SEND_BYTES = 256 * 1024;
 
 /**
  * It takes no lock, because the folder belongs to this call alone, and a transfer that hangs must not block the next call. The file is synced
@@ -65,10 +65,9 @@ export async function sendData(
   const [wal, snap] = [files.wal.toString('base64'), files.snap.toString('base64')];
   async function* chunks(): AsyncGenerator<Buffer> {
     await using file = await open(database);
-    for await (const chunk of readAhead(file)) {
-      yield chunk;
-      onBytes(chunk.length);
-    }
+    // All hosts are served at once, so each gets one buffer. ssh holds enough to keep sending while it is filled again.
+    const buffer = Buffer.allocUnsafeSlow(SEND_BYTES);
+    for (let bytes; (bytes = (await file.read(buffer)).bytesRead) > 0; onBytes(bytes)) yield buffer.subarray(0, bytes);
   }
   const values = { ...files, wal, snap, data: host.dataDir, token, receipt };
   const read = await runScript(host.shell, RECEIVE, { values, input: chunks(), signal });
