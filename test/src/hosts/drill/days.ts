@@ -38,11 +38,13 @@ export const DAYS: Record<string, (round: Round) => Promise<void>> = {
 
   /** A host is left out of a recovery, and returns with the old cluster's data. */
   async absent(round) {
-    const { site, operator, random } = round;
+    const { site, daemon, operator, random } = round;
     const absent = random.pick(site.cluster.hosts);
     const words = [...(await goBack(round)), '--stopped', absent.name];
     await rebuild(round, words, { before: () => absent.cutPower(), hosts: others(site.cluster.hosts, absent) });
     await absent.boot();
+    // `status` shows the daemon's last reading.
+    await daemon.tasks.untilStatus(({ owner }) => 'member-returned' in (owner?.capture?.etcd?.problemsSince ?? {}));
     const advice = new RegExp(`runs again on ${absent.name},.*\\n.*\\n.* recover member ${absent.name} `);
     assert.match((await operator.ask(['status'])).stdout, advice);
     assert.match((await operator.ask(['members'])).stdout, new RegExp(`^${absent.name} .*not started`, 'm'));
