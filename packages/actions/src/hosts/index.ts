@@ -23,4 +23,4 @@ export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-
 export { lookAtHost, type HostLook } from './look/look-at-host.ts';
 export { describeHost, describeRebuild, planRebuild, type RebuildPlan } from './plan-rebuild.ts';
 export { connectHost } from './reach/connect-host.ts';
-export { applyReplacement, planReplacement } from './replace-member.ts';
+export { applyReplacement, planReplacement, type ReplacePlan } from './replace-member.ts';

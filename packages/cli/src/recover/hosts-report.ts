@@ -1,5 +1,6 @@
-import { describeHost, STEPS, type HostsResult, type RebuildPlan } from '@etcd-ops/actions/hosts';
+import { describeHost, STEPS, type HostsResult, type RebuildPlan, type ReplacePlan } from '@etcd-ops/actions/hosts';
 import { formatBytes, formatCount, formatTime, ownText, warningTexts, type LocalizedText } from '@etcd-ops/texts';
+import { planLines } from '../members/plan-lines.ts';
 import { emitTable, emitText } from '../output/emit.ts';
 
 const COLUMNS = [
@@ -60,6 +61,31 @@ function stateOf({ record: { action }, restore, steps, liveRevision }: RebuildPl
   return [
     { en: `The cluster returns to ${state}.`, zh: `集群将回到 ${state}。` },
     ...(liveRevision === undefined ? [] : [{ en: `It is now at revision ${now}.`, zh: `当前位于 revision ${now}。` }]),
+  ];
+}
+
+/** Returns why `recover member` acts, and its steps. */
+export function replacementLines({
+  changes,
+  result,
+  targets,
+}: Pick<ReplacePlan, 'changes' | 'result' | 'targets'>): LocalizedText[] {
+  const order = changes?.order ?? result.members.flatMap((member) => result.steps.map((step) => ({ step, member })));
+  const lines = planLines(order).map((line, index) => {
+    const { step, member } = order[index]!;
+    if (step !== 'start' || targets.find(({ name }) => name === member)?.host === undefined) return line;
+    return {
+      en: `  ${index + 1}. Stop etcd on the host of ${member}, move its data aside, and start it anew.`,
+      zh: `  ${index + 1}. 停止 ${member} 主机上的 etcd，移开其数据并重新启动。`,
+    };
+  });
+  if (changes !== undefined) return [changes.why, ...lines];
+  if (lines.length > 0) return lines;
+  return [
+    {
+      en: `An earlier call has brought ${result.members.join(', ')} back, so this one only clears up after it.`,
+      zh: `之前的执行已恢复 ${result.members.join('、')}，因此本次只做清理。`,
+    },
   ];
 }
 

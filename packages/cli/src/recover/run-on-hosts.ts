@@ -11,7 +11,6 @@ import {
 } from '@etcd-ops/actions/hosts';
 import { ownText } from '@etcd-ops/texts';
 import { showEvent } from '../members/member-events.ts';
-import { planLines } from '../members/plan-lines.ts';
 import { flagName } from '../options/define-command.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
@@ -22,7 +21,7 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { withReachFlags } from '../output/reach-flags.ts';
 import { openBackups, wantedMomentOf } from '../restore/restore-source.ts';
-import { consequenceOf, emitHosts, emitOutcome, emitRebuildPlan } from './hosts-report.ts';
+import { consequenceOf, emitHosts, emitOutcome, emitRebuildPlan, replacementLines } from './hosts-report.ts';
 import type { RecoverOptions } from './run-recover.ts';
 
 export type HostsOptions = RecoverOptions &
@@ -72,20 +71,10 @@ export async function runReplacement(members: readonly string[], options: HostsO
       { ...options, members, timeoutMs: options.timeout, isPreview: options.plan },
       context,
     );
-    const { changes, result, targets, sound } = plan;
+    const { result, targets, sound } = plan;
     if (!isJson) {
       emitHosts([...sound, ...targets.flatMap(({ host }) => host ?? [])].map(describeHost));
-      const order =
-        changes?.order ?? result.members.flatMap((member) => result.steps.map((step) => ({ step, member })));
-      const lines = planLines(order).map((line, index) => {
-        const { step, member } = order[index]!;
-        if (step !== 'start' || targets.find(({ name }) => name === member)?.host === undefined) return line;
-        return {
-          en: `  ${index + 1}. Stop etcd on the host of ${member}, move its data aside, and start it anew.`,
-          zh: `  ${index + 1}. 停止 ${member} 主机上的 etcd，移开其数据并重新启动。`,
-        };
-      });
-      emitText(['', ...[...(changes ? [changes.why] : []), ...lines].map((line) => ownText(line))].join('\n'));
+      emitText(['', ...replacementLines(plan).map((line) => ownText(line))].join('\n'));
     }
     if (options.plan) return isJson ? emitJson(result) : undefined;
     const what = {
