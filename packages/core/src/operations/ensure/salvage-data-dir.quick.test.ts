@@ -9,6 +9,7 @@ import { FIRST_WAL_NAME } from '../../formats/datadir/wal-format.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import { encodeLeaseRow } from '../../formats/mvcc/leases.ts';
 import { LiveStore } from '../../formats/mvcc/testing/live-store.ts';
+import { rowsOfHistory } from '../../formats/mvcc/testing/model-store.ts';
 import { readRows } from '../replay/match-log.ts';
 import { inspectDataDir } from './inspect-data-dir.ts';
 import { salvageDataDir, type Salvage } from './salvage-data-dir.ts';
@@ -107,6 +108,29 @@ describe(
       expect(salvaged.disagreement).toEqual({ about, trusted: 'database' });
     });
 
+    test('a database that has proved wrong is not used, although the log then ends earlier', async () => {
+      const { dataDir, wal } = copy();
+      spoil(wal, 'value-10-');
+      await using own = tempDir();
+      const { state } = await salvageDataDir({ dataDir, scratchDir: own.path, isDatabaseDistrusted: true });
+      expect([state?.source.kind, state?.info.revision]).toEqual(['log', 10]);
+    });
+
+    test('a database with a revision that its log lacks is not used, and that is reported', async () => {
+      const { dataDir, db } = copy();
+      {
+        using writer = BoltWriter.open(db);
+        const edge = writer.rightEdge('key');
+        const { key, value } = rowsOfHistory(Array.from({ length: 61 }, (_, at) => [{ key: `by-hand-${at}` }])).at(-1)!;
+        edge.append(key, value);
+        edge.finish();
+        writer.commit({ sync: false });
+      }
+      const salvaged = await salvage(dataDir);
+      await expectAllWrites(salvaged, 'log');
+      expect(salvaged.problems).toHaveLength(1);
+    });
+
     test('a database from the leader counts, although etcd has not renamed it yet', async () => {
       const { dataDir, db, wal } = copy();
       copyFileSync(scratch.file('20.db'), join(dataDir, 'member', 'snap', '0000000000000018.snap.db'));
@@ -188,6 +212,19 @@ describe(
         values: ['x', 'old'],
         disagreement: { about: 'keys', revision: 2, trusted: 'database' },
       });
+    });
+
+    test('rows that a compaction has removed are no disagreement', async () => {
+      await using etcd = await startEtcd({ extraFlags: fast });
+      const store = LiveStore.of(etcd);
+      await store.put('a', 'old');
+      await store.put('b', 'kept');
+      const revision = await store.put('a', 'new');
+      await store.ask('kv/compaction', { revision, physical: true });
+      await store.put('c', 'last');
+      await store.ask('maintenance/hash', {});
+      await etcd.kill();
+      expect(await valuesOf(etcd.dataDir)).toMatchObject({ disagreement: undefined, state: { info: { revision: 5 } } });
     });
 
     test('the log replaces only a value that no request has written', async () => {

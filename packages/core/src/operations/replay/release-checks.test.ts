@@ -2,7 +2,7 @@ import { tempDir } from '@etcd-ops/local-servers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { ProtoWriter } from '../../formats/datadir/proto-writer.ts';
-import { CORRUPT, NO_SPACE } from './alarms.ts';
+import { Alarms, CORRUPT, NO_SPACE } from './alarms.ts';
 import type { Doubts } from './doubts.ts';
 import type { PutOp, RaftRequest, RequestOp, TxnOp } from './raft-request.ts';
 import { createEmptyStore } from './replay-into.ts';
@@ -150,4 +150,37 @@ test.each([
   ];
   const options = { onRow: () => undefined, etcdVersion: '3.7.1', signal: undefined };
   expect((await applyRequests(file, requests, options)).applier.doubts).toEqual(doubts);
+});
+
+test.each([
+  [0, 'refused', {}],
+  [APP.authRevision - 1, 'refused', {}],
+  [APP.authRevision, 'applied', {}],
+  [APP.authRevision + 1, 'applied', { unknownUsers: 1 }],
+])('a put with a login from revision %i of the users is %s', async (authRevision, outcome, doubts) => {
+  using file = BoltFile.open(scratch.file('empty'));
+  const requests = [...SET_UP, { caller: { ...APP, authRevision }, ...put('own') }];
+  const options = { onRow: () => undefined, etcdVersion: '3.7.1', signal: undefined };
+  const { applier } = await applyRequests(file, requests, options);
+  expect([applier.revision > 2 ? 'applied' : 'refused', applier.doubts]).toEqual([outcome, doubts]);
+});
+
+test.each(['NOSPACE', 'CORRUPT'] as const)('a stored alarm %s is enforced from the first request on', (name) => {
+  const alarms = new Alarms([{ memberId: 1n, alarm: name }]);
+  expect([alarms.enforces(NO_SPACE), alarms.enforces(CORRUPT)]).toEqual([name === 'NOSPACE', name === 'CORRUPT']);
+});
+
+test('a lease is recorded at the revision of its grant, and as gone at that which deletes its keys', async () => {
+  using file = BoltFile.open(scratch.file('empty'));
+  const grant = (lease: bigint): RaftRequest => ({ caller: NOBODY, kind: 'grant', lease, ttlSeconds: 60 });
+  const revoke = (lease: bigint): RaftRequest => ({ caller: NOBODY, kind: 'revoke', lease });
+  const requests = [grant(7n), { caller: NOBODY, ...put('a'), lease: 7n }, grant(8n), revoke(8n), revoke(7n)];
+  const options = { onRow: () => undefined, etcdVersion: '3.7.1', signal: undefined };
+  const { applier } = await applyRequests(file, requests, options);
+  expect(applier.leaseRecords.map(({ id, source, askedAtRevision }) => `${id} ${source} ${askedAtRevision}`)).toEqual([
+    '7 file 1',
+    '8 file 2',
+    '8 gone 2',
+    '7 gone 3',
+  ]);
 });

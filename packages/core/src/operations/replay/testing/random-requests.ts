@@ -17,9 +17,14 @@ type Request = [path: string, body: object];
 const KEYS = ['a', 'a/1', 'a/2', 'ab', 'b', 'b/1', 'c'];
 const USERS = ['root', 'app'];
 const ROUND_REQUESTS = 50;
-/** A role with many permissions on few keys. No user has it, so a doubt about it leaves all else to be compared. */
+/** A role with many permissions on few keys. Its user sends no requests, so a doubt about it leaves all else to be compared. */
 const CROWDED = 'crowded';
 const SET_UP: readonly Request[] = [
+  // etcd refuses these three.
+  ['auth/enable', {}],
+  ['auth/user/add', { name: '', password: 'none' }],
+  ['auth/role/add', { name: '' }],
+  ['auth/user/add', { name: CROWDED, password: CROWDED }],
   ...USERS.flatMap((name): Request[] => [
     ['auth/user/add', { name, password: name }],
     ['auth/role/add', { name }],
@@ -32,7 +37,7 @@ const SET_UP: readonly Request[] = [
 
 /**
  * Sends random requests to a real etcd, many of which it refuses or adjusts. After each round, a replay of the log must give the rows,
- * leases, alarms and roles of etcd's own snapshot. Authentication is enabled after a third of the rounds.
+ * leases, alarms and roles of etcd's own snapshot. Authentication is enabled after a third of the rounds, and disabled for the last.
  * @returns the errors that etcd has answered.
  */
 export async function expectReplayAgrees(version: string, rounds: number): Promise<string> {
@@ -48,6 +53,7 @@ export async function expectReplayAgrees(version: string, rounds: number): Promi
   let appliedIndex = 0;
   for (let round = 0; round < rounds; round++) {
     if (round === Math.floor(rounds / 3)) await client.enableAuth();
+    if (round === rounds - 1) await client.disableAuth();
     const sent = await client.sendRound();
     await etcd.etcdctl(...client.flags, 'snapshot', 'save', saved);
     using theirs = BoltFile.open(saved);
@@ -126,11 +132,18 @@ class RandomClient {
     this.flags.push('--user=root:root');
   }
 
+  async disableAuth(): Promise<void> {
+    // The first changes nothing.
+    for (const path of ['auth/enable', 'auth/disable']) await this.send([path, {}]);
+    this.#tokens.clear();
+    this.flags.length = 0;
+  }
+
   /** Returns the requests with their answers. */
   async sendRound(): Promise<string> {
     this.#sent = [];
-    const alarm = (action: string, name: string) =>
-      this.send(['maintenance/alarm', { action, memberID: 1, alarm: name }]);
+    const alarm = (action: string, name: string, memberID = this.#pick(1, 1, 2)) =>
+      this.send(['maintenance/alarm', { action, memberID, alarm: name }]);
     const hasAlarms = this.#chance(3);
     await this.send(['kv/compaction', { revision: this.#nearRevision(), physical: true }]);
     for (let count = 0; count < ROUND_REQUESTS; count++) {
@@ -139,7 +152,9 @@ class RandomClient {
       }
       await this.send(this.#request(), this.#pick(...USERS));
     }
-    for (const name of ['NOSPACE', 'CORRUPT']) await alarm('DEACTIVATE', name);
+    for (const name of hasAlarms ? ['NOSPACE', 'CORRUPT'] : []) {
+      for (const member of [1, 2]) await alarm('DEACTIVATE', name, member);
+    }
     await this.#crowdRole();
     // etcd 3.4 stores its index only with a write of keys, so no lease may expire between the last one and the snapshot.
     if (this.#etcd.version.startsWith('3.4')) await this.send(['lease/revoke', { ID: 3 }]);
@@ -151,6 +166,7 @@ class RandomClient {
   async #crowdRole(): Promise<void> {
     await this.send(['auth/role/delete', { role: CROWDED }]);
     await this.send(['auth/role/add', { name: CROWDED }]);
+    if (this.#chance(2)) await this.send(['auth/user/grant', { user: CROWDED, role: CROWDED }]);
     const count = this.#pick(2, 4, 5, 14);
     const ranges = Array.from({ length: count }, (_, at) => [this.#pick('a', 'b', 'c'), `d${at}`] as const);
     for (const [key, end] of [...ranges, this.#pick(...ranges), this.#pick(...ranges)]) {
