@@ -42,6 +42,13 @@ async function backedUp(history: Change[][], backups: ReturnType<typeof modelBac
   return pair;
 }
 
+/** All backups of a test are of the cluster 1, so it is the checkpoint that names another source. */
+async function renameSource(pair: Pair, other: { clusterId?: string; timeline?: number }): Promise<void> {
+  const target = new MirrorTarget(pair.target.keys, { name: 'prod' });
+  await target.load();
+  await target.advance([], { ...target.checkpoint!, source: { ...target.checkpoint!.source, ...other } });
+}
+
 test('a delayed mirror has no change that is younger than its delay, and never goes back', async () => {
   await using backups = modelBackups();
   const pair = await backedUp(asRevisions(counting(13)), backups);
@@ -95,6 +102,7 @@ test.for([8, 9, 12])(
     const old = asRevisions([...counting(5), [put('app/lost', 'x')], [put('app/a')], []]);
     const pair = await backedUp(old, backups);
     await catchUp(pair, backups.options);
+    await renameSource(pair, { clusterId: '2' });
     const history = [...old.slice(0, 3), ...asRevisions(counting(last - 4, 'app/b'))];
     const { addFull, addDelta } = backups.of(history, 2);
     await addFull(4);
@@ -135,9 +143,7 @@ test.for([
   await using backups = modelBackups();
   const pair = await backedUp(asRevisions(counting(4)), backups);
   await catchUp(pair, { ...backups.options, delayMs: HOUR_MS }, timeOf(2) + HOUR_MS);
-  const target = new MirrorTarget(pair.target.keys, { name: 'prod' });
-  await target.load();
-  await target.advance([], { ...target.checkpoint!, source: { ...target.checkpoint!.source, ...other } });
+  await renameSource(pair, other);
   const ended = await catchUp(pair, backups.options).catch((error: unknown) => (error as EtcdOpsError).code);
   expect([ended, pair.revision]).toEqual([outcome, 2]);
 });
