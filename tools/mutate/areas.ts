@@ -56,7 +56,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     ),
     tests: [
       'services/gateway/src/access/{oidc-provider,signed-sessions}.test.ts',
-      'services/gateway/src/http/{every-route,gateway,link-access,rights,sign-in-access,undelete-routes,undo-requests}.test.ts',
+      'services/gateway/src/http/{every-route,gateway,link-access,provider-habits,rights,sign-in-access,undelete-routes,undo-requests}.test.ts',
       'test/src/console/rights.quick.test.ts',
     ],
   },

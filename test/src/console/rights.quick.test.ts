@@ -237,7 +237,7 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     await ask('admin', 'POST /live/writes', { key: 'app/plain', put: { text: MARKS.plain } });
     const trailOf = async (user: string) =>
       (await gateway.app.inject({ url: '/api/v1/audit', headers: { cookie: cookies.get(user)! } })).body;
-    expect(await trailOf('admin')).toContain('app/plain');
+    expect(await trailOf('admin')).toContain('"puts":["app/plain"],"deletes":[]');
     expect(marksIn(await trailOf('admin'))).toEqual([]);
     expect(await trailOf('viewer')).not.toContain('app/plain');
   });

@@ -180,7 +180,8 @@ test('every request of the OpenAPI document has a decided right, and is answered
     expect(anonymous.headers['cache-control']).toBe('no-store');
     expect(anonymous.headers['etag']).toBeUndefined();
     for (const role of ['viewer', 'reader', 'operator', 'admin'] as const) {
-      const { statusCode } = await ask(role, route);
+      const { statusCode, body } = await ask(role, route);
+      if (statusCode === 403) expect(body, name).toContain(needs === 'read' ? 'VALUES_HIDDEN' : 'NOT_ALLOWED');
       const expected = ALLOWED[role].includes(needs) ? expect.not.toBeOneOf([401, 403]) : 403;
       expect(statusCode, `${name} as ${role}`).toEqual(expected);
     }

@@ -83,6 +83,13 @@ test('signs in and out, with nothing secret in the audit', async () => {
   expect(JSON.stringify(audit)).not.toContain(PASSWORD);
 });
 
+test('a user who is removed is signed out', async () => {
+  await using server = await serve();
+  const cookie = cookieOf(await server.signIn());
+  await server.users.remove('ada');
+  expect((await server.ask('GET', { cookie })).json()).toMatchObject({ isSignedIn: false });
+});
+
 test('an unknown user gets the same answer as a wrong password, no sooner', async () => {
   await using server = await serve();
   const wrong = await server.signIn({}, 'ada', 'wrong');

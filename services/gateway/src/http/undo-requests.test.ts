@@ -2,7 +2,8 @@ import { planRequestSchema } from '@etcd-ops/actions/browse/schemas';
 import { rollbackPlanRequestSchema } from '@etcd-ops/http-api';
 import { expect, test } from 'vitest';
 import type { Session } from '../access/session.ts';
-import { auditFacts, checkSelector } from './undo-requests.ts';
+import { PlanSeal } from '../undo/plan-seal.ts';
+import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
 
 test('a label selector needs the right to read values', () => {
   const viewer = { can: (right: string) => right === 'see' } as unknown as Session;
@@ -10,6 +11,13 @@ test('a label selector needs the right to read values', () => {
   expect(() => checkSelector({ selector: 'app=web' }, viewer, 'prod')).toThrow(
     expect.objectContaining({ code: 'VALUES_HIDDEN', needs: 'read' }),
   );
+});
+
+test('only the console that has sealed a plan takes it as approved', () => {
+  const [seal, confirmation] = [new PlanSeal('one'), 'a'.repeat(64)];
+  const { plan } = sealPlan(seal, { confirmation, result: {} });
+  expect(openConfirmation(seal, plan)).toBe(confirmation);
+  expect(() => openConfirmation(new PlanSeal('two'), plan)).toThrow(expect.objectContaining({ code: 'PLAN_OUTDATED' }));
 });
 
 test('the audit trail gets the selection and every option, but not the confirmation', () => {

@@ -137,3 +137,8 @@ test.for([
   const { line } = await signInAt({ ...USUAL, claims: () => ({ groups: ['platform'], ...claims }) });
   expect(line).toMatchObject({ user });
 });
+
+test('a user of other groups gets no role', async () => {
+  const { line } = await signInAt({ ...USUAL, claims: () => ({ groups: ['platform-2'] }) });
+  expect([line.role, line.about]).toEqual([undefined, { reason: expect.stringContaining('no grant applies') }]);
+});
