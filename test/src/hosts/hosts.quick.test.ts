@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, globSync } from 'node:fs';
 import { missingHostPrograms } from '@etcd-ops/actions/hosts/testing';
 import { freePorts, missingServers, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -34,6 +34,25 @@ test('a recovery on a host continues, is undone, and keeps the newest disk', opt
   );
   expect(await cluster.recover('quorum')).toMatchObject({ revision, absent: [] });
   expect(await cluster.values()).toEqual(['later']);
+});
+
+test('a replacement keeps a snapshot until it ends, and moves the data of its member alone', options, async () => {
+  await using cluster = await startFolderCluster(3);
+  const hostsWith = (pattern: (host: (typeof cluster.hosts)[number]) => string) =>
+    cluster.hosts.filter((host) => globSync(pattern(host)).length > 0).map(({ name }) => name);
+  const remains = () => ({
+    snapshot: hostsWith(({ shell }) => `${shell.root}/var/lib/*/before-member.db`),
+    setAside: hostsWith(({ dataDir }) => `${dataDir}/member.lost-*`),
+  });
+  await expect(cluster.replace('m9')).rejects.toThrow('There is no member m9');
+  await cluster.hosts[1]!.systemctl('stop');
+  await expect(cluster.replace('m3')).rejects.toMatchObject({ code: 'NOTHING_TO_DO' });
+
+  await expect(cluster.replace('m2', 'moving its old data')).rejects.toThrow('interrupted');
+  expect(remains()).toEqual({ snapshot: ['m1'], setAside: [] });
+  expect(await cluster.replace('m2')).toMatchObject({ isPlan: false, steps: ['start', 'promote'] });
+  expect(remains()).toEqual({ snapshot: [], setAside: ['m2'] });
+  expect(await cluster.values()).toEqual(['stored', 'stored', 'stored']);
 });
 
 async function silentMember(): Promise<string> {
