@@ -101,7 +101,7 @@ async function planNewestDisk(
     ...(fromDataDirs.length === 0 || restore === undefined
       ? { named: [...copies, ...fromDataDirs], usual: [] }
       : { named: fromDataDirs, usual: copies }),
-    states: opened.use(new DirectoryStates(known.backups as RestoreBackups, context)),
+    states: opened.use(new DirectoryStates(known.backups as RestoreBackups, context, restore?.plan.timeline)),
     newest: restore && {
       revision: restore.plan.revision,
       users: restore.plan.full.manifest,

@@ -11,6 +11,7 @@ import {
   readStoreInfo,
   salvageDataDir,
   type DataDirFacts,
+  type Inventory,
   type Salvage,
   type StoreInfo,
 } from '@etcd-ops/core';
@@ -44,6 +45,8 @@ export interface BackupsEnd {
   users: { authRevision?: number | undefined; authEnabled?: boolean | undefined };
 }
 
+type Comparison = Awaited<ReturnType<typeof compareWithBackups>>;
+
 /** An older full needs more of the log, so it helps only where a newer one is damaged or of another log. */
 const FULLS_MAX = 3;
 
@@ -52,10 +55,12 @@ export class DirectoryStates implements AsyncDisposable {
   readonly #backups: RestoreBackups;
   readonly #context: Omit<BackupsContext, 'openBackups'>;
   readonly #scratch = new AsyncDisposableStack();
-  readonly #doubts = new Map<DirectoryState, LocalizedText | undefined>();
+  readonly #comparisons = new Map<DirectoryState, Comparison>();
 
-  constructor(backups: RestoreBackups, context: Omit<BackupsContext, 'openBackups'>) {
-    this.#backups = backups;
+  /** @param timeline The one that the directories continue. Later ones, as of an etcd that came back empty, say nothing about them. */
+  constructor(backups: RestoreBackups, context: Omit<BackupsContext, 'openBackups'>, timeline = Infinity) {
+    this.#backups =
+      backups.kind === 'repository' ? { ...backups, inventory: upTo(timeline, backups.inventory) } : backups;
     this.#context = context;
   }
 
@@ -99,14 +104,14 @@ export class DirectoryStates implements AsyncDisposable {
 
   /** Returns why the backups speak against a state, or fail to clear a database with the alarm CORRUPT. */
   async doubtAbout(state: DirectoryState): Promise<LocalizedText | undefined> {
-    if (this.#doubts.has(state)) return this.#doubts.get(state);
-    using file = BoltFile.open(state.database);
-    const hashAt = (revision: number) => hashKV(file, { revision, signal: this.#context.signal });
-    const { value, reason } = await compareWithBackups(this.#backups, hashAt, this.#context);
+    const { value, reason } = await this.#compare(state);
     const isAlarmed = restsOnDatabase(state) && state.info.alarms.some(({ alarm }) => alarm === 'CORRUPT');
-    const doubt = value === 'no' ? reason : isAlarmed && value !== 'yes' ? DIRECTORY_TEXTS.corruptAlarm : undefined;
-    this.#doubts.set(state, doubt);
-    return doubt;
+    return value === 'no' ? reason : isAlarmed && value !== 'yes' ? DIRECTORY_TEXTS.corruptAlarm : undefined;
+  }
+
+  /** Whether a state is proved to have the rows of the backups, up to their end. */
+  async isConfirmed(state: DirectoryState): Promise<boolean> {
+    return (await this.#compare(state)).value === 'yes';
   }
 
   /** If the database of a state is in doubt, returns what the log proves without it. Otherwise returns the state itself. */
@@ -118,6 +123,16 @@ export class DirectoryStates implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#scratch.disposeAsync();
+  }
+
+  async #compare(state: DirectoryState): Promise<Comparison> {
+    const known = this.#comparisons.get(state);
+    if (known !== undefined) return known;
+    using file = BoltFile.open(state.database);
+    const hashAt = (revision: number) => hashKV(file, { revision, signal: this.#context.signal });
+    const comparison = await compareWithBackups(this.#backups, hashAt, this.#context);
+    this.#comparisons.set(state, comparison);
+    return comparison;
   }
 
   /** Yields the newest fulls that still have the raft index of their cluster, which `compact` replaces. */
@@ -153,6 +168,10 @@ export function isNewerThanBackups(state: DirectoryState, end: BackupsEnd | unde
 export function hasNewerUsers({ info }: Pick<DirectoryState, 'info'>, { users }: BackupsEnd): boolean {
   const lead = Number(info.authRevision) - Math.max(users.authRevision ?? 1, 1);
   return lead > 0 || (lead === 0 && info.authEnabled && users.authEnabled !== true);
+}
+
+function upTo(last: number, inventory: Inventory): Inventory {
+  return { ...inventory, timelines: inventory.timelines.filter(({ timeline }) => timeline <= last) };
 }
 
 function restsOnDatabase({ salvage }: DirectoryState): boolean {

@@ -48,6 +48,10 @@ export async function newestDataDir(search: DataDirSearch, signal: AbortSignal):
     doubted !== undefined && doubted.revision > used ? [TEXTS.onlyThere(doubted.dataDir, used, doubted.revision)] : [];
   for (let candidate = candidates[0], tried = 0; candidate !== undefined; candidate = candidates[tried]) {
     if (!isNewerThanBackups(candidate, newest)) {
+      if (await hasBegunAnew(candidate, candidates.slice(tried + 1), search)) {
+        candidates.push(...candidates.splice(tried, 1));
+        continue;
+      }
       return { notes: [...notes, ...lostBeyond(newest?.revision), ...describeChoice(candidate, newest)] };
     }
     const proved = await states.withoutDoubtfulDatabase(candidate);
@@ -58,7 +62,7 @@ export async function newestDataDir(search: DataDirSearch, signal: AbortSignal):
       continue;
     }
     if (doubt !== undefined) doubted ??= candidate;
-    else if (await isBackedByMost(candidate, candidates, { states, named, signal })) {
+    else if (await isBackedByMost(candidate, candidates, { states, newest, named, signal })) {
       return {
         found: candidate,
         notes: [...notes, ...lostBeyond(candidate.revision), ...describeChoice(candidate, newest)],
@@ -75,6 +79,22 @@ export async function newestDataDir(search: DataDirSearch, signal: AbortSignal):
 function newestFirst(left: DirectoryState, right: DirectoryState): number {
   const terms = left.end.term === undefined || right.end.term === undefined ? 0 : right.end.term - left.end.term;
   return terms || right.end.index - left.end.index || right.revision - left.revision;
+}
+
+/**
+ * An etcd that has started on an empty disk can have the old cluster id, and any term. It shows in a log that ranks first, although it lacks
+ * committed entries of another one. Backups and an intact database hold no other entries.
+ */
+async function hasBegunAnew(
+  first: DirectoryState,
+  others: readonly DirectoryState[],
+  { states, newest }: DataDirSearch,
+): Promise<boolean> {
+  for (const other of others.filter((one) => isNewerThanBackups(one, newest))) {
+    if (other.salvage === undefined && other.info.revision > first.revision) return true;
+    if (first.revision < newest!.revision && (await states.isConfirmed(other))) return true;
+  }
+  return false;
 }
 
 async function readCandidates(
@@ -144,13 +164,21 @@ async function inspectCandidate(
 async function isBackedByMost(
   candidate: DirectoryState,
   all: readonly DirectoryState[],
-  { states, named, signal }: { states: DirectoryStates; named: ReadonlySet<string>; signal: AbortSignal },
+  {
+    states,
+    newest,
+    named,
+    signal,
+  }: Pick<DataDirSearch, 'states' | 'newest'> & { named: ReadonlySet<string>; signal: AbortSignal },
 ): Promise<boolean> {
   const [agreeing, differing]: [DirectoryState[], DirectoryState[]] = [[candidate], []];
+  // The backups cannot be compared with a database that ends before them, but they settle a difference from one that they confirm.
+  const settledTo = newest !== undefined && (await states.isConfirmed(candidate)) ? newest.revision : 0;
   for (const other of all.filter((one) => one !== candidate)) {
     const isEqual = await areEqual(candidate, other, signal);
     if (isEqual === true) agreeing.push(other);
-    else if (isEqual === false && (await states.doubtAbout(other)) === undefined) differing.push(other);
+    else if (isEqual === false && other.info.revision > settledTo && (await states.doubtAbout(other)) === undefined)
+      differing.push(other);
   }
   const isNamed = (side: readonly DirectoryState[]): number => Number(side.some((one) => named.has(one.dataDir)));
   const lead = agreeing.length - differing.length || isNamed(agreeing) - isNamed(differing);

@@ -323,7 +323,7 @@ async function planNewest(
       named: request.fromDataDirs.flatMap(placesOf),
       // The directories in the usual place continue the newest timeline, whose revisions say nothing about an earlier one.
       usual: isEarlier ? [] : placesOf(request.startDataDir ?? DATA_DIR),
-      states: opened.use(new DirectoryStates(backups, context)),
+      states: opened.use(new DirectoryStates(backups, context, request.timeline)),
       newest: end && { revision: end.revision, users: full?.manifest ?? {}, clusterId },
     },
     signal,
