@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { EtcdOpsError, isEtcdOpsError, orError } from '../../base/errors.ts';
 import { readInventory } from '../../repository/read-inventory.ts';
 import {
   putDelta,
@@ -59,7 +60,7 @@ test('holds, pins and marks end although Azure deletes no locked blob, and go wh
   await removePin(store, { cluster, id: (await container.pin()).record.id });
   const report = await container.collectGarbage();
   expect(report.removed.map(({ kind }) => kind)).toEqual(['full', 'delta']);
-  expect(report.recordsRefused).toEqual([]);
+  expect(report).toMatchObject({ recordsRefused: [], pinnedMeanwhile: false });
 
   const before = container.server.count('GetBlob');
   expect(await container.inventory()).toMatchObject({ retention: { pins: [], holds: [], marks: [] }, damaged: [] });
@@ -87,6 +88,24 @@ test('a record that the store refuses to delete is reported, and the collection 
     { key: expect.stringContaining('/mark/'), problem: expect.stringContaining('AuthorizationPermissionMismatch') },
   ]);
   expect(report.recordsRemoved).toBe(1);
+});
+
+test.for([
+  ['STORE_REFUSED', 0],
+  ['STORE_UNREACHABLE', 'STORE_UNREACHABLE'],
+] as const)('after %s for an expired hold, the collection ends with %s', async ([code, outcome]) => {
+  await using container = await lockedContainer();
+  const { store, now } = container;
+  container.server.objects.defaultLock = undefined;
+  container.passDays(11);
+  await container.collectGarbage();
+  await holdObjects(store, { cluster, purpose: 'a reader that died', now });
+  container.passDays(11);
+  for (const method of ['delete', 'put'] as const) {
+    vi.spyOn(store, method).mockRejectedValue(new EtcdOpsError(code, { message: 'no' }));
+  }
+  const report = await orError(container.collectGarbage);
+  expect(isEtcdOpsError(report) ? report.code : report.recordsRemoved).toBe(outcome);
 });
 
 test('a pin that can be neither deleted nor replaced stays, and that is an error', async () => {

@@ -161,6 +161,35 @@ test('keeps every moment inside the window, and only fulls outside it', () => {
   expect(lossesOf(inventory, chains.remove).left.map(({ from, to }) => [from, to])).toEqual([[171, 481]]);
 });
 
+test('the window keeps no old full for what a later timeline or a kept full restores', () => {
+  const at = (hours: number): number => minute(0) + hours * HOUR_MS;
+  const removedFulls = (inventory: Inventory, windowHours: number): number[] => {
+    const settings = policy({ keepLast: 1, pointInTimeWindowMs: windowHours * HOUR_MS });
+    const { remove } = planRetention(inventory, settings, { ...OPTIONS, nowMs: at(10) });
+    const going = new Set(remove.flatMap(({ keys }) => keys));
+    return inventory.timelines
+      .flatMap(({ fulls }) => fulls.filter(({ key }) => going.has(key)))
+      .map(({ revision }) => revision);
+  };
+  const first = { revision: 10, compact: 10, createdAtMs: at(0) };
+  const newest = { revision: 30, compact: 30, createdAtMs: at(10) };
+  const replaced = inventoryOf(
+    [first, { timeline: 2, revision: 20, compact: 20, createdAtMs: at(4) }, { ...newest, timeline: 2 }],
+    [],
+  );
+  expect([5, 7].map((hours) => removedFulls(replaced, hours))).toEqual([[10], []]);
+
+  const withHistoryFrom = (compact: number): Inventory =>
+    inventoryOf(
+      [first, { revision: 25, compact: 25, createdAtMs: at(10) }, { ...newest, compact }],
+      [
+        { first: 11, last: 20, lastObservedMs: at(1) },
+        { first: 21, last: 30, lastObservedMs: at(10) },
+      ],
+    );
+  expect([20, 21].map((compact) => removedFulls(withHistoryFrom(compact), 5))).toEqual([[10], []]);
+});
+
 test('when backups have stopped, nothing is removed because of its age', () => {
   const times = ['2026-11-01T00:00:00Z', '2026-11-02T00:00:00Z', '2026-11-03T00:00:00Z'];
   for (const now of ['2026-11-03T00:01:00Z', '2027-11-04T00:00:00Z']) {
