@@ -234,12 +234,14 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
 
   test('the audit trail has no value, and nothing of this cluster for the admins of another', async () => {
     await ask('admin', 'POST /live/value-keys', SEARCHES[1]!);
-    await ask('admin', 'POST /live/writes', { key: 'app/plain', put: { text: MARKS.plain } });
+    await ask('admin', 'POST /live/writes', { key: 'app/put', put: { text: MARKS.plain } });
+    await ask('admin', 'POST /live/writes', { key: 'app/deleted' });
     const trailOf = async (user: string) =>
       (await gateway.app.inject({ url: '/api/v1/audit', headers: { cookie: cookies.get(user)! } })).body;
-    expect(await trailOf('admin')).toContain('"puts":["app/plain"],"deletes":[]');
+    expect(await trailOf('admin')).toContain('"puts":["app/put"],"deletes":[]');
+    expect(await trailOf('admin')).toContain('"puts":[],"deletes":["app/deleted"]');
     expect(marksIn(await trailOf('admin'))).toEqual([]);
-    expect(await trailOf('viewer')).not.toContain('app/plain');
+    expect(await trailOf('viewer')).not.toContain('app/put');
   });
 
   test.for(['plan', 'rollback-plan'])('a %s confirms no guess of a label to a viewer', async (path) => {
