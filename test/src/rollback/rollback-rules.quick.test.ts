@@ -120,6 +120,55 @@ describe('a rollback', { ...skipFor(missingServers()), concurrent: true }, () =>
     },
   );
 
+  test.for([
+    ['selected', 'configmaps/selected/b', {}, true],
+    ['beside', 'configmaps/elsewhere/b', {}, false],
+    ['restless', 'events/restless/b', {}, false],
+    ['generated', 'events/generated/b', { generated: true }, true],
+  ] as const)('of the namespace %s, with %s in no backup and %j, is refused: %s', async (row) => {
+    const [name, path, more, isRefused] = row;
+    const key = `/registry/configmaps/${name}/a`;
+    await keys.put(`/registry/namespaces/${name}`, objectOf('Namespace', name));
+    const { backUp, plan, apply } = await startBackups({ namespace: [name], ...more });
+    await keys.put(key, objectOf('ConfigMap', 'a'));
+    await backUp();
+    await keys.put(`/registry/${path}`, objectOf(path.startsWith('events') ? 'Event' : 'ConfigMap', 'b'));
+    const outcome = await apply(await plan()).then(() => 'rolled back', String);
+    expect(outcome).toContain(isRefused ? 'could not be undone' : 'rolled back');
+    expect((await keys.get(key)) !== undefined).toBe(isRefused);
+  });
+
+  test('by labels leaves other objects, and takes no other timeline for the one that is asked', async () => {
+    const put = (name: string, value: string) => {
+      const metadata = { name, uid: name, labels: { app: name } };
+      const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { value } };
+      return keys.put(`/registry/configmaps/labelled/${name}`, JSON.stringify(object));
+    };
+    await keys.put('/registry/namespaces/labelled', objectOf('Namespace', 'labelled'));
+    for (const name of ['web', 'db']) await put(name, 'old');
+    const { plan } = await startBackups({ namespace: ['labelled'], selector: 'app=web' });
+    for (const name of ['web', 'db']) await put(name, 'new');
+    expect((await plan()).result.changes.map(({ key }) => key)).toEqual(['/registry/configmaps/labelled/web']);
+    await expect(plan({ timeline: 2 })).rejects.toThrow(/timeline 2/i);
+  });
+
+  test.for(['/undone/', '/registry/configmaps/shop/undone-'])(
+    'of %s names what another writer puts back at once',
+    async (prefix) => {
+      const put = (name: string, value: string) => keys.put(prefix + name, objectOf('ConfigMap', name, { value }));
+      for (const name of ['a', 'b']) await put(name, 'old');
+      const { cluster, plan, apply } = await startBackups({ prefix, withoutPin: true });
+      for (const name of ['a', 'b']) await put(name, 'new');
+      const putAll = cluster.store.putAll.bind(cluster.store);
+      vi.spyOn(cluster.store, 'putAll').mockImplementationOnce(async (...args) => {
+        const answer = await putAll(...args);
+        await put('b', 'new');
+        return answer;
+      });
+      expect((await apply(await plan())).result).toMatchObject({ verified: 1, changedAgain: [{ key: `${prefix}b` }] });
+    },
+  );
+
   test('of the last change goes back one write of the one key, and passes over those of a status', async () => {
     const key = '/registry/pods/shop/last';
     const write = (label: string, phase: string): Promise<number> =>
