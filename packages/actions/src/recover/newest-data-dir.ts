@@ -177,8 +177,8 @@ async function isBackedByMost(
   for (const other of all.filter((one) => one !== candidate)) {
     const isEqual = await areEqual(candidate, other, signal);
     if (isEqual === true) agreeing.push(other);
-    else if (isEqual === false && other.info.revision > settledTo && (await states.doubtAbout(other)) === undefined)
-      differing.push(other);
+    if (isEqual !== false || other.info.revision <= settledTo) continue;
+    if ((await states.doubtAbout(other)) === undefined) differing.push(other);
   }
   const isNamed = (side: readonly DirectoryState[]): number => Number(side.some((one) => named.has(one.dataDir)));
   const lead = agreeing.length - differing.length || isNamed(agreeing) - isNamed(differing);
