@@ -74,15 +74,21 @@ export const DAYS: Record<string, (round: Round) => Promise<void>> = {
   },
 };
 
-/** Fails unless the cluster has three voters again, and its applications are well. Then it removes the data that the recovery has kept. */
+/** Fails unless the cluster has three equal voters again, and its applications are well. Then it removes the data that the recovery has kept. */
 export async function judgeRound({ site, value }: Round): Promise<void> {
-  const { hosts, endpoints, tls, serving } = site.cluster;
+  const { hosts, endpoints, keys, tls, serving } = site.cluster;
   await serving();
   const members = await askMember(endpoints[0]!, (member) => member.memberList(), { tls });
   assert.deepEqual(
     members.map(({ name, isLearner }) => `${name}${isLearner ? ' as a learner' : ''}`).toSorted(),
     hosts.map(({ name }) => name),
   );
+  // A compaction may fall between two answers.
+  await eventually(async () => {
+    const revision = await keys[0]!.revision();
+    const hashes = await Promise.all(keys.map(async (member) => (await member.hashKV(revision)).hash));
+    assert.equal(new Set(hashes).size, 1, `The members differ at revision ${revision}`);
+  });
   await site.judge(value);
   for (const host of hosts) await host.run('rm -rf /var/lib/etcd/*.lost-* /var/lib/etcd/default/*.lost-*');
 }

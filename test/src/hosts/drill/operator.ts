@@ -60,7 +60,7 @@ export class Operator {
     const lines = (): string[] => first.errors().match(/^etcd-ops: .*/gm) ?? [];
     await eventually(() => lines().length >= count || first.child.exitCode !== null, { timeoutMs: COMMAND_MS_MAX });
     await Promise.race([sleep(delayMs), first.result]);
-    if (first.child.exitCode !== null) return assert.equal(first.child.exitCode, 0, 'An undisturbed command failed');
+    if (first.child.exitCode !== null) return assertSuccess(await first.result);
 
     console.log(`  ${victim === undefined ? 'killed' : `${victim.name} lost its power`} after "${lines().at(-1)}"`);
     if (victim === undefined) await seat?.run(`kill -KILL $(cat ${PID_FILE}) || :`);
@@ -68,7 +68,11 @@ export class Operator {
     if (victim === undefined || victim === seat) await first.stop('SIGKILL');
     await victim?.boot();
     if ((await first.result).exitCode === 0) return;
-    const { exitCode } = await this.start(words, entry, seat).result;
-    assert.ok(exitCode === 0 || exitCode === NOTHING_TO_DO, `The repeated command ended with ${exitCode}`);
+    assertSuccess(await this.start(words, entry, seat).result);
   }
+}
+
+/** Even a first call may find nothing to do: a leader that restarts on an empty disk can get the whole log from its successor. */
+function assertSuccess({ exitCode }: CliResult): void {
+  assert.ok(exitCode === 0 || exitCode === NOTHING_TO_DO, `The command has ended with ${exitCode}`);
 }
