@@ -192,6 +192,18 @@ describe('objects that were created since', () => {
     });
   });
 
+  test('are expected back only if a controller makes them', async () => {
+    const live = {
+      'configmaps/shop/own': { kind: 'ConfigMap' },
+      'serviceaccounts/shop/default': { kind: 'ServiceAccount' },
+    };
+    const { removals } = await planOf({}, live, { generated: true });
+    expect(Object.fromEntries(removals.map(({ key, isGenerated }) => [pathOf(key), isGenerated]))).toEqual({
+      'configmaps/shop/own': false,
+      'serviceaccounts/shop/default': true,
+    });
+  });
+
   test('give up what they have adopted before they go', async () => {
     const plan = await planOf(
       { 'secrets/shop/old': { kind: 'Secret' } },
