@@ -21,8 +21,8 @@ export interface ServiceContext extends AsyncDisposable {
   readonly clusters: ClusterRegistry;
   readonly etcd: EtcdConnections;
   readonly openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>;
-  /** Counts the operations of this process that have succeeded on a store of `openStore`. */
-  readonly successesOf: (spec: ClusterSpec['store']) => number;
+  /** Counts the successes of this process on a store of `openStore`. The spec is no key, because its Secrets are resolved first. */
+  readonly successesOf: (store: ObjectStore) => number;
   /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
   readonly secrets: SecretFiles;
   /** Data that must survive the process. */
@@ -94,7 +94,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     clusters,
     etcd,
     openStore: async (spec) => await stores.open(await withLocalCredentials(spec, secrets)),
-    successesOf: (spec) => stores.successesOf(spec),
+    successesOf: (store) => stores.successesOf(store),
     secrets,
     stateDir: options.stateDir,
     spoolDir: options.spoolDir,

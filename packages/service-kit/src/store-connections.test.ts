@@ -24,7 +24,7 @@ test('a store is opened once, and its requests are counted by operation', async 
   await store.put('a/c', Buffer.alloc(50), { ifAbsent: true });
   await expect(store.get('a/nothing')).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
   for await (const chunk of store.stream('a/b')) expect(chunk).toHaveLength(100);
-  expect(stores.successesOf(spec)).toBe(4);
+  expect(stores.successesOf(store)).toBe(4);
   const text = await metrics.text();
   expect(text).toContain('etcdops_store_bytes_total{provider="Local",operation="put"} 150');
   expect(text).toContain('etcdops_store_bytes_total{provider="Local",operation="stream"} 100');

@@ -8,7 +8,7 @@ export class StoreConnections {
   readonly #meterOf: (provider: ClusterSpec['store']['provider']) => StoreMeter;
   readonly #clock: Clock;
   readonly #stores = new Map<string, Promise<ObjectStore>>();
-  readonly #successes = new Map<string, number>();
+  readonly #successes = new WeakMap<ObjectStore, { count: number }>();
 
   constructor({ metrics, clock }: { metrics: Metrics; clock: Clock }) {
     this.#clock = clock;
@@ -19,7 +19,7 @@ export class StoreConnections {
     const name = JSON.stringify(spec);
     let store = this.#stores.get(name);
     if (store === undefined) {
-      store = this.#connect(name, spec);
+      store = this.#connect(spec);
       this.#stores.set(name, store);
       // A store that could not be opened may work later, when credentials or mounts arrive.
       store.catch(() => this.#stores.delete(name));
@@ -28,8 +28,8 @@ export class StoreConnections {
   }
 
   /** Counts the operations of all users of a store that have succeeded. While it grows, a slow request waits in line and is no outage. */
-  successesOf(spec: ClusterSpec['store']): number {
-    return this.#successes.get(JSON.stringify(spec)) ?? 0;
+  successesOf(store: ObjectStore): number {
+    return this.#successes.get(store)?.count ?? 0;
   }
 
   async close(): Promise<void> {
@@ -38,13 +38,16 @@ export class StoreConnections {
     for (const store of stores) if (store.status === 'fulfilled') await store.value.close?.();
   }
 
-  async #connect(name: string, spec: ClusterSpec['store']): Promise<ObjectStore> {
+  async #connect(spec: ClusterSpec['store']): Promise<ObjectStore> {
+    const successes = { count: 0 };
     const meter = this.#meterOf(spec.provider);
     const operated: StoreMeter['operated'] = (operation, outcome, facts) => {
-      if (outcome === 'ok') this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1);
+      if (outcome === 'ok') successes.count++;
       meter.operated(operation, outcome, facts);
     };
-    return await openStore(spec, { meter: { ...meter, operated }, clock: this.#clock });
+    const store = await openStore(spec, { meter: { ...meter, operated }, clock: this.#clock });
+    this.#successes.set(store, successes);
+    return store;
   }
 }
 

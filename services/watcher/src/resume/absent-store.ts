@@ -55,10 +55,13 @@ export async function awaitStore(tools: StoreTools & { later: Pick<Pace, 'turn'>
  * clusters share one queue, so the time that a single one takes says nothing about the store.
  */
 async function silenceOf(opening: Promise<ObjectStore>, { context, spec, signal }: StoreTools): Promise<EtcdOpsError> {
+  let store: ObjectStore | undefined;
+  opening.then((opened) => (store = opened)).catch(() => undefined);
+  const successes = (): number => (store === undefined ? 0 : context.successesOf(store));
   const staysSilent = async (): Promise<boolean> => {
-    const before = context.successesOf(spec.store);
+    const before = successes();
     await context.clock.sleep(PATIENCE_MS, signal);
-    return context.successesOf(spec.store) === before;
+    return successes() === before;
   };
   for (;;) {
     if (!(await staysSilent())) continue;
