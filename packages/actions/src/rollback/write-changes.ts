@@ -1,4 +1,5 @@
 import { EtcdOpsError, keyText } from '@etcd-ops/core';
+import { readLifecycle } from '@etcd-ops/kubernetes/objects';
 import { hasSameContent, rebaseStep, type RollbackStep } from '@etcd-ops/undo/rollback';
 import { openValue, reserveNodePorts, writeSteps, type UndeleteStep } from '@etcd-ops/undo/undelete';
 import type { ServedCluster } from '../undelete/api-server/served-cluster.ts';
@@ -16,6 +17,7 @@ import { plannedKeys } from './planned-keys.ts';
 import { pinPresent, releaseTarget, undoPointOf } from './rollback-pins.ts';
 import { waitMsOf, type LocalRollbackContext } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
+import { isObjectDeletion, withheldDeletions } from './withhold-deletions.ts';
 
 /**
  * Pins the present, writes a plan, and reads back what has held.
@@ -55,12 +57,16 @@ async function writeToEtcd(
   const puts = steps.filter(isPut);
   const byKey = new Map(steps.map((step) => [step.key, step]));
   const toWrite = (step: RollbackStep) => ({ ...step, isDeletion: step.action === 'delete' });
+  const endangeredAmong = (skipped: readonly Buffer[]): RollbackStep | undefined =>
+    skipped.map((key) => byKey.get(key)!).find((step) => takesOwners(step, encryption));
+  const deletionStage = steps.find(isObjectDeletion)?.stage;
   await reserveNodePorts(puts, { store, registryPrefixes: saved.registryPrefixes, encryption });
   const report = await writeSteps(steps.map(toWrite), {
     store,
     signal,
     ttlOf: ttlsOf(request, saved),
     beforeStage: await collectorPause(puts, { encryption, signal, onProgress }),
+    mayBegin: (stage, skipped) => stage !== deletionStage || endangeredAmong(skipped) === undefined,
     liveLeases: await leasesThatLive(plan, cluster),
     rebase: (key, today) => {
       const step = rebaseStep(byKey.get(key)!, today, { encryption, nowMs: Date.now() });
@@ -71,7 +77,8 @@ async function writeToEtcd(
 
   onProgress?.({ phase: 'read-back' });
   const skipped = new Set(report.changedMeanwhile);
-  const begun = begunRemovals(removals, report.changedMeanwhile);
+  const withheld = withheldDeletions(steps, endangeredAmong(report.changedMeanwhile));
+  const begun = begunRemovals(removals, [...report.changedMeanwhile, ...withheld.keys]);
   const keysOnly = begun.every(({ object }) => object === undefined);
   const removed = await awaitRemovals(
     begun,
@@ -91,6 +98,7 @@ async function writeToEtcd(
     { cluster, saved, encryption, signal, isOverwritten, store: plannedKeys(plan, cluster.store) },
   );
   return {
+    leftOut: [...plan.result.leftOut, ...withheld.leftOut],
     written: report.written,
     changedMeanwhile: steps
       .filter((step) => skipped.has(step.key) && !(isPut(step) && isRecreatedByControllers(step)))
@@ -101,6 +109,15 @@ async function writeToEtcd(
     remaining: removed.remaining,
     ...(await blockedWorkloads(puts, objectsInEtcd(store, encryption), beganMs)),
   };
+}
+
+function takesOwners(
+  { action, key, object, value, today }: RollbackStep,
+  encryption: LocalRollbackContext['encryption'],
+): boolean {
+  const ownersIn = (one: Buffer): string | undefined =>
+    readLifecycle(encryption?.open(key, one) ?? one)?.ownerUids.join();
+  return action === 'revert' && object !== undefined && ownersIn(value!) !== ownersIn(today!.value);
 }
 
 function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {

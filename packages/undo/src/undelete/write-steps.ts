@@ -35,6 +35,8 @@ export interface WriteOptions {
   rebase?: ((key: Buffer, today: LiveKey) => WriteStep | 'done' | undefined) | undefined;
   /** Awaited before each stage but the first, once the earlier ones are written. */
   beforeStage?: ((stage: number) => Promise<void>) | undefined;
+  /** Asked at the same time, with the keys that were left alone so far. False ends the writing. */
+  mayBegin?: ((stage: number, changedMeanwhile: readonly Buffer[]) => boolean) | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((written: number, bytes: number) => void) | undefined;
   clock?: Clock;
@@ -68,6 +70,7 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
       const next = batch[0]!.stage;
       if (next > stage) {
         await Promise.all(underWay);
+        if (options.mayBegin?.(next, report.changedMeanwhile) === false) break;
         await clock.sleep(STAGE_PAUSE_MS, signal);
         await options.beforeStage?.(next);
       } else {

@@ -1,13 +1,12 @@
-import { keyText } from '@etcd-ops/core';
 import { objectIn, parseJson } from '@etcd-ops/kubernetes/objects';
 import { ApiWriter } from '../../undelete/api-server/api-writer.ts';
 import { eachOf } from '../../undelete/api-server/object-paths.ts';
 import type { ServedCluster } from '../../undelete/api-server/served-cluster.ts';
-import { describeKey } from '../../undelete/plan-in-etcd.ts';
 import { awaitRemovals, begunRemovals } from '../await-removals.ts';
 import type { PlannedChanges } from '../plan-changes.ts';
 import { waitMsOf, type LocalRollbackContext } from '../rollback-request.ts';
 import type { RollbackResult } from '../rollback-result.ts';
+import { isObjectDeletion, withheldDeletions } from '../withhold-deletions.ts';
 
 /**
  * Creates, reverts and then deletes the objects of a plan, and reads back what has held.
@@ -27,16 +26,12 @@ export async function writeThroughApi(
   const writer = new ApiWriter(requests, { ...context, api: served.api, orphans: request.orphans === true });
   const unwritten = await writer.writeAll();
 
-  const deletions = steps.filter(({ action }) => action === 'delete');
-  // The garbage collector would take an object along that still has its new owner.
   const endangered = unwritten.find(({ takesOwners }) => takesOwners === true);
-  const withheld = endangered === undefined ? [] : deletions;
-  const spared = [...unwritten, ...withheld].map(({ key }) => key);
+  const withheld = withheldDeletions(steps, endangered);
+  const deletions = endangered === undefined ? steps.filter(isObjectDeletion) : [];
+  const spared = [...unwritten.map(({ key }) => key), ...withheld.keys];
   let deleted = 0;
-  for (const group of Map.groupBy(
-    endangered === undefined ? deletions : [],
-    ({ object }) => object!.kindPrefix,
-  ).values()) {
+  for (const group of Map.groupBy(deletions, ({ object }) => object!.kindPrefix).values()) {
     await eachOf(group, async ({ key, object, today }) => {
       if (await writer.delete(key, object!, objectIn(parseJson(today!.value)))) deleted++;
       else spared.push(key);
@@ -46,10 +41,9 @@ export async function writeThroughApi(
   const waiting = { waitMs: waitMsOf(request), store: served.strict().store };
   const removed = await awaitRemovals(begunRemovals(removals, spared), waiting, context);
   const outcome = await writer.readBack({ checksContent: true });
-  const kept = withheld.map((one) => ({ ...describeKey(one), reason: 'kept', detail: keyText(endangered!.key) }));
   return {
     ...outcome,
-    leftOut: [...result.leftOut, ...outcome.leftOut, ...kept],
+    leftOut: [...result.leftOut, ...outcome.leftOut, ...withheld.leftOut],
     written: outcome.written + deleted,
     verified: outcome.verified + removed.gone,
     changedAgain: [...outcome.changedAgain, ...removed.createdAgain],
