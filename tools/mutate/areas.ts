@@ -82,18 +82,22 @@ export const AREAS: Readonly<Record<string, Area>> = {
       ...inFolder(
         'packages/actions/src/undelete',
         'undo-sequence undo-preparation confirm-plan volumes/keep-volumes',
-        'api-server/api-writer',
+        'choose-keys missing-keys read-back volumes/volume-access',
+        'api-server/api-planner api-server/api-writer api-server/served-cluster',
       ),
-      ...inFolder('packages/actions/src/rollback', 'plan-changes write-changes rollback-pins'),
+      ...inFolder(
+        'packages/actions/src/rollback',
+        'plan-changes write-changes rollback-pins select-releases',
+        'api-server/compare-served api-server/write-through-api',
+      ),
       ...inFolder(
         'packages/undo/src',
-        'undelete/write-steps undelete/compare-live rollback/plan-rollback rollback/plan-removals',
+        'undelete/write-steps undelete/compare-live undelete/plan-volumes rollback/plan-rollback rollback/plan-removals',
       ),
     ],
     tests: [
-      'packages/actions/src/undelete/**/*.test.ts',
+      'packages/actions/src/{undelete,rollback,deleted}/**/*.test.ts',
       'packages/undo/src/{undelete,rollback}/*.test.ts',
-      'test/src/rollback/rollback-rules.quick.test.ts',
     ],
   },
 };

@@ -9,7 +9,7 @@ import type {
   RestorePlan,
   StoredMoment,
 } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { LocalizedText } from '@etcd-ops/texts';
@@ -70,7 +70,7 @@ export interface LocalReadContext extends SharedContext {
   backups: ReadBackups;
   cluster?: RunningCluster | undefined;
   /** A comparison reads the running cluster through this API server instead of etcd. */
-  api?: KubernetesApi | undefined;
+  api?: ObjectApi | undefined;
   /** Full snapshots are unpacked here while a history is read. By default, that is the temporary directory. */
   scratchDir?: string | undefined;
   progress?: { update: (phase: string, done: number, total: number) => void; clear?: () => void } | undefined;

@@ -1,5 +1,5 @@
 import { EtcdOpsError, keyText, type KeyChange, type Moment } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import {
   describeLocation,
   factsOf,
@@ -23,14 +23,14 @@ const NAMED_MAX = 3;
 
 /** The running cluster in a comparison, as its API server shows it. */
 export class ServedSide {
-  readonly #api: KubernetesApi;
+  readonly #api: ObjectApi;
   readonly #request: DiffReadRequest;
   readonly #context: LocalReadContext;
   /** Selected keys of the backups that no API server shows. */
   readonly #plainKeys = { count: 0, first: '' };
   #served: ServedCluster | undefined;
 
-  constructor(api: KubernetesApi, request: DiffReadRequest, context: LocalReadContext) {
+  constructor(api: ObjectApi, request: DiffReadRequest, context: LocalReadContext) {
     this.#api = api;
     this.#request = request;
     this.#context = context;

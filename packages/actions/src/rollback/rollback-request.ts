@@ -1,5 +1,5 @@
 import type { RollbackRequest as RollbackMessage } from '@etcd-ops/bus';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import type { UndeleteOptions } from '@etcd-ops/undo/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import type { ReadKeysContext } from '../undelete/read-saved-keys.ts';
@@ -24,7 +24,7 @@ export interface LocalRollbackContext extends UndoContext<RollbackResult> {
 }
 
 /** The same with an API server in place of etcd. */
-export type ApiRollbackContext = Omit<LocalRollbackContext, 'cluster'> & { api: KubernetesApi };
+export type ApiRollbackContext = Omit<LocalRollbackContext, 'cluster'> & { api: ObjectApi };
 
 /** Only etcd can tell what has happened since the newest backup. */
 export function searchContextOf(context: LocalRollbackContext): ReadKeysContext {

@@ -1,5 +1,5 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { factsOf, hasDeletionTimestamp, textIn } from '@etcd-ops/kubernetes/objects';
 import { goesByItself } from '@etcd-ops/undo/deletions';
 import { oldUidOf, portableObjects, type DecodedKey } from '@etcd-ops/undo/undelete';
@@ -17,7 +17,7 @@ const WAITS_MAX = 2;
 
 interface ChoosingContext extends ReadKeysContext {
   /** The target, if it is not etcd. */
-  api?: KubernetesApi | undefined;
+  api?: ObjectApi | undefined;
 }
 
 /**
@@ -133,7 +133,7 @@ async function lacksKey(
 }
 
 async function firstLostObject(
-  api: KubernetesApi,
+  api: ObjectApi,
   keys: readonly DecodedKey[],
   { overwrite = false, countsRefused = false } = {},
 ): Promise<Buffer | undefined> {

@@ -1,5 +1,5 @@
 import { keyText } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { normalPrefix, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import {
   findHolders,
@@ -65,7 +65,7 @@ export function objectsInEtcd(store: ReadableStore, encryption: UndeleteOptions[
   };
 }
 
-export function objectsThroughApi(api: KubernetesApi): LiveObjects {
+export function objectsThroughApi(api: ObjectApi): LiveObjects {
   const get = <Answer extends object>(path: string): Promise<Answer | undefined> =>
     api.get<Answer>(path).catch((error: unknown) => void refusalInPlan(error));
   const versionOf = async (group: string): Promise<string | undefined> =>

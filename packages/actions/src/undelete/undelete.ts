@@ -1,5 +1,5 @@
 import { prefixRange, type Moment } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import type { ReadableStore } from '@etcd-ops/undo/undelete';
 import { describeMoment } from '../reads/restorers.ts';
 import { applyThroughApi, planThroughApi } from './api-server/undelete-through-api.ts';
@@ -25,7 +25,7 @@ import { assertWritable, writeToEtcd } from './write-to-etcd.ts';
 /** What the keys of the backups are compared with, and written to. */
 export type UndeleteTarget =
   | { kind: 'etcd'; cluster: TargetCluster }
-  | { kind: 'api-server'; api: KubernetesApi }
+  | { kind: 'api-server'; api: ObjectApi }
   /** A later backup stands in for a cluster that cannot be reached. Such a plan is only shown. */
   | { kind: 'backup'; moment: Moment };
 

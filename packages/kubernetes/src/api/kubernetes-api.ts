@@ -33,6 +33,9 @@ export function isKubernetesError(error: unknown, ...statuses: number[]): error 
   return error instanceof KubernetesError && (statuses.length === 0 || statuses.includes(error.status));
 }
 
+/** The requests with which undelete, rollback and diff read and write objects. */
+export type ObjectApi = Pick<KubernetesApi, 'server' | 'get' | 'create' | 'replace' | 'patch' | 'delete'>;
+
 type Library = typeof clientLibrary;
 
 interface Answer {

@@ -1,6 +1,6 @@
 import type { RollbackRequest } from '@etcd-ops/bus';
 import type { Moment } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import type { ReadableStore, UndeleteOptions } from '@etcd-ops/undo/undelete';
 import { otherClusterAt } from '../../undelete/api-server/cluster-identity.ts';
 import { ServedCluster, type ServedPair } from '../../undelete/api-server/served-cluster.ts';
@@ -9,7 +9,7 @@ import type { UndeleteBackups } from '../../undelete/undelete-backups.ts';
 type Selection = Pick<RollbackRequest, 'registryPrefix' | 'namespace' | 'release'>;
 
 interface Sides extends Pick<UndeleteOptions, 'encryption'> {
-  api: KubernetesApi;
+  api: ObjectApi;
   backups: UndeleteBackups;
 }
 

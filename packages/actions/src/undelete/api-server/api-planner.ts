@@ -1,5 +1,5 @@
 import { keyBytes } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import {
   claimOf,
   cleanManifest,
@@ -49,7 +49,7 @@ import { eachOf, findOwner, objectPath, refusalInPlan, stablePath, type ServedOb
 import { isAsManifest } from './same-manifest.ts';
 
 export interface ApiContext {
-  api: KubernetesApi;
+  api: ObjectApi;
   encryption?: UndeleteOptions['encryption'];
   signal?: AbortSignal | undefined;
   onProgress?: OnUndeleteProgress | undefined;

@@ -1,5 +1,5 @@
 import type { Moment } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { readLifecycle } from '@etcd-ops/kubernetes/objects';
 import type { UndeleteOptions } from '@etcd-ops/undo/undelete';
 import type { UndeleteResult } from '../undelete-result.ts';
@@ -12,7 +12,7 @@ interface Backup extends Pick<UndeleteOptions, 'encryption'> {
 
 /** Returns the uids of the namespace kube-system, which tell clusters apart, if both can be read. */
 export async function clusterUidsAt(
-  api: KubernetesApi,
+  api: ObjectApi,
   { moment, root, encryption }: Backup,
 ): Promise<UndeleteResult['otherCluster']> {
   const key = Buffer.from(`${root}/namespaces/kube-system`);
@@ -26,7 +26,7 @@ export async function clusterUidsAt(
 }
 
 /** Returns those uids if they differ. */
-export async function otherClusterAt(api: KubernetesApi, backup: Backup): Promise<UndeleteResult['otherCluster']> {
+export async function otherClusterAt(api: ObjectApi, backup: Backup): Promise<UndeleteResult['otherCluster']> {
   const uids = await clusterUidsAt(api, backup);
   return uids?.backups === uids?.live ? undefined : uids;
 }

@@ -1,12 +1,9 @@
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { locateIn } from '@etcd-ops/kubernetes/objects';
 import { eachOf, refusalInPlan, stablePath } from './object-paths.ts';
 
 /** Returns a function that tells which of some objects an API server has. One that the user may not read is not called missing. */
-export function existingAt(
-  api: KubernetesApi,
-  registryPrefixes: readonly string[],
-): (keys: string[]) => Promise<string[]> {
+export function existingAt(api: ObjectApi, registryPrefixes: readonly string[]): (keys: string[]) => Promise<string[]> {
   return async (keys) => {
     const existing: string[] = [];
     await eachOf(keys, async (key) => {

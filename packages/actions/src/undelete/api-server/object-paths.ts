@@ -1,5 +1,5 @@
 import { EtcdOpsError } from '@etcd-ops/core';
-import { isKubernetesError, type KubernetesApi, type KubernetesError } from '@etcd-ops/kubernetes/api';
+import { isKubernetesError, type ObjectApi, type KubernetesError } from '@etcd-ops/kubernetes/api';
 import type { JsonObject, ObjectLocation } from '@etcd-ops/kubernetes/objects';
 
 const AT_ONCE = 8;
@@ -30,7 +30,7 @@ export function stablePath(location: ObjectLocation): string {
 
 /** Returns the object that an ownerReference names by kind and name, whatever its uid is now. */
 export async function findOwner(
-  api: KubernetesApi,
+  api: ObjectApi,
   { apiVersion, kind, name }: { apiVersion: string; kind: string; name: string },
   namespace: string | undefined,
 ): Promise<ServedObject | undefined> {

@@ -1,5 +1,5 @@
 import { EtcdOpsError, keyText, prefixRange, type KeyRange, type KeyValue, type Moment } from '@etcd-ops/core';
-import { isKubernetesError, type KubernetesApi } from '@etcd-ops/kubernetes/api';
+import { isKubernetesError, type ObjectApi } from '@etcd-ops/kubernetes/api';
 import {
   isCustom,
   jsonValue,
@@ -43,7 +43,7 @@ interface Reach {
  * resourceVersion. Each kind is listed once, when it is first needed. Names of keys are latin1 text.
  */
 export class ServedCluster {
-  readonly api: KubernetesApi;
+  readonly api: ObjectApi;
   readonly root: string;
   readonly #discovery: Discovery;
   readonly #reach: Reach;
@@ -57,7 +57,7 @@ export class ServedCluster {
    * @throws EtcdOpsError KUBERNETES_FAILED; SelectionError
    */
   static async open(
-    api: KubernetesApi,
+    api: ObjectApi,
     backup: Pick<Moment, 'get' | 'keys'>,
     { registryPrefix, ...reach }: Reach & { registryPrefix?: readonly string[] | undefined },
   ): Promise<ServedCluster> {
@@ -65,7 +65,7 @@ export class ServedCluster {
     return new ServedCluster(api, root, await discoverKinds(api, { root, backup }), reach);
   }
 
-  private constructor(api: KubernetesApi, root: string, discovery: Discovery, reach: Reach) {
+  private constructor(api: ObjectApi, root: string, discovery: Discovery, reach: Reach) {
     this.api = api;
     this.root = root;
     this.#discovery = discovery;

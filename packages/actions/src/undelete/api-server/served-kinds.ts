@@ -1,5 +1,5 @@
 import { prefixRange, type Moment } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { DEFINITIONS_PATH, isBuiltInGroup, resourceNamed, splitApiVersion } from '@etcd-ops/kubernetes/objects';
 import { eachOf, groupPath, readRefused, refusalInPlan } from './object-paths.ts';
 
@@ -34,7 +34,7 @@ interface Resource {
  * @throws EtcdOpsError KUBERNETES_FAILED
  */
 export async function discoverKinds(
-  api: KubernetesApi,
+  api: ObjectApi,
   { root, backup }: { root: string; backup: Pick<Moment, 'get' | 'keys'> },
 ): Promise<Discovery> {
   const defined = await definedKinds(backup, root);
@@ -83,7 +83,7 @@ async function definedKinds(backup: Pick<Moment, 'keys'>, root: string): Promise
 
 /** Returns the resources of each version, the preferred versions of a group first. */
 async function readResources(
-  api: KubernetesApi,
+  api: ObjectApi,
   isStored: (group: string) => boolean,
 ): Promise<Map<string, readonly Resource[]>> {
   const { groups } = (await api

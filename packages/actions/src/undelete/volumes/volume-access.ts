@@ -1,5 +1,5 @@
 import { retry } from '@etcd-ops/core';
-import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
+import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import {
   policyPatch,
   removeOwnerReferences,
@@ -50,7 +50,7 @@ export function volumesInEtcd(
   };
 }
 
-export function volumesThroughApi(api: KubernetesApi): VolumeAccess {
+export function volumesThroughApi(api: ObjectApi): VolumeAccess {
   const unless =
     <const Value>(value: Value) =>
     (error: unknown): Value => {

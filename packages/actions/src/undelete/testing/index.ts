@@ -1,0 +1,5 @@
+export { MemoryEtcd } from './memory-etcd.ts';
+export type { Objects } from './memory-objects.ts';
+export { outcomeOf } from './outcome-of.ts';
+export { serveApi } from './serve-api.ts';
+export { WAYS, World, type RunOptions, type Way } from './world.ts';
