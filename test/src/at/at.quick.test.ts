@@ -31,7 +31,9 @@ describe('etcd-ops at', skipFor(missingServers()), () => {
 
   test('a program reads a deleted namespace, cannot write, and has no way to the running cluster', async () => {
     const shop = '/api/v1/namespaces/shop';
-    const requests = [`GET ${shop}/configmaps`, `DELETE ${shop}`, `GET ${shop}/pods/web/log`, `GET ${shop} wrong`];
+    const requests = [`GET ${shop}/configmaps`, `DELETE ${shop}`, `GET ${shop}/pods/web/log`];
+    // The second of these tokens is as long as the right one.
+    requests.push(`GET ${shop} wrong`, `GET ${shop} ${'w'.repeat(43)}`);
     const live = { KUBECONFIG: '/live', HELM_KUBETOKEN: 'live', KUBERNETES_SERVICE_HOST: 'live', ETCDCTL_USER: 'live' };
     const { exitCode, stdout, stderr } = await runCli(
       at(['--before-delete-namespace', 'shop'], [process.execPath, '--input-type=module', '-e', CLIENT, ...requests]),
@@ -43,6 +45,7 @@ describe('etcd-ops at', skipFor(missingServers()), () => {
       { kind: 'ConfigMapList', items: [{ data: { greeting: 'Welcome' } }] },
       { code: 403, message: expect.stringMatching(/undelete.*rollback/) as string },
       { code: 400, message: expect.stringContaining('etcd never had logs') as string },
+      { code: 401 },
       { code: 401 },
     ]);
     expect(context).toMatch(/^prod@\d{4}-.*Z$/);

@@ -1,0 +1,99 @@
+import { World } from '@etcd-ops/actions/undelete/testing';
+import { expect, test } from 'vitest';
+import { commandsIn } from './testing/command-in-world.ts';
+
+const [GONE, EDITED, ADDED] = ['configmaps/shop/gone', 'configmaps/shop/edited', 'configmaps/shop/added'];
+const [CLAIM, VOLUME] = ['persistentvolumeclaims/shop/data', 'persistentvolumes/disk'];
+
+test('undelete keeps a volume and writes objects each only after a yes of its own', async () => {
+  const world = new World('api-server', {
+    [GONE]: {},
+    [CLAIM]: { metadata: { finalizers: ['kubernetes.io/pvc-protection'] }, spec: { volumeName: 'disk' } },
+    [VOLUME]: { spec: { claimRef: { namespace: 'shop', name: 'data' }, persistentVolumeReclaimPolicy: 'Delete' } },
+  });
+  const { objects } = world;
+  const undelete = `undelete -n shop --revision ${await world.backUp()}`;
+  objects.delete(GONE, CLAIM);
+  const run = await commandsIn(world);
+  const steps: [line: string, answers: string[] | undefined, outcome: string][] = [
+    [`${undelete} --plan --yes`, undefined, 'ok Delete gone'],
+    [undelete, undefined, 'USAGE Delete gone'],
+    [undelete, ['n'], 'CANCELLED Delete gone'],
+    [undelete, ['y', 'n'], 'CANCELLED Retain gone'],
+    // The claim is still being deleted.
+    [undelete, ['y'], 'UNDELETE_INCOMPLETE Retain back'],
+  ];
+  for (const [line, answers, outcome] of steps) {
+    const { failure = 'ok' } = await run(line, answers);
+    const policy = objects.field(VOLUME, 'spec.persistentVolumeReclaimPolicy');
+    expect([failure, policy, objects.get(GONE) ? 'back' : 'gone'], `${line} ${answers?.join()}`).toEqual(
+      outcome.split(' '),
+    );
+  }
+  objects.release(CLAIM);
+  world.controllers.run();
+  const { failure, printed } = await run(`${undelete} --yes -o json`);
+  expect([failure, JSON.parse(printed)]).toMatchObject([undefined, { written: 1, volumes: [{ state: 'bound' }] }]);
+});
+
+test('rollback asks for another cluster and for each guarded deletion, which --yes does not answer', async () => {
+  const world = new World('api-server');
+  const { objects, etcd } = world;
+  const rollback = `rollback -n shop --no-pin --revision ${await world.backUp()}`;
+  world.isDaemonUp = false;
+  objects.create({ [CLAIM]: {}, [ADDED]: {}, 'namespaces/kube-system': {} });
+  const [run, { revision }] = [await commandsIn(world), etcd];
+  const refused: [line: string, answers: string[] | undefined, failure: string | undefined][] = [
+    [`${rollback} --plan --yes --allow-other-cluster --allow-delete pvc`, undefined, undefined],
+    [`${rollback} --yes --allow-delete pvc`, ['y', 'y'], 'ETCD_WRONG_CLUSTER'],
+    [`${rollback} --yes --allow-other-cluster --allow-delete pv,ns,crd,encrypted`, ['y', 'y'], 'USAGE'],
+    [rollback, ['n', 'y', 'y'], 'CANCELLED'],
+    [rollback, ['y', 'n', 'y'], 'CANCELLED'],
+    [rollback, ['y', 'y', 'n'], 'CANCELLED'],
+  ];
+  for (const [line, answers, failure] of refused) {
+    expect([(await run(line, answers)).failure, etcd.revision], `${line} ${answers?.join()}`).toEqual([
+      failure,
+      revision,
+    ]);
+  }
+  const { failure, questions } = await run(rollback, ['y', 'y', 'y']);
+  expect([failure, questions[1], objects.paths().filter((path) => path.includes('/shop/'))]).toEqual([
+    undefined,
+    expect.stringContaining('shop/data'),
+    [],
+  ]);
+});
+
+test('diff, rollback and its printed undo agree about a namespace, and what is refused is a failure', async () => {
+  const world = new World('api-server', { [GONE]: {}, [EDITED]: { data: { value: 'old' } }, 'secrets/shop/same': {} });
+  const { objects } = world;
+  const revision = await world.backUp();
+  objects.delete(GONE);
+  objects.patch(EDITED, { data: { value: 'new' } });
+  objects.create({ [ADDED]: {}, 'configmaps/default/beside': {} });
+  await world.backUp();
+  const run = await commandsIn(world);
+  const diff = async (): Promise<string> => {
+    const { failure, printed } = await run(`diff ${revision} live -n shop`);
+    return (
+      failure ??
+      [...printed.matchAll(/^([-+~]) .*\/(\w+)$/gm)]
+        .map(([, mark, name]) => `${mark}${name}`)
+        .sort()
+        .join(' ')
+    );
+  };
+  const changes = '+added -gone ~edited';
+  expect(await diff()).toBe(changes);
+  const { failure, printed } = await run(`rollback -n shop --revision ${revision} --yes`);
+  // An object that has returned has a new uid.
+  expect([failure, await diff()]).toEqual([undefined, '~gone']);
+  const undo = /etcd-ops (rollback --namespace shop) .*( --revision \d+ --timeline 1)/.exec(printed) ?? [printed];
+  await run(`${undo.slice(1).join('')} --yes`);
+  expect(await diff()).toBe(changes);
+
+  world.api.refuses = (asked) => (asked.endsWith('/secrets') ? 403 : undefined);
+  expect(await diff()).toBe('KUBERNETES_FAILED');
+  expect((await run(`rollback -n shop --revision ${revision} --yes`)).failure).toBe('ROLLBACK_INCOMPLETE');
+});
