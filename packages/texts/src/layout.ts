@@ -40,13 +40,15 @@ const PIECES = new RegExp(`[${CHINESE}]${CLOSING}|[^\\s${CHINESE}]+${CLOSING}|\\
 /** Breaks lines between words, and between any two Chinese characters; never breaks a word. */
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
-  let line = '';
+  let [line, lineWidth] = ['', 0];
   for (const piece of text.match(PIECES) ?? []) {
-    if (line !== '' && displayWidth(line) + displayWidth(piece.trimEnd()) > width) {
+    if (line !== '' && lineWidth + displayWidth(piece.trimEnd()) > width) {
       lines.push(line.trimEnd());
-      line = '';
+      [line, lineWidth] = ['', 0];
     }
-    line += line === '' ? piece.trimStart() : piece;
+    const added = line === '' ? piece.trimStart() : piece;
+    line += added;
+    lineWidth += displayWidth(added);
   }
   if (line.trimEnd() !== '') lines.push(line.trimEnd());
   return lines;

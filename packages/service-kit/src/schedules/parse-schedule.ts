@@ -97,9 +97,15 @@ export function scheduleProblems({
   return problems;
 }
 
+/** Asking ICU takes a quarter of a millisecond, and all schedules of a fleet usually name the same zone. */
+let lastTimezone: string | undefined;
+
 export function isTimezone(name: string): boolean {
+  if (name === lastTimezone) return true;
   try {
-    return new Intl.DateTimeFormat('en-US', { timeZone: name }).resolvedOptions().timeZone !== '';
+    new Intl.DateTimeFormat('en-US', { timeZone: name }).resolvedOptions();
+    lastTimezone = name;
+    return true;
   } catch {
     return false;
   }
