@@ -1,5 +1,5 @@
 /**
- * Records what a release leaves behind, for `releases.quick.test.ts`. Run it once after each release:
+ * Records what a release leaves behind, for `releases.e2e.test.ts`. Run it once after each release:
  *
  *     node test/src/releases/record-release.ts <checkout of the release> <its version, such as 0.2>
  *
