@@ -7,7 +7,10 @@ import { spoolSnapshot } from './spool-snapshot.ts';
 const sha256 = (bytes: Buffer): Buffer => createHash('sha256').update(bytes).digest();
 
 function snapshotOf(bytes: number): Buffer {
-  const content = Buffer.from(Array.from({ length: bytes }, (_, index) => index % 251));
+  const content = Buffer.alloc(
+    bytes,
+    Uint8Array.from({ length: 251 }, (_, index) => index),
+  );
   return Buffer.concat([content, sha256(content)]);
 }
 

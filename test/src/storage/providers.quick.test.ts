@@ -1,12 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { AzureServer, GcsServer, missingServers, OssServer, S3Server, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { bootRestored, Keys, runCliOk, startKnownCluster } from '../fixture/index.ts';
+import { bootRestored, Keys, knownHistory, runCliOk } from '../fixture/index.ts';
 
 const BUCKET = 'backups';
 const [ID, SECRET] = ['AKIDOFTHETESTS', 'the-secret-of-these-tests'];
 
-/** The slow tier runs real S3 servers and the emulators of Azure and Google; these imitations need no download. */
+/** The slow tier runs a daemon on each provider, with real S3 servers and the emulators of Azure and Google; these imitations need no download. */
 const PROVIDERS = [
   {
     scheme: 's3',
@@ -32,21 +32,16 @@ describe.for(PROVIDERS)('backups in $scheme://', skipFor(missingServers()), ({ s
     await using owned = new AsyncDisposableStack();
     const server = await start();
     owned.defer(() => server.close());
-    const flags = [`--bucket=${scheme}://${BUCKET}`, '--cluster-name=prod', `--store-endpoint=${server.endpoint}`];
+    const place = [`bucket=${scheme}://${BUCKET}`, `store-endpoint=${server.endpoint}`];
     if (credentials !== undefined) {
       await writeFile(scratch.file('credentials.json'), JSON.stringify(credentials));
-      flags.push(`--store-credentials-file=${scratch.file('credentials.json')}`);
+      place.push(`store-credentials-file=${scratch.file('credentials.json')}`);
     }
-    await using cluster = await startKnownCluster();
-    const { etcd, keys } = cluster;
-    const backUp = ['snapshot', '--once', ...flags, '--endpoints', etcd.endpoint, '--state-dir', scratch.file('state')];
-    await runCliOk(backUp);
-    await keys.delete('/config/new');
-    const inDelta = await keys.moment();
-    await keys.put('/config/colour', 'white');
-    await runCliOk(backUp);
+    const { repository, moments } = await knownHistory();
+    await runCliOk(['copy', ...repository.flags, ...place.map((flag) => `--to-${flag}`)]);
 
-    await using restored = await bootRestored([...flags, '--revision', String(inDelta.revision)]);
-    expect(await new Keys(restored).moment()).toEqual(inDelta);
+    const flags = [...place.map((flag) => `--${flag}`), `--cluster-name=${repository.cluster}`];
+    await using restored = await bootRestored([...flags, `--revision=${moments.deleted.revision}`]);
+    expect(await new Keys(restored).moment()).toEqual(moments.deleted);
   });
 });

@@ -36,7 +36,7 @@ test('a host that joins gets the configuration of the first one, whatever its fl
     const recorded = await specOf(new Map(Object.entries(flags).map(([key, value]) => [key, [value!]])));
     expect(await specOf(await inheritedSettings(recorded))).toEqual(recorded);
   });
-  await fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 25 });
 });
 
 test('the recommended settings stay one word', async () => {

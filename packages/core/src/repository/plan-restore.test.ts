@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isEtcdOpsError } from '../base/errors.ts';
@@ -10,22 +11,20 @@ import { deltaEntry, fullEntry, inventoryOf, minute } from './testing/repository
 
 const HIGHEST = REVISIONS_MAX * 2;
 
-/** Executes a plan as a restore would, and checks each step. */
+/** Executes a plan as a restore would, and checks each step. It runs for thousands of plans, for which `expect` is too slow. */
 function carryOut(plan: RestorePlan): void {
   const { full, deltas, revision, cutFull } = plan;
-  expect(revision).toBeGreaterThanOrEqual(Math.max(full.manifest.compactRevision, 1));
-  expect(cutFull).toBe(revision < full.revision);
-  if (cutFull) expect(deltas).toEqual([]);
+  assert.ok(revision >= Math.max(full.manifest.compactRevision, 1));
+  assert.equal(cutFull, revision < full.revision);
+  if (cutFull) assert.equal(deltas.length, 0);
   let reached = full.revision;
   for (const delta of deltas) {
-    expect(delta.timeline).toBe(plan.timeline);
-    expect(delta.first).toBeLessThanOrEqual(reached + 1);
-    expect(delta.last).toBeGreaterThan(reached);
-    expect(reached).toBeLessThan(revision);
+    assert.equal(delta.timeline, plan.timeline);
+    assert.ok(delta.first <= reached + 1 && delta.last > reached && reached < revision);
     reached = delta.last;
   }
-  expect(reached).toBeGreaterThanOrEqual(revision);
-  expect(plan.bytesToFetch).toBe(full.bytes + deltas.reduce((sum, delta) => sum + delta.bytes, 0));
+  assert.ok(reached >= revision);
+  assert.equal(plan.bytesToFetch, full.bytes + deltas.reduce((sum, delta) => sum + delta.bytes, 0));
 }
 
 /** The fewest deltas from S to R, by breadth-first search. */
@@ -63,16 +62,16 @@ test('a plan exists exactly when the rule allows it, works, and is the best one'
         const possible = restorableSet(timeline);
         for (let revision = 1; revision <= HIGHEST; revision++) {
           const plan = attempt(inventory, revision, timeline.timeline);
-          expect(plan !== undefined, `revision ${revision}`).toBe(possible.has(revision));
+          assert.equal(plan !== undefined, possible.has(revision), `revision ${revision}`);
           if (plan === undefined) continue;
-          expect(plan.revision).toBe(revision);
+          assert.equal(plan.revision, revision);
           carryOut(plan);
           const below = timeline.fulls.filter(
             (full) => full.revision <= revision && isRestorable({ ...timeline, fulls: [full] }, revision),
           );
           if (below.length > 0) {
-            expect(plan.full).toBe(below.at(-1));
-            expect(plan.deltas).toHaveLength(fewestDeltas(timeline, plan.full.revision, revision));
+            assert.equal(plan.full, below.at(-1));
+            assert.equal(plan.deltas.length, fewestDeltas(timeline, plan.full.revision, revision));
           } else {
             const above = timeline.fulls.filter((full) =>
               isRestorable({ ...timeline, fulls: [full], deltas: [] }, revision),

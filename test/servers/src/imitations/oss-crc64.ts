@@ -3,10 +3,10 @@
  * with it.
  */
 export function ossCrc64(body: Uint8Array): string {
-  let low = 0xffffffff;
-  let high = 0xffffffff;
-  for (const byte of body) {
-    const entry = ((low ^ byte) & 0xff) * 2;
+  let low = -1;
+  let high = -1;
+  for (let at = 0; at < body.length; at++) {
+    const entry = ((low ^ body[at]!) & 0xff) * 2;
     low = ((low >>> 8) | (high << 24)) ^ TABLE[entry]!;
     high = (high >>> 8) ^ TABLE[entry + 1]!;
   }

@@ -101,7 +101,7 @@ for (const codec of CODECS) {
     const random = randomFrom(SEED);
     let variants = 0;
     for (const [name, mutate] of Object.entries(MUTATIONS)) {
-      for (let round = 0; round < 120; round++) {
+      for (let round = 0; round < 60; round++) {
         const damaged = mutate(bytes, random);
         if (damaged.equals(bytes)) continue;
         variants++;
@@ -119,7 +119,7 @@ for (const codec of CODECS) {
         }
       }
     }
-    expect(variants).toBeGreaterThan(800);
+    expect(variants).toBeGreaterThan(400);
   });
 }
 

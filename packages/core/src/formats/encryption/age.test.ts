@@ -156,11 +156,12 @@ describe('files that cannot be opened', () => {
   });
 });
 
-describe('damage', () => {
+describe('damage', async () => {
+  const identities = await sampleIdentities(0);
   const seen = async (stored: Buffer): Promise<{ failure: unknown; bytes: number }> => {
     let bytes = 0;
     try {
-      const plain = decryptStage('x', await sampleIdentities(0))(Readable.from([stored]));
+      const plain = decryptStage('x', identities)(Readable.from([stored]));
       for await (const chunk of plain) bytes += chunk.length;
       return { failure: undefined, bytes };
     } catch (failure) {
@@ -171,17 +172,13 @@ describe('damage', () => {
   test('every changed byte of a small file is detected, and no plain byte is returned', async () => {
     const stored = await encryptBuffer(Buffer.from('some plain bytes'), await sampleRecipients(0));
     for (let at = 0; at < stored.length; at++) {
-      for (const bit of [at % 8]) {
-        const changed = Buffer.from(stored);
-        changed[at]! ^= 1 << bit;
-        const { failure, bytes } = await seen(changed);
-        expect(failure, `byte ${at}`).toMatchObject({ code: 'OBJECT_DAMAGED' });
-        expect(bytes).toBe(0);
-        const opening = openAgeSource('x', sourceOf(changed), await sampleIdentities(0)).then((source) =>
-          source.read(0, source.bytes),
-        );
-        await expect(opening, `byte ${at}`).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
-      }
+      const changed = Buffer.from(stored);
+      changed[at]! ^= 1 << (at % 8);
+      const { failure, bytes } = await seen(changed);
+      expect(failure, `byte ${at}`).toMatchObject({ code: 'OBJECT_DAMAGED' });
+      expect(bytes).toBe(0);
+      const opening = openAgeSource('x', sourceOf(changed), identities).then((source) => source.read(0, source.bytes));
+      await expect(opening, `byte ${at}`).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
     }
   });
 
@@ -193,7 +190,7 @@ describe('damage', () => {
       Buffer.concat([stored, Buffer.from([0])]),
     ]) {
       expect((await seen(changed)).failure, `${changed.length} bytes`).toMatchObject({ code: 'OBJECT_DAMAGED' });
-      const opening = sampleIdentities(0).then((identities) => openAgeSource('x', sourceOf(changed), identities));
+      const opening = openAgeSource('x', sourceOf(changed), identities);
       await expect(opening.then((source) => source.read(0, source.bytes))).rejects.toMatchObject({
         code: 'OBJECT_DAMAGED',
       });
@@ -220,7 +217,7 @@ describe('damage', () => {
     ]) {
       const changed = Buffer.concat([begin, ...order.map(chunk)]);
       expect((await seen(changed)).failure, String(order)).toMatchObject({ code: 'OBJECT_DAMAGED' });
-      const source = await openAgeSource('x', sourceOf(changed), await sampleIdentities(0)).catch(() => undefined);
+      const source = await openAgeSource('x', sourceOf(changed), identities).catch(() => undefined);
       if (source === undefined) continue;
       await expect(source.read(0, source.bytes), String(order)).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
       // With fewer chunks, reading the last byte is enough to detect the damage.
@@ -245,13 +242,13 @@ describe('damage', () => {
   test('a changed byte far behind does not affect earlier reads', async () => {
     const stored = await encryptBuffer(randomBytes(3 * AGE_CHUNK_BYTES), await sampleRecipients(0));
     stored[stored.length - 5]! ^= 1;
-    const source = await openAgeSource('x', sourceOf(stored), await sampleIdentities(0));
+    const source = await openAgeSource('x', sourceOf(stored), identities);
     expect((await source.read(0, 10)).length).toBe(10);
     await expect(source.read(2 * AGE_CHUNK_BYTES, 10)).rejects.toMatchObject({ code: 'OBJECT_DAMAGED' });
   });
 
   test('an armored file is reported as such', async () => {
     const armored = Buffer.from('-----BEGIN AGE ENCRYPTED FILE-----\nYWdl\n');
-    await expect(decryptBuffer('x', armored, await sampleIdentities(0))).rejects.toThrow(/armored/);
+    await expect(decryptBuffer('x', armored, identities)).rejects.toThrow(/armored/);
   });
 });

@@ -25,7 +25,7 @@ function bucketOf(names: readonly string[], { pageKeys, deaf = false, before }: 
       const from = next ?? (deaf ? '' : (after ?? ''));
       await (before ?? (async (): Promise<void> => await new Promise(setImmediate)))(from);
       seen.inWork--;
-      const left = sorted.filter((key) => key.startsWith(prefix) && key > from);
+      const left = sorted.filter((key) => key > from && key.startsWith(prefix));
       const keys = left.slice(0, pageKeys);
       const objects = keys.map((key) => ({ key, bytes: key.length, modifiedAtMs: 0 }));
       return left.length > keys.length ? { objects, next: keys.at(-1)! } : { objects };
