@@ -12,7 +12,7 @@ const tests = (suffix: string): string[] => [
 ];
 
 /** A file with its servers takes up to about this much memory. */
-const WORKER_BYTES = 768 * 1024 * 1024;
+const WORKER_BYTES = 1024 * 1024 * 1024;
 /** Beyond this, the longest file decides the time. */
 const WORKERS_MAX = 16;
 
@@ -23,20 +23,32 @@ function workers(perCore: number): number {
 }
 
 /**
- * Files at once for each core, by group. The quick tier gets no more than the cores, so that no test waits for a processor. Integration tests
+ * Files at once for each core, by group. The quick tier waits for its servers a third of the time. Integration tests
  * wait for elections, timeouts and restarts most of their time, commands and pages half of it, storms a third.
  */
-const WORKERS_PER_CORE = [1, 2.5, 2, 1.5];
+const WORKERS_PER_CORE = [1.5, 2.5, 2, 1.5];
 /** It only limits how long a hung test delays the report. No test relies on it. */
 const TIMEOUT_MS = 360_000;
 
+/**
+ * Each full collection marks all modules that a worker has loaded, and by default the tests' buffers cause several a second. V8 14 counts
+ * buffers in this way by itself.
+ */
+const FEWER_COLLECTIONS = [
+  '--initial-old-space-size=256',
+  ...(process.versions.v8.startsWith('13.') ? ['--external-memory-accounted-in-global-limit'] : []),
+];
+
 const reportDirectory = process.env['ETCD_OPS_TEST_REPORT_DIR'];
+const quickTmpdir = process.env['ETCD_OPS_TEST_QUICK_TMPDIR'];
 
 export default defineConfig({
   test: {
     pool: 'forks',
     // grpc-js gives TLS an IP address as the server's name. The command hides that warning, too (`start.ts`).
-    execArgv: ['--disable-warning=DEP0123'],
+    execArgv: ['--disable-warning=DEP0123', ...FEWER_COLLECTIONS],
+    // Node loads the modules itself, as in the product. Vite's runner would reach each import through a getter.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     globalSetup: ['test/src/fixture/shared-directory.ts'],
     env: {
       // Daemons cannot register there, so a command of one test does not find the cluster of another.
@@ -61,7 +73,7 @@ export default defineConfig({
     teardownTimeout: 30_000,
     reporters:
       reportDirectory === undefined ? ['default'] : [new ProgressReporter(), new TotalsReporter(reportDirectory)],
-    projects: TEST_KINDS.map(({ name, suffix, group }) => ({
+    projects: TEST_KINDS.map(({ name, suffix, tier, group }) => ({
       extends: true as const,
       test: {
         name,
@@ -75,6 +87,7 @@ export default defineConfig({
         // Loading the modules anew takes two seconds of a processor for each file, so no test replaces one (`vi.mock`).
         isolate: false,
         setupFiles: ['tools/test/test-setup.ts', 'test/kit/src/seed-properties.ts'],
+        env: tier === 'quick' && quickTmpdir !== undefined ? { TMPDIR: quickTmpdir } : {},
         testTimeout: TIMEOUT_MS,
         expect: { poll: { timeout: 60_000 } },
         hookTimeout: TIMEOUT_MS,

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { importsOf } from '../../test/src/tidy/imports.ts';
-import { kindOfTest } from './test-tiers.ts';
+import { isQuickWithServers, kindOfTest } from './test-tiers.ts';
 
 /**
  * Patterns that show that a test, or a file it imports from its own package, needs a program. `servers` are all versions of etcd and NATS;
@@ -32,7 +32,7 @@ export function needsOf(tests: readonly string[]): Need[] {
   const needed = (Object.keys(NEEDS) as (keyof typeof NEEDS)[]).filter(
     (need) => (need === 'servers' && hasRealParts) || [...texts.values()].some((text) => NEEDS[need].test(text)),
   );
-  return tests.some((test) => kindOfTest(test).name === 'quick') ? ['server', ...needed] : needed;
+  return tests.some(isQuickWithServers) ? ['server', ...needed] : needed;
 }
 
 function collect(path: string, texts: Map<string, string>): void {

@@ -1,16 +1,18 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { isQuickWithServers } from './test-tiers.ts';
 
 /** These files are short, because a drill elsewhere does their work, and each runs for up to a minute. */
 const DRILLS = /\/(?:drill\.e2e|undelete\.chaos|mirror\.chaos|storm\.chaos)\.test\.ts$/;
 
 /**
- * Without the times of an earlier run, vitest begins with the largest files. A drill would then come last, and the other workers would
- * wait for it.
+ * Without the times of an earlier run, vitest begins with the largest files. A drill, or a quick test with servers, would then come
+ * last, and the other workers would wait for it.
  */
 export class DrillsFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
-    const rank = ({ moduleId }: TestSpecification): number => (DRILLS.test(moduleId) ? 0 : 1);
+    const rank = ({ moduleId }: TestSpecification): number =>
+      DRILLS.test(moduleId) || isQuickWithServers(moduleId) ? 0 : 1;
     const projects = Map.groupBy(sorted, ({ project }) => project.name);
     return [...projects.values()].flatMap((own) => own.toSorted((left, right) => rank(left) - rank(right)));
   }

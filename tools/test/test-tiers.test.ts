@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { vitestArguments } from './test-tiers.ts';
 
-const QUICK = ['--project=quick', '--project=unit'];
+const QUICK = ['--project=quick'];
 const SLOW = ['--project=slow', '--project=integration', '--project=e2e', '--project=chaos'];
 
 test.each([

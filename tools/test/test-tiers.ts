@@ -9,13 +9,17 @@ export interface TestKind {
 }
 
 export const TEST_KINDS: readonly TestKind[] = [
-  { name: 'quick', suffix: '.quick.test.ts', tier: 'quick', group: 0 },
-  { name: 'unit', suffix: '.test.ts', tier: 'quick', group: 0 },
+  { name: 'quick', suffix: '.test.ts', tier: 'quick', group: 0 },
   { name: 'slow', suffix: '.slow.test.ts', tier: 'slow', group: 0 },
   { name: 'integration', suffix: '.integration.test.ts', tier: 'slow', group: 1 },
   { name: 'e2e', suffix: '.e2e.test.ts', tier: 'slow', group: 2 },
   { name: 'chaos', suffix: '.chaos.test.ts', tier: 'slow', group: 3 },
 ];
+
+/** Quick tests with servers share the project of the unit tests, because each project starts workers that load all modules again. */
+export function isQuickWithServers(path: string): boolean {
+  return path.endsWith('.quick.test.ts');
+}
 
 /** The suffix of unit tests ends all other suffixes, too, so the longest one decides. */
 export function kindOfTest(path: string): TestKind {

@@ -73,9 +73,10 @@ test('move renames a file on the same device, and refuses anything but an ordina
 });
 
 test('move to another device copies and then removes the file', async (context) => {
-  const other = await mkdtemp('/dev/shm/local-store-').catch(() => context.skip('/dev/shm cannot be written'));
+  const place = folder.startsWith('/dev/shm/') ? '/tmp' : '/dev/shm';
+  const other = await mkdtemp(`${place}/local-store-`).catch(() => context.skip(`${place} cannot be written`));
   try {
-    context.skip((await stat(other)).dev === (await stat(folder)).dev, '/dev/shm is no other device');
+    context.skip((await stat(other)).dev === (await stat(folder)).dev, `${place} is no other device`);
     await writeFile(join(other, 'spool'), 'far away');
     const store = new LocalStore(join(folder, 'devices'));
     await store.putFile('a/b', join(other, 'spool'), { move: true });
