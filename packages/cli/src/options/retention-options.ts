@@ -1,25 +1,20 @@
 import type { ClusterSpecInput } from '@etcd-ops/bus';
+import { DELTA_RETENTIONS, POLICY_NAMES, policyNameOf } from '@etcd-ops/core/retention-policy';
 import type { LocalizedText } from '@etcd-ops/texts';
 import type { OptionsOf } from './define-command.ts';
 import { boolean, choice, count, duration, text } from './flag.ts';
 import { presetFlags } from './preset-option.ts';
 
-// The names of the core's policies, repeated here so that help and completion need not load the core.
-const POLICIES = ['LimitBased', 'KeepAlways', 'Exponential', 'KeepRules'] as const;
-const DELTA_RULES = ['with-base', 'newest-chain'] as const;
-
-const KEEP_RULES = ['keepLast', 'keepHourly', 'keepDaily', 'keepWeekly', 'keepMonthly', 'keepYearly', 'keepWithin'];
-
-/** Says why `--max-backups` does not count. It follows the core's `policyNameOf`. */
-function whyNotCounted(options: Readonly<Record<string, unknown>>): LocalizedText | undefined {
-  const policy = options['garbageCollectionPolicy'] as (typeof POLICIES)[number] | undefined;
-  if (policy === undefined && KEEP_RULES.some((key) => Number(options[key]) > 0)) {
+/** Says why `--max-backups` does not count. */
+function whyNotCounted(options: Partial<RetentionFlagOptions>): LocalizedText | undefined {
+  const policy = policyNameOf(retentionSpec(options));
+  if (policy === 'LimitBased') return undefined;
+  if (options.garbageCollectionPolicy === undefined) {
     return {
       en: 'beside a --keep-... rule, only such rules count. To keep a number of the newest fulls as well, write --keep-last',
       zh: '指定了 --keep-... 规则时，只按这些规则保留。若还要保留最新的若干份全量备份，请改用 --keep-last',
     };
   }
-  if (policy === undefined || policy === 'LimitBased') return undefined;
   return { en: `the policy is ${policy}, and not LimitBased`, zh: `保留策略是 ${policy}，而不是 LimitBased` };
 }
 
@@ -34,7 +29,7 @@ function keep(period: { en: string; zh: string }) {
 /** Retention flags of the daemon and of `gc`. */
 export const retentionFlags = {
   ...presetFlags,
-  garbageCollectionPolicy: choice(POLICIES, {
+  garbageCollectionPolicy: choice(POLICY_NAMES, {
     section: 'retention',
     value: 'policy',
     defaultText: {
@@ -47,7 +42,7 @@ export const retentionFlags = {
   maxBackups: count({
     section: 'retention',
     default: 240,
-    note(origin, options) {
+    note(origin, options): LocalizedText | undefined {
       const why = whyNotCounted(options);
       return why && { en: `${origin} has no effect: ${why.en}.`, zh: `${origin} 不起作用：${why.zh}。` };
     },
@@ -71,7 +66,7 @@ export const retentionFlags = {
     en: 'keep every revision of this period restorable',
     zh: '在该时长内保留所有增量备份及其所需的全量备份：其间任意 revision 与时间均可恢复',
   }),
-  deltaRetention: choice(DELTA_RULES, {
+  deltaRetention: choice(DELTA_RETENTIONS, {
     section: 'retention',
     value: 'rule',
     defaultText: {
@@ -102,7 +97,7 @@ export const lockFlags = {
 
 /** Converts the flags to the fields of a cluster spec. */
 export function retentionSpec(
-  options: RetentionFlagOptions & { extendLocks?: boolean },
+  options: Partial<RetentionFlagOptions> & { extendLocks?: boolean },
 ): NonNullable<ClusterSpecInput['retention']> {
   const fields = {
     policy: options.garbageCollectionPolicy,

@@ -54,7 +54,7 @@ export interface PolicySettings {
 }
 
 /** Returns the name of the policy that the settings select. */
-export function policyNameOf(settings: PolicySettings): PolicyName {
+export function policyNameOf(settings: Omit<PolicySettings, 'maxBackups'>): PolicyName {
   return settings.policy ?? (keepRulesOf(settings).length > 0 ? 'KeepRules' : 'LimitBased');
 }
 
@@ -83,7 +83,7 @@ function namedRules(name: PolicyName, maxBackups: number): RetentionRule[] {
 }
 
 /** Converts only the `keep...` settings to rules. */
-export function keepRulesOf(settings: PolicySettings): RetentionRule[] {
+export function keepRulesOf(settings: Omit<PolicySettings, 'maxBackups'>): RetentionRule[] {
   const each: [CalendarPeriod, number | undefined][] = [
     ['hour', settings.keepHourly],
     ['day', settings.keepDaily],
