@@ -82,7 +82,7 @@ export function emitPlan(collection: Collection, { settings, output }: GcContext
       ...section(ownText({ en: 'Becomes unrestorable', zh: '将不再可恢复' }), rangeTable(losses.lost)),
       ...section(ownText({ en: 'Stays restorable', zh: '仍可恢复' }), rangeTable(losses.left)),
       ownText({
-        en: `${countObjects(plan.remove).en} to remove; ${countObjects(plan.keep).en} ${plan.keep.length > 1 ? 'stay' : 'stays'}.`,
+        en: `${countObjects(plan.remove).en} to remove; ${withVerb(plan.keep, 'stays', 'stay')}.`,
         zh: `删除：${countObjects(plan.remove).zh}；保留：${countObjects(plan.keep).zh}。`,
       }),
     ].join('\n'),
@@ -177,13 +177,13 @@ export function describeRemoval({ stage, losses }: Collection, { graceMs }: { gr
     now.length === 0
       ? undefined
       : {
-          en: `${countObjects(now).en} ${now.length > 1 ? 'are' : 'is'} removed.`,
+          en: `${withVerb(now, 'is', 'are')} removed.`,
           zh: `将删除 ${countObjects(now).zh}。`,
         },
     later.length === 0
       ? undefined
       : {
-          en: `${countObjects(later).en} ${later.length > 1 ? 'are' : 'is'} marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
+          en: `${withVerb(later, 'is', 'are')} marked, and removed by a run in ${describeDuration(graceMs)} or later.`,
           zh: `将标记 ${countObjects(later).zh}，由 ${describeDuration(graceMs)} 之后的清理删除。`,
         },
     lost.length === 0
@@ -365,6 +365,11 @@ function countObjects(decisions: readonly RetentionDecision[]): LocalizedText {
     en: `${counts.map(({ en }) => en).join(' and ')} (${formatBytes(sum(decisions))})`,
     zh: `${counts.map(({ zh }) => zh).join('、')}（${formatBytes(sum(decisions))}）`,
   };
+}
+
+/** `1 full (2 MB) is`, `3 deltas (1 MB) are`, `nothing is`. */
+function withVerb(decisions: readonly RetentionDecision[], singular: string, plural: string): string {
+  return `${countObjects(decisions).en} ${decisions.length > 1 ? plural : singular}`;
 }
 
 function sum(decisions: readonly RetentionDecision[]): number {
