@@ -180,6 +180,7 @@ export class LeaseTracker {
     const startedMs = this.#now();
     if (this.#unknown.isDue(startedMs)) this.#retryUnknown();
     this.#recheckDeferred(false);
+    // `#listAll` tests this, too. Here it saves a promise a second for each cluster.
     if (this.#wantsAll) await this.#listAll();
     if (this.#listing || !this.#tombstonesSeen || this.#known.size === 0 || startedMs < this.#nextListingMs) return;
     this.#tombstonesSeen = false;
