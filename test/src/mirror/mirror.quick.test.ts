@@ -1,6 +1,6 @@
 import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { Keys, runCli, startCli, startKnownCluster, valuesAt } from '../fixture/index.ts';
+import { Keys, runCli, startCli, startKnownCluster } from '../fixture/index.ts';
 
 describe('a mirror', skipFor(missingServers()), () => {
   test('follows a cluster, also what changed while it was stopped, and sees a difference', async () => {
@@ -29,18 +29,5 @@ describe('a mirror', skipFor(missingServers()), () => {
     const compared = await runCli(['mirror', 'compare', ...flags]);
     expect(compared.exitCode).not.toBe(0);
     expect(compared.stdout).toContain('/config/stopped');
-  });
-
-  test('takes one state after the other from the backups', async () => {
-    await using source = await startKnownCluster();
-    await using targetEtcd = await startEtcd();
-    const flags = ['--from-repository', '--to-endpoints', targetEtcd.endpoint, '--leases', 'keep'];
-    for (const moment of [source.moments.created, source.moments.head]) {
-      await source.repository.json(['mirror', ...flags, '--revision', String(moment.revision)]);
-      const copied = Object.entries(await new Keys(targetEtcd).values()).filter(
-        ([key]) => !key.startsWith('/etcd-ops/'),
-      );
-      expect(Object.fromEntries(copied)).toEqual(valuesAt(moment));
-    }
   });
 });

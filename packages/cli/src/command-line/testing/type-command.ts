@@ -9,7 +9,7 @@ export async function tryCommand(command: Command, ...line: string[]): Promise<{
   const printed: string[] = [];
   const write = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed.push(String(text)) > 0);
   try {
-    await command.run(read.options, undefined, []);
+    await command.run(read.options, read.argument, read.more);
     return { printed: printed.join('') };
   } catch (error) {
     return { printed: printed.join(''), error: error instanceof Error ? error : new Error(String(error)) };

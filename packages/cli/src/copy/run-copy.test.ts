@@ -1,0 +1,51 @@
+import { randomUUID } from 'node:crypto';
+import { mkdirSync } from 'node:fs';
+import { createPin } from '@etcd-ops/core';
+import { TestRepository } from '@etcd-ops/core/testing';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { forkedBackups, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
+import { tryCommand } from '../command-line/testing/type-command.ts';
+import { copyCommand } from '../commands/copy.ts';
+
+let backups: ForkedBackups;
+beforeAll(async () => {
+  backups = await forkedBackups();
+  const pinning = { cluster: 'test', reason: 'test', nowMs: Date.now() };
+  await createPin(backups.repository.store, { ...pinning, target: { kind: 'latest' } });
+});
+afterAll(() => backups[Symbol.asyncDispose]());
+
+async function copy({ scratch, flags }: ForkedBackups, ...line: string[]) {
+  const bucket = scratch.file(randomUUID());
+  mkdirSync(bucket);
+  const { error } = await tryCommand(copyCommand, ...line, '--to-bucket', bucket, ...flags);
+  const target = new TestRepository(bucket);
+  return {
+    error,
+    restorable: await restorableIn(target),
+    pins: (await target.inventory()).retention?.pins.length ?? 0,
+  };
+}
+
+test.for([
+  ['--parallel 2', '2-32@1 22-26@2', 1],
+  ['--dry-run', '', 0],
+  ['--newest', '22-26@2', 0],
+  ['--since 2026-01-01T21:00:00Z', '12-32@1 22-26@2', 0],
+  ['--kept-only --keep-daily 3 --timezone Asia/Shanghai', '12-32@1 22-26@2', 1],
+  ['--kept-only --max-backups 1 --pins=false', '22-26@2', 0],
+] as const)('copy %s gives the target "%s" and %i pins', async ([line, restorable, pins]) => {
+  expect(await copy(backups, ...line.split(' '))).toEqual({ restorable, pins });
+});
+
+test('copy --snapshot takes the chain of that full', async () => {
+  const { key } = (await backups.repository.inventory()).timelines[0]!.fulls[2]!;
+  expect(await copy(backups, '--snapshot', key)).toEqual({ restorable: '22-32@1', pins: 0 });
+});
+
+test('a copy that leaves a damaged object behind fails', async () => {
+  await using damaged = await forkedBackups();
+  const { key, bytes } = (await damaged.repository.inventory()).timelines[1]!.deltas[1]!;
+  await damaged.repository.store.put(key, Buffer.alloc(bytes));
+  expect(await copy(damaged, '--newest')).toMatchObject({ error: { code: 'OBJECT_DAMAGED' }, restorable: '22-24@2' });
+});

@@ -1,0 +1,40 @@
+import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { forkedBackups, VALUE } from '../command-line/testing/forked-backups.ts';
+import { typeCommand } from '../command-line/testing/type-command.ts';
+import { mirrorCommand } from '../commands/mirror.ts';
+import { openSource } from './open-target.ts';
+
+describe('the flags of a mirror', skipFor(missingServers()), () => {
+  test('choose the state and the range, and only --replace or --foreign-writes overwrite what others wrote', async () => {
+    await using backups = await forkedBackups();
+    await using etcd = await startEtcd();
+    await using target = await openSource({ endpoints: etcd.endpoints }, new AbortController().signal);
+    const flags = ['--from-repository', '--to-endpoints', etcd.endpoint, '--cache-dir', backups.scratch.file('cache')];
+    const typed = async (line: string): Promise<unknown> =>
+      JSON.parse(await typeCommand(mirrorCommand, ...line.split(' '), ...flags, ...backups.flags));
+    const mirror = (line: string) => typed(`--prefix k --to-prefix copy/ --log-level error ${line}`);
+    const put = (key: string) =>
+      target.keys.write([], [{ key: Buffer.from(key), value: Buffer.from('own'), lease: 0n }]);
+    const values = async (): Promise<string[]> =>
+      (await etcd.etcdctl('get', 'copy', '--prefix'))
+        .replaceAll(/\n(.*\n)/g, '=$1')
+        .trim()
+        .split('\n');
+
+    for (const key of ['copy/own', 'copy0']) await put(key);
+    await expect(mirror('--other-cluster')).rejects.toMatchObject({ code: 'MIRROR_RANGE_OCCUPIED' });
+    expect(await mirror('--replace --revision 3')).toMatchObject({ revision: 3, timeline: 1 });
+    expect(await values()).toEqual([`copy/0=${VALUE}`, `copy/1=${VALUE}`, 'copy0=own']);
+
+    await put('copy/0');
+    await expect(mirror('--revision 4')).rejects.toMatchObject({ code: 'MIRROR_RANGE_CHANGED' });
+    await expect(typed('compare')).rejects.toMatchObject({ code: 'PROOF_FAILED' });
+    expect(await values()).toContain('copy/0=own');
+    expect(await mirror('--foreign-writes overwrite --time 2026-01-01T07:00:00Z')).toMatchObject({ revision: 7 });
+    expect(await typed('compare')).toMatchObject({ differences: [] });
+
+    expect(await typed('promote 9')).toMatchObject({ state: 'promoted', revision: 9, toPrefix: 'copy/' });
+    await expect(mirror('--replace')).rejects.toMatchObject({ code: 'MIRROR_PROMOTED' });
+  });
+});
