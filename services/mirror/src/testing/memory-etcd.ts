@@ -103,6 +103,10 @@ export class MemoryEtcd {
     return { outcome: 'done', revision: this.revision };
   }
 
+  async alarms() {
+    return [];
+  }
+
   async grantLease(ttlSeconds: number) {
     const id = BigInt(1_000 + this.leases.size);
     this.leases.set(id, ttlSeconds);
@@ -115,6 +119,10 @@ export class MemoryEtcd {
 
   async renewLease(id: bigint) {
     return await this.grantedTtl(id);
+  }
+
+  async revokeLease(id: bigint) {
+    this.leases.set(id, 0);
   }
 
   async countKeysOfLease(id: bigint) {

@@ -1,0 +1,162 @@
+// The actions of an operator (`@etcd-ops/actions/mirror`), against a mirror that really runs.
+import {
+  applyMirrorOrder,
+  compareMirror,
+  planMirrorOrder,
+  readMirrorStatus,
+  type MirrorContext,
+  type MirrorOrder,
+} from '@etcd-ops/actions/mirror';
+import { systemClock } from '@etcd-ops/core';
+import { MirrorTarget, signOfLifePrefix, type Checkpoint, type Orders } from '@etcd-ops/etcd-client/mirror-records';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { follow, Pair } from './testing/mirror-pair.ts';
+
+const WAIT_MS = 60_000;
+const BEGAN_MS = Date.UTC(2026, 0);
+
+// The actions wait on the system's clock.
+beforeEach(() => {
+  let nowMs = BEGAN_MS;
+  vi.spyOn(systemClock, 'now').mockImplementation(() => nowMs);
+  vi.spyOn(systemClock, 'sleep').mockImplementation(async (ms) => void (nowMs += ms));
+});
+afterEach(() => vi.restoreAllMocks());
+
+/** Lets a mirror run until it has all of the source. */
+async function mirrorAll(pair: Pair): Promise<void> {
+  const run = follow(pair);
+  await run.until(() => pair.revision === pair.source.revision);
+  run.stop();
+  await run.until();
+  await run.ended;
+}
+
+type Stopped = Partial<Checkpoint> & { head?: number };
+
+/** Returns a mirror that has stopped at revision 3, with `facts` in its checkpoint. Its source has gone on to `head`. */
+async function stoppedMirror({ head = 4, ...facts }: Stopped = {}) {
+  const pair = new Pair({ prefix: 'app/', toPrefix: 'copy/', leases: 'keep', operationsMax: 128, slowness: 0 });
+  pair.write([{ key: 'app/a', value: 'x', lease: 1n }]);
+  pair.write(['app/b', 'app/c', 'app/d'].map((key) => ({ key, value: 'x', lease: 0n })));
+  await mirrorAll(pair);
+  while (pair.source.revision < head) pair.write([{ key: 'app/b', value: 'later', lease: 0n }]);
+  const target = new MirrorTarget(pair.target.keys, { name: 'prod' });
+  await target.load();
+  await target.advance([], { ...target.checkpoint!, ...facts });
+  const context: MirrorContext = {
+    name: 'prod',
+    keys: pair.target.keys,
+    endpoints: [],
+    waitMs: WAIT_MS,
+    signal: new AbortController().signal,
+    source: {
+      backups: undefined,
+      liveHead: async () => ({ timeline: 1, revision: pair.source.revision }),
+      open: async ({ revision }) => ({
+        async *range() {
+          yield* pair.source.rows(revision);
+        },
+        [Symbol.asyncDispose]: async () => undefined,
+      }),
+    },
+  };
+  const order = async (given: MirrorOrder) => await applyMirrorOrder(await planMirrorOrder(given, context), context);
+  const put = (key: string, value: string | undefined, lease = 0n): void =>
+    pair.target.commit([{ key: Buffer.from(key), value: value === undefined ? value : Buffer.from(value), lease }]);
+  const orders = async (): Promise<Orders> => {
+    await target.load();
+    return target.orders;
+  };
+  return { pair, context, order, orders, put };
+}
+
+test('a comparison names each key that differs from the source at the checkpoint, and no other', async () => {
+  const { context, put } = await stoppedMirror();
+  expect(await compareMirror(context)).toEqual({ revision: 3, compared: 4, differences: [] });
+  put('copy/a', 'x');
+  put('copy/b', 'later');
+  put('copy/c', undefined);
+  put('copy/e', 'x');
+  const { differences } = await compareMirror(context);
+  expect(differences.map(({ key, difference }) => `${key} ${difference}`)).toEqual([
+    'copy/a lease',
+    'copy/b value',
+    'copy/c missing',
+    'copy/e extra',
+  ]);
+});
+
+test.for([{ copying: true }, { part: 1 }] as const)('a target with %j is not compared', async (facts) => {
+  const { context } = await stoppedMirror(facts);
+  await expect(compareMirror(context)).rejects.toMatchObject({ facts: { ofMirror: 'mixed' } });
+});
+
+test.for([
+  [{}, [], 'stopped'],
+  [{}, [false], 'following'],
+  [{}, [true], 'stalled'],
+  [{}, [true, false], 'following'],
+  [{ copying: true }, [false], 'copying'],
+  [{ changedKey: 'copy/a' }, [false], 'stopped'],
+] as const)('a mirror with %j, whose processes are stalled %j, is %s', async ([facts, stalls, state]) => {
+  const { context, put } = await stoppedMirror(facts);
+  for (const [at, isStalled] of stalls.entries()) {
+    put(`${signOfLifePrefix('prod')}${at}`, JSON.stringify({ version: 1, isStalled }), 7n);
+  }
+  expect(await readMirrorStatus(context)).toMatchObject({ state, revision: 3, behindRevisions: 1 });
+});
+
+test('the lag of a mirror whose source has forked is unknown', async () => {
+  const { context } = await stoppedMirror();
+  context.source.liveHead = async () => ({ timeline: 2, revision: 3 });
+  expect((await readMirrorStatus(context)).behindRevisions).toBeUndefined();
+});
+
+test.for<{ end?: number; timeline?: number; facts?: Stopped; outcome: string }>([
+  { end: 3, outcome: 'promoted' },
+  { end: 4, outcome: 'end-not-reached' },
+  { end: 2, outcome: 'end-passed' },
+  { end: 3, timeline: 2, outcome: 'end-not-reached' },
+  { facts: { head: 3 }, outcome: 'promoted' },
+  { facts: { head: 4 }, outcome: 'end-not-reached' },
+  { end: 3, facts: { copying: true }, outcome: 'end-not-reached' },
+  { end: 3, facts: { mustCompare: true }, outcome: 'promoted after the wait' },
+  { end: 3, facts: { part: 1 }, outcome: 'promoted after the wait' },
+])('without a running mirror, a promotion at revision 3: %j', async ({ end, timeline, facts, outcome }) => {
+  const { order, orders } = await stoppedMirror(facts);
+  const promoting = order({ kind: 'promote', at: end === undefined ? end : { revision: end, timeline } });
+  if (outcome.startsWith('promoted')) expect((await promoting).status.state).toBe('promoted');
+  else await expect(promoting).rejects.toMatchObject({ facts: { ofMirror: outcome } });
+  const { promotedMs } = await orders();
+  expect(promotedMs !== undefined).toBe(outcome.startsWith('promoted'));
+  expect((promotedMs ?? 0) >= BEGAN_MS + WAIT_MS).toBe(outcome === 'promoted after the wait');
+});
+
+test('an order changes only its own part of the orders, and only --replace takes back a promoted target', async () => {
+  const { order, orders, pair, put } = await stoppedMirror();
+  const after = async (given: MirrorOrder): Promise<string> => {
+    await order(given).catch(() => undefined);
+    return Object.keys(await orders())
+      .toSorted()
+      .join(' ');
+  };
+  expect(await after({ kind: 'skip', revisions: [{ revision: 9 }] })).toBe('skips version');
+  expect(await after({ kind: 'pause' })).toBe('paused skips version');
+  expect(await after({ kind: 'skip-deletions', prefix: 'app/' })).toBe('paused skips version');
+  expect((await orders()).skips).toMatchObject([{ revision: 9 }, { deletionsBelow: 'app/', upTo: { revision: 4 } }]);
+  expect(await after({ kind: 'repair' })).toBe('paused repair skips version');
+  expect(await after({ kind: 'promote', at: { revision: 8 } })).toBe('promoteAt promoteTimeline repair skips version');
+  expect(await after({ kind: 'resume', replace: true })).toBe('repair skips version');
+
+  await order({ kind: 'promote', at: { revision: 3 } });
+  pair.foreign.add('copy/own');
+  put('copy/own', 'of a client');
+  for (const kind of ['pause', 'resume', 'repair'] as const) {
+    await expect(order({ kind }), kind).rejects.toMatchObject({ code: 'MIRROR_PROMOTED' });
+  }
+  expect(await after({ kind: 'resume', replace: true })).toBe('repair version');
+  await mirrorAll(pair);
+  pair.foreign.clear();
+  pair.expectEqual();
+});
