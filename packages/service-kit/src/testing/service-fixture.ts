@@ -9,7 +9,7 @@ import {
   type ClusterSpec,
   type ClusterSpecInput,
 } from '@etcd-ops/bus';
-import { LocalStore } from '@etcd-ops/core';
+import { LocalStore, RepositoryClaim, systemClock } from '@etcd-ops/core';
 import {
   eventually,
   PATIENT,
@@ -25,6 +25,7 @@ import { createServiceContext, type ServiceContext } from '../service-context.ts
 import { createLogger, type Logger } from '../logger.ts';
 import { createMetrics } from '../metrics.ts';
 import type { Service } from '../service.ts';
+import { writerFacts } from '../writer-facts.ts';
 
 export interface FixtureOptions {
   /** Without a store, the cluster gets a new folder. */
@@ -71,6 +72,10 @@ export class ServiceFixture implements AsyncDisposable {
     this.owned = owned;
   }
 
+  static async start(options: FixtureOptions): Promise<ServiceFixture> {
+    return new ServiceFixture(await ServiceFixture.startParts(options));
+  }
+
   protected static async startParts(options: FixtureOptions): Promise<FixtureParts> {
     const { natsVersion: version, eventBytesMax = EVENT_BYTES } = options;
     await using owned = new AsyncDisposableStack();
@@ -92,6 +97,19 @@ export class ServiceFixture implements AsyncDisposable {
     return this.owned.use(
       await createServiceContext({ bus, logger: testLogger(name), metrics: createMetrics(name), ...folders }),
     );
+  }
+
+  /** Records in the repository that a writer of another fleet is backing up another cluster into it. */
+  async addOtherWriter(): Promise<void> {
+    const cluster = { clusterId: 'fade', timeline: 1 };
+    const facts = writerFacts(this.spec, { writer: '1'.repeat(16), isAlone: false, seenAtMs: Date.now(), cluster });
+    const claim = new RepositoryClaim({
+      store: this.store,
+      facts: () => facts,
+      ttlMs: () => 3_600_000,
+      clock: systemClock,
+    });
+    await claim.take('same-cluster');
   }
 
   /** Runs a service in this process until the result is disposed of, and returns once it is ready. */

@@ -32,12 +32,13 @@ export async function runFull(
   fixture: FullParts,
   etcd: EtcdCluster,
   signal = new AbortController().signal,
+  task = fullTask(),
 ): Promise<void> {
   await using spool = await Spool.open(fixture.context.spoolDir);
   const { spec, bus, store } = fixture;
   const metrics = createUploaderMetrics(fixture.context.metrics);
   const context = { signal, progress: () => undefined };
-  await runFullTask(fullTask(), {
+  await runFullTask(task, {
     spec,
     bus,
     store,

@@ -19,6 +19,7 @@ function fixture(
     lingerMs?: number;
     busyLingerMs?: number;
     clock?: Clock;
+    admit?: () => Promise<void>;
   } = {},
 ) {
   const closed = Promise.withResolvers<WatchEnd>();
@@ -82,7 +83,7 @@ function fixture(
   };
   const trigger = { published: () => undefined } as unknown as DeltaTrigger;
   const guardBacklogs = options.guardBacklogs ?? true;
-  const { lingerMs = 0, busyLingerMs = 0, clock = systemClock } = options;
+  const { lingerMs = 0, busyLingerMs = 0, clock = systemClock, admit = async () => undefined } = options;
   const publisher = new FramePublisher(
     {
       writer,
@@ -94,6 +95,7 @@ function fixture(
       lingerMs,
       busyLingerMs,
       clock,
+      admit,
       signal,
     },
     { timeline: 1, clusterId: 7n, revision: 5, digest: null, digestRows: 0 },
@@ -227,4 +229,12 @@ describe('FramePublisher', () => {
     expect(await done).toEqual({ kind: 'hole', hole: { expected: 7, found: 8 } });
     expect(published.map(span)).toEqual([[6, 6]]);
   });
+});
+
+it('a writer that is not admitted publishes nothing', async () => {
+  const refusal = new EtcdOpsError('REPOSITORY_IN_USE', { message: 'another writer' });
+  const { batch, published, done } = fixture({ admit: () => Promise.reject(refusal) });
+  batch([6], 6);
+  await expect(done).rejects.toBe(refusal);
+  expect(published).toEqual([]);
 });

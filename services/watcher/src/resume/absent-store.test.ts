@@ -17,7 +17,8 @@ function stage(answer: (prefix: string, clock: ManualClock) => Promise<void>) {
       yield* [];
     },
   } as unknown as ObjectStore;
-  const context = { clock, openStore: async () => store, successesOf: () => counts.successes };
+  const successesOf = (asked: ObjectStore): number => (asked === store ? counts.successes : 0);
+  const context = { clock, openStore: async () => store, successesOf };
   const toolsOf = (name: string) => ({ context, spec: { name } as ClusterSpec, signal: new AbortController().signal });
   return { clock, counts, toolsOf };
 }
