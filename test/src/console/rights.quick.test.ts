@@ -1,21 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LiveCluster } from '@etcd-ops/actions/live';
-import { snapshotDownloads } from '@etcd-ops/actions/restore';
-import { LocalStore, openMoment, readInventory } from '@etcd-ops/core';
-import {
-  accessConfigSchema,
-  createGateway,
-  FileUsers,
-  hashPassword,
-  LocalReads,
-  RepositorySource,
-  type Gateway,
-  type Grant,
-} from '@etcd-ops/gateway';
-import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import type { Grant } from '@etcd-ops/gateway';
+import { missingServers, skipFor } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { beforeSuite, Keys } from '../fixture/index.ts';
-import { CLUSTER, putFull } from '../restore/recorded-history.ts';
+import { beforeSuite } from '../fixture/index.ts';
+import { CLUSTER } from '../restore/recorded-history.ts';
+import { READ_ONLY, startTwoConsoles, WAYS, type TwoConsoles, type Way } from './two-consoles.ts';
 
 const MARKS = { plain: 'MarkedPlain0', secret: 'MarkedSecret' };
 type Mark = keyof typeof MARKS;
@@ -101,68 +90,26 @@ const ROUTES: Readonly<Record<string, [shows: Mark[], inputs?: Input[]]>> = {
   'POST /live/writes': [BOTH, ['app/plain', 'app/secrets/token', 'copy/later'].map((key) => ({ key }))],
   'POST /live/prefix-deletions': [BOTH, ['app/p', 'app/', 'copy/'].map((prefix) => ({ prefix, revision: 1e6 }))],
 };
-/** The same etcd, for which the console has no credential that writes. */
-const READ_ONLY = 'read-only';
+/** The gateway itself decides who is admitted, so three users show what the way through restorers adds. */
+const USERS_BY_WAY: Readonly<Record<Way, string[]>> = {
+  directly: Object.keys(USERS),
+  'through restorers': ['viewer', 'operator', 'admin'],
+};
+/** Restorers write snapshot files into their own directories, and are not asked again for what has no values. */
+const OF_RESTORERS = Object.keys(ROUTES).filter((route) => ROUTES[route]![0] !== NONE && !route.includes('/snapshot'));
+const CASES = WAYS.flatMap((way) =>
+  (way === 'directly' ? Object.keys(ROUTES) : OF_RESTORERS).map((route) => ({ way, route })),
+);
+const isPlan = ({ route }: { route: string }): boolean => /\/(?:rollback-)?plan$/.test(route);
 const BELOW_CLUSTER = '/api/v1/clusters/:cluster';
 
 describe('a marked value reaches only those who may read it', skipFor(missingServers()), () => {
-  let gateway: Gateway;
-  let keys: Keys;
-  const cookies = new Map<string, string>();
-  const write = (age: 0 | 1): Promise<number> => keys.putAll(KEYS.map((key) => [key, VALUES[key]![age]]));
+  let consoles: TwoConsoles;
+  const valuesAt = (age: 0 | 1): [string, string][] => KEYS.map((key) => [key, VALUES[key]![age]]);
 
   beforeSuite(async (owned) => {
-    const [scratch, etcd] = [owned.use(tempDir()), owned.use(await startEtcd())];
-    keys = new Keys(etcd);
-    for (const age of [0, 1] as const) await write(age);
-    await etcd.etcdctl('snapshot', 'save', scratch.file('full'));
-    const store = new LocalStore(scratch.file('backups'));
-    await putFull(store, scratch.file('full'), { etcdVersion: etcd.version });
-    const repository = { store, inventory: await readInventory(store, CLUSTER), identities: undefined };
-    const cache = { directory: scratch.file('cache'), bytesMax: 1e9, ageMsMax: 3_600_000 };
-    const source = new RepositorySource({
-      ...repository,
-      snapshotWriter: snapshotDownloads,
-      name: CLUSTER,
-      isTranslated: false,
-      flags: [],
-      readInventory: async () => repository.inventory,
-    });
-    const moment = owned.use(
-      await openMoment({ ...repository, cache, restoreTo: { kind: 'revision', revision: FIRST } }),
-    );
-    const access = { endpoints: etcd.endpoints };
-    const backups = {
-      open: () => ({ open: async () => moment, repository: async () => ({ ...repository, isImitated: true }) }),
-      flags: () => [],
-    };
-    const live = new Map([
-      [CLUSTER, await LiveCluster.open({ read: access, write: access }, [], backups)],
-      [READ_ONLY, await LiveCluster.open({ read: access }, [], backups)],
-    ]);
-    const users = new FileUsers(scratch.file('users.json'));
-    const password = await hashPassword('password', { ln: 4, r: 8, p: 1 });
-    for (const [name, [grants]] of Object.entries(USERS)) {
-      await users.save(name, { password, passwordChangedAt: '2026-01-01T00:00:00Z', grants });
-    }
-    gateway = owned.use(
-      await createGateway({
-        reads: new LocalReads([source], cache),
-        live,
-        version: '0.0.0',
-        signIn: { config: accessConfigSchema.parse({}), users, labelsOf: () => ({ env: 'prod', team: 'shop' }) },
-        describeFailure: (_language, { message, remedy }) => ({ message, why: message, remedy }),
-        onFault: console.error,
-      }),
-    );
-    for (const user of Object.keys(USERS)) {
-      const { headers } = await gateway.app.inject({
-        method: 'POST',
-        url: '/api/v1/session',
-        payload: { user, password: 'password' },
-      });
-      cookies.set(user, String(headers['set-cookie']).split(';')[0]!);
-    }
+    const users = Object.entries(USERS).map(([name, [grants]]) => ({ name, grants }));
+    consoles = await startTwoConsoles(owned, { users, revisions: [valuesAt(0), valuesAt(1)] });
     while (!(await ask('admin', 'GET /moments/:moment/snapshot', {})).text.includes('"ready"')) await sleep(20);
   });
 
@@ -170,15 +117,16 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     user: string,
     route: string,
     given: Input,
-    cluster = CLUSTER,
+    { way = 'directly', cluster = CLUSTER, moment = FIRST }: { way?: Way; cluster?: string; moment?: number } = {},
   ): Promise<{ status: number; text: string }> {
+    const { gateway, cookies } = consoles[way];
     const [method, path] = route.split(' ') as ['GET' | 'POST', string];
     // What these two delete comes back in their answers, for the undo.
-    const revision = /writes|deletions/.test(path) ? await write(1) : 0;
+    const revision = /writes|deletions/.test(path) ? await consoles.keys.putAll(valuesAt(1)) : 0;
     const input = path === '/live/writes' ? { changes: [{ ...given, expect: revision }] } : given;
     const answer = await gateway.app.inject({
       method,
-      url: `${BELOW_CLUSTER}${path}`.replace(':cluster', cluster).replace(':moment', `${FIRST}@1`),
+      url: `${BELOW_CLUSTER}${path}`.replace(':cluster', cluster).replace(':moment', `${moment}@1`),
       headers: { cookie: cookies.get(user)!, 'sec-fetch-site': 'same-origin', 'last-event-id': '1' },
       payloadAsStream: true,
       ...(method === 'GET' ? { query: input as Record<string, string> } : { payload: input }),
@@ -194,41 +142,65 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
   }
 
   test('every route has its row', () => {
-    const routes = gateway.rights.filter(({ method, url }) => method !== 'HEAD' && url.startsWith(BELOW_CLUSTER));
+    const routes = consoles.directly.gateway.rights.filter(
+      ({ method, url }) => method !== 'HEAD' && url.startsWith(BELOW_CLUSTER),
+    );
     const names = routes.map(({ method, url }) => `${method} ${url.slice(BELOW_CLUSTER.length).replace(/\/$/, '')}`);
     expect(new Set(names)).toEqual(new Set(Object.keys(ROUTES)));
   });
 
-  test.for(Object.keys(ROUTES))('%s', async (route) => {
-    const [shows, inputs = [{}]] = ROUTES[route]!;
+  /** Returns the marks in one answer, which the user must be allowed to read. */
+  async function marksFor(user: string, input: Input, { way, route }: { way: Way; route: string }): Promise<Mark[]> {
+    const { status, text } = await ask(user, route, input, { way });
+    const what = `${user} ${JSON.stringify(input)}: ${text.slice(0, 500)}`;
+    const marks = marksIn(text);
+    const allowed = USERS[user]![1].filter((mark) => mark !== 'secret' || input['secrets'] !== 'hide');
+    expect(allowed, what).toEqual(expect.arrayContaining(marks));
+    if (user === 'stranger') expect(status, what).toBe(403);
+    if (user === 'admin') expect(status, what).toBe(UNSEALED.some((one) => one === input) ? 409 : 200);
+    return marks;
+  }
+
+  async function expectShown(asked: { way: Way; route: string }): Promise<void> {
+    const [shows, inputs = [{}]] = ROUTES[asked.route]!;
     const expectOf = async (user: string): Promise<void> => {
-      const [, mayRead] = USERS[user]!;
-      const seen = new Set<Mark>();
-      for (const input of inputs) {
-        const { status, text } = await ask(user, route, input);
-        const what = `${user} ${JSON.stringify(input)}: ${text.slice(0, 500)}`;
-        const marks = marksIn(text);
-        const allowed = mayRead.filter((mark) => mark !== 'secret' || input['secrets'] !== 'hide');
-        expect(allowed, what).toEqual(expect.arrayContaining(marks));
-        if (user === 'admin' || user === 'stranger') {
-          expect(status, what).toBe(user === 'stranger' ? 403 : inputs === UNSEALED ? 409 : 200);
-        }
-        for (const mark of marks) seen.add(mark);
-      }
-      if (mayRead === BOTH) expect([...seen].sort(), user).toEqual(shows);
+      const seen = await inTurnOrAtOnce(inputs, isPlan(asked), (input) => marksFor(user, input, asked));
+      if (USERS[user]![1] === BOTH) expect([...new Set(seen.flat())].sort(), user).toEqual(shows);
     };
-    // A plan observes its keys for a second.
-    if (route.endsWith('plan')) await Promise.all(Object.keys(USERS).map(expectOf));
-    else for (const user of Object.keys(USERS)) await expectOf(user);
+    await inTurnOrAtOnce(USERS_BY_WAY[asked.way], isPlan(asked), expectOf);
+  }
+
+  // A plan observes its keys for a second, so all plans are made at the same time.
+  test.concurrent.for(CASES.filter(isPlan))('$route $way', expectShown);
+
+  test.concurrent.for(['plan', 'rollback-plan'])('a %s confirms no guess of a label to a viewer', async (path) => {
+    const input = { select: { namespace: 'shop', selector: '!a' } };
+    const statusOf = async (user: string) => (await ask(user, `POST /moments/:moment/${path}`, input)).status;
+    expect([await statusOf('viewer'), await statusOf('reader')]).toEqual([403, 200]);
   });
 
+  test.concurrent.for([
+    { lastChange: true, moment: SECOND, isChanged: true },
+    { lastChange: false, moment: SECOND, isChanged: false },
+    { lastChange: false, moment: FIRST, isChanged: true },
+  ])('only without lastChange does a rollback go to the moment of its address: %j', async (row) => {
+    const input = { select: { key: 'app/plain' }, lastChange: row.lastChange };
+    const asked = { way: 'through restorers', moment: row.moment } as const;
+    const { status, text } = await ask('operator', 'POST /moments/:moment/rollback-plan', input, asked);
+    expect([status, text.includes(VALUES['app/plain']![0])], text).toEqual([200, row.isChanged]);
+  });
+
+  test.for(CASES.filter((one) => !isPlan(one)))('$route $way', expectShown);
+
   test('without a credential for writing, not even an admin changes the cluster', async () => {
-    const writing = gateway.rights.filter(
+    const writing = consoles.directly.gateway.rights.filter(
       ({ method, needs }) => method === 'POST' && ['write', 'admin'].includes(needs),
     );
     expect(writing).toHaveLength(6);
     for (const route of writing.map(({ url }) => `POST ${url.slice(BELOW_CLUSTER.length)}`)) {
-      expect((await ask('admin', route, ROUTES[route]![1]![0]!, READ_ONLY)).text, route).toContain('WRITES_OFF');
+      expect((await ask('admin', route, ROUTES[route]![1]![0]!, { cluster: READ_ONLY })).text, route).toContain(
+        'WRITES_OFF',
+      );
     }
   });
 
@@ -236,6 +208,7 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     await ask('admin', 'POST /live/value-keys', SEARCHES[1]!);
     await ask('admin', 'POST /live/writes', { key: 'app/put', put: { text: MARKS.plain } });
     await ask('admin', 'POST /live/writes', { key: 'app/deleted' });
+    const { gateway, cookies } = consoles.directly;
     const trailOf = async (user: string) =>
       (await gateway.app.inject({ url: '/api/v1/audit', headers: { cookie: cookies.get(user)! } })).body;
     expect(await trailOf('admin')).toContain('"puts":["app/put"],"deletes":[]');
@@ -243,13 +216,18 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     expect(marksIn(await trailOf('admin'))).toEqual([]);
     expect(await trailOf('viewer')).not.toContain('app/put');
   });
-
-  test.for(['plan', 'rollback-plan'])('a %s confirms no guess of a label to a viewer', async (path) => {
-    const input = { select: { namespace: 'shop', selector: '!a' } };
-    const statusOf = async (user: string) => (await ask(user, `POST /moments/:moment/${path}`, input)).status;
-    expect([await statusOf('viewer'), await statusOf('reader')]).toEqual([403, 200]);
-  });
 });
+
+async function inTurnOrAtOnce<Item, Result>(
+  items: readonly Item[],
+  isAtOnce: boolean,
+  work: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  if (isAtOnce) return await Promise.all(items.map(work));
+  const results: Result[] = [];
+  for (const item of items) results.push(await work(item));
+  return results;
+}
 
 function marksIn(text: string): Mark[] {
   const decoded = (text.match(/[\w+/]{16,}/g) ?? []).flatMap((word) => [

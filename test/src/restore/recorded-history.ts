@@ -24,9 +24,9 @@ const CLUSTER_ID = 0xabcdef0123456789n;
 export async function putFull(
   store: LocalStore,
   snapshot: string,
-  options: { etcdVersion: string; codec?: Codec },
+  options: { etcdVersion: string; codec?: Codec; clusterId?: bigint },
 ): Promise<number> {
-  const { codec = 'none', etcdVersion } = options;
+  const { codec = 'none', etcdVersion, clusterId = CLUSTER_ID } = options;
   const plain = await readFile(snapshot);
   const stored = compressBlock(codec, plain);
   using file = BoltFile.open(snapshot);
@@ -44,7 +44,7 @@ export async function putFull(
     compactRevision: info.compactRevision,
     lastRevisionDigest: info.lastRevisionDigest,
     lastRevisionRows: info.lastRevisionRows,
-    clusterId: CLUSTER_ID.toString(16),
+    clusterId: clusterId.toString(16),
     memberId: '1',
     etcdVersion,
     createdAt: at,

@@ -1,6 +1,6 @@
 import { AUDIT_STREAM, connectBus, ensureConsoleTopology, recordAction } from '@etcd-ops/bus';
 import { eventually, NATS_VERSIONS, natsOrSkip } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { BusEndedSessions } from './bus-ended-sessions.ts';
 import { BusUsers } from './bus-users.ts';
 import type { User } from './users.ts';
@@ -30,7 +30,9 @@ test('replicas share users and ended sessions, and record actions', async (conte
   expect(await users[1].find('bob')).toBeUndefined();
   expect(await users[0].remove('艾达 ada')).toBe(true);
   expect(await users[0].remove('艾达 ada')).toBe(false);
-  await eventually(async () => expect(await users[1].find('艾达 ada')).toBeUndefined());
+  // Another replica may miss it for two seconds.
+  using _later = vi.spyOn(performance, 'now').mockReturnValueOnce(performance.now() + 2_000);
+  expect(await users[1].find('艾达 ada')).toBeUndefined();
 
   const ended = opened.use(await BusEndedSessions.open(first));
   await ended.end({ key: 'early', atMs: 1 });
