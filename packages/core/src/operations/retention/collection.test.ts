@@ -1,4 +1,4 @@
-import { mkdtemp, rm, utimes } from 'node:fs/promises';
+import { cp, mkdtemp, rm, utimes } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -24,21 +24,21 @@ let folder = '';
 let stores = 0;
 let store: LocalStore;
 
+/** Stores four fulls, each with a history of five revisions, and contiguous deltas. */
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'collection-'));
+  const filled = new LocalStore(join(folder, 'filled'));
+  for (const revision of [10, 20, 30, 40]) await putFull(filled, { revision, compact: revision - 5 });
+  for (const first of [11, 16, 21, 26, 31, 36, 41]) await putDelta(filled, { first, last: first + 4 });
 });
 afterAll(async () => await rm(folder, { recursive: true, force: true }));
 
-/** Four fulls, each with a history of five revisions, and contiguous deltas. */
-async function fill(target: ObjectStore): Promise<void> {
-  for (const revision of [10, 20, 30, 40]) await putFull(target, { revision, compact: revision - 5 });
-  for (const first of [11, 16, 21, 26, 31, 36, 41]) await putDelta(target, { first, last: first + 4 });
+async function renewStore(): Promise<void> {
+  const directory = join(folder, String(stores++));
+  await cp(join(folder, 'filled'), directory, { recursive: true });
+  store = new LocalStore(directory);
 }
-
-beforeEach(async () => {
-  store = new LocalStore(join(folder, String(stores++)));
-  await fill(store);
-});
+beforeEach(renewStore);
 
 interface RunOptions {
   store?: ObjectStore;
@@ -222,6 +222,22 @@ describe('removal in two phases', () => {
     expect(held.plan).toMatchObject({ revision: 26, full: { revision: 30 }, cutFull: true });
   });
 
+  test.for([10, 13, 23])('all that the restore of revision %i reads stays while its plan is held', async (revision) => {
+    const inventory = await readInventory(store, 'prod');
+    const plan = planRestore(inventory, { kind: 'revision', revision });
+    await using _held = await holdPlan(store, inventory, {
+      plan,
+      purpose: 'restore',
+      exclude: new Set(),
+      isFixed: true,
+    });
+    await run({ graceMs: 0 });
+    expect(await revisions()).toEqual({
+      fulls: [plan.full.revision, ...KEPT.fulls],
+      deltas: [...plan.deltas.map(({ first }) => first), ...KEPT.deltas],
+    });
+  });
+
   test('a store that accepts no hold is no error', async () => {
     const readOnly = new Proxy(store, {
       get: (target, name) =>
@@ -254,8 +270,7 @@ describe('interruptions and refusals', () => {
       const settings = { deltaRetention };
       let finished = false;
       for (let calls = 0; !finished; calls++) {
-        store = new LocalStore(join(folder, `${deltaRetention}-${calls}`));
-        await fill(store);
+        await renewStore();
         let left = calls;
         const dying = withDelete(store, () => (left-- === 0 ? Promise.reject(new Error('killed')) : Promise.resolve()));
         finished = await run({ store: dying, graceMs: 0, settings }).then(
@@ -270,12 +285,14 @@ describe('interruptions and refusals', () => {
         // Never a manifest without data, which would refer to a missing object.
         expect(now.incomplete.filter(({ missing }) => missing === 'data')).toEqual([]);
         // Every range is restorable, and every plan finds all of its objects.
+        const stored: string[] = [];
+        for await (const { key } of store.list('prod/')) stored.push(key);
         for (let revision = 25; revision <= 45; revision++) {
           if (deltaRetention === 'newest-chain' && revision > 30 && revision < 35) continue;
           const { full, deltas } = planRestore(now, { kind: 'revision', revision });
-          for (const key of [full.key, manifestKey(full.key), ...deltas.map((delta) => delta.key)]) {
-            expect(await store.stat(key)).toBeDefined();
-          }
+          expect(stored).toEqual(
+            expect.arrayContaining([full.key, manifestKey(full.key), ...deltas.map(({ key }) => key)]),
+          );
         }
         await run({ laterMs: LATER_MS, settings });
         await run({ laterMs: 3 * LATER_MS, settings });

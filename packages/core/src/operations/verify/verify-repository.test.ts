@@ -5,6 +5,8 @@ import { Scratch } from '../../formats/bolt/testing/scratch.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import { rowsOfHistory, writeModelStore } from '../../formats/mvcc/testing/model-store.ts';
 import { manifestKey } from '../../repository/object-key.ts';
+import { STORED_PLAIN } from '../../repository/packing.ts';
+import { nameOfLeases, putLeases } from '../../repository/stored-leases.ts';
 import { sampleWitness } from '../../repository/testing/proof-samples.ts';
 import { writeWitness } from '../../repository/read-proofs.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
@@ -17,6 +19,7 @@ import type { VerifyReport } from './verify-report.ts';
 const scratch = new Scratch();
 afterAll(() => scratch[Symbol.dispose]());
 const ROWS = rowsOfHistory(Array.from({ length: 60 }, (_, index) => [{ key: `k${index % 7}`, valueBytes: 50 }]));
+const LEASE = { id: 7n, grantedTtlSeconds: 60, askedAtRevision: 61, source: 'ttl' } as const;
 const DAY_MS = 86_400_000;
 
 let repository: TestRepository;
@@ -212,6 +215,15 @@ describe('damage', () => {
     expect(report.verdict).toBe('damaged');
     expect(kinds(report)).toEqual([`damaged ${deltas[3]}`, 'partial what is left']);
     expect(report.restorable).toEqual([expect.objectContaining({ from: 1, to: 51 })]);
+  });
+
+  test('in a lease object', async () => {
+    const object = { clusterId: 1n, timeline: 1, revision: 61, observedMs: 1, records: [LEASE] };
+    const key = nameOfLeases('test', object, STORED_PLAIN);
+    await putLeases(repository.store, key, object, { packing: STORED_PLAIN });
+    expect((await verify()).verdict).toBe('sound');
+    await flip(key);
+    expect(kinds(await verify())).toEqual([`damaged ${key}`]);
   });
 
   test('with another chain around it: everything can still be restored', async () => {
