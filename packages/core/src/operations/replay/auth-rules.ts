@@ -1,4 +1,5 @@
 import type { AuthStore, Permission } from './auth-store.ts';
+import type { Reasons } from './doubts.ts';
 import { covers, mergeSpans, spanOf, type KeySpan } from './key-span.ts';
 import type { Caller } from './raft-request.ts';
 
@@ -12,17 +13,17 @@ const PERMISSION_TYPES: Readonly<Record<Right, readonly number[]>> = { read: [0,
  * range_perm_cache.go.
  */
 export class AuthRules {
-  /** While this is set, everything is allowed, and it counts what would have been refused. */
-  waived: number | undefined;
-  /** Counts the permitted ranges that end before they begin. etcd refuses some of those, by the shape of its interval tree. */
-  reversedRanges = 0;
+  /** While this is set, everything is allowed, and what would have been refused is a reason for doubt. */
+  isWaived = false;
   readonly #store: AuthStore;
+  readonly #reasons: Reasons;
   /** The key ranges of each right and user, as of `#cachedRevision`. */
   readonly #spans = new Map<string, KeySpan[]>();
   #cachedRevision = 0;
 
-  constructor(store: AuthStore) {
+  constructor(store: AuthStore, reasons: Reasons = new Set()) {
     this.#store = store;
+    this.#reasons = reasons;
   }
 
   isRoot({ user }: Caller): boolean {
@@ -37,14 +38,14 @@ export class AuthRules {
     // For a range that ends before it begins, etcd's interval tree finds at most the permissions for its key.
     const isEmpty = rangeEnd !== '\0' && rangeEnd <= key;
     if (!this.#permits(caller, right, spanOf(key, isEmpty ? '' : rangeEnd))) return this.#waive();
-    if (isEmpty && rangeEnd !== '' && !this.isRoot(caller)) this.reversedRanges++;
+    // etcd refuses some of those ranges, by the shape of that tree.
+    if (isEmpty && rangeEnd !== '' && !this.isRoot(caller)) this.#reasons.add('reversedRange');
     return true;
   }
 
   #waive(): boolean {
-    if (this.waived === undefined) return false;
-    this.waived++;
-    return true;
+    if (this.isWaived) this.#reasons.add('duringAlarm');
+    return this.isWaived;
   }
 
   #permits(caller: Caller, right: Right, span: KeySpan): boolean {

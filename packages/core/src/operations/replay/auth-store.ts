@@ -3,6 +3,7 @@ import { ProtoWriter } from '../../formats/datadir/proto-writer.ts';
 import type { BucketEntry } from '../../formats/datadir/store-buckets.ts';
 import { ProtoScanner } from '../../formats/mvcc/key-value.ts';
 import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
+import type { Reasons } from './doubts.ts';
 import { bytesOf, latin1, numbersOf } from './raft-request.ts';
 
 /** Names and keys are latin1 strings, which sort like their bytes. */
@@ -50,8 +51,6 @@ export class AuthStore {
   isEnabled = false;
   /** etcd raises it with every change except `auth enable`. */
   revision = 1;
-  /** Counts the grants that replace a permission or add a second one, depending on an order that is unknown. */
-  uncertainGrants = 0;
   readonly #users = new Map<string, User>();
   readonly #roles = new Map<string, Permission[]>();
   /** The roles whose permissions etcd may keep in another order. */
@@ -92,7 +91,7 @@ export class AuthStore {
   }
 
   /** Applies a request of an authorised caller. Returns false if etcd refuses or ignores it. */
-  apply(field: number, body: Uint8Array): boolean {
+  apply({ field, body }: { field: number; body: Uint8Array }, reasons: Reasons): boolean {
     if (field === FIELDS.enable) {
       if (this.isEnabled || !this.hasRootRole(ROOT)) return false;
       this.isEnabled = true;
@@ -104,7 +103,7 @@ export class AuthStore {
         ? this.#disable()
         : field < FIELDS.addRole
           ? this.#changeUser(field, fields)
-          : this.#changeRole(field, fields);
+          : this.#changeRole(field, fields, reasons);
     if (isChanged) this.revision++;
     return isChanged;
   }
@@ -159,7 +158,7 @@ export class AuthStore {
     }
   }
 
-  #changeRole(field: number, fields: Record<number, Uint8Array>): boolean {
+  #changeRole(field: number, fields: Record<number, Uint8Array>, reasons: Reasons): boolean {
     const name = latin1(fields[1]);
     const permissions = this.#roles.get(name);
     if (permissions === undefined) {
@@ -174,7 +173,7 @@ export class AuthStore {
         this.#unordered.delete(name);
         return this.#roles.delete(name);
       case FIELDS.grantPermission:
-        return fields[2] !== undefined && this.#grant(name, permissions, decodePermission(fields[2]));
+        return fields[2] !== undefined && this.#grant(name, permissions, decodePermission(fields[2]), reasons);
       case FIELDS.revokePermission: {
         const left = permissions.filter((one) => one.key !== latin1(fields[2]) || one.rangeEnd !== latin1(fields[3]));
         this.#roles.set(name, left);
@@ -186,12 +185,12 @@ export class AuthStore {
   }
 
   /** etcd replaces a permission only if it is the first one with its key, and otherwise adds a second one. */
-  #grant(role: string, permissions: Permission[], granted: Permission): boolean {
+  #grant(role: string, permissions: Permission[], granted: Permission, reasons: Reasons): boolean {
     const { key, rangeEnd } = granted;
     if (key === '' || (rangeEnd !== '' && rangeEnd !== '\0' && rangeEnd <= key)) return false;
     const ofKey = permissions.filter((one) => one.key === key);
     const outcomes = new Set(ofKey.map((one) => (one.rangeEnd === rangeEnd ? one.type : 'added')));
-    if (this.#unordered.has(role) && outcomes.size > 1) this.uncertainGrants++;
+    if (this.#unordered.has(role) && outcomes.size > 1) reasons.add('repeatedGrant');
     if (ofKey[0]?.rangeEnd === rangeEnd) ofKey[0].type = granted.type;
     else {
       permissions.splice(permissions.findLastIndex((one) => one.key <= key) + 1, 0, granted);

@@ -16,6 +16,9 @@ export interface Doubts {
   unknownUsers?: number;
 }
 
+/** The reasons for doubt that one request has given so far. */
+export type Reasons = Set<keyof Doubts>;
+
 export function addDoubts(sum: Doubts, more: Doubts): void {
   for (const [reason, count] of Object.entries(more) as [keyof Doubts, number][]) {
     if (count > 0) sum[reason] = (sum[reason] ?? 0) + count;

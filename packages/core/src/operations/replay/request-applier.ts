@@ -5,7 +5,7 @@ import type { StoreInfo } from '../../formats/mvcc/store-info.ts';
 import { Alarms, CORRUPT, NO_SPACE } from './alarms.ts';
 import { AuthRules } from './auth-rules.ts';
 import type { AuthStore } from './auth-store.ts';
-import { addDoubts, type Doubts } from './doubts.ts';
+import { addDoubts, type Doubts, type Reasons } from './doubts.ts';
 import { spanOf } from './key-span.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Caller, Compare, DeleteOp, PutOp, RaftRequest, RangeOp, RequestOp, TxnOp } from './raft-request.ts';
@@ -45,6 +45,8 @@ export class RequestApplier {
   compactRevision: Revision;
   /** Number of rows in the revision being written. */
   #changes = 0;
+  /** Of the request being applied. They count as doubts only if it changes something. */
+  readonly #reasons: Reasons = new Set();
   readonly #leases: Set<bigint>;
   readonly #keyspace: Keyspace;
   readonly #auth: AuthStore;
@@ -60,7 +62,7 @@ export class RequestApplier {
     this.#leases = new Set(leases);
     this.#keyspace = keyspace;
     this.#auth = auth;
-    this.#rules = new AuthRules(auth);
+    this.#rules = new AuthRules(auth, this.#reasons);
     this.#onRow = onRow;
   }
 
@@ -74,13 +76,12 @@ export class RequestApplier {
     if (caller.authRevision > this.#auth.revision) addDoubts(this.doubts, { unknownUsers: 1 });
     if (request.kind === 'alarm') return this.alarms.apply(request, this.#checks.certain.despiteAlarms);
     const effects = this.#effects;
-    this.#rules.waived = this.alarms.skipsPermissions && !this.#checks.certain.rightsInAlarm ? 0 : undefined;
-    this.#rules.reversedRanges = 0;
+    this.#rules.isWaived = this.alarms.skipsPermissions && !this.#checks.certain.rightsInAlarm;
+    this.#reasons.clear();
+    if (this.alarms.skipsAnAlarm) this.#reasons.add('duringAlarm');
     this.#carryOut(request);
     if (this.#effects === effects) return;
-    const isUnchecked = this.alarms.skipsAnAlarm || (this.#rules.waived ?? 0) > 0;
-    if (isUnchecked) addDoubts(this.doubts, { duringAlarm: 1 });
-    if (this.#rules.reversedRanges > 0) addDoubts(this.doubts, { reversedRange: 1 });
+    for (const reason of this.#reasons) addDoubts(this.doubts, { [reason]: 1 });
   }
 
   /** Rises with every request that changes keys, leases or users. */
@@ -91,9 +92,7 @@ export class RequestApplier {
   #carryOut(request: Exclude<RaftRequest, { kind: 'alarm' }>): void {
     const { caller } = request;
     if (request.kind === 'auth') {
-      const { uncertainGrants } = this.#auth;
-      if (this.#rules.mayAdminister(caller) && this.#auth.apply(request.field, request.body)) this.authChanges++;
-      addDoubts(this.doubts, { repeatedGrant: this.#auth.uncertainGrants - uncertainGrants });
+      if (this.#rules.mayAdminister(caller) && this.#auth.apply(request, this.#reasons)) this.authChanges++;
       return;
     }
     if (this.alarms.enforces(CORRUPT)) return;
@@ -137,12 +136,11 @@ export class RequestApplier {
       if (elsewhere?.some(isWrite) === true) addDoubts(this.doubts, { failedRead: 1 });
       return;
     }
-    const isInDoubt = this.#refuses(caller, txn, possible);
+    if (this.#refuses(caller, txn, possible)) this.#reasons.add('patchRelease');
     for (const op of chosen) {
       if (op.kind === 'put') this.#put(op);
       else if (op.kind === 'delete') this.#delete(op);
     }
-    if (isInDoubt && this.#changes > 0) addDoubts(this.doubts, { patchRelease: 1 });
   }
 
   /** Returns the operations to carry out, or undefined if etcd refuses. All comparisons and checks use the state before the transaction. */
