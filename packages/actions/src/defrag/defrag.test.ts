@@ -1,0 +1,67 @@
+import { EtcdOpsError, systemClock } from '@etcd-ops/core';
+import { createLogger } from '@etcd-ops/service-kit';
+import { expect, test } from 'vitest';
+import { before, MIB, ModelEtcd, outcomeOf, type Course } from '../members/testing/model-etcd.ts';
+import { defragCluster, type DefragOptions } from './defrag.ts';
+
+const loose = { dbBytes: 50 * MIB };
+const THREE = [loose, loose, loose];
+const IN_TURN = 'defragment m2, defragment m3, lead m2, defragment m1';
+const logger = createLogger({ level: 'silent', name: 'test' });
+
+function defragment(etcd: ModelEtcd, options: Partial<DefragOptions> = {}) {
+  const { access, signal } = etcd.context;
+  const limits = { reclaimBytesMin: 10 * MIB, reclaimRatioMin: 0.2, lagEntriesMax: 1_000 };
+  const timeouts = { defragTimeoutMs: 1_000, recoveryTimeoutMs: 10_000, requestTimeoutMs: 1_000 };
+  return defragCluster(access, { limits, ...timeouts, clock: systemClock, logger, signal, ...options });
+}
+
+const COURSES: Record<string, Course> = {
+  'one member pauses at a time, and no leader': [THREE, IN_TURN, 'done'],
+  'a member without free pages is left alone': [[{}, loose, {}], 'defragment m2', 'done'],
+  'none pauses while another is away': [[loose, loose, { state: 'hidden' }], '', 'DEFRAG_REFUSED'],
+  'a member that has to catch up is awaited': [
+    THREE,
+    IN_TURN,
+    'done',
+    before('defragment m2', (etcd) => {
+      etcd.member(2).lag = 2_000;
+      etcd.onSleep = () => (etcd.member(2).lag = 0);
+    }),
+  ],
+  'a member that does not return ends the run': [
+    THREE,
+    'defragment m2',
+    'DEFRAG_REFUSED',
+    before('defragment m2', (etcd) => (etcd.member(2).state = 'lost')),
+  ],
+  'a defragmentation that fails ends the run': [
+    THREE,
+    '',
+    'ETCD_TIMEOUT',
+    before('defragment m2', () => {
+      throw new EtcdOpsError('ETCD_TIMEOUT', { message: 'slow' });
+    }),
+  ],
+};
+
+test.for(Object.entries(COURSES))('%s', async ([, [members, calls, outcome, event]]) => {
+  using etcd = new ModelEtcd(members);
+  event?.(etcd);
+  const found = await outcomeOf(() => defragment(etcd));
+  expect([etcd.calls.join(', '), found]).toEqual([calls, outcome]);
+});
+
+test('no member is begun after the window, or after a cancellation', async () => {
+  using etcd = new ModelEtcd(THREE);
+  const stop = new AbortController();
+  before('defragment', () => stop.abort())(etcd);
+  expect(await outcomeOf(() => defragment(etcd, { signal: stop.signal }))).toBe('CANCELLED');
+  before('defragment', () => systemClock.sleep(5_000))(etcd);
+  const { members, reclaimedBytes } = await defragment(etcd, { startBeforeMs: systemClock.now() + 5_000 });
+  expect(etcd.calls).toEqual(['defragment m2', 'defragment m3']);
+  expect([members.map(({ outcome }) => outcome), reclaimedBytes]).toEqual([
+    ['defragmented', 'left-alone', 'left-alone'],
+    49 * MIB,
+  ]);
+});

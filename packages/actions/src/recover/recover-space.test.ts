@@ -1,0 +1,62 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { expect, test } from 'vitest';
+import { before, MIB, ModelEtcd, outcomeOf, type Course } from '../members/testing/model-etcd.ts';
+import { applySpaceRecovery, planSpaceRecovery } from './recover-space.ts';
+
+const full = { dbBytes: 100 * MIB, dbInUseBytes: 50 * MIB };
+const FULL = [full, full, full];
+const IN_TURN = 'defragment m2, defragment m3, lead m2, defragment m1';
+
+const COURSES: Record<string, Course> = {
+  'history goes after its backup, and the leader pauses last': [
+    FULL,
+    `backup, compact 100, ${IN_TURN}, disarm NOSPACE, write`,
+    'done',
+  ],
+  'history that is not captured stays': [
+    [full],
+    'backup, compact 70, defragment m1, disarm NOSPACE, write',
+    'done',
+    (etcd) => (etcd.captured = 70),
+  ],
+  'history that is newer than the full stays': [
+    [full],
+    'backup, compact 100, defragment m1, disarm NOSPACE, write',
+    'done',
+    (etcd) => (etcd.captured = 130),
+  ],
+  'nothing is compacted without a backup': [
+    FULL,
+    '',
+    'STORE_FAILED',
+    before('backup', () => {
+      throw new EtcdOpsError('STORE_FAILED', { message: 'down' });
+    }),
+  ],
+  'a compaction that fails is no success': [
+    FULL,
+    'backup',
+    'ETCD_TIMEOUT',
+    before('compact', () => {
+      throw new EtcdOpsError('ETCD_TIMEOUT', { message: 'slow' });
+    }),
+  ],
+  'members that differ keep their history': [[full, full, { ...full, data: 2 }], '', 'DEFRAG_REFUSED'],
+  'small files only need their alarm ended': [[{}], 'disarm NOSPACE, write', 'done'],
+  'the alarm stays where live keys fill the database': [
+    [full],
+    'backup, compact 100, defragment m1',
+    'DEFRAG_REFUSED',
+    (etcd) => (etcd.liveBytes = 99 * MIB),
+  ],
+};
+
+test.for(Object.entries(COURSES))('%s', async ([, [members, calls, outcome, event]]) => {
+  using etcd = new ModelEtcd(members);
+  etcd.alarms.push({ memberId: 1n, kind: 'NOSPACE' });
+  event?.(etcd);
+  const { context } = etcd;
+  const found = await outcomeOf(async () => applySpaceRecovery(await planSpaceRecovery({}, context), context));
+  // Of the compactions that reach each member in turn, the last one counts.
+  expect([etcd.calls.join(', ').replaceAll(/compact \d+, (?=compact)/g, ''), found]).toEqual([calls, outcome]);
+});
