@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, promises, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { inspectDataDir } from './inspect-data-dir.ts';
 import { moveAside } from './move-aside.ts';
 
@@ -25,6 +26,29 @@ test('a directory can be renamed twice in one second, and moved back', async () 
   expect(second.to).toBe(`${path}.broken-20261120T060000Z-1`);
   await first.undo();
   expect(readdirSync(path)).toEqual(['first']);
+});
+
+test.for([
+  ['member', ['member'], ['lost+found', 'notes']],
+  ['wal', ['0.wal', '1.tmp'], ['lost+found', 'wal.broken-20250101T000000Z']],
+] as const)('of a mounted volume, only the %s moves aside, and back', async ([what, moved, kept]) => {
+  const { rename } = promises;
+  const busy = Object.assign(new Error('it is mounted'), { code: 'EBUSY' });
+  const spy = vi
+    .spyOn(promises, 'rename')
+    .mockImplementation((from, to) => (from === directory ? Promise.reject(busy) : rename(from, to)));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+  for (const name of [...moved, ...kept]) mkdirSync(join(directory, name));
+
+  const aside = await moveAside(directory, { what, stamp: '20261120T060000Z' });
+  expect(readdirSync(directory)).toEqual([...kept, `${what}.broken-20261120T060000Z`].toSorted());
+  expect(readdirSync(aside.to)).toEqual(what === 'wal' ? moved : []);
+  await aside.undo();
+  expect(readdirSync(directory)).toEqual(expect.arrayContaining([...moved, ...kept]));
 });
 
 test('classifies directories without opening a file', async () => {

@@ -173,15 +173,15 @@ test('nothing is written outside of the directory', async () => {
     content: Buffer.from('x'),
     ...more,
   });
-  const link = { type: 'symlink', target: Buffer.from(join(home, 'outside')) } as const;
-  await mkdir(join(home, 'outside'));
+  const link = { type: 'symlink', target: Buffer.from(join(home, 'to-outside')) } as const;
+  await mkdir(join(home, 'to-outside'));
   await mkdir(join(home, 'to'));
-  await symlink(join(home, 'outside'), join(home, 'to/way'));
+  await symlink(join(home, 'to-outside'), join(home, 'to/way'));
   const directory = join(home, 'to');
   await expect(writeHostFiles([file('way/x')], { directory })).rejects.toMatchObject({ code: 'TARGET_REFUSED' });
   await writeHostFiles([file('new', link), file('own/x')], { directory });
   expect((await lstat(join(home, 'to/own/x'))).mode & 0o7777).toBe(0o755);
-  expect(await readdir(join(home, 'outside'))).toEqual([]);
+  expect(await readdir(join(home, 'to-outside'))).toEqual([]);
 
   type Headers = Parameters<Pack['entry']>[0];
   const archive = async (...headers: Headers[]): Promise<Buffer> => {

@@ -14,6 +14,7 @@ import { encodeManifest, type FullManifest } from '../../../repository/full-mani
 import type { Inventory } from '../../../repository/inventory.ts';
 import { readInventory } from '../../../repository/read-inventory.ts';
 import { deltaKey, fullKey, manifestKey } from '../../../repository/object-key.ts';
+import { encodeWriter, writerKey, type WriterRecord } from '../../../repository/writer-record.ts';
 import { LocalStore } from '../../../storage/local/local-store.ts';
 
 const CLUSTER = 'test';
@@ -49,6 +50,8 @@ export class TestRepository {
       runBytes?: number;
       /** Marks it as a full of a version that records facts. */
       member?: FullManifest['member'];
+      /** Further fields of its manifest. */
+      manifest?: Partial<FullManifest>;
     } = {},
   ): Promise<string> {
     const { timeline = 1, etcdVersion = '3.5.16', createdAtMs = CREATED_MS, cause = 'test' } = options;
@@ -87,6 +90,7 @@ export class TestRepository {
       plainSha256: sha256,
       storedBytes: bytes.length,
       storedSha256: sha256,
+      ...options.manifest,
     });
     await this.store.put(manifestKey(key), manifest);
     return key;
@@ -128,6 +132,25 @@ export class TestRepository {
       samples: samples.map((sample) => ({ ...sample, at: new Date(CREATED_MS + sample.revision).toISOString() })),
     });
     await this.store.put(key, body);
+  }
+
+  /** Records a daemon that backs up the first timeline now. */
+  async addWriter(fields: Pick<WriterRecord, 'host' | 'endpoints'> & Partial<WriterRecord>): Promise<void> {
+    const now = new Date().toISOString();
+    const record: WriterRecord = {
+      version: 1,
+      kind: 'writer',
+      cluster: CLUSTER,
+      writer: '0'.repeat(16),
+      state: 'writes',
+      clusterId: '1',
+      timeline: 1,
+      since: now,
+      seenAt: now,
+      ttlMs: 86_400_000,
+      ...fields,
+    };
+    await this.store.put(writerKey(record), encodeWriter(record));
   }
 
   async inventory(): Promise<Inventory> {

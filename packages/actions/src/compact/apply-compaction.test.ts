@@ -1,0 +1,56 @@
+import { readInventory, type Inventory } from '@etcd-ops/core';
+import { tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { filesOf, sampleBackups, type SampleBackups } from '../restore/testing/sample-backups.ts';
+import { applyCompaction } from './apply-compaction.ts';
+import { planCompaction } from './compact-plan.ts';
+import type { CompactRequest } from './compact-request.ts';
+
+async function compact({ store, inventory }: SampleBackups, request: CompactRequest, scratchRoot: string) {
+  const context = { store, inventory, identities: undefined, signal: new AbortController().signal };
+  const plan = await planCompaction(request, { ...context, nowMs: Date.now() });
+  const packing = { codec: 'none' } as const;
+  return await applyCompaction(plan, { ...context, packing, scratchRoot, startedMs: 0, onProgress: () => undefined });
+}
+
+test('each compaction adds a full of the newest revision with the wanted history, and changes no object', async () => {
+  await using scratch = tempDir();
+  const backups = await sampleBackups(scratch.file('backups'));
+  const before = filesOf(scratch.file('backups'));
+  const next = async (request: CompactRequest) => {
+    const inventory = await readInventory(backups.store, 'test');
+    return await compact({ ...backups, inventory }, request, scratch.path);
+  };
+  expect(await next({})).toMatchObject({ revision: 5, compactRevision: 5, deltas: 1 });
+  await expect(next({})).rejects.toMatchObject({ code: 'NOTHING_TO_DO' });
+  await expect(next({ revision: 6 })).rejects.toMatchObject({ code: 'REVISION_NOT_RESTORABLE' });
+  // The newest full lacks that history, so the one before it is the base.
+  expect(await next({ keepHistory: '1' })).toMatchObject({ revision: 5, compactRevision: 4, deltas: 1 });
+  expect(filesOf(scratch.file('backups'))).toMatchObject(before);
+  const { fulls } = (await readInventory(backups.store, 'test')).timelines[0]!;
+  expect(fulls.map(({ manifest }) => `${manifest.cause} ${manifest.clusterId}`)).toEqual([
+    'test 1',
+    'compact 1',
+    'compact 1',
+  ]);
+});
+
+const SPOILERS: Record<string, [code: string, spoil: (inventory: Inventory) => unknown]> = {
+  'an encrypted full': [
+    'USAGE',
+    ({ timelines }) => (timelines[0]!.fulls[0]!.manifest.encryption = { format: 'age', recipients: ['a'] }),
+  ],
+  'an encrypted delta': ['USAGE', ({ timelines }) => Object.assign(timelines[0]!.deltas[0]!, { encryption: 'age' })],
+  'a delta in doubt': [
+    'PROOF_FAILED',
+    (inventory) =>
+      Object.assign(inventory, { doubts: [{ key: inventory.timelines[0]!.deltas[0]!.key, reason: 'it differs' }] }),
+  ],
+};
+
+test.for(Object.entries(SPOILERS))('no plain full is made of %s', async ([, [code, spoil]]) => {
+  await using scratch = tempDir();
+  const backups = await sampleBackups(scratch.file('backups'));
+  spoil(backups.inventory);
+  await expect(compact(backups, {}, scratch.path)).rejects.toMatchObject({ code });
+});

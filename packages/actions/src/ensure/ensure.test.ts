@@ -1,0 +1,117 @@
+import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
+import { tempDir } from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import {
+  databaseOf,
+  filesOf,
+  historyOf,
+  sampleBackups,
+  sampleDataDir,
+  type SampleBackups,
+} from '../restore/testing/sample-backups.ts';
+import { applyEnsure } from './apply-ensure.ts';
+import type { EnsureRequest } from './ensure-request.ts';
+import { planEnsure } from './plan-ensure.ts';
+
+const ALONE = 'm1=http://m1.invalid:2380';
+/** Nothing is dialled for this scheme. */
+const SEVERAL = { initialCluster: `${ALONE},m2=unix://m2.invalid:2380` };
+const scratch = tempDir();
+const stores = new Map<string, SampleBackups>();
+
+beforeAll(async () => {
+  for (const kind of ['sound', 'a gap', 'a loss', 'none', 'damaged', 'in use'] as const) {
+    stores.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
+  }
+  for (const history of ['a', 'X', 'abc', 'abcdef', 'abXdef']) await sampleDataDir(scratch.file(history), history);
+  await sampleDataDir(scratch.file('foreign'), 'a', { clusterId: 7n });
+});
+afterAll(() => scratch.remove());
+
+/** The directory is a history, and what has happened to it. */
+type Row = [directory: string, backups: string, request: Partial<EnsureRequest>, outcome: string];
+
+const ROWS: Row[] = [
+  ['missing', 'sound', {}, 'restored abcd'],
+  ['missing', 'sound', { revision: 4 }, 'restored abc'],
+  ['missing', 'sound', { initialClusterState: 'existing' }, 'joins'],
+  ['missing', 'none', {}, 'NO_BACKUP'],
+  ['missing', 'none', { allowNew: true }, 'new'],
+  ['missing', 'down', { allowNew: true }, 'STORE_UNREACHABLE'],
+  ['missing', 'a gap', {}, 'NEWEST_NOT_RESTORABLE'],
+  ['missing', 'a gap', { allowOlder: true }, 'restored abcd'],
+  ['missing', 'a loss', {}, 'LOSS_OPEN'],
+  ['missing', 'a loss', { timeline: 1 }, 'restored abcd'],
+  ['missing', 'in use', {}, 'BACKUP_OF_OTHERS'],
+  ['missing', 'in use', { allowOtherCluster: true }, 'restored abcd'],
+  ['missing', 'sound', SEVERAL, 'MEMBER_ALONE'],
+  ['missing', 'sound', { ...SEVERAL, revision: 4 }, 'MEMBER_ALONE'],
+  ['missing', 'sound', { ...SEVERAL, allMembersLost: true }, 'MEMBER_ALONE'],
+  ['missing', 'sound', { ...SEVERAL, allMembersLost: true, revision: 4 }, 'restored abc'],
+  ['abcdef', 'sound', {}, 'left'],
+  ['abcdef', 'down', {}, 'left'],
+  ['abc', 'sound', {}, 'left'],
+  ['a', 'sound', {}, 'restored abcd'],
+  ['X', 'sound', {}, 'left'],
+  ['a', 'damaged', {}, 'BOLT_DAMAGED'],
+  ['foreign', 'sound', {}, 'DATA_DIR_FOREIGN'],
+  ['foreign, spoilt', 'sound', {}, 'DATA_DIR_FOREIGN'],
+  ['abcdef, spoilt', 'sound', { initialClusterState: 'existing' }, 'restored abcd'],
+  ['abcdef, spoilt', 'down', {}, 'STORE_UNREACHABLE'],
+  ['abcdef, spoilt', 'none', { allowNew: true }, 'DATA_DIR_BROKEN'],
+  ['abcdef, without its log', 'sound', {}, 'restored abcdef'],
+  ['abcdef, without its log', 'sound', { revision: 4 }, 'restored abc'],
+  ['abcdef, without its log', 'sound', SEVERAL, 'MEMBER_ALONE'],
+  ['abcdef, without its log', 'none', {}, 'restored abcdef'],
+  ['abcdef, without its log', 'a gap', {}, 'NEWEST_NOT_RESTORABLE'],
+  ['abXdef, without its log', 'sound', {}, 'restored abcd'],
+  ['abc, without its log', 'sound', {}, 'restored abcd'],
+];
+
+async function ensure(backups: string, request: Partial<EnsureRequest>) {
+  const context = {
+    clusterName: 'test',
+    signal: new AbortController().signal,
+    openBackups: async () =>
+      stores.get(backups) ?? Promise.reject(new EtcdOpsError('STORE_UNREACHABLE', { message: 'down' })),
+  };
+  await using plan = await planEnsure(
+    { name: 'm1', initialCluster: ALONE, initialClusterToken: 'new', ...request },
+    context,
+  );
+  return await applyEnsure(plan, context);
+}
+
+test.for(ROWS)('a directory (%s) beside backups (%s) with %j: %s, and no old file is lost', async (row) => {
+  const [directory, backups, request, outcome] = row;
+  await using volume = tempDir();
+  const dataDir = volume.file('data');
+  const [history, damage] = directory.split(', ');
+  if (history !== 'missing') cpSync(scratch.file(history!), dataDir, { recursive: true });
+  if (damage === 'spoilt') writeFileSync(databaseOf(dataDir), Buffer.alloc(16_384, 1));
+  if (damage === 'without its log') rmSync(join(dataDir, 'member', 'wal'), { recursive: true });
+  const old = existsSync(dataDir) ? filesOf(dataDir) : undefined;
+
+  const ensured = await orError(() => ensure(backups, { ...request, dataDir }));
+  const action = isEtcdOpsError(ensured) ? ensured.code : ensured.action;
+  expect(action === 'restored' ? `restored ${historyOf(dataDir)}` : action).toBe(outcome);
+  const [kept] = isEtcdOpsError(ensured) || action !== 'restored' ? [dataDir] : ensured.movedTo;
+  expect(kept !== undefined && existsSync(kept) ? filesOf(kept) : undefined).toEqual(old);
+});
+
+test('a separate log moves aside with its data, and back with it', async () => {
+  await using volume = tempDir();
+  const [dataDir, walDir] = [volume.file('data'), volume.file('log')];
+  cpSync(scratch.file('a', 'member', 'snap'), join(dataDir, 'member', 'snap'), { recursive: true });
+  cpSync(scratch.file('a', 'member', 'wal'), walDir, { recursive: true });
+  const [all, old] = [filesOf(volume.path), [dataDir, walDir].map(filesOf)];
+  await expect(ensure('damaged', { dataDir, walDir })).rejects.toMatchObject({ code: 'BOLT_DAMAGED' });
+  expect(filesOf(volume.path)).toEqual(all);
+  expect((await ensure('sound', { dataDir, walDir })).movedTo.map(filesOf)).toEqual(old);
+  expect(await ensure('sound', { dataDir, walDir })).toMatchObject({
+    action: 'left',
+    state: { facts: { revision: 5 } },
+  });
+});

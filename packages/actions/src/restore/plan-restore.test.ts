@@ -1,0 +1,56 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { BoltFile, isEtcdOpsError, orError, parseInitialCluster, readStoreInfo } from '@etcd-ops/core';
+import { tempDir } from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { applyClusterRestore, applyRestoreToFile } from './apply-restore.ts';
+import { planClusterRestore } from './plan-restore.ts';
+import type { RestoreBackups, WantedRestore } from './restore-request.ts';
+import { databaseOf, historyOf, sampleBackups } from './testing/sample-backups.ts';
+
+const scratch = tempDir();
+const sources = new Map<string, RestoreBackups>();
+const latest = { to: { kind: 'latest' } } as const;
+
+beforeAll(async () => {
+  for (const kind of ['sound', 'a gap', 'a loss'] as const) {
+    sources.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
+  }
+  await using planned = await planClusterRestore(latest, { backups: sources.get('sound')! });
+  await applyRestoreToFile(planned, scratch.file('a file'));
+  const bytes = readFileSync(scratch.file('a file'));
+  writeFileSync(scratch.file('a file without a hash'), bytes.subarray(0, -32));
+  writeFileSync(scratch.file('a file with another hash'), bytes.fill(0, bytes.length - 32));
+});
+afterAll(() => scratch.remove());
+
+test.for<[source: string, Partial<WantedRestore>, outcome: string]>([
+  ['sound', { bumpRevision: 100, markCompacted: true }, 'abcd, compacted at 105'],
+  ['sound', { bumpRevision: 100 }, 'USAGE'],
+  ['sound', { onlyPrefix: ['b'] }, 'b, compacted at 5'],
+  ['sound', { onlyPrefix: ['b', ''] }, 'USAGE'],
+  ['a gap', {}, 'NEWEST_NOT_RESTORABLE'],
+  ['a gap', { allowOlder: true }, 'abcd'],
+  ['a loss', {}, 'LOSS_OPEN'],
+  ['a loss', { to: { kind: 'latest', timeline: 1 } }, 'abcd'],
+  ['a loss', { to: { kind: 'revision', revision: 2, timeline: 1 } }, 'a'],
+  ['a file', { to: { kind: 'revision', revision: 4 } }, 'abc'],
+  ['a file', { to: { kind: 'revision', revision: 6 } }, 'REVISION_NOT_RESTORABLE'],
+  ['a file', { to: { kind: 'time', timeMs: 1 } }, 'USAGE'],
+  ['a file', { safeBump: true }, 'USAGE'],
+  ['a file with another hash', {}, 'SNAPSHOT_HASH_MISMATCH'],
+  ['a file without a hash', {}, 'SNAPSHOT_HASH_MISMATCH'],
+  ['a file without a hash', { skipHashCheck: true }, 'abcd'],
+])('a restore (%s) with %j gives %s', async ([source, wanted, outcome]) => {
+  await using volume = tempDir();
+  const dataDir = volume.file('data');
+  const backups = sources.get(source) ?? { kind: 'file', path: scratch.file(source) };
+  const failure = await orError(async () => {
+    await using planned = await planClusterRestore({ ...latest, ...wanted }, { backups });
+    const initialCluster = parseInitialCluster('m1=http://m1.invalid:2380');
+    await applyClusterRestore(planned, { dataDirs: [{ member: 'm1', dataDir }], initialCluster, token: 'new' });
+  });
+  if (isEtcdOpsError(failure)) return expect([failure.code, existsSync(dataDir)]).toEqual([outcome, false]);
+  using file = BoltFile.open(databaseOf(dataDir));
+  const { compactRevision } = readStoreInfo(file);
+  expect(historyOf(dataDir) + (compactRevision > 0 ? `, compacted at ${compactRevision}` : '')).toBe(outcome);
+});
