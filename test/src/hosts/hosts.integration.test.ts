@@ -1,4 +1,4 @@
-import { cpSync } from 'node:fs';
+import { cpSync, globSync } from 'node:fs';
 import { missingHostPrograms } from '@etcd-ops/actions/hosts/testing';
 import { missingServers, skipFor } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
@@ -25,6 +25,24 @@ describe(
       const members = await askMember(first.endpoint, (member) => member.memberList());
       expect(members.map(({ isLearner }) => isLearner)).toEqual([false, false, false]);
       await expect(cluster.recover('undo')).rejects.toThrow('has joined since');
+    });
+
+    test('keeps a snapshot until a replacement ends, and moves the data of its member alone', async () => {
+      await using cluster = await startFolderCluster(3);
+      const hostsWith = (pattern: (host: (typeof cluster.hosts)[number]) => string) =>
+        cluster.hosts.filter((host) => globSync(pattern(host)).length > 0).map(({ name }) => name);
+      const remains = () => ({
+        snapshot: hostsWith(({ shell }) => `${shell.root}/var/lib/*/before-member.db`),
+        setAside: hostsWith(({ dataDir }) => `${dataDir}/member.lost-*`),
+      });
+      await cluster.hosts[1]!.systemctl('stop');
+      await expect(cluster.replace('m3')).rejects.toMatchObject({ code: 'NOTHING_TO_DO' });
+
+      await expect(cluster.replace('m2', 'moving its old data')).rejects.toThrow('interrupted');
+      expect(remains()).toEqual({ snapshot: ['m1'], setAside: [] });
+      expect(await cluster.replace('m2')).toMatchObject({ isPlan: false, steps: ['start', 'promote'] });
+      expect(remains()).toEqual({ snapshot: [], setAside: ['m2'] });
+      expect(await cluster.values()).toEqual(['stored', 'stored', 'stored']);
     });
 
     test('keeps the newest state when its only disk is lost in the middle, and no backup has seen it', async () => {

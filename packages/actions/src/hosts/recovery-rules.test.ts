@@ -374,6 +374,13 @@ test('a host that no list has is not replaced while it holds another cluster', a
   await expect(replaced).rejects.toMatchObject({ code: 'DATA_DIR_FOREIGN' });
 });
 
+test('a name that no list has replaces no other member', async () => {
+  startHosts();
+  const connect = () => Promise.reject(new EtcdOpsError('HOST_UNREACHABLE', { message: 'unknown' }));
+  const replaced = planReplacement({ ...REQUEST, members: ['m'], hash: 'auto' }, { ...context, connect });
+  await expect(replaced).rejects.toThrow('There is no member m;');
+});
+
 test('no member that is to be replaced counts as sound', async () => {
   const [first, , third] = startHosts();
   // An interrupted call has added the third member, and has not started it.

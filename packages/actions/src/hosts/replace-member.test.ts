@@ -1,0 +1,56 @@
+import { globSync, readFileSync } from 'node:fs';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { skipFor, tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { ModelEtcd } from '../members/testing/model-etcd.ts';
+import { SNAPSHOT_FILE } from './host-record.ts';
+import type { HostsContext } from './hosts-request.ts';
+import { applyReplacement, planReplacement } from './replace-member.ts';
+import { missingHostPrograms } from './testing/folder-host.ts';
+import { startKubeadmHost } from './testing/kubeadm-host.ts';
+
+test(
+  'a replacement keeps a snapshot until it ends, moves the data of its member alone, and starts its API server last',
+  skipFor(missingHostPrograms()),
+  async ({ signal }) => {
+    await using scratch = tempDir();
+    await using sound = await startKubeadmHost(scratch.file('m1'), 1);
+    await using lost = await startKubeadmHost(scratch.file('m3'), 3);
+    using etcd = new ModelEtcd([{}, {}, { state: 'lost' }]);
+    for (const host of [sound, lost]) {
+      host.shell.write('var/lib/etcd/member/snap/db', 'old');
+      host.runPods(etcd);
+    }
+    const manifest = readFileSync(lost.manifest, 'utf8');
+    const silent = new EtcdOpsError('HOST_UNREACHABLE', { message: 'It is silent' });
+    const context: HostsContext = {
+      signal,
+      credentials: {},
+      openBackups: () => Promise.reject(new EtcdOpsError('NO_BACKUP', { message: 'There is none' })),
+      connect: async (name) => [sound, lost].find(({ shell }) => shell.label === name)?.shell ?? Promise.reject(silent),
+      onProgress: () => undefined,
+    };
+    const seen: string[] = [];
+    const look = (call: string): number => {
+      const files = globSync([`*${SNAPSHOT_FILE}`, '*/var/lib/etcd/member*'], { cwd: scratch.path }).toSorted();
+      const names = files.map((path) => path.replace(/\/.*\//, ':').replace(/-\d.*/, ''));
+      return seen.push(`${call}: ${names.join(' ')}, ${lost.pods()}`);
+    };
+    etcd.onCall = look;
+
+    await using plan = await planReplacement(
+      { ssh: ['m1'], members: ['m3'], hash: 'auto', timeoutMs: 60_000 },
+      context,
+    );
+    await applyReplacement(plan, context);
+    look('end');
+    expect(seen).toEqual([
+      'remove m3: m1:before-member.db m1:member m3:member, etcd api controller scheduler',
+      'add m3: m1:before-member.db m1:member m3:member, etcd api controller scheduler',
+      'start m3: m1:before-member.db m1:member m3:member.lost, etcd',
+      'promote m3: m1:before-member.db m1:member m3:member.lost, etcd',
+      'end: m1:member m3:member.lost, etcd api controller scheduler',
+    ]);
+    expect([readFileSync(lost.manifest, 'utf8'), sound.pods()]).toEqual([manifest, 'etcd api controller scheduler']);
+  },
+);
