@@ -19,7 +19,11 @@ export const AREAS: Readonly<Record<string, Area>> = {
   },
   operator: {
     files: [
-      ...inFolder('services/operator/src/restore', 'advance-restore member-pods plan-members restore-target'),
+      ...inFolder(
+        'services/operator/src/restore',
+        'advance-restore member-pods plan-members restore-target',
+        'plan-restore repository-server volume-jobs',
+      ),
       ...inFolder('services/operator/src/volume-job', 'fill-volume swap-volume'),
     ],
     tests: ['services/operator/src/{restore,volume-job}/*.test.ts'],
@@ -76,6 +80,26 @@ export const AREAS: Readonly<Record<string, Area>> = {
       'host-steps plan-rebuild apply-rebuild find-hosts known-backups host-record host-services replace-member build-data',
     ),
     tests: ['packages/actions/src/hosts/*.test.ts', 'test/src/hosts/hosts.quick.test.ts'],
+  },
+  members: {
+    files: inFolder(
+      'packages/actions/src',
+      'members/change-members members/perform-step members/plan-change members/promote-learner',
+      'recover/plan-member recover/recover-member recover/recover-space defrag/defrag',
+    ),
+    tests: ['packages/actions/src/{members,defrag}/*.test.ts', 'packages/actions/src/recover/*-{member,space}.test.ts'],
+  },
+  directories: {
+    files: [
+      ...inFolder('packages/actions/src/ensure', 'plan-ensure apply-ensure decide one-of-several salvage-member'),
+      ...inFolder('packages/actions/src/recover', 'plan-quorum recover-quorum last-state new-cluster newest-data-dir'),
+      ...inFolder('packages/core/src/operations', 'ensure/inspect-data-dir ensure/move-aside restore/finish-killed'),
+    ],
+    tests: [
+      'packages/actions/src/{ensure,recover}/*.test.ts',
+      'packages/core/src/operations/ensure/*.test.ts',
+      'packages/core/src/operations/restore/finish-killed.test.ts',
+    ],
   },
   undo: {
     files: [

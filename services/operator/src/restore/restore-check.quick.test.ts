@@ -1,6 +1,6 @@
 import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { MEMBERS, ModelCluster } from './testing/model-cluster.ts';
+import { ModelCluster } from './testing/model-cluster.ts';
 
 test('a restore fails if etcd comes back without the raised revision', skipFor(missingServers()), async () => {
   await using etcd = await startEtcd();
@@ -8,12 +8,7 @@ test('a restore fails if etcd comes back without the raised revision', skipFor(m
   cluster.realEndpoint = etcd.endpoint;
   for (let turn = 0; turn < 30 && !cluster.isOver; turn++) {
     await cluster.reconcile();
-    cluster.approve();
-    cluster.runController();
-    for (const member of MEMBERS) {
-      cluster.endPod(member);
-      cluster.endJob(member, 'Complete');
-    }
+    cluster.advanceOthers();
   }
   expect(cluster.task.status).toMatchObject({
     phase: 'Failed',

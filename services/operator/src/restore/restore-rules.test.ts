@@ -115,6 +115,8 @@ test.for<[Partial<Pick<ModelCluster, 'endpoint' | 'obstacle'>>, from: string, ph
   [{ endpoint: OTHER_ETCD }, 'Pending', 'Failed'],
   [{ endpoint: OTHER_ETCD }, 'Probe', 'Failed'],
   [{ obstacle: 'a claim is missing' }, 'Pending', 'Pending'],
+  [{ obstacle: 'the key is missing' }, 'Pending', 'Pending'],
+  [{ obstacle: 'the keys exceed the quota' }, 'Pending', 'Failed'],
   [{ obstacle: 'no pin is stored' }, 'Pending', 'Running'],
   [{ obstacle: 'another task runs' }, 'Pending', 'AwaitingApproval'],
   [{ obstacle: 'pods are refused' }, 'Pending', 'Failed'],

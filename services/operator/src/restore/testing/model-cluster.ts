@@ -10,6 +10,7 @@ export const MEMBERS = [0, 1, 2];
 const REVISION = 50;
 const BUMP = 1_000;
 const OWN_ENDPOINT = 'http://etcd-0.etcd.shop.svc:2379';
+const OVER_QUOTA = { bytes: 1, quotaSource: 'given', compactRevision: -1, keptBy: 'all', overQuota: 'live-keys' };
 
 interface Job {
   metadata: { name: string; uid: string };
@@ -41,6 +42,8 @@ export class ModelCluster {
     | 'pods are refused'
     | 'a claim is missing'
     | 'no pin is stored'
+    | 'the key is missing'
+    | 'the keys exceed the quota'
     | 'the StatefulSet is gone'
     | undefined;
   /** The newest revision of etcd, which rises as long as a member has a pod. */
@@ -125,6 +128,16 @@ export class ModelCluster {
     }
   }
 
+  /** Lets every part except the operator take its next step, without a failure. */
+  advanceOthers(): void {
+    this.approve();
+    this.runController();
+    for (const member of MEMBERS) {
+      this.endPod(member);
+      this.endJob(member, 'Complete');
+    }
+  }
+
   endPod(member: number): void {
     if (this.pods.get(`etcd-${member}`)?.metadata.deletionTimestamp !== undefined) this.pods.delete(`etcd-${member}`);
   }
@@ -199,7 +212,8 @@ export class ModelCluster {
     if (safeBump) this.#require('the raise was planned', { 'its moment was known': revision === REVISION });
     const bumped = safeBump && { by: this.#head + BUMP - revision, revision: this.#head + BUMP };
     const plan = { cluster: 'etcd', full: 'full', cutFull: false, deltas: [], bytesToFetch: 0, expectedDbBytes: 0 };
-    return { ...plan, id: 'pin', timeline, revision, bumped, warnings: [] };
+    const database = this.obstacle === 'the keys exceed the quota' ? OVER_QUOTA : undefined;
+    return { ...plan, id: 'pin', timeline, revision, bumped, database, warnings: [] };
   }
 
   #surroundings(): TaskSurroundings {
@@ -264,7 +278,8 @@ export class ModelCluster {
         },
       },
     } as unknown as Operator;
-    const cluster = { name: 'etcd', endpoints: [this.endpoint], snapshots: { deltaPeriodMs: 0 } };
+    const encryption = this.obstacle === 'the key is missing' ? {} : undefined;
+    const cluster = { name: 'etcd', endpoints: [this.endpoint], snapshots: { deltaPeriodMs: 0 }, encryption };
     return {
       operator,
       cluster: () => cluster as never,
