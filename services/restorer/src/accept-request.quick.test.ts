@@ -30,8 +30,8 @@ test(
     mkdirSync(join(inside, 'member'), { recursive: true });
     await expect(plan({ dataDir: inside })).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });
     // The caller has been told of a timeout by then.
-    await expect(
-      acceptRestore(requestOf({ dataDir: inside }), context, settings, AbortSignal.abort()),
-    ).rejects.toThrow();
+    await expect(acceptRestore(requestOf({ dataDir: inside }), context, settings, AbortSignal.abort())).rejects.toThrow(
+      /abort|cancel/i,
+    );
   },
 );

@@ -114,12 +114,19 @@ function brokenRules(etcd: ModelEtcd, call: string, member: ModelMember | undefi
 }
 
 test('with any troubles, only lost or damaged members go, a quorum stays, and only sound data is copied', async () => {
-  const TROUBLES: Partial<ModelMember>[] = [lost, { data: 2 }, { state: 'hidden' }, { state: 'silent' }];
-  const trouble = fc.option(fc.constantFrom(...TROUBLES, lost, { hashFailure: 'ETCD_TIMEOUT' }), { freq: 4 });
+  const TROUBLES: Partial<ModelMember>[] = [
+    lost,
+    lost,
+    { data: 2 },
+    { state: 'hidden' },
+    { state: 'silent' },
+    { hashFailure: 'ETCD_TIMEOUT' },
+  ];
+  const trouble = fc.option(fc.constantFrom(...TROUBLES), { freq: 4 });
   const cases = fc.record({
     troubles: fc.tuple(trouble, trouble),
     sound: fc.constantFrom(1, 2, 3, 3),
-    named: fc.constantFrom(['m1'], ['m2'], ['m1', 'm2']),
+    named: fc.subarray(['m1', 'm2'], { minLength: 1 }),
     version: fc.constantFrom('3.5.16', '3.7.0'),
     isAlarmed: fc.boolean(),
     cutAt: fc.nat(15),

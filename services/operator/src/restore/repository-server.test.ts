@@ -59,10 +59,16 @@ async function storeOfJob(task: string, token: string): Promise<ObjectStore> {
   return store;
 }
 
+async function keysOf(listing: AsyncIterable<{ key: string }>): Promise<string[]> {
+  const keys: string[] = [];
+  for await (const { key } of listing) keys.push(key);
+  return keys;
+}
+
 test.for(['probing', 'filling'])('a Job of a task that is %s reads its repository', async (name) => {
   const store = await storeOfJob(`shop/${name}`, name);
-  expect(await Array.fromAsync(store.list('shop_etcd/'))).toMatchObject([{ key: OWN }]);
-  expect(await Array.fromAsync(store.list('shop_etcd/', { after: OWN }))).toEqual([]);
+  expect(await keysOf(store.list('shop_etcd/'))).toEqual([OWN]);
+  expect(await keysOf(store.list('shop_etcd/', { after: OWN }))).toEqual([]);
   expect(String(await store.get(OWN, { offset: 5, length: 4 }))).toBe('etcd');
   expect(String(await store.get(OWN, { offset: -4 }))).toBe('full');
   await expect(store.get('shop_etcd/missing')).rejects.toMatchObject({ code: 'STORE_NOT_FOUND' });
@@ -77,7 +83,7 @@ test.for([
   ['shop/undeclared', 'undeclared', 'shop_etcd2/full'],
 ])('the task %s with the token of %s does not get %j', async ([task, token, key]) => {
   const store = await storeOfJob(task!, token!);
-  for (const read of [() => store.get(key!), () => store.stat(key!), () => Array.fromAsync(store.list(key!))]) {
+  for (const read of [() => store.get(key!), () => store.stat(key!), () => keysOf(store.list(key!))]) {
     await expect(read()).rejects.toMatchObject({ code: 'STORE_CREDENTIALS' });
   }
 });

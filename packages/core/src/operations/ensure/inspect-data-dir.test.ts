@@ -34,8 +34,9 @@ function writeDataDir(dataDir: string, { applied = 10, first = 1, commit = 10, s
   const wal = new WalEncoder();
   wal.append(WAL_RECORD_TYPES.crc);
   wal.append(WAL_RECORD_TYPES.metadata, pair(MEMBER_ID, 7n).finish());
-  for (let index = first; index <= 10; index++)
+  for (let index = first; index <= 10; index++) {
     wal.append(WAL_RECORD_TYPES.entry, pair(0, 2).varint(3, index).finish());
+  }
   wal.append(WAL_RECORD_TYPES.snapshot, pair(snapshot, snapshot && 2).finish());
   wal.append(WAL_RECORD_TYPES.hardState, pair(2, 0).varint(3, commit).finish());
   writeFileSync(inMember(`wal/${'0'.repeat(16)}-${(first - 1).toString(16).padStart(16, '0')}.wal`), wal.finish());
