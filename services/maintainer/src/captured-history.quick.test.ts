@@ -1,23 +1,25 @@
-import { lastDone, lastDoneKey, positionKey, positions, type ClusterSpec } from '@etcd-ops/bus';
+import { dispatchTask, lastDone, lastDoneKey, positionKey, positions, type ClusterSpec } from '@etcd-ops/bus';
 import { BoltFile, digestOfRevision, listWitnesses } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository } from '@etcd-ops/core/testing';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { createMetrics } from '@etcd-ops/service-kit';
 import { ServiceFixture, testLogger } from '@etcd-ops/service-kit/testing';
-import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
+import { eventually, missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { compactHistory } from './compact-history.ts';
+import { createMaintainerService } from './service.ts';
 import { createWitnessMetrics, runWitnessTask } from './witness-task.ts';
 
 const HEAD = 30;
 const HOUR_MS = 3_600_000;
 const NOW_MS = Date.UTC(2027, 0);
 const AT = new Date(NOW_MS).toISOString();
+const defrag = { minReclaimBytes: 1, minReclaimPercent: 0, windowMs: HOUR_MS };
 
 class MaintainerFixture extends ServiceFixture {
   static async open(endpoints: string[]): Promise<MaintainerFixture> {
-    return new MaintainerFixture(await ServiceFixture.startParts({ spec: { name: 'test', endpoints } }));
+    return new MaintainerFixture(await ServiceFixture.startParts({ spec: { name: 'test', endpoints, defrag } }));
   }
 }
 
@@ -120,5 +122,29 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
     expect(await witnessed(), 'nothing can be compared').toEqual([]);
     await captureTo(HEAD);
     expect(await witnessed()).toEqual([20]);
+  });
+
+  test('is defragmented by the service only within the window of its task', async () => {
+    await using _ = await fixture.run(createMaintainerService(await fixture.createContext('maintainer')));
+    for (const [id, hours] of [
+      ['left-alone', 2],
+      ['defragmented', 0],
+    ] as const) {
+      const tick = new Date(Date.now() - hours * HOUR_MS).toISOString();
+      await dispatchTask(fixture.bus, {
+        version: 1,
+        id,
+        kind: 'defrag',
+        cluster: 'test',
+        cause: 'schedule',
+        tick,
+        createdAt: tick,
+      });
+      const done = await eventually(async () => {
+        const last = (await lastDone(fixture.bus).get(lastDoneKey('defrag', 'test')))?.value;
+        return last?.taskId === id && last;
+      });
+      expect(done).toMatchObject({ ok: true, summary: { members: [{ outcome: id }] } });
+    }
   });
 });

@@ -1,7 +1,8 @@
-import { createReadStream, mkdirSync } from 'node:fs';
+import { createReadStream, mkdirSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { restoreRequestSchema } from '@etcd-ops/bus';
-import { adoptFull, LocalStore } from '@etcd-ops/core';
+import { adoptFull, computeMembership, inspectDataDir, LocalStore, parseInitialCluster } from '@etcd-ops/core';
+import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { taskOfRequest } from './restore-request.ts';
@@ -35,3 +36,42 @@ test.each([{ snapshotFile: true as const }, {}])(
     expect(await findUnreportedRestore({ ...task, id: 'id-2' }, roots)).toBeUndefined();
   },
 );
+
+test('each member gets the moment, the cluster and the places of its request, and only below a root', async ({
+  signal,
+}) => {
+  await using dir = tempDir();
+  const repository = new TestRepository(dir.file('bucket'));
+  writeModelStore(dir.file('full'), rowsOfHistory([[{ key: 'a' }], [{ key: 'b' }], [{ key: 'c' }]]));
+  await repository.addFull(dir.file('full'));
+  mkdirSync(dir.file('root'));
+  const initialCluster = 'm1=http://m1.invalid:2380,m2=http://m2.invalid:2380';
+  const restore = (dataDirs: object[]) => {
+    const wanted = {
+      cluster: 'test',
+      revision: 3,
+      bumpRevision: 100,
+      markCompacted: true,
+      token: 'own',
+      initialCluster,
+    };
+    return runRestoreTask(taskOfRequest(restoreRequestSchema.parse({ ...wanted, dataDirs }), 'id-1', 0), {
+      roots: [dir.file('root')],
+      openSource: async () => ({ store: repository.store }),
+      context: { signal, progress: () => {} },
+    });
+  };
+  const first = { member: 'm1', dataDir: dir.file('root/m1') };
+  const second = { member: 'm2', dataDir: dir.file('root/m2'), walDir: dir.file('root/log') };
+  await expect(restore([first, { ...second, walDir: dir.file('log') }])).rejects.toMatchObject({
+    code: 'TARGET_REFUSED',
+  });
+  expect(readdirSync(dir.file('root'))).toEqual([]);
+
+  await restore([second, first]);
+  const { clusterId, members } = computeMembership(parseInitialCluster(initialCluster), 'own');
+  for (const place of [first, second]) {
+    const memberId = members.find(({ name }) => name === place.member)!.id;
+    expect(await inspectDataDir(place)).toMatchObject({ facts: { clusterId, memberId, revision: 103 } });
+  }
+});

@@ -1,17 +1,8 @@
-import { readInventory, type Inventory } from '@etcd-ops/core';
+import { checkRecipients, readInventory, storeHostFiles, type Inventory } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { filesOf, sampleBackups, type SampleBackups } from '../restore/testing/sample-backups.ts';
-import { applyCompaction } from './apply-compaction.ts';
-import { planCompaction } from './compact-plan.ts';
+import { compactSample, filesOf, RECIPIENT, sampleBackups } from '../restore/testing/sample-backups.ts';
 import type { CompactRequest } from './compact-request.ts';
-
-async function compact({ store, inventory }: SampleBackups, request: CompactRequest, scratchRoot: string) {
-  const context = { store, inventory, identities: undefined, signal: new AbortController().signal };
-  const plan = await planCompaction(request, { ...context, nowMs: Date.now() });
-  const packing = { codec: 'none' } as const;
-  return await applyCompaction(plan, { ...context, packing, scratchRoot, startedMs: 0, onProgress: () => undefined });
-}
 
 test('each compaction adds a full of the newest revision with the wanted history, and changes no object', async () => {
   await using scratch = tempDir();
@@ -19,7 +10,7 @@ test('each compaction adds a full of the newest revision with the wanted history
   const before = filesOf(scratch.file('backups'));
   const next = async (request: CompactRequest) => {
     const inventory = await readInventory(backups.store, 'test');
-    return await compact({ ...backups, inventory }, request, scratch.path);
+    return await compactSample({ ...backups, inventory }, request);
   };
   expect(await next({})).toMatchObject({ revision: 5, compactRevision: 5, deltas: 1 });
   await expect(next({})).rejects.toMatchObject({ code: 'NOTHING_TO_DO' });
@@ -33,6 +24,30 @@ test('each compaction adds a full of the newest revision with the wanted history
     'compact 1',
     'compact 1',
   ]);
+});
+
+test('a new full is encrypted on request, and gets the files of the hosts', async () => {
+  await using scratch = tempDir();
+  const backups = await sampleBackups(scratch.file('backups'));
+  const { store } = backups;
+  const recipients = await checkRecipients([RECIPIENT]);
+  await storeHostFiles(
+    store,
+    { ...backups.inventory.timelines[0]!.fulls[0]!, cluster: 'test' },
+    { host: 'cp1', files: [], recipients },
+  );
+  const { key } = await compactSample(
+    { ...backups, inventory: await readInventory(store, 'test') },
+    {},
+    { codec: 'none', recipients },
+  );
+  expect((await store.get(key)).toString('latin1')).toMatch(/^age-encryption/);
+  expect((await readInventory(store, 'test')).timelines[0]!.fulls.at(-1)).toMatchObject({
+    key,
+    hostFiles: [{ host: 'cp1' }],
+    // A plain digest would let anyone confirm a guessed value.
+    manifest: { encryption: { format: 'age' }, lastRevisionDigest: expect.not.stringMatching(/^[\da-f]{64}$/) },
+  });
 });
 
 const SPOILERS: Record<string, [code: string, spoil: (inventory: Inventory) => unknown]> = {
@@ -52,5 +67,5 @@ test.for(Object.entries(SPOILERS))('no plain full is made of %s', async ([, [cod
   await using scratch = tempDir();
   const backups = await sampleBackups(scratch.file('backups'));
   spoil(backups.inventory);
-  await expect(compact(backups, {}, scratch.path)).rejects.toMatchObject({ code });
+  await expect(compactSample(backups, {})).rejects.toMatchObject({ code });
 });

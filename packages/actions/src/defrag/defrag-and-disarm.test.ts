@@ -1,13 +1,28 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { EtcdAlarm, EtcdCluster, MemberInfo, MemberStatus } from '@etcd-ops/etcd-client';
+import {
+  EtcdMember,
+  type EtcdAlarm,
+  type EtcdCluster,
+  type MemberInfo,
+  type MemberStatus,
+} from '@etcd-ops/etcd-client';
 import { createLogger } from '@etcd-ops/service-kit';
 import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { MIB, ModelEtcd } from '../members/testing/model-etcd.ts';
 import { defragAndDisarm } from './defrag-and-disarm.ts';
 
-const MIB = 1024 * 1024;
+const options = {
+  limits: { reclaimBytesMin: MIB, reclaimRatioMin: 0.2, lagEntriesMax: 1_000 },
+  defragTimeoutMs: 1_000,
+  recoveryTimeoutMs: 1_000,
+  requestTimeoutMs: 1_000,
+  clock: new ManualClock(0),
+  logger: createLogger({ level: 'silent', name: 'test' }),
+  signal: new AbortController().signal,
+};
 
 /** One member without free pages that has raised NOSPACE. Its metrics are read from `endpoint`. */
 function fullCluster(endpoint: string): { cluster: EtcdCluster; alarms: EtcdAlarm[] } {
@@ -53,15 +68,6 @@ test('where nothing can be freed, the alarm is disarmed only if the quota is kno
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const options = {
-    limits: { reclaimBytesMin: MIB, reclaimRatioMin: 0.2, lagEntriesMax: 1_000 },
-    defragTimeoutMs: 1_000,
-    recoveryTimeoutMs: 1_000,
-    requestTimeoutMs: 1_000,
-    clock: new ManualClock(0),
-    logger: createLogger({ level: 'silent', name: 'test' }),
-    signal: new AbortController().signal,
-  };
   for (const tooLittle of [undefined, '8.388608e+06']) {
     quota = tooLittle;
     const full = fullCluster(endpoint);
@@ -74,3 +80,19 @@ test('where nothing can be freed, the alarm is disarmed only if the quota is kno
   expect(await defragAndDisarm(enlarged.cluster, options)).toMatchObject({ noSpaceAlarmStays: false });
   expect(enlarged.alarms).toEqual([]);
 });
+
+test.for([
+  [2, []],
+  [100, [{ memberId: 1n, kind: 'NOSPACE' }]],
+] as const)(
+  'after a defragmentation beside a member with %i MiB in use, the alarm ends only if all have room',
+  async ([size, alarms]) => {
+    using etcd = new ModelEtcd([{ dbBytes: 100 * MIB }, { dbBytes: size * MIB, dbInUseBytes: size * MIB }]);
+    etcd.alarms.push({ memberId: 1n, kind: 'NOSPACE' });
+    const { access } = etcd.context;
+    using member = new EtcdMember(access.endpoints[0]!, access);
+    const cluster = { access, members: () => [], alarms: async () => etcd.alarms, pickForWatch: async () => member };
+    const report = await defragAndDisarm(cluster as unknown as EtcdCluster, options);
+    expect([etcd.alarms, report.noSpaceAlarmStays]).toEqual([alarms, alarms.length > 0]);
+  },
+);

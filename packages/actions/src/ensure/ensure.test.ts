@@ -37,6 +37,7 @@ const ROWS: Row[] = [
   ['missing', 'sound', {}, 'restored abcd'],
   ['missing', 'sound', { revision: 4 }, 'restored abc'],
   ['missing', 'sound', { initialClusterState: 'existing' }, 'joins'],
+  ['missing', 'sound', { changes: { onlyPrefix: ['b'] } }, 'restored b'],
   ['missing', 'none', {}, 'NO_BACKUP'],
   ['missing', 'none', { allowNew: true }, 'new'],
   ['missing', 'down', { allowNew: true }, 'STORE_UNREACHABLE'],

@@ -1,11 +1,16 @@
+import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ModelEtcd, outcomeOf, peerUrlOf, type Course } from '../members/testing/model-etcd.ts';
 import { CLUSTER_ID, historyOf, sampleBackups, sampleDataDir } from '../restore/testing/sample-backups.ts';
 import { applyRebuild } from './apply-rebuild.ts';
+import { buildData, copyOf } from './build-data.ts';
 import { newClusterId } from './host-record.ts';
+import { HostSite } from './host-site.ts';
 import type { HostAction } from './host-steps.ts';
 import type { HostsContext } from './hosts-request.ts';
+import { lookAtHost, type HostEtcd, type HostLook } from './look/look-at-host.ts';
+import { examineHost } from './member-host.ts';
 import { planRebuild, type RebuildPlan } from './plan-rebuild.ts';
 import { missingHostPrograms } from './testing/folder-host.ts';
 import { startKubeadmHost, type KubeadmHost } from './testing/kubeadm-host.ts';
@@ -22,7 +27,7 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
   beforeAll(async () => {
     host = await startKubeadmHost(scratch.file('host'));
     await sampleDataDir(host.dataDir, 'abcdef');
-    const backups = await sampleBackups(scratch.file('backups'));
+    const backups = await sampleBackups(scratch.file('backups'), 'an alarm');
     context = {
       signal: new AbortController().signal,
       credentials: {},
@@ -84,12 +89,82 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
     expect(host.askedWith).toEqual(Array.from({ length: 4 }, () => 'etcd api'));
   });
 
-  describe('at the end of a recovery', () => {
+  test('a host of which etcd could not start, or would leave the others, is refused', async () => {
+    const look = await lookAtHost(host.shell);
+    const etcd = look.etcd!;
+    const withEtcd = (changes: Partial<HostEtcd>): HostLook => ({ ...look, etcd: { ...etcd, ...changes } });
+    const runBy = (program: string) => withEtcd({ service: { ...etcd.service, kind: 'unit', words: [program] } });
+    for (const [seen, reason] of [
+      [{ ...look, isKubeletRunning: false }, 'the kubelet does not run'],
+      [{ ...look, way: 'container' }, 'runs in a container'],
+      [withEtcd({ flags: new Map([['force-new-cluster', 'true']]) }), 'sets force-new-cluster'],
+      [withEtcd({ dataDir: '/data/$(NAME)' }), 'do not show its folders'],
+      [withEtcd({ walDir: undefined }), 'do not show its folders'],
+      [withEtcd({ walDir: `${etcd.dataDir}/member/log` }), 'do not show its folders'],
+      [withEtcd({ tls: { server: {}, peer: { keyFile: scratch.file('key') } } }), 'key, which is missing'],
+      [runBy(scratch.file('etcd')), 'etcd is missing'],
+      [runBy(host.shell.write('bin/start', '#!/bin/sh\n')), 'by a script'],
+    ] as const) {
+      const examined = examineHost(host.shell, seen, { holder: undefined, tls: undefined, signal: context.signal });
+      await expect(examined).rejects.toThrow(reason);
+    }
+  });
+
+  test('a host is not taken for that of a member with another address', async () => {
+    await using site = new HostSite({ ssh: ['m1', 'm2=m1'], timeoutMs: 0, isPreview: true }, context);
+    await site.enter([]);
+    expect(await site.seek({ name: 'm2', peerUrls: [peerUrlOf(2)] })).toMatchObject({
+      failure: { code: 'HOST_FAILED' },
+    });
+    expect(await site.seek({ name: 'm1', peerUrls: [peerUrlOf(2)] })).toMatchObject({
+      failure: { code: 'HOST_FAILED' },
+    });
+    expect(site.hosts).toHaveLength(1);
+  });
+
+  describe('with a plan', () => {
     let planned: RebuildPlan;
     beforeAll(async () => {
       using _ = new ModelEtcd([{}]);
       planned = await plan('cluster', true);
       await planned[Symbol.asyncDispose]();
+    });
+
+    test.for<[disks: string[], named: string[], outcome: string]>([
+      [['abcde', 'abcdef'], [], 'abcdef'],
+      [['abc'], [], 'abcd'],
+      [['abXdef'], [], 'abcd'],
+      [['abcde', 'abcdX'], [], 'PROOF_FAILED'],
+      [['abcde'], ['abcdX'], 'abcdX'],
+      [[], ['abXdef'], 'DATA_DIR_BROKEN'],
+    ])('the disks %j and the named directories %j give %s', async ([disks, named, outcome]) => {
+      await using here = tempDir();
+      const fromDataDirs = await Promise.all(named.map((history) => sampleDataDir(here.file(history), history)));
+      const quorum: RebuildPlan = {
+        ...planned,
+        hosts: disks.map(() => ({ ...planned.hosts[0]! })),
+        record: { ...planned.record, action: 'quorum', previousId: CLUSTER_ID.toString(16) },
+        request: { ...planned.request, fromDataDirs },
+      };
+      for (const [index, one] of quorum.hosts.entries()) {
+        await sampleDataDir(copyOf(one, quorum, here.path), disks[index]!);
+      }
+      const built = await orError(() => buildData(quorum, here.path, context));
+      expect(isEtcdOpsError(built) ? built.code : historyOf(here.file('new'))).toBe(outcome);
+    });
+
+    test('an undo starts neither etcd nor Kubernetes on a host that had no data', async () => {
+      const scripts: string[] = [];
+      const change = async (script: string): Promise<string> => {
+        scripts.push(script);
+        return '';
+      };
+      const undo = {
+        hosts: [{ ...planned.hosts[0]!, change }],
+        record: { ...planned.record, action: 'undo' as const },
+      };
+      await applyRebuild({ ...planned, ...undo, steps: ['start-etcd', 'await-members', 'start-kubernetes'] }, context);
+      expect(scripts.filter((script) => script.includes('start_'))).toEqual([]);
     });
 
     const reminder = { name: '', host: 4, isLearner: true, state: 'lost' } as const;
@@ -109,7 +184,7 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
       ],
     };
 
-    test.for(Object.entries(COURSES))('%s', async ([, [members, calls, outcome, event]]) => {
+    test.for(Object.entries(COURSES))('at the end, %s', async ([, [members, calls, outcome, event]]) => {
       using etcd = Object.assign(new ModelEtcd(members), { clusterId: newClusterId(planned.record) });
       event?.(etcd);
       const hosts = etcd.voters.map(() => ({ ...planned.hosts[0]!, change: async () => '' }));

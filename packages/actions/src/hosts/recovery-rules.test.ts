@@ -6,9 +6,10 @@ import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/t
 import { freePorts, skipFor, tempDir } from '@etcd-ops/test-kit';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { sampleBackups } from '../restore/testing/sample-backups.ts';
 import { applyRebuild } from './apply-rebuild.ts';
 import { buildData } from './build-data.ts';
-import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
+import { newClusterId, parseRecord, previousClusterId, type HostRecord } from './host-record.ts';
 import { HostSite } from './host-site.ts';
 import { STEP_NAMES, type HostAction, type StepName } from './host-steps.ts';
 import type { HostsContext, RebuildRequest } from './hosts-request.ts';
@@ -314,6 +315,32 @@ test('without backups, only a disk can be the source, and a store that fails is 
   expect(await outcomeOf({ action: 'cluster', wish: [] }, none)).toBe('NO_BACKUP');
   for (const host of hosts) Object.assign(host, { state: 'down' }).folders.clear();
   expect(await outcomeOf(quorum, none)).toBe('NO_BACKUP');
+});
+
+test('nothing stops without the key of the backups, and a daemon that runs has to continue', async () => {
+  startHosts();
+  const call: Call = { action: 'cluster', wish: [] };
+  expect(await outcomeOf(call, { openBackups: () => sampleBackups(scratch.file('encrypted'), 'encrypted') })).toBe(
+    'IDENTITY_MISSING',
+  );
+  const backups = await sampleBackups(scratch.file('in use'), 'in use');
+  for (const isStoreAsOf of [false, true]) {
+    await using planned = (await plan(call, { openBackups: async () => backups, isStoreAsOf })) as RebuildPlan;
+    expect(planned.steps.at(-1)).toBe(isStoreAsOf ? 'compare' : 'await-backups');
+  }
+});
+
+test('the record that has come furthest counts, and a damaged one is not run over', async () => {
+  startHosts();
+  const { record } = await runCall({ action: 'cluster', wish: [], cut: ['swap', 1] });
+  const last = hosts[0]!.record!;
+  hosts[0]!.record = { ...last, step: 'stop-etcd', serial: last.serial - 1 };
+  hosts[2]!.record = undefined;
+  expect((await runCall({ action: 'cluster', wish: [] })).record.token).toBe(record.token);
+  expect(parseRecord(JSON.stringify(last), 'm1')).toEqual(last);
+  for (const text of ['', JSON.stringify({ ...last, version: 2 }), JSON.stringify({ ...last, token: '' })]) {
+    expect(() => parseRecord(text, 'm1')).toThrow('is damaged');
+  }
 });
 
 test('a repeated call with a relative time restores the moment of the first one', async () => {

@@ -49,13 +49,6 @@ const COURSES: Record<string, [MemberChangeRequest, ...Course]> = {
     'done',
     before('remove', refuse('unhealthy cluster')),
   ],
-  'a removal that the members do not show is no success': [
-    remove('m2'),
-    THREE,
-    'backup, remove m2',
-    'ETCD_TIMEOUT',
-    before('remove', (etcd) => etcd.members.push({ ...etcd.member(2) })),
-  ],
   'an address changes after a backup': [update, THREE, 'backup, update m2', 'done'],
   'a learner is added without a backup': [add, THREE, 'add m4', 'done'],
   'no learner copies a damaged leader': [add, [{ data: 2 }, {}, {}], 'lead m2, add m4', 'done'],
@@ -132,3 +125,15 @@ test.for(Object.entries(COURSES))('%s', async ([, [request, members, calls, outc
   });
   expect([etcd.calls.join(', '), found]).toEqual([calls, outcome]);
 });
+
+test.for<MemberChangeRequest>([remove('m2'), add, update, promote, { change: { kind: 'move-leader' } }])(
+  'a change that the members do not show is no success: $change.kind',
+  async (request) => {
+    using etcd = new ModelEtcd(request === promote ? [...THREE, learner] : THREE);
+    const { context, members, leaderId } = etcd;
+    const listed = structuredClone(members);
+    etcd.onCall = () => queueMicrotask(() => Object.assign(etcd, { members: structuredClone(listed), leaderId }));
+    const plan = await planMemberChange(request, context);
+    expect(await outcomeOf(() => applyMemberChange(plan, context))).toBe('ETCD_TIMEOUT');
+  },
+);

@@ -58,6 +58,13 @@ test('a member is found by its id as etcdctl prints it', () => {
   }
 });
 
+test('the beginning of a name, an id or a URL selects no member', () => {
+  const cluster = sampleCluster([{}, {}, { name: 'etcd-10', id: 0xabcn }]);
+  for (const member of ['etcd-1', 'etcd-100', '10', 'ab', '274', 'http://10.0.0.3:238']) {
+    expect(() => planChange(cluster, { kind: 'remove', member })).toThrow('There is no member');
+  }
+});
+
 describe('add', () => {
   const add: Change = { kind: 'add', name: 'm4', peerUrls: ['http://10.0.0.4:2380'] };
 

@@ -1,33 +1,12 @@
-import { execFileSync } from 'node:child_process';
-import { chownSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { chownSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { RECEIPT_NAME } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import type { MemberStart } from '../start-files/member-start.ts';
 import { rejoinCommands } from '../start-files/rejoin-commands.ts';
 import { folderHost } from '../hosts/testing/index.ts';
 import { hostScript, placeOf } from './host-commands.ts';
-
-const member = { name: 'm1', peerUrls: ['https://10.0.0.1:2380'] };
-
-const SYSTEMCTL = `#!/bin/sh
-cd "$(dirname "$0")/.."
-if [ "$1" = show ]; then grep -s "^$3=" shown; else echo "$@" >>started; fi
-`;
-
-/** Runs the commands here: `ssh` and `rsync` are replaced by what they would do on the host. */
-function run(commands: string, bin: string, directory: string): void {
-  mkdirSync(bin, { recursive: true });
-  writeFileSync(join(bin, 'ssh'), '#!/bin/sh\nshift; exec sh -c "$*"\n', { mode: 0o755 });
-  writeFileSync(join(bin, 'rsync'), '#!/bin/sh\nmkdir -p "${3#*:}" && cp -a "$2." "${3#*:}"\n', { mode: 0o755 });
-  writeFileSync(join(bin, 'systemctl'), SYSTEMCTL, { mode: 0o755 });
-  execFileSync('sh', ['-ec', commands], {
-    stdio: 'pipe',
-    cwd: directory,
-    env: { PATH: `${bin}:${process.env['PATH']}` },
-  });
-}
+import { LOST, makeData, member, run, TOKEN } from './testing/run-script.ts';
 
 test('a member that rejoins keeps its old data beside an empty place, in its own directory', async () => {
   await using scratch = tempDir();
@@ -39,35 +18,6 @@ test('a member that rejoins keeps its old data beside an empty place, in its own
   );
   run(en.replace('On the host of m1 (10.0.0.1:2380):', ''), scratch.file('bin'), scratch.path);
   expect(readdirSync(dataDir)).toEqual([expect.stringMatching(/^member\.lost-\d{8}T\d{6}$/)]);
-});
-
-const TOKEN = 'recovered-1';
-const LOST = 'member.lost-recovered-1';
-
-function makeData(directory: string): void {
-  mkdirSync(join(directory, 'member'), { recursive: true });
-  writeFileSync(join(directory, 'member', RECEIPT_NAME), `{"id":"${TOKEN}"}`);
-}
-
-test.each([
-  ['made on the host', true, true],
-  ['copied to the host', false, true],
-  ['copied to a host with a new disk', false, false],
-])('data that is %s takes the place of the old, which stays, and only once', async (_, isOnHosts, hasOld) => {
-  await using scratch = tempDir();
-  const [made, place] = [scratch.file('new data'), scratch.file("host's etcd")];
-  makeData(made);
-  if (hasOld) mkdirSync(join(place, 'member', 'old'), { recursive: true });
-  const commands = hostScript({ member, made, place }, { isOnHosts, token: TOKEN, root: scratch.path });
-  run(commands, scratch.file('bin'), scratch.path);
-  expect(readdirSync(join(place, 'member'))).toEqual([RECEIPT_NAME]);
-  // etcd has run since: its data must survive a second call.
-  mkdirSync(join(place, 'member', 'written since'));
-  run(commands, scratch.file('bin'), scratch.path);
-  expect(readdirSync(join(place, 'member'))).toContain('written since');
-  expect(readdirSync(place)).toEqual(['member', ...(hasOld ? [LOST] : [])]);
-  if (hasOld) expect(readdirSync(join(place, LOST))).toEqual(['old']);
-  expect(readFileSync(scratch.file('started'), 'utf8')).toBe(`stop etcd\n${'start --no-block etcd\n'.repeat(2)}`);
 });
 
 test('after an interruption between the two moves, the new data still gets into place', async () => {

@@ -1,7 +1,9 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { BoltFile, EtcdOpsError, hashKV } from '@etcd-ops/core';
+import { tempDir } from '@etcd-ops/test-kit';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { before, ModelEtcd, outcomeOf, SOUND, type Course, type ModelMember } from '../members/testing/model-etcd.ts';
+import { BACKED_UP, databaseOf, sampleBackups, sampleDataDir } from '../restore/testing/sample-backups.ts';
 import { applyMemberRecovery, planMemberRecovery, type MemberRecoveryContext } from './recover-member.ts';
 
 const lost = { state: 'lost' } as const;
@@ -86,6 +88,18 @@ test.for(Object.entries(COURSES))('%s', async ([, [names, members, calls, outcom
   event?.(etcd);
   const found = await recover(etcd, names.split(' '));
   expect([etcd.calls.join(', '), found]).toEqual([calls, outcome]);
+});
+
+test('the alarm of a lone member ends only if the backups confirm its data', async () => {
+  await using scratch = tempDir();
+  const backups = await sampleBackups(scratch.file('backups'));
+  using file = BoltFile.open(databaseOf(await sampleDataDir(scratch.file('data'), BACKED_UP)));
+  using etcd = new ModelEtcd([{}]);
+  corrupt(etcd);
+  const context = { openBackups: async () => backups, tempDir: scratch.path };
+  expect([await recover(etcd, ['m1'], context), etcd.calls]).toEqual(['PROOF_FAILED', []]);
+  etcd.member(1).data = (await hashKV(file)).hash;
+  expect([await recover(etcd, ['m1'], context), etcd.calls]).toEqual(['done', ['disarm CORRUPT', 'write']]);
 });
 
 test('a member that nobody starts gets no vote, and the next call continues with it', async () => {

@@ -25,11 +25,12 @@ const LOST = [lost, lost];
 const survivor = { data: 0 };
 
 beforeAll(async () => {
-  for (const kind of ['sound', 'a gap', 'a loss', 'none'] as const) {
+  for (const kind of ['sound', 'a gap', 'a loss', 'none', 'in use', 'an alarm', 'encrypted'] as const) {
     stores.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
   }
   for (const history of ['abc', 'abcdef', 'abXdef']) await sampleDataDir(scratch.file(history), history);
   await sampleDataDir(scratch.file('foreign'), 'abcdef', { clusterId: 7n });
+  await sampleDataDir(scratch.file('alarmed'), 'abcdef', { isAlarmed: true });
   using file = BoltFile.open(databaseOf(scratch.file('abcdef')));
   survivor.data = (await hashKV(file, { revision: BACKED_UP.length + 1 })).hash;
 });
@@ -65,6 +66,12 @@ const ROWS: Record<string, [Partial<ModelMember>[], QuorumRequest, outcome: stri
   'members that differ without a majority': [[survivor, { data: 2 }], {}, 'DATA_DIR_IN_USE'],
   'a silent member': [[lost, { state: 'silent' }], { stopped: ['m1'] }, 'DATA_DIR_IN_USE'],
   'a silent member that is vouched for': [[lost, { state: 'silent' }], { stopped: ['m2'] }, 'abcd'],
+  'a silent member that only the backups list': [[lost, lost, { state: 'silent' }], {}, 'DATA_DIR_IN_USE', 'in use'],
+  'a survivor and an unknown owner': [[survivor, lost], { owner: ':' }, 'backup of m1, USAGE'],
+  'a survivor and no key': [[survivor, lost], {}, 'backup of m1, IDENTITY_MISSING', 'encrypted'],
+  'an alarm in the backups': [LOST, {}, 'abcd', 'an alarm'],
+  'an alarm in a directory that the backups confirm': [LOST, named('alarmed'), 'abcdef'],
+  'an alarm in a directory that nothing confirms': [LOST, named('alarmed'), 'DATA_DIR_BROKEN', 'none'],
   'a newer directory in the usual place': [LOST, usual('abcdef'), 'abcdef'],
   'a directory of another cluster in the usual place': [LOST, usual('foreign'), 'abcd'],
   'a named directory of another cluster': [LOST, named('foreign'), 'DATA_DIR_FOREIGN'],

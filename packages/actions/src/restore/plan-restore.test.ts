@@ -12,7 +12,7 @@ const sources = new Map<string, RestoreBackups>();
 const latest = { to: { kind: 'latest' } } as const;
 
 beforeAll(async () => {
-  for (const kind of ['sound', 'a gap', 'a loss'] as const) {
+  for (const kind of ['sound', 'a gap', 'a loss', 'an alarm'] as const) {
     sources.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
   }
   await using planned = await planClusterRestore(latest, { backups: sources.get('sound')! });
@@ -25,9 +25,9 @@ afterAll(() => scratch.remove());
 
 test.for<[source: string, Partial<WantedRestore>, outcome: string]>([
   ['sound', { bumpRevision: 100, markCompacted: true }, 'abcd, compacted at 105'],
-  ['sound', { bumpRevision: 100 }, 'USAGE'],
   ['sound', { onlyPrefix: ['b'] }, 'b, compacted at 5'],
-  ['sound', { onlyPrefix: ['b', ''] }, 'USAGE'],
+  ['an alarm', {}, 'abcd CORRUPT'],
+  ['an alarm', { clearAlarms: true }, 'abcd'],
   ['a gap', {}, 'NEWEST_NOT_RESTORABLE'],
   ['a gap', { allowOlder: true }, 'abcd'],
   ['a loss', {}, 'LOSS_OPEN'],

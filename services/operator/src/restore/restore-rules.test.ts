@@ -202,3 +202,14 @@ test('an approval of another plan starts nothing', async () => {
   await cluster.reconcile();
   expect(cluster.task.status?.phase).toBe('AwaitingApproval');
 });
+
+test('a task that names no moment is planned for the state that etcd has just lost', async () => {
+  const cluster = new ModelCluster('Parallel');
+  delete cluster.task.spec.restore!.to;
+  cluster.ranges = [
+    { timeline: 1, from: 1, to: 900 },
+    { timeline: 2, from: 1, to: 5, fromTime: new Date(cluster.nowMs - MINUTE_MS).toISOString() },
+  ];
+  await cluster.reconcile();
+  expect(cluster.task.status).toMatchObject({ phase: 'AwaitingApproval', plan: { timeline: 1 } });
+});

@@ -50,6 +50,8 @@ export async function startKubeadmHost(root: string, number = 1) {
     return { name, program, command, manifest, process: `proc/${FIRST_PID + 1 + index}` };
   });
   shell.write(`proc/${FIRST_PID}/comm`, 'kubelet\n');
+  // The API server of a tenant has another network, and runs on.
+  shell.write(`proc/${FIRST_PID - 1}/comm`, 'kube-apiserver\n');
   shell.write('bin/sleep', SLEEP);
   shell.write('bin/sync', '#!/bin/sh\n');
 

@@ -1,15 +1,23 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import {
   BoltFile,
+  BoltWriter,
+  checkRecipients,
   computeMembership,
   encodeRaftFiles,
   FIRST_WAL_NAME,
   keepLastState,
   parseInitialCluster,
+  readStoreInfo,
   scanKeyValue,
+  type Packing,
 } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore, type ModelRow } from '@etcd-ops/core/testing';
+import { applyCompaction } from '../../compact/apply-compaction.ts';
+import { planCompaction } from '../../compact/compact-plan.ts';
+import type { CompactRequest } from '../../compact/compact-request.ts';
 import { applyClusterRestore } from '../apply-restore.ts';
 import { planClusterRestore } from '../plan-restore.ts';
 import type { RestoreBackups } from '../restore-request.ts';
@@ -21,6 +29,7 @@ import type { RestoreBackups } from '../restore-request.ts';
 export const BACKED_UP = 'abcd';
 /** The cluster of the backups. */
 export const CLUSTER_ID = 1n;
+export const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla';
 
 export type SampleBackups = Extract<RestoreBackups, { kind: 'repository' }>;
 
@@ -30,17 +39,19 @@ export type SampleBackups = Extract<RestoreBackups, { kind: 'repository' }>;
  * - `a gap`: a later delta follows missing ones.
  * - `a loss`: etcd has come back empty, and has the history `z` on timeline 2.
  * - `damaged`: the full has other bytes than its manifest says.
- * - `in use`: a daemon on another host still backs the cluster up there.
+ * - `in use`: a daemon on another host still backs the cluster up there, which has the members `m1` to `m3`.
+ * - `an alarm`: the full has the alarm CORRUPT.
+ * - `encrypted`: so is the newest full, and no key is at hand.
  */
 export async function sampleBackups(
   directory: string,
-  kind: 'sound' | 'none' | 'a gap' | 'a loss' | 'damaged' | 'in use' = 'sound',
+  kind: 'sound' | 'none' | 'a gap' | 'a loss' | 'damaged' | 'in use' | 'an alarm' | 'encrypted' = 'sound',
 ): Promise<SampleBackups> {
   mkdirSync(directory, { recursive: true });
   const repository = new TestRepository(directory);
   const { store } = repository;
   if (kind !== 'none') {
-    const key = await repository.addFull(storeOf('ab', `${directory}.1`));
+    const key = await repository.addFull(storeOf('ab', `${directory}.1`, kind === 'an alarm'));
     if (kind === 'damaged') await store.put(key, (await store.get(key)).fill(0, 0, 8_192));
     await repository.addDelta(rowsOf(BACKED_UP).slice(2));
   }
@@ -49,20 +60,47 @@ export async function sampleBackups(
     await repository.addFull(storeOf('z', `${directory}.2`), { timeline: 2, manifest: { raftIndex: 5 } });
     await keepLastState(store, { cluster: 'test', timeline: 2, beganMs: Date.now() });
   }
-  if (kind === 'in use') await repository.addWriter({ host: 'elsewhere', endpoints: ['http://localhost:2379'] });
+  if (kind === 'in use') {
+    const members = [1, 2, 3].map((id) => ({
+      id: String(id),
+      name: `m${id}`,
+      peerUrls: [`http://m${id}.invalid:2380`],
+    }));
+    await repository.addWriter({ host: 'elsewhere', endpoints: ['http://localhost:2379'], members });
+  }
+  if (kind === 'encrypted') {
+    const backups = { kind: 'repository', store, inventory: await repository.inventory() } as const;
+    await compactSample(backups, {}, { codec: 'none', recipients: await checkRecipients([RECIPIENT]) });
+  }
   return { kind: 'repository', store, inventory: await repository.inventory() };
 }
 
-/** Makes the data directory of the first member of a cluster. */
+export async function compactSample(
+  { store, inventory }: SampleBackups,
+  request: CompactRequest,
+  packing: Packing = { codec: 'none' },
+) {
+  const context = { store, inventory, identities: undefined, signal: new AbortController().signal };
+  const plan = await planCompaction(request, { ...context, nowMs: Date.now() });
+  return await applyCompaction(plan, {
+    ...context,
+    packing,
+    scratchRoot: tmpdir(),
+    startedMs: 0,
+    onProgress: () => undefined,
+  });
+}
+
+/** Makes the data directory of the only member of a cluster. */
 export async function sampleDataDir(
   dataDir: string,
   history: string,
-  { clusterId = CLUSTER_ID, members = 'm1=http://m1.invalid:2380' } = {},
+  { clusterId = CLUSTER_ID, isAlarmed = false } = {},
 ): Promise<string> {
   mkdirSync(dirname(dataDir), { recursive: true });
-  const backups = { kind: 'file', path: storeOf(history, `${dataDir}.db`) } as const;
+  const backups = { kind: 'file', path: storeOf(history, `${dataDir}.db`, isAlarmed) } as const;
   await using planned = await planClusterRestore({ to: { kind: 'latest' }, skipHashCheck: true }, { backups });
-  const initialCluster = parseInitialCluster(members);
+  const initialCluster = parseInitialCluster('m1=http://m1.invalid:2380');
   const dataDirs = [{ member: initialCluster[0]!.name, dataDir }];
   const report = await applyClusterRestore(planned, { dataDirs, initialCluster, token: 'old', isDurable: false });
   const membership = { ...computeMembership(initialCluster, 'old'), clusterId };
@@ -75,6 +113,7 @@ export function databaseOf(dataDir: string): string {
   return join(dataDir, 'member', 'snap', 'db');
 }
 
+/** Returns the history of a data directory, and its alarms. */
 export function historyOf(dataDir: string): string {
   using file = BoltFile.open(databaseOf(dataDir));
   const cursor = file.bucket('key')!.cursor();
@@ -82,7 +121,7 @@ export function historyOf(dataDir: string): string {
   for (let found = cursor.first(); found; found = cursor.next()) {
     history += Buffer.from(scanKeyValue(cursor.value).key).toString();
   }
-  return history;
+  return [history, ...readStoreInfo(file).alarms.map(({ alarm }) => alarm)].join(' ');
 }
 
 /** Returns all files below a directory, with their content. */
@@ -96,7 +135,12 @@ function rowsOf(history: string): ModelRow[] {
   return rowsOfHistory(history.split('').map((key) => [{ key }]));
 }
 
-function storeOf(history: string, path: string): string {
+function storeOf(history: string, path: string, isAlarmed = false): string {
   writeModelStore(path, rowsOf(history), { pageSize: 4_096 });
+  if (!isAlarmed) return path;
+  using writer = BoltWriter.open(path);
+  // etcdserverpb.AlarmMember: member 9, CORRUPT.
+  writer.replaceBucket('alarm', [{ key: Buffer.from([0x08, 9, 0x10, 2]), value: Buffer.alloc(0) }]);
+  writer.commit({ sync: false });
   return path;
 }

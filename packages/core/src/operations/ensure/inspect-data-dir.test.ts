@@ -84,6 +84,14 @@ test.for<[Shape, string]>([
   }
 });
 
+test('a check that is cancelled finds no damage', async () => {
+  await using dataDir = tempDir();
+  writeDataDir(dataDir.path, {});
+  await expect(inspectDataDir({ dataDir: dataDir.path, signal: AbortSignal.abort() })).rejects.toMatchObject({
+    code: 'CANCELLED',
+  });
+});
+
 const noFlock = spawnSync('flock', ['--version']).status === 0 ? undefined : 'flock is missing';
 
 test('a directory whose database is locked is in use, however damaged it looks', skipFor(noFlock), async () => {

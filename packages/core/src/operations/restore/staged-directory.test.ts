@@ -83,9 +83,10 @@ describe('StagedDirectory', () => {
 
   test('refuses a foreign working directory, and keeps it', async () => {
     await mkdir(join(home, 'data.part'));
-    await writeFile(join(home, 'data.part', 'mine'), '');
+    const names = [`gone-${randomUUID()}`, 'mine'];
+    for (const name of names) await writeFile(join(home, 'data.part', name), '');
     await expect(StagedDirectory.prepare(join(home, 'data'))).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });
-    expect(await readdir(join(home, 'data.part'))).toEqual(['mine']);
+    expect(await readdir(join(home, 'data.part'))).toEqual(names);
     expect(await readdir(home)).toEqual(['data.part']);
   });
 
@@ -135,6 +136,17 @@ describe('StagedDirectory', () => {
     await expect(stage.publish()).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });
     await stage.discard();
     expect(await readdir(home)).toEqual(['data']);
+  });
+
+  test('a restore that seemed dead does not take back what it has published, because an etcd may run from it', async () => {
+    const target = join(home, 'data');
+    const stage = await StagedDirectory.prepare(target);
+    await fill(stage);
+    await stage.publish();
+    using other = new Claim(`${target}.part`);
+    await other.take();
+    await stage.discard();
+    expect(await readdir(join(target, 'member'))).toEqual(['db']);
   });
 
   test('a restore that seemed dead neither publishes nor removes what another one builds there', async () => {

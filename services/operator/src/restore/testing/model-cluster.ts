@@ -1,3 +1,4 @@
+import type { ListAnswer } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { KubernetesError } from '@etcd-ops/kubernetes/api';
 import type { Operator } from '../../operator.ts';
@@ -35,6 +36,8 @@ export class ModelCluster {
   nowMs = Date.UTC(2026, 0);
   /** Where the backup says that its etcd is. */
   endpoint = OWN_ENDPOINT;
+  /** What the backups can restore, for a task that names no moment. */
+  ranges: ListAnswer['ranges'] = [];
   /** A real etcd, which the check of the restore then finds. */
   realEndpoint: string | undefined;
   obstacle:
@@ -207,6 +210,9 @@ export class ModelCluster {
   ): object {
     if (subject.endsWith('.pin') && this.obstacle === 'no pin is stored') {
       throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'the store is down' });
+    }
+    if (subject.endsWith('.list')) {
+      return { cluster: 'etcd', ranges: this.ranges, fulls: [], deltas: { count: 0, bytes: 0 } };
     }
     if (subject.endsWith('.pin')) this.#pins.add(revision);
     if (safeBump) this.#require('the raise was planned', { 'its moment was known': revision === REVISION });

@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import { settleChanges, type StateChanges, type WantedChanges } from './restore-changes.ts';
+
+const UNCHANGED = { leases: 'renew', safeBump: false, clearAlarms: false };
+
+test.for<[WantedChanges, Partial<StateChanges>]>([
+  [{}, {}],
+  [{ leases: 'drop' }, { leases: 'drop' }],
+  [{ leaseUnknownTtl: '2m' }, { leaseUnknownTtlSeconds: 120 }],
+  [{ leaseUnknownTtlSeconds: 1 }, { leaseUnknownTtlSeconds: 1 }],
+  [{ bumpRevision: 5, markCompacted: true }, { bumpRevision: 5 }],
+  [{ bumpRevision: 0 }, {}],
+  [{ safeBump: true }, { safeBump: true }],
+  [{ clearAlarms: true }, { clearAlarms: true }],
+  [{ keepHistory: 'none' }, { keepHistory: { kind: 'none' } }],
+  [{ quotaBackendBytes: 5 }, { quotaBackendBytes: 5 }],
+  [{ quotaBackendBytes: 0 }, { quotaBackendBytes: 2 ** 31 }],
+  [{ quotaBackendBytes: -1 }, { quotaBackendBytes: Infinity }],
+])('%j reaches the engine, and changes nothing else', ([wanted, changes]) => {
+  expect(settleChanges(wanted)).toEqual({ ...UNCHANGED, ...changes });
+});
+
+test.for<WantedChanges>([
+  { bumpRevision: 5 },
+  { markCompacted: true },
+  { bumpRevision: 5, markCompacted: true, safeBump: true },
+  { leases: 'drop', leaseUnknownTtl: '1m' },
+  { leaseUnknownTtl: '1500ms' },
+  { leaseUnknownTtlSeconds: 0 },
+  { onlyPrefix: ['a', ''] },
+  { onlyPrefix: ['a'], keepHistory: 'all' },
+])('%j is refused', (wanted) => {
+  expect(() => settleChanges(wanted)).toThrow(expect.objectContaining({ code: 'USAGE' }));
+});
