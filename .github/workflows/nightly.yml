@@ -27,6 +27,7 @@ jobs:
           - bin/mutate operator mirror selection
           - bin/mutate --every 3 rights replay
           - bin/mutate --every 3 hosts undo
+          - bin/mutate --every 3 members directories
     runs-on: ubuntu-24.04
     # The tests take their older servers, Chromium and Prometheus from Debian's packages.
     container:
