@@ -21,7 +21,7 @@ test.for(['renew', 'leave-out'] as const)(
         one ? `${String(one.value)}${one.lease === 7n ? '+' : ''}` : 'none',
       );
     for (const { key, old } of CHANGES) set(key, old);
-    const request = { prefix: '/app/', leasedKeys, revision: await world.backUp() };
+    const request = { prefix: '/app/', leasedKeys, ...(leasedKeys === 'renew' && { pinSeconds: 30 * 86_400 }), revision: await world.backUp() };
     for (const { key, now } of CHANGES) set(key, now);
     const head = etcd.set({ '/app0': 'beside', '/app': 'beside' });
 
@@ -32,7 +32,7 @@ test.for(['renew', 'leave-out'] as const)(
     const pins = await world.backups.pins();
     expect(
       pins.map(({ revision, until = '' }) => [revision, Math.round((Date.parse(until) - Date.now()) / DAY_MS)]),
-    ).toEqual([[head, 7]]);
+    ).toEqual([[head, leasedKeys === 'renew' ? 30 : 7]]);
     const undoing = undoRequestOf({ ...request, allowDelete: ['claims'] }, result);
     expect(undoing).toEqual({
       prefix: '/app/',
@@ -152,4 +152,15 @@ test('the moment of a stored repository is of the timeline that is asked for', a
   const cache = { directory: `${world.backups.directory}-cache`, bytesMax: 1e9, ageMsMax: DAY_MS };
   const backups = backupsInStore({ cluster: 'test', reach: () => world.backups.repository(), cache }, opened);
   await expect(planRollback(request, { ...world.rollbackContext, backups })).rejects.toThrow(/timeline 2/i);
+});
+
+test('a key does not go back to a lease whose id was granted again with another TTL', async () => {
+  const world = new World();
+  const { etcd } = world;
+  etcd.leases.set(7n, 600);
+  etcd.write({ key: 'lock', value: 'held', lease: 7n });
+  const revision = await world.backUp();
+  etcd.set({ lock: undefined });
+  await world.rollback({ keys: ['lock'], revision }, { afterPlan: () => etcd.leases.set(7n, 5) });
+  expect(etcd.leases.get(etcd.get('lock')!.lease)).toBe(600);
 });

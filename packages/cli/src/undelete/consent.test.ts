@@ -95,5 +95,8 @@ test('diff, rollback and its printed undo agree about a namespace, and what is r
 
   world.api.refuses = (asked) => (asked.endsWith('/secrets') ? 403 : undefined);
   expect(await diff()).toBe('KUBERNETES_FAILED');
-  expect((await run(`rollback -n shop --revision ${revision} --yes`)).failure).toBe('ROLLBACK_INCOMPLETE');
+  // Another client writes at the last moment before the deletion.
+  world.api.refuses = (asked) => void (asked.startsWith('DELETE') && objects.patch(ADDED, { data: { a: 'theirs' } }));
+  const late = await run(`rollback cm/added -n shop --revision ${revision} --yes`);
+  expect([late.failure, objects.field(ADDED, 'data.a')]).toEqual(['ROLLBACK_INCOMPLETE', 'theirs']);
 });

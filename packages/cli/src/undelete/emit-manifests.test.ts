@@ -1,7 +1,8 @@
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
-import type { DecodedKey } from '@etcd-ops/undo/undelete';
+import { decodeKey, type DecodedKey } from '@etcd-ops/undo/undelete';
 import { afterEach, expect, test, vi } from 'vitest';
 import { emitManifests } from './emit-manifests.ts';
+import { withTerminal } from './testing/terminal.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -24,6 +25,12 @@ test('warns of manifests with fields that only a newer Kubernetes knows', async 
   written.stderr = '';
   await emitManifests(saved.slice(0, 2), { generated: false });
   expect(written.stderr).toBe('');
+});
+
+test.for(['k8s:enc:aescbc:v1:key1:bytes', 'no object'])('the manifests lack %j, which is a failure', async (value) => {
+  using _terminal = withTerminal();
+  const pair = { key: Buffer.from('/registry/secrets/shop/a'), value: Buffer.from(value), modRevision: 5, lease: 0n };
+  await expect(emitManifests([decodeKey(pair, ['/registry'])], { generated: false })).rejects.toThrow('lack 1 key');
 });
 
 function priorityClass(name: string, fields: JsonObject, unknownFields: string[]): DecodedKey {

@@ -24,8 +24,10 @@ export async function askOtherCluster<Request extends { allowOtherCluster?: bool
   return { ...request, allowOtherCluster: true };
 }
 
+export type WriterNames = Pick<UndoCommandOptions, 'writeUsername' | 'etcdUsername'>;
+
 /** @throws EtcdOpsError ETCD_AUTH when only the user of the backups is named, who may read but not write. */
-export function requireWriter({ writeUsername, etcdUsername }: UndoCommandOptions): void {
+export function requireWriter({ writeUsername, etcdUsername }: WriterNames): void {
   if (etcdUsername === undefined || writeUsername !== undefined) return;
   throw new EtcdOpsError('ETCD_AUTH', {
     message: {

@@ -3,21 +3,23 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import { inEachLanguage, terminalLanguage } from '@etcd-ops/texts';
 import { confirm } from '../output/confirm.ts';
 import { writeStderr } from '../output/say.ts';
-import { askOtherCluster, canAsk, requireWriter } from './permissions.ts';
+import { askOtherCluster, canAsk, requireWriter, type WriterNames } from './permissions.ts';
 import { reportOf, type Report } from './report-undelete.ts';
 import { endangeredLines, volumeOutcomeLines } from './report-volumes.ts';
 import type { UndoCommandOptions } from './undelete-options.ts';
 import { VOLUME_TEXTS } from './volume-texts.ts';
 
 type Planned = Omit<UndeleteResult, 'returns'>;
+type Options = WriterNames &
+  Pick<UndoCommandOptions, 'yes' | 'plan' | 'nats' | 'kubeconfig' | 'allowOtherCluster' | 'cancelDeletion' | 'orphans'>;
 
 /** Keeps volumes before the plan is shown, and remembers that for the report. */
 export class UrgentVolumes implements VolumeDialog<Planned> {
-  readonly #options: UndoCommandOptions;
+  readonly #options: Options;
   readonly #kept = new Map<string, NonNullable<VolumeReport['volumes']>[number]>();
   readonly #cancelled: NonNullable<VolumeReport['pendingDeletions']> = [];
 
-  constructor(options: UndoCommandOptions) {
+  constructor(options: Options) {
     this.#options = options;
   }
 

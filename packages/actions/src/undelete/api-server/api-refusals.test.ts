@@ -45,6 +45,16 @@ describe('what an API server refuses is never taken for absent, equal or done', 
     expect(await world.refusalOf(() => world.rollback(request))).toContain(message);
   });
 
+  test.for([false, true])('the dependent of an owner that is refused returns only with --orphans: %s', async (orphans) => {
+    const world = new World('api-server', { 'secrets/shop/owner': {} });
+    world.objects.create({ [GONE]: world.objects.ownedBy('secrets/shop/owner') });
+    const revision = await world.backUp();
+    world.objects.delete('secrets/shop/owner', GONE);
+    world.api.refuses = (asked) => (asked === `POST ${SHOP}/secrets` ? 403 : undefined);
+    const outcome = outcomeOf(await world.undelete({ namespace: ['shop'], revision, orphans }));
+    expect(outcome[GONE]).toBe(orphans ? 'create' : 'create, no-owner !');
+  });
+
   test('an object that cannot be read back is not verified', async () => {
     const { world, request } = await afterAccident(/^$/, 403);
     world.onWrite = () => (world.api.refuses = (asked) => (asked.endsWith('/gone') ? 403 : undefined));

@@ -7,6 +7,7 @@ import type { MemoryEtcd } from './memory-etcd.ts';
 /** The backups of a `MemoryEtcd`. Deletions are searched and pins are stored in a real repository, but no moment is restored from it. */
 export class MemoryBackups implements UndeleteBackups {
   readonly directory: string;
+  isFile = false;
   readonly #etcd: MemoryEtcd;
   readonly #repository: TestRepository;
   #listed: Promise<Inventory> | undefined;

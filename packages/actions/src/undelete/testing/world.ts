@@ -1,4 +1,5 @@
 import { systemClock } from '@etcd-ops/core';
+import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import { tempDir } from '@etcd-ops/test-kit';
 import { onTestFinished, vi } from 'vitest';
 import { applyRollback, prepareRollback, type RollbackRequest, type RollbackResult } from '../../rollback/index.ts';
@@ -50,6 +51,8 @@ export class World {
   onWrite: () => void = () => undefined;
   /** The same for each time that the product sleeps. */
   onWait: () => void = () => undefined;
+  /** The keys of the API server, if the user gives them. */
+  encryption: EncryptionConfig | undefined;
   readonly #way: Way;
   #events: { atMs: number; act: () => void }[] = [];
 
@@ -81,13 +84,13 @@ export class World {
   }
 
   get undeleteContext(): Parameters<typeof prepareUndelete>[1] {
-    const { backups, api, cluster } = this;
-    return { backups, target: this.#way === 'etcd' ? { kind: 'etcd', cluster } : { kind: 'api-server', api } };
+    const { backups, api, cluster, encryption } = this;
+    return { backups, encryption, target: this.#way === 'etcd' ? { kind: 'etcd', cluster } : { kind: 'api-server', api } };
   }
 
   get rollbackContext(): Parameters<typeof prepareRollback>[1] {
-    const { backups, api, cluster } = this;
-    return this.#way === 'etcd' ? { backups, cluster } : { backups, api };
+    const { backups, api, cluster, encryption } = this;
+    return this.#way === 'etcd' ? { backups, encryption, cluster } : { backups, encryption, api };
   }
 
   /** Does what the command does for a user who agrees to everything. */

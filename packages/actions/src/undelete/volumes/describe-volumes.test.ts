@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { SavedKeys } from '../read-saved-keys.ts';
 import { receiveKeys } from '../sent-keys.ts';
 import { describeVolumes } from './describe-volumes.ts';
-import { oldDiskSteps, pauseSteps } from './manual-steps.ts';
+import { oldDiskSteps, pauseSteps, policySteps } from './manual-steps.ts';
 
 const [CLAIM, OTHER] = [
   '/registry/persistentvolumeclaims/shop/data-db-1',
@@ -57,4 +57,14 @@ test('the way back to an old disk keeps the new one, and spares the other replic
     'kubectl delete -n shop --ignore-not-found pods/db-1 persistentvolumeclaims/data-db-1',
     'etcd-ops undelete --namespace shop --kind statefulsets/db,persistentvolumeclaims/data-db-1 --revision 7',
   ]);
+});
+
+test('no command is offered that would give an erasing policy to a volume whose claim is not back', () => {
+  const volumes = ['back', 'missing', 'replaced'].map((claim) => ({ key: `/registry/persistentvolumes/${claim}`, claim, policy: 'Delete', state: 'kept' as const, keptFrom: 'Flux' }));
+  const [step] = policySteps({
+    volumes: [...volumes, { ...volumes[0]!, key: '/registry/persistentvolumes/unkept', state: 'endangered' }],
+    claims: [{ key: 'missing', data: 'kept' }],
+    replacedClaims: [{ key: 'replaced', volume: 'replaced', users: [], revision: 7 }],
+  });
+  expect(step!.commands.map((words) => words.slice(0, -2).join(' '))).toEqual(['kubectl patch pv back']);
 });
