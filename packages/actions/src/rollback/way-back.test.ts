@@ -83,6 +83,8 @@ describe.for(WAYS)('through %s', (way) => {
     const refusal = (more: RollbackRequest) => world.refusalOf(() => world.rollback({ ...request, ...more }));
     expect(await refusal({ withoutPin: true })).toContain('but the target is');
     expect(await refusal({ allowOtherCluster: true })).toContain('do not follow this cluster');
+    const lastChange = { keys: [`/registry/${NEW}`], lastChange: true, allowOtherCluster: true, withoutPin: true };
+    expect(await world.refusalOf(() => world.rollback(lastChange))).toContain('needs the repository');
     const allowed = { ...request, allowOtherCluster: true, withoutPin: true };
     expect(outcomeOf(await world.rollback(allowed))).toEqual({ [NEW]: 'delete' });
   });
@@ -115,6 +117,16 @@ test('a change during the wait for the backups is not undone as the last change'
   world.after(1, () => world.etcd.set({ key: 'third' }));
   await expect(world.rollback({ keys: ['key'], lastChange: true })).rejects.toThrow('has changed since the plan');
   expect(world.etcd.values('key')).toEqual({ key: 'third' });
+});
+
+test('backups that have other keys than the cluster at the same revision are no way back', async () => {
+  const world = new World();
+  const revision = await world.backUp();
+  world.etcd.set({ '/app/a': 'new' });
+  await world.backUp();
+  const afterPlan = () => vi.spyOn(world.backups, 'open').mockResolvedValue(world.etcd.moment(revision));
+  const refusal = await world.refusalOf((options) => world.rollback({ prefix: '/app/', revision }, options), { afterPlan });
+  expect(refusal).toContain('could not be undone');
 });
 
 test('a time after the newest backup is not taken for that backup', async () => {

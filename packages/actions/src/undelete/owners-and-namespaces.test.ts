@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { planUndelete } from './index.ts';
+import { applyUndelete, planUndelete } from './index.ts';
 import { outcomeOf, WAYS, World } from './testing/index.ts';
 
 const HELD = { metadata: { finalizers: ['a.io/hold'] } };
@@ -87,6 +87,17 @@ describe.for(WAYS)('through %s', (way) => {
     expect(await world.refusalOf(run)).toContain('shop is still being deleted');
     world.after(10_000, () => world.objects.release(OWNER));
     expect(outcomeOf(await run())).toEqual({ 'namespaces/shop': 'create', [OWNER]: 'create', [CHILD]: 'create' });
+  });
+
+  test('nothing is written after the run was cancelled', async () => {
+    const { world, revision } = await withFamily();
+    world.objects.delete(OWNER, CHILD, GRANDCHILD);
+    const stop = new AbortController();
+    const context = { ...world.undeleteContext, signal: stop.signal };
+    world.onWrite = () => stop.abort();
+    const plan = await planUndelete({ namespace: ['shop'], revision }, context);
+    await expect(applyUndelete(plan, context)).rejects.toMatchObject({ code: 'CANCELLED' });
+    expect(world.objects.paths('configmaps/')).toEqual([]);
   });
 
   test('a namespace that is stuck holds up no other one, and is no success', async () => {

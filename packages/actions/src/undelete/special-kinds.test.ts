@@ -49,7 +49,7 @@ describe.for(WAYS)('through %s', (way) => {
   test('an encrypted Secret returns with its content, but is neither read nor deleted unseen without the keys', async () => {
     const key: EncryptionKey = { provider: 'aesgcm', name: 'key1', secret: Buffer.alloc(32, 1) };
     const encryption = new EncryptionConfig([[{ resources: ['secrets'], transformers: [key] }]]);
-    const [world, path] = [new World(way, { 'configmaps/shop/a': { metadata: { labels: { app: 'web' } } } }), '/registry/secrets/shop/login'];
+    const [world, path] = [new World(way, { 'configmaps/shop/sh.helm.release.v1.web.v1': { metadata: { labels: { app: 'web' } } } }), '/registry/secrets/shop/login'];
     const metadata = { name: 'login', namespace: 'shop', uid: 'login', labels: { app: 'web' } };
     const plain = JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata, data: { password: 'old' } });
     const before = await world.backUp();
@@ -58,6 +58,9 @@ describe.for(WAYS)('through %s', (way) => {
     if (way === 'etcd') {
       const { result } = await planRollback({ ...request, revision: before }, world.rollbackContext);
       expect(result.confirm).toEqual(['encrypted']);
+      const release = await planRollback({ ...request, revision: before, release: 'web' }, world.rollbackContext);
+      expect(outcomeOf(release.result)).toEqual({ 'secrets/shop/login': 'encrypted !' });
+      expect(outcomeOf(await world.undelete({ keys: [path], revision: request.revision, toPrefix: '/copy' }))).toEqual({ 'secrets/shop/login': 'encrypted !' });
     }
     world.etcd.set({ [path]: undefined });
     await world.backUp();
@@ -74,6 +77,17 @@ describe.for(WAYS)('through %s', (way) => {
       world.etcd.set({ [path]: undefined });
     }
   });
+});
+
+test('an encrypted object that may have gone with its owner is named, and is not written', async () => {
+  const [owner, sealed] = ['deployments/shop/web', 'secrets/shop/sealed'];
+  const world = new World('etcd', { [owner]: {} });
+  world.etcd.set({ [`/registry/${sealed}`]: 'k8s:enc:aescbc:v1:key1:bytes' });
+  await world.backUp();
+  world.objects.delete(owner);
+  world.etcd.set({ [`/registry/${sealed}`]: undefined });
+  await world.backUp();
+  expect(outcomeOf(await world.undelete({ kind: ['deploy/web'] }))).toEqual({ [owner]: 'create', [sealed]: 'owner-unknown !' });
 });
 
 test('no snapshot is taken anew through an API server, under the name of one that is gone', async () => {

@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { withChosenRegistry, type CheckRegistry } from './registry-choice.ts';
+import { withTerminal } from './testing/terminal.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -23,4 +24,18 @@ test('a script goes on below /registry with a warning, unless that cannot be wha
   expect(await saidOf({ registryPrefix: ['/registry'] }, lost, false)).toBe('');
   await expect(saidOf({}, lost, false)).rejects.toMatchObject({ code: 'USAGE' });
   await expect(saidOf({}, { ...lost, deletions: [] }, true)).rejects.toMatchObject({ code: 'USAGE' });
+});
+
+test.for([
+  ['1', ['/registry']],
+  ['2', ['/b']],
+  ['', []],
+] as const)('a user who answers %j goes on only below %j', async ([answer, prefixes]) => {
+  using _terminal = withTerminal([answer]);
+  const reached: string[] = [];
+  await withChosenRegistry({ yes: false, plan: false }, async ({ registryPrefix }, check) => {
+    await check({ otherRegistries: [{ prefix: '/b' }] }, true);
+    reached.push(...registryPrefix);
+  }).catch(() => undefined);
+  expect(reached).toEqual(prefixes);
 });

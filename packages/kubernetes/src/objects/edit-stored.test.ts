@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { beginDeletion } from './begin-deletion.ts';
 import { jsonValue, replaceContent, withAnnotation, withoutDeletion, withSpecText, type OldPart } from './edit-stored.ts';
 import { objectIn } from './object-facts.ts';
+import { hasDeletionTimestamp, readLifecycle } from './object-lifecycle.ts';
 import { readStoredObject } from './read-stored-object.ts';
 import { erasingPolicyOf, formerPolicyOf, keeping, returning, wasKeptLate, withPolicies } from './reclaim-policy.ts';
 import type { JsonObject } from './stored-object.ts';
@@ -21,7 +22,8 @@ function volumeOf(word: string, { policy = word, finalizers = [word] } = {}): Bu
     '\u0038\u0001',
     field(11, ...entry),
     field(12, ...entry),
-    field(13, field(4, word)),
+    // The owner is the controller.
+    field(13, field(4, word), '\u0030\u0001'),
     ...finalizers.map((name) => field(14, name)),
     field(17, field(1, word)),
   ];
@@ -55,6 +57,8 @@ describe.for([
   test('a deletion that begins, and is cancelled', () => {
     const marked = beginDeletion(stored('live', { finalizers: ['live', 'foregroundDeletion'] }), undefined, 86_400_000);
     expect(read(marked)).toMatchObject({ metadata: { deletionTimestamp: '1970-01-02T00:00:00Z', generation: 2 } });
+    expect(readLifecycle(marked!)).toEqual({ uid: 'live', ownerUids: ['live'], hasController: true, isBeingDeleted: true });
+    expect([marked!, withoutDeletion(marked!)].map(hasDeletionTimestamp)).toEqual([true, false]);
     expect(read(withoutDeletion(marked!))).toEqual(withMetadata(live, { generation: 2 }));
     expect(beginDeletion(stored('live', { finalizers: [] }), undefined, 0)).toBeUndefined();
   });

@@ -1,5 +1,7 @@
 import type { KeyRange, KeyValue } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
+import { encryptValue, type EncryptionKey } from '../encryption/ciphers.ts';
+import { EncryptionConfig } from '../encryption/encryption-config.ts';
 import { MomentApi } from './moment-api.ts';
 import { StoredObjects } from './stored-objects.ts';
 
@@ -30,11 +32,11 @@ const STORED: Readonly<Record<string, object | string>> = {
 };
 
 /** Returns a client of the API, and the keys whose values it has read. */
-function open(timeMs?: number, stored = STORED) {
+function open(timeMs?: number, stored = STORED, encryption?: EncryptionConfig) {
   const read: string[] = [];
   const pairs = Object.entries(stored).map(([path, value]): KeyValue & { key: Buffer } => ({
     key: Buffer.from(`/registry/${path}`),
-    value: Buffer.from(typeof value === 'string' ? value : JSON.stringify(value)),
+    value: Buffer.from(typeof value === 'string' ? value : JSON.stringify(value), 'latin1'),
     createRevision: 2,
     modRevision: 5,
     version: 1,
@@ -54,11 +56,14 @@ function open(timeMs?: number, stored = STORED) {
       },
     },
     '/registry',
+    encryption,
   );
   const api = new MomentApi({ objects, revision: 9, timeMs, name: 'then' }, 'en');
   const get = (path: string, accept = '') =>
     api.answer({ method: 'GET', url: new URL(path, 'https://a'), accept, readBody: async () => Buffer.of() });
-  return { get, read };
+  const send = (method: string, path: string, body = {}) =>
+    api.answer({ method, url: new URL(path, 'https://a'), accept: '', readBody: async () => Buffer.from(JSON.stringify(body)) });
+  return { get, send, read };
 }
 
 test.for([
@@ -105,6 +110,37 @@ test('a kind with a conversion webhook stays in its stored version', async () =>
   const { body, warnings } = await get('/apis/a.io/v2/mills/old');
   expect(JSON.parse(body)).toMatchObject({ apiVersion: 'a.io/v1' });
   expect(warnings![0]!.en).toContain('is stored as a.io/v1');
+});
+
+const REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
+
+test.for(['POST', 'PUT', 'PATCH', 'DELETE'])('a %s is refused, so that no client reports a write', async (method) => {
+  for (const path of ['/api/v1/namespaces/shop/pods', '/api/v1/namespaces/shop/pods/web/status', '/version']) {
+    await expect(open().send(method, path)).rejects.toMatchObject({ code: 403 });
+  }
+});
+
+test.for([
+  [{ verb: 'list' }, true],
+  [{ verb: 'delete' }, false],
+  [{ verb: 'get', subresource: 'exec' }, false],
+] as const)('a client that asks whether it may %j is told %s', async ([resourceAttributes, allowed]) => {
+  const { body } = await open().send('POST', REVIEWS, { spec: { resourceAttributes } });
+  expect(JSON.parse(body)).toMatchObject({ status: { allowed } });
+});
+
+test('an object is neither taken from another namespace, nor called missing if it is encrypted', async () => {
+  const key: EncryptionKey = { provider: 'aesgcm', name: 'key1', secret: Buffer.alloc(32, 1) };
+  const sealed = encryptValue(key, Buffer.from('/registry/pods/shop/a'), Buffer.from(JSON.stringify(pod('shop', 'a'))));
+  const [stored, path] = [{ 'pods/shop/a': sealed.toString('latin1') }, '/api/v1/namespaces/shop/pods/a'];
+  const { get } = open(undefined, stored, new EncryptionConfig([[{ resources: ['pods'], transformers: [key] }]]));
+  expect(JSON.parse((await get(path)).body)).toMatchObject(pod('shop', 'a'));
+  await expect(get(path.replace('shop', 'other'))).rejects.toMatchObject({ code: 404 });
+  await expect(open(undefined, stored).get(path)).rejects.toMatchObject({ code: 500 });
+});
+
+test('a list of another revision is refused, and not answered with the moment', async () => {
+  await expect(open().get('/api/v1/pods?resourceVersion=8&resourceVersionMatch=Exact')).rejects.toMatchObject({ code: 410 });
 });
 
 const ALIKE = ['shop', 'shop-2', 'shop2', 'myshop'];

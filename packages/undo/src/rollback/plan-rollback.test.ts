@@ -242,6 +242,26 @@ describe('a claim that goes with something else', () => {
     });
   });
 
+  const CLAIM = 'persistentvolumeclaims/shop/data';
+  const ownerOf = (apiVersion: string, kind: string, path: string) => ({ apiVersion, kind, name: path.split('/').at(-1)!, uid: `uid of ${path}` });
+  const mill = ownerOf('a.io/v1', 'Mill', 'a.io/mills/shop/new');
+  const stays = ownerOf('v1', 'Secret', 'secrets/shop/stays');
+
+  test.for<[string, JsonObject[], isDeleted: boolean]>([
+    ['a custom resource that goes', [mill], true],
+    ['an earlier one of that name', [{ ...mill, uid: 'earlier' }], false],
+    ['also one that stays', [mill, stays], false],
+    ['also one that is gone', [ownerOf('v1', 'Secret', 'secrets/shop/gone'), mill], true],
+  ])('is found by its owners: %s', async ([, ownerReferences, isDeleted]) => {
+    const live = {
+      'apiextensions.k8s.io/customresourcedefinitions/mills.a.io': { kind: 'CustomResourceDefinition' },
+      'a.io/mills/shop/new': { apiVersion: 'a.io/v1', kind: 'Mill' },
+      'secrets/shop/stays': { kind: 'Secret' },
+      [CLAIM]: { kind: 'PersistentVolumeClaim', metadata: { ownerReferences } },
+    };
+    expect(CLAIM in (await planOf({}, live, { selected: /shop\/new/ })).outcome).toBe(isDeleted);
+  });
+
   test.each([owned, inNamespace])('keeps that, too, if it is kept', async (live) => {
     expect(await planOf({}, live, { keep: ['claims'] })).toMatchObject({ steps: [], removals: [] });
   });
@@ -264,6 +284,17 @@ test('fields that cannot go back keep an object as it is', async () => {
     'persistentvolumeclaims/shop/grown': 'volume',
     'persistentvolumeclaims/shop/labelled': 'revert',
     'apiextensions.k8s.io/customresourcedefinitions/as.a.io': 'immutable',
+  });
+});
+
+test('what cannot be read is neither reverted nor deleted', async () => {
+  const sealed = (text: string): Buffer => Buffer.from(`k8s:enc:aescbc:v1:key1:${text}`);
+    const unknownKind = Buffer.from('k8s\0\n\n\n\u0002v9\u0012\u0004Mill\u0012\0');
+  const live = { [WEB]: sealed('new'), 'deployments/shop/new': sealed('new'), 'mills/shop/new': unknownKind };
+  expect((await planOf({ [WEB]: sealed('old') }, live)).outcome).toEqual({
+    [WEB]: 'encrypted',
+    'deployments/shop/new': 'encrypted',
+    'mills/shop/new': 'api-version',
   });
 });
 

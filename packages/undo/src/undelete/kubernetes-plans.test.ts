@@ -91,6 +91,12 @@ test('a definition brings its resources along, and they never return without it'
   });
 });
 
+test('no resource returns while its definition is being deleted', async () => {
+  const live = { ...SHOP, [DEFINITION]: { ...definition, metadata: { deletionTimestamp: '2026-11-20T06:00:00Z' } } };
+  const { outcome } = await planAgainst({ 'a.io/ipaddresses/shop/a': { apiVersion: 'a.io/v1', kind: 'IPAddress' } }, live);
+  expect(outcome).toEqual({ 'a.io/ipaddresses/shop/a': 'terminating ipaddresses.a.io' });
+});
+
 test('a stored version passes when a later one is served', async () => {
   const outcomeOf = async (stored: string, served: string): Promise<string | undefined> => {
     const saved = {
@@ -144,6 +150,11 @@ describe('node ports', () => {
   test('collide by number', async () => {
     const plan = await planAgainst(saved, { ...SHOP, 'services/specs/till/dns': serviceOf('UDP') });
     expect(plan.outcome).toEqual({ 'services/specs/shop/web': 'address 30009 by till/dns' });
+  });
+
+  test('may be those of a Service that is new and encrypted', async () => {
+    const live = { ...SHOP, 'services/specs/till/a': { kind: 'Service' }, 'services/specs/till/b': Buffer.from('k8s:enc:aescbc:v1:key1:a') };
+    expect((await planAgainst(saved, live)).outcome).toEqual({ 'services/specs/shop/web': 'address-unknown' });
   });
 
   test("are added to the API server's table", async () => {

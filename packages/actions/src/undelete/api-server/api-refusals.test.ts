@@ -89,3 +89,10 @@ test('an object gets its old field managers and its last applied configuration, 
   expect(world.objects.field(EDITED, 'metadata')).toMatchObject({ finalizers: ['a.io/hold'], managedFields });
   expect(world.objects.field(EDITED, 'metadata.annotations')).toEqual({ ...applied, ...own });
 });
+
+test('a rollback through an API server does not pass over keys that are no objects in silence', async () => {
+  const world = new World('api-server');
+  world.etcd.set({ '/app/a': 'old' });
+  const revision = await world.backUp();
+  expect(outcomeOf(await world.rollback({ prefix: '/', revision }))).toMatchObject({ '/app/a': 'no-object !' });
+});

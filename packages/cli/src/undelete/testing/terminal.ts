@@ -14,7 +14,7 @@ export function withTerminal(answers?: readonly string[]): Terminal {
   const terminal: Terminal = { printed: '', questions: [], [Symbol.dispose]: () => restore.dispose() };
   streams.stdout.on('data', (text) => (terminal.printed += String(text)));
   streams.stderr.on('data', (text) => {
-    if (!String(text).includes('[y/N]')) return;
+    if (!/\[(?:y\/N|1-\d)]/.test(String(text))) return;
     const answer = answers?.[terminal.questions.length] ?? 'n';
     terminal.questions.push(String(text));
     setImmediate(() => streams.stdin.write(`${answer}\n`));
