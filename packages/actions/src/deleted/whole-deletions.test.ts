@@ -17,7 +17,12 @@ async function planned(world: World, request: UndeleteRequest): Promise<string[]
 test('a namespace returns with its content, even what the backups do not show go, and not with what went earlier', async () => {
   const [web, held, earlier] = ['configmaps/shop/web', 'secrets/shop/held', 'secrets/shop/earlier'];
   const beside = { 'namespaces/shop-2': {}, 'secrets/shop-2/a': {} };
-  const world = new World('etcd', { [web]: { metadata: { labels: { app: 'web' } } }, [held]: {}, [earlier]: {}, ...beside });
+  const world = new World('etcd', {
+    [web]: { metadata: { labels: { app: 'web' } } },
+    [held]: {},
+    [earlier]: {},
+    ...beside,
+  });
   const { objects, backups } = world;
   await world.backUp();
   objects.delete(earlier);
@@ -36,7 +41,10 @@ test('a namespace returns with its content, even what the backups do not show go
 
 test('a definition returns with its resources, and with what they owned', async () => {
   const [mill, owned] = ['a.io/mills/shop/one', 'secrets/shop/owned'];
-  const world = new World('etcd', { [DEFINITION]: { spec: { group: 'a.io', versions: [{ name: 'v1' }] } }, [mill]: {} });
+  const world = new World('etcd', {
+    [DEFINITION]: { spec: { group: 'a.io', versions: [{ name: 'v1' }] } },
+    [mill]: {},
+  });
   const { objects } = world;
   objects.create({ [owned]: objects.ownedBy(mill) });
   const revision = await world.backUp();

@@ -21,7 +21,12 @@ test.for(['renew', 'leave-out'] as const)(
         one ? `${String(one.value)}${one.lease === 7n ? '+' : ''}` : 'none',
       );
     for (const { key, old } of CHANGES) set(key, old);
-    const request = { prefix: '/app/', leasedKeys, ...(leasedKeys === 'renew' && { pinSeconds: 30 * 86_400 }), revision: await world.backUp() };
+    const request = {
+      prefix: '/app/',
+      leasedKeys,
+      ...(leasedKeys === 'renew' && { pinSeconds: 30 * 86_400 }),
+      revision: await world.backUp(),
+    };
     for (const { key, now } of CHANGES) set(key, now);
     const head = etcd.set({ '/app0': 'beside', '/app': 'beside' });
 
@@ -104,9 +109,10 @@ describe.for(WAYS)('through %s', (way) => {
     }
     objects.delete(OLD);
     expect(await rolledBack()).toBe('second');
-    expect(await world.refusalOf(() => world.rollback({ ...request, kind: ['cm'] }))).toContain(
-      'takes one key or object',
-    );
+    objects.create({ 'secrets/shop/old': {} });
+    for (const several of [{ kind: ['cm'] }, { kind: ['cm', 'secret'], objectName: ['old'] }]) {
+      expect(await world.refusalOf(() => world.rollback({ ...request, ...several }))).toContain('takes one key');
+    }
   });
 });
 
@@ -125,7 +131,9 @@ test('backups that have other keys than the cluster at the same revision are no 
   world.etcd.set({ '/app/a': 'new' });
   await world.backUp();
   const afterPlan = () => vi.spyOn(world.backups, 'open').mockResolvedValue(world.etcd.moment(revision));
-  const refusal = await world.refusalOf((options) => world.rollback({ prefix: '/app/', revision }, options), { afterPlan });
+  const refusal = await world.refusalOf((options) => world.rollback({ prefix: '/app/', revision }, options), {
+    afterPlan,
+  });
   expect(refusal).toContain('could not be undone');
 });
 

@@ -1,6 +1,6 @@
 import type { JsonObject } from '@etcd-ops/kubernetes/objects';
 import { describe, expect, test } from 'vitest';
-import { outcomeOf, WAYS, World, type Objects } from '../undelete/testing/index.ts';
+import { outcomeOf, WAYS, World, type Objects, type RunOptions } from '../undelete/testing/index.ts';
 import { checkRollbackRequest, planRollback, type RollbackRequest } from './index.ts';
 
 const GUARDED = [
@@ -84,7 +84,12 @@ describe.for(WAYS)('through %s', (way) => {
     expect(outcomeOf(await world.rollback({ ...request, keep: ['claims'] }))).toEqual({
       'configmaps/shop/top': 'kept',
     });
-    const outcome = outcomeOf(await world.rollback({ ...request, allowDelete: ['claims'] }));
+    const unseen = 'persistentvolumeclaims/shop/unseen';
+    const late = { afterPlan: () => objects.create({ [unseen]: objects.ownedBy(SET) }), isApprovedElsewhere: true };
+    const run = (options?: RunOptions) => world.rollback({ ...request, allowDelete: ['claims'] }, options);
+    expect(await world.refusalOf(run, late)).toContain('has changed since');
+    objects.delete(unseen);
+    const outcome = outcomeOf(await run());
     expect([outcome, objects.get(CLAIM)]).toEqual([{ 'configmaps/shop/top': 'delete', [CLAIM]: 'delete' }, undefined]);
   });
 

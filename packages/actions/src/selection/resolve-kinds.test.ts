@@ -30,6 +30,9 @@ test('`all` has only the custom kinds of that category', async () => {
   expect((await resolve('all')).filter((kind) => kind.includes('.io'))).toEqual(['mills.a.io']);
 });
 
-test.for(['mil', 'ml.b.io', 'deploy/', 'deploy/shop/web'])('%s is refused, and not taken for all or no objects', async (word) => {
-  await expect(resolve(word)).rejects.toMatchObject({ code: 'USAGE' });
-});
+test.for(['mil', 'ml.b.io', 'deploy/', 'deploy/shop/web'])(
+  '%s is refused, and not taken for all or no objects',
+  async (word) => {
+    await expect(resolve(word)).rejects.toMatchObject({ code: 'USAGE' });
+  },
+);

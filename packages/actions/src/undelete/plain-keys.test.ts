@@ -22,7 +22,7 @@ describe.for(['undelete', 'rollback'] as const)('an %s of plain keys', (action) 
 
   test('leaves and names what is written after its plan', async () => {
     const { etcd, run } = await afterAccident();
-    const late = { '/app/gone-b': 'late', '/app/edited-b': 'late' };
+    const late = { '/app/gone-b': 'own', '/app/edited-b': 'own' };
     const result = await run({ afterPlan: () => etcd.set({ ...late, '/app/edited-c': undefined }) });
     expect(result.changedMeanwhile?.toSorted()).toEqual(['/app/edited-b', '/app/edited-c', '/app/gone-b']);
     expect([result.written, result.verified, result.vanished, result.changedAgain]).toEqual([3, 3, [], []]);

@@ -31,13 +31,26 @@ describe.for(WAYS)('through %s', (way) => {
     objects.patch(NODE, { metadata: { labels: { pool: 'new' } } });
     objects.create({ 'minions/added': {} });
     const outcome = outcomeOf(await world.rollback({ prefix: '/registry/', revision, withoutPin: true }));
-    expect(outcome).toMatchObject({ [MILL]: 'revert', [plain]: 'revert', [SERVICE]: 'revert', [NODE]: 'infrastructure' });
-    const fields = [[MILL, 'status.written'], [aggregated, 'rules'], [NODE, 'metadata.labels.pool'], ['minions/added', 'kind']] as const;
+    expect(outcome).toMatchObject({
+      [MILL]: 'revert',
+      [plain]: 'revert',
+      [SERVICE]: 'revert',
+      [NODE]: 'infrastructure',
+    });
+    const fields = [
+      [MILL, 'status.written'],
+      [aggregated, 'rules'],
+      [NODE, 'metadata.labels.pool'],
+      ['minions/added', 'kind'],
+    ] as const;
     expect(fields.map(([path, field]) => objects.field(path, field))).toEqual(['by people', ['new'], 'new', 'Node']);
   });
 
   test('a node that has registered again gets its old labels only on request, and keeps what describes its machine', async () => {
-    const node = (zone: string, labels = {}): JsonObject => ({ metadata: { labels: { 'topology.kubernetes.io/zone': zone, ...labels } }, spec: { providerID: zone } });
+    const node = (zone: string, labels = {}): JsonObject => ({
+      metadata: { labels: { 'topology.kubernetes.io/zone': zone, ...labels } },
+      spec: { providerID: zone },
+    });
     const world = new World(way, { [NODE]: node('old', { pool: 'gpu' }) });
     const request = { kind: ['node'], revision: await world.backUp() };
     world.objects.create({ [NODE]: node('new') });
@@ -49,7 +62,10 @@ describe.for(WAYS)('through %s', (way) => {
   test('an encrypted Secret returns with its content, but is neither read nor deleted unseen without the keys', async () => {
     const key: EncryptionKey = { provider: 'aesgcm', name: 'key1', secret: Buffer.alloc(32, 1) };
     const encryption = new EncryptionConfig([[{ resources: ['secrets'], transformers: [key] }]]);
-    const [world, path] = [new World(way, { 'configmaps/shop/sh.helm.release.v1.web.v1': { metadata: { labels: { app: 'web' } } } }), '/registry/secrets/shop/login'];
+    const [world, path] = [
+      new World(way, { 'configmaps/shop/sh.helm.release.v1.web.v1': { metadata: { labels: { app: 'web' } } } }),
+      '/registry/secrets/shop/login',
+    ];
     const metadata = { name: 'login', namespace: 'shop', uid: 'login', labels: { app: 'web' } };
     const plain = JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata, data: { password: 'old' } });
     const before = await world.backUp();
@@ -60,7 +76,9 @@ describe.for(WAYS)('through %s', (way) => {
       expect(result.confirm).toEqual(['encrypted']);
       const release = await planRollback({ ...request, revision: before, release: 'web' }, world.rollbackContext);
       expect(outcomeOf(release.result)).toEqual({ 'secrets/shop/login': 'encrypted !' });
-      expect(outcomeOf(await world.undelete({ keys: [path], revision: request.revision, toPrefix: '/copy' }))).toEqual({ 'secrets/shop/login': 'encrypted !' });
+      expect(outcomeOf(await world.undelete({ keys: [path], revision: request.revision, toPrefix: '/copy' }))).toEqual({
+        'secrets/shop/login': 'encrypted !',
+      });
     }
     world.etcd.set({ [path]: undefined });
     await world.backUp();
@@ -87,14 +105,22 @@ test('an encrypted object that may have gone with its owner is named, and is not
   world.objects.delete(owner);
   world.etcd.set({ [`/registry/${sealed}`]: undefined });
   await world.backUp();
-  expect(outcomeOf(await world.undelete({ kind: ['deploy/web'] }))).toEqual({ [owner]: 'create', [sealed]: 'owner-unknown !' });
+  expect(outcomeOf(await world.undelete({ kind: ['deploy/web'] }))).toEqual({
+    [owner]: 'create',
+    [sealed]: 'owner-unknown !',
+  });
 });
 
 test('no snapshot is taken anew through an API server, under the name of one that is gone', async () => {
   const snapshot = 'snapshot.storage.k8s.io/volumesnapshots/shop/monday';
   const world = new World('api-server');
   const status = { boundVolumeSnapshotContentName: 'a' };
-  world.objects.store(snapshot, { apiVersion: 'snapshot.storage.k8s.io/v1', kind: 'VolumeSnapshot', metadata: { uid: 'old' }, status });
+  world.objects.store(snapshot, {
+    apiVersion: 'snapshot.storage.k8s.io/v1',
+    kind: 'VolumeSnapshot',
+    metadata: { uid: 'old' },
+    status,
+  });
   const revision = await world.backUp();
   world.objects.delete(snapshot);
   const { result } = await planUndelete({ namespace: ['shop'], revision }, world.undeleteContext);
@@ -103,23 +129,39 @@ test('no snapshot is taken anew through an API server, under the name of one tha
 
 test.for(['undelete', 'rollback'] as const)('an %s in etcd reserves the node ports of a Service', async (action) => {
   const world = new World('etcd', { [SERVICE]: chosenPort(30_001) });
-  const [key, table] = ['/registry/ranges/servicenodeports', 'k8s\0\n\u0015\n\u0002v1\u0012\u000FRangeAllocation\u0012\r\u0012\v30000-32767'];
+  const [key, table] = [
+    '/registry/ranges/servicenodeports',
+    'k8s\0\n\u0015\n\u0002v1\u0012\u000FRangeAllocation\u0012\r\u0012\v30000-32767',
+  ];
   const revision = await world.backUp();
   world.objects.delete(SERVICE);
   world.etcd.set({ [key]: table });
   await world[action]({ namespace: ['shop'], revision });
-  expect(readStoredObject(world.etcd.get(key)!.value)).toMatchObject({ object: { data: Buffer.of(0b10).toString('base64') } });
+  expect(readStoredObject(world.etcd.get(key)!.value)).toMatchObject({
+    object: { data: Buffer.of(0b10).toString('base64') },
+  });
 });
 
 test('of two API servers in one etcd, only the chosen one is written, and the other is named', async () => {
   const world = new World('etcd', { 'secrets/shop/a': {} });
   const { etcd } = world;
-  etcd.set(Object.fromEntries(Object.entries(etcd.values('/registry/')).map(([key, value]) => [key.replace('/registry', '/tenant'), value])));
+  etcd.set(
+    Object.fromEntries(
+      Object.entries(etcd.values('/registry/')).map(([key, value]) => [key.replace('/registry', '/tenant'), value]),
+    ),
+  );
   const request = { namespace: ['shop'], revision: await world.backUp() };
-  etcd.set({ '/registry/secrets/shop/a': undefined, '/tenant/secrets/shop/a': undefined, '/tenant/namespaces/shop': undefined });
+  etcd.set({
+    '/registry/secrets/shop/a': undefined,
+    '/tenant/secrets/shop/a': undefined,
+    '/tenant/namespaces/shop': undefined,
+  });
   await world.backUp();
   const { result } = await planUndelete(request, world.undeleteContext);
-  expect([outcomeOf(result), result.otherRegistries]).toEqual([{ 'secrets/shop/a': 'create' }, [{ prefix: '/tenant', deleted: ['shop'] }]]);
+  expect([outcomeOf(result), result.otherRegistries]).toEqual([
+    { 'secrets/shop/a': 'create' },
+    [{ prefix: '/tenant', deleted: ['shop'] }],
+  ]);
   const outcome = outcomeOf(await world.rollback({ ...request, registryPrefix: ['/tenant'] }));
   expect(outcome).toEqual({ '/tenant/namespaces/shop': 'create', '/tenant/secrets/shop/a': 'create' });
 });

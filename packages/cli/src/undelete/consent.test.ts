@@ -1,4 +1,6 @@
+import { writeFileSync } from 'node:fs';
 import { World } from '@etcd-ops/actions/undelete/testing';
+import { encryptValue } from '@etcd-ops/kubernetes/encryption';
 import { expect, test } from 'vitest';
 import { commandsIn } from './testing/command-in-world.ts';
 
@@ -31,9 +33,13 @@ test('undelete keeps a volume and writes objects each only after a yes of its ow
     );
   }
   objects.release(CLAIM);
-  world.controllers.run();
+  world.controllers.bindsClaims = false;
+  expect((await run(`${undelete} --yes`)).failure).toBe('UNDELETE_INCOMPLETE');
+  // No key is left to write, but the volume still lacks its policy.
+  world.controllers.bindsClaims = true;
+  objects.patch(VOLUME, { status: { phase: 'Available' } });
   const { failure, printed } = await run(`${undelete} --yes -o json`);
-  expect([failure, JSON.parse(printed)]).toMatchObject([undefined, { written: 1, volumes: [{ state: 'bound' }] }]);
+  expect([failure, JSON.parse(printed)]).toMatchObject([undefined, { written: 0, volumes: [{ state: 'bound' }] }]);
 });
 
 test('rollback asks for another cluster and for each guarded deletion, which --yes does not answer', async () => {
@@ -99,4 +105,25 @@ test('diff, rollback and its printed undo agree about a namespace, and what is r
   world.api.refuses = (asked) => void (asked.startsWith('DELETE') && objects.patch(ADDED, { data: { a: 'theirs' } }));
   const late = await run(`rollback cm/added -n shop --revision ${revision} --yes`);
   expect([late.failure, objects.field(ADDED, 'data.a')]).toEqual(['ROLLBACK_INCOMPLETE', 'theirs']);
+});
+
+test('both commands open an encrypted Secret with the keys of --encryption-config', async () => {
+  const [world, path, secret] = [new World('api-server'), '/registry/secrets/shop/login', Buffer.alloc(32, 1)];
+  const plain = JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'login', namespace: 'shop' } });
+  const value = encryptValue({ provider: 'aesgcm', name: 'key1', secret }, Buffer.from(path), Buffer.from(plain));
+  world.etcd.write({ key: path, value });
+  const [revision, file] = [await world.backUp(), `${world.backups.directory}.yaml`];
+  const providers = [{ aesgcm: { keys: [{ name: 'key1', secret: secret.toString('base64') }] } }];
+  writeFileSync(
+    file,
+    JSON.stringify({ kind: 'EncryptionConfiguration', resources: [{ resources: ['secrets'], providers }] }),
+  );
+  world.etcd.set({ [path]: undefined });
+  const run = await commandsIn(world);
+  for (const command of ['undelete', 'rollback']) {
+    const { printed } = await run(
+      `${command} ${path} --revision ${revision} --encryption-config ${file} --plan -o json`,
+    );
+    expect(printed, command).toMatch(/"action": ?"create"/);
+  }
 });

@@ -43,7 +43,10 @@ test('the command that is printed for a rollback makes the same request', async 
 test.for([
   ['--deletion 4-ab12 --deletion 7-cd34', { deletion: '4-ab12,7-cd34' }],
   ['--since 2026-11-20T06:00:00Z', { since: '2026-11-20T06:00:00.000Z' }],
-  ['--prefix /a/ --to-prefix /b/ --time 2026-11-20T06:00:00Z', { prefix: '/a/', toPrefix: '/b/', time: '2026-11-20T06:00:00.000Z' }],
+  [
+    '--prefix /a/ --to-prefix /b/ --time 2026-11-20T06:00:00Z',
+    { prefix: '/a/', toPrefix: '/b/', time: '2026-11-20T06:00:00.000Z' },
+  ],
   ['-n shop --object-name web --cancel-deletion', { namespace: ['shop'], objectName: ['web'], cancelDeletion: true }],
 ] as const)('undelete %s asks for that, and for nothing more', async ([line, request]) => {
   const options = await parsed(undelete, ['etcd-ops', 'undelete', ...line.split(' ')]);
@@ -54,7 +57,10 @@ test.for([
   ['-n shop --release web --revision 7', { release: 'web', revision: 7 }],
   ['--prefix /a/ --before-delete', { prefix: '/a/', beforeDeletePrefix: '/a/' }],
   ['-n shop --before-delete', { beforeDeleteNamespace: 'shop' }],
-  ['--kind deploy/web --last-change --allow-delete pvc,crd --keep pv,ns', { lastChange: true, allowDelete: ['claims', 'definitions'], keep: ['volumes', 'namespaces'] }],
+  [
+    '--kind deploy/web --last-change --allow-delete pvc,crd --keep pv,ns',
+    { lastChange: true, allowDelete: ['claims', 'definitions'], keep: ['volumes', 'namespaces'] },
+  ],
 ] as const)('rollback %s asks for that, and pins the present', async ([line, wanted]) => {
   const request = rollbackRequestOf(await parsed(rollback, ['etcd-ops', 'rollback', ...line.split(' ')]), []);
   expect([request, request.withoutPin]).toMatchObject([wanted, undefined]);

@@ -1,6 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { beginDeletion } from './begin-deletion.ts';
-import { jsonValue, replaceContent, withAnnotation, withoutDeletion, withSpecText, type OldPart } from './edit-stored.ts';
+import {
+  jsonValue,
+  replaceContent,
+  withAnnotation,
+  withoutDeletion,
+  withSpecText,
+  type OldPart,
+} from './edit-stored.ts';
 import { objectIn } from './object-facts.ts';
 import { hasDeletionTimestamp, readLifecycle } from './object-lifecycle.ts';
 import { readStoredObject } from './read-stored-object.ts';
@@ -57,7 +64,12 @@ describe.for([
   test('a deletion that begins, and is cancelled', () => {
     const marked = beginDeletion(stored('live', { finalizers: ['live', 'foregroundDeletion'] }), undefined, 86_400_000);
     expect(read(marked)).toMatchObject({ metadata: { deletionTimestamp: '1970-01-02T00:00:00Z', generation: 2 } });
-    expect(readLifecycle(marked!)).toEqual({ uid: 'live', ownerUids: ['live'], hasController: true, isBeingDeleted: true });
+    expect(readLifecycle(marked!)).toEqual({
+      uid: 'live',
+      ownerUids: ['live'],
+      hasController: true,
+      isBeingDeleted: true,
+    });
     expect([marked!, withoutDeletion(marked!)].map(hasDeletionTimestamp)).toEqual([true, false]);
     expect(read(withoutDeletion(marked!))).toEqual(withMetadata(live, { generation: 2 }));
     expect(beginDeletion(stored('live', { finalizers: [] }), undefined, 0)).toBeUndefined();

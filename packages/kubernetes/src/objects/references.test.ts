@@ -10,10 +10,14 @@ const POD = {
     imagePullSecrets: [{ name: 'pull' }],
     initContainers: [{ env: [{ valueFrom: { secretKeyRef: { name: 'init' } } }] }],
     containers: [{ envFrom: [{ configMapRef: { name: 'extra', optional: true } }] }],
-    volumes: [{ persistentVolumeClaim: { claimName: 'shared' } }, { projected: { sources: [{ secret: { name: 'tls' } }] } }],
+    volumes: [
+      { persistentVolumeClaim: { claimName: 'shared' } },
+      { projected: { sources: [{ secret: { name: 'tls' } }] } },
+    ],
   },
 };
-const OF_POD = 'configmaps/shop/extra? persistentvolumeclaims/shop/shared secrets/shop/init secrets/shop/pull secrets/shop/tls';
+const OF_POD =
+  'configmaps/shop/extra? persistentvolumeclaims/shop/shared secrets/shop/init secrets/shop/pull secrets/shop/tls';
 const placeOf = (plural: string) => locateObject(`/registry/${plural}/shop/db`)!;
 
 test.for<[string, JsonObject, needs: string]>([
@@ -23,7 +27,10 @@ test.for<[string, JsonObject, needs: string]>([
   ['replicasets', { spec: { replicas: 0, template: POD } }, ''],
   [
     'rolebindings',
-    { roleRef: { kind: 'ClusterRole', name: 'view' }, subjects: [{ kind: 'ServiceAccount', name: 'ci', namespace: 'other' }] },
+    {
+      roleRef: { kind: 'ClusterRole', name: 'view' },
+      subjects: [{ kind: 'ServiceAccount', name: 'ci', namespace: 'other' }],
+    },
     'clusterroles/view serviceaccounts/other/ci?',
   ],
 ])('one of the %s needs what it names, and may lack what is optional (%#)', ([plural, object, needs]) => {
@@ -32,7 +39,12 @@ test.for<[string, JsonObject, needs: string]>([
 });
 
 test('the claims of a StatefulSet are those that it names, and one for each replica from its first ordinal on', () => {
-  const spec = { replicas: 2, ordinals: { start: 5 }, template: POD, volumeClaimTemplates: [{ metadata: { name: 'data' } }] };
+  const spec = {
+    replicas: 2,
+    ordinals: { start: 5 },
+    template: POD,
+    volumeClaimTemplates: [{ metadata: { name: 'data' } }],
+  };
   expect(claimKeysOf(placeOf('statefulsets'), { spec })).toEqual(
     ['shared', 'data-db-5', 'data-db-6'].map((name) => `/registry/persistentvolumeclaims/shop/${name}`),
   );

@@ -62,7 +62,12 @@ function open(timeMs?: number, stored = STORED, encryption?: EncryptionConfig) {
   const get = (path: string, accept = '') =>
     api.answer({ method: 'GET', url: new URL(path, 'https://a'), accept, readBody: async () => Buffer.of() });
   const send = (method: string, path: string, body = {}) =>
-    api.answer({ method, url: new URL(path, 'https://a'), accept: '', readBody: async () => Buffer.from(JSON.stringify(body)) });
+    api.answer({
+      method,
+      url: new URL(path, 'https://a'),
+      accept: '',
+      readBody: async () => Buffer.from(JSON.stringify(body)),
+    });
   return { get, send, read };
 }
 
@@ -140,7 +145,9 @@ test('an object is neither taken from another namespace, nor called missing if i
 });
 
 test('a list of another revision is refused, and not answered with the moment', async () => {
-  await expect(open().get('/api/v1/pods?resourceVersion=8&resourceVersionMatch=Exact')).rejects.toMatchObject({ code: 410 });
+  await expect(open().get('/api/v1/pods?resourceVersion=8&resourceVersionMatch=Exact')).rejects.toMatchObject({
+    code: 410,
+  });
 });
 
 const ALIKE = ['shop', 'shop-2', 'shop2', 'myshop'];

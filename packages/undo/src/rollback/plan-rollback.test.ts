@@ -243,7 +243,12 @@ describe('a claim that goes with something else', () => {
   });
 
   const CLAIM = 'persistentvolumeclaims/shop/data';
-  const ownerOf = (apiVersion: string, kind: string, path: string) => ({ apiVersion, kind, name: path.split('/').at(-1)!, uid: `uid of ${path}` });
+  const ownerOf = (apiVersion: string, kind: string, path: string) => ({
+    apiVersion,
+    kind,
+    name: path.split('/').at(-1)!,
+    uid: `uid of ${path}`,
+  });
   const mill = ownerOf('a.io/v1', 'Mill', 'a.io/mills/shop/new');
   const stays = ownerOf('v1', 'Secret', 'secrets/shop/stays');
 
@@ -277,19 +282,24 @@ test('fields that cannot go back keep an object as it is', async () => {
     'pods/shop/a': { kind: 'Pod', metadata: { labels: { isLater } }, spec: isLater ? { nodeName: 'n1' } : {} },
     'persistentvolumeclaims/shop/grown': { kind: 'PersistentVolumeClaim', spec: { size: isLater ? 2 : 1 } },
     'persistentvolumeclaims/shop/labelled': { kind: 'PersistentVolumeClaim', metadata: { labels: { isLater } } },
+    'persistentvolumeclaims/shop/anew': {
+      kind: 'PersistentVolumeClaim',
+      metadata: { uid: String(isLater), labels: { isLater } },
+    },
     'apiextensions.k8s.io/customresourcedefinitions/as.a.io': definition(isLater ? ['v1', 'v2'] : ['v1']),
   });
   expect((await planOf(objectsOf(false), objectsOf(true))).outcome).toEqual({
     'pods/shop/a': 'immutable',
     'persistentvolumeclaims/shop/grown': 'volume',
     'persistentvolumeclaims/shop/labelled': 'revert',
+    'persistentvolumeclaims/shop/anew': 'volume',
     'apiextensions.k8s.io/customresourcedefinitions/as.a.io': 'immutable',
   });
 });
 
 test('what cannot be read is neither reverted nor deleted', async () => {
   const sealed = (text: string): Buffer => Buffer.from(`k8s:enc:aescbc:v1:key1:${text}`);
-    const unknownKind = Buffer.from('k8s\0\n\n\n\u0002v9\u0012\u0004Mill\u0012\0');
+  const unknownKind = Buffer.from('k8s\0\n\n\n\u0002v9\u0012\u0004Mill\u0012\0');
   const live = { [WEB]: sealed('new'), 'deployments/shop/new': sealed('new'), 'mills/shop/new': unknownKind };
   expect((await planOf({ [WEB]: sealed('old') }, live)).outcome).toEqual({
     [WEB]: 'encrypted',

@@ -66,3 +66,22 @@ test('takes the record of a Helm release from before `helm uninstall` marked it'
   };
   expect((await collectKeys(moment, EVERYTHING))[0]!.value).toEqual(recordOf('deployed'));
 });
+
+test('takes no value of an earlier object of the same name for one that is being deleted', async () => {
+  const valueOf = (metadata: object): Buffer =>
+    Buffer.from(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata }));
+  const marked = valueOf({ deletionTimestamp: '2026-11-20T06:00:00Z' });
+  const moment: ReadableMoment = {
+    ...momentOf(marked, '/registry/secrets/shop/a'),
+    async *versions(key) {
+      for (const value of [marked, undefined, valueOf({ uid: 'earlier' })]) {
+        yield {
+          revision: 2,
+          sub: 0,
+          put: value && { key, value, createRevision: 2, modRevision: 2, version: 1, lease: 0n },
+        };
+      }
+    },
+  };
+  expect((await collectKeys(moment, EVERYTHING))[0]!.value).toEqual(marked);
+});

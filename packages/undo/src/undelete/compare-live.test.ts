@@ -31,7 +31,12 @@ const CASES: readonly [string, JsonObject, JsonObject | string, string][] = [
   ['pods/shop/a', {}, { status: { phase: 'Running' } }, 'present, present'],
   [MAP, {}, { metadata: ownedBy('Secret', 'secrets/shop/a') }, 'changed, written'],
   [MAP, { metadata: ownedBy('Secret', 'secrets/shop/a') }, { metadata: {} }, 'changed, written'],
-  ['secrets/shop/sh.helm.release.v1.web.v1', {}, { metadata: { labels: { owner: 'helm', status: 'uninstalled' } } }, 'uninstalled, written'],
+  [
+    'secrets/shop/sh.helm.release.v1.web.v1',
+    {},
+    { metadata: { labels: { owner: 'helm', status: 'uninstalled' } } },
+    'uninstalled, written',
+  ],
   ['secrets/shop/sh.helm.release.v1.web.v1', {}, SEALED, 'release-unknown, written'],
 ];
 

@@ -93,7 +93,10 @@ test('a definition brings its resources along, and they never return without it'
 
 test('no resource returns while its definition is being deleted', async () => {
   const live = { ...SHOP, [DEFINITION]: { ...definition, metadata: { deletionTimestamp: '2026-11-20T06:00:00Z' } } };
-  const { outcome } = await planAgainst({ 'a.io/ipaddresses/shop/a': { apiVersion: 'a.io/v1', kind: 'IPAddress' } }, live);
+  const { outcome } = await planAgainst(
+    { 'a.io/ipaddresses/shop/a': { apiVersion: 'a.io/v1', kind: 'IPAddress' } },
+    live,
+  );
   expect(outcome).toEqual({ 'a.io/ipaddresses/shop/a': 'terminating ipaddresses.a.io' });
 });
 
@@ -153,7 +156,11 @@ describe('node ports', () => {
   });
 
   test('may be those of a Service that is new and encrypted', async () => {
-    const live = { ...SHOP, 'services/specs/till/a': { kind: 'Service' }, 'services/specs/till/b': Buffer.from('k8s:enc:aescbc:v1:key1:a') };
+    const live = {
+      ...SHOP,
+      'services/specs/till/a': { kind: 'Service' },
+      'services/specs/till/b': Buffer.from('k8s:enc:aescbc:v1:key1:a'),
+    };
     expect((await planAgainst(saved, live)).outcome).toEqual({ 'services/specs/shop/web': 'address-unknown' });
   });
 

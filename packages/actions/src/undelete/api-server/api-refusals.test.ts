@@ -45,15 +45,18 @@ describe('what an API server refuses is never taken for absent, equal or done', 
     expect(await world.refusalOf(() => world.rollback(request))).toContain(message);
   });
 
-  test.for([false, true])('the dependent of an owner that is refused returns only with --orphans: %s', async (orphans) => {
-    const world = new World('api-server', { 'secrets/shop/owner': {} });
-    world.objects.create({ [GONE]: world.objects.ownedBy('secrets/shop/owner') });
-    const revision = await world.backUp();
-    world.objects.delete('secrets/shop/owner', GONE);
-    world.api.refuses = (asked) => (asked === `POST ${SHOP}/secrets` ? 403 : undefined);
-    const outcome = outcomeOf(await world.undelete({ namespace: ['shop'], revision, orphans }));
-    expect(outcome[GONE]).toBe(orphans ? 'create' : 'create, no-owner !');
-  });
+  test.for([false, true])(
+    'the dependent of an owner that is refused returns only with --orphans: %s',
+    async (orphans) => {
+      const world = new World('api-server', { 'secrets/shop/owner': {} });
+      world.objects.create({ [GONE]: world.objects.ownedBy('secrets/shop/owner') });
+      const revision = await world.backUp();
+      world.objects.delete('secrets/shop/owner', GONE);
+      world.api.refuses = (asked) => (asked === `POST ${SHOP}/secrets` ? 403 : undefined);
+      const outcome = outcomeOf(await world.undelete({ namespace: ['shop'], revision, orphans }));
+      expect(outcome[GONE]).toBe(orphans ? 'create' : 'create, no-owner !');
+    },
+  );
 
   test('an object that cannot be read back is not verified', async () => {
     const { world, request } = await afterAccident(/^$/, 403);
@@ -64,10 +67,11 @@ describe('what an API server refuses is never taken for absent, equal or done', 
 });
 
 test('the objects of an extension server are in no backup, and so are not deleted as new', async () => {
-  const { world, request } = await afterAccident(/^$/, 403);
-  world.objects.create({ 'views.io/mills/shop/view': {} });
-  await world.rollback({ ...request, withoutPin: true });
-  expect(world.objects.paths('views.io/')).toHaveLength(1);
+  const world = new World('api-server', { 'apiextensions.k8s.io/customresourcedefinitions/mills.a.io': {} });
+  const revision = await world.backUp();
+  world.objects.create({ 'views.io/mills/shop/view': {}, 'a.io/mills/shop/stored': {} });
+  const result = await world.rollback({ namespace: ['shop'], revision, withoutPin: true });
+  expect(outcomeOf(result)).toEqual({ 'a.io/mills/shop/stored': 'delete' });
 });
 
 test('an object gets its old field managers and its last applied configuration, and keeps what controllers wrote', async () => {

@@ -85,7 +85,11 @@ export class World {
 
   get undeleteContext(): Parameters<typeof prepareUndelete>[1] {
     const { backups, api, cluster, encryption } = this;
-    return { backups, encryption, target: this.#way === 'etcd' ? { kind: 'etcd', cluster } : { kind: 'api-server', api } };
+    return {
+      backups,
+      encryption,
+      target: this.#way === 'etcd' ? { kind: 'etcd', cluster } : { kind: 'api-server', api },
+    };
   }
 
   get rollbackContext(): Parameters<typeof prepareRollback>[1] {

@@ -9,9 +9,9 @@ const [CLAIM, OTHER] = [
   '/registry/persistentvolumeclaims/shop/data-db-10',
 ];
 
-function savedWith(metadata: object): SavedKeys {
+function savedWith(metadata: object, others = {}): SavedKeys {
   const set = { metadata, spec: { replicas: 2, volumeClaimTemplates: [{ metadata: { name: 'data' } }] } };
-  const keys = Object.entries({ '/registry/statefulsets/shop/db': set, [CLAIM]: {}, [OTHER]: {} }).map(
+  const keys = Object.entries({ '/registry/statefulsets/shop/db': set, [CLAIM]: {}, [OTHER]: {}, ...others }).map(
     ([key, object]) => ({
       key: btoa(key),
       value: btoa(JSON.stringify({ apiVersion: 'v1', kind: 'Any', metadata: {}, ...object })),
@@ -48,6 +48,15 @@ test.each([
   expect(report.volumes!.map((one) => 'keptFrom' in one)).toEqual([pause !== undefined, false]);
 });
 
+test('a volume also stays kept if GitOps applies the owner of its workload', async () => {
+  const metadata = { uid: 'top', labels: { 'argocd.argoproj.io/instance': 'shop' } };
+  const saved = savedWith({ ownerReferences: [{ uid: 'top' }] }, { '/registry/a.io/dbs/shop/db': { metadata } });
+  const volumes = [{ key: '/registry/persistentvolumes/a', claim: CLAIM, policy: 'Delete', state: 'kept' as const }];
+  expect((await describeVolumes({ steps: [], volumes }, saved, undefined)).volumes).toMatchObject([
+    { keptFrom: 'Argo CD' },
+  ]);
+});
+
 test('the way back to an old disk keeps the new one, and spares the other replicas', async () => {
   const replacedClaims = [{ key: CLAIM, volume: 'old', newVolume: 'new' }];
   const report = await describeVolumes({ steps: [], replacedClaims }, savedWith({}), undefined);
@@ -60,7 +69,13 @@ test('the way back to an old disk keeps the new one, and spares the other replic
 });
 
 test('no command is offered that would give an erasing policy to a volume whose claim is not back', () => {
-  const volumes = ['back', 'missing', 'replaced'].map((claim) => ({ key: `/registry/persistentvolumes/${claim}`, claim, policy: 'Delete', state: 'kept' as const, keptFrom: 'Flux' }));
+  const volumes = ['back', 'missing', 'replaced'].map((claim) => ({
+    key: `/registry/persistentvolumes/${claim}`,
+    claim,
+    policy: 'Delete',
+    state: 'kept' as const,
+    keptFrom: 'Flux',
+  }));
   const [step] = policySteps({
     volumes: [...volumes, { ...volumes[0]!, key: '/registry/persistentvolumes/unkept', state: 'endangered' }],
     claims: [{ key: 'missing', data: 'kept' }],

@@ -1,4 +1,4 @@
-import type { JsonObject } from '@etcd-ops/kubernetes/objects';
+import { keeping, policyPatch, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import { describe, expect, test } from 'vitest';
 import { applyUndelete, planUndelete, type UndeleteRequest } from '../index.ts';
 import { outcomeOf, WAYS, World, type Way } from '../testing/index.ts';
@@ -48,6 +48,11 @@ const stopsPod = (world: World): void => world.after(5_000, () => world.objects.
 const withoutProvisioner = (world: World): void => {
   world.controllers.isProvisionerUp = false;
   deleteClaim(world);
+};
+const scaleDown = ({ objects }: World): void => {
+  objects.create({ 'pods/shop/db-0': {} });
+  objects.patch(SET, { spec: { replicas: 0 } });
+  objects.patch(CLAIM, objects.ownedBy('pods/shop/db-0'));
 };
 
 const FATES: Readonly<Record<string, Fate>> = {
@@ -110,7 +115,8 @@ const FATES: Readonly<Record<string, Fate>> = {
     accident: ({ objects }) => {
       objects.delete(CLAIM);
       objects.create({ 'persistentvolumeclaims/shop/other': { spec: { volumeName: 'disk' } } });
-      objects.patch(VOLUME, { spec: { claimRef: { name: 'other', uid: null } } });
+      // It is kept for that other claim, so its policy is none of this run's business.
+      objects.patch(VOLUME, { ...policyPatch(keeping('Delete')), spec: { claimRef: { name: 'other', uid: null } } });
     },
     expected: ['Retain Bound disk', 'create, data taken !'],
     throughApi: ['Retain Bound none', 'create, data taken !'],
@@ -137,11 +143,7 @@ const FATES: Readonly<Record<string, Fate>> = {
     throughApi: ['Retain Released empty', 'volume, replaced !', 'kept !'],
   },
   'a scaling has handed the claim to a stopping pod': {
-    accident: ({ objects }) => {
-      objects.create({ 'pods/shop/db-0': {} });
-      objects.patch(SET, { spec: { replicas: 0 } });
-      objects.patch(CLAIM, objects.ownedBy('pods/shop/db-0'));
-    },
+    accident: scaleDown,
     meanwhile: (world) => world.after(3_000, () => world.objects.delete('pods/shop/db-0')),
     request: { namespace: ['shop'], overwrite: true },
     expected: ['Delete Bound disk', 'revert, data kept', 'bound'],
@@ -177,6 +179,15 @@ describe.for(WAYS)('through %s', (way) => {
     world.controllers.run();
     world.after(1, () => world.objects.release(CLAIM));
     await world.rollback({ ...request, revision });
+    expect(stateOf(world)).toBe('Delete Bound disk');
+  });
+
+  test('a rollback of a scaling takes the claim from the stopping pod', async () => {
+    const { world, request } = await withDisk(way);
+    scaleDown(world);
+    await world.rollback({ ...request, kind: ['sts/db'] });
+    world.objects.delete('pods/shop/db-0');
+    world.controllers.run();
     expect(stateOf(world)).toBe('Delete Bound disk');
   });
 
@@ -267,4 +278,12 @@ test('a volume that another claim takes after the plan is not freed through an A
   const afterPlan = () => world.objects.patch(VOLUME, { spec: { claimRef } });
   expect(outcomeOf(await world.undelete(request, { afterPlan }))[CLAIM]).toMatch(/changed meanwhile !$/);
   expect(world.objects.field(VOLUME, 'spec.claimRef')).toEqual(claimRef);
+});
+
+test('the approval of a claim with its data does not hold through an API server once its volume is gone', async () => {
+  const { world, request } = await withDisk('api-server', { policy: 'Retain' });
+  deleteClaim(world);
+  await world.backUp();
+  const late = { afterPlan: () => world.objects.delete(VOLUME), isApprovedElsewhere: true };
+  expect(await world.refusalOf((options) => world.undelete(request, options), late)).toContain('has changed since');
 });

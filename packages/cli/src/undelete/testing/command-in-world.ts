@@ -18,14 +18,7 @@ export async function commandsIn(world: World): Promise<(line: string, answers?:
   const server = await serveApi(world.api);
   const contexts = [{ name: 'world', context: { cluster: 'world' } }];
   writeFileSync(`${directory}.conf`, JSON.stringify({ contexts, clusters: [{ name: 'world', cluster: { server } }] }));
-  const flags = [
-    '--bucket',
-    directory,
-    '--cluster-name',
-    'test',
-    '--cache-dir',
-    `${directory}-cache`,
-  ];
+  const flags = ['--bucket', directory, '--cluster-name', 'test', '--cache-dir', `${directory}-cache`];
   // No command may use the endpoints, which keep a mistake away from etcd's default address.
   flags.push('--kubeconfig', `${directory}.conf`, '--context', 'world', '--endpoints', server, '--progress', 'none');
   return async (line, answers) => {
