@@ -21,7 +21,8 @@ test('a lease has the TTL that it had at a revision, although its id was granted
   await repository.addDelta(rows.slice(4), { leases: [granted(7, 30)] });
   await using history = new BackupHistory(repository.store, await repository.inventory());
   const ttls = [];
-  for (let revision = 2; revision <= 7; revision++)
+  for (let revision = 2; revision <= 7; revision++) {
     ttls.push((await history.leaseTtls(new Set([7n]), revision)).get(7n));
+  }
   expect(ttls).toEqual([undefined, 10, 10, 20, 20, 30]);
 });

@@ -11,14 +11,17 @@ const [CLAIM, OTHER] = [
 
 function savedWith(metadata: object, others = {}): SavedKeys {
   const set = { metadata, spec: { replicas: 2, volumeClaimTemplates: [{ metadata: { name: 'data' } }] } };
-  const keys = Object.entries({ '/registry/statefulsets/shop/db': set, [CLAIM]: {}, [OTHER]: {}, ...others }).map(
-    ([key, object]) => ({
-      key: btoa(key),
-      value: btoa(JSON.stringify({ apiVersion: 'v1', kind: 'Any', metadata: {}, ...object })),
-      modRevision: 5,
-      lease: '0',
-    }),
-  );
+  const keys = Object.entries<object>({
+    '/registry/statefulsets/shop/db': set,
+    [CLAIM]: {},
+    [OTHER]: {},
+    ...others,
+  }).map(([key, object]) => ({
+    key: btoa(key),
+    value: btoa(JSON.stringify({ apiVersion: 'v1', kind: 'Any', metadata: {}, ...object })),
+    modRevision: 5,
+    lease: '0',
+  }));
   return receiveKeys({ facts: { revision: 7 }, keys, ttlSeconds: {} });
 }
 

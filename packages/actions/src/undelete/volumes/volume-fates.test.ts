@@ -157,7 +157,7 @@ describe.for(WAYS)('through %s', (way) => {
     async ([, fate]) => {
       const { world, request } = await withDisk(way, fate);
       fate.accident(world);
-      await world.backUp();
+      const backedUp = await world.backUp();
       fate.meanwhile?.(world);
       const outcome = outcomeOf(
         await world.undelete(fate.request ? { ...fate.request, revision: request.revision } : request),
@@ -169,6 +169,8 @@ describe.for(WAYS)('through %s', (way) => {
         volume,
         undefined,
       ]);
+      const writes = world.etcd.rows.filter(({ key, revision }) => key.endsWith(VOLUME) && revision > backedUp);
+      expect(claim?.includes('data taken') ? writes : [], 'writes to the volume of another claim').toEqual([]);
     },
   );
 

@@ -9,22 +9,31 @@ export interface Ended extends Pick<Terminal, 'printed' | 'questions'> {
   failure: string | undefined;
 }
 
-/**
- * Returns a function that runs a command in this process, with the backups and the API server of a world.
- * With `answers`, it has a terminal on which each question gets the next of them.
- */
-export async function commandsIn(world: World): Promise<(line: string, answers?: string[]) => Promise<Ended>> {
+/** Runs a command in this process. With `answers`, it has a terminal on which each question gets the next of them. */
+type Run = (line: string, answers?: string[]) => Promise<Ended>;
+
+/** Gives each command the backups and the API server of a world. */
+export async function commandsIn(world: World): Promise<Run> {
   const { directory } = world.backups;
   const server = await serveApi(world.api);
   const contexts = [{ name: 'world', context: { cluster: 'world' } }];
   writeFileSync(`${directory}.conf`, JSON.stringify({ contexts, clusters: [{ name: 'world', cluster: { server } }] }));
-  const flags = ['--bucket', directory, '--cluster-name', 'test', '--cache-dir', `${directory}-cache`];
   // No command may use the endpoints, which keep a mistake away from etcd's default address.
-  flags.push('--kubeconfig', `${directory}.conf`, '--context', 'world', '--endpoints', server, '--progress', 'none');
+  return runner(world, ['--kubeconfig', `${directory}.conf`, '--context', 'world', '--endpoints', server]);
+}
+
+/** For commands that need only the backups. */
+export function readsIn(world: World): Run {
+  return runner(world, []);
+}
+
+function runner({ backups: { directory } }: World, more: string[]): Run {
+  const flags = ['--bucket', directory, '--cluster-name', 'test', '--progress', 'none', ...more];
   return async (line, answers) => {
     const [name = '', ...words] = line.split(' ');
     const command = await loadCommand(name);
-    const read = await readCommandLine(command, [...words, ...flags], {});
+    const cache = 'cacheDir' in command.flags ? ['--cache-dir', `${directory}-cache`] : [];
+    const read = await readCommandLine(command, [...words, ...flags, ...cache], {});
     if (read.kind === 'help') throw new Error('help was asked for');
     using terminal = withTerminal(answers);
     const failure = await command.run(read.options, read.argument, read.more).then(
