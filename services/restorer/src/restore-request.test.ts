@@ -40,6 +40,8 @@ describe('taskOfRequest', () => {
     [{ beforeDeletePrefix: '/p/' }, { kind: 'before-delete-prefix', prefix: '/p/' }],
   ])('converts %o to %o', (moment, to) => {
     expect(task({ dataDir: '/r/x', ...moment }).to).toEqual(to);
+    if (to.kind === 'snapshot') return;
+    expect(task({ dataDir: '/r/x', ...moment, timeline: 3 }).to).toEqual({ ...to, timeline: 3 });
   });
 
   it.each([

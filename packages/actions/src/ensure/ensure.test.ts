@@ -1,6 +1,6 @@
-import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
+import { EtcdOpsError, FIRST_WAL_NAME, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
@@ -25,7 +25,9 @@ beforeAll(async () => {
   for (const kind of ['sound', 'a gap', 'a loss', 'none', 'damaged', 'in use'] as const) {
     stores.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
   }
-  for (const history of ['a', 'X', 'abc', 'abcdef', 'abXdef']) await sampleDataDir(scratch.file(history), history);
+  for (const history of ['a', 'a+b', 'a+bcd', 'abc+def', 'X', 'abc', 'abcdef', 'abXdef']) {
+    await sampleDataDir(scratch.file(history), history);
+  }
   await sampleDataDir(scratch.file('foreign'), 'a', { clusterId: 7n });
 });
 afterAll(() => scratch.remove());
@@ -55,8 +57,11 @@ const ROWS: Row[] = [
   ['abcdef', 'down', {}, 'left'],
   ['abc', 'sound', {}, 'left'],
   ['a', 'sound', {}, 'restored abcd'],
+  ['a+b', 'sound', {}, 'restored abcd'],
+  ['a+bcd', 'sound', {}, 'left'],
+  ['a+bcd', 'sound', { quick: true }, 'left'],
   ['X', 'sound', {}, 'left'],
-  ['a', 'damaged', {}, 'BOLT_DAMAGED'],
+  ['a', 'damaged', {}, 'DELTA_DAMAGED'],
   ['foreign', 'sound', {}, 'DATA_DIR_FOREIGN'],
   ['foreign, spoilt', 'sound', {}, 'DATA_DIR_FOREIGN'],
   ['abcdef, spoilt', 'sound', { initialClusterState: 'existing' }, 'restored abcd'],
@@ -67,6 +72,7 @@ const ROWS: Row[] = [
   ['abcdef, without its log', 'sound', SEVERAL, 'MEMBER_ALONE'],
   ['abcdef, without its log', 'none', {}, 'restored abcdef'],
   ['abcdef, without its log', 'a gap', {}, 'NEWEST_NOT_RESTORABLE'],
+  ['abc+def, with a spoilt log', 'sound', {}, 'restored abcde'],
   ['abXdef, without its log', 'sound', {}, 'restored abcd'],
   ['abc, without its log', 'sound', {}, 'restored abcd'],
 ];
@@ -93,6 +99,11 @@ test.for(ROWS)('a directory (%s) beside backups (%s) with %j: %s, and no old fil
   if (history !== 'missing') cpSync(scratch.file(history!), dataDir, { recursive: true });
   if (damage === 'spoilt') writeFileSync(databaseOf(dataDir), Buffer.alloc(16_384, 1));
   if (damage === 'without its log') rmSync(join(dataDir, 'member', 'wal'), { recursive: true });
+  if (damage === 'with a spoilt log') {
+    const wal = join(dataDir, 'member', 'wal', FIRST_WAL_NAME);
+    const bytes = readFileSync(wal);
+    writeFileSync(wal, bytes.fill('X', bytes.lastIndexOf('f'), bytes.lastIndexOf('f') + 1));
+  }
   const old = existsSync(dataDir) ? filesOf(dataDir) : undefined;
 
   const ensured = await orError(() => ensure(backups, { ...request, dataDir }));
@@ -108,7 +119,7 @@ test('a separate log moves aside with its data, and back with it', async () => {
   cpSync(scratch.file('a', 'member', 'snap'), join(dataDir, 'member', 'snap'), { recursive: true });
   cpSync(scratch.file('a', 'member', 'wal'), walDir, { recursive: true });
   const [all, old] = [filesOf(volume.path), [dataDir, walDir].map(filesOf)];
-  await expect(ensure('damaged', { dataDir, walDir })).rejects.toMatchObject({ code: 'BOLT_DAMAGED' });
+  await expect(ensure('damaged', { dataDir, walDir })).rejects.toMatchObject({ code: 'DELTA_DAMAGED' });
   expect(filesOf(volume.path)).toEqual(all);
   expect((await ensure('sound', { dataDir, walDir })).movedTo.map(filesOf)).toEqual(old);
   expect(await ensure('sound', { dataDir, walDir })).toMatchObject({

@@ -13,6 +13,7 @@ import {
 import { TestRepository } from '@etcd-ops/core/testing';
 import { freePorts, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { sampleBackups } from '../restore/testing/sample-backups.ts';
 import { applyRebuild } from './apply-rebuild.ts';
 import { sendData } from './copy-data.ts';
 import { findHosts } from './find-hosts.ts';
@@ -101,6 +102,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
   });
 
   test('a member of any list is left out only if it is silent, and vouched for or without data', async () => {
+    const { inventory } = await sampleBackups(scratch.file('backups'), 'a loss');
     const withData = folderHost(scratch.file('other'));
     withData.write('var/lib/etcd/member/snap/db', '');
     const visits: Record<string, Visit> = {
@@ -130,12 +132,13 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       vi.spyOn(site, 'seek').mockImplementation(async ({ name }) =>
         name === 'm1' ? { host: site.hosts[0]! } : visits[visit]!,
       );
-      const known = { clusterIds: [], recorded: { members: only('backups') } } as unknown as KnownBackups;
+      const recorded = { members: only('backups'), former: only('before a loss') };
+      const known = { clusterIds: [], inventory, recorded } as unknown as KnownBackups;
       const absent = await orError(() => findHosts(site, known, request));
       return isEtcdOpsError(absent) ? absent.code : `without ${absent.map((one) => one.member.name).join()}`;
     };
     await setListening(false);
-    for (const list of ['request', 'record', 'etcd']) {
+    for (const list of ['request', 'record', 'etcd', 'before a loss']) {
       expect(await outcomeOf(list, 'unreachable'), list).toBe('HOST_UNREACHABLE');
     }
     for (const [visit, consent, outcome] of [

@@ -1,11 +1,23 @@
-import { isEtcdOpsError, orError } from '@etcd-ops/core';
+import { renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { inspectDataDir, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ModelEtcd, outcomeOf, peerUrlOf, type Course } from '../members/testing/model-etcd.ts';
-import { CLUSTER_ID, historyOf, sampleBackups, sampleDataDir } from '../restore/testing/sample-backups.ts';
+import {
+  CLUSTER_ID,
+  filesOf,
+  historyOf,
+  lockDatabase,
+  sampleBackups,
+  sampleDataDir,
+} from '../restore/testing/sample-backups.ts';
 import { applyRebuild } from './apply-rebuild.ts';
 import { buildData, copyOf } from './build-data.ts';
+import { fetchData } from './copy-data.ts';
+import { lockHost } from './host-lock.ts';
 import { newClusterId } from './host-record.ts';
+import { stopEtcd } from './host-services.ts';
 import { HostSite } from './host-site.ts';
 import type { HostAction } from './host-steps.ts';
 import type { HostsContext } from './hosts-request.ts';
@@ -27,6 +39,7 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
   beforeAll(async () => {
     host = await startKubeadmHost(scratch.file('host'));
     await sampleDataDir(host.dataDir, 'abcdef');
+    renameSync(join(host.dataDir, 'member', 'wal'), host.walDir);
     const backups = await sampleBackups(scratch.file('backups'), 'an alarm');
     context = {
       signal: new AbortController().signal,
@@ -61,6 +74,7 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
     const { raisedTo } = await applyRebuild(planned, { ...context, onProgress });
     if (action !== 'undo') expect(raisedTo).toBeGreaterThan(LIVE_REVISION);
     look('end');
+    expect(await inspectDataDir(host)).toMatchObject({ facts: { clusterId: etcd.clusterId } });
     return seen;
   }
 
@@ -87,6 +101,14 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
       `end: abcdef ${ALL}`,
     ]);
     expect(host.askedWith).toEqual(Array.from({ length: 4 }, () => 'etcd api'));
+  });
+
+  test('etcd does not count as stopped while its database is locked', async () => {
+    using _ = lockDatabase(host.dataDir);
+    using lock = await lockHost(host.shell);
+    const examination = { holder: lock.holder, tls: undefined, signal: context.signal };
+    const member = await examineHost(host.shell, await lookAtHost(host.shell), examination);
+    await expect(stopEtcd(member)).rejects.toThrow('an etcd still runs');
   });
 
   test('a host of which etcd could not start, or would leave the others, is refused', async () => {
@@ -153,18 +175,28 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
       expect(isEtcdOpsError(built) ? built.code : historyOf(here.file('new'))).toBe(outcome);
     });
 
-    test('an undo starts neither etcd nor Kubernetes on a host that had no data', async () => {
+    test('the copy of a disk has its separate log', async () => {
+      await using copy = tempDir();
+      await fetchData(planned.hosts[0]!, copy.path, { signal: context.signal, onBytes: () => undefined });
+      expect(filesOf(copy.file('member', 'wal'))).toEqual(filesOf(host.walDir));
+      expect(filesOf(copy.file('member', 'snap'))).toEqual(filesOf(join(host.dataDir, 'member', 'snap')));
+    });
+
+    test('an undo asks for the data from before the first attempt, and starts nothing on a host that had none', async () => {
       const scripts: string[] = [];
-      const change = async (script: string): Promise<string> => {
-        scripts.push(script);
+      const change = async (script: string, values: Record<string, unknown> = {}): Promise<string> => {
+        scripts.push(script.replace('$kept', String(values['kept'])));
         return '';
       };
       const undo = {
         hosts: [{ ...planned.hosts[0]!, change }],
-        record: { ...planned.record, action: 'undo' as const },
+        record: { ...planned.record, action: 'undo' as const, keptAs: 'first' },
       };
-      await applyRebuild({ ...planned, ...undo, steps: ['start-etcd', 'await-members', 'start-kubernetes'] }, context);
-      expect(scripts.filter((script) => script.includes('start_'))).toEqual([]);
+      await applyRebuild(
+        { ...planned, ...undo, steps: ['put-back', 'start-etcd', 'await-members', 'start-kubernetes'] },
+        context,
+      );
+      expect(scripts.filter((script) => /^(?:start_|put_back)/.test(script))).toEqual(['put_back "first" "$token"']);
     });
 
     const reminder = { name: '', host: 4, isLearner: true, state: 'lost' } as const;

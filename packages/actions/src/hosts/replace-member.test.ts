@@ -3,6 +3,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { ModelEtcd } from '../members/testing/model-etcd.ts';
+import { JOIN_MARK } from './host-functions.ts';
 import { SNAPSHOT_FILE } from './host-record.ts';
 import type { HostsContext } from './hosts-request.ts';
 import { applyReplacement, planReplacement } from './replace-member.ts';
@@ -51,6 +52,7 @@ test(
       'promote m3: m1:before-member.db m1:member m3:member.lost, etcd',
       'end: m1:member m3:member.lost, etcd api controller scheduler',
     ]);
-    expect([readFileSync(lost.manifest, 'utf8'), sound.pods()]).toEqual([manifest, 'etcd api controller scheduler']);
+    expect(lost.startedWith).toEqual([expect.stringContaining(JOIN_MARK), manifest]);
+    expect(sound.startedWith).toHaveLength(1);
   },
 );

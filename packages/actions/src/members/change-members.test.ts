@@ -106,11 +106,19 @@ const COURSES: Record<string, [MemberChangeRequest, ...Course]> = {
     'ETCD_UNREACHABLE',
     before('promote', (etcd) => (etcd.member(4).state = 'lost')),
   ],
-  'a new voter near its quota is defragmented': [
+  'a new voter near its quota is defragmented, and the alarm of another stays': [
     promote,
     [...THREE, { ...learner, dbBytes: 90 * MIB }],
     'backup, promote m4, defragment m4',
     'done',
+    (etcd) => etcd.alarms.push({ memberId: 1n, kind: 'NOSPACE' }),
+  ],
+  'the alarm that a new voter has raised while it copied ends': [
+    promote,
+    [...THREE, { ...learner, dbBytes: 90 * MIB }],
+    'backup, promote m4, defragment m4, disarm NOSPACE',
+    'done',
+    (etcd) => etcd.alarms.push({ memberId: 4n, kind: 'NOSPACE' }),
   ],
 };
 

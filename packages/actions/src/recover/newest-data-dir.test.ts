@@ -1,19 +1,23 @@
 import { cpSync } from 'node:fs';
 import { basename } from 'node:path';
 import { isEtcdOpsError, orError, type DataDirFacts } from '@etcd-ops/core';
-import { tempDir } from '@etcd-ops/test-kit';
+import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { missingHostPrograms } from '../hosts/testing/index.ts';
 import {
   BACKED_UP,
   CLUSTER_ID,
+  lockDatabase,
   sampleBackups,
   sampleDataDir,
   type SampleBackups,
 } from '../restore/testing/sample-backups.ts';
 import { DirectoryStates, type DirectoryState } from './directory-states.ts';
 import { newestDataDir } from './newest-data-dir.ts';
+import { storedHistory } from './stored-history.ts';
 
 const scratch = tempDir();
+const newest = { revision: BACKED_UP.length + 1, users: {}, clusterId: CLUSTER_ID };
 let backups: SampleBackups;
 
 beforeAll(async () => {
@@ -43,9 +47,23 @@ test.for<[rule: string, named: string[], usual: string[], chosen: string]>([
     return disks.file(name);
   };
   await using states = new StatesByName(backups, { signal, tempDir: disks.path });
-  const newest = { revision: BACKED_UP.length + 1, users: {}, clusterId: CLUSTER_ID };
   const choice = await orError(() =>
     newestDataDir({ named: named.map(copy), usual: usual.map(copy), states, newest }, signal),
   );
   expect(isEtcdOpsError(choice) ? choice.code : basename(choice.found!.dataDir)).toBe(chosen);
+});
+
+test('a directory on which an etcd runs is not read', skipFor(missingHostPrograms()), async ({ signal }) => {
+  const running = [scratch.file('abcdef')];
+  using _ = lockDatabase(running[0]!);
+  await using states = new DirectoryStates(backups, { signal });
+  expect((await newestDataDir({ named: [], usual: running, states, newest }, signal)).found).toBeUndefined();
+  await expect(newestDataDir({ named: running, usual: [], states, newest }, signal)).rejects.toMatchObject({
+    code: 'DATA_DIR_IN_USE',
+  });
+});
+
+test('the log of another cluster does not continue the backups', ({ signal }) => {
+  const ends = [CLUSTER_ID, undefined, 7n].map((clusterId) => storedHistory(backups, clusterId, signal)?.revision);
+  expect(ends).toEqual([newest.revision, newest.revision, undefined]);
 });

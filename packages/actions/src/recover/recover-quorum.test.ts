@@ -28,7 +28,7 @@ beforeAll(async () => {
   for (const kind of ['sound', 'a gap', 'a loss', 'none', 'in use', 'an alarm', 'encrypted'] as const) {
     stores.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
   }
-  for (const history of ['abc', 'abcdef', 'abXdef']) await sampleDataDir(scratch.file(history), history);
+  for (const history of ['abc', 'abc+de', 'abcdef', 'abXdef']) await sampleDataDir(scratch.file(history), history);
   await sampleDataDir(scratch.file('foreign'), 'abcdef', { clusterId: 7n });
   await sampleDataDir(scratch.file('alarmed'), 'abcdef', { isAlarmed: true });
   using file = BoltFile.open(databaseOf(scratch.file('abcdef')));
@@ -75,6 +75,7 @@ const ROWS: Record<string, [Partial<ModelMember>[], QuorumRequest, outcome: stri
   'a newer directory in the usual place': [LOST, usual('abcdef'), 'abcdef'],
   'a directory of another cluster in the usual place': [LOST, usual('foreign'), 'abcd'],
   'a named directory of another cluster': [LOST, named('foreign'), 'DATA_DIR_FOREIGN'],
+  'a named directory whose log is newer': [LOST, named('abc+de'), 'abcde'],
   'a named directory that is older': [LOST, named('abc'), 'abcd'],
   'a named directory that contradicts the backups': [LOST, named('abXdef'), 'DATA_DIR_BROKEN'],
   'a named directory without backups': [LOST, named('abcdef'), 'abcdef', 'none'],
@@ -116,6 +117,13 @@ test('later calls keep the data, and end only when all new members run with equa
   Object.assign(etcd.member(2), { hashFailure: 'ETCD_TIMEOUT' });
   expect((await recover(etcd, home, {})).compared?.hashes).toBe('unknown');
   expect([etcd.calls, await readRecord(home.file('state'))]).toEqual([[], undefined]);
+});
+
+test('the data of an earlier call does not pass for a newer state', async () => {
+  await using home = tempDir();
+  using etcd = new ModelEtcd(LOST);
+  await recover(etcd, home, named('abc+de'));
+  expect(await outcomeOf(() => recover(etcd, home, named('abcdef')))).toBe('TARGET_OCCUPIED');
 });
 
 test('data that is made again gets another token, and a new cluster that has taken writes is an old one', async () => {

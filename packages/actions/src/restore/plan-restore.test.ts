@@ -1,20 +1,24 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { BoltFile, isEtcdOpsError, orError, parseInitialCluster, readStoreInfo } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { applyClusterRestore, applyRestoreToFile } from './apply-restore.ts';
 import { planClusterRestore } from './plan-restore.ts';
 import type { RestoreBackups, WantedRestore } from './restore-request.ts';
-import { databaseOf, historyOf, sampleBackups } from './testing/sample-backups.ts';
+import { databaseOf, historyOf, sampleBackups, sampleDataDir } from './testing/sample-backups.ts';
 
 const scratch = tempDir();
 const sources = new Map<string, RestoreBackups>();
 const latest = { to: { kind: 'latest' } } as const;
 
 beforeAll(async () => {
-  for (const kind of ['sound', 'a gap', 'a loss', 'an alarm'] as const) {
+  for (const kind of ['sound', 'a gap', 'a loss', 'an alarm', 'damaged'] as const) {
     sources.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
   }
+  sources.set('a database and its log', {
+    kind: 'file',
+    path: databaseOf(await sampleDataDir(scratch.file('old'), 'ab+cd')),
+  });
   await using planned = await planClusterRestore(latest, { backups: sources.get('sound')! });
   await applyRestoreToFile(planned, scratch.file('a file'));
   const bytes = readFileSync(scratch.file('a file'));
@@ -28,6 +32,10 @@ test.for<[source: string, Partial<WantedRestore>, outcome: string]>([
   ['sound', { onlyPrefix: ['b'] }, 'b, compacted at 5'],
   ['an alarm', {}, 'abcd CORRUPT'],
   ['an alarm', { clearAlarms: true }, 'abcd'],
+  ['damaged', {}, 'DELTA_DAMAGED'],
+  ['damaged', { to: { kind: 'revision', revision: 3 } }, 'ab'],
+  ['a database and its log', { skipHashCheck: true }, 'abcd'],
+  ['a database and its log', { skipHashCheck: true, to: { kind: 'revision', revision: 4 } }, 'abc'],
   ['a gap', {}, 'NEWEST_NOT_RESTORABLE'],
   ['a gap', { allowOlder: true }, 'abcd'],
   ['a loss', {}, 'LOSS_OPEN'],
@@ -49,7 +57,7 @@ test.for<[source: string, Partial<WantedRestore>, outcome: string]>([
     const initialCluster = parseInitialCluster('m1=http://m1.invalid:2380');
     await applyClusterRestore(planned, { dataDirs: [{ member: 'm1', dataDir }], initialCluster, token: 'new' });
   });
-  if (isEtcdOpsError(failure)) return expect([failure.code, existsSync(dataDir)]).toEqual([outcome, false]);
+  if (isEtcdOpsError(failure)) return expect([failure.code, readdirSync(volume.path)]).toEqual([outcome, []]);
   using file = BoltFile.open(databaseOf(dataDir));
   const { compactRevision } = readStoreInfo(file);
   expect(historyOf(dataDir) + (compactRevision > 0 ? `, compacted at ${compactRevision}` : '')).toBe(outcome);

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { BoltFile, openFileMoment, readStoreInfo } from '@etcd-ops/core';
+import { BoltFile, BoltWriter, openFileMoment, readStoreInfo } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
@@ -34,6 +34,12 @@ beforeAll(async () => {
   for (const timeline of [1, 2]) {
     const path = scratch.file(`full-${timeline}`);
     writeModelStore(path, rowsOfHistory([2, 3, 4].map((revision) => [{ key: `${revision}@${timeline}` }])));
+    {
+      using writer = BoltWriter.open(path);
+      // etcdserverpb.AlarmMember: member 9, CORRUPT.
+      writer.replaceBucket('alarm', [{ key: Buffer.from([0x08, 9, 0x10, 2]), value: Buffer.alloc(0) }]);
+      writer.commit({ sync: false });
+    }
     await backups.addFull(path, { timeline });
   }
 });
@@ -56,7 +62,7 @@ test('a volume is filled beside its old data, with the named moment at a raised 
   await swapVolume(SETTINGS);
   expect(readdirSync(onVolume('wal'))).toContain('0000000000000000-0000000000000000.wal');
   using file = BoltFile.open(onVolume('data/member/snap/db'));
-  expect(readStoreInfo(file)).toMatchObject({ revision: 1_003, compactRevision: 1_003 });
+  expect(readStoreInfo(file)).toMatchObject({ revision: 1_003, compactRevision: 1_003, alarms: [] });
   const cache = { directory: scratch.file('cache'), bytesMax: 0, ageMsMax: 0 };
   await using moment = await openFileMoment(onVolume('data/member/snap/db'), { cache });
   const keys: string[] = [];

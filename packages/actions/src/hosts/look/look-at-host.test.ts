@@ -66,11 +66,11 @@ test.each(['pods', 'pods.stopped-by-etcd-ops'])('a manifest in %s gives the path
     - command: [etcd, --data-dir=/data/$(N), --wal-dir=/database, --cert-file=/p/server.crt, --key-file=/p/server.key]
       args: [--trusted-ca-file=/p/ca.crt, '--listen-client-urls=https://10.0.0.1:1,https://127.0.0.1:1']
       env: [{ name: N, value: one }]
-      volumeMounts: [{ name: data, mountPath: /data }, { name: pki, mountPath: /p/ }]
+      volumeMounts: [{ name: data, mountPath: /data, subPath: etcd }, { name: pki, mountPath: /p/ }]
   volumes: [{ name: data, hostPath: { path: /mnt } }, { name: pki, hostPath: { path: ${host.root}/pki } }]`,
   );
   const { client, etcd } = await lookAtHost(host);
-  expect(etcd).toMatchObject({ dataDir: '/mnt/one', walDir: undefined });
+  expect(etcd).toMatchObject({ dataDir: '/mnt/etcd/one', walDir: undefined });
   expect(etcd?.service).toMatchObject({ id: `${host.root}/pods/etcd.yaml`, isHeld: folder !== 'pods' });
   expect(client?.endpoints).toEqual(['https://127.0.0.1:1', 'https://10.0.0.1:1']);
   expect(client?.tls?.keyFile).toBe(`${host.root}/pki/healthcheck-client.key`);

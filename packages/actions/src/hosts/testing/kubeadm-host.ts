@@ -36,6 +36,7 @@ export async function startKubeadmHost(root: string, number = 1) {
     etcd: [
       `--name=m${number}`,
       '--data-dir=/data',
+      '--wal-dir=/data/log',
       `--initial-advertise-peer-urls=${peerUrlOf(number)}`,
       `--listen-peer-urls=http://127.0.0.1:${peerPort}`,
       `--listen-client-urls=http://127.0.0.1:${clientPort}`,
@@ -62,6 +63,7 @@ export async function startKubeadmHost(root: string, number = 1) {
     response.writeHead(askedWith.push(enabled()) % 2 === 0 ? 200 : 500).end();
   });
   await once(api.listen(apiPort, '127.0.0.1'), 'listening');
+  const startedWith: string[] = [];
   let cluster: ModelEtcd | undefined;
   const peer = createServer((_, response) => {
     // No route is made for such a client URL, so clients stay with the model.
@@ -80,7 +82,10 @@ export async function startKubeadmHost(root: string, number = 1) {
     const member = cluster?.members.find(({ host }) => host === number);
     if (member?.name === '' && manifest?.includes('--initial-cluster-state=existing')) cluster!.start(number);
     const runs = manifest !== undefined && member?.state === 'runs';
-    if (runs && !peer.listening) peer.listen(peerPort, '127.0.0.1');
+    if (runs && !peer.listening) {
+      startedWith.push(manifest);
+      peer.listen(peerPort, '127.0.0.1');
+    }
     if (!runs && peer.listening) peer.close().closeAllConnections();
     return shell.spawn(words);
   };
@@ -91,6 +96,9 @@ export async function startKubeadmHost(root: string, number = 1) {
     manifest: pods[0]!.manifest,
     /** The pods that had a manifest at each request to the API server. */
     askedWith,
+    /** The manifest of each start of etcd. */
+    startedWith,
+    walDir: join(dataDir, 'log'),
     /** Returns the pods that have a manifest or a process. */
     pods: (): string => {
       const isThere = ({ manifest, process }: (typeof pods)[number]) =>

@@ -1,12 +1,11 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import {
   BoltFile,
   BoltWriter,
   checkRecipients,
-  computeMembership,
-  encodeRaftFiles,
   FIRST_WAL_NAME,
   keepLastState,
   parseInitialCluster,
@@ -14,7 +13,7 @@ import {
   scanKeyValue,
   type Packing,
 } from '@etcd-ops/core';
-import { rowsOfHistory, TestRepository, writeModelStore, type ModelRow } from '@etcd-ops/core/testing';
+import { encodeModelLog, rowsOfHistory, TestRepository, writeModelStore, type ModelRow } from '@etcd-ops/core/testing';
 import { applyCompaction } from '../../compact/apply-compaction.ts';
 import { planCompaction } from '../../compact/compact-plan.ts';
 import type { CompactRequest } from '../../compact/compact-request.ts';
@@ -38,7 +37,7 @@ export type SampleBackups = Extract<RestoreBackups, { kind: 'repository' }>;
  * - `none`: nothing is stored.
  * - `a gap`: a later delta follows missing ones.
  * - `a loss`: etcd has come back empty, and has the history `z` on timeline 2.
- * - `damaged`: the full has other bytes than its manifest says.
+ * - `damaged`: some bytes of the delta have changed.
  * - `in use`: a daemon on another host still backs the cluster up there, which has the members `m1` to `m3`.
  * - `an alarm`: the full has the alarm CORRUPT.
  * - `encrypted`: so is the newest full, and no key is at hand.
@@ -51,9 +50,9 @@ export async function sampleBackups(
   const repository = new TestRepository(directory);
   const { store } = repository;
   if (kind !== 'none') {
-    const key = await repository.addFull(storeOf('ab', `${directory}.1`, kind === 'an alarm'));
-    if (kind === 'damaged') await store.put(key, (await store.get(key)).fill(0, 0, 8_192));
-    await repository.addDelta(rowsOf(BACKED_UP).slice(2));
+    await repository.addFull(storeOf('ab', `${directory}.1`, kind === 'an alarm'));
+    const key = await repository.addDelta(rowsOf(BACKED_UP).slice(2));
+    if (kind === 'damaged') await store.put(key, (await store.get(key)).fill(0xff, 100, 110));
   }
   if (kind === 'a gap') await repository.addDelta(rowsOf('abcdefgh').slice(-1));
   if (kind === 'a loss') {
@@ -91,22 +90,30 @@ export async function compactSample(
   });
 }
 
-/** Makes the data directory of the only member of a cluster. */
+/** Makes the data directory of the only member of a cluster. Only its log has the letters after a `+`. */
 export async function sampleDataDir(
   dataDir: string,
   history: string,
   { clusterId = CLUSTER_ID, isAlarmed = false } = {},
 ): Promise<string> {
+  const [stored = '', logged = ''] = history.split('+');
   mkdirSync(dirname(dataDir), { recursive: true });
-  const backups = { kind: 'file', path: storeOf(history, `${dataDir}.db`, isAlarmed) } as const;
+  const backups = { kind: 'file', path: storeOf(stored, `${dataDir}.db`, isAlarmed) } as const;
   await using planned = await planClusterRestore({ to: { kind: 'latest' }, skipHashCheck: true }, { backups });
   const initialCluster = parseInitialCluster('m1=http://m1.invalid:2380');
   const dataDirs = [{ member: initialCluster[0]!.name, dataDir }];
   const report = await applyClusterRestore(planned, { dataDirs, initialCluster, token: 'old', isDurable: false });
-  const membership = { ...computeMembership(initialCluster, 'old'), clusterId };
-  const { wal } = encodeRaftFiles(membership, report.members[0]!.id, { confStateInWal: true });
+  const wal = encodeModelLog({ memberId: report.members[0]!.id, clusterId }, logged.split(''));
   writeFileSync(join(dataDir, 'member', 'wal', FIRST_WAL_NAME), wal);
   return dataDir;
+}
+
+/** Locks the database of a directory, as a running etcd does. */
+export function lockDatabase(dataDir: string): Disposable {
+  const file = openSync(databaseOf(dataDir), 'r');
+  // The lock stays with the open file after the program has ended.
+  execFileSync('flock', ['3'], { stdio: ['ignore', 'ignore', 'ignore', file] });
+  return { [Symbol.dispose]: () => closeSync(file) };
 }
 
 export function databaseOf(dataDir: string): string {
