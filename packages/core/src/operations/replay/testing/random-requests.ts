@@ -1,4 +1,6 @@
+import { request as post, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { startEtcd, tempDir, type LocalEtcd } from '@etcd-ops/local-servers';
 import { expect } from 'vitest';
 import { BoltFile } from '../../../formats/bolt/bolt-file.ts';
@@ -111,16 +113,16 @@ class RandomClient {
 
   async send([path, body]: Request, user = 'root'): Promise<string | undefined> {
     const token = this.#tokens.get(user);
-    const init = {
-      method: 'POST',
-      body: JSON.stringify(body),
-      headers: token === undefined ? {} : { authorization: token },
-    };
-    const response = await fetch(`${this.#etcd.endpoint}/v3/${path}`, init);
-    const answer = (await response.json()) as { header?: { revision?: string }; message?: string; token?: string };
+    const text = JSON.stringify(body);
+    const options = { method: 'POST', headers: token === undefined ? {} : { authorization: token } };
+    // There are about a thousand requests, and `fetch` takes more processor time for each.
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      post(`${this.#etcd.endpoint}/v3/${path}`, options, resolve).on('error', reject).end(text);
+    });
+    const answer = (await json(response)) as { header?: { revision?: string }; message?: string; token?: string };
     this.#revision = Number(answer.header?.revision ?? this.#revision);
     if (answer.message !== undefined) this.errors.add(answer.message);
-    this.#sent.push(`${answer.message ?? this.#revision} <- ${user} ${path} ${init.body}`);
+    this.#sent.push(`${answer.message ?? this.#revision} <- ${user} ${path} ${text}`);
     return answer.token;
   }
 
