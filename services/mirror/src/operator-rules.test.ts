@@ -7,13 +7,14 @@ import {
   type MirrorContext,
   type MirrorOrder,
 } from '@etcd-ops/actions/mirror';
-import { systemClock } from '@etcd-ops/core';
+import { systemClock, type RestoreTarget } from '@etcd-ops/core';
 import { MirrorTarget, signOfLifePrefix, type Checkpoint, type Orders } from '@etcd-ops/etcd-client/mirror-records';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { follow, Pair } from './testing/mirror-pair.ts';
+import { asRevisions, modelBackups, timeOf } from './testing/model-backups.ts';
 
 const WAIT_MS = 60_000;
-const BEGAN_MS = Date.UTC(2026, 0);
+const BEGAN_MS = Date.UTC(2026, 1);
 
 // The actions wait on the system's clock.
 beforeEach(() => {
@@ -131,6 +132,25 @@ test.for<{ end?: number; timeline?: number; facts?: Stopped; outcome: string }>(
   const { promotedMs } = await orders();
   expect(promotedMs !== undefined).toBe(outcome.startsWith('promoted'));
   expect((promotedMs ?? 0) >= BEGAN_MS + WAIT_MS).toBe(outcome === 'promoted after the wait');
+});
+
+test('a promotion at a time waits until the backups reach that time', async () => {
+  await using backups = modelBackups();
+  const { addFull, addDelta } = backups.of(asRevisions([[], [], [], [], []]));
+  await addFull(2);
+  const arriving = [3, 4, 5, 6];
+  const { context } = await stoppedMirror({ head: 9 });
+  const find = async (target: RestoreTarget) => await backups.options.repository.find(target, context);
+  context.source.backups = {
+    inventory: async () => (await find({ kind: 'latest' })).inventory,
+    find: async (target) => {
+      const revision = target.kind === 'latest' ? arriving.shift() : undefined;
+      if (revision !== undefined) await addDelta(revision, revision);
+      return (await find(target)).plan;
+    },
+  };
+  const plan = await planMirrorOrder({ kind: 'promote', timeMs: timeOf(5) + 1 }, context);
+  expect(plan).toEqual({ kind: 'promote', goal: { promoteAt: 5, promoteTimeline: 1 } });
 });
 
 test('an order changes only its own part of the orders, and only --replace takes back a promoted target', async () => {

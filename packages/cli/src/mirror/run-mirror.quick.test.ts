@@ -1,4 +1,5 @@
-import { missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
+import { MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
+import { eventually, missingServers, skipFor, startEtcd } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { forkedBackups, VALUE } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
@@ -11,8 +12,7 @@ describe('the flags of a mirror', skipFor(missingServers()), () => {
     await using etcd = await startEtcd();
     await using target = await openSource({ endpoints: etcd.endpoints }, new AbortController().signal);
     const flags = ['--from-repository', '--to-endpoints', etcd.endpoint, '--cache-dir', backups.scratch.file('cache')];
-    const typed = async (line: string): Promise<unknown> =>
-      JSON.parse(await typeCommand(mirrorCommand, ...line.split(' '), ...flags, ...backups.flags));
+    const typed = (line: string) => typeCommand(mirrorCommand, ...line.split(' '), ...flags, ...backups.flags);
     const mirror = (line: string) => typed(`--prefix k --to-prefix copy/ --log-level error ${line}`);
     const put = (key: string) =>
       target.keys.write([], [{ key: Buffer.from(key), value: Buffer.from('own'), lease: 0n }]);
@@ -24,17 +24,36 @@ describe('the flags of a mirror', skipFor(missingServers()), () => {
 
     for (const key of ['copy/own', 'copy0']) await put(key);
     await expect(mirror('--other-cluster')).rejects.toMatchObject({ code: 'MIRROR_RANGE_OCCUPIED' });
-    expect(await mirror('--replace --revision 3')).toMatchObject({ revision: 3, timeline: 1 });
+    expect(JSON.parse(await mirror('--replace --revision 3'))).toMatchObject({ revision: 3, timeline: 1 });
     expect(await values()).toEqual([`copy/0=${VALUE}`, `copy/1=${VALUE}`, 'copy0=own']);
 
     await put('copy/0');
     await expect(mirror('--revision 4')).rejects.toMatchObject({ code: 'MIRROR_RANGE_CHANGED' });
     await expect(typed('compare')).rejects.toMatchObject({ code: 'PROOF_FAILED' });
     expect(await values()).toContain('copy/0=own');
-    expect(await mirror('--foreign-writes overwrite --time 2026-01-01T07:00:00Z')).toMatchObject({ revision: 7 });
-    expect(await typed('compare')).toMatchObject({ differences: [] });
+    expect(JSON.parse(await mirror('--foreign-writes overwrite --time 2026-01-01T07:00:00Z'))).toMatchObject({
+      revision: 7,
+    });
+    expect(JSON.parse(await typed('compare'))).toMatchObject({ differences: [] });
 
-    expect(await typed('promote 9')).toMatchObject({ state: 'promoted', revision: 9, toPrefix: 'copy/' });
+    // Revision 12 is the newest one of this age, and a running mirror ends only by its promotion.
+    const delaySeconds = Math.round((Date.now() - Date.UTC(2026, 0, 1, 14)) / 1_000);
+    const delayed = mirror(`--delay ${delaySeconds}s --compare-period 0`).catch((error: unknown) => error);
+    const orders = new MirrorTarget(target.keys, { name: 'test' });
+    await eventually(async () => {
+      await orders.load();
+      return orders.checkpoint?.revision !== 7;
+    });
+    expect(orders.checkpoint).toMatchObject({ revision: 12, source: { timeline: 1 } });
+    await orders.order({ version: 1, promotedMs: 1 });
+    expect(await delayed).toBe('');
+    await typed('resume --replace');
+
+    expect(JSON.parse(await typed('promote 14@1'))).toMatchObject({
+      state: 'promoted',
+      revision: 14,
+      toPrefix: 'copy/',
+    });
     await expect(mirror('--replace')).rejects.toMatchObject({ code: 'MIRROR_PROMOTED' });
   });
 });

@@ -62,6 +62,13 @@ export class MemoryEtcd {
     for (const send of this.#watches) send();
   }
 
+  /** Ends all leases, and deletes their keys. */
+  expireLeases(): void {
+    for (const id of this.leases.keys()) this.leases.set(id, 0);
+    const leased = this.rows().filter(({ lease }) => lease !== 0n);
+    this.commit(leased.map(({ key }) => ({ key, value: undefined, lease: 0n })));
+  }
+
   /** Watches get nothing until the returned function is called. */
   holdWatches(): () => void {
     this.#isHeld = true;

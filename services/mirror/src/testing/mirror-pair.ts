@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { Clock } from '@etcd-ops/core';
 import {
   checkpointKey,
   KeyMapping,
@@ -146,7 +147,9 @@ export class Pair {
 /** Runs a mirror of the running source on a clock of its own. */
 export function follow(pair: Pair, options: Partial<MirrorOptions> = {}) {
   const [stop, clock] = [new AbortController(), new ManualClock(Date.UTC(2026, 0))];
-  const mirror = pair.mirror({ repository: undefined, clock, signal: stop.signal, ...options });
+  // The pauses of a scan follow its real duration, and a checkpoint takes only whole milliseconds.
+  const whole: Clock = { now: () => Math.floor(clock.now()), sleep: (ms, signal) => clock.sleep(ms, signal) };
+  const mirror = pair.mirror({ repository: undefined, clock: whole, signal: stop.signal, ...options });
   let hasEnded = false;
   const ended = mirror.run().finally(() => {
     hasEnded = true;
