@@ -208,6 +208,8 @@ describe('a marked value reaches only those who may read it', skipFor(missingSer
     await ask('admin', 'POST /live/value-keys', SEARCHES[1]!);
     await ask('admin', 'POST /live/writes', { key: 'app/put', put: { text: MARKS.plain } });
     await ask('admin', 'POST /live/writes', { key: 'app/deleted' });
+    const added = await ask('admin', 'POST /live/users', { action: 'add-user', user: 'ada', password: MARKS.secret });
+    expect(added.status, added.text).toBe(200);
     const { gateway, cookies } = consoles.directly;
     const trailOf = async (user: string) =>
       (await gateway.app.inject({ url: '/api/v1/audit', headers: { cookie: cookies.get(user)! } })).body;

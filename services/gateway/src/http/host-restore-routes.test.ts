@@ -24,16 +24,18 @@ const HOSTS = [
   { member: 'm2', pool: 'host-b', dataDir: '/restored/prod/m2' },
 ];
 
-test('each member is restored by its own restorer, all to the planned data, and each start is recorded', async () => {
+/** Opens the console of a fleet whose restorers accept everything. `asked` has their requests, by subject. */
+async function openConsole() {
   const asked: Record<string, Record<string, unknown>[]> = {};
   const request = async (subject: string, body: string): Promise<object> => {
     (asked[subject] ??= []).push(JSON.parse(body) as Record<string, unknown>);
-    const answer = subject === 'etcdops.plan' ? PLAN : { id: 'r1', target: { kind: 'latest' } };
+    const answer =
+      subject === 'etcdops.plan' ? PLAN : { id: 'r1', target: { kind: 'latest' }, kind: 'full', warnings: [] };
     return { string: () => JSON.stringify(answer) };
   };
   const nc = { request, subscribe: () => ({ closed: Promise.resolve(), unsubscribe: () => undefined }) };
   const lines: AuditLine[] = [];
-  await using gateway = await createGateway({
+  const gateway = await createGateway({
     version: '0.0.0',
     onFault: () => undefined,
     audit: (line: AuditLine) => void lines.push(line),
@@ -51,11 +53,16 @@ test('each member is restored by its own restorer, all to the planned data, and 
   });
   const { headers } = await gateway.app.inject({ url: gateway.newLink(), headers: HOST });
   const cookie = String(headers['set-cookie']).split(';')[0]!;
-  const post = async <Answer>(path: string, payload: object): Promise<Answer> => {
+  const post = async <Answer>(path: string, payload: object, method: 'POST' | 'DELETE' = 'POST'): Promise<Answer> => {
     const url = `/api/v1/clusters/prod/${path}`;
-    return (await gateway.app.inject({ method: 'POST', url, payload, headers: { ...HOST, cookie } })).json<Answer>();
+    return (await gateway.app.inject({ method, url, payload, headers: { ...HOST, cookie } })).json<Answer>();
   };
+  return { post, asked, lines, [Symbol.asyncDispose]: () => gateway[Symbol.asyncDispose]() };
+}
 
+test('each member is restored by its own restorer, all to the planned data, and each start is recorded', async () => {
+  await using opened = await openConsole();
+  const { post, asked, lines } = opened;
   const order = { isWatched: true, initialCluster: INITIAL, hosts: HOSTS };
   const plan = await post<HostRestorePlan>('host-restore-plan', order);
   expect(plan).toMatchObject({ revision: 70, timeline: 2, continuesAt: 1000, estimatedSeconds: 3 });
@@ -81,4 +88,37 @@ test('each member is restored by its own restorer, all to the planned data, and 
   expect(lines.slice(-2)).toMatchObject(
     HOSTS.map((host) => ({ cluster: 'prod', outcome: 'ok', about: { revision: 70, continuesAt: 1000, ...host } })),
   );
+});
+
+test('tasks, pins and restores reach the restorers as they were ordered', async () => {
+  await using opened = await openConsole();
+  const { post, asked } = opened;
+  for (const kind of ['full', 'delta', 'verify']) await post('tasks', { kind });
+  const pin = { revision: 5, timeline: 2, reason: 'audit' };
+  await post('pins', pin);
+  await post('pins/0000000a', {}, 'DELETE');
+  const members = [{ name: 'm1', peerUrl: 'http://10.0.0.1:2380', dataDir: '/restored/m1' }];
+  const state = { revision: 5, timeline: 2, token: 'planned' };
+  for (const path of ['restore-plan', 'restores']) {
+    await post(path, { ...state, members, isWatched: true, changes: { leases: 'drop' } });
+  }
+  const cluster = 'prod';
+  const restore = {
+    cluster,
+    ...state,
+    safeBump: true,
+    leases: 'drop',
+    initialCluster: 'm1=http://10.0.0.1:2380',
+    dataDirs: [{ member: 'm1', dataDir: '/restored/m1' }],
+  };
+  expect(asked).toEqual({
+    'etcdops.snapshot': ['full', 'delta'].map((kind) => ({ cluster, kind })),
+    'etcdops.verify': [{ cluster }],
+    'etcdops.pin': [
+      { cluster, ...pin },
+      { cluster, release: '0000000a' },
+    ],
+    'etcdops.plan': [restore],
+    'etcdops.restore': [restore],
+  });
 });
