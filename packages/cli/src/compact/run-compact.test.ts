@@ -1,8 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { encodeManifest, fullKey, LocalStore, manifestKey, type FullManifest } from '@etcd-ops/core';
+import { encodeManifest, fullKey, LocalStore, manifestKey, writeProof, type FullManifest } from '@etcd-ops/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { forkedBackups } from '../command-line/testing/forked-backups.ts';
+import { typeCommand } from '../command-line/testing/type-command.ts';
+import { compactCommand } from '../commands/compact.ts';
 import { runCompact, type CompactOptions } from './run-compact.ts';
 
 const BEGAN_MS = Date.UTC(2026, 10, 20);
@@ -58,4 +61,30 @@ test('copies the files of hosts that an earlier run did not copy, also when noth
   await expect(runCompact(options)).rejects.toMatchObject({ code: 'NOTHING_TO_DO' });
   const read = async (host: string): Promise<string> => String(await store.get(filesOf(compacted, host)));
   expect([await read('cp1'), await read('cp2')]).toEqual(['new files of cp1', 'old files of cp2']);
+});
+
+test('makes no new full from one that a proof has put in doubt', async () => {
+  await using backups = await forkedBackups();
+  const full = (await backups.repository.inventory()).timelines[1]!.fulls[0]!;
+  const difference = {
+    revision: 22,
+    rule: 'row 0 has another value',
+    fullDigest: SHA256,
+    deltaDigest: SHA256,
+    delta: 'a',
+  };
+  const counts = { from: 20, to: 22, durationMs: 1, deltas: 1, rows: 3, rowBytes: 30 };
+  const proof = { version: 1, kind: 'proof', proof: 'edge', verdict: 'failed', cluster: 'test', timeline: 2 } as const;
+  const failed = {
+    ...proof,
+    ...counts,
+    full: full.key,
+    provedAt: new Date().toISOString(),
+    problem: 'differs',
+    difference,
+  };
+  await writeProof(backups.repository.store, failed, { revision: full.revision, createdAtMs: full.createdAtMs });
+  await expect(typeCommand(compactCommand, '--allow-older', ...backups.flags)).rejects.toMatchObject({
+    code: 'PROOF_FAILED',
+  });
 });

@@ -1,4 +1,4 @@
-import { EtcdOpsError, LocalStore } from '@etcd-ops/core';
+import { clusterRecordKey, encodeClusterRecord, EtcdOpsError, LocalStore } from '@etcd-ops/core';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { readCommandLine } from '../command-line/command-line.ts';
 import { forkedBackups, keysIn, restorableIn, type ForkedBackups } from '../command-line/testing/forked-backups.ts';
@@ -74,6 +74,22 @@ test('gc apply removes only with consent and after the grace period, and leaves 
   await gc(backups, 'apply --max-backups 2 --yes');
   expect(await restorableIn(repository)).toBe('22-32@1 22-26@2');
   expect(await keysIn(repository)).toContain(uploading);
+});
+
+test('without --timezone, days are those of the configuration beside the backups', async () => {
+  await using backups = await forkedBackups();
+  const store = { provider: 'Local', bucket: '/backups' };
+  const spec = { version: 1, name: 'test', endpoints: ['127.0.0.1:1'], store, timezone: 'Asia/Shanghai' };
+  const record = {
+    version: 1,
+    kind: 'cluster',
+    cluster: 'test',
+    clusterId: '1',
+    createdAt: '2026-01-01T00:00:00.000Z',
+  } as const;
+  await backups.repository.store.put(clusterRecordKey('test'), encodeClusterRecord({ ...record, spec }));
+  await gc(backups, 'apply --keep-daily 3 --garbage-collection-grace 0 --yes');
+  expect(await restorableIn(backups.repository)).toBe('12-32@1 22-26@2');
 });
 
 test('gc apply fails when the store refuses a removal', async () => {

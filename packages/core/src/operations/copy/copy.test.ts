@@ -378,6 +378,18 @@ test('stops when cancelled, and releases its hold', async () => {
   expect(await contentOf(fixture.target)).toEqual(await contentOf(fixture.source));
 });
 
+test('replaces no object that reaches the target after its listing', async () => {
+  fixture = await TwoStores.make(...HISTORY);
+  const { key } = (await readInventory(fixture.source, SAMPLE_CLUSTER)).timelines[0]!.deltas[0]!;
+  const other = (await fixture.source.get(key)).fill(0);
+  const afterListing = async (): Promise<Set<string>> => {
+    await fixture.target.put(key, other);
+    return new Set();
+  };
+  await expect(copy({ exclude: afterListing })).rejects.toMatchObject({ code: 'STORE_EXISTS', facts: { key } });
+  expect(await fixture.target.get(key)).toEqual(other);
+});
+
 test('reports a target that refuses writes, without trying other objects', async () => {
   fixture = await TwoStores.make(...HISTORY);
   let tried = 0;

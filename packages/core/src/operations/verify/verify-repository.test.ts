@@ -4,6 +4,7 @@ import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { Scratch } from '../../formats/bolt/testing/scratch.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
 import { rowsOfHistory, writeModelStore } from '../../formats/mvcc/testing/model-store.ts';
+import { encodeManifest } from '../../repository/full-manifest.ts';
 import { manifestKey } from '../../repository/object-key.ts';
 import { STORED_PLAIN } from '../../repository/packing.ts';
 import { nameOfLeases, putLeases } from '../../repository/stored-leases.ts';
@@ -20,6 +21,7 @@ const scratch = new Scratch();
 afterAll(() => scratch[Symbol.dispose]());
 const ROWS = rowsOfHistory(Array.from({ length: 60 }, (_, index) => [{ key: `k${index % 7}`, valueBytes: 50 }]));
 const LEASE = { id: 7n, grantedTtlSeconds: 60, askedAtRevision: 61, source: 'ttl' } as const;
+const OTHER_HASH = 'ab'.repeat(32);
 const DAY_MS = 86_400_000;
 
 let repository: TestRepository;
@@ -215,6 +217,17 @@ describe('damage', () => {
     expect(report.verdict).toBe('damaged');
     expect(kinds(report)).toEqual([`damaged ${deltas[3]}`, 'partial what is left']);
     expect(report.restorable).toEqual([expect.objectContaining({ from: 1, to: 51 })]);
+  });
+
+  test.for([
+    { storedSha256: OTHER_HASH, plainSha256: OTHER_HASH },
+    { lastRevisionDigest: OTHER_HASH },
+    { lastRevisionRows: 9 },
+    { compactRevision: 3 },
+  ])('in a sound full that is not the one of its manifest: %j', async (other) => {
+    const { key, manifest } = (await repository.inventory()).timelines[0]!.fulls[0]!;
+    await repository.store.put(manifestKey(key), encodeManifest({ ...manifest, ...other }));
+    expect(kinds(await verify())).toContain(`damaged ${key}`);
   });
 
   test('in a lease object', async () => {
