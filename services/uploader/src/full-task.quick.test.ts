@@ -1,10 +1,11 @@
 import { EventWriter, positionKey, positions } from '@etcd-ops/bus';
-import { parseObjectKey, planRestore, readInventory, type ObjectStore } from '@etcd-ops/core';
+import { Identities, parseObjectKey, planRestore, readInventory, type ObjectStore } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { faultyStore, missingServers, skipFor, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runDeltaTask } from './delta-task.ts';
 import { CLUSTER, deltaTask, proxy, UploaderFixture } from './testing/uploader-fixture.ts';
+import { writeEvents } from './testing/write-events.ts';
 import { fullTask, runFull, spooledFiles, worldParts } from './testing/run-full.ts';
 
 describe('full tasks', skipFor(missingServers()), () => {
@@ -110,8 +111,9 @@ describe('full tasks', skipFor(missingServers()), () => {
     expect(timelines[1]!.record).toMatchObject({ cause: 'fork', previousTimeline: 1, previousRevision: 6 });
   });
 
-  it('store the revisions of a catch-up as deltas before its full is visible, and repeat neither', async () => {
-    await using fixture = await UploaderFixture.open(etcd.endpoints);
+  it('store the revisions of a catch-up as deltas before its full is visible, all encrypted and once', async () => {
+    const { recipients } = await Identities.generate();
+    await using fixture = await UploaderFixture.open(etcd.endpoints, { encryption: { recipients: [...recipients] } });
     const store = faultyStore(fixture.store);
     const task = { ...fullTask(), cause: 'catch-up', after: 3 } as const;
     for (const _delivery of [1, 2]) await runFull({ ...worldParts(fixture), store }, cluster, undefined, task);
@@ -123,6 +125,9 @@ describe('full tasks', skipFor(missingServers()), () => {
       { kind: 'full', revision: 6 },
       { kind: 'manifest' },
     ]);
+    const { fulls, deltas } = (await readInventory(store, CLUSTER)).timelines[0]!;
+    for (const { key } of [...fulls, ...deltas]) expect(String(await store.get(key)), key).toMatch(/^age-encryption/);
+    expect(fulls[0]!.manifest.lastRevisionDigest).toMatch(/^scrypt:/);
   });
 
   it.for([
@@ -149,5 +154,17 @@ describe('full tasks', skipFor(missingServers()), () => {
     const before = await fixture.keys();
     await expect(runFull(fixture, cluster)).rejects.toMatchObject({ code: 'REPOSITORY_IN_USE' });
     expect(await fixture.keys()).toEqual(before);
+  });
+
+  it('that are faster than the deltas take no revision from them, also when the position is lost', async () => {
+    await using fixture = await UploaderFixture.open(etcd.endpoints);
+    await runFull(fixture, cluster);
+    for (const first of [2, 5]) {
+      await writeEvents(fixture.bus, 3, first, cluster.clusterId);
+      await runDeltaTask(deltaTask(first + 2), fixture.taskOptions({ deltaObjectBytesMax: 2 ** 20 }));
+      await positions(fixture.bus).delete(positionKey(CLUSTER));
+    }
+    const { deltas } = (await readInventory(fixture.store, CLUSTER)).timelines[0]!;
+    expect(deltas.map(({ first, last }) => `${first}-${last}`)).toEqual(['2-4', '5-7']);
   });
 });

@@ -3,14 +3,14 @@ import { RowBlockBuilder } from '@etcd-ops/core';
 import { CLUSTER } from './uploader-fixture.ts';
 
 /** Writes a stream as a watcher does, without an etcd: `count` revisions after revision 10. */
-export async function writeEvents(bus: Bus, count: number, first = 11): Promise<void> {
+export async function writeEvents(bus: Bus, count: number, first = 11, clusterId = 7n): Promise<void> {
   const { writer, last } = await EventWriter.open(bus, CLUSTER);
-  const base = { timeline: 1, clusterId: 7n, observedMs: 1_000 } as const;
+  const base = { timeline: 1, clusterId, observedMs: 1_000 } as const;
   if (last === undefined) {
     await writer.publish({ ...base, kind: 'start', revision: first - 1, digest: null, cause: 'first' });
   } else if (first !== last.last + 1) {
     // Writes a repetition or a gap, because the existing events are not checked first.
-    writer.writeFor({ timeline: 1, clusterId: 7n, revision: first });
+    writer.writeFor({ timeline: 1, clusterId, revision: first });
   }
   for (let revision = first; revision < first + count; revision++) {
     const builder = new RowBlockBuilder();

@@ -1,4 +1,14 @@
-import { EventWriter, lastEvent, type StartEvent } from '@etcd-ops/bus';
+import { EventWriter, lastEvent, type FullTask, type StartEvent } from '@etcd-ops/bus';
+import {
+  DeltaEncoder,
+  deltaKey,
+  encodeTimelineRecord,
+  EtcdOpsError,
+  RowBlock,
+  RowBlockBuilder,
+  timelineRecordKey,
+} from '@etcd-ops/core';
+import { createTaskService } from '@etcd-ops/service-kit';
 import { eventually, missingServers, skipFor, startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { CLUSTER, compact, put, WatcherFixture } from '../testing/watcher-fixture.ts';
@@ -24,6 +34,13 @@ describe('a watcher that finds a stream', skipFor(missingServers()), () => {
   });
   afterAll(() => etcd[Symbol.asyncDispose]());
 
+  async function withStream(end: Partial<StartEvent>): Promise<WatcherFixture> {
+    const fixture = await WatcherFixture.open(etcd);
+    const { writer } = await EventWriter.open(fixture.bus, CLUSTER);
+    await writer.publish({ ...captured, ...end });
+    return fixture;
+  }
+
   test.for<[string, Partial<StartEvent>, object?]>([
     ['that the cluster continues', {}],
     ['with other rows', { digest: OTHER_ROWS }, { cause: 'fork', timeline: 2, after: CAPTURED }],
@@ -32,10 +49,7 @@ describe('a watcher that finds a stream', skipFor(missingServers()), () => {
     ['that ends at the compaction', { revision: COMPACTED }, { cause: 'gap', timeline: 1, after: COMPACTED }],
     ['that ends before it', { revision: 2 }, { cause: 'gap', timeline: 1, after: 2, compacted: COMPACTED }],
   ])('%s', async ([, end, begun]) => {
-    await using fixture = await WatcherFixture.open(etcd);
-    const { writer } = await EventWriter.open(fixture.bus, CLUSTER);
-    await writer.publish({ ...captured, ...end });
-    writer.close();
+    await using fixture = await withStream(end);
     await using watcher = await fixture.startWatcher();
     await watcher.watching();
     await eventually(async () => (await lastEvent(fixture.bus, CLUSTER))?.last === HEAD);
@@ -46,5 +60,54 @@ describe('a watcher that finds a stream', skipFor(missingServers()), () => {
       expect(added).toMatchObject([{ kind: 'start', ...begun, revision: HEAD, digest: expect.any(String) }]);
     }
     await eventually(async () => (await fixture.fullCauses()).length > 0);
+  });
+
+  test('of an older timeline than the repository has begins one after both', async () => {
+    await using fixture = await withStream({});
+    const record = {
+      version: 1,
+      kind: 'timeline',
+      timeline: 3,
+      clusterId: '7',
+      startedAtRevision: 2,
+      cause: 'fork',
+    } as const;
+    const stored = encodeTimelineRecord({ ...record, startedAt: '2026-01-01T00:00:00.000Z' });
+    await fixture.store.put(timelineRecordKey(CLUSTER, 3), stored);
+    const delta = new DeltaEncoder({ clusterId: captured.clusterId, timeline: 1, epoch: '0'.repeat(32) });
+    const rows = new RowBlockBuilder();
+    rows.append(2, 0, false, Buffer.from('row'));
+    delta.addRows(RowBlock.parse(rows.take()));
+    delta.addTime(2, 1);
+    await fixture.store.put(
+      deltaKey({ cluster: CLUSTER, timeline: 1, first: 2, last: 2, lastObservedMs: 1 }),
+      delta.finish().bytes,
+    );
+    await using watcher = await fixture.startWatcher();
+    await watcher.watching();
+    expect((await fixture.starts()).at(-1)).toMatchObject({ cause: 'fork', timeline: 4 });
+  });
+
+  test('far behind lets the watch decide when the full of its catch-up finds a fork', async () => {
+    await using fixture = await withStream({ digest: OTHER_ROWS });
+    const causes: unknown[] = [];
+    const refuse = async ({ cause, after }: FullTask): Promise<never> => {
+      causes.push([cause, after]);
+      throw new EtcdOpsError('CLUSTER_FORKED', { message: 'other rows' });
+    };
+    const context = await fixture.createContext('uploader');
+    const uploader = createTaskService({
+      name: 'uploader',
+      context,
+      kind: 'full',
+      concurrencyMax: 1,
+      attemptsMax: 1,
+      handler: refuse,
+    });
+    await using _running = await fixture.run(uploader);
+    await using watcher = await fixture.startWatcher({ plainBytesMax: 1, segmentsBytesMax: 1, catchUpPollMs: 20 });
+    await watcher.watching();
+    expect(causes[0]).toEqual(['catch-up', CAPTURED]);
+    expect((await fixture.starts()).at(-1)).toMatchObject({ cause: 'fork', timeline: 2, after: CAPTURED });
   });
 });
