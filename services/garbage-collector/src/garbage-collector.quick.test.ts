@@ -16,6 +16,7 @@ import {
 } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
+  createPin,
   decodeClusterRecord,
   deltaKey,
   encodeClusterRecord,
@@ -222,6 +223,21 @@ it.for([
   expect(incomplete).toMatchObject([{ key: uploading }]);
 });
 
+it('applies retention, and then fails, in a store that cannot extend locks', skipFor(missingServers()), async () => {
+  const retention = { maxBackups: 1, graceMs: 0, extendLocks: true };
+  await using fixture = await ServiceFixture.start({
+    spec: { name: 'my.prod', endpoints: ['127.0.0.1:1'], retention },
+  });
+  const { store, bus } = fixture;
+  await fillRepository(store, 'my.prod', 2);
+  await using _running = await fixture.run(createGarbageCollectorService(await fixture.createContext('gc')));
+  const createdAt = new Date().toISOString();
+  await dispatchTask(bus, { version: 1, id: 'locks', kind: 'gc', cluster: 'my.prod', cause: 'request', createdAt });
+  const done = await eventually(async () => (await lastDone(bus).get(lastDoneKey('gc', 'my.prod'))) ?? false);
+  expect(done.value).toMatchObject({ ok: false, summary: { failure: { message: expect.stringMatching(/lock/i) } } });
+  expect((await readInventory(store, 'my.prod')).timelines[0]!.fulls).toMatchObject([{ revision: 200 }]);
+});
+
 it(
   'copies to each destination separately and applies its retention; an unavailable one delays no other, and catches up',
   skipFor(missingServers()),
@@ -232,6 +248,13 @@ it(
     await ensureTopology(bus);
     const first = new LocalStore(dir.file('first'));
     await fillRepository(first, 'my.prod', 5);
+    // A pin keeps its full at the source alone.
+    await createPin(first, {
+      cluster: 'my.prod',
+      target: { kind: 'revision', revision: 100 },
+      reason: 'audit',
+      nowMs: START,
+    });
     const destination = (name: string, maxBackups: number) => ({
       name,
       store: { provider: 'Local' as const, bucket: dir.file(name) },

@@ -103,7 +103,8 @@ describe('full tasks', skipFor(missingServers()), () => {
     await after.etcdctl('put', 'b', 'y');
     await using fork = await EtcdCluster.connect({ endpoints: after.endpoints });
     for (let count = 0; count < 2; count++) await runFull(fixture, fork);
-    const { timelines } = await readInventory(fixture.store, CLUSTER);
+    const { timelines, retention } = await readInventory(fixture.store, CLUSTER);
+    expect(retention?.pins).toMatchObject([{ record: { timeline: 1, revision: 6 } }]);
     expect(timelines.map(({ timeline, fulls }) => [timeline, fulls.map(({ revision }) => revision)])).toEqual([
       [1, [6]],
       [2, [2, 2]],

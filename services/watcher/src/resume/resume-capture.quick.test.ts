@@ -2,6 +2,7 @@ import { EventWriter, lastEvent, type FullTask, type StartEvent } from '@etcd-op
 import {
   DeltaEncoder,
   deltaKey,
+  encodeKeyValue,
   encodeTimelineRecord,
   EtcdOpsError,
   RowBlock,
@@ -48,6 +49,7 @@ describe('a watcher that finds a stream', skipFor(missingServers()), () => {
     ['beyond the head', { revision: HEAD + 1, digest: null }, { cause: 'fork', timeline: 2, after: HEAD + 1 }],
     ['that ends at the compaction', { revision: COMPACTED }, { cause: 'gap', timeline: 1, after: COMPACTED }],
     ['that ends before it', { revision: 2 }, { cause: 'gap', timeline: 1, after: 2, compacted: COMPACTED }],
+    ['that ends before it, without a digest', { revision: 2, digest: null }, { cause: 'gap', after: 2 }],
   ])('%s', async ([, end, begun]) => {
     await using fixture = await withStream(end);
     await using watcher = await fixture.startWatcher();
@@ -60,6 +62,43 @@ describe('a watcher that finds a stream', skipFor(missingServers()), () => {
       expect(added).toMatchObject([{ kind: 'start', ...begun, revision: HEAD, digest: expect.any(String) }]);
     }
     await eventually(async () => (await fixture.fullCauses()).length > 0);
+  });
+
+  test('of another history begins none in the repository of a running writer', async () => {
+    await using fixture = await withStream({ digest: OTHER_ROWS });
+    await fixture.addOtherWriter();
+    await using watcher = await fixture.startWatcher();
+    await eventually(() => /watching 1|in use/.test(watcher.service.health().detail));
+    expect(watcher.service.health().detail).toContain('is in use by another daemon');
+    expect(await fixture.starts()).toHaveLength(1);
+  });
+
+  test('whose leases were not asked about asks for their TTLs', async () => {
+    const lease = BigInt(`0x${(await etcd.etcdctl('lease', 'grant', '3000')).split(' ')[1]}`);
+    await using fixture = await withStream({ revision: HEAD - 1, digest: null });
+    const rows = new RowBlockBuilder();
+    const key = Buffer.from('leased');
+    rows.append(
+      HEAD,
+      0,
+      false,
+      encodeKeyValue({ key, value: key, createRevision: HEAD, modRevision: HEAD, version: 1, lease }),
+    );
+    const { writer } = await EventWriter.open(fixture.bus, CLUSTER);
+    const { timeline, clusterId, observedMs } = captured;
+    const frame = { first: HEAD, last: HEAD, rowBlock: rows.take(), digest: null, digestRows: 1 };
+    await writer.publish({
+      kind: 'rows',
+      timeline,
+      clusterId,
+      observedMs,
+      ...frame,
+      leases: [],
+      leasesAskedTo: HEAD - 1,
+    });
+    await using _watcher = await fixture.startWatcher();
+    await eventually(async () => (await fixture.events()).events.length > 2);
+    expect((await fixture.events()).events[2]).toMatchObject({ leases: [{ id: lease, grantedTtlSeconds: 3_000 }] });
   });
 
   test('of an older timeline than the repository has begins one after both', async () => {
