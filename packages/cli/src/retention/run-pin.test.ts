@@ -34,8 +34,9 @@ test('unpin removes the one pin that is named, by its id or the whole last part 
   const ids = async (): Promise<string[]> => (await stored()).map(({ id }) => id);
   const before = await ids();
   const [first, second] = [await pin('3'), await pin('4')];
-  for (const part of [first.id.slice(-7), first.id.slice(0, -1)])
+  for (const part of [first.id.slice(-7), first.id.slice(0, -1)]) {
     await expect(unpin(part), part).rejects.toThrow('has no pin');
+  }
   await unpin(first.id.slice(-8));
   expect(await ids()).toEqual([...before, second.id]);
   await unpin(second.id);

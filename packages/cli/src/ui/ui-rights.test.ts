@@ -41,7 +41,7 @@ test('ui-user gives exactly the named rights, and changes only the named user', 
   expect([await run('remove ada'), await users.find('bob')]).toEqual([undefined, admin]);
 });
 
-test.for([
+test.for<[{ allowWrites?: boolean; writeUsername?: string; writeClusters?: string[] }, string[]]>([
   [{}, []],
   [{ allowWrites: true }, ['prod', 'prod-2']],
   [{ writeUsername: 'writer' }, ['prod', 'prod-2']],
