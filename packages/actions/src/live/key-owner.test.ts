@@ -54,6 +54,9 @@ test('a prefix is known to hold keys of an API server, also when others come bef
   expect(await ownsSome('/o', '/other/namespaces/default')).toBe(true);
   expect(await ownsSome('/other/secrets/', '/other/secrets/shop/db')).toBe(true);
   expect(await ownsSome('/tenants/', '/tenants/a/configmaps/shop/web')).toBe(true);
+  const custom = '/other/stable.example.com/crontabs/shop/nightly';
+  expect(await ownsSome('/other/stable', custom)).toBe(true);
+  expect(await ownsSome('/other/stable.example.com/crontabs/', custom)).toBe(false);
   expect(await ownsSome('/app/', '/app/config')).toBe(false);
   expect(await ownsSome('jobs/', 'jobs/a')).toBe(false);
 });

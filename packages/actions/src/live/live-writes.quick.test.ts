@@ -98,6 +98,23 @@ describe('a change from the console', skipFor(missingServers()), () => {
     }
   });
 
+  test('is followed and read without the content of a Secret, whatever its key', async () => {
+    const copy = '{"apiVersion":"v1","kind":"Secret","data":{"a":"geheim"}}';
+    const values = { 'shown/plain': 'open', 'shown/secrets/a': 'geheim', 'shown/copy': copy };
+    const after = String(await set('shown', 'before'));
+    const answers: unknown[] = [];
+    for (const [key, value] of Object.entries(values)) {
+      await set(key, value);
+      answers.push(await cluster.keys.value({ key }, { reveals: false }));
+    }
+    const stop = new AbortController();
+    for await (const { data } of cluster.watch({ prefix: 'shown/', after, signal: stop.signal })) {
+      if (answers.push(...data.changes) === 6) stop.abort();
+    }
+    const contents = answers.map((answer) => /open|geheim/.exec(JSON.stringify(answer))?.[0] ?? '-');
+    expect(contents.join(' ')).toBe('open - - open - -');
+  });
+
   test('permits a role exactly the keys and the access that are named', async () => {
     const permissions = [
       { access: 'Read', key: 'a', kind: 'key', end: '' },

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { applyUndelete, planUndelete, receiveKeys, type UndeleteRequest } from './index.ts';
+import { describeGuards } from './plan-in-etcd.ts';
 import { readSavedKeys } from './read-saved-keys.ts';
 import { sendKeys } from './sent-keys.ts';
 import { outcomeOf, World, type RunOptions } from './testing/index.ts';
@@ -131,4 +132,12 @@ test('keys that were sent to a console keep their bytes, leases, roles and clust
   expect([etcd.get('lock')!.value, etcd.leases.get(etcd.get('lock')!.lease)]).toEqual([Buffer.of(0xff, 0), 600]);
   etcd.clusterId = 2n;
   expect((await planUndelete(request, context)).result.otherCluster).toEqual({ backups: '1', live: '2' });
+});
+
+test('after a restore, both the cluster of the moment and that of the newest backup are the own one', () => {
+  const saved = receiveKeys({ facts: { revision: 7 }, keys: [], ttlSeconds: {}, clusterIds: ['new', 'old'] });
+  const plan = { present: [], leftOut: [], claims: [], terminatingNamespaces: [] };
+  const otherOf = (clusterId: string) =>
+    describeGuards(plan, { saved, head: { clusterId }, notFound: [] }).otherCluster;
+  expect(['new', 'old', 'third'].map(otherOf)).toEqual([undefined, undefined, { backups: 'new', live: 'third' }]);
 });

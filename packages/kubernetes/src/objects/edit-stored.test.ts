@@ -98,3 +98,14 @@ describe.for([
     expect(read(withPolicies(kept, returning(policy)))).toEqual(read(own));
   });
 });
+
+test('a definition is marked so that Kubernetes removes its resources before it', () => {
+  const definition = jsonValue({
+    apiVersion: 'apiextensions.k8s.io/v1',
+    kind: 'CustomResourceDefinition',
+    metadata: {},
+  });
+  expect(JSON.parse(String(beginDeletion(definition, 'CustomResourceDefinition', 0)))).toMatchObject({
+    metadata: { finalizers: ['customresourcecleanup.apiextensions.k8s.io'] },
+  });
+});

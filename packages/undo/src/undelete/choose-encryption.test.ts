@@ -120,3 +120,11 @@ describe('with the keys', () => {
     expect([plan.outcome, plan.present.length]).toEqual([{}, 1]);
   });
 });
+
+test('a Secret that returns without its owner is encrypted anew, although the key is the same', async () => {
+  const encryption = configOf([OLD]);
+  const owned = sealed(OLD, PASSWORD, { ...SECRET, metadata: ownedBy('ConfigMap', 'configmaps/shop/gone') });
+  const { written } = await planAgainst(owned, SHOP, { encryption, orphans: true });
+  const plain = encryption.open(Buffer.from(`/registry/${PASSWORD}`), written(PASSWORD));
+  expect(JSON.parse(String(plain)).metadata).toEqual({ name: 'password', uid: `uid of ${PASSWORD}` });
+});

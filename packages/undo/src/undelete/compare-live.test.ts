@@ -2,6 +2,7 @@ import type { JsonObject } from '@etcd-ops/kubernetes/objects';
 import { expect, test } from 'vitest';
 import { compareWithLive } from './compare-live.ts';
 import type { SavedObject } from './decode-key.ts';
+import { endingOf } from './object-endings.ts';
 import { OPTIONS, ownedBy, savedKey, savedObject } from './testing/saved-objects.ts';
 
 const SEALED = 'k8s:enc:aescbc:v1:key1:bytes';
@@ -61,4 +62,17 @@ test.for(CASES)('%s was %j, and now has %j: %s', ([key, old, now, outcomes]) => 
 test('an encrypted object is overwritten only if its key has existed since the moment', () => {
   const outcomes = [7, 8].map((createRevision) => outcomesOf('secrets/shop/a', {}, SEALED, createRevision));
   expect(outcomes).toEqual(['changed, written', 'identity, identity']);
+});
+
+test('--overwrite does not end the deletion of an object that was not selected itself', () => {
+  const saved = savedObject(MAP, { kind: 'Any' }) as SavedObject;
+  const today = { value: savedObject(MAP, { kind: 'Any', metadata: ENDING }).value, modRevision: 9, lease: 0n };
+  const compared = compareWithLive({ ...saved, role: 'implied' }, today, { ...OPTIONS, overwrite: true });
+  expect(compared).toEqual({ reason: 'terminating' });
+});
+
+test('a pod that was stopped for its deletion has not finished its work', () => {
+  const [saved, status] = [savedObject('pods/shop/a', { kind: 'Pod' }) as SavedObject, { phase: 'Failed' }];
+  const later = [{}, ENDING].map((metadata) => savedObject('pods/shop/a', { kind: 'Pod', metadata, status }).stored!);
+  expect(later.map((one) => endingOf(saved, one, undefined))).toEqual(['finished', undefined]);
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withoutProvisionedVolumes } from '../../deleted/rest-of-accident.ts';
 import type { SavedKeys } from '../read-saved-keys.ts';
 import { receiveKeys } from '../sent-keys.ts';
 import { describeVolumes } from './describe-volumes.ts';
@@ -85,4 +86,22 @@ test('no command is offered that would give an erasing policy to a volume whose 
     replacedClaims: [{ key: 'replaced', volume: 'replaced', users: [], revision: 7 }],
   });
   expect(step!.commands.map((words) => words.slice(0, -2).join(' '))).toEqual(['kubectl patch pv back']);
+});
+
+test('a volume that went with an accident returns, unless its provisioner has deleted the disk', () => {
+  const roleOf = (policy: string, provisioner: string, claimed = 'disk') => {
+    const metadata = { annotations: { 'pv.kubernetes.io/provisioned-by': provisioner } };
+    const volume = { metadata, spec: { persistentVolumeReclaimPolicy: policy } };
+    const { keys } = savedWith(
+      {},
+      { [CLAIM]: { spec: { volumeName: claimed } }, '/registry/persistentvolumes/disk': volume },
+    );
+    return withoutProvisionedVolumes(keys).at(-1)?.role ?? 'returns';
+  };
+  expect([
+    roleOf('Delete', 'csi'),
+    roleOf('Retain', 'csi'),
+    roleOf('Delete', ''),
+    roleOf('Delete', 'csi', 'other'),
+  ]).toEqual(['context', 'returns', 'returns', 'returns']);
 });

@@ -1,6 +1,6 @@
 import { keeping, policyPatch, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import { describe, expect, test } from 'vitest';
-import { applyUndelete, planUndelete, type UndeleteRequest } from '../index.ts';
+import { applyUndelete, planUndelete, prepareUndelete, type UndeleteRequest } from '../index.ts';
 import { outcomeOf, WAYS, World, type Way } from '../testing/index.ts';
 
 const [CLAIM, VOLUME, SET] = [
@@ -288,4 +288,12 @@ test('the approval of a claim with its data does not hold through an API server 
   await world.backUp();
   const late = { afterPlan: () => world.objects.delete(VOLUME), isApprovedElsewhere: true };
   expect(await world.refusalOf((options) => world.undelete(request, options), late)).toContain('has changed since');
+});
+
+test('a plan that its review refuses keeps no volume', async () => {
+  const { world, request } = await withDisk('etcd', {});
+  world.objects.delete(CLAIM);
+  const volumes = { askToKeep: async () => ({}), onKept: () => undefined };
+  const dialog = { waitMs: 0, volumes, review: () => Promise.reject(new Error('another API server')) };
+  expect(await world.refusalOf(() => prepareUndelete(request, world.undeleteContext, dialog))).toContain('another API');
 });
