@@ -57,8 +57,8 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
     );
 
   /** Says that the store ends at a revision, with the rows that etcd has at another one. */
-  async function captureTo(revision: number, rowsOf = revision): Promise<void> {
-    const { digest } = digestOfRevision(rows, rowsOf)!;
+  async function captureTo(revision: number, rowsOf: number | 'unknown' = revision): Promise<void> {
+    const digest = rowsOf === 'unknown' ? null : digestOfRevision(rows, rowsOf)!.digest;
     const position = { version: 1, timeline: 1, revision, digest, sequence: 1, updatedAt: AT } as const;
     await positions(fixture.bus).put(positionKey('test'), position);
   }
@@ -69,6 +69,8 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
     await captureTo(5);
     expect(await compact({}), 'no compaction is wanted').toBeUndefined();
     expect(await compact({ compaction })).toBe(5);
+    await captureTo(8, 'unknown');
+    expect(await compact({ compaction }), 'nothing can be compared').toBeUndefined();
     await captureTo(8, 7);
     expect(await compact({ compaction }), 'it has other rows').toBeUndefined();
     await captureTo(HEAD + 1, HEAD);

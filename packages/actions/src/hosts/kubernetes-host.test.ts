@@ -2,7 +2,7 @@ import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspectDataDir, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { ModelEtcd, outcomeOf, peerUrlOf, type Course } from '../members/testing/model-etcd.ts';
 import {
   CLUSTER_ID,
@@ -17,12 +17,12 @@ import { buildData, copyOf } from './build-data.ts';
 import { fetchData } from './copy-data.ts';
 import { lockHost } from './host-lock.ts';
 import { newClusterId } from './host-record.ts';
-import { stopEtcd } from './host-services.ts';
+import { stopEtcd, stopKubernetes } from './host-services.ts';
 import { HostSite } from './host-site.ts';
 import type { HostAction } from './host-steps.ts';
 import type { HostsContext } from './hosts-request.ts';
 import { lookAtHost, type HostEtcd, type HostLook } from './look/look-at-host.ts';
-import { examineHost } from './member-host.ts';
+import { examineHost, type MemberHost } from './member-host.ts';
 import { planRebuild, type RebuildPlan } from './plan-rebuild.ts';
 import { missingHostPrograms } from './testing/folder-host.ts';
 import { startKubeadmHost, type KubeadmHost } from './testing/kubeadm-host.ts';
@@ -173,6 +173,14 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
       }
       const built = await orError(() => buildData(quorum, here.path, context));
       expect(isEtcdOpsError(built) ? built.code : historyOf(here.file('new'))).toBe(outcome);
+    });
+
+    test('an API server without its controllers is awaited, too', async () => {
+      const { look, ...member } = planned.hosts[0]!;
+      const services = look.services.filter(({ words }) => words[0] === 'kube-apiserver');
+      const change = vi.fn<MemberHost['change']>().mockResolvedValue('');
+      await stopKubernetes({ ...member, look: { ...look, services }, change });
+      expect(change).toHaveBeenLastCalledWith(expect.stringMatching(/^end_pods/), { names: 'kube-apiserver' });
     });
 
     test('the copy of a disk has its separate log', async () => {

@@ -31,6 +31,9 @@ class ModelHost {
   record: HostRecord | undefined;
   freeBytes = 1e12;
   usedBytes = 0;
+  version = '3.6.5';
+  /** Its services beside etcd. */
+  programs: string[] = [];
   ports: object | undefined;
   /** It begins with only itself, so that no majority has to be asked for its leader. */
   listed: object[];
@@ -52,14 +55,21 @@ class ModelHost {
       if (script.startsWith('rm')) this.folders.delete(String(token));
       return '';
     };
+    const others = this.programs.map((program) => ({ words: [program] }));
     const room = { usedBytes: this.usedBytes, stagedBytes: 0, freeBytes: this.freeBytes };
     return {
       ...this.member,
       shell: { label: this.member.name },
       dataDir: '/var/lib/etcd',
-      look: { way: 'unit', services: [{ words: ['etcd'], isHeld: this.state === 'held' }] },
+      look: { way: 'unit', services: [{ words: ['etcd'], isHeld: this.state === 'held' }, ...others] },
       etcd: { flags: new Map(), service: { id: 'etcd.service' } },
-      disk: { ...room, identity: clusterId && { clusterId, memberId: 7n }, entries: [...this.folders.keys()], record },
+      disk: {
+        ...room,
+        identity: clusterId && { clusterId, memberId: 7n },
+        entries: [...this.folders.keys()],
+        record,
+        version: this.version,
+      },
       running: this.state === 'runs' ? ({ clusterId, members: this.listed } as RunningCluster) : undefined,
       ports: this.ports,
       change,
@@ -341,6 +351,18 @@ test('the record that has come furthest counts, and a damaged one is not run ove
   for (const text of ['', JSON.stringify({ ...last, version: 2 }), JSON.stringify({ ...last, token: '' })]) {
     expect(() => parseRecord(text, 'm1')).toThrow('is damaged');
   }
+});
+
+test('one host decides that Kubernetes is stopped, and the oldest etcd for which the data is made', async () => {
+  Object.assign(startHosts()[1], { programs: ['kube-apiserver'], version: '3.5.16' });
+  await using planned = (await plan({ action: 'cluster', wish: [] })) as RebuildPlan;
+  expect(planned.steps).toEqual(expect.arrayContaining(['stop-kubernetes', 'start-kubernetes']));
+  await using folder = tempDir();
+  expect((await buildData(planned, folder.path, context)).target).toBe('3.5');
+  for (const host of hosts) host.version = '3.6.5';
+  await using upgraded = (await plan({ action: 'cluster', wish: [] })) as RebuildPlan;
+  await using other = tempDir();
+  expect((await buildData(upgraded, other.path, context)).target).toBe('3.6');
 });
 
 test('a repeated call with a relative time restores the moment of the first one', async () => {

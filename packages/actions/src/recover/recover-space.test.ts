@@ -60,3 +60,13 @@ test.for(Object.entries(COURSES))('%s', async ([, [members, calls, outcome, even
   // Of the compactions that reach each member in turn, the last one counts.
   expect([etcd.calls.join(', ').replaceAll(/compact \d+, (?=compact)/g, ''), found]).toEqual([calls, outcome]);
 });
+
+test('the alarm stays while one member of several is still full', async () => {
+  using etcd = new ModelEtcd(FULL);
+  etcd.alarms.push({ memberId: 3n, kind: 'NOSPACE' });
+  etcd.onCall = (_, member) => void (etcd.liveBytes = member?.host === 3 ? 99 * MIB : 78 * MIB);
+  const { context } = etcd;
+  const plan = await planSpaceRecovery({}, context);
+  await expect(applySpaceRecovery(plan, context)).rejects.toThrow('Live keys fill the database');
+  expect(etcd.alarms).toHaveLength(1);
+});

@@ -33,11 +33,11 @@ export const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d
 export type SampleBackups = Extract<RestoreBackups, { kind: 'repository' }>;
 
 /**
- * Stores `BACKED_UP` as a full and a delta.
+ * Stores `BACKED_UP` as a full and two deltas.
  * - `none`: nothing is stored.
  * - `a gap`: a later delta follows missing ones.
  * - `a loss`: etcd has come back empty, and has the history `z` on timeline 2.
- * - `damaged`: some bytes of the delta have changed.
+ * - `damaged`: some bytes of the last delta have changed.
  * - `in use`: a daemon on another host still backs the cluster up there, which has the members `m1` to `m3`.
  * - `an alarm`: the full has the alarm CORRUPT.
  * - `encrypted`: so is the newest full, and no key is at hand.
@@ -51,7 +51,8 @@ export async function sampleBackups(
   const { store } = repository;
   if (kind !== 'none') {
     await repository.addFull(storeOf('ab', `${directory}.1`, kind === 'an alarm'));
-    const key = await repository.addDelta(rowsOf(BACKED_UP).slice(2));
+    await repository.addDelta(rowsOf(BACKED_UP).slice(2, 3));
+    const key = await repository.addDelta(rowsOf(BACKED_UP).slice(3));
     if (kind === 'damaged') await store.put(key, (await store.get(key)).fill(0xff, 100, 110));
   }
   if (kind === 'a gap') await repository.addDelta(rowsOf('abcdefgh').slice(-1));

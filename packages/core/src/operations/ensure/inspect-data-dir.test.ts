@@ -8,7 +8,7 @@ import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
 import { computeMembership } from '../../formats/datadir/membership.ts';
 import { ProtoWriter } from '../../formats/datadir/proto-writer.ts';
 import { encodeRaftSnapshot, raftSnapshotName } from '../../formats/datadir/raft-snapshot.ts';
-import { WAL_RECORD_TYPES, WalEncoder } from '../../formats/datadir/wal-format.ts';
+import { FIRST_WAL_NAME, WAL_RECORD_TYPES, WalEncoder } from '../../formats/datadir/wal-format.ts';
 import { rowsOfHistory, writeModelStore } from '../../formats/mvcc/testing/model-store.ts';
 import { inspectDataDir } from './inspect-data-dir.ts';
 
@@ -92,14 +92,23 @@ test('a check that is cancelled finds no damage', async () => {
   });
 });
 
-const noFlock = spawnSync('flock', ['--version']).status === 0 ? undefined : 'flock is missing';
+/** etcd locks its database with flock, and its log with F_OFD_SETLK, for which the kernel names no process. */
+const LOCKS = {
+  'snap/db': 'flock(F, 6)',
+  [`wal/${FIRST_WAL_NAME}`]: 'fcntl(F, 37, my $lock = pack("s x30", 1))',
+};
+const canLock = process.platform === 'linux' && spawnSync('perl', ['-e', '']).status === 0;
 
-test('a directory whose database is locked is in use, however damaged it looks', skipFor(noFlock), async () => {
-  await using dataDir = tempDir();
-  writeDataDir(dataDir.path, { applied: 11 });
-  const file = openSync(dataDir.file('member', 'snap', 'db'), 'r');
-  // The lock stays with the open file after the program has ended.
-  spawnSync('flock', ['3'], { stdio: ['ignore', 'ignore', 'ignore', file] });
-  const state = await inspectDataDir({ dataDir: dataDir.path }).finally(() => closeSync(file));
-  expect(state.kind).toBe('running');
-});
+test.for(Object.entries(LOCKS))(
+  'a directory whose %s is locked is in use, however damaged it looks',
+  skipFor(canLock ? undefined : 'these locks need Linux with perl'),
+  async ([path, lock]) => {
+    await using dataDir = tempDir();
+    writeDataDir(dataDir.path, { applied: 11 });
+    const file = openSync(dataDir.file('member', path), 'r+');
+    // The lock stays with the open file after the program has ended.
+    spawnSync('perl', ['-e', `open(F, "+<&=3"); ${lock}`], { stdio: ['ignore', 'ignore', 'ignore', file] });
+    const state = await inspectDataDir({ dataDir: dataDir.path }).finally(() => closeSync(file));
+    expect(state.kind).toBe('running');
+  },
+);
