@@ -8,7 +8,7 @@ const HOOK = `import { registerHooks } from 'node:module';
 const loaded = new Set();
 registerHooks({
   resolve(specifier, context, next) {
-    if (/^@etcd-ops\\/(?!texts(?:\\/parse)?$|core\\/providers$)|^zod$|^yaml$/.test(specifier)) loaded.add(specifier);
+    if (/^@etcd-ops\\/(?!texts(?:\\/parse)?$|core\\/(?:providers|retention-policy)$)|^zod$|^yaml$/.test(specifier)) loaded.add(specifier);
     return next(specifier, context);
   },
 });
@@ -23,7 +23,7 @@ test.each([
   { args: ['version'] },
   { args: ['-v'] },
   { args: ['completion', 'bash'] },
-])('etcd-ops $args loads only the texts and the list of providers', ({ args }) => {
+])('etcd-ops $args loads only the texts and the lists of providers and policies', ({ args }) => {
   const hook = `data:text/javascript,${encodeURIComponent(HOOK)}`;
   // An ETCD_OPS_ variable without a flag would load the core to search for similar names.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD_OPS_')));
