@@ -89,7 +89,8 @@ describe('a change from the console', skipFor(missingServers()), () => {
       ['app/secrets/a', 'geheim'],
       ['copy/a', '{"kind":"Secret"}'],
     ] as const) {
-      const written = await cluster.writes.write([{ key, expect: await set(key, value) }], hides);
+      const plain = { key: 'plain', expect: await set('plain', 'open') };
+      const written = await cluster.writes.write([plain, { key, expect: await set(key, value) }], hides);
       const deleted = await cluster.writes.deletePrefix(
         { prefix: key.slice(0, 3), revision: await set(key, value) },
         hides,

@@ -4,6 +4,7 @@ import { describeGuards } from './plan-in-etcd.ts';
 import { readSavedKeys } from './read-saved-keys.ts';
 import { sendKeys } from './sent-keys.ts';
 import { outcomeOf, World, type RunOptions } from './testing/index.ts';
+import { namesEach } from './undelete-request.ts';
 
 describe.for(['undelete', 'rollback'] as const)('an %s of plain keys', (action) => {
   /** Three keys were deleted and three were changed since the moment. */
@@ -140,4 +141,8 @@ test('after a restore, both the cluster of the moment and that of the newest bac
   const otherOf = (clusterId: string) =>
     describeGuards(plan, { saved, head: { clusterId }, notFound: [] }).otherCluster;
   expect(['new', 'old', 'third'].map(otherOf)).toEqual([undefined, undefined, { backups: 'new', live: 'third' }]);
+});
+
+test('a request names each of its objects only if no kind stands alone', () => {
+  expect([namesEach({ kind: ['job/a', 'job/b'] }), namesEach({ kind: ['job/a', 'job'] })]).toEqual([true, false]);
 });

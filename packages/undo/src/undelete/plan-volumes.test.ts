@@ -1,4 +1,4 @@
-import { keeping, policyPatch, type JsonObject } from '@etcd-ops/kubernetes/objects';
+import { keeping, listIn, policyPatch, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import { expect, test } from 'vitest';
 import { planAgainst, type Objects } from './testing/plan-against.ts';
 import { ownedBy } from './testing/saved-objects.ts';
@@ -100,4 +100,19 @@ test.for([
     [`${group}/volumesnapshotcontents/a`]: { apiVersion, kind: 'VolumeSnapshotContent', spec: { deletionPolicy } },
   };
   expect((await planAgainst(saved, live)).outcome[snapshot]).toBe(outcome);
+});
+
+test('one owner that is left is enough for an object to return, and for a deletion to be cancelled', async () => {
+  const ownerReferences = ['secrets/shop/lost', OWNER].flatMap((path) =>
+    listIn(ownedBy('Secret', path, false)['ownerReferences']),
+  );
+  const owned = { kind: 'PersistentVolumeClaim', metadata: { ownerReferences } };
+  const there = { 'namespaces/shop': { kind: 'Namespace' }, [OWNER]: { kind: 'Secret' } };
+  const [saved, given] = [
+    { ...there, [CLAIM]: owned },
+    { selected: /claims/, cancelDeletion: true },
+  ];
+  expect((await planAgainst(saved, there, given)).steps).toMatchObject([{ action: 'create', isOrphaned: false }]);
+  const going = { ...there, [CLAIM]: { ...owned, metadata: { ...GOING, ownerReferences } } };
+  expect((await planAgainst(saved, going, given)).pendingDeletions).toMatchObject([{ action: 'cancel' }]);
 });
