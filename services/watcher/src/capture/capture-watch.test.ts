@@ -91,6 +91,24 @@ describe('a watch begins at the last captured revision itself, not after it', ()
   });
 });
 
+it('a revision that arrives in fragments is neither compared nor collected before its last one', async () => {
+  const whole = new RevisionDigest();
+  for (const sub of [0, 1]) whole.update(encodeRevisionKey(L, sub, false), valueOf(L));
+  const { member } = memberOf({ busy: new Promise(() => undefined) });
+  const watch = openWatch(member, { anchor: L, recorded: whole.hex() });
+  const completed: number[] = [];
+  watch.created(HEAD);
+  for (const main of [L, L + 1]) {
+    for (const isLast of [false, true]) {
+      watch.row(main, false, ByteSlice.of(valueOf(main)), 0n);
+      watch.batch(isLast, main);
+      completed.push(watch.assembler.lastCompleted);
+    }
+  }
+  expect(completed).toEqual([L, L, L, L + 1]);
+  expect(await watch.overlap.settled).toBe('same');
+});
+
 describe('etcd is asked for fragments', () => {
   const segments = { headRevision: HEAD, segmentsMax: 4 };
 
