@@ -25,7 +25,7 @@ beforeAll(async () => {
   for (const kind of ['sound', 'a gap', 'a loss', 'none', 'damaged', 'in use'] as const) {
     stores.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
   }
-  for (const history of ['a', 'a+b', 'a+bcd', 'abc+def', 'X', 'abc', 'abcdef', 'abXdef']) {
+  for (const history of ['a', 'a+b', 'a+bcd', 'abc+def', 'X', 'abc', 'abcdef', 'abcdefgh', 'abXdef']) {
     await sampleDataDir(scratch.file(history), history);
   }
   await sampleDataDir(scratch.file('foreign'), 'a', { clusterId: 7n });
@@ -72,6 +72,8 @@ const ROWS: Row[] = [
   ['abcdef, without its log', 'sound', SEVERAL, 'MEMBER_ALONE'],
   ['abcdef, without its log', 'none', {}, 'restored abcdef'],
   ['abcdef, without its log', 'a gap', {}, 'NEWEST_NOT_RESTORABLE'],
+  ['abcdefgh, without its log', 'a gap', {}, 'restored abcdefgh'],
+  ['abcdef, without its log', 'none', { revision: 4 }, 'DATA_DIR_BROKEN'],
   ['abc+def, with a spoilt log', 'sound', {}, 'restored abcde'],
   ['abXdef, without its log', 'sound', {}, 'restored abcd'],
   ['abc, without its log', 'sound', {}, 'restored abcd'],

@@ -73,6 +73,19 @@ const COURSES: Record<string, [MemberChangeRequest, ...Course]> = {
     'ETCD_AUTH',
   ],
   'a learner that is behind gets no vote': [promote, [...THREE, { ...learner, lag: 9_000 }], 'backup', REFUSED],
+  'a learner that catches up is awaited': [
+    promote,
+    [...THREE, { ...learner, lag: 9_000 }],
+    'backup, promote m4',
+    'done',
+    (etcd) => (etcd.onSleep = () => (etcd.member(4).lag = 0)),
+  ],
+  'a learner is not removed for a new address if etcd would not add it again': [
+    update,
+    [{}, learner, {}, { state: 'lost' }],
+    '',
+    REFUSED,
+  ],
   'a lost learner gets no vote': [promote, [...THREE, { ...learner, state: 'lost' }], 'backup', REFUSED],
   'a hidden learner is trusted if all voters are equal': [
     promote,

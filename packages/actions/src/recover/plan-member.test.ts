@@ -30,6 +30,12 @@ test('an interrupted recovery continues where the cluster shows it to be', () =>
   expect(() => plan('m3', [{}, {}])).toThrow('There is no member m3; there are m1, m2');
 });
 
+test('a member keeps its name by whichever word it is chosen', () => {
+  for (const word of ['3', '0x3', peerUrls[0]!]) {
+    expect(plan(word, [{}, {}, dead]).rejoins).toMatchObject([{ name: 'm3' }]);
+  }
+});
+
 test('a member that only cannot be reached is not replaced, unless the operator knows more and the others do not contradict', () => {
   const [silent, connected] = [
     { ...dead, peer: 'silent' as const },

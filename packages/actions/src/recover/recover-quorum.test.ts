@@ -31,6 +31,8 @@ beforeAll(async () => {
   for (const history of ['abc', 'abc+de', 'abcdef', 'abXdef']) await sampleDataDir(scratch.file(history), history);
   await sampleDataDir(scratch.file('foreign'), 'abcdef', { clusterId: 7n });
   await sampleDataDir(scratch.file('alarmed'), 'abcdef', { isAlarmed: true });
+  await sampleDataDir(scratch.file('without a log'), 'abcdef');
+  rmSync(scratch.file('without a log', 'member', 'wal'), { recursive: true });
   using file = BoltFile.open(databaseOf(scratch.file('abcdef')));
   survivor.data = (await hashKV(file, { revision: BACKED_UP.length + 1 })).hash;
 });
@@ -76,6 +78,8 @@ const ROWS: Record<string, [Partial<ModelMember>[], QuorumRequest, outcome: stri
   'a directory of another cluster in the usual place': [LOST, usual('foreign'), 'abcd'],
   'a named directory of another cluster': [LOST, named('foreign'), 'DATA_DIR_FOREIGN'],
   'a named directory whose log is newer': [LOST, named('abc+de'), 'abcde'],
+  'a named directory without its log': [LOST, named('without a log'), 'abcdef'],
+  'an unnamed directory whose cluster is unknown': [LOST, usual('without a log'), 'abcd'],
   'a named directory that is older': [LOST, named('abc'), 'abcd'],
   'a named directory that contradicts the backups': [LOST, named('abXdef'), 'DATA_DIR_BROKEN'],
   'a named directory without backups': [LOST, named('abcdef'), 'abcdef', 'none'],
@@ -99,6 +103,14 @@ test.for(Object.entries(ROWS))('a recovery with %s', async ([, [members, request
     using file = BoltFile.open(databaseOf(dataDir));
     expect([historyOf(dataDir), readStoreInfo(file).compactRevision]).toEqual([outcome, startRevision]);
   }
+});
+
+test('the new cluster consists of the voters that a survivor lists', async () => {
+  await using home = tempDir();
+  using etcd = new ModelEtcd([survivor, lost, { ...lost, isLearner: true }, { ...lost, name: '' }]);
+  await expect(recover(etcd, home, { initialCluster: undefined })).rejects.toMatchObject({
+    remedy: expect.stringMatching(/--initial-cluster '?m1=[^,]*,m2=[^,]*$/),
+  });
 });
 
 test('later calls keep the data, and end only when all new members run with equal hashes', async () => {

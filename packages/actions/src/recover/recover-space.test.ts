@@ -57,7 +57,9 @@ test.for(Object.entries(COURSES))('%s', async ([, [members, calls, outcome, even
   event?.(etcd);
   const { context } = etcd;
   const found = await outcomeOf(async () => applySpaceRecovery(await planSpaceRecovery({}, context), context));
-  // Of the compactions that reach each member in turn, the last one counts.
+  // Of the compactions that reach each member in turn, the last one goes furthest.
+  const revisions = etcd.calls.filter((call) => call.startsWith('compact')).map((call) => Number(call.split(' ')[1]));
+  expect(revisions).toEqual(revisions.toSorted((left, right) => left - right));
   expect([etcd.calls.join(', ').replaceAll(/compact \d+, (?=compact)/g, ''), found]).toEqual([calls, outcome]);
 });
 
