@@ -12,7 +12,12 @@ type Outcome = 'old' | 'new' | undefined;
 const isBeforeSwap = (step: string): boolean => STEPS.indexOf(step) < STEPS.indexOf('Swap');
 
 const TROUBLES: Readonly<Record<string, (cluster: ModelCluster, step: string, member: number) => Outcome>> = {
-  'a Job fails': (cluster, _, member) => ((cluster.endJob(member, 'Failed') ?? 'swap') === 'swap' ? 'new' : 'old'),
+  'a Job fails': (cluster, _, member) => {
+    const failed = cluster.endJob(member, 'Failed');
+    // An operator that is cut off after it has removed the probes makes them again, and then they pass.
+    if (failed === 'probe') return undefined;
+    return failed === 'fill' ? 'old' : 'new';
+  },
   'the task is deleted': (cluster, step) => {
     cluster.task.metadata.deletionTimestamp = 'now';
     return isBeforeSwap(step) ? 'old' : 'new';
@@ -126,6 +131,14 @@ test.for<[Partial<Pick<ModelCluster, 'endpoint' | 'obstacle'>>, from: string, ph
   let turns = 0;
   await runUntil(cluster, shuffled(), () => ++turns > 200);
   expect([cluster.task.status?.phase ?? 'Pending', cluster.set.spec.replicas]).toEqual([phase, MEMBERS.length]);
+});
+
+test('a probe that fails ends the task before etcd is stopped', async () => {
+  const cluster = await clusterAt('Probe');
+  await cluster.reconcile();
+  expect(cluster.endJob(1, 'Failed')).toBe('probe');
+  await cluster.reconcile();
+  expect([cluster.task.status?.phase, cluster.set.spec.replicas]).toEqual(['Failed', MEMBERS.length]);
 });
 
 test('no volume is filled while the last state cannot be pinned', async () => {
