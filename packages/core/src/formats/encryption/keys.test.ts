@@ -53,6 +53,14 @@ describe('recipients', () => {
     await expect(readRecipients({ recipientsFile: fileOf('empty', '# empty\n') })).rejects.toThrow(/no recipient/);
   });
 
+  test('a new identity is post-quantum only beside a recipient that is', async () => {
+    const hybrid = await identityToRecipient(await generateHybridIdentity());
+    for (const beside of [[], [SAMPLE_KEYS[0].recipient], [hybrid]]) {
+      const { recipients } = await Identities.generate({ beside });
+      expect(recipients[0]!.startsWith('age1pq1')).toBe(beside.includes(hybrid));
+    }
+  });
+
   test('post-quantum recipients cannot be mixed with others', async () => {
     const hybrid = await identityToRecipient(await generateHybridIdentity());
     await expect(checkRecipients([hybrid, SAMPLE_KEYS[0].recipient])).rejects.toThrow(/mixed/);

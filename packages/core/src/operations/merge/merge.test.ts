@@ -386,3 +386,12 @@ describe('the merge plan', () => {
     }
   });
 });
+
+test('one encrypted delta among plain ones is not merged without a recipient', async () => {
+  const inventory = inventoryOf([{ revision: 1 }], []);
+  const [plain, other] = [2, 3].map((last) => deltaEntry({ first: last, last, lastObservedMs: START_MS + last }));
+  inventory.timelines[0]!.deltas = [plain!, { ...other!, encryption: 'age' }];
+  const [job] = planMerges(inventory, POLICY, LATER_MS);
+  const options = { store: new TestRepository(scratch.file()).store, scratchDir: scratch.file() };
+  await expect(mergeDeltas(job!, options)).rejects.toThrow('no recipient is set');
+});

@@ -222,6 +222,21 @@ describe('removal in two phases', () => {
     expect(held.plan).toMatchObject({ revision: 26, full: { revision: 30 }, cutFull: true });
   });
 
+  test('a reader uses other objects also when only some of its own are marked', async () => {
+    const inventory = await readInventory(store, 'prod');
+    const exclude = new Set([inventory.timelines[0]!.fulls[2]!.key]);
+    const plan = planRestore(inventory, { kind: 'revision', revision: 33 }, { exclude });
+    expect(plan.full.revision).toBe(20);
+    await run();
+    await using held = await holdPlan(store, inventory, {
+      plan,
+      purpose: 'restore',
+      exclude: new Set(),
+      isFixed: false,
+    });
+    expect(held.plan.full.revision).toBe(30);
+  });
+
   test.for([10, 13, 23])('all that the restore of revision %i reads stays while its plan is held', async (revision) => {
     const inventory = await readInventory(store, 'prod');
     const plan = planRestore(inventory, { kind: 'revision', revision });
