@@ -254,6 +254,17 @@ describe('cutDeltas', () => {
     expect(steps[1]).toMatchObject({ previous: { timeline: 1, revision: 13 } });
   });
 
+  it('takes each start of a later timeline, and of its own timeline only one beyond what is stored', async () => {
+    const taken: string[] = [];
+    for (const timeline of [1, 2, 3]) {
+      for (const revision of [9, 10, 11]) {
+        const steps = await cut([start({ timeline, revision })], { from: { ...ORIGIN, timeline: 2 } });
+        taken.push(...steps.map(({ position }) => `${position.revision}@${position.timeline}`));
+      }
+    }
+    expect(taken).toEqual(['11@2', '9@3', '10@3', '11@3']);
+  });
+
   it('ignores a start that contains nothing new', async () => {
     const steps = await cut([
       start({ cause: 'resume', revision: 10 }),

@@ -67,6 +67,11 @@ describe('an intact data directory', () => {
     expect(decision).toMatchObject({ action: 'leave', warnings: [{ en: expect.stringContaining('restored') }] });
   });
 
+  test('is left unchanged when it is of an earlier cluster than the newest backup, whose revisions say nothing about it', () => {
+    const restoredSince = { ...known, recorded: new Set([OURS, 9n]), newest: 9n };
+    expect(decide(healthy(), backup(200), restoredSince)).toMatchObject({ action: 'leave' });
+  });
+
   test('is left unchanged with a warning when the histories have diverged', () => {
     const decision = decide(healthy({ digest: 'bb' }), backup(100), known);
     expect(decision).toMatchObject({ action: 'leave', warnings: [{ en: expect.stringContaining('diverged') }] });

@@ -116,6 +116,20 @@ describe('a change from the console', skipFor(missingServers()), () => {
     expect(contents.join(' ')).toBe('open - - open - -');
   });
 
+  test('has a history without the changed fields of a Secret, whatever its key', async () => {
+    const kinds = { 'past/plain': 'Note', 'past/secrets/a': 'Note', 'past/copy': 'Secret' };
+    const shown: string[] = [];
+    for (const [key, kind] of Object.entries(kinds)) {
+      for (const word of ['first', 'second'])
+        await set(key, JSON.stringify({ apiVersion: 'v1', kind, data: { word } }));
+      for (const word of ['first', 'second']) await set(`${key}-bare`, JSON.stringify({ word }));
+      for (const name of [key, `${key}-bare`]) {
+        if (/first|second/.test(JSON.stringify(await cluster.keys.history({ key: name })))) shown.push(name);
+      }
+    }
+    expect(shown).toEqual(['past/plain', 'past/plain-bare', 'past/copy-bare']);
+  });
+
   test('permits a role exactly the keys and the access that are named', async () => {
     const permissions = [
       { access: 'Read', key: 'a', kind: 'key', end: '' },

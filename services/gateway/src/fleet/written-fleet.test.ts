@@ -22,8 +22,10 @@ test('describes and compresses a list once for all its readers, and shows each o
   expect(await fleet.of(read, wording, all)).toBe(body);
   const namesIn = (text: string): string[] => (JSON.parse(text) as Fleet).clusters.map(({ name }) => name);
   expect(namesIn(gunzipSync(body).toString())).toEqual(['a', 'b']);
-  const plain = await fleet.of(read, wording, { maySee: (name) => name === 'b', isCompressed: false });
-  expect(namesIn(plain.toString())).toEqual(['b']);
+  for (const names of [['b'], ['a'], [], ['a', 'b']]) {
+    const options = { maySee: (name: string) => names.includes(name), isCompressed: false };
+    expect(namesIn(String(await fleet.of(read, wording, options)))).toEqual(names);
+  }
   expect(describe).toHaveBeenCalledTimes(2);
 });
 

@@ -451,9 +451,13 @@ describe('pins', () => {
     expect(await revisions()).toEqual(KEPT);
   });
 
-  test('a pin created during a collection is respected', async () => {
+  const otherPins = ['none', 'kept', 'expired', 'released'] as const;
+  test.for(otherPins)('a pin created during a collection is respected; another pin: %s', async (other) => {
     const settings = optionsOf({ graceMs: 0 });
+    const untilMs = other === 'expired' ? Date.now() + 4_000 : undefined;
+    const earlier = other === 'none' ? undefined : await pinOf(40, untilMs);
     const collection = await planCollection(settings);
+    if (other === 'released') await removePin(store, { cluster: 'prod', id: earlier!.record.id });
     await pinOf(18);
     expect(await applyCollection(collection, settings)).toMatchObject({ removed: [], pinnedMeanwhile: true });
     await run({ graceMs: 0 });
