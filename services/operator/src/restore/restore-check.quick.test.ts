@@ -5,7 +5,7 @@ import { ModelCluster } from './testing/model-cluster.ts';
 test('a restore fails if etcd comes back without the raised revision', skipFor(missingServers()), async () => {
   await using etcd = await startEtcd();
   const cluster = new ModelCluster('Parallel');
-  cluster.realEndpoint = etcd.endpoint;
+  cluster.routes.set(cluster.endpoint, etcd.endpoint);
   for (let turn = 0; turn < 30 && !cluster.isOver; turn++) {
     await cluster.reconcile();
     cluster.advanceOthers();

@@ -134,7 +134,8 @@ export class ModelEtcd implements Disposable {
     this.#undo.use(vi.spyOn(performance, 'now').mockImplementation(() => beganMs + passedMs));
     this.#undo.use(vi.spyOn(systemClock, 'now').mockImplementation(() => beganAtMs + passedMs));
     for (const clock of [steadyClock, systemClock]) {
-      const sleep = async (ms: number): Promise<void> => {
+      const sleep = async (ms: number, signal?: AbortSignal): Promise<void> => {
+        signal?.throwIfAborted();
         // A busy cluster takes long, which also keeps the polls of a long wait few.
         passedMs += Math.max(ms, 2_000);
         this.onSleep();

@@ -38,8 +38,8 @@ export class ModelCluster {
   endpoint = OWN_ENDPOINT;
   /** What the backups can restore, for a task that names no moment. */
   ranges: ListAnswer['ranges'] = [];
-  /** A real etcd, which the check of the restore then finds. */
-  realEndpoint: string | undefined;
+  /** The etcd that the check of the restore finds at an endpoint. Other endpoints lead nowhere. */
+  readonly routes = new Map<string, string>();
   obstacle:
     | 'another task runs'
     | 'pods are refused'
@@ -270,6 +270,7 @@ export class ModelCluster {
       api,
       signal: new AbortController().signal,
       settings: { operatorUrl: 'https://operator.invalid' },
+      backups: { list: () => [] },
       events: { record: () => undefined },
       statuses: { replace: remote((_: unknown, task: EtcdTask) => (this.task = task)) },
       context: {
@@ -277,8 +278,9 @@ export class ModelCluster {
         logger: { info: () => undefined },
         ops: { nc: { request } },
         etcd: {
-          accessOf: async () => {
-            if (this.realEndpoint !== undefined) return { endpoints: [this.realEndpoint] };
+          accessOf: async (cluster: { endpoints: string[] }) => {
+            const endpoints = cluster.endpoints.flatMap((endpoint) => this.routes.get(endpoint) ?? []);
+            if (endpoints.length > 0) return { endpoints };
             throw new EtcdOpsError('ETCD_UNREACHABLE', { message: 'the model has no etcd' });
           },
         },

@@ -1,0 +1,2 @@
+export { clientUrlOf, ModelEtcd, peerUrlOf, type ModelMember } from './model-etcd.ts';
+export { ModelKeys } from './model-keys.ts';
