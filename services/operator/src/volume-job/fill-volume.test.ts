@@ -2,10 +2,12 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { dirname } from 'node:path';
 import { BoltFile, BoltWriter, openFileMoment, readStoreInfo } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
+import { environmentName } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { fillVolume } from './fill-volume.ts';
 import type { JobSettings } from './job-settings.ts';
+import { runJob } from './run-volume-job.ts';
 import { swapVolume } from './swap-volume.ts';
 
 const scratch = tempDir();
@@ -83,4 +85,42 @@ test('a fill that fails leaves the old data, and nothing that could be swapped i
   await expect(swapVolume(SETTINGS)).rejects.toMatchObject({ code: 'DATA_DIR_BROKEN' });
   expectKept();
   expect(['data', 'wal'].flatMap((name) => readdirSync(onVolume(name)))).not.toContain('restore-0123abcd');
+});
+
+/** Runs a Job as its pod does, and says with what it has opened the store. */
+async function job(changes: Partial<JobSettings>, stop = signal) {
+  const settings = { ...SETTINGS, jobSourceUrl: 'url', jobAccessDir: 'access', ...changes };
+  const variables = Object.entries(settings).map(([key, value]) => [environmentName(key), String(value)] as const);
+  let opened: string | undefined;
+  const open = async (...words: string[]) => {
+    opened = words.join(' ');
+    return backups.store;
+  };
+  return { ...(await runJob(Object.fromEntries(variables), open, stop)), opened };
+}
+
+test('each Job has done its own step, and no other, when it ends with 0', async () => {
+  const names = () => readdirSync(onVolume('data')).filter((name) => name.endsWith(SETTINGS.jobId));
+  for (const [jobStep, opened, folders] of [
+    ['probe', 'url access probe', []],
+    ['fill', 'url access fill', ['restore-0123abcd']],
+    ['swap', undefined, ['before-restore-0123abcd']],
+  ] as const) {
+    expect([await job({ jobStep }), names()]).toMatchObject([{ exitCode: 0, opened }, folders]);
+  }
+});
+
+test.for<[code: string, Partial<JobSettings>, stop?: AbortSignal]>([
+  ['REVISION_NOT_RESTORABLE', { jobStep: 'probe', jobRevision: 99 }],
+  ['REVISION_NOT_RESTORABLE', { jobStep: 'fill', jobRevision: 99 }],
+  ['CANCELLED', { jobStep: 'fill' }, AbortSignal.abort()],
+  ['DATA_DIR_BROKEN', { jobStep: 'swap' }],
+  ['CONFIG_INVALID', { jobStep: 'fill', jobId: '../other' }],
+  ['CONFIG_INVALID', {}],
+  ['INTERNAL', { jobStep: 'fill', jobWalDir: onVolume('wal/0.wal/below') }],
+])('a Job that fails with %s says so in one line, and leaves the old data', async ([code, changes, stop]) => {
+  const { exitCode, lastLine } = await job(changes, stop);
+  expect(exitCode).toBeGreaterThan(0);
+  expect(lastLine).toMatch(new RegExp(`^${code}: .+$`));
+  expectKept();
 });

@@ -9,25 +9,34 @@ import { swapVolume } from './swap-volume.ts';
 export async function runVolumeJob(): Promise<never> {
   const stop = new AbortController();
   listenForSignals({ onDrain: () => stop.abort(), onForce: (_, exitCode) => exitProcess(exitCode) });
+  const { exitCode, lastLine } = await runJob(processEnvironment(), openServedStore, stop.signal);
+  process.stderr.write(`${lastLine}\n`);
+  exitProcess(exitCode);
+}
+
+/** Runs the step that the environment names. The operator takes the exit code 0 as proof that it is done. */
+export async function runJob(
+  environment: ReturnType<typeof processEnvironment>,
+  openStore: typeof openServedStore,
+  signal: AbortSignal,
+): Promise<{ exitCode: number; lastLine: string }> {
   try {
-    const settings = loadServiceConfig(processEnvironment(), jobSettings);
-    process.stderr.write(`${await runStep(settings, stop.signal)}\n`);
-    exitProcess(0);
+    return { exitCode: 0, lastLine: await runStep(loadServiceConfig(environment, jobSettings), openStore, signal) };
   } catch (error) {
     const known = isEtcdOpsError(error) ? error : undefined;
-    process.stderr.write(`${known?.code ?? 'INTERNAL'}: ${describeError(error).replaceAll('\n', ' ')}\n`);
-    exitProcess(known?.exitCode ?? 1);
+    const lastLine = `${known?.code ?? 'INTERNAL'}: ${describeError(error).replaceAll('\n', ' ')}`;
+    return { exitCode: known?.exitCode ?? 1, lastLine };
   }
 }
 
 /** Returns the last line of the log. */
-async function runStep(settings: JobSettings, signal: AbortSignal): Promise<string> {
+async function runStep(settings: JobSettings, openStore: typeof openServedStore, signal: AbortSignal): Promise<string> {
   const { jobStep, jobSourceUrl, jobAccessDir, jobMember, jobRevision } = settings;
   if (jobStep === 'swap') {
     await swapVolume(settings);
     return 'The restored data is in place.';
   }
-  const store = await openServedStore(jobSourceUrl, jobAccessDir, jobStep);
+  const store = await openStore(jobSourceUrl, jobAccessDir, jobStep);
   if (jobStep === 'probe') {
     await probeBackups(settings, store, signal);
     return `The backups of revision ${jobRevision} can be read.`;
