@@ -11,7 +11,7 @@ import {
   sampleDataDir,
   type SampleBackups,
 } from '../restore/testing/sample-backups.ts';
-import { applyEnsure } from './apply-ensure.ts';
+import { applyEnsure, ensureResult } from './apply-ensure.ts';
 import type { EnsureRequest } from './ensure-request.ts';
 import { planEnsure } from './plan-ensure.ts';
 
@@ -25,7 +25,19 @@ beforeAll(async () => {
   for (const kind of ['sound', 'a gap', 'a loss', 'none', 'damaged', 'in use'] as const) {
     stores.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
   }
-  for (const history of ['a', 'a+b', 'a+bcd', 'abc+def', 'X', 'abc', 'abcdef', 'abcdefgh', 'abXdef']) {
+  for (const history of [
+    'a',
+    'a+b',
+    'a+bcd',
+    'abc+def',
+    'X',
+    'abc',
+    'abcdef',
+    'abcdefgh',
+    'abXdef',
+    'X+abcdef',
+    'aX+cdef',
+  ]) {
     await sampleDataDir(scratch.file(history), history);
   }
   await sampleDataDir(scratch.file('foreign'), 'a', { clusterId: 7n });
@@ -33,10 +45,19 @@ beforeAll(async () => {
 afterAll(() => scratch.remove());
 
 /** The directory is a history, and what has happened to it. */
-type Row = [directory: string, backups: string, request: Partial<EnsureRequest>, outcome: string];
+type Row = [directory: string, backups: string, request: Partial<EnsureRequest>, outcome: string, shown?: object];
+
+/** What the result says of a damaged directory, beside backups that end at revision 5. */
+function salvaged(isUsed: boolean, revision: number | undefined, source: string | undefined, missing = {}): object {
+  return {
+    found: { kind: 'broken' },
+    restored: { revision: isUsed ? revision : 5 },
+    salvaged: { isUsed, revision, source, backupsRevision: 5, doubtfulRequests: 0, missing },
+  };
+}
 
 const ROWS: Row[] = [
-  ['missing', 'sound', {}, 'restored abcd'],
+  ['missing', 'sound', {}, 'restored abcd', { found: { kind: 'missing' }, restored: { origin: { clusterId: '1' } } }],
   ['missing', 'sound', { revision: 4 }, 'restored abc'],
   ['missing', 'sound', { initialClusterState: 'existing' }, 'joins'],
   ['missing', 'sound', { changes: { onlyPrefix: ['b'] } }, 'restored b'],
@@ -56,15 +77,21 @@ const ROWS: Row[] = [
   ['abcdef', 'sound', {}, 'left'],
   ['abcdef', 'down', {}, 'left'],
   ['abc', 'sound', {}, 'left'],
-  ['a', 'sound', {}, 'restored abcd'],
+  ['a', 'sound', {}, 'restored abcd', { reason: expect.stringContaining('ends at revision 2'), salvaged: undefined }],
   ['a+b', 'sound', {}, 'restored abcd'],
-  ['a+bcd', 'sound', {}, 'left'],
+  ['a+bcd', 'sound', {}, 'left', { found: { kind: 'healthy', clusterId: '1', revision: 5, databaseRevision: 2 } }],
   ['a+bcd', 'sound', { quick: true }, 'left'],
   ['X', 'sound', {}, 'left'],
   ['a', 'damaged', {}, 'DELTA_DAMAGED'],
   ['foreign', 'sound', {}, 'DATA_DIR_FOREIGN'],
   ['foreign, spoilt', 'sound', {}, 'DATA_DIR_FOREIGN'],
-  ['abcdef, spoilt', 'sound', { initialClusterState: 'existing' }, 'restored abcd'],
+  [
+    'abcdef, spoilt',
+    'sound',
+    { initialClusterState: 'existing' },
+    'restored abcd',
+    salvaged(false, undefined, undefined),
+  ],
   ['abcdef, spoilt', 'down', {}, 'STORE_UNREACHABLE'],
   ['abcdef, spoilt', 'none', { allowNew: true }, 'DATA_DIR_BROKEN'],
   ['abcdef, without its log', 'sound', {}, 'restored abcdef'],
@@ -74,8 +101,11 @@ const ROWS: Row[] = [
   ['abcdef, without its log', 'a gap', {}, 'NEWEST_NOT_RESTORABLE'],
   ['abcdefgh, without its log', 'a gap', {}, 'restored abcdefgh'],
   ['abcdef, without its log', 'none', { revision: 4 }, 'DATA_DIR_BROKEN'],
-  ['abc+def, with a spoilt log', 'sound', {}, 'restored abcde'],
-  ['abXdef, without its log', 'sound', {}, 'restored abcd'],
+  ['abc+def, with a spoilt log', 'sound', {}, 'restored abcde', salvaged(true, 6, 'database', { isEndKnown: false })],
+  // The backups contradict these databases. Only the first log has enough of their writes to continue them.
+  ['X+abcdef, with a spoilt log', 'sound', {}, 'restored abcde', salvaged(true, 6, 'backup')],
+  ['aX+cdef, with a spoilt log', 'sound', {}, 'restored abcd', salvaged(false, 6, 'database')],
+  ['abXdef, without its log', 'sound', {}, 'restored abcd', salvaged(false, 7, 'database')],
   ['abc, without its log', 'sound', {}, 'restored abcd'],
 ];
 
@@ -94,7 +124,7 @@ async function ensure(backups: string, request: Partial<EnsureRequest>) {
 }
 
 test.for(ROWS)('a directory (%s) beside backups (%s) with %j: %s, and no old file is lost', async (row) => {
-  const [directory, backups, request, outcome] = row;
+  const [directory, backups, request, outcome, shown = {}] = row;
   await using volume = tempDir();
   const dataDir = volume.file('data');
   const [history, damage] = directory.split(', ');
@@ -113,6 +143,13 @@ test.for(ROWS)('a directory (%s) beside backups (%s) with %j: %s, and no old fil
   expect(action === 'restored' ? `restored ${historyOf(dataDir)}` : action).toBe(outcome);
   const [kept] = isEtcdOpsError(ensured) || action !== 'restored' ? [dataDir] : ensured.movedTo;
   expect(kept !== undefined && existsSync(kept) ? filesOf(kept) : undefined).toEqual(old);
+  if (isEtcdOpsError(ensured)) return;
+  const result = ensureResult(ensured);
+  expect(result).toMatchObject({ action, dataDir, movedTo: ensured.movedTo, ...shown });
+  expect([result.restored !== undefined, result.warnings.length]).toEqual([
+    action === 'restored',
+    ensured.warnings.length,
+  ]);
 });
 
 test('a separate log moves aside with its data, and back with it', async () => {
