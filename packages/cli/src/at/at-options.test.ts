@@ -1,14 +1,12 @@
 import { MemoryEtcd } from '@etcd-ops/actions/undelete/testing';
 import { expect, test } from 'vitest';
-import { readCommandLine } from '../command-line/command-line.ts';
-import { atCommand } from '../commands/at.ts';
-import { withMomentWord, type AtOptions } from './at-options.ts';
+import { withMomentWord } from './at-options.ts';
 import { findKubernetes } from './find-kubernetes.ts';
+import { typeAt } from './testing/type-at.ts';
 
 async function momentOf(line: string): Promise<object> {
-  const read = await readCommandLine(atCommand, [...line.split(' '), '--progress', 'json'], {});
-  if (read.kind === 'help') throw new Error('help was asked for');
-  const { revision, timeline, time } = await withMomentWord(read.options as unknown as AtOptions, read.argument);
+  const { options, argument } = await typeAt(...line.split(' '));
+  const { revision, timeline, time } = await withMomentWord(options, argument);
   return { revision, timeline, time };
 }
 

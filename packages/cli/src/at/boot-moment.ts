@@ -45,15 +45,8 @@ export async function bootMoment(
     });
   }
   const { backups } = context;
-  const { revision, timeline } = facts;
-  // The database of a data directory has no hash at its end.
-  const file = 'file' in backups ? { fromFile: await backups.file(), skipHashCheck: true } : undefined;
-  const point =
-    options.snapshot === undefined
-      ? { revision, ...(file === undefined && timeline !== undefined && { timeline }) }
-      : { snapshot: options.snapshot };
-  const source = { ...momentOptionsAt({ ...point, allowOlder: false }, options), skipHashCheck: false, ...file };
-  await using planned = await planSource(source, boot.signal);
+  const fileOf = 'file' in backups ? () => backups.file() : undefined;
+  await using planned = await planOpenMoment(options, facts, fileOf, boot.signal);
   const etcd = await withProgress(options.progress, (onProgress) =>
     bootRestore(planned, { ...boot, etcds, onProgress }),
   );
@@ -62,4 +55,21 @@ export async function bootMoment(
     zh: `etcd ${etcd.version} 运行在该时刻的副本上。对它的写入会被丢弃。`,
   });
   return etcd;
+}
+
+/** Plans the restore of the very moment that is open. The flags may name it by a time or a deletion, which could mean another one by now. */
+export async function planOpenMoment(
+  options: AtOptions,
+  { revision, timeline }: Pick<MomentFacts, 'revision' | 'timeline'>,
+  fileOf: (() => Promise<string>) | undefined,
+  signal: AbortSignal,
+): ReturnType<typeof planSource> {
+  // The database of a data directory has no hash at its end.
+  const file = fileOf && { fromFile: await fileOf(), skipHashCheck: true };
+  const point =
+    options.snapshot === undefined
+      ? { revision, ...(file === undefined && timeline !== undefined && { timeline }) }
+      : { snapshot: options.snapshot };
+  const source = { ...momentOptionsAt({ ...point, allowOlder: false }, options), skipHashCheck: false, ...file };
+  return await planSource(source, signal);
 }

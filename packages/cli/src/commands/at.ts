@@ -10,6 +10,31 @@ import { momentFlags } from '../options/moment-options.ts';
 import { findingDaemonFlags, remoteReadFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 
+export const atFlags = {
+  ...momentFlags,
+  ...encryptionAtRestFlags,
+  registryPrefix: kubernetesFlags.registryPrefix,
+  etcdBinary: text({
+    value: 'program',
+    defaultText: {
+      en: 'the installed one nearest to the version of the backup',
+      zh: '已安装且与备份版本最接近的 etcd',
+    },
+    en: 'the etcd that is started for etcdctl',
+    zh: '为 etcdctl 启动的 etcd',
+  }),
+  ...fileSourceFlags,
+  ...remoteReadFlags,
+  ...cacheFlags,
+  ...identityFlags,
+  ...repositoryFlagsBesideKeys,
+  ...asOfFlags,
+  ...findingDaemonFlags,
+  ...destinationFlags,
+  ...adoptingFlags,
+  ...progressFlags,
+};
+
 /** `etcd-ops at`: runs the usual clients of Kubernetes and etcd against a moment of the backups. */
 export const atCommand = defineCommand({
   name: 'at',
@@ -29,30 +54,7 @@ export const atCommand = defineCommand({
     zh: '时间（10分钟前、“昨天 14:00”）或 revision；默认为 latest',
   },
   runsProgram: true,
-  flags: {
-    ...momentFlags,
-    ...encryptionAtRestFlags,
-    registryPrefix: kubernetesFlags.registryPrefix,
-    etcdBinary: text({
-      value: 'program',
-      defaultText: {
-        en: 'the installed one nearest to the version of the backup',
-        zh: '已安装且与备份版本最接近的 etcd',
-      },
-      en: 'the etcd that is started for etcdctl',
-      zh: '为 etcdctl 启动的 etcd',
-    }),
-    ...fileSourceFlags,
-    ...remoteReadFlags,
-    ...cacheFlags,
-    ...identityFlags,
-    ...repositoryFlagsBesideKeys,
-    ...asOfFlags,
-    ...findingDaemonFlags,
-    ...destinationFlags,
-    ...adoptingFlags,
-    ...progressFlags,
-  },
+  flags: atFlags,
   help: {
     about: {
       en: 'Runs kubectl, Helm, k9s, etcdctl or a shell against the cluster as it was. Needs only the backups, and changes nothing.',

@@ -1,0 +1,22 @@
+import { typeCommand } from '../../command-line/testing/type-command.ts';
+import { atCommand, atFlags } from '../../commands/at.ts';
+import { defineCommand } from '../../options/define-command.ts';
+import type { AtOptions } from '../at-options.ts';
+
+interface AtCall {
+  options: AtOptions;
+  argument: string | undefined;
+}
+
+/** Returns what `etcd-ops at` is run with when a user types these arguments. */
+export async function typeAt(...line: string[]): Promise<AtCall> {
+  const call = Promise.withResolvers<AtCall>();
+  const listener = defineCommand({
+    ...atCommand,
+    flags: atFlags,
+    help: { about: atCommand.summary, flags: [] },
+    run: async (options, argument) => call.resolve({ options, argument }),
+  });
+  await typeCommand(listener, ...line, '--progress', 'json');
+  return await call.promise;
+}
