@@ -14,6 +14,15 @@ const partOf = (release: string, namespace = 'shop'): JsonObject => ({
   metadata: { annotations: { 'meta.helm.sh/release-name': release, 'meta.helm.sh/release-namespace': namespace } },
 });
 
+test('objects that are read in several parts are all planned', async () => {
+  const world = new World('etcd', { 'configmaps/shop/old': {} });
+  const revision = await world.backUp();
+  const paths = Array.from({ length: 1_001 }, (_, index) => `configmaps/shop/new-${index}`);
+  world.objects.create(Object.fromEntries(paths.map((path) => [path, {}])));
+  const { result } = await planRollback({ namespace: ['shop'], revision }, world.rollbackContext);
+  expect(outcomeOf(result)).toEqual(Object.fromEntries(paths.map((path) => [path, 'delete'])));
+});
+
 test.for<RollbackRequest>([
   { revision: 5 },
   { revision: 5, prefix: 'a', keys: ['b'] },

@@ -67,6 +67,7 @@ describe.for(['undelete', 'rollback'] as const)('an %s of plain keys', (action) 
 
   test.for([
     ['is known', {}, 600, 'create'],
+    ['is known', { leaseUnknownTtlSeconds: 90 }, 600, 'create'],
     ['is unknown', {}, 60, 'create !'],
     ['is unknown', { leaseUnknownTtlSeconds: 90 }, 90, 'create'],
   ] as const)('gives a key a lease if its TTL %s, with %j', async ([ttl, more, seconds, said]) => {

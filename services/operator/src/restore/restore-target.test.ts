@@ -6,6 +6,8 @@ import type { Pod, StatefulSet } from './stateful-set.ts';
 const SELECTORS: Record<string, object | undefined> = {
   etcd: { app: 'etcd' },
   locks: { app: 'locks' },
+  exact: { app: 'etcd', tier: 'data' },
+  sibling: { app: 'etcd', tier: 'locks' },
   both: { tier: 'data' },
   manual: undefined,
 };
@@ -32,6 +34,8 @@ test.for([
   ['etcd-0.etcd.shop', 'nothing', 'SameCluster'],
   ['10.0.0.7', 'nothing', 'SameCluster'],
   ['etcd.example.com', 'it', 'SameCluster'],
+  ['exact.shop.svc', 'nothing', 'SameCluster'],
+  ['sibling.shop.svc', 'nothing', 'OtherCluster'],
   ['locks.shop.svc', 'nothing', 'OtherCluster'],
   ['locks-0.locks.shop.svc', 'nothing', 'OtherCluster'],
   ['etcd-0.etcd.bank.svc', 'it', 'OtherCluster'],

@@ -51,6 +51,8 @@ export class ModelCluster {
     | undefined;
   /** The newest revision of etcd, which rises as long as a member has a pod. */
   #head = 100;
+  /** The newest revision in the backups. The later ones wait in NATS until an ordered delta has ended. */
+  #stored = 90;
   #approvedUid: string | undefined;
   #isProbeExcused = false;
   readonly #pins = new Set<number>();
@@ -206,17 +208,23 @@ export class ModelCluster {
 
   #answerOfRestorer(
     subject: string,
-    { revision = this.#head, timeline = 2, safeBump }: Record<string, number>,
+    { revision = this.#stored, timeline = 2, safeBump }: Record<string, number>,
   ): object {
     if (subject.endsWith('.pin') && this.obstacle === 'no pin is stored') {
       throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'the store is down' });
+    }
+    if (subject.endsWith('.snapshot')) return { id: 'delta', outcome: 'accepted' };
+    if (subject.endsWith('.job')) {
+      this.#stored = this.#head;
+      const acceptedAt = new Date(this.nowMs).toISOString();
+      return { id: 'delta', kind: 'delta', cluster: 'etcd', acceptedAt, state: 'done', attempts: 0 };
     }
     if (subject.endsWith('.list')) {
       return { cluster: 'etcd', ranges: this.ranges, fulls: [], deltas: { count: 0, bytes: 0 } };
     }
     if (subject.endsWith('.pin')) this.#pins.add(revision);
     if (safeBump) this.#require('the raise was planned', { 'its moment was known': revision === REVISION });
-    const bumped = safeBump && { by: this.#head + BUMP - revision, revision: this.#head + BUMP };
+    const bumped = safeBump && { by: this.#stored + BUMP - revision, revision: this.#stored + BUMP };
     const plan = { cluster: 'etcd', full: 'full', cutFull: false, deltas: [], bytesToFetch: 0, expectedDbBytes: 0 };
     const database = this.obstacle === 'the keys exceed the quota' ? OVER_QUOTA : undefined;
     return { ...plan, id: 'pin', timeline, revision, bumped, database, warnings: [] };
@@ -274,7 +282,7 @@ export class ModelCluster {
       events: { record: () => undefined },
       statuses: { replace: remote((_: unknown, task: EtcdTask) => (this.task = task)) },
       context: {
-        clock: { now: () => this.nowMs },
+        clock: { now: () => this.nowMs, sleep: async () => undefined },
         logger: { info: () => undefined },
         ops: { nc: { request } },
         etcd: {
@@ -287,7 +295,7 @@ export class ModelCluster {
       },
     } as unknown as Operator;
     const encryption = this.obstacle === 'the key is missing' ? {} : undefined;
-    const cluster = { name: 'etcd', endpoints: [this.endpoint], snapshots: { deltaPeriodMs: 0 }, encryption };
+    const cluster = { name: 'etcd', endpoints: [this.endpoint], snapshots: { deltaPeriodMs: 10_000 }, encryption };
     return {
       operator,
       cluster: () => cluster as never,

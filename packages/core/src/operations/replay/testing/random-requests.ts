@@ -21,7 +21,24 @@ const USERS = ['root', 'app'];
 const ROUND_REQUESTS = 50;
 /** A role with many permissions on few keys. Its user sends no requests, so a doubt about it leaves all else to be compared. */
 const CROWDED = 'crowded';
+/** Each kind of comparison, of a key with the version 1 and of a missing one. Random requests seldom make a branch depend on just one. */
+const EVERY_COMPARISON = ['compared', 'missing'].flatMap((key) =>
+  [
+    { target: 'VERSION', version: 1 },
+    { target: 'CREATE', create_revision: 0 },
+    { target: 'MOD', mod_revision: 3 },
+    { target: 'VALUE', value: '' },
+    { target: 'LEASE', lease: 0 },
+  ].flatMap((target) =>
+    ['EQUAL', 'GREATER', 'LESS', 'NOT_EQUAL'].map((result): Request => {
+      const success = [{ request_put: { key: btoa(`held/${key}/${target.target}/${result}`) } }];
+      return ['kv/txn', { compare: [{ key: btoa(key), result, ...target }], success }];
+    }),
+  ),
+);
 const SET_UP: readonly Request[] = [
+  ['kv/put', { key: btoa('compared'), value: btoa('x') }],
+  ...EVERY_COMPARISON,
   // etcd refuses these three.
   ['auth/enable', {}],
   ['auth/user/add', { name: '', password: 'none' }],
