@@ -49,7 +49,7 @@ describe('the flags of a mirror', skipFor(missingServers()), () => {
     expect(await delayed).toBe('');
     await typed('resume --replace');
 
-    expect(JSON.parse(await typed('promote 14@1'))).toMatchObject({
+    expect(JSON.parse(await typed('promote 14@1 --log-level error'))).toMatchObject({
       state: 'promoted',
       revision: 14,
       toPrefix: 'copy/',

@@ -7,14 +7,13 @@ export async function tryCommand(command: Command, ...line: string[]): Promise<{
   const read = await readCommandLine(command, line, {});
   if (read.kind === 'help') throw new Error('help was asked for');
   const printed: string[] = [];
-  const write = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed.push(String(text)) > 0);
+  using _notes = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  using _output = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed.push(String(text)) > 0);
   try {
     await command.run(read.options, read.argument, read.more);
     return { printed: printed.join('') };
   } catch (error) {
     return { printed: printed.join(''), error: error instanceof Error ? error : new Error(String(error)) };
-  } finally {
-    write.mockRestore();
   }
 }
 
