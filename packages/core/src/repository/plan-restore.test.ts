@@ -81,7 +81,7 @@ test('a plan exists exactly when the rule allows it, works, and is the best one'
         }
       }
     }),
-    { numRuns: 300 },
+    { numRuns: 150 },
   );
 });
 

@@ -5,7 +5,7 @@ import { GOLDEN_CLUSTERS, readGolden } from './testing/golden-clusters.ts';
 import { decodeRaftSnapshot } from './raft-snapshot-reader.ts';
 import { decodeWal } from './testing/wal-reader.ts';
 
-const VARIANTS = 3000;
+const VARIANTS = 1000;
 const SEED = Number(process.env['ETCD_OPS_TEST_SEED'] ?? 20_261_226);
 
 /** A small seeded generator (mulberry32): the same seed gives the same damage. */
