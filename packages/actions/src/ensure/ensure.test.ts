@@ -73,6 +73,7 @@ const ROWS: Row[] = [
   ['missing', 'sound', SEVERAL, 'MEMBER_ALONE'],
   ['missing', 'sound', { ...SEVERAL, revision: 4 }, 'MEMBER_ALONE'],
   ['missing', 'sound', { ...SEVERAL, allMembersLost: true }, 'MEMBER_ALONE'],
+  ['missing', 'sound', { ...SEVERAL, allMembersLost: true, timeline: 1 }, 'MEMBER_ALONE'],
   ['missing', 'sound', { ...SEVERAL, allMembersLost: true, revision: 4 }, 'restored abc'],
   ['abcdef', 'sound', {}, 'left'],
   ['abcdef', 'down', {}, 'left'],

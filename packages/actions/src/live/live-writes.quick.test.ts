@@ -120,9 +120,10 @@ describe('a change from the console', skipFor(missingServers()), () => {
     const kinds = { 'past/plain': 'Note', 'past/secrets/a': 'Note', 'past/copy': 'Secret' };
     const shown: string[] = [];
     for (const [key, kind] of Object.entries(kinds)) {
-      for (const word of ['first', 'second'])
+      for (const word of ['first', 'second']) {
         await set(key, JSON.stringify({ apiVersion: 'v1', kind, data: { word } }));
-      for (const word of ['first', 'second']) await set(`${key}-bare`, JSON.stringify({ word }));
+        await set(`${key}-bare`, JSON.stringify({ word }));
+      }
       for (const name of [key, `${key}-bare`]) {
         if (/first|second/.test(JSON.stringify(await cluster.keys.history({ key: name })))) shown.push(name);
       }

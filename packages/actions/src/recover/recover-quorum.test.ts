@@ -25,7 +25,7 @@ const LOST = [lost, lost];
 const survivor = { data: 0 };
 
 beforeAll(async () => {
-  for (const kind of ['sound', 'a gap', 'a loss', 'none', 'in use', 'an alarm', 'encrypted'] as const) {
+  for (const kind of ['sound', 'a gap', 'a loss', 'none', 'in use', 'an alarm', 'encrypted', 'damaged'] as const) {
     stores.set(kind, await sampleBackups(scratch.file(`backups ${kind}`), kind));
   }
   for (const history of ['abc', 'abc+de', 'abcdef', 'abXdef']) await sampleDataDir(scratch.file(history), history);
@@ -65,6 +65,7 @@ const ROWS: Record<string, [Partial<ModelMember>[], QuorumRequest, outcome: stri
   'a cluster with a quorum': [[{}, {}], {}, 'NOTHING_TO_DO'],
   'a survivor': [[survivor, lost], { stopped: ['m1'] }, 'backup of m1, DATA_DIR_IN_USE'],
   'a survivor that contradicts the backups': [[{ data: 2 }, lost], {}, 'DATA_DIR_IN_USE'],
+  'a survivor that nothing can be compared with': [[{ data: 2 }, lost], {}, 'backup of m1, DATA_DIR_IN_USE', 'damaged'],
   'members that differ without a majority': [[survivor, { data: 2 }], {}, 'DATA_DIR_IN_USE'],
   'a silent member': [[lost, { state: 'silent' }], { stopped: ['m1'] }, 'DATA_DIR_IN_USE'],
   'a silent member that is vouched for': [[lost, { state: 'silent' }], { stopped: ['m2'] }, 'abcd'],

@@ -17,7 +17,7 @@ function sourceOf(values: readonly Value[]): KeySource {
 async function outcomeOf(sources: KeySource[], counts: LabelContext['counts']): Promise<string> {
   return await labelledKeys('app=web', { ranges: [{}] }, { sources, counts }).then(
     (keys) => (keys.has(KEY) ? 'selected' : 'left'),
-    (error: Error) => (error.message.includes('are not known') ? 'refused' : error.message),
+    (error: unknown) => (String(error).includes('are not known') ? 'refused' : String(error)),
   );
 }
 

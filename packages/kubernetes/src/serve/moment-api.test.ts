@@ -80,6 +80,25 @@ test.for([
   expect((JSON.parse(body) as { rows: { cells: string[] }[] }).rows[0]!.cells[4]).toBe(age);
 });
 
+test('kinds of one plural are told apart by their group', async () => {
+  const groups = ['a.io', 'b.a.io'];
+  const stored = groups.flatMap((group): [string, object][] => [
+    [
+      `apiextensions.k8s.io/customresourcedefinitions/pods.${group}`,
+      {
+        apiVersion: 'apiextensions.k8s.io/v1',
+        kind: 'CustomResourceDefinition',
+        spec: { group, names: { plural: 'pods', kind: 'Pod' }, versions: [{ name: 'v1', served: true }] },
+      },
+    ],
+    [`${group}/pods/of-${group}`, { apiVersion: `${group}/v1`, kind: 'Pod', metadata: { name: `of-${group}` } }],
+  ]);
+  const { get } = open(undefined, { ...Object.fromEntries(stored), 'pods/shop/web': pod('shop', 'web') });
+  for (const [path, name] of [['api', 'web'], ...groups.map((group) => [`apis/${group}`, `of-${group}`])]) {
+    expect(JSON.parse((await get(`/${path}/v1/pods`)).body)).toMatchObject({ items: [{ metadata: { name } }] });
+  }
+});
+
 test('a list reads only its namespace, and names what it leaves out', async () => {
   const { get, read } = open();
   const { body, warnings } = await get('/api/v1/namespaces/shop/pods');

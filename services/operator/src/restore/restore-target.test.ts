@@ -37,6 +37,8 @@ test.for([
   ['exact.shop.svc', 'nothing', 'SameCluster'],
   ['sibling.shop.svc', 'nothing', 'OtherCluster'],
   ['locks.shop.svc', 'nothing', 'OtherCluster'],
+  ['etcd-events-0.etcd-events.shop.svc', 'nothing', 'OtherCluster'],
+  ['etcd-01.etcd.shop.svc', 'nothing', 'OtherCluster'],
   ['locks-0.locks.shop.svc', 'nothing', 'OtherCluster'],
   ['etcd-0.etcd.bank.svc', 'it', 'OtherCluster'],
   ['10.0.0.8', 'another', 'OtherCluster'],

@@ -18,6 +18,7 @@ import { keyHistory, type HistoryEntry } from './key-history.ts';
 import { prefixRange } from './moment.ts';
 import { openFileMoment } from './open-file-moment.ts';
 import { openMoment } from './open-moment.ts';
+import type { KeySelection } from './selected-moment.ts';
 import { reportUsage } from './usage-report.ts';
 import { PrefixGroups, usageItems } from './usage.ts';
 
@@ -94,13 +95,14 @@ async function comparedStates(
   { store }: TestRepository,
   inventory: Inventory,
   [from, to]: readonly [number, number],
+  selection: KeySelection = { ranges: [{}] },
 ): Promise<string[]> {
   const cache = { directory: newDirectory(), bytesMax: 1e9, ageMsMax: 3_600_000 };
   await using opened = new AsyncDisposableStack();
   const { changes } = await compareStates({
     store,
     inventory,
-    selection: { ranges: [{}] },
+    selection,
     values: false,
     before: planRestore(inventory, { kind: 'revision', revision: from }),
     after: planRestore(inventory, { kind: 'revision', revision: to }),
@@ -168,6 +170,19 @@ describe('changes between two revisions', () => {
     expect(await comparedStates(repository, { ...inventory, doubts }, [12, 20])).toEqual(expected);
     await repository.store.delete([delta]);
     expect(await comparedStates(repository, inventory, [12, 20])).toEqual(expected);
+  });
+
+  test('are only those of the selected keys, from deltas as from both moments', async () => {
+    const names = Array.from({ length: 30 }, (_, index) => `/app/${index % 3}/${index % 2}`);
+    const rows = rowsOfHistory(names.map((name) => [{ key: name, valueBytes: 1 }]));
+    const { repository, full } = await repositoryOf(rows, rows.at(-1)!.main);
+    const inventory = await repository.inventory();
+    const ranges = [prefixRange(Buffer.from('/app/0/')), prefixRange(Buffer.from('/app/2/'))];
+    const selection = { ranges, isSelected: (name: string) => /^\/app\/[02]\/1$/.test(name) };
+    for (const from of [full + 1, full - 1]) {
+      const changes = await comparedStates(repository, inventory, [from, 30], selection);
+      expect(changes).toEqual(['/app/0/1 changed', '/app/2/1 changed']);
+    }
   });
 
   test('of two histories: the same value at another revision is no change', async () => {
