@@ -44,7 +44,8 @@ describe(
     });
     afterAll(() => scratch.remove());
 
-    async function statesWithDeltasTo(end: number): Promise<DirectoryStates> {
+    /** With `forged`, the backups have another value in that revision. */
+    async function statesWithDeltasTo(end: number, forged?: number): Promise<DirectoryStates> {
       const repository = new TestRepository(scratch.file(`backups-${end}`));
       await repository.addFull(scratch.file('full'));
       using sound = BoltFile.open(scratch.file('sound'));
@@ -53,6 +54,7 @@ describe(
       for (let found = cursor.first(); found; found = cursor.next()) {
         rows.push({ ...decodeRevisionKey(cursor.key), value: Buffer.from(cursor.value) });
       }
+      for (const { main, value } of rows) if (main === forged) value.write('VALUE', value.indexOf('value'));
       await repository.addDelta(rows.filter(({ main }) => main > 3 && main <= end));
       const backups = { kind: 'repository', store: repository.store, inventory: await repository.inventory() } as const;
       return new DirectoryStates(backups, { signal: new AbortController().signal, tempDir: scratch.path });
@@ -70,6 +72,11 @@ describe(
         expect.stringContaining('applied up to its last entry'),
         expect.stringContaining('uses 1 lease whose grant is not recorded'),
       ]);
+    });
+
+    test('does not continue deltas whose last revision it would write differently', async () => {
+      await using states = await statesWithDeltasTo(20, 20);
+      expect((await states.salvage({ dataDir: scratch.file('data') })).state).toBeUndefined();
     });
 
     test.for([8, 9])('does not continue deltas that end at %i, although it repeats two of their puts', async (end) => {

@@ -2,9 +2,10 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Inventory, TimelineInventory } from '../../repository/inventory.ts';
 import { manifestKey } from '../../repository/object-key.ts';
+import type { PinRecord } from '../../repository/retention-records.ts';
 import { inventoryOf } from '../../repository/testing/repository-samples.ts';
 import { planRetention } from '../retention/plan-retention.ts';
-import type { RetentionPolicy } from '../retention/policy.ts';
+import { retentionPolicyOf, type RetentionPolicy } from '../retention/policy.ts';
 import {
   NOW_MS,
   retentionHistory,
@@ -65,6 +66,26 @@ test('ten backups in the source, one for each day in the target', () => {
   const { target } = copied(source, empty(source), policy);
   const days = target.timelines[0]!.fulls.map(({ createdAtMs }) => new Date(createdAtMs).toISOString().slice(0, 10));
   expect(days).toEqual(['2026-11-17', '2026-11-18', '2026-11-19', '2026-11-20']);
+});
+
+test.for([
+  ['source', undefined, true],
+  ['target', undefined, true],
+  ['source', NOW_MS + 1, true],
+  ['source', NOW_MS, false],
+] as const)('a full with a pin in the %s, until %s, is copied beyond the policy: %s', ([side, untilMs, isCopied]) => {
+  const inventory = inventoryOf(
+    [1, 2, 3].map((revision) => ({ revision, createdAtMs: NOW_MS - 10 + revision })),
+    [],
+  );
+  const [pinned, unpinned] = inventory.timelines[0]!.fulls.map(({ key }) => key);
+  const until = untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() };
+  const record = { timeline: 1, revision: 1, full: pinned, ...until } as PinRecord;
+  const pins = [{ key: 'pin', modifiedAtMs: 0, record }];
+  const sides = { source: sideOf(inventory), target: sideOf(empty(inventory)) };
+  sides[side] = sideOf({ ...sides[side].inventory, retention: { pins, holds: [], marks: [], damaged: [] } });
+  const left = beyondPolicy(sides, { policy: retentionPolicyOf({ maxBackups: 1 }), nowMs: NOW_MS, provenFullKeys: [] });
+  expect([left.has(pinned!), left.has(unpinned!)]).toEqual([!isCopied, true]);
 });
 
 /** Times in the future do not count, and a merged delta has only its last time. */

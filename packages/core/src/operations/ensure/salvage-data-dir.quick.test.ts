@@ -214,6 +214,19 @@ describe(
       });
     });
 
+    test('a replay with a doubt does not replace a sound database', async () => {
+      await using etcd = await startEtcd({ version: versions[0]!, extraFlags: fast });
+      const store = LiveStore.of(etcd);
+      await store.put('a', 'old');
+      await expect(store.ask('kv/txn', failedRead)).rejects.toThrow('future revision');
+      await store.put('a', 'new');
+      await store.ask('maintenance/hash', {});
+      await etcd.kill();
+      const { state, values } = await valuesOf(etcd.dataDir);
+      const source = etcd.version.startsWith('3.7') ? 'log' : 'database';
+      expect([state?.source.kind, state?.doubts, values]).toEqual([source, {}, ['old', 'new']]);
+    });
+
     test('rows that a compaction has removed are no disagreement', async () => {
       await using etcd = await startEtcd({ extraFlags: fast });
       const store = LiveStore.of(etcd);
