@@ -95,6 +95,20 @@ test('a running mirror writes nothing from a pause until it is resumed', async (
   expect([await run.ended, pair.revision]).toEqual(['promoted', 3]);
 });
 
+test('a promotion at a revision that the source has not reached waits for it', async () => {
+  const pair = new Pair(PLAIN);
+  pair.write([put('app/a', 'first')]);
+  const run = follow(pair);
+  await run.until(() => pair.revision === 2);
+  await pair.order({ promoteAt: 4 });
+  for (const value of ['second', 'third']) {
+    await run.clock.advance(10_000);
+    pair.write([put('app/a', value)]);
+  }
+  await run.until();
+  expect([await run.ended, pair.revision]).toEqual(['promoted', 4]);
+});
+
 test.for([8, 9, 12])(
   'after a restore of the source at revision 9, the target has revision %i of the new timeline',
   async (last) => {
@@ -185,6 +199,23 @@ test.for([
     expect(pair.revision).toBe(last);
   },
 );
+
+test('neither of two skipped accidents arrives with the copy after a gap', async () => {
+  await using backups = modelBackups();
+  const historyWith = (first: Change[], second: Change[]) =>
+    asRevisions([[put('app/one', 'x'), put('app/two', 'x')], ...counting(4), first, ...counting(1), second]);
+  const pair = new Pair(PLAIN);
+  for (const changes of historyWith([], [])) pair.write(changes);
+  const { last, addFull, addDelta } = backups.of(historyWith([put('app/one')], [put('app/two')]));
+  await addFull(2);
+  await catchUp(pair, backups.options);
+  await pair.order({ skips: [7, 9].map((revision) => ({ revision, timeline: 1 })) });
+  await addFull(5);
+  await addDelta(6, last);
+  await catchUp(pair, backups.options);
+  expect(pair.revision).toBe(last);
+  pair.expectEqual();
+});
 
 test('a skipped accident does not arrive with a new timeline that was restored from after it', async () => {
   await using backups = modelBackups();

@@ -158,6 +158,7 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
       [['abXdef'], [], 'abcd'],
       [['abcde', 'abcdX'], [], 'PROOF_FAILED'],
       [['abcde'], ['abcdX'], 'abcdX'],
+      [['abcdef'], ['abc'], 'abcdef'],
       [[], ['abXdef'], 'DATA_DIR_BROKEN'],
     ])('the disks %j and the named directories %j give %s', async ([disks, named, outcome]) => {
       await using here = tempDir();

@@ -56,4 +56,22 @@ describe('the flags of a mirror', skipFor(missingServers()), () => {
     });
     await expect(mirror('--replace')).rejects.toMatchObject({ code: 'MIRROR_PROMOTED' });
   });
+
+  test('do not take another running cluster for the source', async () => {
+    await using backups = await forkedBackups();
+    await using other = await startEtcd();
+    await using etcd = await startEtcd();
+    await using target = await openSource({ endpoints: etcd.endpoints }, new AbortController().signal);
+    const flags = ['--to-endpoints', etcd.endpoint, '--prefix', 'k', '--mirror-name', 'test', '--log-level', 'error'];
+    const cache = ['--cache-dir', backups.scratch.file('cache')];
+    await typeCommand(mirrorCommand, '--from-repository', ...flags, ...cache, ...backups.flags);
+    const copied = await etcd.etcdctl('get', 'k', '--prefix');
+    // Without this order, a mirror that accepts the source would never end.
+    const orders = new MirrorTarget(target.keys, { name: 'test' });
+    await orders.load();
+    await orders.order({ version: 1, promoteAt: 'latest' });
+    const mirrored = typeCommand(mirrorCommand, '--from-cluster', '--endpoints', other.endpoint, ...flags);
+    await expect(mirrored).rejects.toMatchObject({ code: 'MIRROR_RANGE_OCCUPIED' });
+    expect([copied.includes(VALUE), await etcd.etcdctl('get', 'k', '--prefix')]).toEqual([true, copied]);
+  });
 });

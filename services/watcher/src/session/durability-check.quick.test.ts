@@ -81,28 +81,37 @@ test('messages that an uploader stores and trims during the check are no gap', a
   expect(hasTrimmed).toBe(true);
 });
 
-test('a quiet capture ends when NATS has come back without its messages', async (context) => {
-  await using server = await natsOrSkip(context, NATS_VERSIONS[0]);
-  await using bus = await connectBus({ url: server.url, name: 'test', ...PATIENT });
-  await ensureTopology(bus);
-  await ensureEventStream(bus, CLUSTER, { bytesMax: 2 ** 20 });
-  const { promise: verdict, resolve } = Promise.withResolvers<string>();
-  const check = new DurabilityCheck({
-    context: { bus, clock: systemClock },
-    telemetry: {
-      cluster: CLUSTER,
-      logger: createLogger({ level: 'fatal', name: 'test' }),
-      metrics: {} as CaptureMetrics,
-    },
-    watch: { giveUp: resolve } as unknown as CaptureWatch,
-    publisher: { point: { timeline: 1, revision: LAST } } as FramePublisher,
-    writer: { usable: false, lastSequence: 6 },
-    ttls: new TtlBacklog(),
-    periodMs: 1,
-  });
-  expect(await verdict).toBe('hole');
-  await check.stop();
-});
+test.for(['any', 'its newest'])(
+  'a quiet capture ends when NATS has come back without %s message',
+  async (lost, context) => {
+    await using server = await natsOrSkip(context, NATS_VERSIONS[0]);
+    await using bus = await connectBus({ url: server.url, name: 'test', ...PATIENT });
+    await ensureTopology(bus);
+    await ensureEventStream(bus, CLUSTER, { bytesMax: 2 ** 20 });
+    if (lost === 'its newest') await capture(bus);
+    const { promise: verdict, resolve } = Promise.withResolvers<string>();
+    let sleeps = 0;
+    const sleep = async (ms: number, signal?: AbortSignal): Promise<void> => {
+      if (++sleeps === 3) resolve('it looks on');
+      await systemClock.sleep(ms, signal);
+    };
+    const check = new DurabilityCheck({
+      context: { bus, clock: { ...systemClock, now: () => systemClock.now(), sleep } },
+      telemetry: {
+        cluster: CLUSTER,
+        logger: createLogger({ level: 'fatal', name: 'test' }),
+        metrics: {} as CaptureMetrics,
+      },
+      watch: { giveUp: resolve } as unknown as CaptureWatch,
+      publisher: { point: { timeline: 1, revision: LAST } } as FramePublisher,
+      writer: { usable: false, lastSequence: 7 },
+      ttls: new TtlBacklog(),
+      periodMs: 1,
+    });
+    expect(await verdict).toBe('hole');
+    await check.stop();
+  },
+);
 
 /** Publishes one message per revision. */
 async function capture(bus: Bus): Promise<void> {

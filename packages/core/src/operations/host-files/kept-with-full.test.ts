@@ -88,6 +88,16 @@ test('the files of each host are found beside their full, and opened with their 
   );
 });
 
+test('hosts whose names begin alike get their own files, of the newest full up to the moment', async () => {
+  const hosts = ['cp1', 'cp10', 'cp1.example.com', 'old-cp1'];
+  for (const full of await fulls()) for (const host of hosts) await put(full, host);
+  const inventory = await readInventory(store, SAMPLE_CLUSTER);
+  for (const host of hosts) {
+    expect(chooseHostFiles(inventory, host, { kind: 'revision', revision: 20 })).toMatchObject({ host, revision: 20 });
+  }
+  expect(() => chooseHostFiles(inventory, 'cp', { kind: 'latest' })).toThrow('no files of the host cp,');
+});
+
 test('they are removed with their full, neither earlier nor later', async () => {
   for (const full of await fulls()) await put(full, 'cp1');
   expect(await collect(2)).toHaveLength(1);
