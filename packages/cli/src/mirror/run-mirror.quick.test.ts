@@ -42,7 +42,7 @@ describe('the flags of a mirror', skipFor(missingServers()), () => {
     const orders = new MirrorTarget(target.keys, { name: 'test' });
     await eventually(async () => {
       await orders.load();
-      return orders.checkpoint?.revision !== 7;
+      return orders.checkpoint!.revision >= 12;
     });
     expect(orders.checkpoint).toMatchObject({ revision: 12, source: { timeline: 1 } });
     await orders.order({ version: 1, promotedMs: 1 });
