@@ -84,6 +84,21 @@ test('keys that cannot be moved to a new lease are compared with the source', as
   expect([leases.mustMove, leases.takeLost()]).toEqual([false, true]);
 });
 
+test('a lease that was not used for long is given up only if it has no key', async () => {
+  const clock = new ManualClock();
+  const leases = leasesOf(new Set(), {}, clock);
+  const [withKey, withoutKey] = [7n, 8n];
+  for (const source of [withKey, withoutKey]) await leases.idFor(source, ttlOf);
+  for (const [passedMs, kept] of [
+    [599_000, [withKey, withoutKey]],
+    [1_000, [withKey]],
+  ] as const) {
+    clock.step(passedMs);
+    await leases.checkLost();
+    expect([...leases.sources]).toEqual(kept);
+  }
+});
+
 test('a lease without keys is kept while they still have the one before', async () => {
   const clock = new ManualClock();
   const leases = leasesOf(new Set(), {}, clock);

@@ -217,6 +217,28 @@ test('neither of two skipped accidents arrives with the copy after a gap', async
   pair.expectEqual();
 });
 
+test('a skipped accident does not arrive although a copy would be cheaper than its deltas', async () => {
+  await using backups = modelBackups();
+  const historyWith = (accident: Change[]) => asRevisions([[put('app/kept', 'x')], accident, ...counting(3)]);
+  const pair = new Pair(PLAIN);
+  for (const changes of historyWith([])) pair.write(changes);
+  const { last, addFull, addDelta } = backups.of(historyWith([put('app/kept')]));
+  await addFull(2);
+  await catchUp(pair, backups.options);
+  await pair.order({ skips: [{ revision: 3, timeline: 1 }] });
+  await addDelta(3, last);
+  const { repository } = backups.options;
+  const [deltasFrom, replay] = [repository.deltasFrom.bind(repository), repository.replay.bind(repository)];
+  let real: ReturnType<typeof deltasFrom>;
+  vi.spyOn(repository, 'deltasFrom').mockImplementation((...span) =>
+    (real = deltasFrom(...span))?.map((delta) => ({ ...delta, bytes: 1024 ** 4 })),
+  );
+  vi.spyOn(repository, 'replay').mockImplementation((_, span) => replay(real!, span));
+  await catchUp(pair, backups.options);
+  expect(pair.revision).toBe(last);
+  pair.expectEqual();
+});
+
 test('a skipped accident does not arrive with a new timeline that was restored from after it', async () => {
   await using backups = modelBackups();
   const historyWith = (accident: Change[]) => asRevisions([[put('app/kept', 'x')], accident, ...counting(3)]);
