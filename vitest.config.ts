@@ -31,8 +31,8 @@ const WORKERS_PER_CORE = [1.5, 2.5, 2, 1.5];
 const TIMEOUT_MS = 360_000;
 
 /**
- * Each full collection marks all modules that a worker has loaded, and by default the tests' buffers cause several a second. V8 14 counts
- * buffers in this way by itself.
+ * Each full collection marks all modules that a worker has loaded, and by default the tests' buffers cause several a second. The second flag is
+ * experimental, so only the V8 of the project's own Node gets it.
  */
 const FEWER_COLLECTIONS = [
   '--initial-old-space-size=256',
