@@ -79,6 +79,7 @@ export { type Skipped } from './events/part-joiner.ts';
 export { isAlarming, readEvents } from './events/read-events.ts';
 export { streamFacts } from './events/stream-facts.ts';
 export { trimEvents } from './events/trim-events.ts';
+export { encryptionDigest } from './messages/encryption-digest.ts';
 export { fleetId } from './fleet-id.ts';
 export { followStream } from './follow-stream.ts';
 export { runningServices, type RunningServices } from './running-services.ts';

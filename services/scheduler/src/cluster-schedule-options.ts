@@ -1,5 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
+import type { RecipientChanges } from './recipient-changes.ts';
 import type { SchedulerPort } from './scheduler-port.ts';
 import type { SchedulerSettings } from './settings.ts';
 import type { SchedulerMetrics } from './metrics.ts';
@@ -12,12 +13,13 @@ export interface ClusterScheduleOptions {
   dispatcher: TickDispatcher;
   /** Shows the next ticks. */
   gauges: Pick<SchedulerMetrics, 'nextTick'>;
+  recipients: Pick<RecipientChanges, 'isOutdated'>;
   clock: Clock;
   logger: Logger;
   signal: AbortSignal;
   /** Clusters in the fleet now. */
   fleetSize: () => number;
-  /** Grows with each lost connection to NATS, and with each task of this cluster that is given up. */
+  /** Grows with each lost connection to NATS, each task of this cluster that is given up, and each change of its recipients. */
   setbacks: () => number;
   /** Until when this schedule covered all ticks under an earlier spec; undefined at first. */
   managedUntilMs: number | undefined;

@@ -11,6 +11,7 @@ import { ManualClock } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
 import { runClusterSchedule } from './cluster-schedule.ts';
 import type { StreamState } from './decisions.ts';
+import { RecipientChanges } from './recipient-changes.ts';
 import type { SchedulerPort } from './scheduler-port.ts';
 import { createSchedulerMetrics } from './metrics.ts';
 import { schedulerSettings } from './settings.ts';
@@ -117,7 +118,8 @@ function start({
   const dispatcher = new TickDispatcher({ port, clock, logger, metrics });
   const gauges = createSchedulerMetrics(metrics);
   const settings = schedulerSettings.parse({});
-  const options = { spec, settings, port, dispatcher, gauges, clock, logger, signal: stop.signal };
+  const recipients = new RecipientChanges();
+  const options = { spec, recipients, settings, port, dispatcher, gauges, clock, logger, signal: stop.signal };
   const ended = runClusterSchedule({ ...options, fleetSize: fleet, setbacks: () => port.setbacks, managedUntilMs });
   return {
     port,
@@ -149,6 +151,15 @@ describe('fulls', () => {
     expect(await next('defrag')).toBe('0');
     await clock.advance(20 * 60_000);
     expect(await next('full')).toBe(String(Date.parse('2026-11-20T09:40:00.000Z') / 1_000));
+    await end();
+  });
+
+  it('requests one at once when the newest was made for other recipients', async () => {
+    const port = new FakePort();
+    port.finish('full', '2026-11-20T09:01:00.000Z', { summary: { encryptionDigest: 'none' } });
+    const { clock, end } = start({ port, spec: { ...makeSpec(), encryption: { recipients: ['age1new'] } } });
+    await clock.advance(60_000);
+    expect(port.accepted).toEqual(['full schedule 09:01:00']);
     await end();
   });
 

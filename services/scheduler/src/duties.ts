@@ -16,6 +16,8 @@ export interface Duty {
    * Absent: a missed tick is left to the next one.
    */
   settledMs?: (last: LastDone | undefined) => Promise<number | undefined>;
+  /** Whether a task that succeeded has to be done again, whatever the schedule. */
+  isOutdated?: (last: LastDone) => boolean;
   /** Logs that NATS did not answer. */
   onUnknown?: (error: unknown) => void;
 }
@@ -39,6 +41,7 @@ function fulls(options: ClusterScheduleOptions): Duty[] {
     kind: 'full',
     schedule: parseSchedule(spec.snapshots.schedule, spec.timezone),
     settledMs: async (last) => doneUntilMs(last) ?? ((await isForgotten()) ? 0 : undefined),
+    isOutdated: (last) => options.recipients.isOutdated(spec, last),
     onUnknown: (error) => logger.warn({ error }, 'Waiting for the record of the last full snapshot'),
   };
   return [duty];

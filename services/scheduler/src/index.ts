@@ -13,6 +13,7 @@
  *
  * - A task is named by its tick, which every scheduler computes alike. So any number of schedulers order it once.
  * - At most one scheduled task of a duty waits or runs. Of several missed ticks, only the newest is made up.
+ * - New recipients get a full, so that the new key alone restores the newest state (`recipient-changes.ts`).
  * - A defragmentation blocks members, so it is neither repeated nor ordered late.
  * - A missing record does not mean missing backups. The full of the last tick is ordered then, and the uploader answers from the repository
  *   if it is there (`recall-backups.ts` of the uploader).

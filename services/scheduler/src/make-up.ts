@@ -64,7 +64,7 @@ class MakeUp {
   }
 
   async #review(): Promise<'settled' | 'open'> {
-    const { kind, destination, schedule, settledMs, hasWork } = this.#duty;
+    const { kind, destination, schedule, settledMs, hasWork, isOutdated } = this.#duty;
     const { spec, port, clock, managedUntilMs = 0 } = this.#options;
     // A task leaves the queue only after its record is written, and may still fail until then.
     if (await port.isQueued(kind, spec.name, destination)) return 'open';
@@ -74,6 +74,10 @@ class MakeUp {
       return 'open';
     }
     this.#failures = undefined;
+    if (last !== undefined && isOutdated?.(last) === true) {
+      await this.#order({ tickMs: tickAfter(last) });
+      return 'open';
+    }
     if (settledMs === undefined) return 'settled';
     const untilMs = await settledMs(last);
     if (untilMs === undefined) return 'open';
@@ -91,9 +95,7 @@ class MakeUp {
     }
     const failedMs = Date.parse(failed.finishedAt);
     if (this.#options.clock.now() < failedMs + pauseAfterFailure(failed, this.#failures.count)) return;
-    // All schedulers derive the same tick. A worker skips one that is not above the last that was done.
-    const tickMs = Math.max(failedMs, failed.tick === undefined ? 0 : Date.parse(failed.tick) + 1);
-    await this.#order({ tickMs, isRepeated: true });
+    await this.#order({ tickMs: tickAfter(failed), isRepeated: true });
   }
 
   async #order(occasion: { tickMs: number; isRepeated?: boolean }): Promise<void> {
@@ -105,4 +107,9 @@ class MakeUp {
         : { cause: 'schedule' as const };
     await dispatcher.dispatch({ kind, cluster: spec.name, destination, deadlineMs: 0, ...own, ...occasion }, signal);
   }
+}
+
+/** All schedulers derive the same tick. A worker skips one that is not above the last that was done. */
+function tickAfter({ finishedAt, tick }: LastDone): number {
+  return Math.max(Date.parse(finishedAt), tick === undefined ? 0 : Date.parse(tick) + 1);
 }

@@ -9,6 +9,7 @@ import { followHistory } from './history-follower.ts';
 import { noteResult } from './history-metrics.ts';
 import { createSchedulerMetrics } from './metrics.ts';
 import { runMonitoring, type Monitoring } from './problems/run-monitoring.ts';
+import { RecipientChanges } from './recipient-changes.ts';
 import { busPort, measuredPort } from './scheduler-port.ts';
 import { schedulerSettings, type SchedulerSettings } from './settings.ts';
 import { TickDispatcher } from './tick-dispatcher.ts';
@@ -29,8 +30,9 @@ class SchedulerService implements Service {
   readonly name = NAME;
   readonly #context: ServiceContext;
   readonly #settings: SchedulerSettings;
-  /** Number of tasks that were given up, by cluster. */
-  readonly #givenUp = new Map<string, number>();
+  /** Number of tasks that were given up and of changes of recipients, by cluster. */
+  readonly #setbacks = new Map<string, number>();
+  readonly #recipients = new RecipientChanges();
   readonly #monitoring: Monitoring;
   #state: 'not started' | 'running' | 'stopped' = 'not started';
 
@@ -62,8 +64,10 @@ class SchedulerService implements Service {
       clock,
       signal: both,
       job: async (spec, jobSignal) => {
+        this.#recipients.noteSpec(spec, clock.now());
         const options = {
           spec,
+          recipients: this.#recipients,
           settings: this.#settings,
           port,
           dispatcher,
@@ -76,7 +80,7 @@ class SchedulerService implements Service {
           await runClusterSchedule({
             ...options,
             fleetSize: () => clusters.size,
-            setbacks: () => bus.disconnects + (this.#givenUp.get(spec.name) ?? 0),
+            setbacks: () => bus.disconnects + (this.#setbacks.get(spec.name) ?? 0),
             managedUntilMs: managedUntilMs.get(spec.name),
           });
         } finally {
@@ -174,7 +178,9 @@ class SchedulerService implements Service {
     const onResult = (result: TaskResult, isNewest: boolean): void => {
       growths.note(result);
       lags.note(result);
-      if (!result.ok) this.#givenUp.set(result.cluster, (this.#givenUp.get(result.cluster) ?? 0) + 1);
+      if (this.#recipients.noteResult(result) || !result.ok) {
+        this.#setbacks.set(result.cluster, (this.#setbacks.get(result.cluster) ?? 0) + 1);
+      }
       if (clusters.get(result.cluster) !== undefined) noteResult(gauges, result);
       if (isCaughtUp || isNewest) this.#judgeEdge(result, dispatcher, signal);
       if (isCaughtUp) judge(result.cluster);

@@ -48,7 +48,7 @@ export async function runDeltaTask(task: DeltaTask, options: DeltaTaskOptions): 
     // If messages disappear while the position stays the same, no other uploader trimmed them: they are lost, and that is reported.
     const alone = before !== undefined && recorded.revision === before.revision;
     const outcome = await cutOnce(task, recorded, { summary, alone }, options);
-    if (outcome === 'done') return outcomeOf(summary);
+    if (outcome === 'done') return outcomeOf(summary, options.packing);
     before = recorded;
   }
   throw new EtcdOpsError('BUS_FAILED', {
@@ -262,12 +262,16 @@ function noteStep(
   metrics.deltaBytes.add({ cluster }, storedBytes);
 }
 
-function outcomeOf({ deltas, leases, starts, bytes, plainBytes, revision }: DeltaSummary): TaskOutcome {
+function outcomeOf(
+  { deltas, leases, starts, bytes, plainBytes, revision }: DeltaSummary,
+  { recipients }: Packing,
+): TaskOutcome {
   // The line in the history must stay small, however many objects were created after a long outage.
   const summary = {
     objects: deltas.length,
     deltas: deltas.slice(-8),
     ...(leases === 0 ? {} : { leases }),
+    ...(recipients && { recipients: recipients.fingerprints }),
     bytes,
     plainBytes,
     revision,

@@ -1,5 +1,12 @@
 import { dirname } from 'node:path';
-import type { Bus, ClusterSpec, FullTask, TaskContext, TaskOutcome } from '@etcd-ops/bus';
+import {
+  encryptionDigest,
+  type Bus,
+  type ClusterSpec,
+  type FullTask,
+  type TaskContext,
+  type TaskOutcome,
+} from '@etcd-ops/bus';
 import {
   BoltFile,
   encodeManifest,
@@ -169,6 +176,7 @@ async function takeFull(
   return {
     summary: {
       ...summaryOf({ key, manifest }),
+      encryptionDigest: encryptionDigest(spec),
       compared: checked.compared,
       ...loss,
       ...(edge === undefined ? {} : { edge }),
@@ -232,6 +240,7 @@ export function summaryOf({ key, manifest }: FullOfTask): Record<string, unknown
     clusterId,
     keys,
     leasedKeys,
+    ...(manifest.encryption && { recipients: manifest.encryption.recipients }),
     ...(interim && { interim }),
     ...(origins.length === 0 ? {} : { origins }),
   };

@@ -1,0 +1,68 @@
+import { encryptionDigest, type ClusterSpec, type LastDone, type TaskResult } from '@etcd-ops/bus';
+
+/** Uploaders with different files of recipients would otherwise cause a full after almost every delta. */
+const SAME_CHANGE_PAUSE_MS = 3_600_000;
+
+interface Observed {
+  specDigest?: string;
+  /** The recipients with which the newest chain began. */
+  ofChain?: string | undefined;
+  changedAtMs: number;
+  /** The full that a change has outdated. */
+  outdated?: { changedAtMs: number; finishedAt: string };
+  /** When each set of recipients last counted as a change. */
+  countedAtMs: Map<string, number>;
+}
+
+/**
+ * Notices that a cluster has other recipients than its newest full, so that a restore of the newest state would need two keys. The scheduler
+ * cannot read a file of recipients, and learns of its new content from the next delta.
+ */
+export class RecipientChanges {
+  readonly #clusters = new Map<string, Observed>();
+
+  noteSpec(spec: ClusterSpec, nowMs: number): void {
+    const [observed, digest] = [this.#of(spec.name), encryptionDigest(spec)];
+    if (observed.specDigest !== undefined && observed.specDigest !== digest) observed.changedAtMs = nowMs;
+    observed.specDigest = digest;
+  }
+
+  /** Takes the lines of the history in order. Returns whether this one shows a change. */
+  noteResult(result: Pick<TaskResult, 'kind' | 'ok' | 'cluster' | 'summary' | 'finishedAt'>): boolean {
+    const { kind, ok, cluster, summary, finishedAt } = result;
+    if (!ok || (kind !== 'full' && kind !== 'delta')) return false;
+    const observed = this.#of(cluster);
+    const listed = summary['recipients'];
+    const recipients = Array.isArray(listed) ? listed.map(String).toSorted().join(' ') : undefined;
+    if (kind === 'full' || observed.ofChain === undefined) observed.ofChain = recipients;
+    if (recipients === undefined || recipients === observed.ofChain) return false;
+    const atMs = Date.parse(finishedAt);
+    const { countedAtMs } = observed;
+    for (const [earlier, sinceMs] of countedAtMs) {
+      if (atMs - sinceMs >= SAME_CHANGE_PAUSE_MS) countedAtMs.delete(earlier);
+    }
+    if (countedAtMs.has(recipients)) return false;
+    countedAtMs.set(recipients, atMs);
+    observed.changedAtMs = Math.max(observed.changedAtMs, atMs);
+    return true;
+  }
+
+  /** Whether a new full is due. Uploaders up to 0.5 record no digest, so only a change that was observed outdates their fulls. */
+  isOutdated(spec: ClusterSpec, { summary, finishedAt }: LastDone): boolean {
+    const digest = summary['encryptionDigest'];
+    if (digest !== undefined && digest !== encryptionDigest(spec)) return true;
+    const observed = this.#of(spec.name);
+    if (Date.parse(finishedAt) >= observed.changedAtMs) return false;
+    // One full answers a change, also if the clock of its uploader is behind.
+    if (observed.outdated?.changedAtMs !== observed.changedAtMs) {
+      observed.outdated = { changedAtMs: observed.changedAtMs, finishedAt };
+    }
+    return observed.outdated.finishedAt === finishedAt;
+  }
+
+  #of(cluster: string): Observed {
+    const observed = this.#clusters.get(cluster) ?? { changedAtMs: 0, countedAtMs: new Map() };
+    this.#clusters.set(cluster, observed);
+    return observed;
+  }
+}
