@@ -207,6 +207,7 @@ overrides:
 pnpmfileChecksum: sha256-peD5gGTGmWQJ8s7k5lq6RjV3KINHdEG9q2FIqabnGAg=
 
 patchedDependencies:
+  '@grpc/grpc-js@1.14.7': 9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc
   nats@2.29.3: af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211
 
 importers:
@@ -337,7 +338,7 @@ importers:
         version: link:../undo
       '@grpc/grpc-js':
         specifier: 'catalog:'
-        version: 1.14.7
+        version: 1.14.7(patch_hash=9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc)
       diff:
         specifier: 'catalog:'
         version: 9.0.0
@@ -734,7 +735,7 @@ importers:
         version: link:../undo
       '@grpc/grpc-js':
         specifier: 'catalog:'
-        version: 1.14.7
+        version: 1.14.7(patch_hash=9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc)
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
@@ -4748,7 +4749,7 @@ snapshots:
     transitivePeerDependencies:
       - supports-color
 
-  '@grpc/grpc-js@1.14.7':
+  '@grpc/grpc-js@1.14.7(patch_hash=9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc)':
     dependencies:
       '@grpc/proto-loader': 0.8.1
       '@js-sdsl/ordered-map': 4.4.2
@@ -5705,7 +5706,7 @@ snapshots:
 
   etcd3@1.1.2:
     dependencies:
-      '@grpc/grpc-js': 1.14.7
+      '@grpc/grpc-js': 1.14.7(patch_hash=9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc)
       '@grpc/proto-loader': 0.7.15
       bignumber.js: 9.3.1
       cockatiel: 3.2.1

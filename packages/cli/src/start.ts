@@ -4,8 +4,9 @@ import { runProgram, type ProgramContext } from './program.ts';
 
 /** Runs one `etcd-ops` process from start to exit code. */
 export async function start(host: NodeJS.Process, environment: ProgramContext['environment']): Promise<void> {
-  // Hides deprecation warnings of libraries: they concern developers, and users cannot act on them.
-  Object.assign(host, { noDeprecation: true });
+  // Users cannot act on the deprecation warnings of libraries. Developers and the tests ask for them with Node's own flags.
+  const hasFlag = host.throwDeprecation || host.traceDeprecation || 'noDeprecation' in host;
+  if (!hasFlag) Object.assign(host, { noDeprecation: true });
   surviveClosedTerminal(host);
   host.exitCode = await runProgram(host.argv.slice(2), {
     environment,

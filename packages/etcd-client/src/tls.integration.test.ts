@@ -108,7 +108,8 @@ describe.each(etcdVersions())('TLS of etcd %s', (version) => {
     await using dir = tempDir();
     const authority = createAuthority(dir.path, 'ca');
     const tls = { caFile: authority.caFile };
-    const elsewhere = authority.issue('elsewhere', { subjectAltName: 'DNS:elsewhere.example' });
+    // A client that gave Node neither a name nor an address would accept `localhost`.
+    const elsewhere = authority.issue('elsewhere', { subjectAltName: 'DNS:localhost,IP:127.0.0.2' });
     const expired = authority.issue('expired', { expired: true });
     const own = authority.issue('server');
     await using etcd = await startEtcd({ version, tls: own });
@@ -120,6 +121,9 @@ describe.each(etcdVersions())('TLS of etcd %s', (version) => {
       await copyFile(files.certFile, own.certFile);
       await copyFile(files.keyFile, own.keyFile);
       await expect(EtcdCluster.connect({ endpoints: etcd.endpoints, tls })).rejects.toThrow(says('ETCD_TLS', text));
+      const client = await openEtcd3({ endpoints: etcd.endpoints, tls });
+      await expect(client.get('a').string()).rejects.toThrow(/altnames|expired/);
+      client.close();
     }
     await using plain = await startEtcd({ version });
     const endpoints = [plain.endpoint.replace('http', 'https')];

@@ -90,6 +90,12 @@ users:
       .split('\n')
       .map((line): unknown => JSON.parse(line));
 
+  test('the certificate is checked against an IP address in tls-server-name', async () => {
+    const expecting = (address: string) => seenWith(textOf({ token: 't' }, { 'tls-server-name': address }));
+    expect(await expecting('127.0.0.1')).toMatchObject({ authorization: ['Bearer t'] });
+    await expect(expecting('127.0.0.2')).rejects.toThrow('altnames');
+  });
+
   test('a plugin is told about the cluster, and runs once for all requests until its token is refused', async () => {
     const extensions = [{ name: 'client.authentication.k8s.io/exec', extension: { shoot: 'a' } }];
     using api = await open(textOf(plugin({ token: 'of-plugin' }, { provideClusterInfo: true }), { extensions }));

@@ -1,5 +1,7 @@
 import { Agent as PlainAgent, request as plainRequest } from 'node:http';
 import { Agent, request, type RequestOptions } from 'node:https';
+import { isIP } from 'node:net';
+import { checkServerIdentity } from 'node:tls';
 import { text } from 'node:stream/consumers';
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
 import type { KubeConfig, KubernetesListObject, KubernetesObject, ListWatch } from '@kubernetes/client-node';
@@ -183,6 +185,7 @@ export class KubernetesApi implements Disposable {
       // Like kubectl, it sends no credential without TLS. They are asked for each time, because tokens are rotated.
       if (!isPlain(server)) {
         await this.#config.applyToHTTPSOptions(options);
+        Object.assign(options, withoutAddressAsName(options));
         await this.#session?.user.authorize(options);
       }
       // Only the agent of the library speaks SOCKS.
@@ -195,6 +198,12 @@ export class KubernetesApi implements Disposable {
       throw new KubernetesError(0, `The API server does not answer: ${cause}`);
     }
   }
+}
+
+/** `tls-server-name` may be an IP address. Go then checks the certificate against it and announces no name, while Node 26 would throw. */
+function withoutAddressAsName({ servername = '' }: RequestOptions): RequestOptions {
+  if (isIP(servername) === 0) return {};
+  return { servername: '', checkServerIdentity: (_host, certificate) => checkServerIdentity(servername, certificate) };
 }
 
 function isHttpProxy(url: string): boolean {
