@@ -5,13 +5,14 @@ import { clusterSpecSchema, notificationSchema, type NotifiedEvent } from '@etcd
 import { LocalStore, noticesKey, readInventory } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { EVENTS_MAX } from '../notify/sender.ts';
 import { Announcer } from './announcer.ts';
 import { Ledger } from './ledger.ts';
 import { storeLedger } from './store-ledger.ts';
 
 const STEP_MS = 5_000;
 const NO_QUORUM: HealthProblem = { id: 'no-quorum', facts: { voters: 3, answering: 1, members: ['m2', 'm3'] } };
-const DELETION: HealthProblem = {
+const DELETION: Extract<HealthProblem, { id: 'deletion' }> = {
   id: 'deletion',
   facts: { id: '1-8', at: '2026-11-20T06:00:00Z', what: 'keys', name: '/payroll/', keys: 40, timeline: 1, revision: 7 },
 };
@@ -83,6 +84,17 @@ test.each(sampleProblems())('$id is sent once at its begin and once at its end',
   expect(end!.problem).toEqual({ ...begin!.problem, state: 'ended' });
   expect(begin!.text).toContain(begin!.problem!.message);
   expect(begin!.text).toMatch(/\netcd-ops .*\nManual: docs\/operations\/\S+$/);
+});
+
+test('problems that do not fit into one call are sent with the next', async () => {
+  await using world = startWorld();
+  const problems = Array.from({ length: EVENTS_MAX + 5 }, (_, index) => ({
+    ...DELETION,
+    facts: { ...DELETION.facts, id: `1-${index}`, name: `/folder-${index}/` },
+  }));
+  await world.show([await world.start('a')], 700, problems);
+  expect(world.sent()).toHaveLength(problems.length);
+  expect(new Set(world.received.webhook.map(({ text }) => text)).size).toBe(problems.length);
 });
 
 test('three daemons send one message, and a fourth that takes over sends only the end', async () => {

@@ -13,6 +13,7 @@ import { planRestore, type RestoreTarget } from '../../repository/plan-restore.t
 import { retentionPolicyOf } from '../../operations/retention/policy.ts';
 import { planRetention } from '../../operations/retention/plan-retention.ts';
 import { stageRemoval } from '../../operations/retention/stage-removal.ts';
+import { ChainLeases } from '../../operations/restore/chain-leases.ts';
 import { restoreAround, type RestoreAroundReport } from '../../operations/restore/restore-around.ts';
 import { TestRepository } from '../../operations/restore/testing/repository-of.ts';
 import { LocalStore } from '../../storage/local/local-store.ts';
@@ -105,6 +106,18 @@ describe('lease objects', () => {
     const { ttls: earlier, report: before } = await restored(repository, { kind: 'revision', revision: 8 });
     expect(earlier).toEqual(known([5, 8]));
     expect(before.plan.leases?.map(({ revision }) => revision)).toEqual([5, 8]);
+  });
+
+  test('are read again when a restore begins its chain again', async () => {
+    const { repository } = await makeRepository();
+    const plan = planRestore(await repository.inventory(), { kind: 'latest' });
+    const leases = new ChainLeases({ store: repository.store, plan }, new Map());
+    await leases.finish();
+    leases.restart();
+    await leases.finish();
+    expect(new Map([...leases.ledger.facts].map(([id, facts]) => [id, facts.known?.grantedTtlSeconds]))).toEqual(
+      known(ENDS),
+    );
   });
 
   test('that are damaged or missing do not fail a restore: it warns, and names the flag for another TTL', async () => {
