@@ -8,7 +8,7 @@ import { secretMask } from './options/hide-secrets.ts';
 import { printNotices } from './output/print-notices.ts';
 import type { ServiceFolders } from './target/installed-service.ts';
 import type { Target, TargetHost } from './target/resolve-target.ts';
-import { SERVICE_FOLDERS } from './target/service-folders.ts';
+import { serviceFolders } from './target/service-folders.ts';
 import { version } from './version.ts';
 
 export interface ProgramContext {
@@ -71,7 +71,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   }
 }
 
-function hostOf({ environment, stderr, service = SERVICE_FOLDERS }: ProgramContext): TargetHost {
+function hostOf({ environment, stderr, service = serviceFolders(environment) }: ProgramContext): TargetHost {
   const tell = (note: LocalizedText): void =>
     void stderr.write(`etcd-ops: ${visible(note[languageOf(environment)])}\n`);
   return { environment, service, tell, isTerminal: stderr.isTTY === true };

@@ -14,6 +14,7 @@ import { replacedValueNotes } from '../options/repeated-values.ts';
 const OTHER_VARIABLES: ReadonlySet<string> = new Set([
   'ETCD_OPS_TOOLS_DIR',
   'ETCD_OPS_DOWNLOAD_URL',
+  'ETCD_OPS_SYSTEM_ROOT',
   'ETCD_OPS_NATS_SERVER',
   'ETCD_OPS_NATS_OPS_URL',
   'ETCD_OPS_NATS_OPS_TOKEN_FILE',

@@ -6,7 +6,7 @@ import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 
 /** These say where programs are. All other variables of etcd-ops and etcdctl would hide a mistake in the file. */
-const OF_LAUNCHER = /^(?:PATH|LANG|LANGUAGE|LC_\w+|ETCD_OPS_(?:TOOLS_DIR|NATS_SERVER))$/;
+const OF_LAUNCHER = /^(?:PATH|LANG|LANGUAGE|LC_\w+|ETCD_OPS_(?:TOOLS_DIR|SYSTEM_ROOT|NATS_SERVER))$/;
 
 /** A command has failed, and the message is all that it printed. */
 export class CommandFailure extends Error {

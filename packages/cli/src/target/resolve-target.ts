@@ -29,6 +29,7 @@ import { findByEtcd, findCluster, isLeftToFleet, needsEndpoints, type Call, type
 import type { KnownCluster } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 import { hasStoreKeys, offerStoreVariables } from './store-env.ts';
+import { systemPath } from './service-folders.ts';
 
 export interface GivenCall {
   options: Options;
@@ -109,7 +110,7 @@ async function withRecordedEtcd(call: Call, host: Host): Promise<Options> {
   const isOpen = needsEndpoints(call) && uses.repository !== 'creates' && uses.fleet !== 'one-cluster';
   if (!isOpen || !isSet('bucket') || isLeftToFleet(call) || options['allowOtherCluster'] === true) return options;
   const { isDefaultPortServed, reachOfRecord, readRecordedEtcd } = await import('../store/recorded-etcd.ts');
-  if (await isDefaultPortServed()) return options;
+  if (await isDefaultPortServed(systemPath('/proc/net', host.environment))) return options;
   const name = (options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER;
   const recorded = await fromStore(options, host, (store) => readRecordedEtcd(store, name));
   const reach = recorded && reachOfRecord(recorded, options);

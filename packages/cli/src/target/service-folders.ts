@@ -1,2 +1,16 @@
+import { join } from 'node:path';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
 /** The folders of the units in deploy/systemd. */
 export const SERVICE_FOLDERS = { settings: '/etc/etcd-ops', state: '/var/lib/etcd-ops' };
+
+/** Returns a path at which a command searches for the clusters of this host. An empty folder as the root hides them all. */
+export function systemPath(path: string, environment: Environment): string {
+  return join(environment['ETCD_OPS_SYSTEM_ROOT'] ?? '', path);
+}
+
+export function serviceFolders(environment: Environment): typeof SERVICE_FOLDERS {
+  const { settings, state } = SERVICE_FOLDERS;
+  return { settings: systemPath(settings, environment), state: systemPath(state, environment) };
+}
