@@ -7,6 +7,10 @@ const SLOW = ['--project=slow', '--project=integration', '--project=e2e', '--pro
 test.each([
   [[], QUICK],
   [['--coverage'], [...QUICK, '--coverage']],
+  [
+    ['--quick', 'mirror'],
+    [...QUICK, 'mirror'],
+  ],
   [['--slow'], SLOW],
   [['--all'], [...QUICK, ...SLOW]],
   [['bolt'], [...QUICK, ...SLOW, 'bolt']],

@@ -4,16 +4,14 @@ export interface TestKind {
   readonly name: string;
   readonly suffix: string;
   readonly tier: 'quick' | 'slow';
-  /** Kinds of one group share their workers, and groups run one after another. */
-  readonly group: number;
 }
 
 export const TEST_KINDS: readonly TestKind[] = [
-  { name: 'quick', suffix: '.test.ts', tier: 'quick', group: 0 },
-  { name: 'slow', suffix: '.slow.test.ts', tier: 'slow', group: 0 },
-  { name: 'integration', suffix: '.integration.test.ts', tier: 'slow', group: 1 },
-  { name: 'e2e', suffix: '.e2e.test.ts', tier: 'slow', group: 2 },
-  { name: 'chaos', suffix: '.chaos.test.ts', tier: 'slow', group: 3 },
+  { name: 'quick', suffix: '.test.ts', tier: 'quick' },
+  { name: 'slow', suffix: '.slow.test.ts', tier: 'slow' },
+  { name: 'integration', suffix: '.integration.test.ts', tier: 'slow' },
+  { name: 'e2e', suffix: '.e2e.test.ts', tier: 'slow' },
+  { name: 'chaos', suffix: '.chaos.test.ts', tier: 'slow' },
 ];
 
 /** Quick tests with servers share the project of the unit tests, because each project starts workers that load all modules again. */
@@ -28,15 +26,15 @@ export function kindOfTest(path: string): TestKind {
 }
 
 /**
- * Turns the arguments of `bin/test` into those of vitest. Without `--slow` or `--all` it chooses the quick tier, unless a filter or a
+ * Turns the arguments of `bin/test` into those of vitest. Without a tier it chooses the quick tier, unless a filter or a
  * project is named: whoever names a test wants it from either tier.
  */
 export function vitestArguments(given: readonly string[]): string[] {
-  const passed = given.filter((word) => word !== '--slow' && word !== '--all');
+  const passed = given.filter((word) => !['--quick', '--slow', '--all'].includes(word));
   if (passed.some((word) => word.startsWith('--project'))) return passed;
   const hasFilter = passed.some((word) => !word.startsWith('-') || /^(?:-t|--testNamePattern)=/.test(word));
   const tier = given.includes('--slow') ? 'slow' : 'quick';
-  const isAll = given.includes('--all') || (hasFilter && tier === 'quick');
+  const isAll = given.includes('--all') || (hasFilter && !given.includes(`--${tier}`));
   const kinds = TEST_KINDS.filter((kind) => isAll || kind.tier === tier);
   return [...kinds.map(({ name }) => `--project=${name}`), ...passed];
 }

@@ -1,0 +1,22 @@
+# shellcheck shell=sh
+# Brings the newest Node, because an installed package runs on the Node that its machine has. Sourced after tools/launch/bootstrap.sh by bin/test.
+
+newest_node_version=26.15.1
+newest_node_home=$tools/built/node-$newest_node_version
+
+ensure_test_node() {
+  [ ! -d "$newest_node_home" ] || return 0
+  lock
+  if [ ! -d "$newest_node_home" ]; then
+    say "fetching Node $newest_node_version for the tests (one time) ..."
+    part=$tools/node.part.$$
+    mkdir -p "$part" "$tools/built"
+    if npm_unpack "$node_package@$newest_node_version" && fetch_env "$part/node_modules/$node_package/bin/node" --version; then
+      mv "$part/node_modules/$node_package" "$newest_node_home"
+    else
+      say "Node $newest_node_version could not be fetched, tests that need it are skipped: $(cause)"
+    fi
+    rm -rf "$part"
+  fi
+  unlock
+}
