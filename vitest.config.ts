@@ -1,8 +1,11 @@
-import { availableParallelism, totalmem } from 'node:os';
+import { availableParallelism, tmpdir, totalmem } from 'node:os';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { GUARD_NODE_FLAGS, ISOLATION_VARIABLES, removeUserSettings } from './test/servers/src/isolation.ts';
 import { DrillsFirst } from './tools/test/test-order.ts';
 import { ProgressReporter } from './tools/test/test-progress.ts';
 import { TEST_KINDS } from './tools/test/test-tiers.ts';
+import { TimesReporter } from './tools/test/times-reporter.ts';
 import { TotalsReporter } from './tools/test/totals-reporter.ts';
 
 const tests = (suffix: string): string[] => [
@@ -23,12 +26,15 @@ function workers(perCore: number): number {
 }
 
 /**
- * Files at once for each core, by group. The quick tier waits for its servers a third of the time. Integration tests
- * wait for elections, timeouts and restarts most of their time, commands and pages half of it, storms a third.
+ * The quick tier waits for its servers a third of the time, and the slow one for elections, timeouts and restarts more than half of it. A
+ * timeout only limits how long a hung test delays the report. No test relies on it.
  */
-const WORKERS_PER_CORE = [1.5, 2.5, 2, 1.5];
-/** It only limits how long a hung test delays the report. No test relies on it. */
-const TIMEOUT_MS = 360_000;
+const TIERS = {
+  quick: { order: 0, workersPerCore: 1.5, timeoutMs: 120_000 },
+  slow: { order: 1, workersPerCore: 2.5, timeoutMs: 360_000 },
+};
+
+export const SETUP_FILES = ['tools/test/test-setup.ts', 'test/kit/src/seed-properties.ts'];
 
 /**
  * Each full collection marks all modules that a worker has loaded, and by default the tests' buffers cause several a second. The second flag is
@@ -42,20 +48,19 @@ const FEWER_COLLECTIONS = [
 const reportDirectory = process.env['ETCD_OPS_TEST_REPORT_DIR'];
 const quickTmpdir = process.env['ETCD_OPS_TEST_QUICK_TMPDIR'];
 
+// The workers inherit the variables of this process.
+removeUserSettings(process.env);
+
 export default defineConfig({
   test: {
     pool: 'forks',
-    // grpc-js gives TLS an IP address as the server's name. The command hides that warning, too (`start.ts`).
-    execArgv: ['--disable-warning=DEP0123', ...FEWER_COLLECTIONS],
+    execArgv: [...GUARD_NODE_FLAGS, ...FEWER_COLLECTIONS],
     // Node loads the modules itself, as in the product. Vite's runner would reach each import through a getter.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     globalSetup: ['test/src/fixture/shared-directory.ts'],
     env: {
-      // Daemons cannot register there, so a command of one test does not find the cluster of another.
-      XDG_STATE_HOME: '/dev/null',
-      // A test that forgets its credentials must not ask the metadata address of a cloud.
-      AZURE_TOKEN_CREDENTIALS: 'EnvironmentCredential',
-      METADATA_SERVER_DETECTION: 'none',
+      ...ISOLATION_VARIABLES,
+      XDG_CONFIG_HOME: join(tmpdir(), 'etcd-ops-test-config'),
       // Servers in Go live for seconds here. Collecting less often saves the API server a third of its start.
       GOGC: '300',
     },
@@ -72,8 +77,10 @@ export default defineConfig({
     passWithNoTests: false,
     teardownTimeout: 30_000,
     reporters:
-      reportDirectory === undefined ? ['default'] : [new ProgressReporter(), new TotalsReporter(reportDirectory)],
-    projects: TEST_KINDS.map(({ name, suffix, tier, group }) => ({
+      reportDirectory === undefined
+        ? ['default']
+        : [new ProgressReporter(), new TotalsReporter(reportDirectory), new TimesReporter('.tools/test-times.tsv')],
+    projects: TEST_KINDS.map(({ name, suffix, tier }) => ({
       extends: true as const,
       test: {
         name,
@@ -86,13 +93,14 @@ export default defineConfig({
         ],
         // Loading the modules anew takes two seconds of a processor for each file, so no test replaces one (`vi.mock`).
         isolate: false,
-        setupFiles: ['tools/test/test-setup.ts', 'test/kit/src/seed-properties.ts'],
+        setupFiles: ['tools/test/test-watchdog.ts', 'tools/test/count-cpu.ts', ...SETUP_FILES],
+        provide: { hangTimeoutMs: TIERS[tier].timeoutMs },
         env: tier === 'quick' && quickTmpdir !== undefined ? { TMPDIR: quickTmpdir } : {},
-        testTimeout: TIMEOUT_MS,
+        testTimeout: TIERS[tier].timeoutMs,
         expect: { poll: { timeout: 60_000 } },
-        hookTimeout: TIMEOUT_MS,
-        maxWorkers: workers(WORKERS_PER_CORE[group]!),
-        sequence: { groupOrder: group },
+        hookTimeout: TIERS[tier].timeoutMs,
+        maxWorkers: workers(TIERS[tier].workersPerCore),
+        sequence: { groupOrder: TIERS[tier].order },
       },
     })),
   },

@@ -17,7 +17,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { Worker } from 'node:worker_threads';
 import { EtcdMember, openEtcd3 } from '@etcd-ops/etcd-client';
-import { etcdVersions, startEtcd } from '@etcd-ops/local-servers';
+import { findBinaries, startEtcd } from '@etcd-ops/local-servers';
 import { LeaseTracker, watcherSettings } from '@etcd-ops/watcher';
 import type { PutLoadOptions } from './put-load.ts';
 
@@ -48,7 +48,9 @@ await say(
   `${date}: ${leaseCount} leases, ${putsPerSecond} puts/s by another client; ${cpus().length} cores, node ${process.version}`,
 );
 const wanted = values.versions.split(',');
-for (const version of etcdVersions().filter((one) => wanted.some((prefix) => one.startsWith(prefix)))) {
+for (const { version } of findBinaries('etcd').filter((one) =>
+  wanted.some((prefix) => one.version.startsWith(prefix)),
+)) {
   await measureVersion(version);
 }
 

@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import usual from '../../vitest.config.ts';
+import usual, { SETUP_FILES } from '../../vitest.config.ts';
 
 const { projects, sequence: _, ...common } = usual.test!;
 const { sequence: __, ...ofProject } = (projects![0] as typeof usual).test!;
@@ -8,6 +8,8 @@ export default defineConfig({
   test: {
     ...common,
     ...ofProject,
+    // A planted fault that hangs is ended by bin/mutate itself, and its worker waits for long between two faults.
+    setupFiles: SETUP_FILES,
     include: ['turns/*.js'],
     maxWorkers: 1,
     // Each hit of a fault's place is counted for the one test that runs.

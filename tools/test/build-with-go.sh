@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Builds from Go modules what Debian does not have and the tests hold us against. Sourced after tools/launch/bootstrap.sh by bin/test.
-# Only where ETCD_OPS_TEST_BUILD is set, as .ci/run does. Needs Go; without it, or without the module proxy, those tests are skipped with a reason.
+# Only where ETCD_OPS_TEST_BUILD is set, as for the slow tier of .ci/run. Needs Go; without it, or without the module proxy, those tests are skipped with a reason.
 
 # The newest of each release line of etcd when this was written.
 etcd_versions='3.6.16 3.7.3'
@@ -130,18 +130,22 @@ ensure_built() {
 }
 
 is_built() {
-  for program in "etcd-${etcd_versions##* }" "versitygw-$versitygw_version" "nats-$nats_version"; do
+  for program in "versitygw-$versitygw_version" "nats-$nats_version"; do
     [ -d "$tools/built/$program" ] || return 1
   done
 }
 
-ensure_built_programs() {
-  if [ -z "${ETCD_OPS_TEST_BUILD:-}${ETCD_OPS_BUILD_PEERS:-}${ETCD_OPS_BUILD_KUBERNETES:-}" ]; then
-    is_built || say "tests with etcd $(echo "$etcd_versions" | sed 's/ / and /'), versitygw and the nats command are skipped; ETCD_OPS_TEST_BUILD=1 bin/test --slow builds them with Go, some minutes once"
-    return 0
-  fi
+ensure_newest_servers() {
   for version in $etcd_versions; do ensure_built etcd "$version" 'a minute'; done
   ensure_built nats-server "$nats_server_version" 'a minute'
+}
+
+ensure_built_programs() {
+  if [ -z "${ETCD_OPS_TEST_BUILD:-}${ETCD_OPS_BUILD_PEERS:-}${ETCD_OPS_BUILD_KUBERNETES:-}" ]; then
+    is_built || say "tests with versitygw and the nats command are skipped; ETCD_OPS_TEST_BUILD=1 bin/test --slow builds them with Go, some minutes once"
+    return 0
+  fi
+  [ -z "${ETCD_OPS_TEST_NIGHTLY:-}" ] || ensure_newest_servers
   ensure_built versitygw "$versitygw_version" 'a minute or two'
   ensure_built nats "$nats_version" 'a minute'
   # It takes a gigabyte of modules: only where it is asked for.

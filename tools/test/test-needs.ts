@@ -19,6 +19,7 @@ const NEEDS = {
   minio: /\bstartMinio\b/,
   kubelet: /\bstartRealNode\b/,
   azurite: /\bstartAzurite\b/,
+  node: /\bfindNewestNode\b/,
   gcs: /\bstartFakeGcs\b/,
 } as const;
 export type Need = keyof typeof NEEDS | 'server';

@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isForbiddenSkip } from './expected-skips.ts';
 
@@ -28,6 +28,7 @@ export const emptyTotals: TestTotals = { state: 'running', passed: 0, failed: 0,
 
 const SLOWEST_SHOWN = 5;
 const fileName = 'totals.json';
+const HANGS_FILE = 'hangs.txt';
 
 export function writeTotals(directory: string, totals: TestTotals): void {
   const path = join(directory, fileName);
@@ -42,6 +43,16 @@ export function readTotals(directory: string): TestTotals | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** A worker that hangs can no longer tell vitest what it runs, so its watchdog leaves a line in the folder of the report. */
+export function recordHang(directory: string, line: string): void {
+  appendFileSync(join(directory, HANGS_FILE), `${line}\n`);
+}
+
+export function readHangs(directory: string): string[] {
+  const path = join(directory, HANGS_FILE);
+  return existsSync(path) ? readFileSync(path, 'utf8').trimEnd().split('\n') : [];
 }
 
 export interface Verdict {

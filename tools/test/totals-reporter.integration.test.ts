@@ -16,7 +16,7 @@ beforeEach(() => {
     join(directory, 'vitest.config.ts'),
     `import { TotalsReporter } from ${JSON.stringify(join(import.meta.dirname, 'totals-reporter.ts'))};
      import { ProgressReporter } from ${JSON.stringify(join(import.meta.dirname, 'test-progress.ts'))};
-     export default { test: { pool: 'forks', allowOnly: false, setupFiles: [${JSON.stringify(join(import.meta.dirname, 'test-setup.ts'))}], reporters: [new ProgressReporter(), new TotalsReporter(${JSON.stringify(join(directory, 'report'))})] } };`,
+     export default { test: { pool: 'forks', allowOnly: false, setupFiles: [${JSON.stringify(join(import.meta.dirname, 'test-setup.ts'))}, ${JSON.stringify(join(import.meta.dirname, 'test-watchdog.ts'))}], provide: { hangTimeoutMs: 15_000 }, reporters: [new ProgressReporter(), new TotalsReporter(${JSON.stringify(join(directory, 'report'))})] } };`,
   );
 });
 
@@ -37,7 +37,12 @@ function runVitest(files: Readonly<Record<string, string>>, ...options: string[]
   }
   const vitest = join(root, 'node_modules', 'vitest', 'vitest.mjs');
   const { status, stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--root', directory, ...options], {
-    env: { ...process.env, NO_COLOR: '1', ETCD_OPS_TEST_LOG_DIR: join(directory, 'logs') },
+    env: {
+      ...process.env,
+      NO_COLOR: '1',
+      ETCD_OPS_TEST_REPORT_DIR: join(directory, 'report'),
+      ETCD_OPS_TEST_LOG_DIR: join(directory, 'logs'),
+    },
     encoding: 'utf8',
     timeout: 60_000,
   });
@@ -107,6 +112,20 @@ it('is red when a worker crashes during its tests', () => {
     'b.test.ts': `it('good', () => {});`,
   });
   expect(run.totals?.failed).toBeGreaterThan(0);
+  expect(green(run)).toBe(false);
+});
+
+it('ends and names a test that blocks its worker, and a file that never loads', () => {
+  const files = {
+    'a.test.ts': `it('good', () => {}); it('blocks', () => { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); });`,
+    'b.test.ts': 'await new Promise(() => {});',
+    'c.test.ts': `it('waits within its own timeout', () => new Promise((resolve) => setTimeout(resolve, 16_000)), 60_000);`,
+  };
+  const run = runVitest(files, '--maxWorkers=3');
+  expect(run.totals?.troubles.filter((line) => line.includes('hung')).toSorted()).toEqual([
+    'a.test.ts > blocks: it hung for 15 s, and was ended',
+    'b.test.ts: it hung for 15 s, and was ended',
+  ]);
   expect(green(run)).toBe(false);
 });
 

@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import type { Reporter, SerializedError, TestCase, TestModule, TestRunEndReason, Vitest } from 'vitest/node';
-import { emptyTotals, writeTotals, type TestFailure, type TestTotals } from './test-totals.ts';
+import { emptyTotals, readHangs, writeTotals, type TestFailure, type TestTotals } from './test-totals.ts';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -32,7 +32,7 @@ export class TotalsReporter implements Reporter {
 
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[], reason: TestRunEndReason): void {
     const totals = { passed: 0, failed: 0, skipped: 0 };
-    const troubles = unhandled.map((error) => `unhandled: ${firstLine(error)}`);
+    const troubles = [...unhandled.map((error) => `unhandled: ${firstLine(error)}`), ...readHangs(this.#directory)];
     const skips: { test: string; reason: string }[] = [];
     const failures: TestFailure[] = [];
     if (reason === 'interrupted') {

@@ -4,7 +4,9 @@ import {
   etcdVersions,
   eventually,
   missingBinary,
+  NIGHTLY_ONLY,
   planMembers,
+  skipFor,
   startEtcd,
   tempDir,
   WatchRows,
@@ -24,7 +26,7 @@ async function enableAuth(etcd: TestEtcd): Promise<void> {
   await etcd.etcdctl('auth', 'enable');
 }
 
-test('no call stops the member of 3.4 in a cluster that is half upgraded', async (context) => {
+test('no call stops the member of 3.4 in a cluster that is half upgraded', skipFor(NIGHTLY_ONLY), async (context) => {
   for (const line of ['3.4', '3.5']) {
     if (!etcdVersions().some((version) => version.startsWith(line))) context.skip(missingBinary('etcd', line));
   }

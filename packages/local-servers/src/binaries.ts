@@ -79,25 +79,12 @@ export function newestBinary(name: BinaryName, version?: string): Binary | undef
   );
 }
 
-/**
- * Returns the available versions of etcd, oldest first; `withBuilt` adds the built ones (3.6 and 3.7), for tests that must cover every
- * version.
- */
-export function etcdVersions(options?: { withBuilt?: boolean }): string[] {
-  return findBinaries('etcd', options).map((binary) => binary.version);
-}
-
-/** Returns one version for each distinct behaviour of etcd. Leaves out 3.6: apart from restores for it, 3.7 behaves the same. */
-export function distinctEtcdVersions(): string[] {
-  return etcdVersions({ withBuilt: true }).filter((version) => !matchesVersion(version, '3.6'));
-}
-
 /** Returns the reason for skipping a test. */
 export function missingBinary(name: BinaryName, version?: string): string {
   return `no ${name}${version === undefined ? '' : ` ${version}`} below ${toolsDirectory()} or on PATH`;
 }
 
-export function matchesVersion(version: string, wanted: string): boolean {
+function matchesVersion(version: string, wanted: string): boolean {
   return version === wanted || version.startsWith(`${wanted}.`);
 }
 

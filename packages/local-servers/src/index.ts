@@ -1,7 +1,5 @@
 export {
   askVersion,
-  distinctEtcdVersions,
-  etcdVersions,
   findBinaries,
   findBinary,
   missingBinary,

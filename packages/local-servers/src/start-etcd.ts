@@ -7,6 +7,8 @@ import { freePorts } from './free-port.ts';
 import { tempDir } from './temp-dir.ts';
 
 const START_TRIES_MAX = 5;
+/** A lone member waits for up to two election timeouts before it elects itself, and has no peer that could miss a heartbeat. */
+const LONE_MEMBER_FLAGS = ['--heartbeat-interval=40', '--election-timeout=200'];
 
 export interface StartEtcdOptions {
   /** Path of an etcd binary; default: the newest that matches `version`. */
@@ -129,7 +131,7 @@ function makeMembers(options: StartEtcdOptions, binary: Binary, plans: readonly 
         token: options.token ?? 'etcd-ops-test',
         fsync: options.fsync ?? false,
         tls: options.tls,
-        extraFlags: options.extraFlags ?? [],
+        extraFlags: [...(plans.length === 1 ? LONE_MEMBER_FLAGS : []), ...(options.extraFlags ?? [])],
         readyTimeoutMs: options.readyTimeoutMs ?? 30_000,
       }),
   );

@@ -6,7 +6,7 @@ import {
   connectBus,
   ensureTopology,
 } from '@etcd-ops/bus';
-import { eventually, findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
+import { eventually, findBinary, missingBinary, oldestAndNewestNats, startNats, tempDir } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
 import { createLogger } from './logger.ts';
 import { createMetrics } from './metrics.ts';
@@ -20,7 +20,7 @@ const base = clusterSpecSchema.parse({
   store: { provider: 'Local', bucket: '/b' },
 });
 
-describe.each(['2.9', '2.10'])('the clusters on nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('the clusters on nats-server %s', (version) => {
   it('follow changes, survive an outage, and keep the last version of an unreadable spec', async ({ skip }) => {
     skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
     await using dir = tempDir();

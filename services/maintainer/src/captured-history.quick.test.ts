@@ -29,9 +29,11 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
   let fixture: MaintainerFixture;
   let cluster: EtcdCluster;
   let rows: BoltFile;
+  let etcdVersion: string;
 
   beforeAll(async () => {
     const etcd = owned.use(await startEtcd());
+    etcdVersion = etcd.version;
     fixture = owned.use(await MaintainerFixture.open(etcd.endpoints));
     cluster = owned.use(await EtcdCluster.connect({ endpoints: etcd.endpoints }));
     for (let revision = 2; revision <= HEAD; revision++) {
@@ -123,7 +125,8 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
     await captureTo(19);
     expect(await witnessed(), 'nothing can be compared').toEqual([]);
     await captureTo(HEAD);
-    expect(await witnessed()).toEqual([20]);
+    // Before 3.5.5, a compaction leaves no hash, and a lone member is never made to compute one.
+    expect(await witnessed()).toEqual(/^3\.(?:4\.|5\.[0-4]$)/.test(etcdVersion) ? [] : [20]);
   });
 
   test('is defragmented by the service only within the window of its task', async () => {

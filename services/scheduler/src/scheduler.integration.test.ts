@@ -17,7 +17,15 @@ import {
   type TaskResult,
 } from '@etcd-ops/bus';
 import { createLogger, createMetrics, createServiceContext, runServices } from '@etcd-ops/service-kit';
-import { PATIENT, eventually, findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
+import {
+  eventually,
+  findBinary,
+  missingBinary,
+  oldestAndNewestNats,
+  PATIENT,
+  startNats,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
 import { createSchedulerService } from './service.ts';
 import { schedulerSettings, type SchedulerSettings } from './settings.ts';
@@ -91,7 +99,7 @@ function work(
   return { seen, ended };
 }
 
-describe.each(['2.9', '2.10'])('two schedulers on nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('two schedulers on nats-server %s', (version) => {
   it('handle each tick once, request deltas where the head has moved, and collect garbage after a full', async ({
     skip,
   }) => {

@@ -1,6 +1,4 @@
 export {
-  distinctEtcdVersions,
-  etcdVersions,
   eventually,
   findBinary,
   freePorts,
@@ -21,11 +19,16 @@ export {
 } from '@etcd-ops/local-servers';
 export { QUIET_VARIABLES, quietVariablesFor } from './quiet-variables.ts';
 export {
+  COMMAND_VARIABLES,
+  distinctEtcdVersions,
+  etcdReleases,
+  etcdVersions,
   findBuiltFile,
   findVersitygw,
   missingAzurite,
   missingFakeGcs,
   missingMinio,
+  NIGHTLY_ONLY,
   SERVICE_NODE_FLAGS,
   serviceEnvironment,
   skipFor,

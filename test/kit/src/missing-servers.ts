@@ -1,4 +1,5 @@
-import { etcdVersions, findBinary, missingBinary } from '@etcd-ops/local-servers';
+import { findBinary, missingBinary } from '@etcd-ops/local-servers';
+import { etcdVersions } from '@etcd-ops/test-servers';
 
 /** Why tests that need an etcd and a nats-server cannot run; undefined when both are there. */
 export function missingServers(): string | undefined {

@@ -1,4 +1,5 @@
 import { findBinary, freePorts, missingBinary, tempDir } from '@etcd-ops/local-servers';
+import { natsReleases } from '@etcd-ops/test-servers';
 import { NatsProcess, type NatsAccess, type TestNats } from './nats-process.ts';
 
 export interface StartNatsOptions {
@@ -11,13 +12,13 @@ export interface StartNatsOptions {
 
 const START_TRIES_MAX = 5;
 
-/** The oldest that must work (Debian 12), that of Debian 13, and the newest, which tools/test/build-with-go.sh builds. */
-export const NATS_VERSIONS = ['2.9', '2.10', '2.15'] as const;
+export const NATS_VERSIONS = natsReleases();
 
-/** For tests of our own logic on top of NATS. Debian 13's server is the default of all other tests. */
+/** For tests of our own logic on top of NATS, which the versions between these would add nothing to. */
 export function oldestAndNewestNats(): string[] {
-  const [oldest, middle, newest] = NATS_VERSIONS;
-  return [oldest, findBinary('nats-server', newest) === undefined ? middle : newest];
+  const [oldest] = NATS_VERSIONS;
+  const newest = NATS_VERSIONS.findLast((version) => findBinary('nats-server', version) !== undefined);
+  return [...new Set([oldest, newest ?? oldest])];
 }
 
 /** Starts a server, or skips the test with the reason where that version is not installed. */

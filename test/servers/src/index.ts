@@ -16,3 +16,5 @@ export { findVersitygw, startVersitygw, type LocalS3Gateway } from './start-vers
 export { skipFor } from './skip-for.ts';
 export { findBuiltFile } from './start-emulator.ts';
 export { withoutRoot } from './without-root.ts';
+export { distinctEtcdVersions, etcdReleases, etcdVersions, natsReleases, NIGHTLY_ONLY } from './server-versions.ts';
+export { COMMAND_VARIABLES } from './isolation.ts';

@@ -7,6 +7,8 @@ import {
   findBinary,
   missingBinary,
   missingServers,
+  NIGHTLY_ONLY,
+  skipFor,
   startEtcd,
   tempDir,
 } from '@etcd-ops/test-kit';
@@ -89,31 +91,33 @@ test('the stream of a removed cluster goes once its changes are stored, and the 
   await isReleased();
 });
 
-test('the nats-server of the image continues on the files of 2.10, with the changes that waited there', async ({
-  skip,
-}) => {
-  for (const version of ['2.10', '2.15']) {
-    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
-  }
-  await using dir = tempDir();
-  await using etcd = await startEtcd();
-  const [keys, repository] = [new Keys(etcd), new Repository(dir.path)];
-  const start = (version: string) =>
-    startDaemon([...repository.flags, '--endpoints', etcd.endpoint], {
-      stateDir: repository.stateDir,
-      env: { ETCD_OPS_NATS_SERVER: findBinary('nats-server', version)! },
-    });
-  await using before = await start('2.10');
-  await keys.put('a', '1');
-  const waiting = await keys.put('a', '2');
-  await before.tasks.captured(waiting);
-  await before.stop('SIGKILL');
-  // Now only NATS has the first value.
-  await keys.compact(waiting);
-  await using after = await start('2.15');
-  const revision = await keys.put('a', '3');
-  await after.tasks.store(revision);
-  expect(after.tasks.bus.nc.info?.version).toMatch(/^2\.15\./);
-  expect(restorableRanges(await repository.inventory())).toMatchObject([{ from: 1, to: revision }]);
-  expect(await repository.fulls()).toHaveLength(1);
-});
+test(
+  'the nats-server of the image continues on the files of 2.10, with the changes that waited there',
+  skipFor(NIGHTLY_ONLY),
+  async ({ skip }) => {
+    for (const version of ['2.10', '2.15']) {
+      skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
+    }
+    await using dir = tempDir();
+    await using etcd = await startEtcd();
+    const [keys, repository] = [new Keys(etcd), new Repository(dir.path)];
+    const start = (version: string) =>
+      startDaemon([...repository.flags, '--endpoints', etcd.endpoint], {
+        stateDir: repository.stateDir,
+        env: { ETCD_OPS_NATS_SERVER: findBinary('nats-server', version)! },
+      });
+    await using before = await start('2.10');
+    await keys.put('a', '1');
+    const waiting = await keys.put('a', '2');
+    await before.tasks.captured(waiting);
+    await before.stop('SIGKILL');
+    // Now only NATS has the first value.
+    await keys.compact(waiting);
+    await using after = await start('2.15');
+    const revision = await keys.put('a', '3');
+    await after.tasks.store(revision);
+    expect(after.tasks.bus.nc.info?.version).toMatch(/^2\.15\./);
+    expect(restorableRanges(await repository.inventory())).toMatchObject([{ from: 1, to: revision }]);
+    expect(await repository.fulls()).toHaveLength(1);
+  },
+);

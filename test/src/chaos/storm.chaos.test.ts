@@ -16,7 +16,7 @@ const seed = chaosSeed(20_261_120);
 
 test.for([
   { etcd: etcdVersions().at(0), etcdMembers: 1, nats: NATS_VERSIONS[0], seed },
-  { etcd: etcdVersions().at(-1), etcdMembers: 3, nats: NATS_VERSIONS[1], seed: seed + 1 },
+  { etcd: etcdVersions().at(-1), etcdMembers: 3, nats: NATS_VERSIONS[1] ?? NATS_VERSIONS[0], seed: seed + 1 },
 ] as const)(
   `${ROUNDS} rounds over $etcdMembers etcd $etcd and a nats-server $nats lose nothing (ETCD_OPS_TEST_SEED=${seed})`,
   { timeout: TIMEOUT_MS },

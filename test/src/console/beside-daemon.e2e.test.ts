@@ -12,6 +12,7 @@ import type {
   UndeleteSummary,
 } from '@etcd-ops/http-api';
 import {
+  COMMAND_VARIABLES,
   createAuthority,
   eventually,
   findBinary,
@@ -94,7 +95,7 @@ describe('the console of a daemon', skipFor(missingServers() ?? missingOpenssl()
   /** Runs an offered command as a person does on a host where no daemon is registered. */
   const runOffered = async ([name, ...words]: readonly string[], ...more: string[]): Promise<void> => {
     expect(name).toBe('etcd-ops');
-    const env = { ...process.env, XDG_STATE_HOME: scratch.file('elsewhere') };
+    const env = { ...process.env, ...COMMAND_VARIABLES, XDG_STATE_HOME: scratch.file('elsewhere') };
     await promisify(execFile)(WRAPPER, [...words, ...more], { cwd: scratch.file('restored'), env });
   };
 

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { LiveMembers } from '@etcd-ops/http-api';
-import { eventually, type TempDir } from '@etcd-ops/test-kit';
+import { COMMAND_VARIABLES, eventually, type TempDir } from '@etcd-ops/test-kit';
 import { WRAPPER } from '../fixture/index.ts';
 import type { RunningUi } from './start-ui.ts';
 
@@ -25,7 +25,7 @@ export async function runCopied(
   const words = typeof command === 'string' ? [command] : ['"$@"', 'sh', ...command];
   const running = promisify(execFile)('sh', ['-c', ...words], {
     cwd: scratch.path,
-    env: { ...process.env, ...own, ...env },
+    env: { ...process.env, ...COMMAND_VARIABLES, ...own, ...env },
   });
   running.child.stdin?.end();
   return (await running).stdout;

@@ -268,6 +268,7 @@ export class PodRunner implements AsyncDisposable {
       ...(mounts.has(TOKEN_PATH)
         ? { KUBECONFIG: await this.#writeKubeconfig(pod, join(home, `kubeconfig-${container.name}`)) }
         : {}),
+      ETCD_OPS_SYSTEM_ROOT: process.env['ETCD_OPS_SYSTEM_ROOT'],
       PATH: process.env['PATH'],
       HOME: home,
       ETCD_OPS_TOOLS_DIR: toolsDirectory(),
@@ -277,7 +278,7 @@ export class PodRunner implements AsyncDisposable {
     };
     const started =
       program === 'nats-server'
-        ? await spawnGuarded(findBinary('nats-server', oldestAndNewestNats()[1])!, args, { env })
+        ? await spawnGuarded(findBinary('nats-server', oldestAndNewestNats().at(-1))!, args, { env })
         : await spawnGuarded(process.execPath, [...SERVICE_NODE_FLAGS, programMain(), ...args], { env });
     this.#processes.push(started);
     return started;

@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import {
+  etcdReleases,
   etcdVersions,
   initialClusterOf,
   missingBinary,
@@ -28,7 +29,7 @@ import { Keys, runCli, type CliResult } from '../fixture/index.ts';
 
 const TOKEN = 'ensured';
 
-describe.for(['3.4', '3.5'])('ensure before etcd %s', (release) => {
+describe.for(etcdReleases('3.4', '3.5'))('ensure before etcd %s', (release) => {
   const version = etcdVersions().findLast((found) => found.startsWith(`${release}.`));
   const reason = version === undefined ? missingBinary('etcd', release) : missingServers();
   let scratch: TempDir;

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { undescribedPaths } from '@etcd-ops/docs';
-import { distinctEtcdVersions, missingBinary, runEtcdutl, startEtcd, tempDir } from '@etcd-ops/local-servers';
+import { missingBinary, runEtcdutl, startEtcd, tempDir } from '@etcd-ops/local-servers';
+import { distinctEtcdVersions } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { Keys, runCliOk } from '../fixture/index.ts';
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { BoltFile, compressBlock, LocalStore, readLeases, readStoreInfo } from '@etcd-ops/core';
 import { undescribedPaths } from '@etcd-ops/docs';
 import {
+  etcdReleases,
   etcdVersions,
   findBinary,
   missingBinary,
@@ -17,7 +18,7 @@ import { beforeSuite, expectFailure, runCli } from '../fixture/index.ts';
 import { putDeltas, putFull } from '../restore/recorded-history.ts';
 import { recordDeletions, type RecordedDeletions } from './recorded-deletions.ts';
 
-const VERSIONS = ['3.4', '3.5'];
+const VERSIONS = etcdReleases('3.4', '3.5');
 
 const versionOf = (line: string): string | undefined => etcdVersions().find((one) => one.startsWith(line));
 

@@ -2,7 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { findBinary, missingServers, startEtcd } from '@etcd-ops/test-kit';
+import {
+  COMMAND_VARIABLES,
+  createAuthority,
+  findBinary,
+  findBuiltFile,
+  missingOpenssl,
+  missingServers,
+  startEtcd,
+} from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
@@ -40,6 +48,7 @@ function call(words: readonly string[], { program = command, env = {}, path = []
       ...Object.fromEntries(kept),
       HOME: join(parent, 'home'),
       PATH,
+      ETCD_OPS_SYSTEM_ROOT: COMMAND_VARIABLES.ETCD_OPS_SYSTEM_ROOT,
       ETCD_OPS_DOWNLOAD_URL: 'file:///nowhere',
       ...env,
     },
@@ -77,6 +86,10 @@ function callOnMachine(program: string, words: readonly string[]) {
   return call(words, { program, env });
 }
 
+function findNewestNode(): string | undefined {
+  return findBuiltFile('bin', 'node');
+}
+
 beforeAll(() => {
   for (const directory of [elsewhere, offline, join(parent, 'home')]) mkdirSync(directory);
   const refusal = '#!/bin/sh\necho "npm error network getaddrinfo ENOTFOUND" >&2\nexit 1\n';
@@ -110,6 +123,29 @@ test('it backs up, lists and restores a real etcd without network', async (conte
   const restored = call(['restore', ...where, '--data-dir', 'restored']);
   expect(restored.status, restored.stderr).toBe(0);
   expect(readFileSync(join(elsewhere, 'restored/member/snap/db')).includes('hello')).toBe(true);
+});
+
+test('on the newest Node, it backs up and restores an etcd that has TLS and an IP address', async (context) => {
+  const node = findNewestNode() ?? context.skip('the newest Node could not be fetched');
+  const missing = missingServers() ?? missingOpenssl();
+  if (missing !== undefined) context.skip(missing);
+  const tls = createAuthority(parent, 'ca').issue('member', { subjectAltName: 'IP:127.0.0.1' });
+  await using etcd = await startEtcd({ tls: { ...tls, clientCertAuth: true } });
+  await etcd.etcdctl('put', 'greeting', 'hello');
+  const access = ['--endpoints', etcd.endpoint, '--cacert', tls.caFile, '--cert', tls.certFile, '--key', tls.keyFile];
+  const succeed = (...words: string[]): void => {
+    const path = [dirname(node), dirname(findBinary('nats-server')!)];
+    const { status, stderr } = call([...words, '--bucket', join(parent, 'of tls')], { path, env: COMMAND_VARIABLES });
+    expect(status, stderr).toBe(0);
+  };
+  succeed('snapshot', '--once', ...access);
+  succeed('restore', '--data-dir', 'restored with tls');
+  await using restored = await startEtcd({ dataDir: join(elsewhere, 'restored with tls'), name: 'default' });
+  expect(await restored.etcdctl('get', 'greeting')).toBe('greeting\nhello\n');
+  // An undelete writes through the other client of etcd.
+  await etcd.etcdctl('del', 'greeting');
+  succeed('undelete', '--prefix', 'greeting', '--revision', '2', '--yes', ...access);
+  expect(await etcd.etcdctl('get', 'greeting')).toBe('greeting\nhello\n');
 });
 
 test("it runs with the machine's own Node, and from then on without network", (context) => {

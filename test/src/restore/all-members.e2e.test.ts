@@ -1,6 +1,7 @@
 import { copyFileSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
+  etcdReleases,
   etcdVersions,
   findBinary,
   freePorts,
@@ -58,7 +59,7 @@ function commandOf(path: string): string[] {
   return [...readFileSync(path, 'utf8').matchAll(/^\s+- (--\S+)$/gm)].map((match) => match[1]!);
 }
 
-describe.for(['3.4', '3.5', '3.7'])('three members for etcd %s', (release) => {
+describe.for(etcdReleases('3.4', '3.5', '3.7'))('three members for etcd %s', (release) => {
   const version = etcdVersions({ withBuilt: true }).findLast((found) => found.startsWith(`${release}.`));
 
   test('of one run start with the files of --start-files, and form one cluster with equal hashes', async (context) => {

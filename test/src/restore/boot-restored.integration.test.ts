@@ -10,14 +10,17 @@ import {
   restore,
 } from '@etcd-ops/core';
 import {
+  etcdReleases,
   etcdVersions,
   eventually,
   findBinary,
   hardLoad,
   initialClusterOf,
   missingBinary,
+  NIGHTLY_ONLY,
   planMembers,
   runEtcdutl,
+  skipFor,
   spawnGuarded,
   startEtcd,
   tempDir,
@@ -29,7 +32,7 @@ import { CLUSTER, putDeltas, putFull } from './recorded-history.ts';
 
 const TOKEN = 'restored';
 
-describe.for(['3.4', '3.5', '3.6', '3.7'])('a restore for etcd %s', (release) => {
+describe.for(etcdReleases('3.4', '3.5', '3.6', '3.7'))('a restore for etcd %s', (release) => {
   const version = etcdVersions({ withBuilt: true }).findLast((found) => found.startsWith(`${release}.`));
 
   // Everything that a restore writes is the same for three members of 3.6 and of 3.7.
@@ -82,6 +85,7 @@ test.for([
   { from: '3.6', target: '3.4', boots: '3.4' },
 ] as const)(
   'a snapshot of etcd $from restored for $target boots in $boots',
+  skipFor(NIGHTLY_ONLY),
   async ({ from, target, boots }, context) => {
     const [source, newer] = [from, boots].map((release) =>
       etcdVersions({ withBuilt: true }).findLast((found) => found.startsWith(`${release}.`)),

@@ -9,7 +9,16 @@ import {
   readInventory,
   restore,
 } from '@etcd-ops/core';
-import { etcdVersions, findBinary, hardLoad, missingBinary, runEtcdutl, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import {
+  etcdReleases,
+  etcdVersions,
+  findBinary,
+  hardLoad,
+  missingBinary,
+  runEtcdutl,
+  startEtcd,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { CLUSTER, putFull } from './recorded-history.ts';
 
@@ -23,54 +32,57 @@ const CLUSTERS = [
 ];
 const TOKEN = 'a <token>';
 
-test.for(['3.4', '3.5', '3.6', '3.7'])("directories equal those of etcd %s's own restore", async (release, context) => {
-  const version = etcdVersions({ withBuilt: true }).findLast((found) => found.startsWith(`${release}.`));
-  if (version === undefined) return context.skip(missingBinary('etcd', release));
-  const tool = release === '3.4' ? 'etcdctl' : 'etcdutl';
-  if (findBinary(tool, version) === undefined) return context.skip(missingBinary(tool, version));
-  await using scratch = tempDir();
-  const snapshot = scratch.file('snapshot.db');
-  {
-    await using etcd = await startEtcd({ version });
-    await hardLoad({ endpoints: etcd.endpoints, seed: 3, operations: 150, valueBytesMax: 20_000 });
-    await etcd.etcdctl('snapshot', 'save', snapshot);
-  }
-  const store = new LocalStore(scratch.file('bucket'));
-  await putFull(store, snapshot, { etcdVersion: version });
-  const plan = planRestore(await readInventory(store, CLUSTER), { kind: 'latest' });
-
-  for (const { text, members } of CLUSTERS) {
-    const initialCluster = parseInitialCluster(text);
-    for (const [index, member] of members.entries()) {
-      const official = scratch.file(`official-${members.length}-${index}`);
-      const native = scratch.file(`native-${members.length}-${index}`);
-      const advertised = initialCluster.find(({ name }) => name === member)!.peerUrls.join(',');
-      await runEtcdutl(
-        { version },
-        ...['snapshot', 'restore', snapshot, `--name=${member}`, `--data-dir=${official}`],
-        ...[
-          `--initial-cluster=${text}`,
-          `--initial-advertise-peer-urls=${advertised}`,
-          `--initial-cluster-token=${TOKEN}`,
-        ],
-      );
-      await restore({ store, plan, dataDirs: [{ member, dataDir: native }], initialCluster, token: TOKEN });
-      for (const file of sameFiles(release, members.length)) {
-        expect(
-          (await readFile(join(native, file))).equals(await readFile(join(official, file))),
-          `${file} of ${member}`,
-        ).toBe(true);
-      }
-      // etcd 3.4 leaves the old cluster's members in the database; our restore removes them.
-      const buckets =
-        release === '3.4' ? ['key', 'cluster', 'lease'] : ['key', 'members', 'members_removed', 'cluster', 'lease'];
-      for (const bucket of buckets) {
-        expect(entriesOf(native, bucket), `bucket ${bucket} of ${member}`).toEqual(entriesOf(official, bucket));
-      }
-      expect(entriesOf(native, 'meta')).toMatchObject(without(entriesOf(official, 'meta'), 'confState'));
+test.for(etcdReleases('3.4', '3.5', '3.6', '3.7'))(
+  "directories equal those of etcd %s's own restore",
+  async (release, context) => {
+    const version = etcdVersions({ withBuilt: true }).findLast((found) => found.startsWith(`${release}.`));
+    if (version === undefined) return context.skip(missingBinary('etcd', release));
+    const tool = release === '3.4' ? 'etcdctl' : 'etcdutl';
+    if (findBinary(tool, version) === undefined) return context.skip(missingBinary(tool, version));
+    await using scratch = tempDir();
+    const snapshot = scratch.file('snapshot.db');
+    {
+      await using etcd = await startEtcd({ version });
+      await hardLoad({ endpoints: etcd.endpoints, seed: 3, operations: 150, valueBytesMax: 20_000 });
+      await etcd.etcdctl('snapshot', 'save', snapshot);
     }
-  }
-});
+    const store = new LocalStore(scratch.file('bucket'));
+    await putFull(store, snapshot, { etcdVersion: version });
+    const plan = planRestore(await readInventory(store, CLUSTER), { kind: 'latest' });
+
+    for (const { text, members } of CLUSTERS) {
+      const initialCluster = parseInitialCluster(text);
+      for (const [index, member] of members.entries()) {
+        const official = scratch.file(`official-${members.length}-${index}`);
+        const native = scratch.file(`native-${members.length}-${index}`);
+        const advertised = initialCluster.find(({ name }) => name === member)!.peerUrls.join(',');
+        await runEtcdutl(
+          { version },
+          ...['snapshot', 'restore', snapshot, `--name=${member}`, `--data-dir=${official}`],
+          ...[
+            `--initial-cluster=${text}`,
+            `--initial-advertise-peer-urls=${advertised}`,
+            `--initial-cluster-token=${TOKEN}`,
+          ],
+        );
+        await restore({ store, plan, dataDirs: [{ member, dataDir: native }], initialCluster, token: TOKEN });
+        for (const file of sameFiles(release, members.length)) {
+          expect(
+            (await readFile(join(native, file))).equals(await readFile(join(official, file))),
+            `${file} of ${member}`,
+          ).toBe(true);
+        }
+        // etcd 3.4 leaves the old cluster's members in the database; our restore removes them.
+        const buckets =
+          release === '3.4' ? ['key', 'cluster', 'lease'] : ['key', 'members', 'members_removed', 'cluster', 'lease'];
+        for (const bucket of buckets) {
+          expect(entriesOf(native, bucket), `bucket ${bucket} of ${member}`).toEqual(entriesOf(official, bucket));
+        }
+        expect(entriesOf(native, 'meta')).toMatchObject(without(entriesOf(official, 'meta'), 'confState'));
+      }
+    }
+  },
+);
 
 /**
  * Files beside the database that are byte for byte equal. 3.6 numbers the members in its raft snapshot in the random order of a map, and

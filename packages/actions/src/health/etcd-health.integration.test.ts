@@ -1,5 +1,6 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { distinctEtcdVersions, startEtcd } from '@etcd-ops/local-servers';
+import { startEtcd } from '@etcd-ops/local-servers';
+import { distinctEtcdVersions } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { askMembers, describeMembers } from './etcd-health.ts';
 

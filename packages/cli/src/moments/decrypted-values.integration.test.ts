@@ -1,7 +1,14 @@
 import { execFile } from 'node:child_process';
 import { createCipheriv } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
-import { distinctEtcdVersions, missingBinary, programMain, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import {
+  COMMAND_VARIABLES,
+  distinctEtcdVersions,
+  missingBinary,
+  programMain,
+  startEtcd,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 
 const KEY = '/registry/secrets/shop/db';
@@ -45,7 +52,7 @@ test('get, diff and history decrypt values, and fail for those that stay encrypt
         dir.file('snapshot.db'),
         ...configs.flatMap((name) => ['--encryption-config', dir.file(name)]),
       ];
-      const env = { ...process.env, XDG_CACHE_HOME: dir.file('cache'), LC_ALL: 'C' };
+      const env = { ...process.env, ...COMMAND_VARIABLES, XDG_CACHE_HOME: dir.file('cache'), LC_ALL: 'C' };
       execFile(process.execPath, [programMain(), ...args, ...source], { env }, (error, stdout, stderr) =>
         resolve({ code: error?.code ?? 0, stdout, stderr }),
       );

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { distinctEtcdVersions, missingBinary, startEtcd, tempDir } from '@etcd-ops/local-servers';
-import { programMain } from '@etcd-ops/test-kit';
+import { missingBinary, startEtcd, tempDir } from '@etcd-ops/local-servers';
+import { distinctEtcdVersions, programMain } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 
 const MAIN = programMain();

@@ -11,6 +11,7 @@ import {
 } from '@etcd-ops/bus';
 import { LocalStore, RepositoryClaim, systemClock } from '@etcd-ops/core';
 import {
+  COMMAND_VARIABLES,
   eventually,
   PATIENT,
   serviceMain,
@@ -129,6 +130,7 @@ export class ServiceFixture implements AsyncDisposable {
   spawn(name: string, settings: Readonly<Record<string, string>> = {}): Promise<GuardedProcess> {
     const env = {
       ...process.env,
+      ...COMMAND_VARIABLES,
       ETCD_OPS_NATS_URL: this.nats.url,
       ETCD_OPS_STATE_DIR: this.dir.file(`${name}-state`),
       ETCD_OPS_SPOOL_DIR: this.dir.file(`${name}-spool`),

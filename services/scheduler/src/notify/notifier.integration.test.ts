@@ -13,7 +13,15 @@ import {
   type TaskResult,
 } from '@etcd-ops/bus';
 import { createLogger, createMetrics, systemClock } from '@etcd-ops/service-kit';
-import { PATIENT, eventually, findBinary, missingBinary, startNats, tempDir } from '@etcd-ops/test-kit';
+import {
+  eventually,
+  findBinary,
+  missingBinary,
+  oldestAndNewestNats,
+  PATIENT,
+  startNats,
+  tempDir,
+} from '@etcd-ops/test-kit';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { runMonitoring } from '../problems/run-monitoring.ts';
 import { notificationsSchema } from './notification-settings.ts';
@@ -97,7 +105,7 @@ const FAILED = {
   failure: { code: 'STORE_DENIED', message: 'The bucket refuses the key', remedy: 'Give the right.' },
 };
 
-describe.each(['2.9', '2.10'])('notifications on nats-server %s', (version) => {
+describe.each(oldestAndNewestNats())('notifications on nats-server %s', (version) => {
   it('report each event that is configured, and no other', async ({ skip }) => {
     skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
     await using nats = await startNats({ version });

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { dispatchTask, lastDone, lastDoneKey } from '@etcd-ops/bus';
 import { laterAuthChange, readInventory, readWriters } from '@etcd-ops/core';
 import {
+  etcdReleases,
   etcdVersions,
   eventually,
   findBinary,
@@ -21,58 +22,61 @@ import { followAuth } from './auth-follower.ts';
 const AUTH_POLL_MS = 200;
 
 // etcd 3.4 has no AuthStatus, so its state is read in another way.
-test.for(['3.4', '3.5'])('on etcd %s, new users and the switch each lead to one full', async (line, ctx) => {
-  const version = etcdVersions().find((one) => one.startsWith(`${line}.`));
-  if (version === undefined) ctx.skip(missingBinary('etcd', line));
-  if (findBinary('nats-server') === undefined) ctx.skip(missingBinary('nats-server'));
-  await using etcd = await startEtcd({ version: version! });
-  await put(etcd, 3);
-  await etcd.etcdctl('user', 'add', 'root:secret');
-  await etcd.etcdctl('role', 'add', 'root');
-  await using dir = tempDir();
-  await writeFile(dir.file('root'), 'secret');
-  const access = { auth: { username: 'root', passwordFile: dir.file('root') } };
-  await using fixture = await WatcherFixture.open(etcd, { ...access, snapshots: { schedule: '0 0 1 1 *' } });
-  await using uploader = await fixture.spawnUploader();
-  await using watcher = await fixture.startWatcher({ authPollMs: AUTH_POLL_MS });
-  await watcher.watching();
-  const lastFull = async () => {
-    const found = await lastDone(fixture.bus).get(lastDoneKey('full', CLUSTER));
-    if (found?.value.ok !== true) throw new Error(`no full yet: ${uploader.log().slice(-500)}`);
-    return found.value;
-  };
-  const fullAfter = async ({ taskId }: { taskId: string }) =>
-    await eventually(async () => {
-      const last = await lastFull();
-      return last.taskId === taskId ? false : last;
-    });
-  const first = await eventually(lastFull);
-  // File and cluster have the same auth revision: no full is requested.
-  await delay(AUTH_POLL_MS * 4);
-  expect((await lastFull()).taskId).toBe(first.taskId);
+test.for(etcdReleases('3.4', '3.5'))(
+  'on etcd %s, new users and the switch each lead to one full',
+  async (line, ctx) => {
+    const version = etcdVersions().find((one) => one.startsWith(`${line}.`));
+    if (version === undefined) ctx.skip(missingBinary('etcd', line));
+    if (findBinary('nats-server') === undefined) ctx.skip(missingBinary('nats-server'));
+    await using etcd = await startEtcd({ version: version! });
+    await put(etcd, 3);
+    await etcd.etcdctl('user', 'add', 'root:secret');
+    await etcd.etcdctl('role', 'add', 'root');
+    await using dir = tempDir();
+    await writeFile(dir.file('root'), 'secret');
+    const access = { auth: { username: 'root', passwordFile: dir.file('root') } };
+    await using fixture = await WatcherFixture.open(etcd, { ...access, snapshots: { schedule: '0 0 1 1 *' } });
+    await using uploader = await fixture.spawnUploader();
+    await using watcher = await fixture.startWatcher({ authPollMs: AUTH_POLL_MS });
+    await watcher.watching();
+    const lastFull = async () => {
+      const found = await lastDone(fixture.bus).get(lastDoneKey('full', CLUSTER));
+      if (found?.value.ok !== true) throw new Error(`no full yet: ${uploader.log().slice(-500)}`);
+      return found.value;
+    };
+    const fullAfter = async ({ taskId }: { taskId: string }) =>
+      await eventually(async () => {
+        const last = await lastFull();
+        return last.taskId === taskId ? false : last;
+      });
+    const first = await eventually(lastFull);
+    // File and cluster have the same auth revision: no full is requested.
+    await delay(AUTH_POLL_MS * 4);
+    expect((await lastFull()).taskId).toBe(first.taskId);
 
-  await etcd.etcdctl('user', 'grant-role', 'root', 'root');
-  const second = await fullAfter(first);
-  expect(second.summary['authRevision']).toBe(Number(first.summary['authRevision']) + 1);
-  await delay(AUTH_POLL_MS * 4);
-  expect((await lastFull()).taskId).toBe(second.taskId);
-  const raftIndex = async () => /"raftIndex":(\d+)/.exec(await etcd.etcdctl('endpoint', 'status', '-w', 'json'))![1];
-  const idle = await raftIndex();
-  await delay(AUTH_POLL_MS * 4);
-  expect(await raftIndex()).toBe(idle);
+    await etcd.etcdctl('user', 'grant-role', 'root', 'root');
+    const second = await fullAfter(first);
+    expect(second.summary['authRevision']).toBe(Number(first.summary['authRevision']) + 1);
+    await delay(AUTH_POLL_MS * 4);
+    expect((await lastFull()).taskId).toBe(second.taskId);
+    const raftIndex = async () => /"raftIndex":(\d+)/.exec(await etcd.etcdctl('endpoint', 'status', '-w', 'json'))![1];
+    const idle = await raftIndex();
+    await delay(AUTH_POLL_MS * 4);
+    expect(await raftIndex()).toBe(idle);
 
-  await etcd.etcdctl('auth', 'enable');
-  const third = await fullAfter(second);
-  expect(third.summary).toMatchObject({ authEnabled: true, authRevision: second.summary['authRevision'] });
-  const { store } = fixture;
-  const inventory = await readInventory(store, CLUSTER);
-  const writers = (await readWriters(store, CLUSTER, inventory.writers ?? [])).map(({ record }) => record);
-  // The record of the writer warns even where the last full was never stored.
-  const [before] = inventory.timelines[0]!.fulls;
-  expect(laterAuthChange(before!, { ...inventory, timelines: [] }, writers)).toMatchObject([
-    { id: 'authEnabledLater' },
-  ]);
-});
+    await etcd.etcdctl('auth', 'enable');
+    const third = await fullAfter(second);
+    expect(third.summary).toMatchObject({ authEnabled: true, authRevision: second.summary['authRevision'] });
+    const { store } = fixture;
+    const inventory = await readInventory(store, CLUSTER);
+    const writers = (await readWriters(store, CLUSTER, inventory.writers ?? [])).map(({ record }) => record);
+    // The record of the writer warns even where the last full was never stored.
+    const [before] = inventory.timelines[0]!.fulls;
+    expect(laterAuthChange(before!, { ...inventory, timelines: [] }, writers)).toMatchObject([
+      { id: 'authEnabledLater' },
+    ]);
+  },
+);
 
 test('no second full is requested for users that the running full has', skipFor(missingServers()), async () => {
   await using etcd = await startEtcd();

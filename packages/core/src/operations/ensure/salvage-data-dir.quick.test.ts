@@ -1,7 +1,7 @@
 import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { distinctEtcdVersions, missingBinary, startEtcd, tempDir, type TempDir } from '@etcd-ops/local-servers';
-import { skipFor } from '@etcd-ops/test-servers';
+import { missingBinary, startEtcd, tempDir, type TempDir } from '@etcd-ops/local-servers';
+import { distinctEtcdVersions, etcdVersions, skipFor } from '@etcd-ops/test-servers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { BoltWriter } from '../../formats/bolt/bolt-writer.ts';
@@ -96,17 +96,22 @@ describe(
     test.for([
       ['leases', 'lease', encodeLeaseRow(7n, 60)],
       ['users', 'auth', { key: Buffer.from('authRevision'), value: Buffer.from('0000000000000005', 'hex') }],
-    ] as const)('a database with other %s than its log is kept, and that is reported', async ([about, bucket, row]) => {
-      const { dataDir, db } = copy();
-      {
-        using writer = BoltWriter.open(db);
-        writer.replaceBucket(bucket, [row]);
-        writer.commit({ sync: false });
-      }
-      const salvaged = await salvage(dataDir);
-      await expectAllWrites(salvaged, 'database');
-      expect(salvaged.disagreement).toEqual({ about, trusted: 'database' });
-    });
+    ] as const)(
+      'a database with other %s than its log is kept and reported, from 3.5 on',
+      async ([about, bucket, row]) => {
+        const { dataDir, db } = copy();
+        {
+          using writer = BoltWriter.open(db);
+          writer.replaceBucket(bucket, [row]);
+          writer.commit({ sync: false });
+        }
+        const salvaged = await salvage(dataDir);
+        // etcd 3.4 may apply these changes twice, so there a difference says nothing against the log.
+        const isCompared = !etcdVersions().at(-1)!.startsWith('3.4');
+        await expectAllWrites(salvaged, isCompared ? 'database' : 'log');
+        expect(salvaged.disagreement).toEqual(isCompared ? { about, trusted: 'database' } : undefined);
+      },
+    );
 
     test('a database that has proved wrong is not used, although the log then ends earlier', async () => {
       const { dataDir, wal } = copy();

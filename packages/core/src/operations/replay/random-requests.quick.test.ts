@@ -1,4 +1,5 @@
-import { etcdVersions, missingBinary } from '@etcd-ops/local-servers';
+import { missingBinary } from '@etcd-ops/local-servers';
+import { etcdVersions } from '@etcd-ops/test-servers';
 import { expect, test } from 'vitest';
 import { expectReplayAgrees } from './testing/random-requests.ts';
 

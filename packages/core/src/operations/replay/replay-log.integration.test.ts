@@ -1,6 +1,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { distinctEtcdVersions, startEtcd, tempDir, type LocalEtcd } from '@etcd-ops/local-servers';
+import { startEtcd, tempDir, type LocalEtcd } from '@etcd-ops/local-servers';
+import { distinctEtcdVersions } from '@etcd-ops/test-servers';
 import { expect, test } from 'vitest';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { decodeDelta } from '../../formats/delta/decode-delta.ts';

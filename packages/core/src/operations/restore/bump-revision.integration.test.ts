@@ -9,6 +9,7 @@ import {
   tempDir,
   type LocalEtcd,
 } from '@etcd-ops/local-servers';
+import { etcdReleases } from '@etcd-ops/test-servers';
 import { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { describeEntries, entriesOf } from '../../formats/bolt/testing/scratch.ts';
 import { hashKV } from '../../formats/mvcc/hash-kv.ts';
@@ -22,7 +23,7 @@ import { TestRepository } from './testing/repository-of.ts';
 
 const BUMP = 1_000_000_000;
 
-describe.each(['3.5', '3.6'])('a bump compared with etcdutl %s', (version) => {
+describe.each(etcdReleases('3.5', '3.6'))('a bump compared with etcdutl %s', (version) => {
   test('gives the same rows and compaction; both start with the same revision and hash', async (context) => {
     if (findBinary('etcdutl', version) === undefined) context.skip(missingBinary('etcdutl', version));
     const files = tempDir('etcd-ops-bump-');

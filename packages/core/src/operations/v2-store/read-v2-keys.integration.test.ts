@@ -1,4 +1,5 @@
-import { etcdVersions, missingBinary, startEtcd, tempDir } from '@etcd-ops/local-servers';
+import { missingBinary, startEtcd, tempDir } from '@etcd-ops/local-servers';
+import { etcdVersions } from '@etcd-ops/test-servers';
 import { describe, expect, test } from 'vitest';
 import { readV2Keys } from './read-v2-keys.ts';
 

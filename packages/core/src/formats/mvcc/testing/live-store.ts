@@ -2,7 +2,8 @@ import { copyFile, open, stat } from 'node:fs/promises';
 import { runEtcdutl, startEtcd, tempDir, type TempDir, type LocalEtcd } from '@etcd-ops/local-servers';
 import type { HashKVResult } from '../hash-kv.ts';
 
-export { distinctEtcdVersions, eventually, missingBinary } from '@etcd-ops/local-servers';
+export { eventually, missingBinary } from '@etcd-ops/local-servers';
+export { distinctEtcdVersions } from '@etcd-ops/test-servers';
 
 interface Header {
   header: { revision: string };

@@ -1,0 +1,36 @@
+// Keeps tests away from the clusters, settings and credentials of the person who runs them.
+
+/** A deprecated call becomes an error in a later Node, so it fails the tests today. */
+export const GUARD_NODE_FLAGS: readonly string[] = [
+  '--throw-deprecation',
+  `--import=${new URL('refuse-default-ports.ts', import.meta.url).href}`,
+];
+
+/** The variables of each process of the test runner. */
+export const ISOLATION_VARIABLES = {
+  ETCD_OPS_SYSTEM_ROOT: '/nonexistent',
+  // Daemons cannot register there, so a command of one test does not find the cluster of another.
+  XDG_STATE_HOME: '/dev/null',
+  // A test that forgets its credentials must not ask the metadata address of a cloud.
+  AZURE_TOKEN_CREDENTIALS: 'EnvironmentCredential',
+  METADATA_SERVER_DETECTION: 'none',
+} as const;
+
+/** The variables of each `etcd-ops` that a test starts. */
+export const COMMAND_VARIABLES = {
+  ...ISOLATION_VARIABLES,
+  AWS_EC2_METADATA_DISABLED: 'true',
+  ALIBABA_CLOUD_ECS_METADATA_DISABLED: 'true',
+  NODE_OPTIONS: GUARD_NODE_FLAGS.join(' '),
+} as const;
+
+const USER_SETTING =
+  /^(?:ETCD|NATS_|KUBE|AWS_|AZURE_|GOOGLE_|ALIBABA_|ALICLOUD_|OSS_|STORAGE_|LANGUAGE$|LANG$|LC_ALL$|LC_MESSAGES$)/;
+const TEST_SETTING = /^ETCD_OPS_(?:TEST_|BUILD_|MUTATE_|TOOLS_DIR$|WRITE_GOLDEN$)/;
+
+/** Removes the variables that name a cluster, a store or a language. */
+export function removeUserSettings(environment: NodeJS.ProcessEnv): void {
+  for (const name of Object.keys(environment)) {
+    if (USER_SETTING.test(name) && !TEST_SETTING.test(name)) delete environment[name];
+  }
+}
