@@ -1,4 +1,4 @@
-# The slow tests, and the drills with new seeds. A failed drill prints the command that repeats it. A release runs this, too.
+# The parts of bin/nightly side by side, and planted faults. A failed drill prints the command that repeats it. A release runs this, too.
 name: nightly
 on:
   schedule:
@@ -16,13 +16,18 @@ jobs:
       fail-fast: false
       matrix:
         command:
-          - bin/test --slow
-          - bin/chaos --rounds 200
-          - bin/chaos clusters --rounds 60
-          - bin/chaos disks --rounds 100
-          - bin/chaos undelete --rounds 100
-          - bin/chaos kubernetes --rounds 30
-          - bin/fuzz --minutes 15
+          - bin/nightly tests
+          - bin/nightly oldest
+          - bin/nightly newest
+          - bin/nightly storm
+          - bin/nightly clusters
+          - bin/nightly disks
+          - bin/nightly undelete
+          - bin/nightly kubernetes
+          - bin/nightly healing
+          - bin/nightly problems
+          - bin/nightly hosts
+          - bin/nightly fuzz
           - bin/mutate retention
           - bin/mutate operator mirror selection
           - bin/mutate --every 3 rights replay
@@ -46,7 +51,10 @@ jobs:
       - name: Install the programs that the tests need
         run: |
           /usr/share/miniconda/bin/conda create --yes --quiet --prefix /opt/tools --override-channels --channel conda-forge micromamba go-nocgo
-          apt-get update && apt-get install --yes --no-install-recommends iproute2 pigz qpdf systemd zstd
+          apt-get update && apt-get install --yes --no-install-recommends debootstrap iproute2 openssh-client pigz procps qpdf systemd zstd
           echo /opt/tools/bin >>"$GITHUB_PATH"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Mount the cgroups of version 1 that systemd uses in the hosts of the drill
+        if: matrix.command == 'bin/nightly hosts'
+        run: mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
       - run: ${{ matrix.command }}

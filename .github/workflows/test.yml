@@ -1,4 +1,4 @@
-# The quick tests on each system that we support, and lint, types and format. A release runs this, too.
+# The two commands of the README on each system that we support, and lint, types and format. A release runs this, too.
 name: test
 on:
   push:
@@ -20,6 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with: { persist-credentials: false }
+      - run: bin/etcd-ops demo
       - run: bin/test
         env:
           # On Linux, no quick test may be skipped without a listed reason. macOS lacks /proc and flock, which some need.

@@ -14,6 +14,8 @@ export const TEST_KINDS: readonly TestKind[] = [
   { name: 'chaos', suffix: '.chaos.test.ts', tier: 'slow' },
 ];
 
+const OWN_FLAGS = new Set(['--quick', '--slow', '--all', '--nightly', '--oldest', '--newest']);
+
 /** Quick tests with servers share the project of the unit tests, because each project starts workers that load all modules again. */
 export function isQuickWithServers(path: string): boolean {
   return path.endsWith('.quick.test.ts');
@@ -30,7 +32,7 @@ export function kindOfTest(path: string): TestKind {
  * project is named: whoever names a test wants it from either tier.
  */
 export function vitestArguments(given: readonly string[]): string[] {
-  const passed = given.filter((word) => !['--quick', '--slow', '--all'].includes(word));
+  const passed = given.filter((word) => !OWN_FLAGS.has(word));
   if (passed.some((word) => word.startsWith('--project'))) return passed;
   const hasFilter = passed.some((word) => !word.startsWith('-') || /^(?:-t|--testNamePattern)=/.test(word));
   const tier = given.includes('--slow') ? 'slow' : 'quick';

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Reporter, TestModule } from 'vitest/node';
 
@@ -15,7 +15,7 @@ export class TimesReporter implements Reporter {
 
   onTestRunStart(): void {
     mkdirSync(dirname(this.#path), { recursive: true });
-    writeFileSync(this.#path, 'seconds\tprocessor seconds\tfile\ttest\n');
+    if (!existsSync(this.#path)) writeFileSync(this.#path, 'seconds\tprocessor seconds\tfile\ttest\n');
   }
 
   onTestModuleEnd(module: TestModule): void {

@@ -4,7 +4,7 @@ import { findBinaries } from '@etcd-ops/local-servers';
 const IS_NIGHTLY = Boolean(process.env['ETCD_OPS_TEST_NIGHTLY']);
 
 /** The reason to skip a test that takes long or needs several versions of a server. It is undefined in the nightly tier. */
-export const NIGHTLY_ONLY = IS_NIGHTLY ? undefined : 'only bin/nightly runs it';
+export const NIGHTLY_ONLY = IS_NIGHTLY ? undefined : 'left to bin/nightly; bin/test --nightly adds them';
 
 /** Returns the versions of etcd to test, oldest first. In the nightly tier, `withBuilt` adds those that are built with Go. */
 export function etcdVersions(options?: { withBuilt?: boolean }): string[] {
