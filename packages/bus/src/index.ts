@@ -102,6 +102,7 @@ export {
   fleetRequestSchema,
   type FleetAnswer,
   type FleetLine,
+  type StoreLocation,
   type FleetRequest,
 } from './messages/fleet-api.ts';
 export { pinAnswerSchema, pinRequestSchema, type PinAnswer, type PinRequest } from './messages/pin-api.ts';
@@ -173,7 +174,7 @@ export {
   type NotifiedEventKind,
   type Notification,
 } from './messages/notification.ts';
-export { noticeSchema, noticesSchema, type Notice } from './messages/notice.ts';
+export { noticeSchema, noticesSchema, type Notice, type ProblemGroup } from './messages/notice.ts';
 export { type CaptureFacts, type EtcdFacts, type Owner } from './messages/owner.ts';
 export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest } from './messages/plan-api.ts';
 export {
@@ -216,6 +217,7 @@ export {
   standingFailureSchema,
   type StandingFailure,
   type StatusAnswer,
+  type StatusRequest,
 } from './messages/status-api.ts';
 export { taskResultSchema, type TaskResult } from './messages/task-result.ts';
 export { taskSchema, type Task, type TaskInput, type TaskOf } from './messages/task.ts';
@@ -241,6 +243,7 @@ export { type TaskEvent } from './tasks/task-events.ts';
 export type { TaskContext, TaskOutcome } from './tasks/task-handler.ts';
 
 export { awaitJob } from './services/await-job.ts';
+export { askFleetStatus } from './services/ask-status.ts';
 export { callApi, isNotServed } from './services/call-api.ts';
 export { apiEndpoint, serveApi, type ApiEndpoint, type ServeApiOptions } from './services/serve-api.ts';
 

@@ -8,7 +8,6 @@ import {
   planRequestSchema,
   restoreAnswerSchema,
   restoreRequestSchema,
-  runningServices,
   snapshotAnswerSchema,
   snapshotRequestSchema,
   statusAnswerSchema,
@@ -25,8 +24,7 @@ import type { IdentitiesAtHand } from './identities-at-hand.ts';
 import { planOfRequest } from './plan-of-request.ts';
 import type { ProgressMemory } from './progress-memory.ts';
 import { isAccepted, readJob } from './read-job.ts';
-import { readStatus } from './read-status.ts';
-import { readable } from './readable.ts';
+import { answerStatus } from './read-status.ts';
 import type { RestorerSettings } from './settings.ts';
 
 /** The answer must fit into one message; the newest fulls matter most. */
@@ -142,12 +140,8 @@ function questions(
       description: 'How far clusters are captured and durable',
       request: statusRequestSchema,
       answer: statusAnswerSchema,
-      handler: async ({ cluster }) => {
-        const specs = cluster === undefined ? clusters.all() : [specOf(context, cluster)];
-        const [services, read] = await Promise.all([readable(runningServices(bus)), readStatus({ bus, ops }, specs)]);
-        if (services !== undefined) return { services, clusters: read };
-        return { clusters: read.map((one, index) => ({ ...one, store: specs[index]!.store })) };
-      },
+      handler: async ({ cluster, ...page }) =>
+        await answerStatus({ bus, ops }, cluster === undefined ? clusters.all() : [specOf(context, cluster)], page),
     }),
   ];
 }

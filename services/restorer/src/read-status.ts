@@ -12,6 +12,7 @@ import {
   owners,
   positionKey,
   positions,
+  runningServices,
   standingAlarms,
   streamFacts,
   TASK_KINDS,
@@ -22,9 +23,11 @@ import {
   type Owner,
   type StandingFailure,
   type StatusAnswer,
+  type StatusRequest,
   type TaskKind,
 } from '@etcd-ops/bus';
 import { durableState } from './durable-state.ts';
+import { firstPage } from './first-page.ts';
 import { failuresOfCopy, readDestinations } from './read-destinations.ts';
 import { knownMirrors } from './known-mirrors.ts';
 import { refusedDeletions } from './refused-deletions.ts';
@@ -43,8 +46,32 @@ interface Buses {
   ops: Bus;
 }
 
+/** Answers `etcdops.status`. Without `limit`, the answer has all clusters. Only the first page names the services. */
+export async function answerStatus(
+  buses: Buses,
+  all: readonly ClusterSpec[],
+  { limit, after }: Omit<StatusRequest, 'cluster'>,
+): Promise<StatusAnswer> {
+  const isFirst = after === undefined;
+  const rest = all.filter(({ name }) => name > (after ?? ''));
+  const specs =
+    limit === undefined ? rest : rest.toSorted((left, right) => (left.name < right.name ? -1 : 1)).slice(0, limit);
+  const [services, read] = await Promise.all([
+    isFirst ? readable(runningServices(buses.bus)) : undefined,
+    readStatus(buses, specs),
+  ]);
+  const whole =
+    isFirst && services === undefined ? read.map((one, index) => ({ ...one, store: specs[index]!.store })) : read;
+  const clusters = limit === undefined ? whole : firstPage(whole);
+  return {
+    ...(services && { services }),
+    clusters,
+    ...(clusters.length < rest.length && { next: clusters.at(-1)!.cluster }),
+  };
+}
+
 /** The state of clusters, as recorded on the bus. Unreadable parts are left out. */
-export async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promise<ClusterStatus[]> {
+async function readStatus(buses: Buses, clusters: readonly ClusterSpec[]): Promise<ClusterStatus[]> {
   const statuses: ClusterStatus[] = [];
   const [only, ...more] = clusters;
   const prefix = only === undefined || more.length > 0 ? 'mirror.' : mirrorsPrefix(only.name);

@@ -7,6 +7,8 @@ export const WATCHER_SILENT_MS = 2 * MINUTE_MS;
 export const MEMBERS_SILENT_MS = 3 * MINUTE_MS;
 /** Changes may wait this long for a slow store, beyond three periods of deltas. */
 export const UNSTORED_MS = 3 * MINUTE_MS;
+/** A capture that lags less than this shows that NATS takes writes. */
+export const CAPTURE_LAG_MS = MINUTE_MS;
 /** A full may begin up to an hour after its tick, and take as long. */
 export const FULL_LATE_MS = 120 * MINUTE_MS;
 /** By default, backups are proven once a day. */

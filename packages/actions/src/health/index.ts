@@ -13,6 +13,7 @@
  * - The judgement is pure, and remembers nothing. So a problem ends when its facts do.
  * - An absent source causes no problem. The caller must not call that part well.
  * - Only a critical problem hides its consequences.
+ * - Each cluster keeps its own problems. Only what people read joins those of one cause (`group-problems.ts`).
  * - A problem is an id with facts, which cross processes and versions. Its words are in `problems/`, and its limit in `health-limits.ts`.
  */
 export { assessCluster } from './assess-cluster.ts';
@@ -29,6 +30,8 @@ export {
 } from './cluster-report.ts';
 export { clusterState } from './cluster-state.ts';
 export { UNSTORED_MS } from './health-limits.ts';
+export { describeClusters, groupOf } from './group-problems.ts';
+export { locateStore, withStoreOutages } from './store-outages.ts';
 export { describeEtcd } from './describe-etcd.ts';
 export {
   describedProblemSchema,

@@ -1,6 +1,6 @@
 import type { EtcdFacts, FleetLine, StandingFailure } from '@etcd-ops/bus';
 import { parseSchedule } from '@etcd-ops/service-kit/schedules';
-import { FULL_LATE_MS, MEMBERS_SILENT_MS, UNSTORED_MS, WATCHER_SILENT_MS } from './health-limits.ts';
+import { CAPTURE_LAG_MS, FULL_LATE_MS, MEMBERS_SILENT_MS, UNSTORED_MS, WATCHER_SILENT_MS } from './health-limits.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
 const BACKUP_KINDS = ['full', 'delta'];
@@ -85,13 +85,27 @@ function judgeStoring(report: FleetLine, nowMs: number): HealthProblem[] {
   if (storedMs === undefined && failure === undefined) {
     return repository?.restorable === undefined ? [{ id: 'first-backup', facts: {} }] : [];
   }
-  const facts = failure === undefined ? {} : { failure };
+  const facts = failure === undefined ? explainDelay(report) : { failure };
   if (schedules.deltaPeriodMs === 0) {
     if (missesFull(report, nowMs)) return [{ id: 'not-stored', since: last['full']!.at, facts }];
   } else if (storedMs !== undefined && nowMs - storedMs > UNSTORED_MS + 3 * schedules.deltaPeriodMs) {
     return [{ id: 'not-stored', since: new Date(storedMs).toISOString(), facts }];
   }
   return failure === undefined ? [] : [failedTaskProblem(failure)];
+}
+
+/** Returns what is known of a late backup whose task has not failed. */
+function explainDelay({ store, storeOutage, capture, durable }: FleetLine): {
+  failure?: StandingFailure;
+  isQueued?: true;
+} {
+  if (store !== undefined && storeOutage !== undefined) {
+    return {
+      failure: { ...storeOutage, of: 'delta', message: `Other backups fail at ${store.server ?? store.bucket}` },
+    };
+  }
+  const { watching = false, revision = 0, lagMs = 0 } = capture ?? {};
+  return watching && lagMs < CAPTURE_LAG_MS && revision > (durable?.revision ?? Infinity) ? { isQueued: true } : {};
 }
 
 export function failedTaskProblem(failure: StandingFailure): HealthProblem {

@@ -6,6 +6,10 @@ import { captureFactsSchema } from './owner.ts';
 import { durableStateSchema, schedulesSchema, standingFailureSchema } from './status-api.ts';
 import { isoTimeSchema, nameSchema, revisionSchema } from './task-base.ts';
 
+/** `server` is the host of the endpoint, or else the account or the region. */
+const storeLocationSchema = z.object({ bucket: z.string(), server: z.string().exactOptional() });
+export type StoreLocation = z.infer<typeof storeLocationSchema>;
+
 /** `etcdops.fleet`: returns one line for each cluster, in the order of their names. */
 export const fleetRequestSchema = z.strictObject({
   /** `next` of the page before. */
@@ -101,9 +105,20 @@ export const fleetLineSchema = z.object({
   durable: durableStateSchema.exactOptional(),
   last: z.record(z.string(), finishedSchema),
   proven: provenSchema.exactOptional(),
+  /** Absent: the restorer is of 0.5 or older. */
+  store: storeLocationSchema.exactOptional(),
+  /** A backup of this or another cluster has failed at that server, and none was stored there since. */
+  storeOutage: z.object({ code: z.string(), at: isoTimeSchema }).exactOptional(),
   /** The further stores. Everything that was stored before `copiedAt` is there. */
   destinations: z
-    .array(z.object({ name: nameSchema, periodMs: z.number().min(0), copiedAt: isoTimeSchema.exactOptional() }))
+    .array(
+      z.object({
+        name: nameSchema,
+        periodMs: z.number().min(0),
+        copiedAt: isoTimeSchema.exactOptional(),
+        store: storeLocationSchema.exactOptional(),
+      }),
+    )
     .exactOptional(),
   /** The stores that are local folders, although their settings seem to mean a remote place. */
   mistakenFolders: z.array(z.object({ folder: z.string(), mistakenFor: z.string() })).exactOptional(),

@@ -1,11 +1,22 @@
 import { z } from 'zod';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
+/** Problems with the same key are shown to people as one. */
+const problemGroupSchema = z.object({
+  key: z.string(),
+  /** False: the problems have the same error or words, but may have separate causes. */
+  isOneCause: z.boolean(),
+  /** The store that is the cause. */
+  store: z.string().exactOptional(),
+});
+export type ProblemGroup = z.infer<typeof problemGroupSchema>;
+
 /** A problem that was sent, or is about to be. It is removed when its end has reached every channel. */
 export const noticeSchema = z.object({
   /** The cluster and the cause. */
   key: z.string(),
   cluster: nameSchema.exactOptional(),
+  group: problemGroupSchema.exactOptional(),
   id: z.string(),
   severity: z.enum(['critical', 'warning']),
   message: z.string(),

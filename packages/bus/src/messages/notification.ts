@@ -31,6 +31,8 @@ export const notifiedEventSchema = z.object({
       manual: z.string(),
       /** It is the same in the event that opens a problem and in the one that ends it. */
       key: z.string().exactOptional(),
+      /** It is the same for all clusters whose problems have one cause, or are alike. */
+      group: z.string().exactOptional(),
       state: z.enum(['open', 'ended']).exactOptional(),
       severity: z.enum(['critical', 'warning']).exactOptional(),
       message: z.string().exactOptional(),

@@ -8,7 +8,13 @@ import { positionSchema } from './position.ts';
 import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
 /** `etcdops.status`: returns the status of one cluster or of all. */
-export const statusRequestSchema = z.strictObject({ cluster: nameSchema.exactOptional() });
+export const statusRequestSchema = z.strictObject({
+  cluster: nameSchema.exactOptional(),
+  /** Asks for a page of at most so many clusters, in the order of their names. */
+  limit: z.number().int().min(1).exactOptional(),
+  /** `next` of the page before. */
+  after: nameSchema.exactOptional(),
+});
 export type StatusRequest = z.infer<typeof statusRequestSchema>;
 
 /** A failure that has not been followed by a success. */
@@ -73,6 +79,8 @@ export const statusAnswerSchema = z.object({
       failures: z.array(standingFailureSchema).exactOptional(),
     }),
   ),
+  /** Name to ask for the next page with; absent on the last one. */
+  next: nameSchema.exactOptional(),
 });
 export type StatusAnswer = z.infer<typeof statusAnswerSchema>;
 export type StandingFailure = z.infer<typeof standingFailureSchema>;

@@ -1,5 +1,6 @@
 import { newestProof, reportFromStatus } from '@etcd-ops/actions/health';
 import {
+  askFleetStatus,
   callApi,
   clusterKey,
   clusterSpecs,
@@ -41,9 +42,9 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
       ...(nats ?? (await localDaemon(stateDir))),
       name: 'etcd-ops status',
     });
-    const status = await callApi(bus, 'status', cluster === undefined ? {} : { cluster }, {
-      answer: statusAnswerSchema,
-    });
+    const status = await (cluster === undefined
+      ? askFleetStatus(bus)
+      : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema }));
     // The clusters of a fleet may be unreachable from here, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
     return { status, specs, lines: await readLines(bus, place).catch(() => undefined) };
@@ -64,7 +65,7 @@ export function reportOf(
 ): FleetLine {
   const { deletions, ...report } = reportFromStatus(cluster, { pins, nowMs: Date.now() });
   const line = lines?.get(cluster.cluster);
-  const { repository, destinations, mistakenFolders } = line ?? {};
+  const { repository, store, storeOutage, destinations, mistakenFolders } = line ?? {};
   const open = pins === undefined && line !== undefined ? line.deletions : deletions;
   const proven = repository && newestProof({ ...report, repository });
   return {
@@ -72,6 +73,8 @@ export function reportOf(
     ...(proven && { proven }),
     ...(open && { deletions: open }),
     ...(repository && { repository }),
+    ...(store && { store }),
+    ...(storeOutage && { storeOutage }),
     ...(destinations && { destinations }),
     ...(mistakenFolders && { mistakenFolders }),
   };

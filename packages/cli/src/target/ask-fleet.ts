@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { callApi, statusAnswerSchema } from '@etcd-ops/bus';
+import { askFleetStatus } from '@etcd-ops/bus';
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import {
   connectFleet,
@@ -50,6 +50,6 @@ export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlac
 /** Returns only the names, which a user of the account OPS may ask for. */
 export async function namesOfFleet(options: RemoteOptions): Promise<string[]> {
   await using reader = await connectReader(options);
-  const { clusters } = await callApi(reader.bus, 'status', {}, { answer: statusAnswerSchema });
+  const { clusters } = await askFleetStatus(reader.bus);
   return clusters.map(({ cluster }) => cluster);
 }

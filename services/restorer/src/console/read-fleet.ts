@@ -21,15 +21,20 @@ import {
   type StandingFailure,
   type Stored,
 } from '@etcd-ops/bus';
-import { buildReport, MESSAGE_LENGTH_MAX, withoutKnownAlarms } from '@etcd-ops/actions/health';
+import {
+  buildReport,
+  locateStore,
+  MESSAGE_LENGTH_MAX,
+  withoutKnownAlarms,
+  withStoreOutages,
+} from '@etcd-ops/actions/health';
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
+import { firstPage } from '../first-page.ts';
 import { captureFailure, endedFailures, schedulesOf, standing, standingAttempt } from '../read-status.ts';
 import type { OpenAlarms } from './open-alarms.ts';
 import type { RepositoryReadings } from './repository-readings.ts';
 
-/** A page must fit into a message; the default limit of NATS is 1 MiB. */
-const PAGE_BYTES_MAX = 400 * 1024;
 /** All pages of one listing come from the same reading, and several gateways share it. */
 const FRESH_MS = 2_000;
 /** Finding out that a service is missing takes a second, so no list waits for it. */
@@ -78,9 +83,7 @@ export class FleetReader {
     const all = await lines;
     const first = after === undefined ? 0 : all.findIndex(({ cluster }) => cluster > after);
     const rest = first < 0 ? [] : all.slice(first);
-    let bytes = 0;
-    const end = rest.findIndex((line) => (bytes += Buffer.byteLength(JSON.stringify(line))) > PAGE_BYTES_MAX);
-    const clusters = end < 0 ? rest : rest.slice(0, Math.max(1, end));
+    const clusters = firstPage(rest);
     const hasMore = clusters.length < rest.length;
     const next = hasMore ? { next: clusters.at(-1)!.cluster } : {};
     const isKnown = Date.now() - (this.#services?.atMs ?? 0) < SERVICES_USABLE_MS;
@@ -104,7 +107,7 @@ export class FleetReader {
       .map(([spec, facts]) => lineOf(spec, facts, alarms.get(spec.name)))
       .toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
     const alarmsOf = (cluster: string) => known.get(clusterKey(cluster))?.watch?.alarms.map(({ alarm }) => alarm) ?? [];
-    const read = await this.#repositories.addTo(lines, Date.now());
+    const read = await this.#repositories.addTo(withStoreOutages(lines), Date.now());
     return read.map((line) => withoutKnownAlarms(line, alarmsOf(line.cluster)));
   }
 }
@@ -166,11 +169,18 @@ function lineOf(spec: ClusterSpec, known: Known, deletions: FleetLine['deletions
   return { ...report, ...storesOf(spec, done) };
 }
 
-function storesOf(spec: ClusterSpec, done: Known['done']): Pick<FleetLine, 'destinations' | 'mistakenFolders'> {
-  const destinations = spec.destinations?.map(({ name, periodMs }) => {
+function storesOf(
+  spec: ClusterSpec,
+  done: Known['done'],
+): Pick<FleetLine, 'store' | 'destinations' | 'mistakenFolders'> {
+  const destinations = spec.destinations?.map(({ name, periodMs, store }) => {
     const copiedAt = done.get(`copy.${name}`)?.tick;
-    return { name, periodMs, ...(copiedAt === undefined ? {} : { copiedAt }) };
+    return { name, periodMs, store: locateStore(store), ...(copiedAt === undefined ? {} : { copiedAt }) };
   });
   const folders = mistakenFolders(spec);
-  return { ...(destinations && { destinations }), ...(folders.length === 0 ? {} : { mistakenFolders: folders }) };
+  return {
+    store: locateStore(spec.store),
+    ...(destinations && { destinations }),
+    ...(folders.length === 0 ? {} : { mistakenFolders: folders }),
+  };
 }

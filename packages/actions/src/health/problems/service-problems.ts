@@ -37,6 +37,10 @@ export type FailedTask = Failure & Pick<StandingFailure, 'of'> & Partial<Pick<St
 
 const CHECK = { en: 'To test etcd and the store:', zh: '检查 etcd 与存储：' };
 const DETAILS = { en: 'See the last tasks and failures:', zh: '查看最近的任务与错误：' };
+const QUEUED = {
+  en: `They wait in NATS. The store may be slow or the uploaders too few, which the logs of the uploader and the scheduler show. ${DETAILS.en}`,
+  zh: `它们正在 NATS 中等待。可能是存储缓慢或 uploader 不足，详见 uploader 与 scheduler 的日志。${DETAILS.zh}`,
+};
 
 /** For problems without a reported cause: a NATS that takes no writes also keeps the services from reporting that. */
 function afterNatsDisk({ en, zh }: LocalizedText): LocalizedText {
@@ -172,12 +176,12 @@ export const SERVICE_PROBLEMS = {
         : withCause({ en: 'Changes are not captured', zh: '变更未被捕获' }, failure),
   }),
 
-  /** `limitMs` is set when the user has given the limit. */
-  'not-stored': problemKind<{ failure?: FailedTask; limitMs?: number }>({
+  /** `limitMs` is set when the user has given the limit, and `isQueued` when NATS is seen to take the changes. */
+  'not-stored': problemKind<{ failure?: FailedTask; limitMs?: number; isQueued?: boolean }>({
     severity: 'critical',
     state: 'not-stored',
     page: STILL_PAGE,
-    describe: ({ failure, limitMs }) => {
+    describe: ({ failure, limitMs, isQueued = false }) => {
       const late =
         limitMs === undefined
           ? { en: 'Changes have not reached the store for too long', zh: '变更已长时间未写入存储' }
@@ -188,7 +192,7 @@ export const SERVICE_PROBLEMS = {
       if (failure !== undefined) return withCause(late, failure);
       return {
         message: { en: `${late.en}.`, zh: `${late.zh}。` },
-        advice: afterNatsDisk(DETAILS),
+        advice: isQueued ? QUEUED : afterNatsDisk(DETAILS),
         command: ['status', '--verbose'],
       };
     },

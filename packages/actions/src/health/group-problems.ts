@@ -1,0 +1,61 @@
+import { createHash } from 'node:crypto';
+import type { FleetLine, ProblemGroup, StoreLocation } from '@etcd-ops/bus';
+import { formatCount, type Language } from '@etcd-ops/texts';
+import { kindOf, type HealthProblem } from './problems/problem.ts';
+import { isStoreOutage } from './store-outages.ts';
+
+type Stores = Partial<Pick<FleetLine, 'store' | 'storeOutage' | 'destinations' | 'failures'>>;
+
+/** These failures are of NATS or of a service's host, which all clusters share. */
+const SERVICE_CODES = new Set(['BUS_UNREACHABLE', 'BUS_FAILED', 'SPOOL_FULL', 'DISK_FAILED']);
+/** Such a code names the trouble, whichever task or cluster meets it. */
+const ALIKE_CODES = /^(?:ETCD|IDENTITY|SECRET)_/;
+
+/**
+ * Returns the group in which a problem is shown to people. The problems of a group have one cause, such as a store, or are alike: they
+ * have the same error or the same words. So one of them can stand for all.
+ */
+export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGroup {
+  const { id, facts } = problem;
+  const failure: { code: string; of?: string } | undefined = 'failure' in facts ? facts.failure : undefined;
+  const code = id === 'repository-gone' ? 'REPOSITORY_GONE' : (failure?.code ?? '');
+  const store = /^(?:STORE_|REPOSITORY_GONE)/.test(code) ? failedStore({ ...failure, code }, stores) : undefined;
+  if (store !== undefined) {
+    const { bucket, server } = store;
+    if (isStoreOutage({ code })) return { key: `store/${server ?? bucket}`, isOneCause: true, store: server ?? bucket };
+    const name = server === undefined ? bucket : `${bucket} (${server})`;
+    return { key: `store/${name}/${code}`, isOneCause: true, store: name };
+  }
+  if (SERVICE_CODES.has(code)) return { key: `services/${code}`, isOneCause: true };
+  if (ALIKE_CODES.test(code)) return { key: `failure/${code}`, isOneCause: false };
+  const { message, advice, command } = kindOf(id).describe(facts);
+  const words = createHash('sha256').update(JSON.stringify([message.en, advice.en, command]));
+  // Changes that wait without any failure wait for the uploaders.
+  return { key: `${id}/${words.digest('hex').slice(0, 12)}`, isOneCause: id === 'not-stored' && failure === undefined };
+}
+
+/** A copy uses two stores. Its failure is that of the destination, unless the cluster's own store fails in the same way. */
+function failedStore({ code, of = '' }: { code: string; of?: string }, stores: Stores): StoreLocation | undefined {
+  const { store, storeOutage, destinations, failures = [] } = stores;
+  const [kind, destination] = of.split(/[. ]/);
+  const isOwn = storeOutage?.code === code || failures.some((one) => one.code === code && !one.of.startsWith('copy'));
+  return kind !== 'copy' || isOwn ? store : destinations?.find(({ name }) => name === destination)?.store;
+}
+
+/** Returns `30 clusters with the store s3://eu (a, b and 28 more)`. At least one is named, and more while they fit `lengthMax`. */
+export function describeClusters(
+  clusters: readonly string[],
+  { store, language, lengthMax }: { store?: string | undefined; language: Language; lengthMax: number },
+): string {
+  const names = [...new Set(clusters)].toSorted();
+  let length = 0;
+  const shown = names.filter((name, index) => (length += name.length + 2) <= lengthMax || index === 0);
+  const [count, rest] = [formatCount(names.length), names.length - shown.length];
+  const place =
+    store === undefined ? { en: '', zh: '' } : { en: ` with the store ${store}`, zh: `使用存储 ${store} 的 ` };
+  const more = rest === 0 ? { en: '', zh: '' } : { en: ` and ${formatCount(rest)} more`, zh: ' 等' };
+  return {
+    en: `${count} clusters${place.en} (${shown.join(', ')}${more.en})`,
+    zh: `${place.zh}${count} 个集群（${shown.join('、')}${more.zh}）`,
+  }[language];
+}
