@@ -6,6 +6,7 @@ import type { SchedulerMetrics } from '../metrics.ts';
 import { channelsOf, type Channel } from './deliver.ts';
 import { DeliveryError } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
+import { readWebhook } from './webhook.ts';
 
 /** The schema allows this many events in a call. */
 export const EVENTS_MAX = 100;
@@ -37,6 +38,14 @@ export class Sender {
 
   get channels(): string[] {
     return [...this.#channels.keys()];
+  }
+
+  /** Returns the channels that people read. The address in a webhook's file may decide that, and may change. */
+  async findChats(): Promise<string[]> {
+    const { webhook } = this.#options.settings;
+    // A file that cannot be read is reported by the call that needs it.
+    const read = webhook && (await readWebhook(webhook).catch(() => undefined));
+    return read?.chat === undefined ? [] : ['webhook'];
   }
 
   /** A daemon has new metrics after each restart of its services. */

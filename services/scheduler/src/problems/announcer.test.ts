@@ -40,6 +40,7 @@ function startWorld() {
   let nowMs = Date.parse('2026-11-20T06:00:00Z');
   const sender = {
     channels: Object.keys(received),
+    findChats: () => Promise.resolve([]),
     isReady: () => true,
     offer: (events: ReadonlyMap<string, NotifiedEvent[]>) => {
       const taken = [...events.keys()].filter((channel) => !away.has(channel));

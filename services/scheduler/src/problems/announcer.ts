@@ -3,6 +3,7 @@ import type { Notice, NotifiedEvent } from '@etcd-ops/bus';
 import type { Clock } from '@etcd-ops/service-kit';
 import { EVENTS_MAX, type Sender } from '../notify/sender.ts';
 import type { Wording } from '../notify/wording.ts';
+import { groupForChat } from './alert-groups.ts';
 import { causeOf, explanationsOf, extentOf, isOfOutage } from './causes.ts';
 import type { Changes, Ledger } from './ledger.ts';
 import type { Finding, Observation } from './observation.ts';
@@ -20,7 +21,7 @@ const END_AGE_MS_MAX = 86_400_000;
 
 export interface AnnouncerOptions {
   ledger: Ledger;
-  sender: Pick<Sender, 'channels' | 'isReady' | 'offer'>;
+  sender: Pick<Sender, 'channels' | 'findChats' | 'isReady' | 'offer'>;
   /** The `what` of the events. */
   what: NotifiedEvent['what'];
   wording: Wording;
@@ -35,6 +36,7 @@ export class Announcer {
   /** The causes that an event of the history has reported, and that have no notice yet. */
   readonly #reported = new Map<string, { channels: readonly string[]; finding: Finding; untilMs: number }>();
   readonly #read: { term: unknown; atMs: number } = { term: undefined, atMs: -Infinity };
+  #chats: readonly string[] = [];
 
   constructor(options: AnnouncerOptions) {
     this.#options = options;
@@ -71,7 +73,12 @@ export class Announcer {
    * @param isLast The process ends, so no problem is held back.
    */
   async step(term: unknown, signal: AbortSignal, isLast = false): Promise<void> {
-    const { ledger, clock } = this.#options;
+    const { ledger, clock, sender } = this.#options;
+    const isGrouped = [...this.#sightings.present(), ...ledger.notices.values()].some(
+      ({ group }) => group !== undefined,
+    );
+    // Without a later step, nothing may wait for its group.
+    this.#chats = isGrouped && !isLast && term !== undefined ? await sender.findChats() : [];
     const isStale = clock.now() - this.#read.atMs >= RELOAD_MS[ledger.isShared ? 'shared' : 'unshared'];
     const decide = (notices: ReadonlyMap<string, Notice>): Changes =>
       term === undefined ? new Map() : this.#decide(notices, isLast);
@@ -89,14 +96,19 @@ export class Announcer {
   }
 
   #decide(notices: ReadonlyMap<string, Notice>, isLast: boolean): Changes {
-    const { clock, wording, sender } = this.#options;
+    const { clock, wording } = this.#options;
     const changes: Changes = new Map();
-    const present = new Map(this.#sightings.present().map((sighting) => [sighting.key, sighting]));
-    for (const [key, sighting] of present) {
+    const pending = this.#sightings.present().filter((sighting) => isNews(sighting, notices.get(sighting.key)));
+    const lasting = new Set(pending.filter(hasLasted).flatMap(({ group }) => (group?.isOneCause ? group.key : [])));
+    for (const sighting of pending) {
+      const { key, group } = sighting;
       const reported = this.#reported.get(key)?.channels;
-      if (!isNews(sighting, notices.get(key)) || !(isLast || reported !== undefined || hasLasted(sighting))) continue;
+      const causes = explanationsOf(sighting);
+      // A cause that has lasted for one cluster has lasted for all.
+      const joins = lasting.has(group?.key ?? '') && !causes.some((cause) => this.#sightings.has(cause));
+      if (!(isLast || reported !== undefined || joins || hasLasted(sighting))) continue;
       // Another sender may have recorded the cause just now.
-      if (reported === undefined && explanationsOf(sighting).some((cause) => isOpen(notices.get(cause)))) continue;
+      if (reported === undefined && causes.some((cause) => isOpen(notices.get(cause)))) continue;
       changes.set(key, { ...noticeOf(sighting, wording), sentTo: [...(reported ?? [])] });
     }
     for (const [key, notice] of notices) {
@@ -106,42 +118,55 @@ export class Announcer {
         changes.set(key, undefined);
       }
     }
-    for (const [key, notice] of new Map([...notices, ...changes])) {
-      if (notice === undefined || (notice.claim?.untilMs ?? 0) > clock.now()) continue;
-      const isDue = sender.channels.some((channel) => !notice.sentTo.includes(channel) && sender.isReady(channel));
-      // An open problem is sent while it shows, and an end while it does not.
-      if (!isDue || present.has(key) === (notice.endedAt !== undefined)) continue;
-      changes.set(key, { ...notice, claim: { by: this.#id, untilMs: clock.now() + CLAIM_MS } });
+    const all = [...new Map([...notices, ...changes]).values()].filter((notice) => notice !== undefined);
+    const isClaimed = ({ claim }: Notice): boolean => (claim?.untilMs ?? 0) > clock.now();
+    const available = all.filter((notice) => !isClaimed(notice) || notice.claim?.by === this.#id);
+    for (const notice of [...this.#dueMessages(available, all).values()].flat(2)) {
+      if (!isClaimed(notice)) {
+        changes.set(notice.key, { ...notice, claim: { by: this.#id, untilMs: clock.now() + CLAIM_MS } });
+      }
     }
     return changes;
+  }
+
+  /** Returns the next call of each channel that is ready: the notices of each message, the most urgent first. */
+  #dueMessages(candidates: readonly Notice[], all: readonly Notice[]): Map<string, Notice[][]> {
+    const { sender, clock } = this.#options;
+    const present = new Set(this.#sightings.present().map(({ key }) => key));
+    const sendable = candidates
+      // An open problem is sent while it shows, and an end while it does not.
+      .filter((notice) => present.has(notice.key) === isOpen(notice))
+      .toSorted((left, right) => urgency(right) - urgency(left));
+    const due = new Map<string, Notice[][]>();
+    for (const channel of sender.channels.filter((one) => sender.isReady(one))) {
+      const unsent = sendable.filter(({ sentTo }) => !sentTo.includes(channel));
+      const messages = this.#chats.includes(channel)
+        ? groupForChat(unsent, all, { channel, nowMs: clock.now() })
+        : unsent.map((notice) => [notice]);
+      if (messages.length > 0) due.set(channel, messages.slice(0, EVENTS_MAX));
+    }
+    return due;
   }
 
   async #send(signal: AbortSignal): Promise<void> {
     const { ledger, sender, what, wording } = this.#options;
     const present = new Map(this.#sightings.present().map((sighting) => [sighting.key, sighting]));
-    const own = [...ledger.notices.values()]
-      .filter(({ claim, key, endedAt }) => claim?.by === this.#id && present.has(key) === (endedAt === undefined))
-      .toSorted((left, right) => urgency(right) - urgency(left));
-    const due = new Map(
-      sender.channels
-        .filter((channel) => sender.isReady(channel))
-        .map(
-          (channel) => [channel, own.filter(({ sentTo }) => !sentTo.includes(channel)).slice(0, EVENTS_MAX)] as const,
-        )
-        .filter(([, notices]) => notices.length > 0),
-    );
+    const all = [...ledger.notices.values()];
+    const own = all.filter(({ claim }) => claim?.by === this.#id);
+    const due = this.#dueMessages(own, all);
     if (due.size === 0) return;
-    const eventOf = (notice: Notice): NotifiedEvent =>
-      notice.endedAt === undefined
-        ? eventOfBegin(notice, present.get(notice.key)!, what, wording)
-        : eventOfEnd(notice, what, wording);
+    const eventOf = (notices: Notice[]): NotifiedEvent =>
+      isOpen(notices[0])
+        ? eventOfBegin(notices, present.get(notices[0]!.key)!, what, wording)
+        : eventOfEnd(notices, what, wording);
     const taken = await sender.offer(
-      new Map([...due].map(([channel, notices]) => [channel, notices.map(eventOf)])),
+      new Map([...due].map(([channel, messages]) => [channel, messages.map(eventOf)])),
       signal,
     );
     const changes: Changes = new Map();
     for (const notice of own) {
-      const sentTo = [...notice.sentTo, ...taken.filter((channel) => due.get(channel)!.includes(notice))];
+      const isIn = (channel: string): boolean => due.get(channel)!.some((notices) => notices.includes(notice));
+      const sentTo = [...notice.sentTo, ...taken.filter(isIn)];
       if (sentTo.length === notice.sentTo.length) continue;
       const { claim: _, ...unclaimed } = notice;
       const isOver = notice.endedAt !== undefined && sender.channels.every((channel) => sentTo.includes(channel));

@@ -39,3 +39,16 @@ test.each<[string, FleetLine[], string[], boolean]>([
   expect(IDS.filter((id) => observation.wouldShow({ cluster: 'prod', id }))).toEqual(ending);
   expect(observation.isCurrent).toBe(isCurrent);
 });
+
+test('a failure is shared only if it is of a store that another cluster uses', () => {
+  const buckets = Object.entries({ a: 's3://eu', b: 's3://eu', c: 's3://us' });
+  const clusters = buckets.map(([cluster, bucket]) => ({ report: { ...well, cluster, store: { bucket } } }));
+  const { isShared } = judgeClusters(clusters, undefined, Date.parse(at));
+  const fails = (cluster: string, code: string) =>
+    isShared!({ cluster, problem: { id: 'backup-fails', facts: { failure: { of: 'full', code, message: 'No' } } } });
+  expect([fails('a', 'STORE_DENIED'), fails('c', 'STORE_DENIED'), fails('a', 'ETCD_DENIED')]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});

@@ -2,6 +2,7 @@ import {
   currentEtcd,
   describeEtcd,
   ETCD_PROBLEMS,
+  groupOf,
   judgeHealth,
   judgeServices,
   SERVICE_PROBLEMS,
@@ -20,6 +21,7 @@ import {
   type Bus,
   type FleetLine,
   type Notice,
+  type ProblemGroup,
   type RunningServices,
 } from '@etcd-ops/bus';
 
@@ -27,6 +29,8 @@ import {
 export interface Finding {
   cluster?: string | undefined;
   problem: HealthProblem;
+  /** It is absent where there is only one cluster. */
+  group?: ProblemGroup | undefined;
   /** The services cannot decrypt the backups, so the advice names the key. */
   lacksKey?: boolean | undefined;
   /** A standby has found it, which may reach fewer members than other daemons do. */
@@ -42,6 +46,8 @@ export interface Observation {
   isCurrent: boolean;
   /** The number of clusters that were judged. */
   clusters: number;
+  /** Returns whether the cause of such a problem, like a store, is also that of other clusters. */
+  isShared?: (finding: Finding) => boolean;
 }
 
 type ClusterFacts = HealthFacts & { report: FleetLine };
@@ -119,7 +125,10 @@ export function judgeClusters(
   for (const facts of clusters) {
     const { cluster, repository } = facts.report;
     const problems = judgeHealth(facts, { nowMs });
-    findings.push(...problems.map((problem) => ({ cluster, problem, lacksKey: repository?.lacksKey })));
+    for (const problem of problems) {
+      const group = clusters.length > 1 ? groupOf(problem, facts.report) : undefined;
+      findings.push({ cluster, problem, group, lacksKey: repository?.lacksKey });
+    }
     known.set(cluster, knownOf(facts, problems, nowMs));
   }
   const isCurrent =
@@ -127,7 +136,23 @@ export function judgeClusters(
     services?.['uploader'] !== false &&
     [...known.values()].every(({ tasks }) => tasks) &&
     !findings.some(({ problem }) => NOT_CURRENT.has(problem.id));
-  return { findings, wouldShow: showing(known, areServicesKnown), isCurrent, clusters: known.size };
+  return {
+    findings,
+    wouldShow: showing(known, areServicesKnown),
+    isCurrent,
+    clusters: known.size,
+    isShared: sharing(clusters),
+  };
+}
+
+function sharing(clusters: readonly ClusterFacts[]): (finding: Finding) => boolean {
+  return ({ cluster, problem }) => {
+    const own = groupOf(problem, clusters.find(({ report }) => report.cluster === cluster)?.report);
+    return (
+      own.isOneCause &&
+      clusters.some(({ report }) => report.cluster !== cluster && groupOf(problem, report).key === own.key)
+    );
+  };
 }
 
 type Known = Record<'members' | 'tasks' | 'repository', boolean>;

@@ -1,6 +1,6 @@
-import { describeProblem } from '@etcd-ops/actions/health';
+import { describeClusters, describeProblem } from '@etcd-ops/actions/health';
 import type { Notice, NotifiedEvent } from '@etcd-ops/bus';
-import { formatTime } from '@etcd-ops/texts';
+import { formatTime, type Language } from '@etcd-ops/texts';
 import { TEXT_LENGTH_MAX, wordsOfProblem, type Wording } from '../notify/wording.ts';
 import { extentOf, OUTAGE_IDS } from './causes.ts';
 import type { Sighting } from './sightings.ts';
@@ -8,13 +8,16 @@ import type { Sighting } from './sightings.ts';
 type Kind = NotifiedEvent['what'];
 
 const MESSAGE_LENGTH_MAX = 1_000;
+/** The names leave room for the advice in the 2,048 bytes that WeCom takes. */
+const NAMES_LENGTH_MAX = 600;
 const SEVERITIES = { critical: { en: 'CRITICAL', zh: '严重' }, warning: { en: 'WARNING', zh: '警告' } };
 
-export function noticeOf({ key, cluster, problem, firstMs }: Sighting, wording: Wording): Notice {
+export function noticeOf({ key, cluster, group, problem, firstMs }: Sighting, wording: Wording): Notice {
   const { id, severity, message, command, manual } = describeProblem(problem, { ...wording, cluster });
   return {
     key,
     ...(cluster === undefined ? {} : { cluster }),
+    ...(group && { group }),
     id,
     // Even an unknown quorum stops the capture, and this one message stands for that critical problem, too.
     severity: OUTAGE_IDS.includes(id) ? 'critical' : severity,
@@ -27,18 +30,31 @@ export function noticeOf({ key, cluster, problem, firstMs }: Sighting, wording: 
   };
 }
 
-export function eventOfBegin(notice: Notice, sighting: Sighting, what: Kind, wording: Wording): NotifiedEvent {
+/** Returns one message for the notices of a group. `sighting` is that of the first, which stands for all. */
+export function eventOfBegin(
+  notices: readonly Notice[],
+  sighting: Sighting,
+  what: Kind,
+  wording: Wording,
+): NotifiedEvent {
   const { problem, lacksKey = wording.lacksKey } = sighting;
-  const { cluster, beganAt, severity } = notice;
-  const [name, since] = [cluster ?? 'etcd-ops', formatTime(beganAt)];
+  const { language } = wording;
+  const { cluster, severity } = notices[0]!;
+  const { name, example, beganAt } = summarize(notices, language);
+  const since = formatTime(beganAt);
   const { en, zh } = SEVERITIES[severity];
-  const head = { en: `${en} ${name}, since ${since}: `, zh: `【${zh}】${name}，始于 ${since}：` }[wording.language];
-  const text = head + wordsOfProblem(problem, cluster, { ...wording, lacksKey });
-  return eventOf(notice, { what, at: beganAt, text }, 'open');
+  const head = { en: `${en} ${name}, since ${since}: `, zh: `【${zh}】${name}，始于 ${since}：` }[language];
+  const text = head + example + wordsOfProblem(problem, cluster, { ...wording, lacksKey });
+  return eventOf(notices[0]!, { what, at: beganAt, text }, 'open');
 }
 
-export function eventOfEnd(notice: Notice, what: Kind, { language }: Wording): NotifiedEvent {
-  const { cluster: name = 'etcd-ops', beganAt, endedAt: at = beganAt } = notice;
+export function eventOfEnd(notices: readonly Notice[], what: Kind, { language }: Wording): NotifiedEvent {
+  const notice = notices[0]!;
+  const { name, beganAt } = summarize(notices, language);
+  const at = notices
+    .map(({ endedAt = beganAt }) => endedAt)
+    .toSorted()
+    .at(-1)!;
   const [from, to] = [formatTime(beganAt), formatTime(at)];
   const message = notice.message || { en: 'Keys were deleted.', zh: '有 key 被删除。' }[language];
   const text = {
@@ -48,8 +64,17 @@ export function eventOfEnd(notice: Notice, what: Kind, { language }: Wording): N
   return eventOf({ ...notice, message }, { what, at, text }, 'ended');
 }
 
+function summarize(notices: readonly Notice[], language: Language): { name: string; example: string; beganAt: string } {
+  const { cluster = 'etcd-ops', group } = notices[0]!;
+  const beganAt = notices.map((notice) => notice.beganAt).toSorted()[0]!;
+  const clusters = notices.flatMap((notice) => notice.cluster ?? []);
+  if (new Set(clusters).size <= 1) return { name: cluster, example: '', beganAt };
+  const name = describeClusters(clusters, { store: group?.store, language, lengthMax: NAMES_LENGTH_MAX });
+  return { name, example: { en: `For example, in ${cluster}: `, zh: `以 ${cluster} 为例：` }[language], beganAt };
+}
+
 function eventOf(
-  { key, cluster, id, severity, message, command, manual, beganAt }: Notice,
+  { key, cluster, group, id, severity, message, command, manual, beganAt }: Notice,
   { what, at, text }: Pick<NotifiedEvent, 'what' | 'at' | 'text'>,
   state: 'open' | 'ended',
 ): NotifiedEvent {
@@ -59,6 +84,6 @@ function eventOf(
     at,
     ...(cluster === undefined ? {} : { cluster }),
     text: text.slice(0, TEXT_LENGTH_MAX),
-    problem: { id, command, manual, key, state, severity, message },
+    problem: { id, command, manual, key, ...(group && { group: group.key }), state, severity, message },
   };
 }

@@ -6,6 +6,8 @@
  * 2. Problems are grouped by their *cause*, and each must last for its *hold*, so that restarts send nothing (causes.ts, sightings.ts).
  * 3. A cause that has lasted gets a *notice* in the *ledger*. The announcer claims the notice, sends it, and records each channel that took
  *    it. The end goes the same way, and then the notice is removed.
+ * 4. The notices of several clusters may form a *group*, as those of one store do. They begin together. A program gets an event for each,
+ *    and a chat gets one message (alert-groups.ts).
  *
  * Only a process that is *on duty* sends. In a fleet that is the scheduler with the lease, and the ledger is in NATS. Among daemons it is
  * the one that backs up, or else every standby, and the ledger is in the repository (daemon-monitor.ts in the package daemon).
@@ -94,7 +96,9 @@ export class ProblemMonitor {
 
   /** Returns whether the event of a failed task is left out. A list `on` that names `failure` gets them all. */
   covers(finding: Finding): boolean {
-    return this.#options.settings?.on === undefined && !this.#isBlind && this.#announcer?.covers(finding) === true;
+    if (this.#options.settings?.on !== undefined || this.#isBlind || this.#announcer === undefined) return false;
+    // The failure stands until the task succeeds, so it is sent with its group.
+    return this.#announcer.covers(finding) || this.#latest.isShared?.(finding) === true;
   }
 
   noteEvent(finding: Finding, channels: readonly string[]): void {

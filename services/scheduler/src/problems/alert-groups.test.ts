@@ -1,0 +1,98 @@
+import { groupOf, type HealthProblem } from '@etcd-ops/actions/health';
+import type { NotifiedEvent } from '@etcd-ops/bus';
+import { expect, test } from 'vitest';
+import { Announcer } from './announcer.ts';
+import { Ledger } from './ledger.ts';
+import type { Finding } from './observation.ts';
+
+const STEP_MS = 5_000;
+
+function findingOf(cluster: string, problem: HealthProblem, bucket = 's3://eu'): Finding {
+  return { cluster, problem, group: groupOf(problem, { store: { bucket } }) };
+}
+
+function failing(cluster: string, { of = 'delta', bucket = 's3://eu' } = {}): Finding {
+  const failure = { of, code: 'STORE_UNREACHABLE', message: `Writing to ${cluster} failed` };
+  return findingOf(cluster, { id: of === 'delta' ? 'backup-fails' : 'task-fails', facts: { failure } }, bucket);
+}
+
+const region = (count: number): Finding[] => Array.from({ length: count }, (_, index) => failing(`c${index}`));
+
+/** A scheduler with a chat and a program as its receivers. */
+function startScheduler() {
+  const received: Record<string, NotifiedEvent[]> = { chat: [], program: [] };
+  let nowMs = Date.parse('2026-11-20T06:00:00Z');
+  const sender = {
+    channels: Object.keys(received),
+    findChats: () => Promise.resolve(['chat']),
+    isReady: () => true,
+    offer: (calls: ReadonlyMap<string, NotifiedEvent[]>) => {
+      for (const [channel, events] of calls) received[channel]!.push(...events);
+      return Promise.resolve([...calls.keys()]);
+    },
+  };
+  const ledger = new Ledger({});
+  const clock = { now: () => nowMs, sleep: () => Promise.resolve() };
+  const start = () => new Announcer({ ledger, sender, what: 'failure', wording: { language: 'en' }, clock });
+  let announcer = start();
+  return {
+    ledger,
+    program: received['program']!,
+    chat: () => received['chat']!.map(({ text }) => text.split(/ \(|,/)[0]),
+    restart: () => void (announcer = start()),
+    show: async (seconds: number, findings: Finding[]): Promise<void> => {
+      for (const endMs = nowMs + seconds * 1_000; nowMs < endMs; nowMs += STEP_MS) {
+        announcer.note({ findings, wouldShow: () => true, isCurrent: false, clusters: 1_000 });
+        await announcer.step('duty', new AbortController().signal);
+      }
+    },
+  };
+}
+
+test.each([30, 250])(
+  'a store of %i clusters is one alert in a chat, and a program gets each cluster',
+  async (count) => {
+    const { show, restart, chat, program, ledger } = startScheduler();
+    for (const share of [0.1, 0.5]) await show(25, region(count * share));
+    await show(100, region(count));
+    restart();
+    for (const share of [1, 0.5, 0.1, 0]) await show(70, region(count * share));
+    expect(chat()).toEqual(['CRITICAL', 'ENDED'].map((word) => `${word} ${count} clusters with the store s3://eu`));
+    expect(program.map(({ problem }) => `${problem!.key} ${problem!.state}`).toSorted()).toEqual(
+      region(count)
+        .flatMap(({ cluster }) => [`${cluster}/storing open`, `${cluster}/storing ended`])
+        .toSorted(),
+    );
+    expect(new Set(program.map(({ problem }) => problem!.group))).toEqual(new Set(['store/s3://eu']));
+    expect(ledger.notices.size).toBe(0);
+  },
+);
+
+test('clusters that join or leave an alert are collected, but another store does not wait', async () => {
+  const { show, chat, program } = startScheduler();
+  const other = failing('far', { bucket: 's3://us' });
+  await show(70, region(2));
+  for (const count of [3, 5]) await show(70, [...region(count), other]);
+  expect(chat()).toEqual(['CRITICAL 2 clusters with the store s3://eu', 'CRITICAL far']);
+  expect(program).toHaveLength(6);
+  await show(100, [...region(5), other]);
+  await show(310, [...region(1), other]);
+  expect(chat().slice(2)).toEqual(['CRITICAL 3', 'ENDED 4'].map((start) => `${start} clusters with the store s3://eu`));
+});
+
+test('a warning does not hold back a critical problem of its store', async () => {
+  const { show, chat } = startScheduler();
+  await show(190, [failing('idle', { of: 'gc' })]);
+  await show(65, [failing('idle', { of: 'gc' }), failing('busy')]);
+  expect(chat()).toEqual(['WARNING idle', 'CRITICAL busy']);
+});
+
+test('problems that only read alike share a message, but each must last by itself', async () => {
+  const { show, chat } = startScheduler();
+  const dead = (...names: string[]) => names.map((name) => findingOf(name, { id: 'etcd-unreachable', facts: {} }));
+  await show(20, dead('a', 'b'));
+  await show(15, dead('a', 'b', 'restarting'));
+  await show(60, dead('a', 'b'));
+  await show(30, dead('a', 'b', 'prod'));
+  expect(chat()).toEqual(['CRITICAL 2 clusters', 'CRITICAL prod']);
+});
