@@ -53,18 +53,28 @@ export function describeProblems(
   });
 }
 
-/** Returns the verdict, and a paragraph for each problem. Its command has a line of its own, so that it can be copied. */
+/** Returns the verdict, and a paragraph for each problem. */
 export function renderProblems(
   name: string,
   problems: readonly DescribedProblem[],
+  options: { nowMs: number; language: Language },
+): string {
+  const paragraphs = problems.map((problem) => renderProblem(problem, options));
+  return [TEXTS[options.language].verdict(name, problems.length), ...paragraphs].join('\n\n');
+}
+
+/** The command has a line of its own, so that it can be copied. */
+export function renderProblem(
+  { severity, since, message, advice, command, manual }: DescribedProblem,
   { nowMs, language }: { nowMs: number; language: Language },
 ): string {
   const texts = TEXTS[language];
-  const paragraphs = problems.map(({ severity, since, message, advice, command, manual }) => {
-    const head = texts.head(texts.severities[severity], ageOf(since, nowMs, language), message);
-    return [head, `  ${advice}`, `    ${shellLine(command)}`, `  ${texts.manual(manual)}`].join('\n');
-  });
-  return [texts.verdict(name, problems.length), ...paragraphs].join('\n\n');
+  const head = texts.head(severityWord(severity, language), ageOf(since, nowMs, language), message);
+  return [head, `  ${advice}`, `    ${shellLine(command)}`, `  ${texts.manual(manual)}`].join('\n');
+}
+
+export function severityWord(severity: DescribedProblem['severity'], language: Language): string {
+  return TEXTS[language].severities[severity];
 }
 
 function ageOf(since: string | undefined, nowMs: number, language: Language): string {

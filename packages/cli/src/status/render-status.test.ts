@@ -1,6 +1,6 @@
-import { judgeServices, type HealthProblem } from '@etcd-ops/actions/health';
+import { groupOf, judgeServices, type HealthProblem } from '@etcd-ops/actions/health';
 import type { FleetLine } from '@etcd-ops/bus';
-import type { Language } from '@etcd-ops/texts';
+import { displayWidth, type Language } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import { expect, test } from 'vitest';
 import { describeProblems } from '../output/render-problems.ts';
@@ -134,6 +134,44 @@ test('in a fleet, the clusters with problems come first, and each other one take
     'b: 1 problem',
     'a: all is well; restorable until 2026-11-20 11:59:59Z (1 s ago), revision 2,000',
   ]);
+});
+
+function fleetOf(size: number, problemsOf: (index: number) => HealthProblem[], language: Language = 'en') {
+  return Array.from({ length: size }, (_, index): ShownCluster => {
+    const [cluster, problems] = [`c${index}`, problemsOf(index)];
+    const groups = problems.map((problem) => groupOf(problem, { store: { bucket: 's3://eu' } }));
+    return { ...shown({ cluster, problems: describeProblems(problems, cluster, language) }), groups };
+  });
+}
+
+function failing(code: string, index: number): HealthProblem[] {
+  return [{ id: 'backup-fails', facts: { failure: { of: 'full', code, message: `The full of c${index} failed` } } }];
+}
+
+test.each([30, 1_000])('%i clusters take one screen, however many of them have problems', (size) => {
+  for (const language of ['en', 'zh'] as const) {
+    for (const troubled of [0, 1, 5, size]) {
+      const fleet = fleetOf(
+        size,
+        (index) => (index >= size - troubled ? failing('OBJECT_DAMAGED', index) : []),
+        language,
+      );
+      const text = render(fleet, { language });
+      const rows = text.split('\n').map((line) => Math.ceil(displayWidth(line) / 80) || 1);
+      expect(rows.reduce((sum, count) => sum + count)).toBeLessThan(24);
+      const hidden = /(?:Not shown:|另有) (\d+)/.exec(text)?.[1] ?? 0;
+      expect(new Set(text.match(/\bc\d+/g)).size + Number(hidden)).toBe(troubled);
+    }
+  }
+});
+
+test('a store is shown once with its clusters, and --verbose still has each cluster', () => {
+  const fleet = fleetOf(30, (index) => (index < 3 ? failing('STORE_UNREACHABLE', index) : []));
+  const text = render([...fleet, shown({ cluster: 'unseen' }, { ...REPORT, capture: { at: iso(1), watching: true } })]);
+  expect(text).toMatch(/^3 clusters with the store s3:\/\/eu \(c0, c1, c2\), for example c0:\nCRITICAL/);
+  expect(text.match(/CRITICAL/g)).toHaveLength(1);
+  expect(text).toContain('3 of 31 clusters have problems.\nFor 1 without a problem, the state of etcd');
+  expect(render(fleet, { verbose: true }).match(/^c\d+:/gm)).toHaveLength(30);
 });
 
 test('a named cluster of a fleet is shown alone, and a wrong name is not taken for one', () => {

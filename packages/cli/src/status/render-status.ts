@@ -9,16 +9,20 @@ import {
   type DescribedProblem,
   type HealthFacts,
 } from '@etcd-ops/actions/health';
+import type { ProblemGroup } from '@etcd-ops/bus';
 import { displayWidth, type Language } from '@etcd-ops/texts';
 import { renderProblems } from '../output/render-problems.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import { DetailRows, type Row } from './detail-rows.ts';
+import { clustersOf, fitsScreen, groupByCause, renderFleet, type Screen } from './render-fleet.ts';
 import { STATUS_TEXTS, type StatusTexts } from './status-texts.ts';
 
 export interface ShownCluster {
   status: ClusterStatus;
   /** What its problems were judged from. */
   facts: HealthFacts;
+  /** The group of each of its problems. */
+  groups?: readonly ProblemGroup[];
   /** Takes the place of a name that is only the default. */
   title?: string | undefined;
 }
@@ -29,11 +33,17 @@ export interface RenderOptions {
   verbose: boolean;
   /** The cluster that the user has named. */
   named?: string | undefined;
+  /** It is absent when the output is no terminal. */
+  screen?: Screen | undefined;
 }
 
+const DEFAULT_SCREEN: Screen = { rows: 24, columns: 80 };
+/** So few clusters are shown one by one on any screen. */
+const FEW_CLUSTERS = 3;
+
 /**
- * Renders the verdict and the problems, the most urgent first, and then what can be restored. Among several clusters, one without a
- * problem takes one line, and those beside a named one are only counted.
+ * Renders the verdict and the problems, the most urgent first, and then what can be restored. The clusters beside a named one
+ * are only counted. Those that share a problem, or exceed the screen, are shown by cause.
  * @param ofServices The problems of the daemon or fleet as a whole.
  */
 export function renderStatus(
@@ -52,28 +62,55 @@ export function renderStatus(
     const others = clusters.length === 1 ? [] : [texts.notShown(troubled.length, clusters.length - 1)];
     return [renderCluster(only, problems, options), ...others, ...hint].join('\n\n');
   }
+  const { screen = DEFAULT_SCREEN, named } = options;
+  const wrongName = named === undefined || clusters.length === 0 ? '' : texts.notAmong(named);
+  // Without their services, clusters are not called free of problems.
+  const isUnjudged = ofServices.length > 0 && clusters.every(({ facts }) => facts.report === undefined);
+  const verdict = isUnjudged ? '' : texts.fleetVerdict(troubled.length, clusters.length);
+  const whole = joinParts([
+    wrongName,
+    ofServices.length === 0 ? '' : renderProblems(texts.services, ofServices, options),
+    verdict,
+    ...renderEach(clusters, ofServices.length > 0, options),
+    ...hint,
+  ]);
+  const fits = clusters.length <= FEW_CLUSTERS || fitsScreen(whole, screen);
+  if (options.verbose) return joinParts([whole, fits ? '' : verdict]);
+  const causes = groupByCause([
+    ...ofServices.map((problem) => ({ problem })),
+    ...troubled.flatMap(({ status: { cluster, problems }, groups }) =>
+      problems.map((problem, index) => ({ cluster, problem, group: groups?.[index] })),
+    ),
+  ]);
+  if (fits && causes.every((cause) => clustersOf(cause).length <= 1)) return whole;
+  const { length: unconfirmed } = clusters.filter(
+    (one) => one.status.problems.length === 0 && verdictOf(one, options) !== texts.allWell(one.status.cluster),
+  );
+  const summary = joinParts([wrongName, verdict, unconfirmed === 0 ? '' : texts.unconfirmed(unconfirmed)], '\n');
+  return renderFleet(causes, summary, { ...options, screen });
+}
+
+/** The clusters with problems come first. Without `verbose`, each other one takes a line. */
+function renderEach(clusters: readonly ShownCluster[], lacksServices: boolean, options: RenderOptions): string[] {
   const isCritical = ({ status }: ShownCluster): number => Number(status.problems[0]?.severity === 'critical');
-  const fine = clusters.filter(({ status }) => status.problems.length === 0);
+  const { fine = [], troubled = [] } = Object.groupBy(clusters, ({ status }) =>
+    status.problems.length === 0 ? 'fine' : 'troubled',
+  );
   const fineLines = fine.map((cluster) => {
-    const { restorable } = summarize(cluster, options);
-    const isUnreported = ofServices.length > 0 && cluster.facts.report === undefined;
-    return texts.oneLine(isUnreported ? cluster.status.cluster : verdictOf(cluster, options), restorable[1]);
+    const isUnreported = lacksServices && cluster.facts.report === undefined;
+    const verdict = isUnreported ? cluster.status.cluster : verdictOf(cluster, options);
+    return STATUS_TEXTS[options.language].oneLine(verdict, summarize(cluster, options).restorable[1]);
   });
   return [
-    options.named === undefined || clusters.length === 0 ? '' : texts.notAmong(options.named),
-    ...(ofServices.length === 0 ? [] : [renderProblems(texts.services, ofServices, options)]),
-    // Without their services, clusters are not called free of problems.
-    ofServices.length > 0 && clusters.every(({ facts }) => facts.report === undefined)
-      ? ''
-      : texts.fleetVerdict(troubled.length, clusters.length),
     ...troubled
       .toSorted((left, right) => isCritical(right) - isCritical(left))
       .map((cluster) => renderCluster(cluster, cluster.status.problems, options)),
     ...(options.verbose ? fine.map((cluster) => renderCluster(cluster, [], options)) : [fineLines.join('\n')]),
-    ...hint,
-  ]
-    .filter((part) => part !== '')
-    .join('\n\n');
+  ];
+}
+
+function joinParts(parts: readonly string[], gap = '\n\n'): string {
+  return parts.filter((part) => part !== '').join(gap);
 }
 
 function bySeverity(problems: readonly DescribedProblem[]): DescribedProblem[] {

@@ -10,6 +10,7 @@
 import {
   askMembers,
   describeMembers,
+  groupOf,
   judgeHealth,
   judgeServices,
   type HealthFacts,
@@ -105,7 +106,9 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   else if (answer !== undefined || isEmpty || clusters.length > 0) {
     const named = options.clusterName === DEFAULT_CLUSTER ? undefined : options.clusterName;
     const verbose = options.verbose === true;
-    emitText(renderStatus(status.problems, clusters, { nowMs: Date.now(), language, verbose, named }));
+    const { rows, columns } = process.stdout;
+    const screen = rows > 0 && columns > 0 ? { rows, columns } : undefined;
+    emitText(renderStatus(status.problems, clusters, { nowMs: Date.now(), language, verbose, named, screen }));
   }
   if (asked instanceof EtcdOpsError && absence?.isFailure === true) {
     const daemon = isFleet ? undefined : await readConnectionFile(stateDir);
@@ -172,7 +175,8 @@ async function storedCluster(reading: RepositoryReading, seat: Seat): Promise<Sh
   const problems = describeProblems(judged, isGuess ? undefined : name, language, keyOf(reading, seat));
   const etcd = members === undefined || members.facts.failure !== undefined ? {} : { etcd: describeMembers(members) };
   const status = { cluster: name, problems, last: {}, failures: [], ...reading.status, ...etcd };
-  return { status, facts, title: isGuess ? describeStore({ ...options }) : undefined };
+  const groups = judged.map((problem) => groupOf(problem));
+  return { status, facts, groups, title: isGuess ? describeStore({ ...options }) : undefined };
 }
 
 async function reportedCluster(
@@ -193,13 +197,14 @@ async function reportedCluster(
   const { backups, pins } = reading ?? {};
   const nowMs = Date.now();
   const facts = { report: seat.isEmpty ? undefined : reportOf(reported, answer, pins), members, backups };
+  const judged = judgeHealth(facts, { nowMs });
   const status = {
     ...describeCluster(reported, nowMs, reading?.status ?? {}),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
-    problems: describeProblems(judgeHealth(facts, { nowMs }), name, seat.language, keyOf(reading, seat)),
+    problems: describeProblems(judged, name, seat.language, keyOf(reading, seat)),
   };
-  return { status, facts };
+  return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
 }
 
 function keyOf(reading: RepositoryReading | undefined, { options, stateDir }: Seat): { lacksKey: boolean } {

@@ -32,6 +32,12 @@ const EN = {
   notShown: (troubled: number, others: number) =>
     `Not shown: ${formatNumberOf(others, 'other cluster')}, ${troubled === 0 ? 'none' : formatCount(troubled)} with problems.`,
   notAmong: (cluster: string) => `No cluster here is called ${cluster}, so all are shown.`,
+  forExample: (clusters: string, example: string) => `${clusters}, for example ${example}:`,
+  moreCauses: (count: number, critical: number) =>
+    `Not shown: ${formatNumberOf(count, 'more problem')}, ${critical === 0 ? 'none' : formatCount(critical)} critical.`,
+  unconfirmed: (count: number) =>
+    `For ${formatCount(count)} without a problem, the state of etcd or of the newest changes is unknown.`,
+  moreOfFleet: 'Add --cluster-name NAME for one cluster, or --verbose for all.',
   moreWithVerbose: 'Add --verbose for the capture, the tasks and the store.',
   rows: {
     restorable: 'restorable',
@@ -146,6 +152,10 @@ const ZH: StatusTexts = {
   oneLine: (verdict, restorable) => `${verdict}；可恢复：${restorable}`,
   notShown: (troubled, others) => `未显示其他 ${formatCount(others)} 个集群，其中 ${formatCount(troubled)} 个有问题。`,
   notAmong: (cluster) => `此处没有名为 ${cluster} 的集群，因此显示全部集群。`,
+  forExample: (clusters, example) => `${clusters}，以 ${example} 为例：`,
+  moreCauses: (count, critical) => `另有 ${formatCount(count)} 个问题未显示，其中 ${formatCount(critical)} 个为严重。`,
+  unconfirmed: (count) => `没有问题的集群中，有 ${formatCount(count)} 个的 etcd 或最新变更的状态未知。`,
+  moreOfFleet: '加上 --cluster-name NAME 可查看单个集群，加上 --verbose 可查看全部。',
   moreWithVerbose: '加上 --verbose 可查看捕获、任务与存储的详情。',
   rows: {
     restorable: '可恢复',

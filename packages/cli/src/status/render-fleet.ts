@@ -1,0 +1,92 @@
+import { describeClusters, PROBLEM_IDS, type DescribedProblem } from '@etcd-ops/actions/health';
+import type { ProblemGroup } from '@etcd-ops/bus';
+import { COLON, displayWidth, wrap, type Language } from '@etcd-ops/texts';
+import { renderProblem, severityWord } from '../output/render-problems.ts';
+import { STATUS_TEXTS } from './status-texts.ts';
+
+export interface Screen {
+  rows: number;
+  columns: number;
+}
+
+/** A problem of a cluster, or without one, of the services. */
+export interface FleetProblem {
+  cluster?: string;
+  problem: DescribedProblem;
+  group?: ProblemGroup | undefined;
+}
+
+interface FleetOptions {
+  nowMs: number;
+  language: Language;
+  screen: Screen;
+}
+
+/** Returns whether a text leaves a row for the prompt. */
+export function fitsScreen(text: string, { rows, columns }: Screen): boolean {
+  return text.split('\n').reduce((sum, line) => sum + Math.max(1, Math.ceil(displayWidth(line) / columns)), 0) < rows;
+}
+
+/** Returns the problems by their group. The most urgent group comes first, and begins with its most urgent and oldest problem. */
+export function groupByCause(problems: readonly FleetProblem[]): FleetProblem[][] {
+  const ids: readonly string[] = PROBLEM_IDS;
+  const sorted = problems.toSorted(
+    ({ cluster: leftCluster, problem: left }, { cluster: rightCluster, problem: right }) =>
+      Number(right.severity === 'critical') - Number(left.severity === 'critical') ||
+      Number(rightCluster === undefined) - Number(leftCluster === undefined) ||
+      ids.indexOf(left.id) - ids.indexOf(right.id) ||
+      Date.parse(left.since ?? '') - Date.parse(right.since ?? ''),
+  );
+  return [...Map.groupBy(sorted, (one) => one.group?.key ?? one).values()];
+}
+
+export function clustersOf(cause: readonly FleetProblem[]): string[] {
+  return [...new Set(cause.flatMap(({ cluster }) => cluster ?? []))];
+}
+
+/**
+ * Renders a fleet on one screen. The most urgent cause always has its advice and its command. The others have theirs while there is room,
+ * then take a line each, and are at last only counted. The verdict comes last, so that it stays on any screen.
+ */
+export function renderFleet(causes: readonly FleetProblem[][], verdict: string, options: FleetOptions): string {
+  const texts = STATUS_TEXTS[options.language];
+  const candidates = causes.slice(0, options.screen.rows);
+  const paragraphs = candidates.map((cause) => causeInFull(cause, options));
+  const lines = candidates.map((cause) => causeInOneLine(cause, options));
+  const layOut = (inFull: number, shown: number): string => {
+    const rest = causes.slice(shown);
+    const critical = rest.filter(([first]) => first!.problem.severity === 'critical').length;
+    const brief = [
+      ...lines.slice(inFull, shown),
+      ...(rest.length === 0 ? [] : [texts.moreCauses(rest.length, critical)]),
+    ];
+    return [...paragraphs.slice(0, inFull), brief.join('\n'), `${verdict}\n${texts.moreOfFleet}`.trimStart()]
+      .filter((part) => part !== '')
+      .join('\n\n');
+  };
+  let [inFull, shown] = [candidates.length, candidates.length];
+  while (shown > 1 && !fitsScreen(layOut(inFull, shown), options.screen)) {
+    if (inFull > 1) inFull--;
+    else shown--;
+  }
+  return layOut(inFull, shown);
+}
+
+function causeInFull(cause: readonly FleetProblem[], options: FleetOptions): string {
+  const { language, screen } = options;
+  const texts = STATUS_TEXTS[language];
+  const { cluster = texts.services, problem, group } = cause[0]!;
+  const clusters = clustersOf(cause);
+  const all = describeClusters(clusters, { store: group?.store, language, lengthMax: 2 * screen.columns });
+  const title = clusters.length > 1 ? texts.forExample(all, cluster) : cluster + COLON[language];
+  return [...wrap(title, screen.columns), renderProblem(problem, options)].join('\n');
+}
+
+function causeInOneLine(cause: readonly FleetProblem[], { language, screen }: FleetOptions): string {
+  const { cluster = STATUS_TEXTS[language].services, problem } = cause[0]!;
+  const clusters = clustersOf(cause);
+  const name = clusters.length > 1 ? describeClusters(clusters, { language, lengthMax: screen.columns / 6 }) : cluster;
+  const head = `${severityWord(problem.severity, language)} ${name}${COLON[language]}`;
+  const [start, ...rest] = wrap(problem.message, screen.columns - displayWidth(head) - '...'.length);
+  return `${head}${start}${rest.length === 0 ? '' : '...'}`;
+}
