@@ -31,7 +31,7 @@ export {
 export { clusterState } from './cluster-state.ts';
 export { UNSTORED_MS } from './health-limits.ts';
 export { describeClusters, groupOf } from './group-problems.ts';
-export { locateStore, withStoreOutages } from './store-outages.ts';
+export { locateStore, serverOf, withStoreOutages } from './store-outages.ts';
 export { describeEtcd } from './describe-etcd.ts';
 export {
   describedProblemSchema,

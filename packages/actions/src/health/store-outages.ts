@@ -18,12 +18,16 @@ export function locateStore(spec: StoreSpec): StoreLocation {
   return { bucket: placeOfObject(whole, '').replace(/\/$/, ''), ...(server && { server }) };
 }
 
+/** Returns the same text for clusters whose stores fail together. */
+export function serverOf({ store }: Pick<FleetLine, 'store'>): string {
+  return store?.server ?? store?.bucket ?? '';
+}
+
 /**
  * Adds to each report the outage that any cluster has met at its store, because a task that still waits has no failure of its own. A
  * backup that was stored there afterwards disproves the outage.
  */
 export function withStoreOutages(reports: readonly FleetLine[]): FleetLine[] {
-  const serverOf = ({ store }: FleetLine) => store?.server ?? store?.bucket;
   const outages = new Map([...Map.groupBy(reports, serverOf)].map(([server, all]) => [server, findOutage(all)]));
   return reports.map((report) => {
     const { code, at } = outages.get(serverOf(report)) ?? {};

@@ -36,3 +36,21 @@ test('a repository with a problem that can be repaired is read each minute', asy
   expect(await list(1.9)).toEqual([count, ['damaged']]);
   expect(await list(2)).toEqual([Number(count) + 1, ['damaged']]);
 });
+
+test('a store that hangs holds back only its own repositories', async () => {
+  const asked: string[] = [];
+  const sound = Promise.withResolvers<void>();
+  const readings = new RepositoryReadings((cluster) => {
+    asked.push(cluster);
+    if (cluster === 'sound') sound.resolve();
+    return new Promise(() => undefined);
+  }, new AbortController().signal);
+  const last: object = { full: { at: AT, ok: true } };
+  const buckets = Object.entries({ a: 's3://eu', b: 's3://eu', sound: 's3://us' });
+  await readings.addTo(
+    buckets.map(([cluster, bucket]) => ({ cluster, last, store: { bucket } }) as FleetLine),
+    0,
+  );
+  await sound.promise;
+  expect(asked).toEqual(['a', 'sound']);
+});

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { RepositoryReading } from '@etcd-ops/actions/health';
+import { serverOf, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { FleetLine } from '@etcd-ops/bus';
 
 /** Only a reading shows what others do to a store. It costs a listing and a request for each full. */
@@ -9,6 +9,9 @@ const PERIOD_MS_EACH = 3_600;
 /** A repaired problem must soon leave the list. A gap is never repaired, so it does not count. */
 const TROUBLED_PERIOD_MS = 60_000;
 const PAUSE_MS = 250;
+/** A reading that takes longer goes on beside those of other stores. */
+const SLOW_MS = 2_000;
+const READINGS_MAX = 32;
 /** A slow store must not hold the list of all clusters back. The next list has its answer. */
 const WAIT_MS = 500;
 /** The tasks after which a repository may have other problems. */
@@ -29,13 +32,14 @@ interface Known {
   reading?: RepositoryReading | undefined;
 }
 
-/** Keeps the problems of each repository. It reads one at a time, and only while somebody asks for the list of clusters. */
+/** Keeps the problems of each repository. It reads one at a time of each store, and only while somebody asks for the list of clusters. */
 export class RepositoryReadings {
   readonly #read: ReadRepository;
   readonly #signal: AbortSignal;
   readonly #known = new Map<string, Known>();
-  /** The clusters that wait for a reading, with their marks. */
-  #due = new Map<string, string>();
+  /** The clusters that wait for a reading, with their marks and stores. */
+  #due = new Map<string, { mark: string; store: string }>();
+  readonly #busyStores = new Set<string>();
   #isReading = false;
 
   constructor(read: ReadRepository, signal: AbortSignal) {
@@ -53,8 +57,8 @@ export class RepositoryReadings {
     const readAt = (cluster: string): string => this.#known.get(cluster)?.reading?.at ?? '';
     this.#due = new Map(
       stored
-        .map((line) => [line.cluster, this.#markOf(line, nowMs, periodMs)] as const)
-        .filter(([cluster, mark]) => this.#known.get(cluster)?.mark !== mark)
+        .map((line) => [line.cluster, { mark: this.#markOf(line, nowMs, periodMs), store: serverOf(line) }] as const)
+        .filter(([cluster, { mark }]) => this.#known.get(cluster)?.mark !== mark)
         .toSorted(([left], [right]) => Number(readAt(left) > readAt(right)) - Number(readAt(left) < readAt(right))),
     );
     if (!this.#isReading && this.#due.size > 0) {
@@ -83,15 +87,23 @@ export class RepositoryReadings {
 
   async #readDue(): Promise<void> {
     this.#isReading = true;
-    for (let [next] = this.#due; next !== undefined && !this.#signal.aborted; [next] = this.#due) {
-      const [cluster, mark] = next;
-      this.#due.delete(cluster);
-      const isRecent = this.#known.get(cluster)?.mark.split('/')[0] === mark.split('/')[0];
-      const known: Known = { ...this.#known.get(cluster), mark };
-      this.#known.set(cluster, known);
-      known.reading = await this.#read(cluster, isRecent ? known.reading : undefined);
+    while (!this.#signal.aborted && this.#busyStores.size < READINGS_MAX) {
+      const next = [...this.#due].find(([, { store }]) => !this.#busyStores.has(store));
+      if (next === undefined) break;
+      await Promise.race([this.#readOne(...next), delay(SLOW_MS, undefined, { ref: false })]);
       if (this.#due.size > 0) await delay(PAUSE_MS, undefined, { ref: false });
     }
     this.#isReading = false;
+  }
+
+  async #readOne(cluster: string, { mark, store }: { mark: string; store: string }): Promise<void> {
+    this.#due.delete(cluster);
+    const isRecent = this.#known.get(cluster)?.mark.split('/')[0] === mark.split('/')[0];
+    const known: Known = { ...this.#known.get(cluster), mark };
+    this.#known.set(cluster, known);
+    this.#busyStores.add(store);
+    known.reading = await this.#read(cluster, isRecent ? known.reading : undefined);
+    this.#busyStores.delete(store);
+    if (!this.#isReading) void this.#readDue();
   }
 }
