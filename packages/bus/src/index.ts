@@ -2,6 +2,7 @@ export { Bus, connectBus, withoutCredentials, type BusOptions } from './connecti
 export { type Stored } from './documents.ts';
 export {
   attemptKey,
+  cancellationKey,
   AUDIT_STREAM,
   bucketStream,
   clusterKey,
@@ -41,6 +42,7 @@ export {
 export {
   deletionWatches,
   attempts,
+  cancellations,
   clusterSpecs,
   consoleUsers,
   endedSessions,
@@ -238,6 +240,10 @@ export { ensureReader, readBatch } from './tasks/durable-reader.ts';
 export { hasQueuedTask, queuedTask } from './tasks/queued-task.ts';
 export { hostRestoreRequest, poolsWithoutRestorer, type HostRestore } from './tasks/host-restore.ts';
 export { isPoolServed } from './tasks/served-pools.ts';
+export { WAIT_REASONS, type WaitReason } from './messages/waiting-for.ts';
+export { WAIT_RECORD_MS } from './tasks/await-slot.ts';
+export { isCancelledJob } from './tasks/cancel-watch.ts';
+export { TaskSlots, type Obstacle, type SlotOptions, type TaskSize } from './tasks/task-slots.ts';
 export { growingPause, runTasks, type RunTasksOptions } from './tasks/run-tasks.ts';
 export { type TaskEvent } from './tasks/task-events.ts';
 export type { TaskContext, TaskOutcome } from './tasks/task-handler.ts';

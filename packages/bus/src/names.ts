@@ -189,6 +189,10 @@ export function attemptKey(task: TaskAddress): string {
   return `attempt.${task.kind}.${clusterToken(task.cluster)}${laneOf(task)}`;
 }
 
+export function cancellationKey({ kind, id }: { kind: string; id: string }): string {
+  return `cancel.${kind}.${clusterToken(id)}`;
+}
+
 export function jobKey(id: string): string {
   return clusterToken(id);
 }

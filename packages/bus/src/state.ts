@@ -1,6 +1,7 @@
 import type { Bus } from './connection.ts';
 import { Documents } from './documents.ts';
 import { attemptSchema, type Attempt } from './messages/attempt.ts';
+import { cancellationSchema, type Cancellation } from './messages/cancellation.ts';
 import { clusterSpecSchema, type ClusterSpec } from './messages/cluster-spec.ts';
 import { consoleUserSchema, type ConsoleUser } from './messages/console-user.ts';
 import { deletionWatchSchema, type DeletionWatch } from './messages/deletion-alarm.ts';
@@ -63,6 +64,11 @@ export function senderLeases(bus: Bus): Documents<SenderLease> {
 /** Failed attempts; keys by `attemptKey`. */
 export function attempts(bus: Bus): Documents<Attempt> {
   return new Documents<Attempt>(bus, STATE_BUCKET, attemptSchema);
+}
+
+/** Jobs that are to be cancelled; keys by `cancellationKey`. */
+export function cancellations(bus: Bus): Documents<Cancellation> {
+  return new Documents<Cancellation>(bus, STATE_BUCKET, cancellationSchema);
 }
 
 /** Requests made over the API; keys by `jobKey`. */

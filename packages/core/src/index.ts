@@ -122,7 +122,12 @@ export {
   type RetryFailure,
   type RetryOptions,
 } from './base/retry.ts';
-export { STORE_OPERATIONS, type RequestName, type StoreMeter } from './storage/common/store-meter.ts';
+export {
+  STORE_OPERATIONS,
+  type RequestName,
+  type OpenStoreOptions,
+  type StoreMeter,
+} from './storage/common/store-meter.ts';
 export { STORE_PROVIDERS, type StoreProvider } from './storage/providers/providers.ts';
 export { folderView } from './storage/common/folder-view.ts';
 export { listFolders } from './storage/common/list-folders.ts';
@@ -360,7 +365,6 @@ export { plainDatabase, type PlainDatabase } from './operations/inspect/plain-da
 export { asHex, asText, keyBytes, keyText } from './base/key-text.ts';
 export { type KeyChange } from './operations/moments/changes.ts';
 export { keyMatcher } from './operations/moments/key-matcher.ts';
-export { Semaphore } from './storage/common/semaphore.ts';
 export {
   compareMoments,
   compareStates,

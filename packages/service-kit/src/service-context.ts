@@ -7,6 +7,7 @@ import { EtcdConnections } from './etcd-connections.ts';
 import { SecretFiles } from './secrets/secret-files.ts';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
+import { StoreBreakers } from './store-breakers.ts';
 import { StoreConnections } from './store-connections.ts';
 import { whenAborted } from './when-aborted.ts';
 
@@ -23,6 +24,7 @@ export interface ServiceContext extends AsyncDisposable {
   readonly openStore: (spec: ClusterSpec['store']) => Promise<ObjectStore>;
   /** Counts the successes of this process on a store of `openStore`. The spec is no key, because its Secrets are resolved first. */
   readonly successesOf: (store: ObjectStore) => number;
+  readonly breakers: StoreBreakers;
   /** The Secrets of Kubernetes that specs refer to. `etcd` and `openStore` read theirs by themselves. */
   readonly secrets: SecretFiles;
   /** Data that must survive the process. */
@@ -81,6 +83,11 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
   const refreshing = secrets.run(() => clusters.all(), stop.signal);
   const etcd = new EtcdConnections({ logger, locate: (path) => secrets.resolve(path) });
   const stores = new StoreConnections({ metrics, clock });
+  const breakers = new StoreBreakers({
+    openStore: async (spec) => await stores.open(await withLocalCredentials(spec, secrets)),
+    logger,
+    clock,
+  });
   const unsubscribe = clusters.subscribe((change) => {
     if (change.kind === 'removed') etcd.forget(change.spec.name);
   });
@@ -93,7 +100,9 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
     clock,
     clusters,
     etcd,
-    openStore: async (spec) => await stores.open(await withLocalCredentials(spec, secrets)),
+    openStore: async (spec) =>
+      await stores.open(await withLocalCredentials(spec, secrets), () => breakers.find(spec)?.noteRequest()),
+    breakers,
     successesOf: (store) => stores.successesOf(store),
     secrets,
     stateDir: options.stateDir,
@@ -102,6 +111,7 @@ export async function createServiceContext(options: ServiceContextOptions): Prom
       stopMeasuring();
       unsubscribe();
       stop.abort();
+      breakers[Symbol.dispose]();
       await following;
       await etcd.close();
       await stores.close();

@@ -1,5 +1,12 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { openStore, STORE_OPERATIONS, STORE_PROVIDERS, type ObjectStore, type StoreMeter } from '@etcd-ops/core';
+import {
+  openStore,
+  STORE_OPERATIONS,
+  STORE_PROVIDERS,
+  type ObjectStore,
+  type OpenStoreOptions,
+  type StoreMeter,
+} from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
 import type { Metrics } from './metrics.ts';
 
@@ -15,11 +22,12 @@ export class StoreConnections {
     this.#meterOf = createStoreMeters(metrics);
   }
 
-  async open(spec: ClusterSpec['store']): Promise<ObjectStore> {
+  /** The `onRequest` of the first call for a spec stays in use. */
+  async open(spec: ClusterSpec['store'], onRequest?: OpenStoreOptions['onRequest']): Promise<ObjectStore> {
     const name = JSON.stringify(spec);
     let store = this.#stores.get(name);
     if (store === undefined) {
-      store = this.#connect(spec);
+      store = this.#connect(spec, onRequest);
       this.#stores.set(name, store);
       // A store that could not be opened may work later, when credentials or mounts arrive.
       store.catch(() => this.#stores.delete(name));
@@ -38,14 +46,14 @@ export class StoreConnections {
     for (const store of stores) if (store.status === 'fulfilled') await store.value.close?.();
   }
 
-  async #connect(spec: ClusterSpec['store']): Promise<ObjectStore> {
+  async #connect(spec: ClusterSpec['store'], onRequest: OpenStoreOptions['onRequest']): Promise<ObjectStore> {
     const successes = { count: 0 };
     const meter = this.#meterOf(spec.provider);
     const operated: StoreMeter['operated'] = (operation, outcome, facts) => {
       if (outcome === 'ok') successes.count++;
       meter.operated(operation, outcome, facts);
     };
-    const store = await openStore(spec, { meter: { ...meter, operated }, clock: this.#clock });
+    const store = await openStore(spec, { meter: { ...meter, operated }, onRequest, clock: this.#clock });
     this.#successes.set(store, successes);
     return store;
   }

@@ -2,21 +2,29 @@ import {
   clusterOfTask,
   runTasks,
   taskSubject,
+  WAIT_REASONS,
   type Bus,
   type RunTasksOptions,
   type Task,
   type TaskEvent,
+  type WaitReason,
 } from '@etcd-ops/bus';
 import { ERROR_CODES } from '@etcd-ops/core';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import type { ServiceContext } from './service-context.ts';
 import type { Service, ServiceHealth } from './service.ts';
+import { capacityOf } from './task-capacity.ts';
+import { TaskStores } from './task-stores.ts';
 
 export interface TaskServiceOptions<K extends Task['kind']> extends Omit<
   RunTasksOptions<K>,
-  'signal' | 'onEvent' | 'now'
+  'signal' | 'onEvent' | 'now' | 'concurrencyMax'
 > {
+  /** The limit that the user has set, if any. */
+  concurrencyMax: number | undefined;
+  /** False for a process that ends with its task: an outage of the store then fails the task. */
+  waitsForStores?: boolean;
   /** Name of the service in its logs. */
   name: string;
   context: ServiceContext;
@@ -24,7 +32,7 @@ export interface TaskServiceOptions<K extends Task['kind']> extends Omit<
   bus?: Bus;
 }
 
-const RESULTS = ['done', 'unchanged', 'already-done', 'failed', 'dead', 'released'] as const;
+const RESULTS = ['done', 'unchanged', 'already-done', 'failed', 'dead', 'released', 'cancelled'] as const;
 type Result = (typeof RESULTS)[number];
 /** All kinds, because several services of one process share the metrics. */
 const KINDS = ['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'restore', 'copy'] as const;
@@ -35,7 +43,7 @@ export function createTaskMetrics(metrics: Metrics) {
   return {
     total: metrics.counter({
       name: 'tasks_total',
-      help: 'Tasks by result: failed ones are retried, dead ones were given up, released ones were returned by a stopping worker.',
+      help: 'Tasks by result: failed ones are retried, dead ones were given up, released ones were returned to the queue without using an attempt.',
       labels: { kind: KINDS, result: RESULTS, cluster: 'cluster' },
       // Only the kinds that this process handles.
       zeros: 'expected',
@@ -50,6 +58,11 @@ export function createTaskMetrics(metrics: Metrics) {
       help: 'Failed attempts, by failure code (docs/operations/failures.md).',
       labels: { code: FAILURE_CODES },
     }),
+    waiting: metrics.gauge({
+      name: 'tasks_waiting',
+      help: 'Tasks that this process has received and cannot start, by what they wait for.',
+      labels: { kind: KINDS, reason: WAIT_REASONS },
+    }),
     running: metrics.gauge({
       name: 'tasks_running',
       help: 'Tasks running in this process.',
@@ -60,7 +73,9 @@ export function createTaskMetrics(metrics: Metrics) {
 
 /** A service that processes tasks of one kind, with the log lines, metrics and health that all such services have. */
 export function createTaskService<K extends Task['kind']>(options: TaskServiceOptions<K>): Service {
-  const { name, context, bus = context.bus, ...taskOptions } = options;
+  const { name, context, bus = context.bus, waitsForStores = true, ...taskOptions } = options;
+  const capacity = capacityOf(options.kind, options.concurrencyMax);
+  const stores = new TaskStores(context);
   const logger = context.logger.child({ service: name });
   const watch = new TaskWatch(logger, context.metrics, taskOptions.kind);
   let state: 'not started' | 'running' | 'stopped' = 'not started';
@@ -71,6 +86,11 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
       try {
         await runTasks(bus, {
           ...taskOptions,
+          ...capacity,
+          hasSeveral: (what) => stores.hasSeveral(what, options.kind),
+          storeOf: (task) => stores.nameOf(task),
+          obstacleOf: (task) => (waitsForStores ? stores.outageOf(task) : undefined) ?? options.obstacleOf?.(task),
+          confirmOutage: async (task, error) => waitsForStores && (await stores.confirmOutage(task, error)),
           signal,
           now: () => context.clock.now(),
           onEvent: (event) => watch.note(event),
@@ -82,7 +102,7 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
     health(): ServiceHealth {
       const { connected } = bus;
       const detail = connected
-        ? `${state}, ${watch.running} of ${taskOptions.concurrencyMax} slots in use`
+        ? `${state}, ${watch.running} of ${capacity.concurrencyMax} slots in use`
         : 'NATS is away';
       return { live: state !== 'stopped', ready: state === 'running' && connected, detail };
     },
@@ -93,6 +113,8 @@ export function createTaskService<K extends Task['kind']>(options: TaskServiceOp
 class TaskWatch {
   /** Subjects of running tasks. */
   readonly #running = new Set<string>();
+  /** Reasons of the waiting tasks. */
+  readonly #waiting = new Map<Task, WaitReason>();
   readonly #logger: Logger;
   readonly #kind: Task['kind'];
   readonly #metrics: ReturnType<typeof createTaskMetrics>;
@@ -102,6 +124,7 @@ class TaskWatch {
     this.#kind = kind;
     this.#metrics = createTaskMetrics(metrics);
     this.#metrics.total.expect({ kind });
+    this.#countWaiting();
   }
 
   get running(): number {
@@ -115,6 +138,19 @@ class TaskWatch {
 
   #tell(event: TaskEvent): void {
     switch (event.type) {
+      case 'waiting':
+        this.#waiting.set(event.task, event.reason);
+        this.#countWaiting();
+        this.#logger.info({ ...facts(event.task), reason: event.reason, detail: event.message }, 'Task waiting');
+        return;
+      case 'waited':
+        if (this.#waiting.delete(event.task)) this.#countWaiting();
+        return;
+      case 'cancelled':
+        this.#running.delete(taskSubject(event.task));
+        this.#count(event.task.cluster, 'cancelled');
+        this.#logger.info(facts(event.task), 'Task cancelled');
+        return;
       case 'started':
         this.#running.add(taskSubject(event.task));
         this.#logger.info({ ...facts(event.task), attempt: event.attempt }, 'Task started');
@@ -173,6 +209,13 @@ class TaskWatch {
       case 'tasks-unreadable':
         this.#logger.error({ error: event.error }, 'The task queue holds unreadable messages');
         return;
+    }
+  }
+
+  #countWaiting(): void {
+    const byReason = Map.groupBy(this.#waiting.values(), (reason) => reason);
+    for (const reason of WAIT_REASONS) {
+      this.#metrics.waiting.set({ kind: this.#kind, reason }, byReason.get(reason)?.length ?? 0);
     }
   }
 

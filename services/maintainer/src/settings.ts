@@ -1,13 +1,13 @@
-import { integerSetting } from '@etcd-ops/service-kit';
+import { concurrencySetting, integerSetting } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 
 /** Settings of this process; those of one cluster are in its spec. */
 export const maintainerSettings = z.object({
-  maintainerConcurrency: integerSetting({ min: 1, max: 64, default: 1 }).describe(
-    'Clusters defragmented at the same time; inside a cluster it is always one member.',
+  maintainerConcurrency: concurrencySetting(64).describe(
+    'Clusters defragmented at the same time, each one member after the other; default: one, and up to 4 if each takes over 30 s.',
   ),
-  maintainerWitnessConcurrency: integerSetting({ min: 1, max: 1_024, default: 64 }).describe(
-    'Clusters asked for witnesses at the same time; most of the time is spent waiting for compactions.',
+  maintainerWitnessConcurrency: concurrencySetting(1_024).describe(
+    'Clusters asked for witnesses at the same time, which mostly wait for compactions; default: up to 80.',
   ),
   maintainerReclaimPercentMin: integerSetting({ min: 0, max: 100, default: 20 }).describe(
     'A member is defragmented only if at least this share of its file would be freed.',

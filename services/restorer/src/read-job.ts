@@ -1,13 +1,18 @@
 import {
   attemptKey,
   attempts,
+  cancellationKey,
+  cancellations,
   findResult,
+  isCancelledJob,
   jobKey,
   jobs,
   lastDone,
   lastDoneKey,
   queuedTask,
   TASK_KINDS,
+  WAIT_RECORD_MS,
+  type Attempt,
   type Bus,
   type Job,
   type JobAnswer,
@@ -42,25 +47,42 @@ export async function readJob(
   if (ended !== undefined) return { ...base, ...known, ...ended };
 
   const address = { id, kind, cluster, pool: job.pool };
-  const [queued, attempt] = await Promise.all([queuedTask(bus, address), attempts(bus).get(attemptKey(address))]);
+  const [queued, attempt, cancellation] = await Promise.all([
+    queuedTask(bus, address),
+    attempts(bus).get(attemptKey(address)),
+    cancellations(bus).get(cancellationKey(address)),
+  ]);
   if (queued?.id !== id) {
     // It may have ended between the two reads.
     const late = await endOf(bus, job, kind, signal);
     return { ...base, ...known, ...(late ?? { state: 'unknown', attempts: 0 }) };
   }
-  const failed = attempt?.value.taskId === id ? attempt.value : undefined;
-  const failedAttempts = failed?.attempts ?? 0;
-  if (failedAttempts > 0) {
-    const failure = failed?.failure === undefined ? {} : { failure: failed.failure };
-    return { ...base, ...known, state: 'retrying', attempts: failedAttempts, ...failure };
-  }
-  if (progress !== undefined) return { ...base, ...known, state: 'running', attempts: 0 };
+  const pending = { ...base, ...known, ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }) };
+  const recorded =
+    attempt?.value.taskId === id ? recordedState(attempt.value, progress, context.clock.now()) : undefined;
+  if (recorded !== undefined) return { ...pending, ...recorded };
+  if (progress !== undefined) return { ...pending, state: 'running', attempts: 0 };
   const expired = await expiryOf(bus, job, context.clock.now());
-  return {
-    ...base,
-    ...(expired === undefined ? { state: 'waiting' } : { state: 'failed', failure: expired }),
-    attempts: 0,
-  };
+  if (expired !== undefined) return { ...base, state: 'failed', failure: expired, attempts: 0 };
+  return { ...pending, state: 'waiting', attempts: 0, waitingFor: waitingForWorker(acceptedAt) };
+}
+
+/** Returns the state of a job that waits in a worker, or has failed before. */
+function recordedState(
+  { attempts: count, failure, waitingFor, updatedAt }: Attempt,
+  progress: JobAnswer['progress'],
+  nowMs: number,
+): Pick<JobAnswer, 'state' | 'attempts' | 'failure' | 'waitingFor'> | undefined {
+  const state = { state: count > 0 ? 'retrying' : 'waiting', attempts: count, ...(failure && { failure }) } as const;
+  // A worker of 0.5 starts a task without changing its record.
+  const hasStarted = progress !== undefined && Date.parse(progress.at) > Date.parse(updatedAt);
+  if (waitingFor === undefined || hasStarted) return count > 0 ? state : undefined;
+  const isStale = nowMs - Date.parse(updatedAt) > 2 * WAIT_RECORD_MS;
+  return { ...state, waitingFor: isStale ? waitingForWorker(updatedAt) : waitingFor };
+}
+
+function waitingForWorker(since: string): NonNullable<JobAnswer['waitingFor']> {
+  return { reason: 'worker', message: 'No worker has reported on it yet.', since };
 }
 
 /** Whether a request with the id that its client chose is already queued or done. */
@@ -81,7 +103,7 @@ async function endOf(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal): 
   const line = await findResult(bus, wanted);
   if (line !== undefined) {
     const { ok, attempt, finishedAt, summary, failure } = line;
-    const base = { attempts: ok ? attempt - 1 : attempt, finishedAt, summary };
+    const base = { attempts: ok || isCancelledJob(line) ? attempt - 1 : attempt, finishedAt, summary };
     return { state: ok ? 'done' : 'failed', ...base, ...(failure === undefined ? {} : { failure }) };
   }
   // Tasks that changed nothing leave no line in the history.

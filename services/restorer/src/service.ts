@@ -14,6 +14,7 @@ import {
 import { EtcdOpsError, guardReserve, makeScratch, type ObjectStore, type Rehearsal } from '@etcd-ops/core';
 import {
   createTaskService,
+  estimateByLastFull,
   etcdOpsVersion,
   joinServices,
   packingOf,
@@ -21,6 +22,7 @@ import {
   type ServiceContext,
 } from '@etcd-ops/service-kit';
 import { createApi } from './api.ts';
+import { createCancelApi } from './cancel-job.ts';
 import { ClusterViews, type ClusterViewsOptions } from './console/cluster-views.ts';
 import { createConsoleApi, createLiveApi, createViewsApi } from './console/console-api.ts';
 import { LiveClusters } from './console/live-clusters.ts';
@@ -32,6 +34,7 @@ import { ProgressMemory } from './progress-memory.ts';
 import { createProofMetrics, type ProofMetrics } from './proof-metrics.ts';
 import { ReadSessions } from './reads/read-sessions.ts';
 import { createDeletedApi, createReadsApi, createRollbackApi, createUndeleteApi } from './reads/reads-api.ts';
+import { RestorePriority } from './restore-priority.ts';
 import { findUnreportedRestore, runRestoreTask, type RestoreSource } from './restore-task.ts';
 import type { RestorerSettings } from './settings.ts';
 import { assertStillExpected } from './start-deadline.ts';
@@ -65,11 +68,12 @@ const READ_CACHE_AGE_MS = 24 * 3_600_000;
 /** Answers requests over NATS, restores into directories below its roots, verifies repositories and merges deltas. */
 export function createRestorerService(context: ServiceContext, settings: RestorerSettings): Service {
   const metrics = createProofMetrics(context.metrics);
+  const priority = new RestorePriority(context.clock);
   // Separate loops, so that a restore never waits for a proof.
   const loops = joinServices('restorer', [
-    createRestoreLoop(context, settings),
-    createVerifyLoop(context, settings, metrics),
-    createMergeLoop(context, settings, metrics),
+    createRestoreLoop(context, settings, priority),
+    createVerifyLoop(context, settings, metrics, priority),
+    createMergeLoop(context, settings, metrics, priority),
   ]);
   return {
     name: 'restorer',
@@ -85,6 +89,13 @@ export function createRestorerService(context: ServiceContext, settings: Restore
         onError,
       });
       // Later subjects have services of their own: a NATS whose rights are of an older version refuses them, and that ends the whole service.
+      await using _cancel = await serveApi(context.ops, {
+        name: 'etcdops-cancel',
+        version: etcdOpsVersion(),
+        description: 'Cancels jobs',
+        endpoints: [createCancelApi(context, memory)],
+        onError,
+      });
       await using _reads =
         reads === undefined
           ? undefined
@@ -181,7 +192,7 @@ function viewsOptions(context: ServiceContext, settings: RestorerSettings): Clus
   };
 }
 
-function createRestoreLoop(context: ServiceContext, settings: RestorerSettings): Service {
+function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, priority: RestorePriority): Service {
   const servingSinceMs = context.clock.now();
   return createTaskService({
     name: 'restorer-tasks',
@@ -190,10 +201,12 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings):
     kind: 'restore',
     pool: settings.restorePool,
     concurrencyMax: settings.restoreConcurrencyMax,
+    measure: ({ cluster, dataDirs }) => estimateByLastFull(context.bus, cluster, dataDirs[0]!.dataDir),
     attemptsMax: settings.restoreAttemptsMax,
     ackWaitMs: settings.taskAckWaitMs,
     findUnreported: (task) => findUnreportedRestore(task, settings.restoreRoots),
     async handler(task, taskContext) {
+      using _running = priority.noteRestore();
       let store: ObjectStore | undefined;
       const openSource = async (): Promise<RestoreSource> => {
         assertStillExpected(task, { servingSinceMs, attempt: taskContext.attempt });
@@ -210,12 +223,19 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings):
   });
 }
 
-function createVerifyLoop(context: ServiceContext, settings: RestorerSettings, metrics: ProofMetrics): Service {
+function createVerifyLoop(
+  context: ServiceContext,
+  settings: RestorerSettings,
+  metrics: ProofMetrics,
+  priority: RestorePriority,
+): Service {
   return createTaskService({
     name: 'restorer-verify',
     context,
     kind: 'verify',
     concurrencyMax: settings.verifyConcurrencyMax,
+    obstacleOf: (task) => priority.obstacleOf(task),
+    measure: ({ cluster }) => estimateByLastFull(context.bus, cluster, settings.scratchDir ?? context.spoolDir),
     attemptsMax: settings.restoreAttemptsMax,
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
@@ -226,13 +246,20 @@ function createVerifyLoop(context: ServiceContext, settings: RestorerSettings, m
   });
 }
 
-function createMergeLoop(context: ServiceContext, settings: RestorerSettings, metrics: ProofMetrics): Service {
+function createMergeLoop(
+  context: ServiceContext,
+  settings: RestorerSettings,
+  metrics: ProofMetrics,
+  priority: RestorePriority,
+): Service {
   const failed = new FailedMerges(context.clock);
   return createTaskService({
     name: 'restorer-merge',
     context,
     kind: 'merge',
     concurrencyMax: settings.mergeConcurrencyMax,
+    obstacleOf: (task) => priority.obstacleOf(task),
+    measure: ({ cluster }) => estimateByLastFull(context.bus, cluster, settings.scratchDir ?? context.spoolDir),
     attemptsMax: settings.restoreAttemptsMax,
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {

@@ -1,8 +1,9 @@
-import { integerSetting, listSetting } from '@etcd-ops/service-kit';
+import { concurrencySetting, integerSetting, listSetting } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
-const AT_A_TIME = 'Restores, verifications (each may rebuild a chain in scratch space) and merges at the same time.';
+const AT_A_TIME =
+  'Restores, verifications (each may rebuild a chain in scratch space) and merges at the same time; default: see docs/operations/scheduling.md.';
 
 /** The restorer's own settings. */
 export const restorerSettings = z.object({
@@ -20,7 +21,7 @@ export const restorerSettings = z.object({
     .describe(
       'A program with arguments that prints such keys. It runs without a shell when a key is first needed, and again only after a failure.',
     ),
-  restoreConcurrencyMax: integerSetting({ min: 1, max: 64, default: 1 }).describe(AT_A_TIME),
+  restoreConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   restoreAttemptsMax: integerSetting({ min: 1, max: 100, default: 3 }).describe(
     'Attempts before a restore is given up.',
   ),
@@ -30,13 +31,13 @@ export const restorerSettings = z.object({
     .max(200)
     .default('any')
     .describe('Which requests this process accepts: `any` for those without a pool, else those that name this pool.'),
-  verifyConcurrencyMax: integerSetting({ min: 1, max: 64, default: 1 }).describe(AT_A_TIME),
-  mergeConcurrencyMax: integerSetting({ min: 1, max: 64, default: 1 }).describe(AT_A_TIME),
+  verifyConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
+  mergeConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   taskAckWaitMs: integerSetting({ min: 1_000, max: 600_000, default: 30_000 }).describe(
     'Time without a heartbeat after which a task goes to another restorer.',
   ),
-  readConcurrencyMax: integerSetting({ min: 0, max: 64, default: 2 }).describe(
-    'Moments opened at the same time for `get`, `history`, `diff` and `usage` over NATS; 0 refuses these requests.',
+  readConcurrencyMax: concurrencySetting(64, { min: 0 }).describe(
+    'Moments opened at the same time for `get`, `history`, `diff` and `usage` over NATS; 0 refuses these requests; default: up to 8, of which 3 are above 16 MiB.',
   ),
   readCacheBytesMax: integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 4_000_000_000 }).describe(
     'Size of the opened moments that are kept in the scratch directory for later reads, readable by this user alone.',

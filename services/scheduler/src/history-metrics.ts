@@ -1,4 +1,4 @@
-import type { TaskResult } from '@etcd-ops/bus';
+import { isCancelledJob, type TaskResult } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
 import { LOSSES, START_CAUSES, STORED_KINDS, VERIFY_VERDICTS, type SchedulerMetrics } from './metrics.ts';
 import { alarmsOf, chainProofs, edgeVerdict, lossOf, numberOf, startsOf } from './result-facts.ts';
@@ -8,7 +8,7 @@ import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
 export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void {
   const { cluster, summary } = result;
   const kind = DISPATCHED_KINDS.find((one) => one === result.kind);
-  if (kind === undefined) return;
+  if (kind === undefined || isCancelledJob(result)) return;
   const atSeconds = Date.parse(result.finishedAt) / 1_000;
   if (!result.ok) return metrics.failure.set({ cluster, kind }, atSeconds);
   metrics.success.set({ cluster, kind }, atSeconds);

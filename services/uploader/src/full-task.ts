@@ -21,7 +21,7 @@ import {
   type Packing,
 } from '@etcd-ops/core';
 import type { EtcdCluster } from '@etcd-ops/etcd-client';
-import { keepSpec, type Clock, type Logger } from '@etcd-ops/service-kit';
+import { keepSpec, orCancelled, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { findAnchor, type HistoryAnchor } from './anchor.ts';
 import { checkFull, checkFullAgain, forked, type CheckedFull } from './check-full.ts';
 import type { DeletionReview } from './deletions/deletion-review.ts';
@@ -67,9 +67,9 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
   const { spec, bus, store, logger } = options;
   // A cluster without deltas has no watcher.
   const isWatched = spec.snapshots.deltaPeriodMs > 0;
-  // L is determined before the read: everything captured by now must be in the file.
-  const anchor = await findAnchor(bus, store, spec.name, { isWatched });
   const { signal } = options.context;
+  // L is determined before the read: everything captured by now must be in the file.
+  const anchor = await orCancelled(findAnchor(bus, store, spec.name, { isWatched }), signal);
   const found = await findFullOfTask(task, { store, timeline: anchor?.timeline ?? 1, signal });
   if (found !== undefined) {
     logger.info(
@@ -127,7 +127,7 @@ async function takeFull(
     })) ?? spooled;
   progress({ phase: 'store', bytesDone: 0, bytesTotal: stored.bytes });
   // If a new timeline began meanwhile, it is unclear which one the file belongs to.
-  const now = await findAnchor(bus, store, cluster, { isWatched });
+  const now = await orCancelled(findAnchor(bus, store, cluster, { isWatched }), signal);
   if (anchor !== undefined && now?.timeline !== anchor.timeline) {
     throw forked(cluster, anchor, 'a new timeline began during the snapshot');
   }
@@ -169,7 +169,8 @@ async function takeFull(
   // An open file stays readable after the store has removed it.
   using proved = spec.proof.edge ? BoltFile.open(spooled.path) : undefined;
   await store.putFile(key, stored.path, { move: true, signal, onProgress });
-  await store.put(manifestKey(key), encodeManifest(manifest), { signal });
+  // This takes no signal, because a cancellation between the two objects would leave the first behind.
+  await store.put(manifestKey(key), encodeManifest(manifest));
   noteStored({ key, manifest, compared: checked.compared, loss, tookMs: clock.now() - startedMs }, options);
   if (options.isGuest !== true) await keepSpec(spec, { store, isStale: stale, clock, logger, signal });
   const edge = proved === undefined ? undefined : await proveEdgeOfFull({ key, manifest, file: proved }, options);

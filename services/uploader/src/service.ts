@@ -1,4 +1,4 @@
-import type { ClusterSpec } from '@etcd-ops/bus';
+import { streamFacts, type ClusterSpec } from '@etcd-ops/bus';
 import { followMajority } from '@etcd-ops/actions/health';
 import { EtcdOpsError } from '@etcd-ops/core';
 import {
@@ -13,6 +13,7 @@ import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.
 import { runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
 import { runFullTask, summaryOf } from './full-task.ts';
 import { pauseBehindFull } from './full-pause.ts';
+import { measureFull } from './measure-full.ts';
 import { createUploaderMetrics, type UploaderMetrics } from './metrics.ts';
 import { recallBackups } from './recall-backups.ts';
 import { drainRemovedClusters } from './removed-clusters.ts';
@@ -73,16 +74,18 @@ function createDeltaService(context: ServiceContext, settings: UploaderOptions, 
     context,
     kind: 'delta',
     concurrencyMax: settings.deltaConcurrencyMax,
+    waitsForStores: settings.isOnRequest !== true,
+    measure: async ({ cluster }) => ({ bytes: (await streamFacts(bus, cluster)).bytes }),
     attemptsMax: settings.taskAttemptsMax,
     backoffMs: settings.taskBackoffMs,
     ackWaitMs: settings.taskAckWaitMs,
-    async handler(task, { signal, lastDone, attempt }) {
+    async handler(task, { signal, lastDone, isRedelivered }) {
       const spec = specOf(context, task.cluster);
       const options = await prepare(spec, signal);
       const { store, packing } = options;
       const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
       const outcome = await runDeltaTask(task, { ...options, review });
-      const alarms = await review.alarms({ isRepeated: attempt > 1 });
+      const alarms = await review.alarms({ isRepeated: isRedelivered });
       // Such a configuration may be for one stale full only; a full knows, and stores it if it is not.
       const isForOne = spec.snapshots.allowStale === true;
       const kept = isForOne ? {} : await keepSpec(spec, { store, lastDone, clock, logger, signal });
@@ -109,6 +112,8 @@ function createFullService(
     context,
     kind: 'full',
     concurrencyMax: settings.fullConcurrencyMax,
+    waitsForStores: settings.isOnRequest !== true,
+    measure: async ({ cluster }) => await measureFull(specOf(context, cluster), context),
     attemptsMax: settings.taskAttemptsMax,
     backoffMs: (attempt, { code }) => pauseBehindFull(attempt, code, settings),
     ackWaitMs: settings.taskAckWaitMs,
@@ -142,7 +147,7 @@ function createFullService(
         clock,
       };
       const outcome = await runFullTask(task, { ...options, isGuest: settings.isGuest, context: taskContext });
-      const alarms = (await review?.alarms({ isRepeated: taskContext.attempt > 1 })) ?? [];
+      const alarms = (await review?.alarms({ isRepeated: taskContext.isRedelivered })) ?? [];
       const summary = { ...outcome.summary, ...known };
       return { ...outcome, summary: alarms.length === 0 ? summary : { ...summary, alarms } };
     },

@@ -1,18 +1,19 @@
-import { integerSetting } from '@etcd-ops/service-kit';
+import { concurrencySetting, integerSetting } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 
 const MIB = 1024 * 1024;
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
-const AT_A_TIME = 'Clusters whose deltas are written, and fulls taken, at the same time.';
+const AT_A_TIME =
+  'Clusters whose deltas are written, and fulls taken, at the same time; default: see docs/operations/scheduling.md.';
 
 /** Settings specific to the uploader. */
 export const uploaderSettings = z.object({
   deltaObjectBytesMax: integerSetting({ min: 1, max: 1024 * MIB, default: 16 * MIB }).describe(
     'A delta object is closed before it grows above this; it is built in memory and stored with one conditional put.',
   ),
-  deltaConcurrencyMax: integerSetting({ min: 1, max: 256, default: 4 }).describe(AT_A_TIME),
-  fullConcurrencyMax: integerSetting({ min: 1, max: 64, default: 1 }).describe(AT_A_TIME),
+  deltaConcurrencyMax: concurrencySetting(256).describe(AT_A_TIME),
+  fullConcurrencyMax: concurrencySetting(64).describe(AT_A_TIME),
   spoolBytesMax: integerSetting({ min: MIB, max: Number.MAX_SAFE_INTEGER, default: 64 * 1024 * MIB }).describe(
     'Bytes that one full snapshot may take in the spool directory.',
   ),

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { failureSchema } from './failure.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
+import { waitingForSchema } from './waiting-for.ts';
 
 /** Failed attempts at a task so far. The queue's own delivery count decreases when a server is killed. */
 export const attemptSchema = z.object({
@@ -8,9 +9,10 @@ export const attemptSchema = z.object({
   taskId: nameSchema,
   /** Attempts that failed, or whose worker vanished. */
   attempts: z.number().int().min(0),
-  /** Deliveries that a stopping worker handed back. They do not count as attempts. */
+  /** Deliveries that only waited, or that a stopping worker handed back. They do not count as attempts. */
   released: z.number().int().min(0),
   failure: failureSchema.exactOptional(),
+  waitingFor: waitingForSchema.exactOptional(),
   updatedAt: isoTimeSchema,
 });
 export type Attempt = z.infer<typeof attemptSchema>;

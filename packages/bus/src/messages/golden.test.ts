@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { z } from 'zod';
 import { attemptSchema } from './attempt.ts';
+import { cancellationSchema } from './cancellation.ts';
 import { clusterSpecSchema } from './cluster-spec.ts';
 import { consoleActionSchema } from './console-action.ts';
 import { consoleUserSchema } from './console-user.ts';
@@ -49,6 +50,7 @@ const AHEAD = golden('messages-ahead.json');
 
 const SCHEMAS: Record<string, z.ZodType> = {
   attempt: attemptSchema,
+  cancellation: cancellationSchema,
   'cluster-spec': clusterSpecSchema,
   'console-action': consoleActionSchema,
   'console-user': consoleUserSchema,

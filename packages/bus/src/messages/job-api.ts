@@ -2,8 +2,9 @@ import { z } from 'zod';
 import { failureSchema } from './failure.ts';
 import { progressSchema } from './progress.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
+import { waitingForSchema } from './waiting-for.ts';
 
-/** `etcdops.job`: returns the state of a request by the id from its answer. */
+/** `etcdops.job` returns the state of a request by the id from its answer, and `etcdops.cancel` cancels it first. */
 export const jobRequestSchema = z.strictObject({ id: nameSchema });
 export type JobRequest = z.infer<typeof jobRequestSchema>;
 
@@ -19,6 +20,9 @@ export const jobAnswerSchema = z.object({
   state: z.enum(['waiting', 'running', 'retrying', 'done', 'failed', 'unknown']),
   /** Failed attempts so far. */
   attempts: z.number().int().min(0),
+  waitingFor: waitingForSchema.exactOptional(),
+  /** Set until the worker has ended a cancelled job. Its state is then `failed`, with the code CANCELLED. */
+  cancelRequestedAt: isoTimeSchema.exactOptional(),
   /** The latest progress report. */
   progress: progressSchema.exactOptional(),
   finishedAt: isoTimeSchema.exactOptional(),

@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import { attemptSchema } from './attempt.ts';
+import { cancellationSchema } from './cancellation.ts';
 import { clusterSpecSchema } from './cluster-spec.ts';
 import { consoleActionSchema } from './console-action.ts';
 import { consoleUserSchema } from './console-user.ts';
@@ -49,6 +50,7 @@ export const MESSAGES: readonly MessageDescription[] = [
   { title: '`etcdops.verify`, answer', schema: verifyAnswerSchema },
   { title: '`etcdops.job`, request', schema: jobRequestSchema },
   { title: '`etcdops.job`, answer', schema: jobAnswerSchema },
+  { title: '`etcdops.cancel`, request', schema: jobRequestSchema },
   { title: '`etcdops.list`, request', schema: listRequestSchema },
   { title: '`etcdops.list`, answer', schema: listAnswerSchema },
   { title: '`etcdops.plan`, request', schema: planRequestSchema },
@@ -89,6 +91,7 @@ export const MESSAGES: readonly MessageDescription[] = [
   { title: 'Last done, `last.<kind>.<cluster>` in `etcdops_state`', schema: lastDoneSchema },
   { title: 'Mirror, `mirror.<cluster>.<name>` in `etcdops_state`', schema: mirrorReportSchema },
   { title: 'Attempt, `attempt.<kind>.<cluster>` in `etcdops_state`', schema: attemptSchema },
+  { title: 'Cancellation, `cancel.<kind>.<id>` in `etcdops_state`', schema: cancellationSchema },
   { title: 'Job, `<id>` in `etcdops_jobs`', schema: jobSchema },
   { title: 'User of the console, in `etcdops_users`', schema: consoleUserSchema },
   { title: 'Ended session of the console, in `etcdops_ended`', schema: endedSessionSchema },

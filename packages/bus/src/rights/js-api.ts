@@ -68,6 +68,11 @@ export function worksOff(kind: TaskKind): string[] {
   ];
 }
 
+/** Permission to record and remove the cancellations of jobs of a kind. */
+export function cancels(kind: TaskKind): string {
+  return writesBucket(STATE_BUCKET, `cancel.${kind}`);
+}
+
 /** Permission to queue tasks of a kind for the default pool. */
 export function asksFor(kind: TaskKind): string {
   return taskFilter(kind, ANY_POOL);

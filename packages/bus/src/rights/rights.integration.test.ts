@@ -59,6 +59,7 @@ const ACTS: Readonly<Record<string, readonly string[]>> = {
   'pub etcdops.restore': ['operator-ops', 'gateway'],
   'pub etcdops.snapshot': ['operator-ops', 'gateway'],
   'pub etcdops.verify': ['operator-ops', 'gateway'],
+  'pub etcdops.cancel': ['operator-ops', 'gateway'],
   'pub etcdops.pin': ['operator-ops', 'gateway'],
   // The only way from the console to a running cluster: the user `gateway` has none.
   'pub etcdops.undelete': ['operator-ops', 'gateway-writer'],

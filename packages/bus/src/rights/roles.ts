@@ -13,6 +13,7 @@ import {
 } from '../names.ts';
 import {
   asksFor,
+  cancels,
   keepsOffSharedStreams,
   LOOKS_AT_STREAMS,
   LOOKS_FOR_SERVICES,
@@ -55,7 +56,7 @@ const ASKS = ['list', 'status', 'plan', 'job', 'fleet', 'settings'].map(apiSubje
 /** Requests for keys and values, which are secrets. Each page has a subject of its own. */
 const READS = ['get', 'history', 'diff', 'usage', 'deleted', 'page.>', 'view', 'view.>'].map(apiSubject);
 /** Orders that write neither to a cluster nor over existing data. */
-const BACKUP_ORDERS = ['restore', 'snapshot', 'verify', 'pin'].map(apiSubject);
+const BACKUP_ORDERS = ['restore', 'snapshot', 'verify', 'cancel', 'pin'].map(apiSubject);
 /** Requests that restorers carry out in a running cluster, with a credential that may write to it. */
 const LIVE_ORDERS = ['undelete', 'rollback', 'live'].map(apiSubject);
 const ORDERS = [...BACKUP_ORDERS, ...LIVE_ORDERS];
@@ -120,6 +121,7 @@ export const ROLES: readonly Role[] = [
       writesBucket(STATE_BUCKET, 'position'),
       ...worksOff('full'),
       ...worksOff('delta'),
+      ...(['full', 'delta'] as const).map(cancels),
     ],
     publishDeny: [...keepsOffSharedStreams(['full', 'delta']), ...REMOVES_FIXED_STREAMS],
     subscribe: [own('uploader')],
@@ -138,6 +140,7 @@ export const ROLES: readonly Role[] = [
       ...readsBucket(OWNERS_BUCKET),
       ...readsBucket(STATE_BUCKET),
       ...(['full', 'delta', 'verify'] as const).map(asksFor),
+      ...(['full', 'delta', 'verify'] as const).map(cancels),
       ...worksOff('verify'),
       ...worksOff('merge'),
     ],
@@ -183,6 +186,7 @@ export const ROLES: readonly Role[] = [
       ...readsBucket(STATE_BUCKET),
       ...readsBucket(JOBS_BUCKET),
       writesBucket(JOBS_BUCKET),
+      cancels('restore'),
       ...worksOffEveryPool('restore'),
     ],
     subscribe: [own('restorer-ops'), ...ASKS, ...READS, ...ORDERS, FINDS_SERVICES, PROGRESS],

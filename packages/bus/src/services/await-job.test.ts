@@ -23,6 +23,11 @@ test('a long job is awaited, also through short outages', async () => {
 
 test.each([
   ['has failed', { state: 'failed', failure: { code: 'NO_BACKUP', message: 'none' } }, 'NO_BACKUP'],
+  [
+    'waits long for its store',
+    { state: 'waiting', waitingFor: { reason: 'store' }, failure: { code: 'STORE_UNREACHABLE' } },
+    'STORE_UNREACHABLE',
+  ],
   ['is forgotten', { state: 'unknown' }, 'BUS_FAILED'],
   ['has lost its services', undefined, 'BUS_UNREACHABLE'],
 ])('a job that %s ends the wait', async (_, end, code) => {

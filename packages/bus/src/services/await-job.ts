@@ -14,6 +14,8 @@ import { callApi } from './call-api.ts';
 const PAUSE_MS = 500;
 /** Services that stay away for longer are not about to return. */
 const SILENT_MS_MAX = 120_000;
+/** A command does not wait out an outage of the store, although the job does. */
+const OUTAGE_MS_MAX = 120_000;
 
 export interface AwaitJobOptions {
   signal: AbortSignal;
@@ -34,6 +36,7 @@ export async function followJob(
   options: AwaitJobOptions,
   clock: Clock = steadyClock,
 ): Promise<Record<string, unknown>> {
+  let reachedMs = clock.now();
   for (let heardMs = clock.now(); ;) {
     const job = await ask().catch((error: unknown) => {
       if (isEtcdOpsError(error) && error.retriable && clock.now() - heardMs < SILENT_MS_MAX) return undefined;
@@ -42,16 +45,18 @@ export async function followJob(
     if (job !== undefined) heardMs = clock.now();
     if (job?.state === 'done') return job.summary ?? {};
     if (job?.state === 'failed' || job?.state === 'unknown') throw failureOf(job);
+    if (job?.waitingFor?.reason !== 'store') reachedMs = clock.now();
+    else if (clock.now() - reachedMs > OUTAGE_MS_MAX) throw failureOf(job, `still waits as job ${job.id}`);
     if (job?.progress !== undefined) options.onProgress?.(job.progress);
     await pause(PAUSE_MS, options.signal, clock);
   }
 }
 
-function failureOf({ kind, cluster, failure }: JobAnswer): EtcdOpsError {
+function failureOf({ kind, cluster, failure }: JobAnswer, outcome = 'failed'): EtcdOpsError {
   const code = failure !== undefined && Object.hasOwn(ERROR_CODES, failure.code) ? failure.code : 'BUS_FAILED';
   const reason = failure?.message ?? 'the services have no record of it any more';
   return EtcdOpsError.relayed(code as ErrorCode, {
-    message: `The ${kind} of ${cluster} failed: ${reason}`,
+    message: `The ${kind} of ${cluster} ${outcome}: ${reason}`,
     facts: failure?.facts ?? {},
   });
 }

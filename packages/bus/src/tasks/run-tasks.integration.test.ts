@@ -18,7 +18,7 @@ import {
   TASKS_STREAM,
 } from '../names.ts';
 import { pull } from '../pull-request.ts';
-import { lastDone } from '../state.ts';
+import { attempts, lastDone } from '../state.ts';
 import { connectImpatientlyTo, connectTo } from '../testing/connect-to.ts';
 import { ensureTopology } from '../topology.ts';
 import { dispatchTask } from './dispatch-task.ts';
@@ -354,6 +354,44 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     // Long before the failing task is due again.
     await eventually(() => count('done') === 2);
     expect(count('failed')).toBe(2);
+  });
+
+  test('tasks wait for their store without a slot or an attempt, also when their worker is replaced', async (context) => {
+    const { bus, work } = await setUp(context);
+    const failure = { code: 'STORE_UNREACHABLE', message: 'away' };
+    let isAway = false;
+    const first = work({
+      concurrencyMax: 1,
+      attemptsMax: 1,
+      obstacleOf: ({ cluster }) =>
+        isAway && cluster !== 'good' ? { reason: 'store', message: 'away', failure } : undefined,
+      confirmOutage: async () => (isAway = true),
+      async handler({ cluster }) {
+        if (cluster === 'good') return {};
+        throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'away' });
+      },
+    });
+    for (const cluster of ['a', 'b', 'good']) await dispatchTask(bus, gcTask(cluster));
+    const waiting = async () =>
+      (await attempts(bus).all('attempt.')).filter(({ value }) => value.waitingFor !== undefined);
+    await eventually(async () => first.count('done') === 1 && (await waiting()).length === 2);
+    expect((await waiting())[0]?.value).toMatchObject({ attempts: 0, failure, waitingFor: { reason: 'store' } });
+    await first.end();
+    const second = work({ attemptsMax: 1, handler: async () => ({}) });
+    await eventually(() => second.count('done') === 2);
+    expect(await attempts(bus).all('attempt.')).toEqual([]);
+  });
+
+  test('a task that waits in a busy worker moves to one that starts later', async (context) => {
+    const { bus, work } = await setUp(context);
+    const go = Promise.withResolvers<undefined>();
+    const busy = work({ concurrencyMax: 1, handler: () => go.promise });
+    for (const cluster of ['a', 'b']) await dispatchTask(bus, gcTask(cluster));
+    await eventually(() => busy.count('waiting') === 1);
+    const idle = work({ attemptsMax: 1, handler: async () => ({}) });
+    await eventually(() => idle.count('done') === 1);
+    expect(await history(bus)).toMatchObject([{ cluster: 'b', attempt: 1 }]);
+    go.resolve(undefined);
   });
 
   test('no more tasks run at the same time than configured', async (context) => {

@@ -1,20 +1,25 @@
 import { hostname } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import { steadyClock } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import type { Task } from '../messages/task.ts';
 import { ANY_POOL, TASKS_STREAM } from '../names.ts';
 import { pull } from '../pull-request.ts';
+import { endsWithin } from './ends-within.ts';
 import { ensureTaskConsumer } from './task-consumer.ts';
 import { TaskDelivery } from './task-delivery.ts';
 import type { TaskEvent } from './task-events.ts';
 import { TaskRunner, type AttemptsMax, type BackoffMs } from './task-runner.ts';
 import type { FindUnreported, TaskHandler } from './task-handler.ts';
+import { TaskIntake, type IntakeOptions } from './task-intake.ts';
+import type { TaskNeeds } from './task-needs.ts';
+import { TaskSlots, type SlotOptions } from './task-slots.ts';
 
-export interface RunTasksOptions<K extends Task['kind']> {
+export interface RunTasksOptions<K extends Task['kind']> extends SlotOptions, TaskNeeds<K> {
   kind: K;
-  /** Maximum number of concurrent tasks. */
-  concurrencyMax: number;
+  /** Default: `concurrencyMax` tasks, and a second. */
+  intake?: IntakeOptions;
   /** MUST be idempotent: the queue repeats tasks after crashes. */
   handler: TaskHandler<K>;
   /** Finds unreported results, for work that leaves a trace and cannot be done twice. */
@@ -40,6 +45,7 @@ export interface RunTasksOptions<K extends Task['kind']> {
 const ATTEMPTS_MAX = 5;
 const BACKOFF_MS = 1_000;
 const BACKOFF_MS_MAX = 60_000;
+const PATIENCE_MS = 1_000;
 const ACK_WAIT_MS = 30_000;
 const DRAIN_TIMEOUT_MS = 20_000;
 /** Time for aborted handlers to clean up. */
@@ -50,8 +56,12 @@ const TROUBLE_PAUSE_MS = 500;
 const POLL_PERIOD_MS = 60_000;
 
 /**
- * Processes tasks of one kind until the signal is aborted; then resolves. Each free slot pulls one message. No message therefore waits
- * behind a slow one, and a cluster whose task keeps failing does not delay others.
+ * Processes tasks of one kind until the signal is aborted; then resolves. A task passes these steps:
+ *
+ * 1. The worker pulls one task at a time, so that the queue deals them evenly to all instances. `task-intake.ts` sets the pace.
+ * 2. `task-slots.ts` decides whether it may run. If not, it waits without a slot (`await-slot.ts`), and the worker pulls those behind it.
+ *    The consumer's limit of unacknowledged messages bounds their number.
+ * 3. `task-runner.ts` runs the handler, and records the outcome.
  * @throws EtcdOpsError when the bus refuses the consumer or was closed
  */
 export async function runTasks<K extends Task['kind']>(bus: Bus, options: RunTasksOptions<K>): Promise<void> {
@@ -64,7 +74,9 @@ class TaskLoop<K extends Task['kind']> {
   readonly #signal: AbortSignal;
   readonly #abort = new AbortController();
   readonly #runner: TaskRunner<K>;
-  readonly #running = new Set<TaskDelivery>();
+  readonly #intake: TaskIntake;
+  /** The tasks that wait or run, with the promise of their end. */
+  readonly #received = new Map<TaskDelivery, Promise<void>>();
   readonly #onEvent: (event: TaskEvent) => void;
   #consumer: Promise<string> | undefined;
   /** State at the last check of the consumer: `disconnects` of the bus, and the time. */
@@ -76,6 +88,7 @@ class TaskLoop<K extends Task['kind']> {
     this.#signal = options.signal;
     this.#onEvent = options.onEvent ?? (() => {});
     const { backoffMs = BACKOFF_MS } = options;
+    this.#intake = new TaskIntake(options.intake ?? { tasks: options.concurrencyMax, patienceMs: PATIENCE_MS });
     this.#runner = new TaskRunner(bus, {
       kind: options.kind,
       handler: options.handler,
@@ -84,6 +97,9 @@ class TaskLoop<K extends Task['kind']> {
       backoffMs: typeof backoffMs === 'function' ? backoffMs : (attempt) => growingPause(attempt, backoffMs),
       ackWaitMs: options.ackWaitMs ?? ACK_WAIT_MS,
       worker: options.worker ?? `${hostname()}/${process.pid}`,
+      slots: new TaskSlots(options, steadyClock),
+      needs: options,
+      stopSignal: options.signal,
       abortSignal: this.#abort.signal,
       now: options.now ?? Date.now,
       onEvent: this.#onEvent,
@@ -93,15 +109,15 @@ class TaskLoop<K extends Task['kind']> {
   async run(): Promise<void> {
     await this.#firstConsumer();
     if (this.#signal.aborted) return;
-    const slots = Promise.all(Array.from({ length: this.#options.concurrencyMax }, () => this.#slot()));
+    const work = this.#pullTasks().then(() => Promise.all(this.#received.values()));
     const stopRequested = Promise.withResolvers<void>();
     const onAbort = () => stopRequested.resolve();
     this.#signal.addEventListener('abort', onAbort, { once: true });
     if (this.#signal.aborted) onAbort();
     try {
-      // Slots end only by the signal, or with a permanent error.
-      await Promise.race([slots, stopRequested.promise]);
-      await this.#stop(slots);
+      // The work ends only by the signal, or with a permanent error.
+      await Promise.race([work, stopRequested.promise]);
+      await this.#stop(work);
     } finally {
       this.#signal.removeEventListener('abort', onAbort);
     }
@@ -118,30 +134,30 @@ class TaskLoop<K extends Task['kind']> {
         const failure = toBusError(error, `Preparing for ${this.#options.kind} tasks`);
         if (!failure.retriable || this.#bus.nc.isClosed()) throw failure;
         this.#onEvent({ type: 'bus-failed', error: failure });
-        this.#pollAgain(consumer);
+        this.#consumer = undefined;
         await rest(this.#signal);
       }
     }
   }
 
-  async #stop(slots: Promise<unknown>): Promise<void> {
-    if (await endsWithin(slots, this.#options.drainTimeoutMs ?? DRAIN_TIMEOUT_MS)) return;
+  async #stop(work: Promise<unknown>): Promise<void> {
+    if (await endsWithin(work, this.#options.drainTimeoutMs ?? DRAIN_TIMEOUT_MS)) return;
     this.#abort.abort(this.#signal.reason);
-    if (await endsWithin(slots, ABORT_GRACE_MS)) return;
+    if (await endsWithin(work, ABORT_GRACE_MS)) return;
     // A handler ignored its signal. Another worker may start the task now, because handlers are idempotent.
-    for (const delivery of this.#running) await this.#runner.release(delivery);
+    for (const delivery of this.#received.keys()) await this.#runner.release(delivery);
   }
 
-  async #slot(): Promise<void> {
+  async #pullTasks(): Promise<void> {
     while (!this.#signal.aborted) {
       const consumer = this.#ensureConsumer();
       if (await this.#step(consumer)) continue;
-      this.#pollAgain(consumer);
+      this.#consumer = undefined;
       await rest(this.#signal);
     }
   }
 
-  /** Pulls one task and processes it; returns false when the consumer has to be checked. */
+  /** Pulls one task and begins to process it; returns false when the consumer has to be checked. */
   async #step(ensured: Promise<string>): Promise<boolean> {
     try {
       await this.#bus.whenConnected(this.#signal);
@@ -151,7 +167,7 @@ class TaskLoop<K extends Task['kind']> {
       if (end === 'gone') this.#onEvent({ type: 'consumer-gone' });
       if (end === 'lost') await rest(this.#signal);
       // No task for a long time: check whether the queue is empty or the consumer has lost track of tasks.
-      if (end === 'empty') this.#pollAgain(ensured);
+      if (end === 'empty') this.#consumer = undefined;
       return end !== 'gone';
     } catch (error) {
       if (this.#signal.aborted) return true;
@@ -165,17 +181,18 @@ class TaskLoop<K extends Task['kind']> {
   async #handle(delivery: TaskDelivery): Promise<void> {
     // The task arrived while this worker was stopping.
     if (this.#signal.aborted) return this.#runner.release(delivery);
-    this.#running.add(delivery);
-    try {
-      await this.#runner.run(delivery);
-    } finally {
-      this.#running.delete(delivery);
-    }
-  }
-
-  /** All slots notice the problem at about the same time; the first one recreates the consumer. */
-  #pollAgain(consumer: Promise<string>): void {
-    if (this.#consumer === consumer) this.#consumer = undefined;
+    const settled = Promise.withResolvers<void>();
+    const ended = this.#runner.run(delivery, settled.resolve).finally(() => {
+      this.#received.delete(delivery);
+      settled.resolve();
+    });
+    // It rejects only while the connection closes, which ends the next pull, too.
+    this.#received.set(
+      delivery,
+      ended.catch(() => {}),
+    );
+    this.#intake.add(settled.promise);
+    await this.#intake.whenOpen();
   }
 
   #ensureConsumer(): Promise<string> {
@@ -192,19 +209,10 @@ class TaskLoop<K extends Task['kind']> {
         ackWaitMs,
         onUnreadable: (error) => this.#onEvent({ type: 'tasks-unreadable', error }),
       });
-      // The next slot that pulls handles the failure; when all are stopping, it can be ignored.
+      // The next pull handles the failure; when the worker is stopping, it can be ignored.
       this.#consumer.catch(() => {});
     }
     return this.#consumer;
-  }
-}
-
-async function endsWithin(work: Promise<unknown>, limitMs: number): Promise<boolean> {
-  const limit = new AbortController();
-  try {
-    return await Promise.race([work.then(() => true), delay(limitMs, false, { signal: limit.signal })]);
-  } finally {
-    limit.abort();
   }
 }
 

@@ -1,9 +1,14 @@
 import type { EtcdOpsError } from '@etcd-ops/core';
 import type { Failure } from '../messages/failure.ts';
 import type { Task } from '../messages/task.ts';
+import type { WaitReason } from '../messages/waiting-for.ts';
 
 /** Task events for logs and metrics. */
 export type TaskEvent =
+  | { type: 'waiting'; task: Task; reason: WaitReason; message: string }
+  /** The task no longer waits in this worker. */
+  | { type: 'waited'; task: Task }
+  | { type: 'cancelled'; task: Task }
   | { type: 'started'; task: Task; attempt: number }
   | { type: 'done'; task: Task; attempt: number; durationMs: number; changed: boolean }
   | { type: 'already-done'; task: Task }
@@ -11,7 +16,7 @@ export type TaskEvent =
   | { type: 'dead'; subject: string; attempts: number; failure: Failure }
   /** The task was redelivered although its first worker is still running it: that worker is cut off from NATS. */
   | { type: 'left'; task: Task }
-  /** Handed back because this worker is stopping, or because another worker was faster. */
+  /** Handed back because this worker is stopping, another worker was faster, or the task's store is unreachable. */
   | { type: 'released'; subject: string }
   /** A NATS error outside the work itself; the task is redelivered. */
   | { type: 'bus-failed'; subject?: string; error: EtcdOpsError }

@@ -3,10 +3,12 @@ import type { Task, TaskOf } from '../messages/task.ts';
 import type { ProgressReport } from './task-progress.ts';
 
 export interface TaskContext {
-  /** Aborted when the worker is stopping and the drain timeout is over. */
+  /** Aborted when the job is cancelled, the task is preempted, or the worker is stopping and the drain timeout is over. */
   signal: AbortSignal;
   /** Number of this attempt, from 1. */
   attempt: number;
+  /** The task may have run before, even if this is its first attempt: a run that is handed back does not count as one. */
+  isRedelivered: boolean;
   progress: (report: ProgressReport) => void;
   /** The last finished task of this kind for this cluster. */
   lastDone?: LastDone;

@@ -9,6 +9,9 @@ import { taskResultSchema, type TaskResult } from '../messages/task-result.ts';
 import type { Task } from '../messages/task.ts';
 import { attemptKey, doneSubject, lastDoneKey, type TaskAddress } from '../names.ts';
 import { attempts, lastDone } from '../state.ts';
+import type { Obstacle } from './task-slots.ts';
+
+export type AttemptState = Omit<Attempt, 'version' | 'taskId' | 'updatedAt'>;
 
 const CAS_TRIES_MAX = 8;
 
@@ -41,11 +44,7 @@ export class TaskRecords {
     return undefined;
   }
 
-  async recordAttempt(
-    task: TaskAddress,
-    attempt: Omit<Attempt, 'version' | 'taskId' | 'updatedAt'>,
-    nowMs: number,
-  ): Promise<void> {
+  async recordAttempt(task: TaskAddress, attempt: AttemptState, nowMs: number): Promise<void> {
     const updatedAt = new Date(nowMs).toISOString();
     await this.#attempts.put(
       attemptKey(task),
@@ -57,6 +56,30 @@ export class TaskRecords {
   async countReleased(task: TaskAddress, nowMs: number): Promise<void> {
     const latest = (await this.attemptsAt(task)) ?? { attempts: 0, released: 0 };
     await this.recordAttempt(task, { ...latest, released: latest.released + 1 }, nowMs);
+  }
+
+  /** Returns since when the task has been waiting for this reason. The first record of a delivery counts it as released. */
+  async recordWaiting(
+    task: TaskAddress,
+    { reason, message, failure }: Obstacle,
+    { isFirst, nowMs }: { isFirst: boolean; nowMs: number },
+  ): Promise<string> {
+    const latest = await this.attemptsAt(task);
+    const since = latest?.waitingFor?.reason === reason ? latest.waitingFor.since : new Date(nowMs).toISOString();
+    const kept = withoutWaiting(latest);
+    const released = kept.released + (isFirst ? 1 : 0);
+    await this.recordAttempt(
+      task,
+      { ...kept, released, ...(failure && { failure }), waitingFor: { reason, message, since } },
+      nowMs,
+    );
+    return since;
+  }
+
+  /** The delivery that has waited becomes an attempt. */
+  async endWaiting(task: TaskAddress, nowMs: number): Promise<void> {
+    const kept = withoutWaiting(await this.attemptsAt(task));
+    await this.recordAttempt(task, { ...kept, released: Math.max(0, kept.released - 1) }, nowMs);
   }
 
   async forgetAttempts(task: Task): Promise<void> {
@@ -111,6 +134,12 @@ export class TaskRecords {
       throw toBusError(error, `Recording to ${subject}`);
     }
   }
+}
+
+/** Without a failed attempt, the failure is that of an outage that the task waited for, and ends with it. */
+export function withoutWaiting(record: AttemptState | undefined): AttemptState {
+  const { attempts: count = 0, released = 0, failure } = record ?? {};
+  return { attempts: count, released, ...(count > 0 && failure !== undefined ? { failure } : {}) };
 }
 
 /** The queue may redeliver finished tasks: after a server crash, even acknowledged ones. */

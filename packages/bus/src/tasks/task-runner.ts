@@ -3,20 +3,24 @@ import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import type { Stored } from '../documents.ts';
-import type { Attempt } from '../messages/attempt.ts';
-import type { Failure } from '../messages/failure.ts';
+import { failureSchema, type Failure } from '../messages/failure.ts';
 import type { LastDone } from '../messages/last-done.ts';
 import type { Task, TaskOf } from '../messages/task.ts';
+import { awaitSlot } from './await-slot.ts';
+import { CANCELLED_JOB, CancelWatch } from './cancel-watch.ts';
 import { addressOfTask, decodeTask } from './decode-task.ts';
 import type { TaskDelivery } from './task-delivery.ts';
 import type { TaskEvent } from './task-events.ts';
 import { failureOf, vanished } from './failure-of.ts';
 import { isRepeatedTask } from './repeated-task.ts';
 import { progressPublisher } from './task-progress.ts';
-import { isAlreadyDone, TaskRecords } from './task-records.ts';
+import { demandOf, isRequested, type TaskNeeds } from './task-needs.ts';
+import { isAlreadyDone, TaskRecords, withoutWaiting, type AttemptState } from './task-records.ts';
+import type { SlotClaim, TaskSlots } from './task-slots.ts';
 import { UnreportedWork, type DoneWork } from './unreported-work.ts';
 import type { FindUnreported, TaskOutcome, TaskHandler } from './task-handler.ts';
 
+const CHECK_MS = 1_000;
 const NATS_PAUSE_MS = 1_000;
 /** Maximum number of attempts: some minutes, including the time that each may take to fail. */
 const NATS_TRIES_MAX = 60;
@@ -38,10 +42,28 @@ export interface TaskRunnerOptions<K extends Task['kind']> {
   backoffMs: BackoffMs;
   ackWaitMs: number;
   worker: string;
+  slots: TaskSlots;
+  needs: TaskNeeds<K>;
+  /** Returns the waiting tasks to the queue. */
+  stopSignal: AbortSignal;
   /** Aborts the running handlers. */
   abortSignal: AbortSignal;
   now: () => number;
   onEvent: (event: TaskEvent) => void;
+}
+
+/** One delivery of a task that could be decoded. */
+interface Received<K extends Task['kind']> {
+  delivery: TaskDelivery;
+  task: TaskOf<K>;
+  cancel: CancelWatch;
+}
+
+/** The next attempt at a task, with the records from before it. */
+interface NextAttempt {
+  attempt: number;
+  earlier: AttemptState | undefined;
+  before: Stored<LastDone> | undefined;
 }
 
 /** Redelivery delay after a NATS error before the work started. It is not a failure of the task, so the delay is short. */
@@ -65,7 +87,8 @@ export class TaskRunner<K extends Task['kind']> {
     this.#records = new TaskRecords(bus);
   }
 
-  async run(delivery: TaskDelivery): Promise<void> {
+  /** `onWaiting` is called if the task cannot start now. */
+  async run(delivery: TaskDelivery, onWaiting: () => void): Promise<void> {
     // Heartbeat: without it the queue would redeliver the task to another worker, even while only the records are being read.
     const heartbeat = setInterval(() => delivery.working(), this.#options.ackWaitMs / 3);
     try {
@@ -79,7 +102,8 @@ export class TaskRunner<K extends Task['kind']> {
       } else if (task instanceof EtcdOpsError) {
         await this.#bury(delivery, delivery.text.slice(0, 4096), 0, failureOf(task));
       } else {
-        await this.#runTask(delivery, task);
+        using cancel = new CancelWatch(this.#bus, task);
+        await this.#runTask({ delivery, task, cancel }, onWaiting);
       }
     } catch (error) {
       const { subject } = delivery;
@@ -90,45 +114,71 @@ export class TaskRunner<K extends Task['kind']> {
     }
   }
 
-  async #runTask(delivery: TaskDelivery, task: TaskOf<K>): Promise<void> {
-    const { onEvent } = this.#options;
+  async #runTask(received: Received<K>, onWaiting: () => void): Promise<void> {
+    const { delivery, task, cancel } = received;
+    const { slots, needs, stopSignal: stop, now, onEvent } = this.#options;
+    let next = await this.#prepare(received);
+    if (next === undefined) return;
+    using claim = slots.claim(demandOf(task, needs));
+    if (claim.obstacle !== undefined) {
+      void claim.decided.then(() => claim.obstacle && onWaiting());
+      const waiting = {
+        bus: this.#bus,
+        delivery,
+        records: this.#records,
+        slots,
+        stop,
+        cancel: cancel.signal,
+        now,
+        onEvent,
+      };
+      const end = await awaitSlot(task, claim, waiting);
+      if (end === 'returned') return;
+      if (end === 'cancelled') return await this.#endCancelled(received, next.attempt);
+      if (end !== 'granted') return await this.#giveUp(delivery, task, next.attempt, end);
+      // A second delivery of the task may have run in the meantime.
+      next = await this.#prepare(received);
+    }
+    if (next !== undefined) await this.#work(received, next, claim);
+  }
+
+  /** Reads the records of a task. Returns undefined if they settle it without another attempt. */
+  async #prepare(received: Received<K>): Promise<NextAttempt | undefined> {
+    const { delivery, task, cancel } = received;
     const [earlier, before] = await this.#patiently(delivery, () =>
-      Promise.all([this.#records.takeOverAttempts(task), this.#records.lastDoneOf(task)]),
+      Promise.all([this.#records.takeOverAttempts(task), this.#records.lastDoneOf(task), cancel.poll()]),
     );
     const lastDone = before?.value;
     if (isAlreadyDone(task, lastDone)) {
       this.#unreported.forget(task);
       if (earlier !== undefined) await this.#records.forgetAttempts(task);
       await delivery.ack();
-      onEvent({ type: 'already-done', task });
-      return;
+      this.#options.onEvent({ type: 'already-done', task });
+      return undefined;
     }
+    // The attempt counts before it runs, so that a task that crashes its worker still uses up attempts.
     const attempt = Math.max(delivery.deliveries - (earlier?.released ?? 0), (earlier?.attempts ?? 0) + 1);
+    const failure = earlier?.failure ?? vanished();
+    const next = { attempt, earlier, before };
     // Checked before the attempts are counted: finished work counts even if it was the last attempt allowed.
-    const unreported = await this.#findUnreported(delivery, task, attempt - 1);
-    if (unreported === 'working') return await this.#leave(delivery, task);
-    if (unreported !== undefined) return await this.#finish(delivery, task, unreported, before);
-    // Count the attempt before running it, so that a task that crashes its worker still uses up attempts.
-    if (attempt > this.#attemptsMax(lastDone, task)) {
-      await this.#giveUp(delivery, task, attempt - 1, earlier?.failure ?? vanished());
-      return;
-    }
-    if (attempt - 1 > (earlier?.attempts ?? 0)) {
-      const failure = earlier?.failure ?? vanished();
-      await this.#record(task, { attempts: attempt - 1, released: earlier?.released ?? 0, failure });
-    }
-    await this.#work(delivery, task, attempt, earlier, before);
+    const unreported = await this.#findUnreported(task, attempt - 1);
+    if (unreported === 'working') await this.#leave(delivery, task);
+    else if (unreported !== undefined) await this.#finish(received, unreported, next);
+    else if (cancel.signal.aborted) await this.#endCancelled(received, attempt);
+    else if (attempt > this.#attemptsMax(lastDone, task)) await this.#giveUp(delivery, task, attempt - 1, failure);
+    else if (attempt - 1 > (earlier?.attempts ?? 0)) {
+      const record = { attempts: attempt - 1, released: earlier?.released ?? 0, failure };
+      await this.#record(task, record);
+      return { ...next, earlier: record };
+    } else return next;
+    return undefined;
   }
 
-  async #findUnreported(
-    { deliveries }: TaskDelivery,
-    task: TaskOf<K>,
-    attempts: number,
-  ): Promise<DoneWork | 'working' | undefined> {
+  async #findUnreported(task: TaskOf<K>, attempts: number): Promise<DoneWork | 'working' | undefined> {
     // If the search fails, the handler meets the same error and reports it.
     const poll = async () => await this.#options.findUnreported?.(task).catch(() => undefined);
     const found = this.#unreported.of(task) ?? (await poll());
-    if (found === 'working') return deliveries < ORPHAN_REDELIVERIES_MAX ? found : undefined;
+    if (found === 'working') return this.#unreported.countLeft(task) < ORPHAN_REDELIVERIES_MAX ? found : undefined;
     if (found === undefined || 'outcome' in found) return found;
     const nowMs = this.#options.now();
     return { attempt: Math.max(1, attempts), startedMs: nowMs, finishedMs: nowMs, outcome: found };
@@ -148,44 +198,85 @@ export class TaskRunner<K extends Task['kind']> {
     return await whileConnected(this.#bus, { signal, onFailure }, action);
   }
 
-  async #work(
-    delivery: TaskDelivery,
-    task: TaskOf<K>,
-    attempt: number,
-    earlier?: Attempt,
-    before?: Stored<LastDone>,
-  ): Promise<void> {
+  async #work(received: Received<K>, next: NextAttempt, claim: SlotClaim): Promise<void> {
+    const { delivery, task, cancel } = received;
+    const { attempt, earlier, before } = next;
     const { handler, abortSignal, now, onEvent } = this.#options;
+    if (earlier?.waitingFor !== undefined)
+      await this.#patiently(delivery, () => this.#record(task, withoutWaiting(earlier)));
     const lastDone = before?.value;
     const startedMs = now();
     onEvent({ type: 'started', task, attempt });
     this.#unreported.remember(task, 'working');
     let outcome: TaskOutcome;
+    const publish = progressPublisher(this.#bus, task, now);
+    let isSilent = true;
+    const progress: typeof publish = (report) => {
+      isSilent = false;
+      publish(report);
+    };
     try {
-      const progress = progressPublisher(this.#bus, task, now);
-      const context = { signal: abortSignal, attempt, progress, ...(lastDone === undefined ? {} : { lastDone }) };
+      using _checks = setInterval(() => {
+        // A job counts as running even if its first request hangs.
+        if (isSilent && isRequested(task)) progress({ phase: 'start', bytesDone: 0 });
+        claim.checkStore();
+      }, CHECK_MS).unref();
+      const signal = AbortSignal.any([abortSignal, cancel.signal, claim.preempted]);
+      const isRedelivered = attempt > 1 || delivery.deliveries > 1;
+      const context = { signal, attempt, isRedelivered, progress, ...(lastDone === undefined ? {} : { lastDone }) };
       outcome = (await handler(task, context)) ?? {};
     } catch (error) {
       this.#unreported.forget(task);
-      // Other workers may have returned the task in the meantime because this one was running it.
-      const latest = (await this.#records.attemptsAt(task).catch(() => undefined)) ?? earlier;
-      // Another worker may have received the task before this one left a trace, and finished first. The next delivery will show that.
-      const isOthers = async () => (await this.#findUnreported(delivery, task, attempt)) !== undefined;
-      if (abortSignal.aborted || (await isOthers())) await this.release(delivery, task, latest);
-      else await this.#fail(delivery, task, attempt, { earlier: latest, lastDone, error });
+      claim[Symbol.dispose]();
+      await this.#settleError(received, next, { error, outage: failureSchema.safeParse(claim.preempted.reason).data });
       return;
     }
     const done = { attempt, startedMs, finishedMs: now(), outcome };
     this.#unreported.remember(task, done);
-    await this.#finish(delivery, task, done, before);
+    await this.#finish(received, done, next);
+  }
+
+  /** Decides whether the error of a handler counts as a failed attempt. `outage` is set if the task was preempted. */
+  async #settleError(
+    received: Received<K>,
+    { attempt, earlier, before }: NextAttempt,
+    { error, outage }: { error: unknown; outage: Failure | undefined },
+  ): Promise<void> {
+    const { delivery, task, cancel } = received;
+    const { abortSignal, needs, onEvent } = this.#options;
+    // Other workers may have returned the task in the meantime because this one was running it.
+    const latest = (await this.#records.attemptsAt(task).catch(() => undefined)) ?? earlier;
+    // Another worker may have received the task before this one left a trace, and finished first. The next delivery will show that.
+    const isOthers = async () => (await this.#findUnreported(task, attempt)) !== undefined;
+    if (abortSignal.aborted || (await isOthers())) await this.release(delivery, task, latest);
+    else if (cancel.signal.aborted) await this.#endCancelled(received, attempt);
+    else if (outage !== undefined || (await needs.confirmOutage?.(task, error)) === true) {
+      onEvent({
+        type: 'failed',
+        task,
+        attempt,
+        failure: outage ?? failureOf(error),
+        error: outage ?? error,
+        retryInMs: 0,
+      });
+      await this.release(delivery, task, latest);
+    } else await this.#fail(delivery, task, attempt, { earlier: latest, lastDone: before?.value, error });
+  }
+
+  /** A cancellation is no fault: it leaves no dead letter, and the cluster's last result of this kind stays. */
+  async #endCancelled({ delivery, task, cancel }: Received<K>, attempt: number): Promise<void> {
+    await this.#recordFailure(task, attempt, CANCELLED_JOB);
+    await this.#records.forgetAttempts(task);
+    await delivery.ack();
+    await cancel.forget();
+    this.#options.onEvent({ type: 'cancelled', task });
   }
 
   /** The work is durable at this point. The acknowledgement comes after all records are written. */
   async #finish(
-    delivery: TaskDelivery,
-    task: TaskOf<K>,
+    { delivery, task, cancel }: Received<K>,
     done: DoneWork,
-    before: Stored<LastDone> | undefined,
+    { earlier, before }: NextAttempt,
   ): Promise<void> {
     const { attempt, startedMs, finishedMs, outcome } = done;
     const { summary = {}, changed = true, doneAtMs } = outcome;
@@ -200,8 +291,9 @@ export class TaskRunner<K extends Task['kind']> {
     const tick = task.tick === undefined ? {} : { tick: task.tick };
     const lastDone = { version: 1 as const, taskId: task.id, ...tick, finishedAt, ok: true, summary };
     await this.#records.recordLastDone(task, lastDone, before);
-    if (attempt > 1) await this.#records.forgetAttempts(task);
+    if (attempt > 1 || earlier !== undefined) await this.#records.forgetAttempts(task);
     await delivery.ack();
+    await cancel.forget();
     this.#unreported.forget(task);
     this.#options.onEvent({ type: 'done', task, attempt, durationMs: finishedMs - startedMs, changed });
   }
@@ -210,7 +302,7 @@ export class TaskRunner<K extends Task['kind']> {
     delivery: TaskDelivery,
     task: TaskOf<K>,
     attempt: number,
-    { earlier, lastDone, error }: { earlier: Attempt | undefined; lastDone: LastDone | undefined; error: unknown },
+    { earlier, lastDone, error }: { earlier: AttemptState | undefined; lastDone: LastDone | undefined; error: unknown },
   ): Promise<void> {
     const failure = failureOf(error);
     const attemptsMax = this.#attemptsMax(lastDone, task);
@@ -231,7 +323,8 @@ export class TaskRunner<K extends Task['kind']> {
     return isRepeatedTask(task.id) && usual < Infinity ? 1 : usual;
   }
 
-  async #giveUp(delivery: TaskDelivery, task: TaskOf<K>, attempts: number, failure: Failure): Promise<void> {
+  /** Adds a line to the history, and returns its time. */
+  async #recordFailure(task: TaskOf<K>, attempts: number, failure: Failure): Promise<string> {
     const at = new Date(this.#options.now()).toISOString();
     await this.#records.recordResult(
       {
@@ -245,6 +338,11 @@ export class TaskRunner<K extends Task['kind']> {
       },
       task,
     );
+    return at;
+  }
+
+  async #giveUp(delivery: TaskDelivery, task: TaskOf<K>, attempts: number, failure: Failure): Promise<void> {
+    const at = await this.#recordFailure(task, attempts, failure);
     await this.#records.recordLastDone(task, {
       version: 1,
       taskId: task.id,
@@ -274,8 +372,8 @@ export class TaskRunner<K extends Task['kind']> {
     this.#options.onEvent({ type: 'dead', subject, attempts, failure: cause });
   }
 
-  /** Hands a task back because this worker is stopping; this does not count as an attempt. */
-  async release(delivery: TaskDelivery, task?: TaskOf<K>, earlier?: Attempt): Promise<void> {
+  /** Hands a task back without counting an attempt. */
+  async release(delivery: TaskDelivery, task?: TaskOf<K>, earlier?: AttemptState): Promise<void> {
     if (delivery.settled) return;
     if (task !== undefined) {
       const { attempts = 0, failure } = earlier ?? {};
@@ -287,7 +385,7 @@ export class TaskRunner<K extends Task['kind']> {
     this.#options.onEvent({ type: 'released', subject: delivery.subject });
   }
 
-  #record(task: Task, attempt: Pick<Attempt, 'attempts' | 'released'> & { failure?: Failure }): Promise<void> {
+  #record(task: Task, attempt: AttemptState): Promise<void> {
     return this.#records.recordAttempt(task, attempt, this.#options.now());
   }
 

@@ -17,13 +17,20 @@ const REMEMBERED_MAX = 1_000;
  */
 export class UnreportedWork {
   readonly #byTask = new Map<string, DoneWork | 'working'>();
+  readonly #timesLeft = new Map<string, number>();
 
   /** Keeps the latest thousand tasks. */
   remember(task: Task, work: DoneWork | 'working'): void {
     this.#byTask.set(keyOf(task), work);
-    if (this.#byTask.size <= REMEMBERED_MAX) return;
-    const [oldest] = this.#byTask.keys();
-    this.#byTask.delete(oldest!);
+    dropOldest(this.#byTask);
+  }
+
+  /** Counts the deliveries that found the task running. The queue's own count also includes those that only waited for a slot. */
+  countLeft(task: Task): number {
+    const count = (this.#timesLeft.get(keyOf(task)) ?? 0) + 1;
+    this.#timesLeft.set(keyOf(task), count);
+    dropOldest(this.#timesLeft);
+    return count;
   }
 
   of(task: Task): DoneWork | 'working' | undefined {
@@ -34,6 +41,10 @@ export class UnreportedWork {
   forget(task: Task): void {
     this.#byTask.delete(keyOf(task));
   }
+}
+
+function dropOldest(byTask: Map<string, unknown>): void {
+  if (byTask.size > REMEMBERED_MAX) byTask.delete(byTask.keys().next().value!);
 }
 
 /** Includes kind and cluster, because the tasks of one tick have the same id in all clusters. */

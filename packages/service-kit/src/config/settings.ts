@@ -4,6 +4,15 @@ import { z } from 'zod';
 /** Building blocks of settings: environment values are texts, so each of these reads a text (or takes the typed value from code). */
 
 export function integerSetting(options: { min: number; max: number; default: number }) {
+  return wholeNumber(options).default(options.default);
+}
+
+/** A limit of concurrent tasks. Without a value, the limit depends on their sizes. */
+export function concurrencySetting(max: number, { min = 1 } = {}) {
+  return wholeNumber({ min, max }).optional();
+}
+
+function wholeNumber(options: { min: number; max: number }) {
   return z
     .union([
       z.number(),
@@ -13,8 +22,7 @@ export function integerSetting(options: { min: number; max: number; default: num
         .regex(/^-?\d+$/, rule({ en: 'must be a whole number', zh: '必须是整数' }))
         .transform(Number),
     ])
-    .pipe(z.number().int().min(options.min).max(options.max))
-    .default(options.default);
+    .pipe(z.number().int().min(options.min).max(options.max));
 }
 
 export function booleanSetting(options: { default: boolean }) {

@@ -38,6 +38,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'restart-needed': '修改的设置需要重启才能生效',
   'capture-without-store': '存储没有响应；变更继续捕获到 NATS',
   'stream-kept': '已移除集群的事件 stream 仍然保留',
+  'store-breaker-opened': '存储不可达，其任务正在等待',
   'task-failed': '任务失败',
   'task-dead': '任务已放弃',
   'task-newer': '任务来自较新的版本，留给较新的进程处理',

@@ -3,6 +3,16 @@ import { type LogEvents } from './log-event.ts';
 /** Schedules, tasks and notifications. */
 export const TASK_EVENTS = {
   'task-dispatched': ['info', 'Task dispatched'],
+  'task-waiting': ['info', 'Task waiting', 'It has no slot, and uses up no attempt. `reason` says what it waits for.'],
+  'task-cancel-requested': ['info', 'The cancellation of a job was requested'],
+  'task-cancelled': ['info', 'Task cancelled'],
+  'store-breaker-opened': [
+    'warn',
+    'The store is unreachable; its tasks wait',
+    'One probe asks the store until it answers.',
+    'backups-stand-still',
+  ],
+  'store-breaker-closed': ['info', 'The store answers again; its tasks continue'],
   'task-started': ['info', 'Task started'],
   'task-done': ['info', 'Task done'],
   'task-failed': ['warn', 'Task failed', 'Retried after `retryInMs`.'],

@@ -1,4 +1,5 @@
-import { Semaphore, type StoredMoment } from '@etcd-ops/core';
+import { TaskSlots, type SlotOptions } from '@etcd-ops/bus';
+import { steadyClock, type StoredMoment } from '@etcd-ops/core';
 import type { ReadProgress } from './paged-read.ts';
 
 export type OnProgress = (progress: ReadProgress) => void;
@@ -7,6 +8,21 @@ export type OnProgress = (progress: ReadProgress) => void;
 export interface UsedMoment extends Disposable {
   moment: StoredMoment;
 }
+
+/** `name` identifies a moment. The other fields decide when it gets a slot. */
+export interface WantedMoment {
+  name: string;
+  cluster: string;
+  store: string;
+  bytes: number;
+}
+
+/** Without a configured limit, small moments are opened beside large ones, and one slow store leaves slots to the others. */
+const DEFAULT_SLOTS: SlotOptions = {
+  concurrencyMax: 8,
+  reserved: 2,
+  sizeLimits: [{ aboveBytes: 16 * 1024 * 1024, concurrencyMax: 3, reserved: 1 }],
+};
 
 interface Opened {
   moment: Promise<StoredMoment>;
@@ -21,21 +37,22 @@ interface Opened {
  */
 export class OpenMoments implements AsyncDisposable {
   readonly #opened = new Map<string, Opened>();
-  readonly #slots: Semaphore;
+  readonly #slots: TaskSlots;
   readonly #idleMs: number;
 
-  constructor({ concurrencyMax, idleMs }: { concurrencyMax: number; idleMs: number }) {
-    this.#slots = new Semaphore(concurrencyMax);
+  constructor({ concurrencyMax, idleMs }: { concurrencyMax: number | undefined; idleMs: number }) {
+    this.#slots = new TaskSlots(concurrencyMax === undefined ? DEFAULT_SLOTS : { concurrencyMax }, steadyClock);
     this.#idleMs = idleMs;
   }
 
   /** Returns the open moment of this name, or opens it. */
   async use(
-    name: string,
+    wanted: WantedMoment,
     open: (onProgress: OnProgress) => Promise<StoredMoment>,
     onProgress: OnProgress,
   ): Promise<UsedMoment> {
-    const opened = this.#opened.get(name) ?? this.#open(name, open);
+    const { name } = wanted;
+    const opened = this.#opened.get(name) ?? this.#open(wanted, open);
     clearTimeout(opened.closing);
     opened.users++;
     opened.listeners.add(onProgress);
@@ -59,26 +76,30 @@ export class OpenMoments implements AsyncDisposable {
     }
   }
 
-  #open(name: string, open: (onProgress: OnProgress) => Promise<StoredMoment>): Opened {
+  #open(wanted: WantedMoment, open: (onProgress: OnProgress) => Promise<StoredMoment>): Opened {
     const listeners = new Set<OnProgress>();
     const opened: Opened = {
-      moment: this.#inTurn(() => open((progress) => listeners.forEach((listener) => listener(progress)))),
+      moment: this.#inTurn(wanted, () => open((progress) => listeners.forEach((listener) => listener(progress)))),
       users: 0,
       listeners,
       closing: undefined,
     };
-    this.#opened.set(name, opened);
-    opened.moment.catch(() => this.#opened.delete(name));
+    this.#opened.set(wanted.name, opened);
+    opened.moment.catch(() => this.#opened.delete(wanted.name));
     return opened;
   }
 
-  async #inTurn(open: () => Promise<StoredMoment>): Promise<StoredMoment> {
-    await this.#slots.acquire();
-    try {
-      return await open();
-    } finally {
-      this.#slots.release();
-    }
+  async #inTurn({ cluster, store, bytes }: WantedMoment, open: () => Promise<StoredMoment>): Promise<StoredMoment> {
+    using slot = this.#slots.claim({
+      cluster,
+      store,
+      isRequested: true,
+      createdMs: steadyClock.now(),
+      obstacle: () => undefined,
+      measure: async () => ({ bytes }),
+    });
+    await slot.granted;
+    return await open();
   }
 
   #release(name: string, opened: Opened): void {

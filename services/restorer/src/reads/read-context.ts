@@ -102,7 +102,8 @@ export async function openPlanned(
       signal,
       onProgress: (phase, bytesDone, bytesTotal) => report({ phase, bytesDone, bytesTotal }),
     });
-  return await moments.use(JSON.stringify(name), open, onProgress);
+  const source = { cluster: inventory.cluster, store: store.description, bytes: full.manifest.plainBytes };
+  return await moments.use({ name: JSON.stringify(name), ...source }, open, onProgress);
 }
 
 /** @param opened Closes the moments when the request has ended. */

@@ -21,8 +21,8 @@ export type ReadName = keyof typeof LISTS;
 
 export interface ReadSessionsOptions extends Pick<ReadContext, 'service' | 'identitiesAtHand' | 'cache'> {
   ops: Bus;
-  /** Maximum number of moments that are being opened at the same time. */
-  concurrencyMax: number;
+  /** Maximum number of moments that are being opened at the same time, if the user has set one. */
+  concurrencyMax: number | undefined;
 }
 
 /** A page that takes longer is answered with the progress: below the 5 s that `nats req` waits. */

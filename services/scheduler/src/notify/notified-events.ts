@@ -1,6 +1,7 @@
 import {
   clusterOfTask,
   deadLetterSchema,
+  isCancelledJob,
   isRepeatedTask,
   taskResultSchema,
   taskSchema,
@@ -28,7 +29,7 @@ export type Described = Omit<NotifiedEvent, 'text' | 'problem'> & { text: Locali
 /** The notifications that a line of the history causes. Their ids follow from the line alone, so a repeated line causes the same ones. */
 export function eventsOfResult(text: string): Described[] {
   const result = taskResultSchema.safeParse(parse(text)).data;
-  return result === undefined ? [] : describeResult(result);
+  return result === undefined || isCancelledJob(result) ? [] : describeResult(result);
 }
 
 function describeResult(result: TaskResult): Described[] {

@@ -55,10 +55,13 @@ export const SERVICES_DASHBOARD: Dashboard = {
         },
         {
           title: 'Running tasks',
-          description: 'By kind, over all processes.',
+          description: 'By kind, over all processes, and those that wait in a worker.',
           type: 'timeseries',
           unit: 'short',
-          queries: [['sum by (kind) (etcdops_tasks_running{instance=~"$instance"})', '{{kind}}']],
+          queries: [
+            ['sum by (kind) (etcdops_tasks_running{instance=~"$instance"})', '{{kind}}'],
+            ['sum by (reason) (etcdops_tasks_waiting{instance=~"$instance"})', 'waiting for {{reason}}'],
+          ],
         },
         {
           title: 'Duration of tasks',

@@ -23,7 +23,7 @@ import { PART_BYTES_MIN, PARTS_IN_FLIGHT_MAX_DEFAULT, type RemoteStoreSpec } fro
 // - An object becomes visible only when all its bytes have arrived.
 // - A server that ignores "only if absent" is detected (conditional-puts.ts), and one that lists out of byte order is refused.
 
-interface BucketLoadLimits {
+interface BucketLoadLimits extends Pick<OpenStoreOptions, 'onRequest'> {
   requestsInFlightMax: number;
   /** Upload rate. */
   bytesPerSecondMax?: number | undefined;
@@ -43,6 +43,7 @@ export function remoteStoreOf(
   const { clock = systemClock, random = Math.random, meter, firstAnswerMs = Infinity } = options;
   const limited = limitedBucket(detectingTls(bucket, spec.endpoint), {
     clock,
+    onRequest: options.onRequest,
     requestsInFlightMax: spec.requestsInFlightMax ?? REQUESTS_IN_FLIGHT_MAX_DEFAULT,
     bytesPerSecondMax: spec.bytesPerSecondMax,
   });
@@ -74,8 +75,14 @@ function limitedBucket(inner: RemoteBucket, limits: BucketLoadLimits): RemoteBuc
     // Wait for bandwidth first: a waiting request must not hold a slot that a small one could use.
     await bandwidth?.take(bytes, signal);
     await slots.acquire(signal);
+    const onEnd = limits.onRequest?.();
     try {
-      return await send();
+      const result = await send();
+      onEnd?.();
+      return result;
+    } catch (error) {
+      onEnd?.(error);
+      throw error;
     } finally {
       slots.release();
     }

@@ -1,0 +1,91 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Bus } from '../connection.ts';
+import type { Failure } from '../messages/failure.ts';
+import type { Task } from '../messages/task.ts';
+import { taskDurable, TASKS_STREAM } from '../names.ts';
+import type { TaskDelivery } from './task-delivery.ts';
+import type { TaskEvent } from './task-events.ts';
+import { isRequested } from './task-needs.ts';
+import type { TaskRecords } from './task-records.ts';
+import type { SlotClaim, TaskSlots } from './task-slots.ts';
+
+export interface WaitOptions {
+  bus: Bus;
+  delivery: TaskDelivery;
+  records: TaskRecords;
+  slots: Pick<TaskSlots, 'waiting'>;
+  /** The worker is stopping. */
+  stop: AbortSignal;
+  cancel: AbortSignal;
+  now: () => number;
+  onEvent: (event: TaskEvent) => void;
+}
+
+/** A shorter wait is neither recorded nor logged. */
+const POLL_MS = 1_000;
+/** The record of a waiting task is renewed this often, so an older one is that of a worker that has died. */
+export const WAIT_RECORD_MS = 30_000;
+/** A request must not take effect long after it has been forgotten. */
+const REQUEST_OUTAGE_MS_MAX = 3_600_000;
+/** A task is offered to other instances less often each time, and a worker offers at most ten tasks a second. */
+const OFFER_MS = { perDelivery: 1_000, max: 30_000, perWaiting: 100 };
+
+/**
+ * Keeps a task unacknowledged in the queue until it has a slot. Meanwhile its record says why it waits, and counts this delivery as
+ * released. So it loses no attempt if this worker dies, whichever version gets it next.
+ * @returns `returned` if the task was handed back to the queue, or the failure of a request that has waited too long for its store.
+ */
+export async function awaitSlot(
+  task: Task,
+  claim: SlotClaim,
+  options: WaitOptions,
+): Promise<'granted' | 'cancelled' | 'returned' | Failure> {
+  const { bus, delivery, records, slots, stop, cancel, now, onEvent } = options;
+  const { disconnects } = bus;
+  const granted = new AbortController();
+  void claim.granted.then(() => granted.abort());
+  const signal = AbortSignal.any([granted.signal, stop, cancel]);
+  let recorded: { reason: string; sinceMs: number; atMs: number } | undefined;
+  let offeredMs = now();
+  try {
+    for (;;) {
+      await delay(POLL_MS, undefined, { signal }).catch(() => {});
+      if (cancel.aborted) return 'cancelled';
+      const { obstacle } = claim;
+      // After a lost connection, another worker may have the task, or NATS may have lost it.
+      if (stop.aborted || bus.disconnects !== disconnects) break;
+      if (obstacle === undefined) {
+        if (recorded !== undefined) await records.endWaiting(task, now());
+        return 'granted';
+      }
+      const { reason, message, failure } = obstacle;
+      if (reason !== recorded?.reason) onEvent({ type: 'waiting', task, reason, message });
+      if (reason !== recorded?.reason || now() - recorded.atMs >= WAIT_RECORD_MS) {
+        // If NATS fails here, the next round tries again. Handing the task back without this record would cost an attempt.
+        const since = await records
+          .recordWaiting(task, obstacle, { isFirst: recorded === undefined, nowMs: now() })
+          .catch(() => undefined);
+        if (since === undefined) continue;
+        recorded = { reason, sinceMs: Date.parse(since), atMs: now() };
+      }
+      if (failure !== undefined && isRequested(task) && now() - recorded.sinceMs > REQUEST_OUTAGE_MS_MAX)
+        return failure;
+      const usualMs =
+        failure === undefined ? Math.min(delivery.deliveries * OFFER_MS.perDelivery, OFFER_MS.max) : OFFER_MS.max;
+      if (now() - offeredMs < Math.max(usualMs, slots.waiting * OFFER_MS.perWaiting)) continue;
+      offeredMs = now();
+      if ((await findsOtherWorker(bus, task).catch(() => false)) && !signal.aborted) break;
+    }
+    if (recorded === undefined) await records.countReleased(task, now());
+    delivery.nak(0);
+    return 'returned';
+  } finally {
+    onEvent({ type: 'waited', task });
+  }
+}
+
+/** Each worker has at most one open pull request. */
+async function findsOtherWorker(bus: Bus, { kind, pool }: Task): Promise<boolean> {
+  const jsm = await bus.jsm();
+  return (await jsm.consumers.info(TASKS_STREAM, taskDurable(kind, pool))).num_waiting > 1;
+}

@@ -1,0 +1,58 @@
+import type { Bus } from '../connection.ts';
+import type { Failure } from '../messages/failure.ts';
+import type { TaskResult } from '../messages/task-result.ts';
+import type { Task } from '../messages/task.ts';
+import { cancellationKey } from '../names.ts';
+import { cancellations } from '../state.ts';
+import { isRequested } from './task-needs.ts';
+
+const POLL_MS = 1_000;
+
+export const CANCELLED_JOB: Failure = {
+  code: 'CANCELLED',
+  message: 'The job was cancelled on request.',
+  facts: { by: 'request' },
+};
+
+/** Whether a line of the history is that of a cancelled job, which is no fault. */
+export function isCancelledJob({ failure }: Pick<TaskResult, 'failure'>): boolean {
+  return failure?.code === CANCELLED_JOB.code && failure.facts?.['by'] === 'request';
+}
+
+/** Notices the cancellation of a job. It polls the state, which the rights of every version let a worker read. */
+export class CancelWatch implements Disposable {
+  readonly #bus: Bus;
+  readonly #task: Task;
+  readonly #cancel = new AbortController();
+  readonly #timer: NodeJS.Timeout | undefined;
+
+  constructor(bus: Bus, task: Task) {
+    this.#bus = bus;
+    this.#task = task;
+    if (!isRequested(task)) return;
+    this.#timer = setInterval(() => {
+      if (bus.connected) this.poll().catch(() => {});
+    }, POLL_MS).unref();
+  }
+
+  get signal(): AbortSignal {
+    return this.#cancel.signal;
+  }
+
+  async poll(): Promise<void> {
+    if (this.#timer === undefined || this.signal.aborted) return;
+    if ((await cancellations(this.#bus).get(cancellationKey(this.#task))) !== undefined) this.#cancel.abort();
+  }
+
+  /** Removes the cancellation of a job that has ended. One that remains does no harm. */
+  async forget(): Promise<void> {
+    if (!this.signal.aborted) return;
+    await cancellations(this.#bus)
+      .delete(cancellationKey(this.#task))
+      .catch(() => false);
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+  }
+}

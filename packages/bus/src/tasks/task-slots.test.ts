@@ -1,0 +1,107 @@
+import { ManualClock } from '@etcd-ops/test-kit';
+import { expect, test, vi } from 'vitest';
+import { TaskSlots, type Obstacle, type SlotClaim, type SlotDemand, type SlotOptions } from './task-slots.ts';
+
+const SIZED = { concurrencyMax: 48, reserved: 12, sizeLimits: [{ aboveBytes: 100, concurrencyMax: 3, reserved: 1 }] };
+const OUTAGE: Obstacle = { reason: 'store', message: 'away' };
+
+function setUp(options: SlotOptions) {
+  const clock = new ManualClock();
+  const slots = new TaskSlots(options, clock);
+  let count = 0;
+  const claim = ({ bytes = 1, ...demand }: Partial<SlotDemand> & { bytes?: number } = {}): SlotClaim =>
+    slots.claim({
+      cluster: `c${++count}`,
+      store: `s${count}`,
+      isRequested: false,
+      createdMs: count,
+      obstacle: () => undefined,
+      measure: async () => ({ bytes, roomBytes: 1_000 }),
+      ...demand,
+    });
+  const many = (length: number, demand: Parameters<typeof claim>[0]) => Array.from({ length }, () => claim(demand));
+  return { clock, claim, many };
+}
+
+const running = (claims: SlotClaim[]): number => claims.filter(({ obstacle }) => obstacle === undefined).length;
+
+test.each([{ store: 'one' }, { cluster: 'one' }])('tasks of %o leave the last slot to others', (same) => {
+  const { claim, many } = setUp({ concurrencyMax: 4, reserved: 1 });
+  expect(running(many(30, same))).toBe(3);
+  expect(running([claim(), claim()])).toBe(1);
+});
+
+test('nothing is reserved for stores that the fleet does not have', () => {
+  const { many } = setUp({ concurrencyMax: 4, reserved: 1, hasSeveral: (what) => what === 'clusters' });
+  expect(running(many(30, { store: 'one' }))).toBe(4);
+});
+
+test('a small task does not wait for large ones', async () => {
+  const { clock, claim, many } = setUp(SIZED);
+  const large = many(30, { bytes: 101 });
+  const small = claim({ bytes: 100 });
+  await clock.advance(0);
+  expect([running(large), running([small])]).toEqual([3, 1]);
+});
+
+test('clusters with a silent etcd leave the last slot to a healthy one of the same store', async () => {
+  const { clock, claim, many } = setUp(SIZED);
+  const silent = many(30, { store: 'one', measure: async () => ({ isSlow: true }) });
+  await clock.advance(0);
+  const healthy = claim({ store: 'one', bytes: 500 });
+  await clock.advance(0);
+  expect([running(silent), running([healthy])]).toEqual([2, 1]);
+});
+
+test('no size is measured while there are slots for any size', () => {
+  const measure = vi.fn<SlotDemand['measure']>();
+  expect(running(setUp(SIZED).many(2, { measure }))).toBe(2);
+  expect(measure).not.toHaveBeenCalled();
+});
+
+test('a request goes first, and a cluster that was slow goes last', async () => {
+  const { clock, claim } = setUp({ concurrencyMax: 1, reserved: 1 });
+  const first = claim({ cluster: 'slow' });
+  const line = {
+    slow: claim({ cluster: 'slow' }),
+    old: claim(),
+    young: claim(),
+    request: claim({ isRequested: true }),
+  };
+  const order: string[] = [];
+  for (const [name, one] of Object.entries(line))
+    void one.granted.then(() => (order.push(name), one[Symbol.dispose]()));
+  await clock.advance(6_000);
+  first[Symbol.dispose]();
+  await clock.advance(0);
+  expect(order).toEqual(['request', 'old', 'young', 'slow']);
+});
+
+test.each([
+  ['disk', { usesDisk: true }],
+  ['memory', { memory: { bytesMax: 1_000, needOf: (bytes: number) => bytes } }],
+])('a second large task waits for %s, and a small one does not', async (reason, limit) => {
+  const { clock, claim } = setUp({ ...SIZED, ...limit });
+  const [first, second, small] = [claim({ bytes: 2_000 }), claim({ bytes: 300 }), claim()];
+  await clock.advance(0);
+  expect([first, second, small].map(({ obstacle }) => obstacle?.reason)).toEqual([undefined, reason, undefined]);
+  first[Symbol.dispose]();
+  expect(second.obstacle).toBeUndefined();
+});
+
+test('a task of an unreachable store gets no slot, and keeps its own only until another needs it', async () => {
+  const { clock, claim } = setUp({ concurrencyMax: 1 });
+  let outage: Obstacle | undefined;
+  const begun = claim({ obstacle: () => outage });
+  outage = OUTAGE;
+  const waiting = claim({ obstacle: () => outage });
+  await clock.advance(5_000);
+  expect(begun.preempted.aborted).toBe(false);
+  const healthy = claim();
+  await clock.advance(2_000);
+  expect([begun.preempted.aborted, waiting.obstacle, healthy.obstacle]).toEqual([true, OUTAGE, undefined]);
+  healthy[Symbol.dispose]();
+  outage = undefined;
+  await clock.advance(500);
+  expect(waiting.obstacle).toBeUndefined();
+});

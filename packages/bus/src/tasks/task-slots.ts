@@ -1,0 +1,300 @@
+import type { Clock } from '@etcd-ops/core';
+import type { Failure } from '../messages/failure.ts';
+import type { WaitReason } from '../messages/waiting-for.ts';
+
+// Decides which of the tasks that a worker has received may run. Taking turns would not be fair, because slow tasks stay longest and so
+// collect all slots. Capacity is therefore reserved.
+//
+// What always holds:
+// - No more than `concurrencyMax` tasks run, and fewer of each larger size. This bounds memory and disk, and leaves slots for small tasks.
+// - The last slots of each limit are closed to a cluster that has a slot, to a store that has as many as are left, and to scheduled tasks of
+//   a cluster that was slow. Nothing is reserved for other clusters or stores if there are none.
+// - A task with an obstacle, such as an unreachable store, gets no slot, and loses the one that it has as soon as another task needs it.
+
+export interface SlotLimit {
+  /** Maximum number of concurrent tasks. */
+  concurrencyMax: number;
+  /** How many of these slots are kept for other clusters and stores; default: none. */
+  reserved?: number;
+}
+
+export interface SlotOptions extends SlotLimit {
+  /** Further limits for the tasks above a size, by ascending size. */
+  sizeLimits?: readonly (SlotLimit & { aboveBytes: number })[];
+  /** A task starts beside others only if the disk has room for all of them. */
+  usesDisk?: boolean;
+  /** The memory for all tasks, and the estimated need of one by its size. A task gets at most half of what is left, so a smaller one still fits. */
+  memory?: { bytesMax: number; needOf: (taskBytes: number) => number };
+  /** Whether the fleet has more than one cluster, and more than one store; default: both. */
+  hasSeveral?: (what: 'clusters' | 'stores') => boolean;
+}
+
+/** What keeps a task from running. */
+export interface Obstacle {
+  reason: WaitReason;
+  message: string;
+  /** Set if the obstacle is a fault, which `status` shows. */
+  failure?: Failure;
+}
+
+export interface TaskSize {
+  /** A task of unknown size counts as just above the smallest size limit. */
+  bytes?: number | undefined;
+  /** Free space of the disk that the task writes to. */
+  roomBytes?: number | undefined;
+  /** The cluster did not answer in time. */
+  isSlow?: boolean;
+}
+
+export interface SlotDemand {
+  cluster: string;
+  store: string;
+  /** A person or a program waits for the task. */
+  isRequested: boolean;
+  createdMs: number;
+  obstacle: () => Obstacle | undefined;
+  /** Called at most once, and only if the size decides whether some task may start. */
+  measure: () => Promise<TaskSize>;
+}
+
+/** A place in line that becomes a slot. Disposing gives up either. */
+export interface SlotClaim extends Disposable {
+  readonly granted: Promise<void>;
+  /** Undefined once the slot is granted. */
+  readonly obstacle: Obstacle | undefined;
+  /** Resolves when the task may run, or is known to have to wait. */
+  readonly decided: Promise<void>;
+  /** Aborted when the task must stop because its store is unreachable. The reason is the failure of the store. */
+  readonly preempted: AbortSignal;
+  /** Preempts a running task whose store is unreachable, if it has little work to lose. */
+  checkStore(): void;
+}
+
+interface Entry extends SlotDemand {
+  /** Infinity until it is measured. */
+  bytes: number;
+  roomBytes: number;
+  measuring?: Promise<void>;
+  startedMs?: number;
+  waitsFor: Obstacle | undefined;
+  grant: () => void;
+  decide: () => void;
+  preempt: AbortController;
+}
+
+/** The running tasks that count against one limit. */
+interface Usage extends SlotLimit {
+  aboveBytes: number;
+  running: number;
+  clusters: Set<string>;
+  byStore: Map<string, number>;
+}
+
+const REVIEW_MS = 500;
+/** A task is slow if it takes longer than this, plus a second for each megabyte. Its cluster counts as slow for ten minutes, or until a fast one. */
+const SLOW = { afterMs: 5_000, bytesPerMs: 1_000, remembersMs: 600_000 };
+/** A database is on the disk twice: as it is, and packed or rewritten. */
+const COPIES_ON_DISK = 2;
+/** An older task keeps retrying its store while no other needs its slot, so that a short outage does not cost a long upload. */
+const YOUNG_MS = 30_000;
+/** Some calls to a store take no signal, so a preempted task loses its slot after this time even if it has not returned. */
+const PREEMPT_GRACE_MS = 2_000;
+
+export class TaskSlots {
+  readonly #options: SlotOptions;
+  readonly #clock: Clock;
+  readonly #waiting = new Set<Entry>();
+  readonly #running = new Set<Entry>();
+  readonly #slowUntilMs = new Map<string, number>();
+  /** Undefined if sizes do not matter. */
+  readonly #smallBytesMax: number | undefined;
+  #isPolling = false;
+
+  constructor(options: SlotOptions, clock: Clock) {
+    this.#options = options;
+    this.#clock = clock;
+    this.#smallBytesMax = options.sizeLimits?.[0]?.aboveBytes;
+  }
+
+  get waiting(): number {
+    return this.#waiting.size;
+  }
+
+  claim(demand: SlotDemand): SlotClaim {
+    const [granted, decided] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const entry: Entry = {
+      ...demand,
+      bytes: this.#smallBytesMax === undefined ? 0 : Infinity,
+      roomBytes: 0,
+      waitsFor: undefined,
+      grant: granted.resolve,
+      decide: decided.resolve,
+      preempt: new AbortController(),
+    };
+    this.#waiting.add(entry);
+    this.#review();
+    void this.#pollObstacles();
+    return {
+      granted: granted.promise,
+      decided: decided.promise,
+      get obstacle() {
+        return entry.waitsFor;
+      },
+      preempted: entry.preempt.signal,
+      checkStore: () => {
+        if (this.#clock.now() - entry.startedMs! < YOUNG_MS) void this.#preemptInOutage(entry);
+      },
+      [Symbol.dispose]: () => this.#release(entry),
+    };
+  }
+
+  #release(entry: Entry): void {
+    this.#waiting.delete(entry);
+    if (!this.#running.delete(entry)) return;
+    const tookMs = this.#clock.now() - entry.startedMs!;
+    if (tookMs > SLOW.afterMs + entry.bytes / SLOW.bytesPerMs) this.#markSlow(entry);
+    else this.#slowUntilMs.delete(entry.cluster);
+    this.#review();
+  }
+
+  async #pollObstacles(): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    while (this.#waiting.size > 0) {
+      await this.#clock.sleep(REVIEW_MS);
+      this.#review();
+    }
+    this.#isPolling = false;
+  }
+
+  /** Starts each task that may run, and notes for each other what it waits for. */
+  #review(): void {
+    const ready = new Set<Entry>();
+    for (const entry of this.#waiting) {
+      entry.waitsFor = entry.obstacle();
+      if (entry.waitsFor === undefined) ready.add(entry);
+      else entry.decide();
+    }
+    while (ready.size > 0) {
+      const next = this.#chooseNext(ready);
+      if (next === undefined) break;
+      ready.delete(next);
+      this.#waiting.delete(next);
+      this.#running.add(next);
+      next.startedMs = this.#clock.now();
+      next.grant();
+      next.decide();
+    }
+    if (ready.size === 0) return;
+    for (const entry of [...ready, ...this.#running]) {
+      if (entry.bytes === Infinity) entry.measuring ??= this.#measure(entry);
+      else entry.decide();
+    }
+    for (const entry of this.#running) void this.#preemptInOutage(entry);
+  }
+
+  /** Prefers requests, then clusters that were not slow, then the store with the fewest slots, then the oldest task. */
+  #chooseNext(ready: Iterable<Entry>): Entry | undefined {
+    const usages = this.#usages();
+    const slotsOf = ({ store }: Entry): number => usages[0]!.byStore.get(store) ?? 0;
+    const compare = (left: Entry, right: Entry): number =>
+      Number(right.isRequested) - Number(left.isRequested) ||
+      Number(this.#isSlow(left)) - Number(this.#isSlow(right)) ||
+      slotsOf(left) - slotsOf(right) ||
+      left.createdMs - right.createdMs;
+    let next: Entry | undefined;
+    for (const entry of ready) {
+      const reached = usages.find((usage) => entry.bytes > usage.aboveBytes && !this.#admits(usage, entry));
+      entry.waitsFor =
+        reached === undefined ? (this.#lackOfMemory(entry) ?? this.#lackOfRoom(entry)) : lackOfSlots(reached);
+      if (entry.waitsFor === undefined && (next === undefined || compare(entry, next) < 0)) next = entry;
+    }
+    return next;
+  }
+
+  #usages(): Usage[] {
+    const { concurrencyMax, reserved = 0, sizeLimits = [] } = this.#options;
+    return [{ concurrencyMax, reserved, aboveBytes: -1 }, ...sizeLimits].map((limit) => {
+      const usage: Usage = { ...limit, running: 0, clusters: new Set(), byStore: new Map() };
+      for (const entry of this.#running) {
+        if (entry.bytes <= limit.aboveBytes) continue;
+        usage.running++;
+        usage.clusters.add(entry.cluster);
+        // The cause may be the cluster's etcd, which must not count against the other clusters of its store.
+        if (!this.#isDemoted(entry)) usage.byStore.set(entry.store, (usage.byStore.get(entry.store) ?? 0) + 1);
+      }
+      return usage;
+    });
+  }
+
+  #admits({ concurrencyMax, reserved = 0, running, clusters, byStore }: Usage, entry: Entry): boolean {
+    const { hasSeveral = () => true } = this.#options;
+    const free = concurrencyMax - running;
+    if (free <= 0) return false;
+    if (free > reserved || running === 0 || !hasSeveral('clusters')) return true;
+    // Measuring may show that the cluster is slow.
+    if (entry.bytes === Infinity || clusters.has(entry.cluster) || this.#isDemoted(entry)) return false;
+    return (byStore.get(entry.store) ?? 0) < free || !hasSeveral('stores');
+  }
+
+  #lackOfMemory(entry: Entry): Obstacle | undefined {
+    const { memory } = this.#options;
+    if (memory === undefined) return undefined;
+    // The first task always starts.
+    const needOf = ({ bytes }: Entry): number => Math.min(memory.needOf(bytes), memory.bytesMax / 2);
+    const leftBytes = [...this.#running].reduce((left, running) => left - needOf(running), memory.bytesMax);
+    if (needOf(entry) <= leftBytes / 2) return undefined;
+    return {
+      reason: 'memory',
+      message: 'The memory limit of the worker has no room for this task beside those that are running.',
+    };
+  }
+
+  /** Small tasks are not compared with larger ones, for which they must not wait. A task that is alone finds out by itself whether it fits. */
+  #lackOfRoom(entry: Entry): Obstacle | undefined {
+    const smallMax = this.#smallBytesMax;
+    if (this.#options.usesDisk !== true || smallMax === undefined) return undefined;
+    const peers = [...this.#running].filter(({ bytes }) => bytes > smallMax === entry.bytes > smallMax);
+    const neededBytes = COPIES_ON_DISK * peers.reduce((sum, { bytes }) => sum + bytes, entry.bytes);
+    if (peers.length === 0 || neededBytes <= entry.roomBytes) return undefined;
+    if (neededBytes === Infinity) return { reason: 'slot', message: 'The sizes of the tasks are being determined.' };
+    return { reason: 'disk', message: 'The disk has no room for this task beside those that are running.' };
+  }
+
+  async #measure(entry: Entry): Promise<void> {
+    const size = await entry.measure().catch((): TaskSize => ({}));
+    entry.bytes = size.bytes ?? this.#smallBytesMax! + 1;
+    entry.roomBytes = size.roomBytes ?? Infinity;
+    if (size.isSlow === true) this.#markSlow(entry);
+    this.#review();
+  }
+
+  async #preemptInOutage(entry: Entry): Promise<void> {
+    const obstacle = entry.obstacle();
+    if (obstacle?.reason !== 'store' || entry.preempt.signal.aborted) return;
+    entry.preempt.abort(obstacle.failure);
+    await this.#clock.sleep(PREEMPT_GRACE_MS);
+    this.#release(entry);
+  }
+
+  #markSlow({ cluster }: Entry): void {
+    const nowMs = this.#clock.now();
+    for (const [name, untilMs] of this.#slowUntilMs) if (untilMs <= nowMs) this.#slowUntilMs.delete(name);
+    this.#slowUntilMs.set(cluster, nowMs + SLOW.remembersMs);
+  }
+
+  #isSlow({ cluster }: Entry): boolean {
+    const untilMs = this.#slowUntilMs.get(cluster);
+    return untilMs !== undefined && untilMs > this.#clock.now();
+  }
+
+  #isDemoted(entry: Entry): boolean {
+    return !entry.isRequested && this.#isSlow(entry);
+  }
+}
+
+function lackOfSlots({ concurrencyMax, running, aboveBytes }: Usage): Obstacle {
+  const size = aboveBytes < 0 ? '' : ` for tasks above ${aboveBytes / 2 ** 20} MiB`;
+  const rest = running < concurrencyMax ? ', and keeps the rest for other clusters and stores' : '';
+  return { reason: 'slot', message: `The worker uses ${running} of ${concurrencyMax} slots${size}${rest}.` };
+}

@@ -1,0 +1,78 @@
+import { setMaxListeners } from 'node:events';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { clusterRecordKey, storePlace, type ObjectStore } from '@etcd-ops/core';
+import type { Clock } from './clock.ts';
+import type { Logger } from './logger.ts';
+import { StoreBreaker } from './store-breaker.ts';
+
+type StoreSpec = ClusterSpec['store'];
+
+interface BreakersOptions {
+  /** Opens a store whose requests no breaker observes. */
+  openStore: (spec: StoreSpec) => Promise<ObjectStore>;
+  logger: Logger;
+  clock: Clock;
+}
+
+/** Names the bucket or folder of a store. Clusters that differ only in their prefix share it. */
+export function bucketName(spec: StoreSpec): string {
+  return storePlace(spec.provider === 'Local' ? spec : { ...spec, prefix: '' })
+    .replace(/ {2}/, ' ')
+    .trim();
+}
+
+/**
+ * The circuit breakers of one process. Clusters share one if they reach the same bucket with the same settings. Other credentials get
+ * another, because they may name their own endpoint, or depend on a token service that is down.
+ */
+export class StoreBreakers implements Disposable {
+  readonly #options: BreakersOptions;
+  readonly #byAccess = new Map<string, StoreBreaker>();
+  readonly #accesses = new WeakMap<StoreSpec, string>();
+  readonly #stop = new AbortController();
+
+  constructor(options: BreakersOptions) {
+    this.#options = options;
+    setMaxListeners(0, this.#stop.signal);
+  }
+
+  /** Returns the breaker for a task of this cluster. A local folder has none, because it fails at once. */
+  of(spec: StoreSpec, cluster: string): StoreBreaker | undefined {
+    if (spec.provider === 'Local') return undefined;
+    const found = this.find(spec);
+    if (found !== undefined) return found;
+    const { openStore, logger, clock } = this.#options;
+    const store = bucketName(spec);
+    const breaker = new StoreBreaker({
+      store,
+      // The changed spec also gives the probe its own connection, so that it does not wait behind the requests of tasks.
+      probe: async () =>
+        await (
+          await openStore({ ...spec, retryDeadlineMs: 0, requestsInFlightMax: 1 })
+        ).stat(clusterRecordKey(cluster)),
+      onChange(error) {
+        if (error === undefined) logger.info({ store }, 'The store answers again; its tasks continue');
+        else logger.warn({ store, error }, 'The store is unreachable; its tasks wait');
+      },
+      clock,
+      signal: this.#stop.signal,
+    });
+    this.#byAccess.set(this.#accessOf(spec), breaker);
+    return breaker;
+  }
+
+  /** Returns undefined unless a task has used the store: a process without tasks sends no probes. */
+  find(spec: StoreSpec): StoreBreaker | undefined {
+    return this.#byAccess.get(this.#accessOf(spec));
+  }
+
+  [Symbol.dispose](): void {
+    this.#stop.abort();
+  }
+
+  #accessOf(spec: StoreSpec): string {
+    const access = this.#accesses.get(spec) ?? JSON.stringify({ ...spec, prefix: undefined });
+    this.#accesses.set(spec, access);
+    return access;
+  }
+}

@@ -1,0 +1,70 @@
+import type { RunTasksOptions, TaskKind } from '@etcd-ops/bus';
+
+type Capacity = Pick<RunTasksOptions<TaskKind>, 'concurrencyMax' | 'reserved' | 'sizeLimits' | 'usesDisk' | 'memory'> &
+  Required<Pick<RunTasksOptions<TaskKind>, 'intake'>>;
+
+const MIB = 1024 * 1024;
+/** At this pace a worker gets past 30 slow tasks in two seconds, or in six if it is short of CPU. */
+const URGENT = { tasks: 4, patienceMs: 250 };
+
+const DATABASES: Capacity = {
+  ...slots(48),
+  sizeLimits: [above(16, 8), above(256, 3)],
+  usesDisk: true,
+  intake: URGENT,
+};
+
+/** A proof may start an etcd, so few run at once. */
+const REBUILDS: Capacity = {
+  ...slots(4),
+  sizeLimits: [above(16, 3), above(256, 2)],
+  usesDisk: true,
+  intake: { tasks: 1, patienceMs: 2_000 },
+};
+
+/** docs/operations/scheduling.md has this table. */
+const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
+  delta: { ...slots(48), sizeLimits: [above(4, 8)], intake: URGENT },
+  full: DATABASES,
+  restore: DATABASES,
+  verify: REBUILDS,
+  merge: REBUILDS,
+  gc: { ...slots(8), intake: { tasks: 2, patienceMs: 1_000 } },
+  copy: { ...slots(8), intake: { tasks: 4, patienceMs: 1_000 } },
+  // Clusters may share disks, so a second defragmentation begins only beside one that drags on.
+  defrag: { ...slots(4), intake: { tasks: 1, patienceMs: 30_000 } },
+  witness: { ...slots(80), intake: { tasks: 64, patienceMs: 1_000 } },
+};
+
+/** The share of a container's memory limit that the tasks of a kind may use, and the MiB that one needs: twice its size, within this range. */
+const MEMORY: Partial<Record<TaskKind, { share: number; min: number; max: number }>> = {
+  delta: { share: 0.3, min: 1, max: 32 },
+  full: { share: 0.4, min: 3, max: 48 },
+  restore: { share: 0.5, min: 6, max: 96 },
+  verify: { share: 0.25, min: 48, max: 1_024 },
+  merge: { share: 0.15, min: 16, max: 128 },
+};
+
+/** Returns how many tasks of a kind one instance runs. A configured limit counts all tasks, whatever their size. */
+export function capacityOf(
+  kind: TaskKind,
+  configured: number | undefined,
+  memoryLimit = process.constrainedMemory(),
+): Capacity {
+  const usual = DEFAULTS[kind];
+  if (configured !== undefined)
+    return { concurrencyMax: configured, reserved: 1, intake: { ...usual.intake, tasks: configured } };
+  const need = MEMORY[kind];
+  // Without a limit, Node reports 0 or the largest value of a cgroup.
+  if (need === undefined || memoryLimit === 0 || memoryLimit > Number.MAX_SAFE_INTEGER) return usual;
+  const needOf = (bytes: number): number => Math.min(need.min * MIB + 2 * bytes, need.max * MIB);
+  return { ...usual, memory: { bytesMax: need.share * memoryLimit, needOf } };
+}
+
+function slots(concurrencyMax: number) {
+  return { concurrencyMax, reserved: Math.ceil(concurrencyMax / 4) };
+}
+
+function above(mebibytes: number, concurrencyMax: number) {
+  return { aboveBytes: mebibytes * MIB, ...slots(concurrencyMax) };
+}

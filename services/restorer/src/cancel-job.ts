@@ -1,0 +1,56 @@
+import {
+  apiEndpoint,
+  cancellationKey,
+  cancellations,
+  jobAnswerSchema,
+  jobRequestSchema,
+  type ApiEndpoint,
+  type JobAnswer,
+} from '@etcd-ops/bus';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import type { ProgressMemory } from './progress-memory.ts';
+import { readJob } from './read-job.ts';
+
+type Context = Pick<ServiceContext, 'bus' | 'ops' | 'clock' | 'logger'>;
+
+/** `nats req` waits for five seconds. */
+const END_MS_MAX = 3_500;
+const POLL_MS = 250;
+
+export function createCancelApi(context: Context, memory: ProgressMemory): ApiEndpoint {
+  return apiEndpoint({
+    name: 'cancel',
+    description: 'Cancels a restore, snapshot or verification by its id; answers like `job`',
+    request: jobRequestSchema,
+    answer: jobAnswerSchema,
+    handler: ({ id }, { signal }) => cancelJob(id, context, memory, signal),
+  });
+}
+
+/** Returns the observed state. Only the worker ends a job, because only it knows that nothing is left half done. */
+async function cancelJob(
+  id: string,
+  context: Context,
+  memory: ProgressMemory,
+  signal: AbortSignal,
+): Promise<JobAnswer> {
+  const { clock, logger } = context;
+  const untilMs = clock.now() + END_MS_MAX;
+  let job = await readJob(id, context, memory, signal);
+  if (!isPending(job)) return job;
+  const requests = cancellations(job.kind === 'restore' ? context.ops : context.bus);
+  const key = cancellationKey(job);
+  await requests.create(key, { version: 1, requestedAt: new Date(clock.now()).toISOString() });
+  logger.info({ cluster: job.cluster, kind: job.kind, taskId: id }, 'The cancellation of a job was requested');
+  do {
+    await clock.sleep(POLL_MS, signal);
+    job = await readJob(id, context, memory, signal);
+  } while (isPending(job) && clock.now() < untilMs);
+  // Its worker may have finished without seeing the request.
+  if (job.state === 'done') await requests.delete(key);
+  return job;
+}
+
+function isPending({ state }: JobAnswer): boolean {
+  return state === 'waiting' || state === 'running' || state === 'retrying';
+}

@@ -1,0 +1,34 @@
+import type { Obstacle, TaskOf } from '@etcd-ops/bus';
+import type { Clock } from '@etcd-ops/service-kit';
+
+/** Neither one slow restore nor a series of them may stop the proofs and merges of the whole fleet. */
+const YIELD_MS_MAX = 60_000;
+
+/** Keeps scheduled proofs and merges from starting while a restore needs the processor and the disk. */
+export class RestorePriority {
+  readonly #clock: Clock;
+  readonly #yieldsSinceMs = new WeakMap<object, number>();
+  readonly #restores = new Set<{ startedMs: number }>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Notes a running restore until the result is disposed of. */
+  noteRestore(): Disposable {
+    const restore = { startedMs: this.#clock.now() };
+    this.#restores.add(restore);
+    return { [Symbol.dispose]: () => void this.#restores.delete(restore) };
+  }
+
+  obstacleOf(task: Pick<TaskOf<'verify' | 'merge'>, 'cause'>): Obstacle | undefined {
+    const nowMs = this.#clock.now();
+    const isRestoring = [...this.#restores].some(({ startedMs }) => nowMs - startedMs < YIELD_MS_MAX);
+    if (!isRestoring || task.cause === 'request') return undefined;
+    const sinceMs = this.#yieldsSinceMs.get(task) ?? nowMs;
+    this.#yieldsSinceMs.set(task, sinceMs);
+    return nowMs - sinceMs < YIELD_MS_MAX
+      ? { reason: 'restore', message: 'A requested restore goes first.' }
+      : undefined;
+  }
+}

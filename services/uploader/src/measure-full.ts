@@ -1,0 +1,18 @@
+import type { ClusterSpec, TaskSize } from '@etcd-ops/bus';
+import { estimateByLastFull, type ServiceContext } from '@etcd-ops/service-kit';
+
+const ANSWER_MS_MAX = 3_000;
+
+/** Returns the size of the database as etcd reports it, or else that of the last full. */
+export async function measureFull(spec: ClusterSpec, { bus, etcd, spoolDir }: ServiceContext): Promise<TaskSize> {
+  const estimate = await estimateByLastFull(bus, spec.name, spoolDir);
+  const signal = AbortSignal.timeout(ANSWER_MS_MAX);
+  try {
+    await using loan = await etcd.borrow(spec, { signal });
+    const { dbBytes } = await Promise.any(loan.cluster.members().map((member) => member.status({ signal })));
+    return { ...estimate, bytes: dbBytes };
+  } catch {
+    // The task meets the same error, and reports it.
+    return { ...estimate, isSlow: true };
+  }
+}
