@@ -274,11 +274,15 @@ function forkLine(found: TimelineInventory): string[] {
   ];
 }
 
-function raiseLine({ origin: { timeline, startsAt }, after }: ReturnType<typeof raisesOf>[number]): string {
+function raiseLine({ origin: { timeline, startsAt, source }, after }: ReturnType<typeof raisesOf>[number]): string {
   const [from, to] = [formatCount(after), formatCount(startsAt)];
+  const restored = source && {
+    en: ` of revision ${formatCount(source.revision)}${source.isLowerBound ? ' or later' : ''} of timeline ${source.timeline}`,
+    zh: `（来自时间线 ${source.timeline} 的 revision ${formatCount(source.revision)}${source.isLowerBound ? ' 或更晚' : ''}）`,
+  };
   return ownText({
-    en: `Timeline ${timeline}: after revision ${from}, a restore raised the revision to ${to}`,
-    zh: `时间线 ${timeline}：revision ${from} 之后，一次恢复将 revision 提高到了 ${to}`,
+    en: `Timeline ${timeline}: after revision ${from}, a restore${restored?.en ?? ''} raised the revision to ${to}`,
+    zh: `时间线 ${timeline}：revision ${from} 之后，一次恢复${restored?.zh ?? ''}将 revision 提高到了 ${to}`,
   });
 }
 

@@ -31,6 +31,10 @@ export const originSchema = lazily(() =>
     isLossless: z.literal(true).exactOptional(),
     /** The restored revision may be higher. */
     isLowerBound: z.literal(true).exactOptional(),
+    /** A bump within a timeline has brought back this state of an earlier one. `revision` is then the last one that both share, or 0. */
+    source: z
+      .object({ timeline: timelineField(), revision: countField(), isLowerBound: z.literal(true).exactOptional() })
+      .exactOptional(),
   }),
 );
 export type Origin = z.infer<ReturnType<typeof originSchema>>;

@@ -37,12 +37,14 @@ export async function explainGap(
   return event;
 }
 
-function eventOfRestore(gap: Described, { revision, startsAt, isLowerBound }: Origin): Described {
+function eventOfRestore(gap: Described, origin: Origin): Described {
+  const { startsAt, source } = origin;
+  const { revision, isLowerBound } = source ?? origin;
   const { problem: _, ...event } = gap;
   const { cluster } = event;
   const text = {
-    en: `The cluster ${cluster} was restored to revision ${revision}${isLowerBound ? ' or a later one' : ''}, and its revision was raised to ${startsAt}. The backups continue.`,
-    zh: `集群 ${cluster} 已恢复到 revision ${revision}${isLowerBound ? ' 或更新的状态' : ''}，其 revision 被提升至 ${startsAt}。备份继续进行。`,
+    en: `The cluster ${cluster} was restored to revision ${revision}${isLowerBound ? ' or a later one' : ''}${source ? ` of timeline ${source.timeline}` : ''}, and its revision was raised to ${startsAt}. The backups continue.`,
+    zh: `集群 ${cluster} 已恢复到${source ? `时间线 ${source.timeline} 的` : ''} revision ${revision}${isLowerBound ? ' 或更新的状态' : ''}，其 revision 被提升至 ${startsAt}。备份继续进行。`,
   };
   return { ...event, id: event.id.replace(/^gap/, 'fork'), what: 'fork', text };
 }

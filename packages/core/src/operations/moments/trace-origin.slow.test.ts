@@ -9,6 +9,7 @@ import {
   type Operation,
 } from '../../formats/mvcc/testing/model-store.ts';
 import { encodeRevisionKey } from '../../formats/rows/revision.ts';
+import { gaps } from '../../repository/coverage.ts';
 import { timelineLeftOut } from '../../repository/lineage.ts';
 import { TestRepository } from '../restore/testing/repository-of.ts';
 import { keyHistory } from './key-history.ts';
@@ -109,6 +110,26 @@ test('without the key, a raised restore is recognised although a renewed key has
   for (const other of [restored(ROWS, 4), restored(ROWS, 2, { isRaised: false }), restored(ROWS, 1)]) {
     expect(await originOf(repository, other, { trace })).toBeUndefined();
   }
+});
+
+test.each([
+  ['with the key', traceOrigin],
+  ['without the key', originByDigests],
+])('%s, a bump that brings back an earlier timeline is no gap, unlike revisions that were missed', async (_, trace) => {
+  const before = rowsOfHistory([...'abcdefgh'].map((key) => put(key)));
+  const refilled = rowsOfHistory([...'wxyz'].map((key) => put(key)));
+  const gapsAfter = async (path: string) => {
+    const repository = await backedUp(before);
+    await repository.addFull(restored(refilled, 3, { isRaised: false }), { timeline: 2 });
+    const origin = (await originOf(repository, path, { trace }))!;
+    await repository.addFull(path, { timeline: 2 });
+    const inventory = await repository.inventory();
+    inventory.timelines[1]!.fulls[1]!.manifest.origins = [origin];
+    return { source: origin.source, gaps: gaps(inventory).length };
+  };
+  expect(await gapsAfter(restored(before, 9))).toEqual({ source: { timeline: 1, revision: 9 }, gaps: 0 });
+  expect(await gapsAfter(restored(before, 7))).toMatchObject({ source: { timeline: 1, revision: 7 }, gaps: 0 });
+  expect(await gapsAfter(restored(refilled, 5))).toEqual({ source: undefined, gaps: 1 });
 });
 
 test('a history follows a restore that no manifest records, and leaves out what the restore dropped', async () => {

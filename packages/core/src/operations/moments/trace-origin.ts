@@ -52,12 +52,27 @@ export async function traceOrigin(
 ): Promise<Origin | undefined> {
   const { file } = restored;
   let best: { source: Lineage; shared: Revision } | undefined;
+  let ownShared: Revision | undefined;
   for (const source of sourcesOf(inventory, restored)) {
+    if (endOf(source.timeline) <= (best?.shared ?? -1)) continue;
     const shared = await lastSharedRow(store, source, file, options);
+    if (source.timeline.timeline === restored.timeline) ownShared = shared ?? 0;
     if (shared !== undefined && shared > (best?.shared ?? -1)) best = { source, shared };
     if (shared === lastRowUpTo(file, raisedTo(file) ?? Infinity)) break;
   }
-  return best && (await originAfter(store, best, file, options));
+  const origin = best && (await originAfter(store, best, file, options));
+  if (origin === undefined || ownShared === undefined || origin.timeline === restored.timeline) return origin;
+  return asRaise(origin, restored, ownShared);
+}
+
+/** An origin in an earlier timeline would say that this timeline began there, so a later restore from there has it as its `source`. */
+function asRaise(
+  { timeline, revision, startsAt, isLowerBound }: Origin,
+  restored: RestoredFile,
+  shared: Revision,
+): Origin {
+  const source = { timeline, revision, ...(isLowerBound && { isLowerBound }) };
+  return { timeline: restored.timeline, revision: shared, startsAt, source };
 }
 
 /**
@@ -75,20 +90,40 @@ export async function originByDigests(
   restored: RestoredFile,
   { signal }: TraceOptions,
 ): Promise<Origin | undefined> {
+  const { file } = restored;
+  const lastRow = lastRowUpTo(file, raisedTo(file) ?? Infinity);
+  let own: DigestMatch | undefined;
   for (const source of sourcesOf(inventory, restored)) {
-    const origin = await originInSource(store, source, restored, signal);
-    if (origin !== undefined) return origin;
+    if (own !== undefined && (own.shared === lastRow || endOf(source.timeline) < lastRow)) continue;
+    const match = await compareDigests(store, source, file, signal);
+    if (source.timeline.timeline === restored.timeline) own = match;
+    else if (!match.fits) continue;
+    else if (own === undefined) return match.origin;
+    // In doubt the file continues its own timeline, so that revisions which were never captured remain a gap.
+    else if (match.shared === lastRow || (!own.fits && (match.shared ?? lastRow) > own.inheritedTo)) {
+      return asRaise(match.origin, restored, own.shared ?? 0);
+    }
   }
-  return undefined;
+  // The capture has already taken a raised cluster with the old id for the same one.
+  return own?.origin;
 }
 
-async function originInSource(
+interface DigestMatch {
+  /** Whether the file may come from this source, which gives it `origin`. */
+  fits: boolean;
+  origin: Origin;
+  /** The newest revision with equal digests. */
+  shared: Revision | undefined;
+  /** The source has the revisions up to this one from earlier timelines. */
+  inheritedTo: Revision;
+}
+
+async function compareDigests(
   store: ObjectStore,
   source: Lineage,
-  restored: RestoredFile,
+  file: BoltFile,
   signal: AbortSignal | undefined,
-): Promise<Origin | undefined> {
-  const { file } = restored;
+): Promise<DigestMatch> {
   const { timeline, fulls, deltas } = source.timeline;
   const [end, raised] = [endOf(source.timeline), raisedTo(file)];
   const lastRow = lastRowUpTo(file, raised ?? Infinity);
@@ -112,15 +147,18 @@ async function originInSource(
   }
   const fitsUncompared =
     tries === 0 && candidates.length > 0 && lastRow <= end + UNSTORED_REVISIONS_MAX && (raised ?? 0) > end;
-  // The capture has already taken a raised cluster with the old id for the same one.
-  if (shared === undefined && timeline !== restored.timeline && !fitsUncompared) return undefined;
-  const revision = raised === undefined ? shared! : lastRow;
+  const revision = raised === undefined ? (shared ?? 0) : lastRow;
   const certainty =
     revision === end && shared === end ? ({ isLossless: true } as const) : ({ isLowerBound: true } as const);
-  return { timeline, revision, startsAt: raised ?? revision, ...certainty };
+  return {
+    fits: shared !== undefined || fitsUncompared,
+    origin: { timeline, revision, startsAt: raised ?? revision, ...certainty },
+    shared,
+    inheritedTo: source.stretches.at(-1)!.after,
+  };
 }
 
-/** Returns the histories that a file may come from, newest first: its own timeline before a bump, or else the earlier ones. */
+/** Returns the histories that a file may come from, newest first: its own timeline before a bump, and the earlier ones. */
 function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Lineage[] {
   const raised = raisedTo(file) ?? 0;
   const timelines = inventory.timelines.flatMap((one) => {
@@ -129,7 +167,7 @@ function sourcesOf(inventory: Inventory, { file, timeline }: RestoredFile): Line
     return [{ ...one, fulls, deltas: one.deltas.filter(({ last }) => last < raised) }];
   });
   const usable = timelines.filter(({ fulls }) => fulls.length > 0).toReversed();
-  const sources = usable.slice(0, usable[0]?.timeline === timeline ? 1 : SOURCES_MAX);
+  const sources = usable.slice(0, SOURCES_MAX + Number(usable[0]?.timeline === timeline));
   return sources.map((one) => lineageOf({ ...inventory, timelines }, one.timeline));
 }
 
