@@ -24,6 +24,8 @@ export const noticeSchema = z.object({
   manual: z.string(),
   /** What it affected when it was sent, such as members. */
   extent: z.array(z.string()),
+  /** How bad it was among the problems of its cause. A problem with a higher number is sent again. */
+  impact: z.number().exactOptional(),
   beganAt: isoTimeSchema,
   endedAt: isoTimeSchema.exactOptional(),
   /** The channels that have its begin, or its end once it has ended. */

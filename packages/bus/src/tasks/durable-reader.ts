@@ -20,6 +20,8 @@ export interface Batch {
   settle(): Promise<void>;
   /** Returns all lines for immediate redelivery. */
   giveBack(): void;
+  /** Returns some of the lines as a batch of their own. */
+  filter(isWanted: (sequence: number) => boolean): Batch;
 }
 
 /** Creates the consumer if it is missing. A new consumer starts with new lines only. */
@@ -62,7 +64,12 @@ export async function readBatch(
   if (deliveries.length === 0 && (first.end === 'gone' || first.end === 'lost')) {
     throw toBusError(new Error(`The pull ended: ${first.end}`), `Reading from ${consumer} of ${stream}`);
   }
+  return toBatch(deliveries);
+}
+
+function toBatch(deliveries: readonly TaskDelivery[]): Batch {
   return {
+    filter: (isWanted) => toBatch(deliveries.filter(({ sequence }) => isWanted(sequence))),
     lines: deliveries.map(({ subject, sequence, text }) => ({ subject, sequence, text })),
     async settle() {
       await Promise.all(deliveries.map((delivery) => delivery.ack()));

@@ -268,6 +268,29 @@ describe('notifications', () => {
     expect(JSON.stringify(receiver.calls.map(({ body }) => body))).not.toMatch(/s3cret|t0psecret/);
   });
 
+  it('reach the command while the webhook hangs, and reach the webhook after a restart', async ({ skip }) => {
+    skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
+    await using nats = await startNats({ version });
+    await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
+    await ensureTopology(bus);
+    await using receiver = await startReceiver([0]);
+    await using dir = tempDir();
+    const command = ['/bin/sh', '-c', 'cat >> "$0"', dir.file('told')];
+    const settings = { webhook: { url: receiver.url }, command, timeoutMs: 60_000 };
+    {
+      await using _notifier = startNotifier(bus, settings);
+      await isReading(bus);
+      for (const taskId of ['full-1', 'full-2']) {
+        await finish(bus, 'full', { ...FAILED, taskId });
+        await eventually(async () => expect(await readFile(dir.file('told'), 'utf8')).toContain(taskId));
+      }
+      await eventually(() => expect(receiver.calls).toHaveLength(1));
+    }
+    await using _next = startNotifier(bus, settings);
+    const told = () => receiver.calls.slice(1).flatMap(({ body }) => body.happenings.map(({ taskId }) => taskId));
+    await eventually(() => expect(new Set(told())).toEqual(new Set(['full-1', 'full-2'])));
+  });
+
   it('run a command with the JSON on its standard input and an environment without keys', async ({ skip }) => {
     skip(findBinary('nats-server', version) === undefined, missingBinary('nats-server', version));
     await using nats = await startNats({ version });

@@ -10,15 +10,16 @@ import {
 } from '@etcd-ops/bus';
 import { retry, type Clock, type Logger } from '@etcd-ops/service-kit';
 import type { ProblemMonitor } from '../problems/problem-monitor.ts';
+import { EVENTS_MAX } from './channel-queue.ts';
 import { explainGap } from './explain-gap.ts';
 import { eventsOfDead, eventsOfResult, inWords, isOfRequest, type Described } from './notified-events.ts';
 import { eventsWanted, type Notifications } from './notification-settings.ts';
-import { EVENTS_MAX, type Sender } from './sender.ts';
+import type { Sender } from './sender.ts';
 
 const LINES_MAX = 100;
 const WAIT_MS = 5_000;
 const DUTY_POLL_MS = 500;
-/** Longer than the default attempts of all channels together. Beyond it, an event may be sent twice. */
+/** It covers the default attempts of an event, and those of the call before it. Beyond it, an event may be sent twice. */
 const ACK_WAIT_MS = 30 * 60_000;
 /** Older events are not sent when notifications are switched on again. */
 const AGE_MS_MAX = 86_400_000;
@@ -66,24 +67,28 @@ async function follow(reading: Reading, options: NotifierOptions): Promise<void>
       }
       const batch = await readBatch(bus, { ...reader, linesMax: LINES_MAX, waitMs: WAIT_MS, signal });
       const oldestMs = clock.now() - AGE_MS_MAX;
-      const events = batch.lines
-        .flatMap(({ text, ...at }) => reading.read(text, at))
-        .filter(({ at }) => Date.parse(at) >= oldestMs);
+      const byLine = new Map(
+        batch.lines.map(({ text, ...line }) => [
+          line.sequence,
+          reading.read(text, line).filter(({ at }) => Date.parse(at) >= oldestMs),
+        ]),
+      );
+      const hasEvents = (sequence: number): boolean => byLine.get(sequence)!.length > 0;
+      const events = [...byLine.values()].flat();
       const { gaps = [], others = [] } = Object.groupBy(events, ({ what }) => (what === 'gap' ? 'gaps' : 'others'));
-      await send(others, options);
+      const deliveries = await send(others, options);
       const finish = async (): Promise<void> => {
-        await send(await Promise.all(gaps.map((gap) => explainGap(gap, options))), options);
-        if (signal.aborted && events.length > 0) batch.giveBack();
-        else await batch.settle();
+        deliveries.push(...(await send(await Promise.all(gaps.map((gap) => explainGap(gap, options))), options)));
+        await Promise.all(deliveries);
+        if (signal.aborted) batch.filter(hasEvents).giveBack();
+        else await batch.filter(hasEvents).settle();
       };
-      if (gaps.length === 0) await finish();
-      else {
-        // A gap waits for a full snapshot, and must not hold later events back. Lines that stay unsettled are redelivered.
-        const finished = finish()
-          .catch(() => undefined)
-          .finally(() => waiting.delete(finished));
-        waiting.add(finished);
-      }
+      // Neither a slow channel nor a gap that waits for a full snapshot holds later events back. Unsettled lines are redelivered.
+      const finished = finish()
+        .catch(() => undefined)
+        .finally(() => waiting.delete(finished));
+      waiting.add(finished);
+      await batch.filter((sequence) => !hasEvents(sequence)).settle();
     }
   };
   await retry(attempt, {
@@ -97,20 +102,28 @@ async function follow(reading: Reading, options: NotifierOptions): Promise<void>
   await Promise.all(waiting);
 }
 
-async function send(all: readonly Described[], { settings, sender, monitor, signal }: NotifierOptions): Promise<void> {
+/** Waits for the fastest channel, and returns the deliveries of all. */
+async function send(
+  all: readonly Described[],
+  { settings, sender, monitor, signal }: NotifierOptions,
+): Promise<Promise<void>[]> {
   const wanted = new Set<string>(eventsWanted(settings));
   const findingsOf = (event: Described) =>
     event.problem === undefined || isOfRequest(event) ? [] : [{ cluster: event.cluster, problem: event.problem }];
   const isCovered = (event: Described): boolean =>
     event.what === 'failure' && findingsOf(event).some((one) => monitor.covers(one));
   const events = all.filter((event) => wanted.has(event.what) && !isCovered(event));
+  const deliveries: Promise<void>[] = [];
   // One line can cause several events.
   for (let from = 0; from < events.length && !signal.aborted; from += EVENTS_MAX) {
     const part = events.slice(from, from + EVENTS_MAX);
-    const channels = await sender.deliver(
+    const begun = sender.deliver(
       part.map((event) => inWords(event, monitor.wording)),
+      (channel) => part.flatMap(findingsOf).forEach((finding) => monitor.noteEvent(finding, [channel])),
       signal,
     );
-    for (const finding of part.flatMap(findingsOf)) monitor.noteEvent(finding, channels);
+    deliveries.push(...begun);
+    await Promise.race(begun);
   }
+  return deliveries;
 }

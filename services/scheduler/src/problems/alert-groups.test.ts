@@ -26,9 +26,9 @@ function startScheduler() {
     channels: Object.keys(received),
     findChats: () => Promise.resolve(['chat']),
     isReady: () => true,
-    offer: (calls: ReadonlyMap<string, NotifiedEvent[]>) => {
-      for (const [channel, events] of calls) received[channel]!.push(...events);
-      return Promise.resolve([...calls.keys()]);
+    offer: (channel: string, compose: () => NotifiedEvent[]) => {
+      received[channel]!.push(...compose());
+      return Promise.resolve(true);
     },
   };
   const ledger = new Ledger({});
@@ -44,6 +44,7 @@ function startScheduler() {
       for (const endMs = nowMs + seconds * 1_000; nowMs < endMs; nowMs += STEP_MS) {
         announcer.note({ findings, wouldShow: () => true, isCurrent: false, clusters: 1_000 });
         await announcer.step('duty', new AbortController().signal);
+        await announcer.flush();
       }
     },
   };

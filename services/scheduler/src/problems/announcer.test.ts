@@ -5,7 +5,7 @@ import { clusterSpecSchema, notificationSchema, type NotifiedEvent } from '@etcd
 import { LocalStore, noticesKey, readInventory } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { EVENTS_MAX } from '../notify/sender.ts';
+import { EVENTS_MAX } from '../notify/channel-queue.ts';
 import { Announcer } from './announcer.ts';
 import { Ledger } from './ledger.ts';
 import { storeLedger } from './store-ledger.ts';
@@ -24,6 +24,10 @@ const failing = (id: 'backup-fails' | 'task-fails' | 'not-stored', of: string, c
   id,
   facts: { failure: { of, code, message: 'It failed' } },
 });
+const FULL_FAILS = failing('backup-fails', 'full', 'STORE_FAILED');
+const DELTA_FAILS = failing('backup-fails', 'delta', 'STORE_FAILED');
+const GONE: HealthProblem = { id: 'repository-gone', facts: {} };
+const UNREACHABLE: HealthProblem = { id: 'etcd-unreachable', facts: {} };
 
 /** Daemons that share a repository, a clock and two receivers. */
 function startWorld() {
@@ -42,10 +46,9 @@ function startWorld() {
     channels: Object.keys(received),
     findChats: () => Promise.resolve([]),
     isReady: () => true,
-    offer: (events: ReadonlyMap<string, NotifiedEvent[]>) => {
-      const taken = [...events.keys()].filter((channel) => !away.has(channel));
-      for (const channel of taken) received[channel as 'webhook'].push(...events.get(channel)!);
-      return Promise.resolve(taken);
+    offer: (channel: string, compose: () => NotifiedEvent[]) => {
+      if (!away.has(channel)) received[channel as 'webhook'].push(...compose());
+      return Promise.resolve(!away.has(channel));
     },
   };
   return {
@@ -69,6 +72,7 @@ function startWorld() {
           one.note({ findings, wouldShow: () => problems !== 'unknown', isCurrent: false, clusters: 1 });
         }
         await Promise.all(daemons.map((one) => one.step('duty', new AbortController().signal)));
+        await Promise.all(daemons.map((one) => one.flush()));
       }
     },
     [Symbol.asyncDispose]: () => scratch[Symbol.asyncDispose](),
@@ -114,13 +118,79 @@ test('elections and a rolling restart send nothing, and a second dead member is 
   await using world = startWorld();
   const daemons = [await world.start('a')];
   for (const member of ['m1', 'm2', 'm3', 'm4']) {
-    await world.show(daemons, 15, [NO_QUORUM]);
+    await world.show(daemons, 10, [NO_QUORUM]);
     await world.show(daemons, 5, [down(member)]);
   }
   for (const member of ['m1', 'm2', 'm3']) await world.show(daemons, 120, [down(member)]);
   expect(world.sent()).toEqual([]);
   for (const members of [['m3'], ['m3', 'm4'], ['m4']]) await world.show(daemons, 200, [down(...members)]);
   expect(world.sent()).toEqual(['member-down open', 'member-down open']);
+});
+
+test.each([
+  { name: 'a quorum that is lost for 15 of every 20 s', kinds: [NO_QUORUM], bad: 15, good: 5, cycles: 5 },
+  { name: 'a quorum that is lost for 10 s of each minute', kinds: [NO_QUORUM], bad: 10, good: 50, cycles: 7 },
+  { name: 'an etcd that fails in two ways by turns', kinds: [NO_QUORUM, UNREACHABLE], bad: 15, good: 20, cycles: 5 },
+  { name: 'a member in a crash loop', kinds: [down('m2')], bad: 90, good: 30, cycles: 4 },
+  { name: 'a store that fails half of the time', kinds: [DELTA_FAILS], bad: 40, good: 40, cycles: 4 },
+])('$name is one alert, which ends when the flapping does', async ({ kinds, bad, good, cycles }) => {
+  await using world = startWorld();
+  const daemons = [await world.start('a')];
+  const states = () => world.received.webhook.map(({ problem }) => problem!.state);
+  const flap = async (count: number): Promise<void> => {
+    for (let cycle = 0; cycle < count; cycle++) {
+      await world.show(daemons, bad, [kinds[cycle % kinds.length]!]);
+      await world.show(daemons, good, []);
+    }
+  };
+  await flap(cycles);
+  expect(world.received.webhook).toMatchObject([{ text: expect.stringContaining('comes and goes') }]);
+  await flap(40);
+  expect(states()).toEqual(['open']);
+  await world.show(daemons, 130, []);
+  await flap(1);
+  expect(states()).toEqual(['open', 'ended']);
+});
+
+test('an election every few minutes never adds up to an alert', async () => {
+  await using world = startWorld();
+  const daemons = [await world.start('a')];
+  for (let election = 0; election < 30; election++) {
+    await world.show(daemons, 5, [NO_QUORUM]);
+    await world.show(daemons, 120, []);
+  }
+  expect(world.sent()).toEqual([]);
+});
+
+test('each worsening of an open failure is sent with an id of its own, unless it passes at once', async () => {
+  await using world = startWorld();
+  const daemons = [await world.start('a')];
+  const notStored = failing('not-stored', 'full', 'STORE_FAILED');
+  await world.show(daemons, 90, [FULL_FAILS]);
+  await world.show(daemons, 10, [DELTA_FAILS]);
+  await world.show(daemons, 90, [FULL_FAILS]);
+  await world.show(daemons, 40, [FULL_FAILS, notStored]);
+  await world.show([await world.start('b')], 40, [GONE]);
+  expect(world.sent()).toEqual(['backup-fails open', 'not-stored open', 'repository-gone open']);
+  expect(new Set(world.received.webhook.map(({ id }) => id)).size).toBe(3);
+});
+
+test.each([
+  { name: 'deltas that fail', small: FULL_FAILS, large: DELTA_FAILS },
+  { name: 'a second dead member', small: down('m1'), large: down('m1', 'm2') },
+])('$name: a relapse is sent while the smaller problem has stayed open', async ({ small, large }) => {
+  await using world = startWorld();
+  const daemons = [await world.start('a')];
+  for (const problem of [large, small, large]) await world.show(daemons, 400, [problem]);
+  expect(world.sent()).toEqual([`${large.id} open`, `${large.id} open`]);
+});
+
+test('the event of a failed full does not stand for a lost repository', async () => {
+  await using world = startWorld();
+  const daemon = await world.start('a');
+  daemon.noteEvent({ cluster: 'prod', problem: FULL_FAILS }, ['webhook', 'command']);
+  await world.show([daemon], 40, [GONE]);
+  expect(world.sent()).toEqual(['repository-gone open']);
 });
 
 test('a store that is away makes one message, also over a restart, and another host sends its end', async () => {

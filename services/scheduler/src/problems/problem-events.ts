@@ -2,7 +2,7 @@ import { describeClusters, describeProblem } from '@etcd-ops/actions/health';
 import type { Notice, NotifiedEvent } from '@etcd-ops/bus';
 import { formatTime, type Language } from '@etcd-ops/texts';
 import { TEXT_LENGTH_MAX, wordsOfProblem, type Wording } from '../notify/wording.ts';
-import { extentOf, OUTAGE_IDS } from './causes.ts';
+import { OUTAGE_IDS } from './causes.ts';
 import type { Sighting } from './sightings.ts';
 
 type Kind = NotifiedEvent['what'];
@@ -11,8 +11,13 @@ const MESSAGE_LENGTH_MAX = 1_000;
 /** The names leave room for the advice in the 2,048 bytes that WeCom takes. */
 const NAMES_LENGTH_MAX = 600;
 const SEVERITIES = { critical: { en: 'CRITICAL', zh: '严重' }, warning: { en: 'WARNING', zh: '警告' } };
+const FLAPPING = {
+  en: 'This problem comes and goes, so `status` may not show it. ',
+  zh: '此问题反复出现，因此 `status` 可能看不到它。',
+};
 
-export function noticeOf({ key, cluster, group, problem, firstMs }: Sighting, wording: Wording): Notice {
+export function noticeOf(sighting: Sighting, wording: Wording): Notice {
+  const { key, cluster, group, problem, scope, firstMs, flappingSinceMs } = sighting;
   const { id, severity, message, command, manual } = describeProblem(problem, { ...wording, cluster });
   return {
     key,
@@ -24,8 +29,8 @@ export function noticeOf({ key, cluster, group, problem, firstMs }: Sighting, wo
     message: message.slice(0, MESSAGE_LENGTH_MAX),
     command,
     manual,
-    extent: extentOf(problem),
-    beganAt: new Date(firstMs).toISOString(),
+    ...scope,
+    beganAt: new Date(flappingSinceMs ?? firstMs).toISOString(),
     sentTo: [],
   };
 }
@@ -44,7 +49,8 @@ export function eventOfBegin(
   const since = formatTime(beganAt);
   const { en, zh } = SEVERITIES[severity];
   const head = { en: `${en} ${name}, since ${since}: `, zh: `【${zh}】${name}，始于 ${since}：` }[language];
-  const text = head + example + wordsOfProblem(problem, cluster, { ...wording, lacksKey });
+  const flapping = sighting.flappingSinceMs === undefined ? '' : FLAPPING[language];
+  const text = head + flapping + example + wordsOfProblem(problem, cluster, { ...wording, lacksKey });
   return eventOf(notices[0]!, { what, at: beganAt, text }, 'open');
 }
 

@@ -69,7 +69,8 @@ export class ProblemMonitor {
     if (!eventsWanted(settings).includes('problem')) return;
     // A receiver that has not asked for `problem` may refuse a `what` that its version of the schema lacks.
     const what = settings.on === undefined ? 'failure' : 'problem';
-    this.#announcer = new Announcer({ ledger, sender: this.sender, what, wording: this.wording, clock });
+    const onError = (error: unknown): void => this.#noteBlind(error);
+    this.#announcer = new Announcer({ ledger, sender: this.sender, what, wording: this.wording, clock, onError });
   }
 
   get isOnDuty(): boolean {
@@ -127,6 +128,7 @@ export class ProblemMonitor {
       }),
       announcer && repeat(() => announcer.step(term(), signal)),
     ]);
+    await announcer?.flush();
   }
 
   /** Sends the problems of a process that is about to exit, after `run` has ended. */
@@ -134,6 +136,7 @@ export class ProblemMonitor {
     await this.#observing;
     this.#announcer?.note(observation);
     await this.#announcer?.step('last', signal, true);
+    await this.#announcer?.flush();
   }
 
   get #dueMs(): number {

@@ -1,0 +1,196 @@
+import { createHash } from 'node:crypto';
+import type { NotifiedEvent } from '@etcd-ops/bus';
+import { describeError } from '@etcd-ops/core';
+import { retryDelayMs, type Clock, type Logger } from '@etcd-ops/service-kit';
+import type { Channel } from './deliver.ts';
+import { DeliveryError } from './delivery-error.ts';
+import type { Notifications } from './notification-settings.ts';
+
+/** The schema allows this many events in a call. */
+export const EVENTS_MAX = 100;
+/** Further events are dropped for a channel. NATS delivers no more than 1,000 unacknowledged lines, and the other channels need some. */
+export const QUEUED_EVENTS_MAX = 500;
+const LIMITED_MS_FIRST = 10_000;
+const LIMITED_MS_MAX = 400_000;
+/** A receiver that returns has the open problems within this time. */
+const OFFER_PAUSE_MS_MAX = 30_000;
+
+export interface QueueOptions {
+  settings: Notifications;
+  logger: Logger;
+  clock: Clock;
+}
+
+/** A channel whose last call has failed. */
+export interface DeliveryFailure {
+  channel: string;
+  /** The time of the first failure since the last success. */
+  since: string;
+  /** The cause of the last failure, without secrets. */
+  reason: string;
+  /** The same call cannot succeed later, as after the status 410. */
+  isPermanent: boolean;
+}
+
+interface Batch {
+  events: NotifiedEvent[];
+  signal: AbortSignal;
+  isTaken: Promise<boolean>;
+}
+
+/** Makes the calls of one channel in their order, at most one per interval. */
+export class ChannelQueue {
+  readonly #name: string;
+  readonly #channel: Channel;
+  readonly #options: QueueOptions;
+  #tail: Promise<unknown> = Promise.resolve();
+  /** The last batch, which takes further events until its call begins. */
+  #openBatch: Batch | undefined;
+  #queuedEvents = 0;
+  #lastCallMs = -Infinity;
+  #pausedUntilMs = -Infinity;
+  #failedOffers = 0;
+  #failure: DeliveryFailure | undefined;
+
+  constructor(name: string, channel: Channel, options: QueueOptions) {
+    this.#name = name;
+    this.#channel = channel;
+    this.#options = options;
+  }
+
+  get failure(): DeliveryFailure | undefined {
+    return this.#failure;
+  }
+
+  /** It is false during the pause after a failed call. */
+  get isReady(): boolean {
+    return this.#options.clock.now() >= this.#pausedUntilMs;
+  }
+
+  /** Sends up to `EVENTS_MAX` events, and drops them after the last attempt. Returns whether they were taken. */
+  deliver(events: readonly NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
+    if (this.#queuedEvents + events.length > QUEUED_EVENTS_MAX) {
+      this.#logLoss(events, { attempt: 0, reason: `More than ${QUEUED_EVENTS_MAX} events wait for this channel` });
+      return Promise.resolve(false);
+    }
+    if (this.#openBatch?.signal !== signal || this.#openBatch.events.length + events.length > EVENTS_MAX) {
+      this.#openBatch = this.#enqueueBatch(signal);
+    }
+    this.#queuedEvents += events.length;
+    this.#openBatch.events.push(...events);
+    return this.#openBatch.isTaken;
+  }
+
+  /**
+   * Makes one attempt, for a caller that keeps its events until they are taken. Returns those that were taken.
+   * @param compose Returns the events when their turn has come, so that none is outdated by its wait.
+   */
+  offer(compose: () => NotifiedEvent[], signal: AbortSignal): Promise<NotifiedEvent[]> {
+    return this.#enqueue(signal, async () => {
+      const events = signal.aborted ? [] : compose();
+      try {
+        if (events.length > 0) await this.#call(events, signal);
+        return events;
+      } catch (error) {
+        if (signal.aborted) return [];
+        const attempt = ++this.#failedOffers;
+        const pauseMs = limitPause(error, attempt) ?? Math.min(1_000 * 2 ** attempt, OFFER_PAUSE_MS_MAX);
+        this.#pausedUntilMs = this.#options.clock.now() + pauseMs;
+        // The attempts have no end, so ever fewer of them are logged.
+        if (Number.isInteger(Math.log2(attempt))) this.#logRetry(events, { attempt, reason: describeError(error) });
+        return [];
+      }
+    });
+  }
+
+  #enqueueBatch(signal: AbortSignal): Batch {
+    const events: NotifiedEvent[] = [];
+    const isTaken = this.#enqueue(signal, async () => {
+      if (this.#openBatch?.events === events) this.#openBatch = undefined;
+      return await this.#callWithRetries(events, signal).finally(() => (this.#queuedEvents -= events.length));
+    });
+    return { events, signal, isTaken };
+  }
+
+  #enqueue<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
+    const { clock, settings } = this.#options;
+    const turn = this.#tail.then(async () => {
+      const pauseMs = this.#lastCallMs + settings.intervalMs - clock.now();
+      if (pauseMs > 0) await clock.sleep(pauseMs, signal).catch(() => undefined);
+      return await work();
+    });
+    this.#tail = turn.catch(() => undefined);
+    return turn;
+  }
+
+  async #callWithRetries(events: NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
+    const { clock, settings } = this.#options;
+    for (let attempt = 1; !signal.aborted; attempt++) {
+      try {
+        await this.#call(events, signal);
+        return true;
+      } catch (error) {
+        if (signal.aborted) break;
+        const facts = { attempt, reason: describeError(error) };
+        if (isPermanent(error) || attempt >= settings.attemptsMax) {
+          this.#logLoss(events, facts);
+          break;
+        }
+        this.#logRetry(events, facts);
+        const pauseMs = limitPause(error, attempt) ?? retryDelayMs(attempt);
+        this.#pausedUntilMs = clock.now() + pauseMs;
+        await clock.sleep(pauseMs, signal).catch(() => undefined);
+      }
+    }
+    return false;
+  }
+
+  async #call(events: NotifiedEvent[], signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#options;
+    this.#lastCallMs = clock.now();
+    try {
+      await this.#channel({ version: 1, id: notificationId(events), happenings: events }, signal);
+    } catch (error) {
+      if (signal.aborted) throw error;
+      const since = this.#failure?.since ?? new Date(this.#lastCallMs).toISOString();
+      this.#failure = { channel: this.#name, since, reason: describeError(error), isPermanent: isPermanent(error) };
+      throw error;
+    }
+    this.#failure = undefined;
+    this.#failedOffers = 0;
+    this.#pausedUntilMs = -Infinity;
+    logger.info(this.#logFields(events), 'Notification delivered');
+  }
+
+  #logRetry(events: readonly NotifiedEvent[], facts: object): void {
+    const { logger } = this.#options;
+    logger.warn({ ...this.#logFields(events), ...facts }, 'Notification failed; it is retried later');
+  }
+
+  #logLoss(events: readonly NotifiedEvent[], facts: object): void {
+    const { logger } = this.#options;
+    const lost = events.map(({ id }) => id);
+    logger.error({ ...this.#logFields(events), ...facts, lost }, 'Notification could not be delivered');
+  }
+
+  #logFields(events: readonly NotifiedEvent[]): object {
+    return { channel: this.#name, notification: notificationId(events), happenings: events.length };
+  }
+}
+
+function isPermanent(error: unknown): boolean {
+  return error instanceof DeliveryError && !error.isPassing;
+}
+
+/** Four pauses after a rate limit outlast the ten minutes for which DingTalk blocks a robot. */
+function limitPause(error: unknown, attempt: number): number | undefined {
+  const limitedMs = error instanceof DeliveryError ? error.limitedMs : undefined;
+  return limitedMs === undefined
+    ? undefined
+    : Math.min(limitedMs || LIMITED_MS_FIRST * 4 ** (attempt - 1), LIMITED_MS_MAX);
+}
+
+function notificationId(events: readonly NotifiedEvent[]): string {
+  const ids = JSON.stringify(events.map(({ id }) => id));
+  return createHash('sha256').update(ids).digest('hex').slice(0, 32);
+}

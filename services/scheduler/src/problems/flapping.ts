@@ -1,0 +1,80 @@
+import { causeKey, causeOf, holdMs, OUTAGE_IDS } from './causes.ts';
+import { problemScope } from './impact.ts';
+import type { Finding } from './observation.ts';
+
+/** The episodes of a problem add up within this time. */
+const WINDOW_MS = 600_000;
+/** The elections of a rolling restart stay below this sum, and so do two restarts of a lone member. */
+const TOTAL_MS_MIN = 60_000;
+const EPISODES_MIN = 3;
+/** An observation stands for the time since the previous one, unless the process was paused. */
+const SAMPLE_MS_MAX = 30_000;
+/** A flapping problem has ended when it has stayed away for this long, as with `keep_firing_for` in Prometheus. */
+const KEEP_FIRING_MS = 120_000;
+
+interface Episode {
+  fromMs: number;
+  toMs: number;
+  /** A failing etcd shows as one kind of outage after the other, and each has its own key. */
+  key: string;
+}
+
+/** Finds the problems that keep returning, although none of their episodes lasts long enough for an alert. */
+export class FlapDetector {
+  readonly #series = new Map<string, Episode[]>();
+  #nowMs: number | undefined;
+
+  /** @param findings The problems of an observation, one for each cause. */
+  note(findings: readonly Finding[], nowMs: number): void {
+    const previousMs = this.#nowMs ?? nowMs;
+    this.#nowMs = nowMs;
+    for (const finding of findings) {
+      const [name, key] = [seriesName(finding), causeOf(finding)];
+      const episodes = this.#series.get(name) ?? [];
+      const last = episodes.at(-1);
+      if (last?.toMs === previousMs && last.key === key) last.toMs = nowMs;
+      else episodes.push({ fromMs: Math.max(previousMs, nowMs - SAMPLE_MS_MAX), toMs: nowMs, key });
+      this.#series.set(name, episodes);
+    }
+    for (const [name, episodes] of this.#series) {
+      const recent = episodes.filter(({ toMs }) => nowMs - toMs < WINDOW_MS);
+      if (recent.length === 0) this.#series.delete(name);
+      else this.#series.set(name, recent);
+    }
+  }
+
+  /**
+   * Returns when a problem began to flap, once its episodes add up to twice its delay.
+   * @param firing The keys of the open alerts. One alert stands for all kinds of a series.
+   */
+  flappingSinceMs(finding: Finding, firing: ReadonlySet<string>): number | undefined {
+    const episodes = this.#series.get(seriesName(finding)) ?? [];
+    if (episodes.length < EPISODES_MIN) return undefined;
+    if (episodes.some(({ key }) => key !== episodes.at(-1)!.key && firing.has(key))) return undefined;
+    const totalMs = episodes.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+    return totalMs >= Math.max(TOTAL_MS_MIN, 2 * holdMs(finding.problem)) ? episodes[0]!.fromMs : undefined;
+  }
+
+  /** Returns the keys whose problems have returned so often and so lately that their absence ends no alert. */
+  unsettledKeys(): Set<string> {
+    const unsettled = [...this.#series.values()].filter((episodes) => {
+      const separate = episodes.filter(({ fromMs }, index) => fromMs !== episodes[index - 1]?.toMs);
+      return separate.length >= EPISODES_MIN && this.#nowMs! - episodes.at(-1)!.toMs < KEEP_FIRING_MS;
+    });
+    return new Set(unsettled.flat().map(({ key }) => key));
+  }
+
+  /** Forgets the episodes of alerts that have ended, so that the next election raises no new one. */
+  forget(keys: ReadonlySet<string>): void {
+    for (const [name, episodes] of this.#series) {
+      if (episodes.some(({ key }) => keys.has(key))) this.#series.delete(name);
+    }
+  }
+}
+
+/** A rolling restart takes one member down after the other, so each member has a series of its own. */
+function seriesName(finding: Finding): string {
+  const { cluster, problem } = finding;
+  if (OUTAGE_IDS.includes(problem.id)) return causeKey(cluster, 'outage');
+  return JSON.stringify([causeOf(finding), problemScope(problem)]);
+}

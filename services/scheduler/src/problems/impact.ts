@@ -1,0 +1,31 @@
+import type { HealthProblem } from '@etcd-ops/actions/health';
+import type { Notice } from '@etcd-ops/bus';
+import { extentOf } from './causes.ts';
+
+/** How bad a problem is, and what it affects. Only the scopes of one cause can be compared. */
+export interface Scope {
+  impact: number;
+  extent: string[];
+}
+
+/** These kinds share their cause with a failed full, which has the impact 0 because the deltas go on. */
+const IMPACTS: Record<string, number> = {
+  'store-unreadable': 1,
+  'not-stored': 2,
+  'not-captured': 2,
+  'repository-gone': 3,
+} satisfies Partial<Record<HealthProblem['id'], number>>;
+
+export function problemScope(problem: HealthProblem): Scope {
+  const storesNothing = problem.id === 'backup-fails' && problem.facts.failure.of === 'delta';
+  return { impact: IMPACTS[storesNothing ? 'not-stored' : problem.id] ?? 0, extent: extentOf(problem) };
+}
+
+/** The notices of schedulers up to 0.5 have no impact. */
+export function noticeScope({ id, impact = IMPACTS[id] ?? 0, extent }: Notice): Scope {
+  return { impact, extent };
+}
+
+export function exceeds(scope: Scope, other: Scope): boolean {
+  return scope.impact > other.impact || scope.extent.some((part) => !other.extent.includes(part));
+}
