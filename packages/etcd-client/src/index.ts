@@ -30,3 +30,4 @@ export { type MemberChange } from './wire/requests.ts';
 export { type FoundKey } from './wire/key-responses.ts';
 export { type AlarmKind, type EtcdAlarm, type MemberInfo, type ResponseHeader } from './wire/responses.ts';
 export { countKeysAtRevision, firstKeysAtRevision, readKeysAtRevisions } from './keys-at-revision.ts';
+export { compareHistory, type HistoryOutcome } from './compare-history.ts';

@@ -1,8 +1,7 @@
 import { lastDone, lastDoneKey, positionKey, positions, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, readInventory, seenMsOf, type ObjectStore, type TimelineInventory } from '@etcd-ops/core';
-import type { EtcdCluster, EtcdMember } from '@etcd-ops/etcd-client';
+import { compareHistory, type EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
-import { compareHistory } from './compare-history.ts';
 
 type Compaction = NonNullable<ClusterSpec['compaction']>;
 

@@ -17,10 +17,15 @@ import {
   type ObjectStore,
   type WitnessRecord,
 } from '@etcd-ops/core';
-import type { CallOptions, EtcdCluster, EtcdMember } from '@etcd-ops/etcd-client';
+import {
+  compareHistory,
+  type HistoryOutcome,
+  type CallOptions,
+  type EtcdCluster,
+  type EtcdMember,
+} from '@etcd-ops/etcd-client';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
 import { compactRevisionOf } from './compact-revision.ts';
-import { compareHistory, type HistoryOutcome } from './compare-history.ts';
 import { planWitness, type WitnessPlan } from './witness-plan.ts';
 
 export interface WitnessTaskOptions {

@@ -1,5 +1,5 @@
 import { digestFits, RevisionDigest, TOMBSTONE_KEY_BYTES, writeRevisionKey } from '@etcd-ops/core';
-import type { EtcdMember } from '@etcd-ops/etcd-client';
+import type { EtcdMember } from './etcd-member.ts';
 
 /** A captured revision and the digest of its rows. */
 export interface HistoryPoint {
