@@ -293,8 +293,11 @@ export {
   decodeTimelineRecord,
   encodeClusterRecord,
   encodeTimelineRecord,
+  readClusterRecord,
+  standingWeakenings,
   type ClusterRecord,
   type TimelineRecord,
+  type Weakening,
 } from './repository/repository-records.ts';
 export { describeWriter, repositoryInUse } from './repository/repository-in-use.ts';
 export {
@@ -336,6 +339,7 @@ export {
   POLICY_NAMES,
   policyNameOf,
   retentionPolicyOf,
+  type RetentionRule,
   type PolicySettings,
   type RetentionPolicy,
 } from './operations/retention/policy.ts';

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { hostname } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import {
@@ -10,6 +11,7 @@ import {
 } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
+import { findWeakenings } from './weakened-settings.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 
@@ -41,7 +43,7 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
   const kept = { spec: fingerprintOf(spec) };
   if (lastDone?.ok === true && lastDone.summary['spec'] === kept.spec) return kept;
   try {
-    await recordSpec(store, spec, { atMs: clock.now(), isStale, signal });
+    await recordSpec(store, spec, { atMs: clock.now(), isStale, logger, signal });
     return isStale ? {} : kept;
   } catch (error) {
     // The first full or delta creates the record.
@@ -54,19 +56,27 @@ export async function keepSpec(spec: ClusterSpec, options: KeepSpecOptions): Pro
 
 /**
  * Writes the configuration to the cluster's `cluster.json` if it differs; that of a stale full only if there is none. Specs hold no
- * secrets. With two writers at once, the last one wins, and the next full corrects it.
+ * secrets. With two writers at once, the last one wins, and the next full corrects it. Weaker settings are logged and recorded.
  * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, LIMIT_EXCEEDED
  */
 export async function recordSpec(
   store: ObjectStore,
   spec: ClusterSpec,
-  { atMs, isStale = false, signal }: { atMs: number; isStale?: boolean; signal: AbortSignal },
+  { atMs, isStale = false, logger, signal }: { atMs: number; isStale?: boolean; logger?: Logger; signal: AbortSignal },
 ): Promise<void> {
   const key = clusterRecordKey(spec.name);
   const record = decodeClusterRecord(await store.get(key, { bytesMax: RECORD_BYTES_MAX, signal }));
   if (isDeepStrictEqual(record.spec, spec) || (isStale && record.spec !== undefined)) return;
   const specAt = new Date(atMs).toISOString();
-  await store.put(key, encodeClusterRecord({ ...record, spec, specAt }), { signal });
+  const weakened = findWeakenings(record, spec, { atMs, host: hostname() });
+  // The log comes first, because a locked store refuses the record.
+  for (const { what } of weakened.filter(({ at }) => at === specAt)) {
+    logger?.warn({ cluster: spec.name, what }, 'These settings protect the backups less than the recorded ones');
+  }
+  const { weakened: _, ...kept } = record;
+  await store.put(key, encodeClusterRecord({ ...kept, spec, specAt, ...(weakened.length > 0 && { weakened }) }), {
+    signal,
+  });
 }
 
 /** The schema gives fields a fixed order. Labels in another order only cost one comparison. */

@@ -1,7 +1,13 @@
 import { z } from 'zod';
-import { decodeDocument, encodeDocument, type DocumentKind } from '../base/checked-json.ts';
+import { decodeDocument, DOCUMENT_BYTES_MAX, encodeDocument, type DocumentKind } from '../base/checked-json.ts';
 import { countField, idField, timeField, timelineField } from '../base/document-fields.ts';
+import { isEtcdOpsError } from '../base/errors.ts';
 import { lazily } from '../base/lazily.ts';
+import type { ObjectStore } from '../storage/common/object-store.ts';
+import { clusterRecordKey } from './object-key.ts';
+
+/** How long a weaker setting is reported. Keys and retention are often changed on purpose, whereas encryption is seldom given up. */
+const WEAKENING_MS = { encryption: 7 * 86_400_000, other: 86_400_000 };
 
 /**
  * `cluster.json`: allows a fleet to be rebuilt from its store. Contains no readable credentials. The only record that is rewritten: when the
@@ -22,9 +28,23 @@ export const clusterRecordSchema = lazily(() =>
     hostSecrets: z.string().exactOptional(),
     /** Set by `init` on a host that sends notifications, so that a further host without a key knows that it lacks them. */
     hostsNotify: z.boolean().exactOptional(),
+    /** Where `spec` protects less than the configuration `before`. `what` is `encryption`, `recipients` or `retention`. */
+    weakened: z
+      .array(
+        z.object({ what: z.string(), at: timeField(), host: z.string(), before: z.record(z.string(), z.unknown()) }),
+      )
+      .exactOptional(),
   }),
 );
 export type ClusterRecord = z.infer<ReturnType<typeof clusterRecordSchema>>;
+export type Weakening = NonNullable<ClusterRecord['weakened']>[number];
+
+/** Returns the weaker settings that are recent enough to be reported. */
+export function standingWeakenings({ weakened = [] }: ClusterRecord, nowMs: number): Weakening[] {
+  return weakened.filter(
+    ({ what, at }) => nowMs - Date.parse(at) < WEAKENING_MS[what === 'encryption' ? what : 'other'],
+  );
+}
 
 /** `timeline.json`: the start of one unforked history of a cluster. */
 export const timelineRecordSchema = lazily(() =>
@@ -64,6 +84,25 @@ export function encodeClusterRecord(record: ClusterRecord): Buffer {
 /** @throws EtcdOpsError MANIFEST_DAMAGED naming the rule. */
 export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
   return decodeDocument(CLUSTER_KIND, bytes);
+}
+
+/**
+ * Returns undefined where the repository has no such record.
+ * @throws EtcdOpsError STORE_..., MANIFEST_DAMAGED, LIMIT_EXCEEDED, CANCELLED.
+ */
+export async function readClusterRecord(
+  store: ObjectStore,
+  cluster: string,
+  options: { signal?: AbortSignal } = {},
+): Promise<ClusterRecord | undefined> {
+  try {
+    return decodeClusterRecord(
+      await store.get(clusterRecordKey(cluster), { ...options, bytesMax: DOCUMENT_BYTES_MAX }),
+    );
+  } catch (error) {
+    if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
+    throw error;
+  }
 }
 
 export function encodeTimelineRecord(record: TimelineRecord): Buffer {

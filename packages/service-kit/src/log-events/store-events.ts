@@ -60,6 +60,11 @@ export const STORE_EVENTS = {
     'Could not store the configuration of the cluster beside its backups',
     'Until the next full, `fleet rebuild` finds an older one.',
   ],
+  'settings-weakened': [
+    'warn',
+    'These settings protect the backups less than the recorded ones',
+    '`what` is `encryption` (dropped), `recipients` (one was removed) or `retention` (shorter).',
+  ],
   'position-behind': [
     'warn',
     'The repository is ahead of its recorded position',

@@ -1,0 +1,44 @@
+import { clusterSpecSchema } from '@etcd-ops/bus';
+import {
+  clusterRecordKey,
+  encodeClusterRecord,
+  Identities,
+  LocalStore,
+  readClusterRecord,
+  standingWeakenings,
+} from '@etcd-ops/core';
+import { tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { recordSpec } from './kept-spec.ts';
+
+const DAY_MS = 86_400_000;
+const [one, two] = await Promise.all([Identities.generate(), Identities.generate()]);
+const to = (...keys: Identities[]) => ({ encryption: { recipients: keys.flatMap(({ recipients }) => recipients) } });
+const keep = (retention: object) => ({ retention });
+const days = (count: number) => keep({ pointInTimeWindowMs: count * DAY_MS });
+
+test.for<[string, object[], string[]]>([
+  ['no encryption and no window', [{ ...to(one), ...days(7) }, {}], ['encryption', 'retention']],
+  ['another change after the loss', [to(one), {}, days(1)], ['encryption']],
+  ['encryption that is back', [to(one), {}, to(one)], []],
+  ['a key less', [to(one, two), to(two)], ['recipients']],
+  ['a key more', [to(one), to(two, one)], []],
+  ['fewer fulls', [{}, keep({ maxBackups: 3 })], ['retention']],
+  ['days in place of months', [keep({ keepMonthly: 6 }), keep({ keepDaily: 7 })], ['retention']],
+  ['a limit in place of none', [keep({ policy: 'KeepAlways' }), days(7)], ['retention']],
+  ['a window in place of the default', [{}, days(7)], []],
+  ['a window that is partly back', [days(7), days(1), days(3)], ['retention']],
+  ['no limit', [days(7), keep({ policy: 'KeepAlways' })], []],
+])('the record says what became weaker: %s', async ([, changes, expected], { signal }) => {
+  await using dir = tempDir();
+  const store = new LocalStore(dir.path);
+  const began = { cluster: 'prod', clusterId: '1', createdAt: new Date(0).toISOString() };
+  await store.put(clusterRecordKey('prod'), encodeClusterRecord({ version: 1, kind: 'cluster', ...began }));
+  const base = { version: 1, name: 'prod', endpoints: ['a:2379'], store: { provider: 'Local', bucket: dir.path } };
+  for (const [atMs, change] of changes.entries()) {
+    await recordSpec(store, clusterSpecSchema.parse({ ...base, ...change }), { atMs, signal });
+  }
+  const record = (await readClusterRecord(store, 'prod'))!;
+  expect(standingWeakenings(record, 1_000).map(({ what }) => what)).toEqual(expected);
+  expect(standingWeakenings(record, 8 * DAY_MS)).toEqual([]);
+});

@@ -1,0 +1,68 @@
+import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/bus';
+import {
+  retentionPolicyOf,
+  standingWeakenings,
+  type ClusterRecord,
+  type RetentionRule,
+  type Weakening,
+} from '@etcd-ops/core';
+
+const IS_WEAKER: Record<string, (spec: ClusterSpec, before: ClusterSpec) => boolean> = {
+  encryption: (spec, before) => spec.encryption === undefined && before.encryption !== undefined,
+  recipients: (spec, before) => spec.encryption !== undefined && lacksRecipient(spec, before),
+  retention: keepsLess,
+};
+
+/**
+ * Returns the ways in which a spec protects less than the recorded ones. An earlier entry stays until its setting is back, so that a
+ * second change cannot hide the first.
+ */
+export function findWeakenings(
+  record: ClusterRecord,
+  spec: ClusterSpec,
+  { atMs, host }: { atMs: number; host: string },
+): Weakening[] {
+  const standing = standingWeakenings(record, atMs);
+  return Object.entries(IS_WEAKER).flatMap(([what, isWeaker]) => {
+    const isBelow = (recorded: unknown): boolean => {
+      const before = parseRecordedSpec(recorded);
+      return before !== undefined && isWeaker(spec, before);
+    };
+    const earlier = standing.find((one) => one.what === what && isBelow(one.before));
+    if (!isBelow(record.spec)) return earlier ?? [];
+    return { what, at: new Date(atMs).toISOString(), host, before: earlier?.before ?? record.spec! };
+  });
+}
+
+/** Returns whether a key of `other` would not open the backups of `spec`. A file of recipients is on its own host, and may hold any key. */
+export function lacksRecipient({ encryption }: ClusterSpec, other: ClusterSpec): boolean {
+  if (encryption === undefined) return other.encryption !== undefined;
+  if (encryption.recipientsFile !== undefined) return false;
+  return other.encryption?.recipients?.some((one) => encryption.recipients?.includes(one) !== true) === true;
+}
+
+/** Returns undefined for a spec that is absent, or that this version cannot read. */
+export function parseRecordedSpec(recorded: unknown): ClusterSpec | undefined {
+  try {
+    return readTolerantly(clusterSpecSchema, recorded, 'the recorded configuration').value;
+  } catch {
+    return undefined;
+  }
+}
+
+function keepsLess(spec: ClusterSpec, recorded: ClusterSpec): boolean {
+  const [now, before] = [retentionPolicyOf(spec.retention), retentionPolicyOf(recorded.retention)];
+  if (now.rules.some(({ kind }) => kind === 'always')) return false;
+  if (now.windowMs < before.windowMs) return true;
+  const lost = before.rules.filter((rule) => !now.rules.some((one) => covers(one, rule)));
+  // A number of fulls says nothing about time, so a longer window may replace it.
+  if (now.windowMs > before.windowMs) return lost.some(({ kind }) => kind !== 'last');
+  return lost.length > 0 || (before.deltaRetention === 'with-base' && now.deltaRetention !== 'with-base');
+}
+
+function covers(rule: RetentionRule, other: RetentionRule): boolean {
+  if (rule.kind === 'last' && other.kind === 'last') return rule.count >= other.count;
+  if (rule.kind === 'each' && other.kind === 'each') return rule.period === other.period && rule.count >= other.count;
+  if (rule.kind === 'within' && other.kind === 'within') return rule.durationMs >= other.durationMs;
+  return rule.kind === other.kind;
+}
