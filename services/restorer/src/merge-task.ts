@@ -40,6 +40,7 @@ const OF_ONE_WINDOW = [
   'STORE_NOT_FOUND',
   'IDENTITY_MISSING',
   'CONFIG_INVALID',
+  'PROOF_FAILED',
   // With another codec than its first delta, the merged one may exceed the size limit of deltas.
   'LIMIT_EXCEEDED',
 ] as const;

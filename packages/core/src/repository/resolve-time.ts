@@ -4,6 +4,7 @@ import type { ObservedTime } from '../formats/delta/delta-format.ts';
 import type { Identities } from '../formats/encryption/identities.ts';
 import type { ObjectStore } from '../storage/common/object-store.ts';
 import { openStoredDelta } from './delta-source.ts';
+import { requireOneHistory } from './diverged-deltas.ts';
 import { reachedMsOf } from './full-times.ts';
 import type { DeltaEntry, Inventory, TimelineInventory } from './inventory.ts';
 import {
@@ -55,12 +56,23 @@ export async function resolveTime(
   return locked.length === 0 ? resolved : { ...resolved, undecryptedDeltas: locked };
 }
 
-/** As `planRestore`, but resolves a time as precisely as the deltas allow. */
+/** As `planRestore`, but resolves a time as precisely as the deltas allow, and refuses deltas that contradict each other. */
 export async function planRestoreFrom(
   store: ObjectStore,
   inventory: Inventory,
   target: RestoreTarget,
   options: Omit<ResolveTimeOptions, 'timeline'> = {},
+): Promise<RestorePlan> {
+  const plan = await planWithTimes(store, inventory, target, options);
+  await requireOneHistory(store, inventory, plan, options);
+  return plan;
+}
+
+async function planWithTimes(
+  store: ObjectStore,
+  inventory: Inventory,
+  target: RestoreTarget,
+  options: Omit<ResolveTimeOptions, 'timeline'>,
 ): Promise<RestorePlan> {
   if (target.kind !== 'time') return await observed(store, inventory, planRestore(inventory, target, options), options);
   const { timeMs } = target;

@@ -11,6 +11,7 @@ import { encryptStage } from '../../formats/encryption/age-stream.ts';
 import type { Identities } from '../../formats/encryption/identities.ts';
 import type { Recipients } from '../../formats/encryption/recipients.ts';
 import { sealDigest } from '../../formats/encryption/sealed-digest.ts';
+import { findDivergence } from '../../repository/diverged-deltas.ts';
 import { foldsIn } from '../../repository/planned-leases.ts';
 import type { LeaseObject } from '../../formats/lease-object/lease-object.ts';
 import { encodeLeaseRecords, type LeaseRecord } from '../../formats/mvcc/lease-record.ts';
@@ -62,8 +63,8 @@ const PARTS_A_WRITE = 12;
  * reads the result back and checks it before resolving, and only retention removes what it replaces. After a crash at any moment, the
  * repository is unchanged or has one more delta.
  *
- * @throws DamagedObjectError naming an input, or the result; EtcdOpsError IDENTITY_MISSING, STORE_..., DISK_FAILED, CANCELLED, and
- * CONFIG_INVALID when encrypted deltas would be merged into an unencrypted one.
+ * @throws DamagedObjectError naming an input, or the result; EtcdOpsError IDENTITY_MISSING, STORE_..., DISK_FAILED, CANCELLED,
+ * PROOF_FAILED for deltas of two histories, and CONFIG_INVALID when encrypted deltas would be merged into an unencrypted one.
  */
 export async function mergeDeltas(job: MergeJob, options: MergeOptions): Promise<MergedDelta> {
   const { recipients, scratchDir } = options;
@@ -74,6 +75,16 @@ export async function mergeDeltas(job: MergeJob, options: MergeOptions): Promise
         zh: `${job.cluster} 的增量 ${job.first} 至 ${job.last} 已加密，但没有为合并后的增量设置接收者`,
       },
       remedy: { en: 'Name the same recipients as for backups.', zh: '请指定与备份相同的接收者。' },
+    });
+  }
+  const diverged = await findDivergence(options.store, job.overlaps ?? [], options);
+  if (diverged !== undefined) {
+    const { keys, revision } = diverged;
+    throw new EtcdOpsError('PROOF_FAILED', {
+      message: {
+        en: `${keys.join(' and ')} differ at revision ${revision}, so they are not merged`,
+        zh: `${keys.join(' 与 ')} 在 revision ${revision} 处不一致，因此不予合并`,
+      },
     });
   }
   const scratch = join(scratchDir, `merge-${process.pid}-${randomUUID()}`);

@@ -76,7 +76,10 @@ async function contentOf(repository: TestRepository, deltas: readonly DeltaEntry
 async function emptyRepository(rows: readonly ModelRow[]): Promise<TestRepository> {
   const repository = new TestRepository(scratch.file());
   const path = scratch.file();
-  writeModelStore(path, rows.slice(0, 1));
+  writeModelStore(
+    path,
+    rows.filter(({ main }) => main === rows[0]!.main),
+  );
   await repository.addFull(path, { createdAtMs: START_MS });
   return repository;
 }

@@ -1,6 +1,7 @@
 import { EtcdOpsError } from '../../base/errors.ts';
 import { chooseDeltas } from '../../repository/choose-deltas.ts';
 import { DeltaCoverage } from '../../repository/coverage.ts';
+import { findOverlaps, type Overlap } from '../../repository/diverged-deltas.ts';
 import { foldsIn } from '../../repository/planned-leases.ts';
 import type { DeltaEntry, Inventory, LeaseEntry } from '../../repository/inventory.ts';
 
@@ -22,6 +23,8 @@ export interface MergeJob {
   last: number;
   /** In order; they may overlap. */
   inputs: DeltaEntry[];
+  /** The deltas of the window that must agree, because the result replaces them all. Absent: none. */
+  overlaps?: Overlap[];
   /** Lease objects whose records are merged in: revisions from `first` on, below `last`. */
   leases: LeaseEntry[];
   /** Stored size of the deltas. */
@@ -89,7 +92,8 @@ function planRun(
       const inputs = chooseDeltas(candidates, first - 1, last) ?? [];
       const bytes = inputs.reduce((sum, delta) => sum + delta.bytes, 0);
       if (inputs.length < 2 || bytes > policy.bytesMax) continue;
-      jobs.push({ cluster, timeline, windowMs, first, last, inputs, bytes });
+      const overlaps = findOverlaps(candidates, { from: first, to: last });
+      jobs.push({ cluster, timeline, windowMs, first, last, inputs, bytes, ...(overlaps.length > 0 && { overlaps }) });
     }
   }
   return jobs.toSorted((left, right) => left.first - right.first);

@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../base/error-codes.ts';
 import { EtcdOpsError, isEtcdOpsError } from '../../base/errors.ts';
+import { requireOneHistory } from '../../repository/diverged-deltas.ts';
 import type { DeltaEntry, Inventory } from '../../repository/inventory.ts';
 import { planRestore, type RestorePlan, type RestoreTarget } from '../../repository/plan-restore.ts';
 import { planRestoreFrom } from '../../repository/resolve-time.ts';
@@ -83,6 +84,7 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
   const exclude = new Set<string>();
   const damaged: DamageFound[] = [];
   let plan = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
+  const compared = plan.full.key;
   onPlan?.(plan);
   const safeBump = bumpFor(wanted, inventory, plan.revision);
   if (safeBump !== undefined) refuseForSome(safeBump, options);
@@ -92,6 +94,8 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
     await using held = await holdPlan(store, inventory, { plan, purpose: 'restore', exclude, isFixed, signal });
     const used = held.plan;
     plan = used;
+    // A chain from another full has further revisions.
+    if (used.full.key !== compared) await requireOneHistory(store, inventory, used, options);
     const withChoices = <Report extends BuiltReport>(report: Report) => {
       const warnings = damaged.map(({ key, problem }) => new Warning('damagedNotUsed', { key, problem }));
       const chosen = safeBump === undefined ? {} : { safeBump };

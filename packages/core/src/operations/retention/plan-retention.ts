@@ -5,7 +5,7 @@ import { decideDeltas } from './decide-deltas.ts';
 import { decideLeases } from './decide-leases.ts';
 import { keptChains } from './kept-chains.ts';
 import type { RetentionPolicy } from './policy.ts';
-import { supersededDeltas } from './superseded.ts';
+import { resultsOfMerges, supersededDeltas } from './superseded.ts';
 import type { RetentionCode, RetentionDecision, ObjectDecision, RetentionPlan } from './retention-decision.ts';
 import type { RetentionOptions } from './retention-options.ts';
 
@@ -82,11 +82,12 @@ function decideObjects(
   return decided;
 }
 
-/** Deltas replaced by a larger one that has been stored for the grace period, is not from the future, and is not in doubt. */
+/** Deltas replaced by a merged one that has been stored for the grace period, is not from the future, and is not in doubt. */
 function superseded(inventory: Inventory, { nowMs, orphanGraceMs }: RetentionOptions): Set<string> {
   const doubted = new Set((inventory.doubts ?? []).map(({ key }) => key));
+  const merged = new Set(inventory.timelines.flatMap(({ deltas }) => resultsOfMerges(deltas)));
   const mayReplace = ({ key, modifiedAtMs, lastObservedMs }: DeltaEntry): boolean =>
-    nowMs - modifiedAtMs >= orphanGraceMs && lastObservedMs <= nowMs && !doubted.has(key);
+    merged.has(key) && nowMs - modifiedAtMs >= orphanGraceMs && lastObservedMs <= nowMs && !doubted.has(key);
   return new Set(inventory.timelines.flatMap(({ deltas }) => [...supersededDeltas(deltas, mayReplace)]));
 }
 

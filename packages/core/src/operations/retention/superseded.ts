@@ -1,4 +1,17 @@
+import { mergedDeltas } from '../../repository/diverged-deltas.ts';
 import type { DeltaEntry } from '../../repository/inventory.ts';
+
+/** An uploader stores a delta soon after its last row, whereas a merge waits until its window has ended. */
+const UPLOAD_MS_MAX = 60_000;
+
+/**
+ * Returns the keys of the deltas that a merge may have made. Any other delta was never compared with those that it covers: it may be a
+ * clone's, and their removal would hide that.
+ */
+export function resultsOfMerges(deltas: readonly DeltaEntry[]): string[] {
+  const late = deltas.filter(({ modifiedAtMs, lastObservedMs }) => modifiedAtMs - lastObservedMs > UPLOAD_MS_MAX);
+  return [...mergedDeltas(deltas), ...late].map(({ key }) => key);
+}
 
 /**
  * Finds deltas whose revisions are all in one larger delta of the same timeline that was captured no earlier, as after a merge. Both have

@@ -4,7 +4,7 @@ import type { DeltaEntry } from '../../repository/inventory.ts';
 import { blaming, DamagedObjectError } from '../../base/damaged-object.ts';
 import { fetchDeltas, type DeltaMemory } from '../restore/fetch-deltas.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
-import { digestOfRevisionIn, digestOfSpan } from './delta-digest.ts';
+import { digestOfRevisionIn, digestOfSpan } from '../../formats/delta/delta-digest.ts';
 import type { RevisionSpan } from './edge-span.ts';
 
 export interface CheckDeltaOptions {

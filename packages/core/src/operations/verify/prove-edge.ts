@@ -13,7 +13,7 @@ import { fetchDeltas } from '../restore/fetch-deltas.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { checkDeltaObject } from './check-delta-object.ts';
 import { RowComparison, type RowDifference } from './compare-rows.ts';
-import { digestOfRevisionIn } from './delta-digest.ts';
+import { digestOfRevisionIn } from '../../formats/delta/delta-digest.ts';
 import { edgeSpans, type EdgeTimeline, type RevisionSpan } from './edge-span.ts';
 import { isUnreadableHere } from './unreadable.ts';
 

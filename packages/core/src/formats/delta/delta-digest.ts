@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
-import type { DeltaReader } from '../../formats/delta/delta-reader.ts';
-import { RevisionDigest } from '../../formats/rows/row-block.ts';
-import type { Revision } from '../../formats/rows/revision.ts';
-import type { RevisionSpan } from './edge-span.ts';
+import type { DeltaReader } from './delta-reader.ts';
+import { RevisionDigest } from '../rows/row-block.ts';
+import type { Revision } from '../rows/revision.ts';
+
+type RevisionSpan = Record<'from' | 'to', Revision>;
 
 /** RevisionDigest of the rows of one revision of a delta, as recorded in footers and manifests. */
 export async function digestOfRevisionIn(
@@ -42,4 +43,24 @@ export async function digestOfSpan(
     borders.update(lengths);
   }
   return bytes.digest('hex') + borders.digest('hex');
+}
+
+/** Returns the first revision of a span for which two deltas have different rows; undefined if there is none. */
+export async function firstDifference(
+  one: DeltaReader,
+  other: DeltaReader,
+  span: RevisionSpan,
+  signal: AbortSignal | undefined,
+): Promise<Revision | undefined> {
+  const agree = async (part: RevisionSpan): Promise<boolean> =>
+    (await digestOfSpan(one, part, signal)) === (await digestOfSpan(other, part, signal));
+  if (await agree(span)) return undefined;
+  // They agree up to `low - 1`, but not up to `high`.
+  let [low, high] = [span.from, span.to];
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (await agree({ from: low, to: middle })) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

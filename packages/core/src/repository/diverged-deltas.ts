@@ -1,0 +1,147 @@
+import { blaming, DamagedObjectError } from '../base/damaged-object.ts';
+import { EtcdOpsError, isEtcdOpsError } from '../base/errors.ts';
+import { digestOfRevisionIn, firstDifference } from '../formats/delta/delta-digest.ts';
+import type { DeltaReader } from '../formats/delta/delta-reader.ts';
+import { digestFits } from '../formats/encryption/sealed-digest.ts';
+import type { ObjectStore } from '../storage/common/object-store.ts';
+import { DeltaCoverage } from './coverage.ts';
+import { openStoredDelta, type OpenDeltaOptions } from './delta-source.ts';
+import type { DeltaEntry, Inventory } from './inventory.ts';
+import type { RestorePlan } from './plan-restore.ts';
+
+/** Two objects of one timeline that have different rows, first at `revision`. */
+export interface Divergence {
+  keys: [string, string];
+  revision: number;
+}
+
+/** Two deltas that share revisions. The second begins no earlier than the first. */
+export type Overlap = readonly [DeltaEntry, DeltaEntry];
+
+type Reading = Pick<OpenDeltaOptions, 'identities' | 'signal'>;
+
+/** A delta up to this size is fetched with one request. */
+const WHOLE_BYTES_MAX = 1024 * 1024;
+const COMPARISONS_AT_ONCE = 8;
+
+/**
+ * Refuses a plan whose revisions two writers have stored with different rows, because nothing in the repository says which rows are the
+ * cluster's. It makes no request where no objects overlap.
+ * @throws EtcdOpsError PROOF_FAILED, which names the newest revision that is not in question; STORE_..., CANCELLED.
+ */
+export async function requireOneHistory(
+  store: ObjectStore,
+  inventory: Inventory,
+  plan: RestorePlan,
+  reading: Reading,
+): Promise<void> {
+  const { full, deltas, timeline, revision: to } = plan;
+  if (deltas.length === 0) return;
+  const candidates = inventory.timelines.find((one) => one.timeline === timeline)?.deltas ?? deltas;
+  // The full's own revision counts, because the deltas after it may continue either history.
+  const overlaps = findOverlaps(candidates, { from: full.revision, to });
+  const found = (await compareWithFull(store, plan, reading)) ?? (await findDivergence(store, overlaps, reading));
+  if (found === undefined || found.revision > to) return;
+  const { keys, revision } = found;
+  const newest = Math.max(full.revision, revision - 1);
+  const flags = `--revision ${newest} --timeline ${timeline}`;
+  throw new EtcdOpsError('PROOF_FAILED', {
+    message: {
+      en: `Timeline ${timeline} holds two histories, as after a host was cloned: ${keys.join(' and ')} differ at revision ${revision}`,
+      zh: `时间线 ${timeline} 中有两段不同的历史（例如主机被克隆后）：${keys.join(' 与 ')} 在 revision ${revision} 处不一致`,
+    },
+    remedy: {
+      en: `Revision ${newest} can still be restored, with ${flags}, and so can each full snapshot, with --snapshot. If the cluster still runs, stop the second writer and take a full snapshot.`,
+      zh: `仍可用 ${flags} 恢复到 revision ${newest}，也可用 --snapshot 恢复任一全量备份。若集群仍在运行，请停止第二个写入者并做一次全量备份。`,
+    },
+    facts: { key: keys[1], revision, newest, timeline },
+  });
+}
+
+/** Pairs each delta of a span with the earlier one that reaches farthest. If all pairs agree, all deltas do. */
+export function findOverlaps(deltas: readonly DeltaEntry[], { from, to }: { from: number; to: number }): Overlap[] {
+  const sorted = deltas.toSorted((left, right) => left.first - right.first || left.last - right.last);
+  const overlaps: Overlap[] = [];
+  let farthest: DeltaEntry | undefined;
+  for (const delta of withoutMerged(sorted).filter(({ first, last }) => last >= from && first <= to)) {
+    if (farthest !== undefined && delta.first <= farthest.last) overlaps.push([farthest, delta]);
+    if (farthest === undefined || delta.last > farthest.last) farthest = delta;
+  }
+  return overlaps;
+}
+
+/** Returns the deltas that end with the revision and the millisecond of a smaller one, as the result of a merge does. */
+export function mergedDeltas(sorted: readonly DeltaEntry[]): DeltaEntry[] {
+  const byEnd = Map.groupBy(sorted, ({ last, lastObservedMs }) => `${last} ${lastObservedMs}`);
+  return [...byEnd.values()].flatMap((group) => group.slice(0, -1));
+}
+
+/** A merged delta has the rows of its inputs, so it needs no comparison while they are all there. */
+function withoutMerged(sorted: readonly DeltaEntry[]): DeltaEntry[] {
+  const merged = new Set(mergedDeltas(sorted));
+  const inputs = new DeltaCoverage(sorted.filter((delta) => !merged.has(delta)));
+  return sorted.filter((delta) => !merged.has(delta) || inputs.reachFrom(delta.first - 1) < delta.last);
+}
+
+/**
+ * Returns the lowest revision at which the deltas of a pair differ.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function findDivergence(
+  store: ObjectStore,
+  overlaps: readonly Overlap[],
+  reading: Reading,
+): Promise<Divergence | undefined> {
+  let lowest: Divergence | undefined;
+  const compare = async ([one, other]: Overlap): Promise<void> => {
+    const span = { from: other.first, to: Math.min(one.last, other.last) };
+    if (span.from >= (lowest?.revision ?? Infinity)) return;
+    const revision = await readIfPossible(store, one, reading, (ours) =>
+      readIfPossible(store, other, reading, (theirs) => firstDifference(ours, theirs, span, reading.signal)),
+    );
+    if (revision !== undefined && revision < (lowest?.revision ?? Infinity)) {
+      lowest = { keys: [one.key, other.key], revision };
+    }
+  };
+  for (let next = 0; next < overlaps.length; next += COMPARISONS_AT_ONCE) {
+    await Promise.all(overlaps.slice(next, next + COMPARISONS_AT_ONCE).map(compare));
+  }
+  return lowest;
+}
+
+async function compareWithFull(
+  store: ObjectStore,
+  { full: { key, revision, manifest }, deltas: [delta] }: RestorePlan,
+  reading: Reading,
+): Promise<Divergence | undefined> {
+  const { lastRevisionDigest: recorded, compactRevision } = manifest;
+  if (delta === undefined || delta.first > revision || recorded === null || compactRevision >= revision)
+    return undefined;
+  const digest = await readIfPossible(store, delta, reading, (reader) =>
+    digestOfRevisionIn(reader, revision, reading.signal),
+  );
+  return digest === undefined || digestFits(recorded, digest.hex()) ? undefined : { keys: [key, delta.key], revision };
+}
+
+/** A delta that is damaged, gone or encrypted to another key contradicts nothing. A reader that needs it reports that itself. */
+async function readIfPossible<Result>(
+  store: ObjectStore,
+  delta: DeltaEntry,
+  { identities, signal }: Reading,
+  read: (reader: DeltaReader) => Promise<Result>,
+): Promise<Result | undefined> {
+  try {
+    return await blaming(delta.key, async () => {
+      const reader = await openStoredDelta(store, delta, {
+        identities,
+        signal,
+        isWhole: delta.bytes <= WHOLE_BYTES_MAX,
+      });
+      const { firstRevision, lastRevision } = reader.facts;
+      return firstRevision === delta.first && lastRevision === delta.last ? await read(reader) : undefined;
+    });
+  } catch (error) {
+    if (error instanceof DamagedObjectError || isEtcdOpsError(error, 'IDENTITY_MISSING')) return undefined;
+    throw error;
+  }
+}
