@@ -308,9 +308,11 @@ export {
   otherWriters,
   readWriters,
   removeOldWriters,
+  renewalDueMs,
   type ListedWriter,
   type WriterEntry,
 } from './repository/read-writers.ts';
+export { decodeWriter, encodeWriter, writerKey, type WriterRecord } from './repository/writer-record.ts';
 export {
   membershipFields,
   nextMembership,

@@ -44,7 +44,7 @@ export { orCancelled } from './or-cancelled.ts';
 export { estimateByLastFull } from './task-size.ts';
 export { whenAborted } from './when-aborted.ts';
 export { joinServices } from './join-services.ts';
-export { writerFacts } from './writer-facts.ts';
+export { ownProcess, writerFacts } from './writer-facts.ts';
 export { packingOf } from './packing-of.ts';
 export { readSecret, type Secret } from './secrets/secret-files.ts';
 export { parseSecretPath, secretPath, secretsOf, type SecretUse } from './secrets/secret-reference.ts';

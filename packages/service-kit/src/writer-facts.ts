@@ -8,22 +8,27 @@ export interface WriterOfCluster {
   /** Whether the writer is gone when this process is: then others on this machine need not wait for its record to run out. */
   isAlone: boolean;
   seenAtMs: number;
-  cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth'>;
+  cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision'>;
 }
 
 /** What this process writes into the writer record of a cluster. */
 export function writerFacts(spec: ClusterSpec, { writer, isAlone, seenAtMs, cluster }: WriterOfCluster): WriterFacts {
-  const place = placeOfPids();
-  const start = processStart(process.pid);
+  const own = isAlone ? ownProcess() : undefined;
   const machine = machineId();
   return {
     cluster: spec.name,
     writer,
     host: hostname(),
     ...(machine === undefined ? {} : { machine }),
-    ...(isAlone && place !== '' && start !== undefined ? { process: { place, pid: process.pid, start } } : {}),
+    ...(own && { process: own }),
     endpoints: spec.endpoints,
     ...cluster,
     seenAt: new Date(seenAtMs).toISOString(),
   };
+}
+
+/** Returns what tells this process from all others; undefined where the system does not say. */
+export function ownProcess(): WriterFacts['process'] {
+  const [place, start] = [placeOfPids(), processStart(process.pid)];
+  return place === '' || start === undefined ? undefined : { place, pid: process.pid, start };
 }

@@ -83,6 +83,21 @@ export async function startPrivateServer(options: PrivateServerOptions): Promise
   }
 }
 
+/**
+ * Removes all data of the private server. The next daemon gets a new writer id, and resumes from the repository.
+ * @throws EtcdOpsError STATE_DIR_LOCKED
+ */
+export async function removePrivateStore(stateDir: string): Promise<void> {
+  const paths = pathsBelow(resolve(stateDir));
+  const lock = await lockStateDir(resolve(stateDir));
+  try {
+    await stopOrphan(paths);
+    await rm(paths.store, { recursive: true, force: true });
+  } finally {
+    await lock.release();
+  }
+}
+
 /** Returns the connection settings of the daemon that uses a state directory; undefined when none is running. */
 export async function readConnectionFile(stateDir: string): Promise<ConnectionFile | undefined> {
   const paths = pathsBelow(resolve(stateDir));

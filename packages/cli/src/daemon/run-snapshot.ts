@@ -133,5 +133,15 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
     addMetrics?.(metrics);
     monitor.addTo(metrics);
   };
-  await runWhenElected({ cluster, stateDir, http, logger, addMetrics: addToStandby, start, run, cancelOnSignal });
+  await runWhenElected({
+    ...monitor.shared!,
+    cluster,
+    stateDir,
+    http,
+    logger,
+    addMetrics: addToStandby,
+    start,
+    run,
+    cancelOnSignal,
+  });
 }

@@ -70,6 +70,15 @@ export function isLiveWriter({ record, modifiedAtMs }: WriterEntry, nowMs: numbe
   return record.state !== 'ended' && nowMs - modifiedAtMs <= record.ttlMs && !isKnownDead(record.process);
 }
 
+/** A writer renews its record three times within the record's life. */
+const RENEWALS = 3;
+const RENEWAL_GRACE_MS = 5_000;
+
+/** Returns the time by which a running writer has renewed this record. */
+export function renewalDueMs({ record, modifiedAtMs }: Pick<WriterEntry, 'record' | 'modifiedAtMs'>): number {
+  return modifiedAtMs + record.ttlMs / RENEWALS + RENEWAL_GRACE_MS;
+}
+
 /** Whether a writer that stopped cleanly may only be restarting. A process of this machine that is gone does not count, as after a crash. */
 export function mayReturn({ record, modifiedAtMs }: WriterEntry, nowMs: number): boolean {
   const { state, graceMs = 0, process } = record;

@@ -219,6 +219,12 @@ export class RepositoryClaim {
       this.#storeAheadMs = undefined;
     } catch (error) {
       if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+      // The store of a daemon refuses all writes while another process uses this writer's id.
+      if (isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
+        this.#heldUntilMs = -Infinity;
+        this.#wasRefused = true;
+        throw error;
+      }
       onProblem?.(describeError(error));
       return;
     }

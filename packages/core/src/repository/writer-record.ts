@@ -60,6 +60,10 @@ export const writerRecordSchema = lazily(() =>
     since: timeField(),
     /** Time of etcd's last response. */
     seenAt: timeField(),
+    /** etcd's revision in that response. */
+    headRevision: countField().exactOptional(),
+    /** Set by a daemon with a private NATS. The count tells an outdated state directory, and the random number a clone. */
+    renewal: z.object({ count: countField(), nonce: textField() }).exactOptional(),
     /** The record expires this long after the store last wrote it. */
     ttlMs: z.int().min(1_000).max(WRITER_TTL_MS_MAX),
     /** For `ended`: other clusters leave the repository alone for this long, because the writer may only be restarting. */

@@ -14,10 +14,13 @@ import {
   type Reach,
 } from '@etcd-ops/scheduler';
 import type { Metrics } from '@etcd-ops/service-kit';
+import { FenceFiles } from '../fence/fence-files.ts';
+import { HostProblems } from './host-problems.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
 import { startLastingDaemon } from './lasting-daemon.ts';
 import { assess, StandbyObserver } from './standby-observer.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
+import { WriterPoll } from './writer-poll.ts';
 
 export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | 'notifications' | 'logger' | 'nats'> {
   /** The only cluster of `snapshot`, whose repository other daemons may share. */
@@ -36,28 +39,40 @@ const ASK_MS = { min: 10_000, each: 500 };
  * an existing NATS, the scheduler does that as in a fleet.
  */
 export class DaemonMonitor implements AsyncDisposable {
+  /** What the election of a standby shares with its monitor. It is absent without a `cluster`. */
+  readonly shared: { writers: WriterPoll; fenceFiles: FenceFiles } | undefined;
   readonly #options: DaemonMonitorOptions;
+  readonly #ofHost: HostProblems | undefined;
   readonly #monitor: ProblemMonitor;
   readonly #standby: StandbyObserver | undefined;
   readonly #stop = new AbortController();
   readonly #running: Promise<void> | undefined;
   readonly #asked = new Map<string, { dueMs: number; members?: Assessment | undefined }>();
-  #store: ObjectStore | undefined;
+  #store: Promise<ObjectStore> | undefined;
   #daemon: Daemon | undefined;
   #failure: unknown;
 
   constructor(options: DaemonMonitorOptions) {
     const { cluster, isStandby = false, stateDir, notifications: settings, logger, reach, nats } = options;
     this.#options = options;
-    const store = async (): Promise<ObjectStore> => (this.#store ??= await openStore(cluster!.store));
+    const store = (): Promise<ObjectStore> => this.#openStore();
     const isShared = cluster !== undefined && (isStandby || cluster.store.provider !== 'Local');
-    this.#standby = cluster !== undefined && isStandby ? new StandbyObserver(cluster, store, systemClock) : undefined;
+    if (cluster !== undefined) {
+      const writers = new WriterPoll(cluster.name, store, systemClock);
+      this.shared = { writers, fenceFiles: new FenceFiles(stateDir, cluster) };
+      this.#ofHost = new HostProblems({ cluster, ...this.shared, clock: systemClock });
+      this.#standby = isStandby ? new StandbyObserver(cluster, writers, systemClock) : undefined;
+    }
     this.#monitor = new ProblemMonitor({
       settings,
-      observe: () => this.#observe(),
-      term: () => this.#daemon ?? (this.#standby?.isOnDuty === true ? 'standby' : undefined),
+      observe: () =>
+        this.#ofHost?.addTo(() => this.#observe(), { isStandby: this.#daemon === undefined && isStandby }) ??
+        this.#observe(),
+      term: () =>
+        this.#daemon ??
+        (this.#standby?.isOnDuty === true || this.#ofHost?.isReporting === true ? 'standby' : undefined),
       ledger: new Ledger({
-        shared: isShared ? storeLedger(cluster, store) : undefined,
+        shared: isShared ? this.#ofHost?.unlessReporting(storeLedger(cluster, store)) : undefined,
         file: join(stateDir, 'notices.json'),
       }),
       reach,
@@ -93,8 +108,17 @@ export class DaemonMonitor implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
     await this.#running;
-    if (this.#failure === undefined || this.#running === undefined) return;
-    await this.#monitor.sendLast(silenceOf(this.#failure), AbortSignal.timeout(LAST_MESSAGE_MS));
+    if (this.#failure !== undefined && this.#running !== undefined) {
+      await this.#monitor.sendLast(silenceOf(this.#failure), AbortSignal.timeout(LAST_MESSAGE_MS));
+    }
+    await this.#store?.then((store) => store.close?.()).catch(() => undefined);
+  }
+
+  #openStore(): Promise<ObjectStore> {
+    return (this.#store ??= openStore(this.#options.cluster!.store).catch((error: unknown) => {
+      this.#store = undefined;
+      throw error;
+    }));
   }
 
   async #observe(): Promise<Observation> {

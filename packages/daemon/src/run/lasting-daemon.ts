@@ -9,7 +9,7 @@ const RESTARTS = { delayMs: 1_000, delayMsMax: 5_000, deadlineMs: 600_000 };
 type Start = (options: DaemonOptions) => Promise<Daemon>;
 
 /**
- * Starts a daemon that restarts when its private NATS server or its state directory is lost. No durable data is lost with them: capture
+ * Starts a daemon that restarts when its private NATS server or its state directory is lost or outdated. No durable data is lost with them: capture
  * resumes from the backups.
  * @throws EtcdOpsError as `startDaemon`; `ended` also rejects when the daemon cannot be started again.
  */
@@ -21,7 +21,12 @@ export async function startLastingDaemon(options: DaemonOptions, start: Start = 
   const run = async (): Promise<void> => {
     for (;;) {
       try {
-        return await daemon.ended;
+        await daemon.ended;
+        if (daemon.isOutdated !== true || isStopping) return;
+        options.logger.warn(
+          {},
+          'The state directory is older than the repository; the daemon restarts from the backups',
+        );
       } catch (error) {
         if (!daemon.hasLostServer) throw error;
         // The loss was detected during shutdown: no restart.

@@ -1,9 +1,12 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
+import { openStore, systemClock } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { QUIET_SCHEDULE, eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { FenceFiles } from '../fence/fence-files.ts';
 import { runWhenElected } from './stand-by.ts';
 import { startDaemon, type Daemon } from './start-daemon.ts';
+import { WriterPoll } from './writer-poll.ts';
 
 const POLL_PERIOD_MS = 300;
 const WAIT = { timeoutMs: 120_000 };
@@ -32,6 +35,8 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
       runWhenElected({
         cluster,
         stateDir,
+        writers: new WriterPoll(cluster.name, () => openStore(cluster.store), systemClock),
+        fenceFiles: new FenceFiles(stateDir, cluster),
         http,
         logger,
         cancelOnSignal: () => ({ signal: context.signal, [Symbol.dispose]: () => undefined }),

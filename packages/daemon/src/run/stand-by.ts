@@ -1,26 +1,18 @@
-import { hostname } from 'node:os';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { accessWithRecord, reachableEndpoints } from '@etcd-ops/actions/health';
-import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
-import {
-  describeError,
-  isLiveWriter,
-  listWriters,
-  openStore,
-  readWriters,
-  repositoryInUse,
-  systemClock,
-  type WriterEntry,
-} from '@etcd-ops/core';
-import { EtcdCluster } from '@etcd-ops/etcd-client';
-import { createMetrics, etcdAccess, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
-import { POLL_TIMEOUT_MS_MAX } from './check-etcd.ts';
+import { fleetId, removePrivateStore, type ClusterSpec } from '@etcd-ops/bus';
+import { describeError, makeDirectories, systemClock } from '@etcd-ops/core';
+import { createMetrics, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
+import type { FenceFiles } from '../fence/fence-files.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
+import { TakeoverCheck } from './takeover-check.ts';
+import { activeWriter, type WriterPoll } from './writer-poll.ts';
 
 export interface StandbyOptions {
   cluster: ClusterSpec;
   stateDir: string;
+  writers: WriterPoll;
+  fenceFiles: FenceFiles;
   http: { host: string; port: number };
   logger: Logger;
   addMetrics?: DaemonOptions['addMetrics'];
@@ -34,8 +26,8 @@ export interface StandbyOptions {
 }
 
 const POLL_PERIOD_MS = 10_000;
-/** A daemon whose etcd has not answered for this long leaves the cluster to one that reaches another member. */
-const BLIND_MS_MAX = 300_000;
+/** Two daemons mostly meet when they start together. After this many polls, the active one lists the writers only once in as many. */
+const POLLS_PER_LISTING = 6;
 /** In the state directory: the writer id of the daemon that ran here last. After a crash its record is still valid, and no reason to wait. */
 const OWN_WRITER = 'writer-id';
 
@@ -55,19 +47,19 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
 
 /** Returns false when a signal arrived. */
 async function waitForTurn(options: StandbyOptions): Promise<boolean> {
-  const { cluster, stateDir, http, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
+  const { cluster, http, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
   using cancel = options.cancelOnSignal();
   let health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon' };
   const service = { name: 'standby', run: () => Promise.resolve(), health: () => health };
   const metrics = createMetrics('etcd-ops');
   options.addMetrics?.(metrics);
   await using _server = await startHealthServer({ ...http, services: [service], metrics, logger });
-  const own = await readFile(join(stateDir, OWN_WRITER), 'utf8').catch(() => '');
+  const takeover = new TakeoverCheck({ ...options, own: await recallWriterId(options), signal: cancel.signal });
   let reported = '';
   let freePolls = 0;
   for (;;) {
     try {
-      const host = await otherAtWork(cluster, own);
+      const host = await takeover.findActiveHost();
       freePolls = host === undefined ? freePolls + 1 : 0;
       // The second check comes after a random pause, so that of several daemons started together one is first.
       if (freePolls > 1) {
@@ -80,6 +72,7 @@ async function waitForTurn(options: StandbyOptions): Promise<boolean> {
       }
       reported = host ?? '';
     } catch (error) {
+      if (cancel.signal.aborted) return false;
       freePolls = 0;
       const reason = describeError(error);
       health = { live: true, ready: false, detail: reason };
@@ -94,46 +87,36 @@ async function waitForTurn(options: StandbyOptions): Promise<boolean> {
   }
 }
 
-/**
- * Returns the host of the daemon that backs up this cluster; undefined when there is none.
- * @throws EtcdOpsError ETCD_...: this one could not back it up; STORE_...; REPOSITORY_IN_USE: the other one backs up another cluster.
- */
-async function otherAtWork(spec: ClusterSpec, own: string): Promise<string | undefined> {
-  try {
-    return await otherAtWorkThrough(spec, own);
-  } catch (error) {
-    // A daemon can back the cluster up while its own member is lost.
-    const endpoints = await reachableEndpoints(await accessWithRecord(spec));
-    if (endpoints === spec.endpoints) throw error;
-    return await otherAtWorkThrough({ ...spec, endpoints }, own);
+/** Returns the id under which this host wrote last. A fenced host gives it up with its events, because both may be copies. */
+async function recallWriterId({ stateDir, fenceFiles }: StandbyOptions): Promise<string> {
+  const path = join(stateDir, OWN_WRITER);
+  // A directory that cannot be made is reported by the daemon that needs it.
+  await makeDirectories(stateDir, 0o700).catch(() => undefined);
+  if ((await fenceFiles.readRefusal()) !== undefined) {
+    await removePrivateStore(stateDir);
+    await rm(path, { force: true });
   }
+  return await readFile(path, 'utf8').catch(() => '');
 }
 
-async function otherAtWorkThrough(spec: ClusterSpec, own: string): Promise<string | undefined> {
-  const access = { ...etcdAccess(spec), connectTimeoutMs: POLL_TIMEOUT_MS_MAX, requestTimeoutMs: POLL_TIMEOUT_MS_MAX };
-  await using etcd = await EtcdCluster.connect(access);
-  const other = senior((await writersAtWork(spec)).filter(({ writer }) => writer !== own));
-  const clusterId = etcd.clusterId.toString(16);
-  if (other !== undefined && other.record.clusterId !== clusterId) {
-    const facts = { cluster: spec.name, host: hostname(), clusterId, endpoints: spec.endpoints };
-    throw repositoryInUse(await openStore(spec.store), facts, [other]);
-  }
-  return other?.record.host;
-}
-
-/** Stops the daemon when another one has written to the repository for longer. */
+/** Stops the daemon when it is fenced, or when another one has written to the repository for longer. */
 function watchDuty(daemon: Daemon, options: StandbyOptions): Disposable & { readonly isOver: boolean } {
-  const { cluster, stateDir, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
+  const { cluster, stateDir, writers, fenceFiles, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
   let isOver = false;
   let own = '';
+  let polls = 0;
+  const findSenior = async (): Promise<string | undefined> => {
+    if (++polls > POLLS_PER_LISTING && polls % POLLS_PER_LISTING !== 0) return undefined;
+    const first = activeWriter(await writers.list(), Date.now());
+    return first?.writer === own ? undefined : first?.record.host;
+  };
   const poll = async (): Promise<void> => {
     const writer = await fleetId(daemon.bus);
     if (writer !== own) await writeFile(join(stateDir, OWN_WRITER), writer);
     own = writer;
-    const first = senior(await writersAtWork(cluster));
-    if (isOver || first === undefined || first.writer === writer) return;
+    const host = (await fenceFiles.readRefusal())?.facts['host'] ?? (await findSenior());
+    if (isOver || host === undefined) return;
     isOver = true;
-    const { host } = first.record;
     logger.warn(
       { cluster: cluster.name, host },
       'Another daemon backs up this cluster, too; this one stops and stands by',
@@ -148,22 +131,4 @@ function watchDuty(daemon: Daemon, options: StandbyOptions): Disposable & { read
     },
     [Symbol.dispose]: () => clearInterval(timer),
   };
-}
-
-async function writersAtWork({ name, store: spec }: ClusterSpec): Promise<WriterEntry[]> {
-  const store = await openStore(spec);
-  const listed = await listWriters(store, name);
-  // By the newest of this host's clock and the store's times, like `otherWriters`.
-  const nowMs = Math.max(Date.now(), ...listed.map(({ modifiedAtMs }) => modifiedAtMs));
-  const entries = await readWriters(store, name, listed);
-  return entries.filter((entry) => entry.record.state === 'writes' && isLiveWriter(entry, nowMs) && !isBlind(entry));
-}
-
-function isBlind({ record, modifiedAtMs }: WriterEntry): boolean {
-  return modifiedAtMs - Date.parse(record.seenAt) > BLIND_MS_MAX;
-}
-
-function senior(entries: readonly WriterEntry[]): WriterEntry | undefined {
-  const rank = ({ writer, record }: WriterEntry): string => `${record.since} ${writer}`;
-  return entries.toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))[0];
 }

@@ -7,14 +7,12 @@ import {
   type HealthProblem,
 } from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
-import { listWriters, readWriters, type Clock, type ObjectStore } from '@etcd-ops/core';
+import { renewalDueMs, type Clock } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { partialObservation, type Observation } from '@etcd-ops/scheduler';
+import type { WriterPoll } from './writer-poll.ts';
 
-/** A writer renews its record three times within the record's life. */
-const RENEWALS = 3;
-const RENEWAL_GRACE_MS = 5_000;
 /** A daemon that has stopped cleanly is noticed within this time. */
 const READ_EVERY_MS = 20_000;
 const PROBE_EVERY_MS = 10_000;
@@ -28,18 +26,17 @@ const TAKEOVER_MS = 150_000;
  */
 export class StandbyObserver {
   readonly #spec: ClusterSpec;
-  readonly #openStore: () => Promise<ObjectStore>;
+  readonly #writers: WriterPoll;
   readonly #clock: Clock;
   /** When each writer's record was last written, by the clock of the store and by that of this host. */
   #renewals = new Map<string, { storedMs: number; ownMs: number }>();
   #probeDueMs = -Infinity;
   #hasNoQuorum = false;
-  #readDueMs = -Infinity;
   #unattendedSinceMs: number | undefined;
 
-  constructor(spec: ClusterSpec, openStore: () => Promise<ObjectStore>, clock: Clock) {
+  constructor(spec: ClusterSpec, writers: WriterPoll, clock: Clock) {
     this.#spec = spec;
-    this.#openStore = openStore;
+    this.#writers = writers;
     this.#clock = clock;
     this.#unattendedSinceMs = clock.now();
   }
@@ -90,25 +87,23 @@ export class StandbyObserver {
 
   async #readWriters(): Promise<void> {
     const nowMs = this.#clock.now();
-    if (nowMs < this.#readDueMs) return;
-    const [store, signal] = [await this.#openStore(), AbortSignal.timeout(TIMEOUT_MS)];
-    const { name } = this.#spec;
-    const entries = await readWriters(store, name, await listWriters(store, name, { signal }), { signal });
+    const entries = await this.#writers.read({ ageMsMax: READ_EVERY_MS, signal: AbortSignal.timeout(TIMEOUT_MS) });
     const before = this.#renewals;
     this.#renewals = new Map();
     let attendedUntilMs = -Infinity;
-    for (const { writer, record, modifiedAtMs: storedMs } of entries) {
+    for (const { writer, record, modifiedAtMs } of entries) {
+      // A listing may give milliseconds, and the headers of the same object only seconds.
+      const storedMs = modifiedAtMs - (modifiedAtMs % 1_000);
       const known = before.get(writer);
       // A record that has changed was written since the last reading, whatever the two clocks say.
       const earliestMs = known === undefined ? -Infinity : nowMs - READ_EVERY_MS;
       const ownMs = known?.storedMs === storedMs ? known.ownMs : Math.max(earliestMs, Math.min(storedMs, nowMs));
       this.#renewals.set(writer, { storedMs, ownMs });
       if (record.state === 'writes') {
-        attendedUntilMs = Math.max(attendedUntilMs, ownMs + record.ttlMs / RENEWALS + RENEWAL_GRACE_MS);
+        attendedUntilMs = Math.max(attendedUntilMs, renewalDueMs({ record, modifiedAtMs: ownMs }));
       }
     }
     this.#unattendedSinceMs = attendedUntilMs > nowMs ? undefined : (this.#unattendedSinceMs ?? nowMs);
-    this.#readDueMs = Math.min(attendedUntilMs, nowMs + READ_EVERY_MS);
   }
 }
 

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import {
   connectBus,
   ensureTopology,
+  fleetId,
   startPrivateServer,
   takesWrites,
   type Bus,
@@ -26,6 +27,7 @@ import {
 import { createUploaderService, uploaderSettings } from '@etcd-ops/uploader';
 import { createWatcherService, watcherSettings } from '@etcd-ops/watcher';
 import { applyClusters, type ClusterChanges } from './apply-clusters.ts';
+import { dropOutdatedEvents, withFences } from '../fence/daemon-fences.ts';
 import { createFinalDelta } from './final-delta.ts';
 import { createLastWrites } from './last-writes.ts';
 import { createPrivateServerGuard } from './private-server-guard.ts';
@@ -82,6 +84,8 @@ export interface Daemon extends AsyncDisposable {
   readonly ended: Promise<void>;
   /** Whether they ended because the private NATS server or its files are gone. */
   readonly hasLostServer: boolean;
+  /** Whether they ended because the state directory is older than a repository. The next start mends that. */
+  readonly isOutdated?: boolean;
   /** Drains the services in reverse order, then stops the private server. */
   stop(): Promise<void>;
 }
@@ -97,6 +101,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const bus = await connectBus({ ...nats, name: 'etcd-ops' });
   starting.defer(() => bus.close());
   await ensureTopology(bus);
+  if (server !== undefined) await dropOutdatedEvents(bus, stateDir, options.clusters);
   // A private server holds only our clusters; an existing one may also hold those of other daemons.
   const ours = new Set<string>();
   let current: string[] = [];
@@ -119,8 +124,17 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   starting.use(context);
   // On a private server this includes clusters that were added at run time: no other process makes their last delta.
   const known = (): string[] => (options.nats === undefined ? context.clusters.all().map(({ name }) => name) : current);
-  const finalDelta = createFinalDelta({ bus, clusters: known, logger });
-  const services = await servicesOf(context, finalDelta, options);
+  const stopping = new AbortController();
+  let isOutdated = false;
+  const onOutdated = (): void => {
+    isOutdated = true;
+    stopping.abort();
+  };
+  const fencing = { signal: stopping.signal, onOutdated: isSingleBackup ? undefined : onOutdated };
+  // On an existing server, several processes share the writer's id by design.
+  const fenced = server === undefined ? context : withFences(context, { ...fencing, writer: await fleetId(bus) });
+  const finalDelta = createFinalDelta({ bus, clusters: () => (isOutdated ? [] : known()), logger });
+  const services = await servicesOf(fenced, finalDelta, options);
   let hasLostServer = false;
   if (server !== undefined && !isSingleBackup) {
     const onLost = (): void => void (hasLostServer = true);
@@ -131,7 +145,6 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const health = await startHealthServer({ ...options.http, services, metrics, logger });
   starting.use(health);
 
-  const stopping = new AbortController();
   const ended = runServices(services, {
     logger,
     signal: stopping.signal,
@@ -159,6 +172,9 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
     ended,
     get hasLostServer() {
       return hasLostServer;
+    },
+    get isOutdated() {
+      return isOutdated;
     },
     stop,
     [Symbol.asyncDispose]: stop,

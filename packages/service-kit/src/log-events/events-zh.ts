@@ -23,6 +23,7 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'etcd-unready': '暂时无法备份 etcd；守护进程照常启动并持续重试',
   'store-is-local': '看似远程的存储实际是本机目录；请运行 `etcd-ops status`',
   'etcd-plain-text': '与 etcd 的连接未加密：请使用 https://，或给出 --cacert、--cert 和 --key',
+  'state-outdated': '状态目录比仓库旧；守护进程将从备份重新开始',
   'standby-blind': '正在待命，但目前无法接管',
   'stepping-down': '另一个守护进程也在备份该集群；本进程停止备份并转为待命',
   'daemon-restarted': '守护进程失去了它的 NATS 服务器，正在重启',

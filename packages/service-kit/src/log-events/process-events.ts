@@ -126,6 +126,16 @@ export const PROCESS_EVENTS = {
   'backing-up': ['info', 'Backing up'],
   'standing-by': ['info', 'Standing by: another daemon backs up this cluster'],
   'taking-over': ['info', 'No other daemon backs up this cluster; taking over'],
+  'awaiting-previous-writer': [
+    'info',
+    'Waiting to see whether the previous writer has ended',
+    'A host that crashed looks like a clone, until the record of its daemon misses a renewal. Changes are captured meanwhile.',
+  ],
+  'state-outdated': [
+    'warn',
+    'The state directory is older than the repository; the daemon restarts from the backups',
+    'The host was reverted to an older disk.',
+  ],
   'standby-blind': [
     'warn',
     'Standing by, but could not take over now',

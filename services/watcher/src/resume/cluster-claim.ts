@@ -69,6 +69,7 @@ export class ClusterClaim {
   #writer = '';
   #cluster: ClusterFacts | undefined;
   #seenAtMs = 0;
+  #seenHead: Pick<WriterFacts, 'headRevision'> = {};
   /**
    * The head of the running cluster when another writer was first seen. Rows above it that the other one has stored prove that both read one
    * running cluster: a clone may share all rows up to there, and none behind.
@@ -100,8 +101,9 @@ export class ClusterClaim {
     return this.#claim?.isHeld === true;
   }
 
-  /** etcd answered. */
-  noteSeen(): void {
+  /** etcd answered with this revision. */
+  noteSeen(headRevision: number): void {
+    this.#seenHead = { headRevision };
     this.#seenAtMs = this.#options.context.clock.now();
   }
 
@@ -160,7 +162,7 @@ export class ClusterClaim {
   /** A session has looked at the repository. `listed`: the writer records there. */
   async poll(listed: readonly ListedWriter[], seen: SeenCluster, signal: AbortSignal): Promise<void> {
     const claim = await this.#open();
-    this.noteSeen();
+    this.noteSeen(seen.headRevision);
     this.#cluster ??= { timeline: 1, clusterId: seen.clusterId.toString(16) };
     if (claim.isHeld) return;
     const own = listed.find(({ writer }) => writer === this.#writer);
@@ -335,7 +337,7 @@ export class ClusterClaim {
           writer: this.#writer,
           isAlone: isAlone(),
           seenAtMs: this.#seenAtMs,
-          cluster: this.#clusterFacts(),
+          cluster: { ...this.#clusterFacts(), ...this.#seenHead },
         }),
       ttlMs: () => MISSED_RENEWALS_MAX * renewMs(),
       clock: context.clock,

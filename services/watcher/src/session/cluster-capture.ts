@@ -292,7 +292,7 @@ export class ClusterCapture {
   #confirmHead({ leaderId, revision }: MemberStatus): void {
     const captured = this.#memory.lag.at(this.#options.context.clock.now())?.revision;
     if (!this.#watching || leaderId === 0n || revision !== captured) return;
-    this.#options.claim.noteSeen();
+    this.#options.claim.noteSeen(revision);
     this.#calmHeadTimer?.refresh();
   }
 
@@ -303,7 +303,7 @@ export class ClusterCapture {
     const poll = async (): Promise<void> => {
       this.#calmHeadTimer = undefined;
       const { revision } = await member.linearizableRead();
-      this.#options.claim.noteSeen();
+      this.#options.claim.noteSeen(revision);
       this.#memory.headRevision = revision;
       this.#memory.lag.noteHead(revision, this.#options.context.clock.now());
       const captured = this.#memory.capturedRevision;

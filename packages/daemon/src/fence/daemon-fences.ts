@@ -1,0 +1,65 @@
+import { eventsStream, isStreamMissing, positionKey, positions, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import { decodeClusterName, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { ownProcess, type ServiceContext } from '@etcd-ops/service-kit';
+import { FenceFiles } from './fence-files.ts';
+import { fencedStore } from './fenced-store.ts';
+import { WriterFence, type WriterFenceOptions } from './writer-fence.ts';
+
+type FenceOptions = Pick<WriterFenceOptions, 'writer' | 'onOutdated' | 'signal'>;
+
+/** Returns a context whose services write to the repository of each cluster through its fence. */
+export function withFences(context: ServiceContext, options: FenceOptions): ServiceContext {
+  const { clusters, stateDir, clock, logger } = context;
+  const views = new WeakMap<ObjectStore, ObjectStore>();
+  const originals = new WeakMap<ObjectStore, ObjectStore>();
+  const createView = (store: ObjectStore, place: string): ObjectStore => {
+    const fences = new Map<string, WriterFence>();
+    const view = fencedStore(store, (key) => {
+      const cluster = decodeClusterName(key.split('/', 1)[0]!) ?? '';
+      const spec = fences.has(cluster) ? undefined : clusters.get(cluster);
+      // A destination has no writer record, and gets only copies of the repository.
+      if (spec === undefined || storePlace(spec.store) !== place) return fences.get(cluster);
+      const fence = new WriterFence({
+        ...options,
+        store,
+        cluster,
+        clock,
+        process: ownProcess(),
+        files: new FenceFiles(stateDir, spec),
+        onWaiting: (host) => logger.info({ cluster, host }, 'Waiting to see whether the previous writer has ended'),
+        onFenced: (error) =>
+          logger.error({ cluster, error }, 'The cluster is not backed up: another daemon uses its repository'),
+      });
+      fences.set(cluster, fence);
+      return fence;
+    });
+    views.set(store, view);
+    originals.set(view, store);
+    return view;
+  };
+  return {
+    ...context,
+    openStore: async (spec) => {
+      const store = await context.openStore(spec);
+      return views.get(store) ?? createView(store, storePlace(spec));
+    },
+    successesOf: (store) => context.successesOf(originals.get(store) ?? store),
+  };
+}
+
+/**
+ * Removes the events and the position of each cluster whose state was found outdated. While the store was away, a reverted host may have
+ * captured other rows for revisions that the repository already has.
+ */
+export async function dropOutdatedEvents(bus: Bus, stateDir: string, clusters: readonly ClusterSpec[]): Promise<void> {
+  for (const spec of clusters) {
+    const files = new FenceFiles(stateDir, spec);
+    const state = await files.readState();
+    if (state?.isOutdated !== true) continue;
+    await (await bus.jsm()).streams.delete(eventsStream(spec.name)).catch((error: unknown) => {
+      if (!isStreamMissing(error)) throw error;
+    });
+    await positions(bus).delete(positionKey(spec.name));
+    await files.saveState({ ...state, isOutdated: false });
+  }
+}

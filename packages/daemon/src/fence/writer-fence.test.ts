@@ -1,0 +1,129 @@
+import { cp, mkdir, rm, utimes } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { encodeWriter, LocalStore, type WriterRecord } from '@etcd-ops/core';
+import { tempDir } from '@etcd-ops/test-kit';
+import { expect, onTestFinished, test } from 'vitest';
+import { FenceFiles } from './fence-files.ts';
+import { fencedStore } from './fenced-store.ts';
+import { WriterFence } from './writer-fence.ts';
+
+const AT = '2026-11-20T06:00:00.000Z';
+const OWN = { cluster: 'prod', writer: '1'.repeat(16) };
+const IN_USE = { code: 'REPOSITORY_IN_USE' };
+
+/** A repository, and hosts whose pauses take no time. */
+async function createSite() {
+  const dir = tempDir();
+  onTestFinished(async () => await dir[Symbol.asyncDispose]());
+  await mkdir(dir.file('origin'));
+  const store = new LocalStore(dir.file('store'));
+  let nowMs = Date.parse(AT);
+  let boots = 0;
+  const boot = (disk: string, { duringWait = async () => {}, place = `boot ${++boots}` } = {}) => {
+    const seen = { waitedMs: 0, isOutdated: false };
+    const sleep = async (ms: number): Promise<void> => {
+      seen.waitedMs += ms;
+      nowMs += ms;
+      await duringWait();
+    };
+    const files = new FenceFiles(dir.file(disk), {
+      name: 'prod',
+      store: { provider: 'Local', bucket: dir.file('store') },
+    });
+    const fence = new WriterFence({
+      ...OWN,
+      store,
+      files,
+      process: { place, pid: 1, start: '1' },
+      clock: { now: () => nowMs, sleep },
+      onWaiting: () => undefined,
+      onFenced: () => undefined,
+      onOutdated: () => void (seen.isOutdated = true),
+      signal: new AbortController().signal,
+    });
+    const view = fencedStore(store, () => fence);
+    const renew = async (fields: Partial<WriterRecord> = {}): Promise<void> => {
+      const facts = {
+        host: hostname(),
+        endpoints: [],
+        clusterId: '1',
+        timeline: 1,
+        since: AT,
+        seenAt: AT,
+        ttlMs: 180_000,
+      };
+      await view.put(
+        fence.key,
+        encodeWriter({ version: 1, kind: 'writer', state: 'writes', ...OWN, ...facts, ...fields }),
+      );
+      await utimes(store.localPath(fence.key)!, new Date(nowMs), new Date(nowMs));
+      nowMs += 5_000;
+    };
+    return { seen, files, view, renew, write: () => view.put(`prod/of-${disk}`, Buffer.from('rows')) };
+  };
+  return { store, boot, copyDisk: () => cp(dir.file('origin'), dir.file('copy'), { recursive: true }) };
+}
+
+test.for([
+  ['ended', 0],
+  ['writes', 60_000],
+] as const)('a host whose record says "%s" writes again after %i ms', async ([state, waitedMs]) => {
+  const { boot } = await createSite();
+  await boot('origin').renew({ state });
+  const again = boot('origin');
+  await again.write();
+  expect(again.seen).toEqual({ waitedMs, isOutdated: false });
+});
+
+test('a clone with the same name writes and deletes nothing, also after its origin has stopped, until the fence is lifted', async () => {
+  const { store, boot, copyDisk } = await createSite();
+  const origin = boot('origin');
+  await origin.renew();
+  await copyDisk();
+  const clone = boot('copy', { duringWait: origin.renew });
+  await expect(clone.write()).rejects.toMatchObject(IN_USE);
+  await origin.write();
+  await expect(clone.view.delete(['prod/of-origin'])).rejects.toMatchObject(IN_USE);
+  await origin.renew({ state: 'ended', host: 'elsewhere' });
+  await expect(boot('copy').write()).rejects.toMatchObject(IN_USE);
+  expect(await store.stat('prod/of-copy')).toBeUndefined();
+
+  await rm(clone.files.fencePath);
+  await expect(clone.write()).rejects.toThrow('older than the repository');
+  expect(await boot('copy').write()).toBe('created');
+});
+
+test('a clone that starts while its origin reboots is fenced', async () => {
+  const { boot, copyDisk } = await createSite();
+  const origin = boot('origin');
+  await origin.renew({ host: 'elsewhere' });
+  await copyDisk();
+  await origin.renew({ host: 'elsewhere', state: 'ended' });
+  await expect(boot('copy').write()).rejects.toMatchObject(IN_USE);
+  expect(await boot('origin').write()).toBe('created');
+});
+
+test('of two copies of a running process, the one that renews first goes on', async () => {
+  const { boot, copyDisk } = await createSite();
+  const first = boot('origin', { place: 'one boot' });
+  await first.renew();
+  await copyDisk();
+  const second = boot('copy', { place: 'one boot', duringWait: first.renew });
+  await second.write();
+  await first.renew();
+  await expect(second.write()).rejects.toMatchObject(IN_USE);
+});
+
+test('a reverted host restarts before it writes, and waits only once', async () => {
+  const { boot, copyDisk } = await createSite();
+  const origin = boot('origin');
+  await origin.renew();
+  await copyDisk();
+  await origin.renew();
+  const reverted = boot('copy');
+  await expect(reverted.write()).rejects.toThrow('older than the repository');
+  expect(reverted.seen.isOutdated).toBe(true);
+  const restarted = boot('copy');
+  await restarted.write();
+  expect(restarted.seen).toEqual({ waitedMs: 0, isOutdated: false });
+});

@@ -1,0 +1,168 @@
+/**
+ * Keeps a cloned or reverted host from writing into a repository.
+ *
+ * A clone has every id of its origin, but it cannot have what the origin writes later. So each renewal of the writer record gets a count,
+ * which is first saved in the state directory, and a random number. Before a write, the daemon reads its record:
+ *
+ * 1. A record that this process wrote admits the write.
+ * 2. Any other record that is alive is watched until its renewal is overdue. If it changes, this daemon is *fenced*, also after a restart.
+ * 3. A count above the saved one shows an *outdated* state directory. Its events are dropped, and capture resumes from the repository.
+ *
+ * Writers with different ids are kept apart by `RepositoryClaim`, and standbys by `DivergenceCheck`.
+ */
+import { createHash, randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  decodeWriter,
+  encodeWriter,
+  EtcdOpsError,
+  isEtcdOpsError,
+  isLiveWriter,
+  renewalDueMs,
+  writerKey,
+  type Clock,
+  type ObjectStore,
+  type WriterRecord,
+} from '@etcd-ops/core';
+import type { FenceFiles } from './fence-files.ts';
+
+export interface WriterFenceOptions {
+  store: ObjectStore;
+  cluster: string;
+  writer: string;
+  process: WriterRecord['process'];
+  files: FenceFiles;
+  clock: Clock;
+  /** Called once before the wait for another process. */
+  onWaiting: (host: string) => void;
+  onFenced: (refusal: EtcdOpsError) => void;
+  /** Restarts the daemon. A single backup needs none, because it compares its events with the repository before it stores any. */
+  onOutdated?: (() => void) | undefined;
+  /** Ends the wait for another process. */
+  signal: AbortSignal;
+}
+
+interface StoredRecord {
+  record: WriterRecord;
+  digest: string;
+}
+
+/** The writes of one task share one reading of the record. */
+const ADMISSION_MS = 2_000;
+const WATCH_PERIOD_MS = 5_000;
+/** After a crash, the same host waits no longer than this, however seldom its record is renewed. */
+const SAME_HOST_WAIT_MS_MAX = 65_000;
+/** Another host that wrote within this time may only be rebooting. */
+const REBOOT_MS_MAX = 900_000;
+/** A put that seemed to fail may have arrived, so this many of the last records count as our own. */
+const OWN_RECORDS_MAX = 64;
+const RECORD_BYTES_MAX = 1024 * 1024;
+/** With these, the record says nothing of another writer. */
+const NO_RECORD = ['STORE_NOT_FOUND', 'STORE_DENIED', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'] as const;
+
+export class WriterFence {
+  readonly key: string;
+  readonly #options: WriterFenceOptions;
+  #written: string[] = [];
+  #accepted: string | undefined;
+  #count = 0;
+  #admittedMs = -Infinity;
+  #checking: Promise<void> | undefined;
+  #outdated: EtcdOpsError | undefined;
+
+  constructor(options: WriterFenceOptions) {
+    this.#options = options;
+    this.key = writerKey(options);
+  }
+
+  /**
+   * Resolves when this process may write.
+   * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
+   */
+  async admit(): Promise<void> {
+    if (Math.abs(this.#options.clock.now() - this.#admittedMs) < ADMISSION_MS) return;
+    await (this.#checking ??= this.#check().finally(() => (this.#checking = undefined)));
+  }
+
+  /** Returns the bytes to store for a record of this writer. */
+  async stamp(body: Uint8Array): Promise<Buffer> {
+    const { files, writer, process } = this.#options;
+    const renewal = { count: ++this.#count, nonce: randomBytes(8).toString('hex') };
+    const stamped = encodeWriter({ ...decodeWriter(body), ...(process && { process }), renewal });
+    this.#written = [...this.#written.slice(1 - OWN_RECORDS_MAX), digestOf(stamped)];
+    await files.saveState({ writer, count: renewal.count });
+    return stamped;
+  }
+
+  async #check(): Promise<void> {
+    const { files, clock } = this.#options;
+    const refusal = this.#outdated ?? (await files.readRefusal());
+    if (refusal !== undefined) throw refusal;
+    const stored = await this.#read();
+    if (stored !== undefined && stored.digest !== this.#accepted && !this.#written.includes(stored.digest)) {
+      await this.#succeed(stored);
+    }
+    this.#accepted = stored?.digest;
+    this.#admittedMs = clock.now();
+  }
+
+  /** Takes over from the process that wrote a record, unless it still runs. */
+  async #succeed(stored: StoredRecord): Promise<void> {
+    const { files, writer, clock, onFenced, onOutdated } = this.#options;
+    const saved = await files.readState().then((state) => (state?.writer === writer ? state : undefined));
+    const { host, renewal: { count = 0 } = {} } = stored.record;
+    const isOutdated = saved !== undefined && count > saved.count;
+    const isNewcomer = this.#written.length === 0 && saved?.wasFenced !== true;
+    if (saved?.outlived !== stored.digest && (await this.#isInUse(stored, { isOutdated, isNewcomer }))) {
+      await files.saveState({ writer, count: saved?.count ?? 0, wasFenced: true });
+      const refusal = await files.fence({ reason: 'cloned', host, at: new Date(clock.now()).toISOString() });
+      onFenced(refusal);
+      throw refusal;
+    }
+    this.#count = Math.max(this.#count, count, saved?.count ?? 0);
+    if (!isOutdated || onOutdated === undefined) return;
+    await files.saveState({ writer, count, outlived: stored.digest, isOutdated });
+    this.#outdated = new EtcdOpsError('CANCELLED', { message: 'The state directory is older than the repository' });
+    onOutdated();
+    throw this.#outdated;
+  }
+
+  async #isInUse(
+    { record, digest }: StoredRecord,
+    { isOutdated, isNewcomer }: Record<'isOutdated' | 'isNewcomer', boolean>,
+  ): Promise<boolean> {
+    const { store, writer, process, clock, signal, onWaiting } = this.#options;
+    // This process has restarted its services.
+    if (isNewcomer && !isOutdated && process !== undefined && isDeepStrictEqual(record.process, process)) return false;
+    const info = await store.stat(this.key);
+    if (info === undefined) return false;
+    const nowMs = clock.now();
+    const entry = { ...info, modifiedAtMs: Math.min(info.modifiedAtMs, nowMs), writer, record };
+    const isSameHost = record.host === hostname();
+    if (isNewcomer && isOutdated && !isSameHost && nowMs - entry.modifiedAtMs < REBOOT_MS_MAX) return true;
+    if (!isLiveWriter(entry, nowMs)) return false;
+    let leftMs = Math.min(renewalDueMs(entry) - nowMs, isSameHost ? SAME_HOST_WAIT_MS_MAX : Infinity);
+    if (leftMs > 0) onWaiting(record.host);
+    for (; leftMs > 0; leftMs -= WATCH_PERIOD_MS) {
+      await clock.sleep(Math.min(leftMs, WATCH_PERIOD_MS), signal);
+      const later = (await this.#read())?.digest ?? digest;
+      if (later !== digest) return !this.#written.includes(later);
+    }
+    return false;
+  }
+
+  async #read(): Promise<StoredRecord | undefined> {
+    try {
+      const bytes = await this.#options.store.get(this.key, { bytesMax: RECORD_BYTES_MAX });
+      return { record: decodeWriter(bytes), digest: digestOf(bytes) };
+    } catch (error) {
+      if (NO_RECORD.some((code) => isEtcdOpsError(error, code))) return undefined;
+      throw error;
+    }
+  }
+}
+
+function digestOf(bytes: Uint8Array): string {
+  return createHash('sha256').update(bytes).digest('hex');
+}

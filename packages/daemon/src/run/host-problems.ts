@@ -1,0 +1,63 @@
+import type { HealthProblem } from '@etcd-ops/actions/health';
+import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
+import type { Clock } from '@etcd-ops/core';
+import { partialObservation, type Observation, type storeLedger } from '@etcd-ops/scheduler';
+import type { FenceFiles } from '../fence/fence-files.ts';
+import type { WriterPoll } from './writer-poll.ts';
+
+type SharedLedger = ReturnType<typeof storeLedger>;
+
+export interface HostProblemsOptions {
+  cluster: ClusterSpec;
+  writers: WriterPoll;
+  fenceFiles: FenceFiles;
+  clock: Clock;
+}
+
+/** The end of a problem is sent within this time. */
+const ENDING_MS = 180_000;
+
+/** Returns the problem of a fenced host, or none. */
+export async function readFenceProblems(files: FenceFiles): Promise<HealthProblem[]> {
+  const refusal = await files.readRefusal();
+  if (refusal === undefined) return [];
+  const failure = { of: 'capture', ...failureOf(refusal) };
+  return [{ id: 'not-captured', since: String(refusal.facts['at']), facts: { failure } }];
+}
+
+/** The problems that only this host has. It sends them itself, even while another daemon is on duty. */
+export class HostProblems {
+  readonly #options: HostProblemsOptions;
+  /** When each problem was last seen, by its id. */
+  readonly #seenMs = new Map<string, number>();
+
+  constructor(options: HostProblemsOptions) {
+    this.#options = options;
+  }
+
+  get isReporting(): boolean {
+    return this.#seenMs.size > 0;
+  }
+
+  /** Keeps the notices of this host out of the repository. The active daemon does not see their problems, and would announce their end. */
+  unlessReporting(shared: SharedLedger): SharedLedger {
+    return {
+      read: async () => (this.isReporting ? undefined : await shared.read()),
+      write: async (notices) => this.isReporting || (await shared.write(notices)),
+    };
+  }
+
+  /** Adds them to an observation. A fenced host says nothing else, because its etcd may not be the cluster. */
+  async addTo(observe: () => Promise<Observation>, { isStandby }: { isStandby: boolean }): Promise<Observation> {
+    const { cluster, fenceFiles, clock } = this.#options;
+    const problems = await readFenceProblems(fenceFiles);
+    const others = problems.length > 0 ? partialObservation([]) : await observe();
+    for (const { id } of problems) this.#seenMs.set(id, clock.now());
+    for (const [id, seenMs] of this.#seenMs) if (clock.now() - seenMs > ENDING_MS) this.#seenMs.delete(id);
+    return {
+      ...others,
+      findings: [...others.findings, ...problems.map((problem) => ({ cluster: cluster.name, problem }))],
+      wouldShow: (notice) => (isStandby && this.#seenMs.has(notice.id)) || others.wouldShow(notice),
+    };
+  }
+}

@@ -1,0 +1,102 @@
+import { hostname } from 'node:os';
+import { accessWithRecord, reachableEndpoints } from '@etcd-ops/actions/health';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { orError, repositoryInUse, type WriterEntry } from '@etcd-ops/core';
+import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
+import { etcdAccess } from '@etcd-ops/service-kit';
+import { compareStoredEnd, DivergenceCheck } from '../fence/divergence-check.ts';
+import type { FenceFiles } from '../fence/fence-files.ts';
+import { POLL_TIMEOUT_MS_MAX } from './check-etcd.ts';
+import { activeWriter, type WriterPoll } from './writer-poll.ts';
+
+export interface TakeoverOptions {
+  cluster: ClusterSpec;
+  writers: WriterPoll;
+  fenceFiles: FenceFiles;
+  /** The writer id of the daemon that ran here last. */
+  own: string;
+  signal: AbortSignal;
+}
+
+/** Decides at each poll of a standby whether it may take over. */
+export class TakeoverCheck {
+  readonly #options: TakeoverOptions;
+  readonly #divergence = new DivergenceCheck();
+  #wasFenced = false;
+  /** The given endpoints may not lead to the recorded members. */
+  #isInDoubt = false;
+
+  constructor(options: TakeoverOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * Returns the host of the daemon that backs up this cluster; undefined when this one may.
+   * @throws EtcdOpsError ETCD_...: this one could not back it up; STORE_...; REPOSITORY_IN_USE: the backups are those of another cluster.
+   */
+  async findActiveHost(): Promise<string | undefined> {
+    const { cluster, writers, fenceFiles, own, signal } = this.#options;
+    const isFenced = (await fenceFiles.readRefusal()) !== undefined;
+    // An administrator has lifted the fence, so the earlier evidence no longer counts.
+    if (this.#wasFenced && !isFenced) this.#divergence.note(undefined);
+    this.#wasFenced = isFenced;
+    await using etcd = await this.#connect();
+    const member = await this.#sample(etcd);
+    let entries = await writers.read({ signal });
+    if (activeWriter(entries, Date.now())?.writer === own) entries = await writers.list(signal);
+    const others = entries.filter(({ writer, record }) => writer !== own && record.state !== 'claims');
+    const active = activeWriter(others, Date.now());
+    const last = active ?? others.toSorted((left, right) => right.modifiedAtMs - left.modifiedAtMs)[0];
+    const isTakingOver = active === undefined && !isFenced;
+    if (member !== undefined && last !== undefined && (isTakingOver || this.#divergence.isDue(last.record))) {
+      await this.#compare(last, member);
+    }
+    const refusal = await fenceFiles.readRefusal();
+    this.#wasFenced = refusal !== undefined;
+    if (refusal !== undefined) throw refusal;
+    const clusterId = etcd.clusterId.toString(16);
+    if (active !== undefined && active.record.clusterId !== clusterId) {
+      const facts = { cluster: cluster.name, host: hostname(), clusterId, endpoints: cluster.endpoints };
+      throw repositoryInUse(await writers.openStore(), facts, [active]);
+    }
+    return active?.record.host;
+  }
+
+  /** A daemon can back the cluster up while its own member is lost, or has left the cluster. */
+  async #connect(): Promise<EtcdCluster> {
+    const { cluster } = this.#options;
+    const timeouts = { connectTimeoutMs: POLL_TIMEOUT_MS_MAX, requestTimeoutMs: POLL_TIMEOUT_MS_MAX };
+    const connect = (endpoints: string[]): Promise<EtcdCluster> =>
+      EtcdCluster.connect({ ...etcdAccess({ ...cluster, endpoints }), ...timeouts });
+    const direct = this.#isInDoubt ? undefined : await orError(() => connect(cluster.endpoints));
+    if (direct instanceof EtcdCluster) return direct;
+    try {
+      const endpoints = await reachableEndpoints(await accessWithRecord(cluster));
+      if (endpoints === cluster.endpoints && direct !== undefined) throw direct;
+      this.#isInDoubt = endpoints !== cluster.endpoints;
+      return await connect(endpoints);
+    } catch (error) {
+      this.#divergence.note(undefined);
+      throw error;
+    }
+  }
+
+  /** Notes where etcd is, and returns the member that told it. Without a quorum there is none. */
+  async #sample(etcd: EtcdCluster): Promise<EtcdMember | undefined> {
+    const chosen = await etcd.chooseForWatch({ signal: this.#options.signal }).catch(() => undefined);
+    const status = await chosen?.member.status().catch(() => undefined);
+    this.#divergence.note(chosen && { ...chosen.head, raftIndex: status?.raftIndex, atMs: Date.now() });
+    return chosen?.member;
+  }
+
+  async #compare({ record }: WriterEntry, member: EtcdMember): Promise<void> {
+    const { cluster, writers, fenceFiles, signal } = this.#options;
+    const end = await compareStoredEnd(await writers.openStore(), cluster.name, { member, signal });
+    this.#isInDoubt ||= end?.rows === 'other';
+    const history = this.#divergence.judge(record, end);
+    if (history === 'same') await fenceFiles.release();
+    else if (history === 'other' && !this.#wasFenced) {
+      await fenceFiles.fence({ reason: 'diverged', host: record.host, at: new Date().toISOString() });
+    }
+  }
+}
