@@ -81,7 +81,10 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
   const line = await readCommandLine(command, args, host.environment);
   if (line.kind === 'help' || command.task === 'shell') return line;
   const { withDefaultConfig } = await import('./target/default-config.ts');
-  return await withDefaultConfig(command, args, line, host);
+  const completed = await withDefaultConfig(command, args, line, host);
+  if (completed.isOfWorkstation !== true) return completed;
+  const { withoutPlainText } = await import('./target/workstation-file.ts');
+  return { ...completed, options: await withoutPlainText(command, completed.options) };
 }
 
 async function targetOf(

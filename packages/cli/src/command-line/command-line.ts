@@ -35,6 +35,8 @@ export type CommandLine =
   | { readonly kind: 'help'; readonly detail: HelpDetail; readonly action: string | undefined }
   | {
       readonly kind: 'run';
+      /** Its file of settings is that of a workstation. */
+      isOfWorkstation?: boolean | undefined;
       readonly options: Record<string, unknown>;
       readonly argument: string | undefined;
       /** Further arguments, for commands that take several. */
@@ -99,6 +101,7 @@ export async function readCommandLine(
     argument,
     more: program ?? positional.slice(1),
     used: resolved.used,
+    isOfWorkstation: config?.isOfWorkstation,
     notes: [
       ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),
       ...notesOf(resolved, environment),

@@ -15,9 +15,15 @@ export interface ConfigFile {
   readonly values: readonly FileValue[];
   readonly problems: readonly UsageProblem[];
   readonly warning?: LocalizedText;
+  /** `init` has written it for a machine that takes no backups. */
+  readonly isOfWorkstation?: boolean;
   /** Returns the values that the same file has for another command. */
   valuesOf(command: Command): readonly FileValue[];
 }
+
+/** A file of `init` has its heading, or names its private folder. Only that of a host sets `standby`. */
+const OF_INIT = /^#.*`etcd-ops snapshot --help-all`|\w\.secrets\/identity\b/m;
+const OF_HOST = /^\s*standby:/m;
 
 const NO_SETTINGS: ConfigFile = { values: [], problems: [], valuesOf: () => [] };
 
@@ -41,7 +47,7 @@ export async function readConfigFile(path: string, command: Command): Promise<Co
   const name = basename(path);
   const file = withEtcdConfigRefused(name, text, () => parseConfigFile(text, { name, command, commands: COMMANDS }));
   if (file.problems.length > 0) refuseEtcdConfig(name, text);
-  return file;
+  return OF_INIT.test(text) && !OF_HOST.test(text) ? { ...file, isOfWorkstation: true } : file;
 }
 
 export async function readConfigText(path: string): Promise<string> {

@@ -68,13 +68,13 @@ function withRecordedSse(place: ClusterSpec['store'], stored: ClusterSpec | unde
   return { sse: stored.store.sse, ...place } as ClusterSpec['store'];
 }
 
-/** The daemon's file of public keys is on its own host. Elsewhere, a backup is encrypted to the user's key instead. */
+/** Where the daemon's file of public keys is on another host, or no settings are recorded, a backup is encrypted to the user's key. */
 async function encryptionFromHere(
   stored: ClusterSpec | undefined,
   options: IdentityOptions,
 ): Promise<Pick<ClusterSpec, 'encryption'>> {
   const { recipients = [], recipientsFile } = stored?.encryption ?? {};
-  if (recipientsFile === undefined || existsSync(recipientsFile)) return {};
+  if (stored !== undefined && (recipientsFile === undefined || existsSync(recipientsFile))) return {};
   const own = (await identitiesOf(options))?.recipients;
   return own === undefined ? {} : { encryption: { recipients: [...recipients, ...own] } };
 }

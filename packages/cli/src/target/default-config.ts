@@ -73,7 +73,8 @@ export async function withDefaultConfig(
       (CERTIFICATES.test(key) && endpoints.some((one) => one.startsWith('http:'))));
   const values = file.valuesOf(command).filter((value) => !isWithheld(value) && !isOverruled(value, command, line));
   if (!isForPrograms(options)) host.tell({ en: `Settings from ${path}`, zh: `设置取自 ${path}` });
-  return (await readCommandLine(command, args, host.environment, values)) as Line;
+  const completed = (await readCommandLine(command, args, host.environment, values)) as Line;
+  return { ...completed, isOfWorkstation: file.isOfWorkstation };
 }
 
 function namesOtherBackups({ options, used }: Line, saved: Options): boolean {

@@ -1,0 +1,52 @@
+import { EtcdOpsError, openStore, readInventory, readWriters } from '@etcd-ops/core';
+import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
+import type { Command } from '../options/define-command.ts';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import { storeSpec } from '../store/store-spec.ts';
+import { COMMAND_USES, type Options } from './command-uses.ts';
+
+/**
+ * The file that `init` writes for a workstation leads to the backups, but has neither their recipients nor their retention. Returns the
+ * options with which a command stores no plain text among encrypted backups: a single backup takes the recorded settings.
+ * @throws EtcdOpsError USAGE for a daemon or an import; that of the store.
+ */
+export async function withoutPlainText({ name }: Command, options: Options): Promise<Options> {
+  const { repository, writes } = COMMAND_USES[name]?.(options, []) ?? {};
+  const hasRecipients = (options['encryptionRecipients'] ?? options['encryptionRecipientsFile']) !== undefined;
+  if (repository !== 'creates' || writes === undefined || hasRecipients) return options;
+  const place = options as unknown as RepositoryOptions;
+  const { isEncrypted, lastHost } = await inspectRepository(place);
+  if (!isEncrypted) return options;
+  if (options['once'] === true) return { ...options, likeDaemon: true };
+  const ofDaemon = {
+    en: `Start the daemon on ${lastHost ?? 'a host of etcd'}. For one backup from here, add --once. To let this machine back up, run \`etcd-ops init --role host\`.`,
+    zh: `请在 ${lastHost ?? 'etcd 主机'} 上启动守护进程。若只需从本机备份一次，请加上 --once；若要让本机承担备份，请运行 \`etcd-ops init --role host\`。`,
+  };
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `The backups of ${place.clusterName} are encrypted, but the settings of this workstation would store plain text`,
+      zh: `${place.clusterName} 的备份已加密，而这台工作站的设置会写入明文`,
+    },
+    remedy:
+      name === 'snapshot'
+        ? ofDaemon
+        : { en: 'Name the recipients with --encryption-recipients.', zh: '请用 --encryption-recipients 指定接收者。' },
+  });
+}
+
+async function inspectRepository(
+  place: RepositoryOptions,
+): Promise<{ isEncrypted: boolean; lastHost: string | undefined }> {
+  const { clusterName: cluster } = place;
+  const store = await openStore(storeSpec(place));
+  try {
+    const { timelines, writers = [] } = await readInventory(store, cluster);
+    const newestFull = timelines.flatMap(({ fulls }) => fulls).at(-1);
+    const encryption = newestFull?.manifest.encryption ?? (await readStoredSpec(store, cluster))?.spec?.encryption;
+    const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);
+    const [last] = await readWriters(store, cluster, newest);
+    return { isEncrypted: encryption !== undefined, lastHost: last?.record.host };
+  } finally {
+    await store.close?.();
+  }
+}
