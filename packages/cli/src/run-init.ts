@@ -10,6 +10,7 @@
  *
  * This always holds:
  * - The plan changes nothing, and each of its questions has a flag.
+ * - Of hosts that start together, one claims the cluster (`init/claim-cluster.ts`). The others plan again, and join it.
  * - No key is replaced, and no setting without consent.
  * - The file has no secret, and names private files instead.
  * - No host joins without a receiver where the others have one, because it may be the only one that survives.
@@ -28,6 +29,7 @@ import { say, writeStderr } from './output/say.ts';
 import { defaultConfigPaths } from './target/default-config.ts';
 import { SERVICE_FOLDERS } from './target/service-folders.ts';
 import { applyInit, stepsOf } from './init/apply-init.ts';
+import { ClaimLost } from './init/claim-cluster.ts';
 import type { InitContext } from './init/init-context.ts';
 import type { InitResult } from './commands/init-result.ts';
 import { CommandFailure } from './init/own-command.ts';
@@ -40,6 +42,18 @@ import { readSettings } from './init/settings-file.ts';
 
 /** Returns the exit code of a command that failed on the new settings. */
 export async function runInit(given: InitOptions): Promise<number | void> {
+  try {
+    return await planAndApply(given);
+  } catch (error) {
+    if (!(error instanceof ClaimLost)) throw error;
+    if (given.output !== 'json') {
+      say({ en: 'Another host was first, so this one joins it.', zh: '另一台主机已先完成登记，本机将加入它。' });
+    }
+    return await planAndApply(given);
+  }
+}
+
+async function planAndApply(given: InitOptions): Promise<number | void> {
   using cancel = cancelOnSignal();
   await using scratch = await mkdtempDisposable(join(tmpdir(), 'etcd-ops-init-'));
   const shell = processEnvironment();

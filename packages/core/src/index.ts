@@ -284,6 +284,7 @@ export { reachedMsOf, seenMsAtOrBelow, seenMsOf, seenMsOfSources } from './repos
 export type { DamagedEntry, DeltaEntry, FullEntry, Inventory, TimelineInventory } from './repository/inventory.ts';
 export { readInventory } from './repository/read-inventory.ts';
 export { readRepositoryNames, type RepositoryNames } from './repository/repository-names.ts';
+export { requireOneHistory } from './repository/diverged-deltas.ts';
 export { chooseDeltas } from './repository/choose-deltas.ts';
 export { refuseOccupied } from './operations/restore/staged-directory.ts';
 export { planRestore, timelinesFor, type RestorePlan, type RestoreTarget } from './repository/plan-restore.ts';

@@ -5,7 +5,7 @@ import { failureLine } from '@etcd-ops/texts/failures';
 import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitStep } from '../commands/init-result.ts';
-import { runOwnCommand } from './own-command.ts';
+import { CommandFailure, runOwnCommand } from './own-command.ts';
 import { configureService, serviceFailure, startService } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
 import { optionsOf } from './settings-draft.ts';
@@ -15,6 +15,7 @@ import { writeFiles } from './write-files.ts';
 const POLL_MS = 2_000;
 /** The first start may have to fetch a nats-server. */
 const START_MS_MAX = 180_000;
+const BACKUP_TRIES = { count: 4, pauseMsMax: 15_000 };
 
 interface Step extends LocalizedText {
   isDue(plan: InitPlan): boolean;
@@ -37,9 +38,9 @@ const STEPS: Record<InitStep, Step> = {
     en: 'Writing the settings',
     zh: '正在写入设置',
     isDue: () => true,
-    run: async (plan, { environment }) => {
+    run: async (plan, context) => {
       const { service, draft, storeSpec: spec } = plan;
-      await writeFiles(plan, environment);
+      await writeFiles(plan, context);
       if (service !== undefined) {
         await configureService(service, draft.path, spec.provider === 'Local' ? spec.bucket : undefined);
       }
@@ -48,7 +49,7 @@ const STEPS: Record<InitStep, Step> = {
   list: {
     en: 'Reading the backups with them',
     zh: '正在用这些设置读取备份',
-    isDue: ({ stored }) => stored !== undefined,
+    isDue: ({ stored, lacksBackup }) => stored !== undefined && lacksBackup !== true,
     run: (plan, context) => runOwnCommand(['list'], plan, context),
   },
   notification: {
@@ -67,8 +68,7 @@ const STEPS: Record<InitStep, Step> = {
     en: 'Taking a backup',
     zh: '正在备份',
     isDue: (plan) => isHost(plan) && plan.service?.isStarted !== true,
-    run: (plan, context) =>
-      runOwnCommand(['snapshot', '--once', '--log-level', 'error', '--progress', 'none'], plan, context),
+    run: backUpInTurn,
   },
   secrets: {
     en: 'Storing what further hosts need',
@@ -99,6 +99,19 @@ export async function applyInit(plan: InitPlan, context: InitContext): Promise<v
   for (const step of stepsOf(plan).map((name) => STEPS[name])) {
     if (context.given.output !== 'json') tell({ en: `${step.en} ...`, zh: `${step.zh}……` });
     await step.run(plan, context);
+  }
+}
+
+/** Hosts that are set up together each take a backup, and the repository admits one of them at a time. */
+async function backUpInTurn(plan: InitPlan, context: InitContext): Promise<void> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await runOwnCommand(['snapshot', '--once', '--log-level', 'error', '--progress', 'none'], plan, context);
+    } catch (error) {
+      const isInUse = error instanceof CommandFailure && /REPOSITORY_IN_USE|BACKUP_RUNNING/.test(error.message);
+      if (!isInUse || tries === BACKUP_TRIES.count) throw error;
+      await systemClock.sleep(Math.random() * BACKUP_TRIES.pauseMsMax, context.signal);
+    }
   }
 }
 

@@ -1,7 +1,8 @@
 import { hostname } from 'node:os';
-import { EtcdOpsError, isLiveWriter, listWriters, readInventory, readWriters } from '@etcd-ops/core';
+import { EtcdOpsError, isLiveWriter, listWriters, readClusterRecord, readInventory, readWriters } from '@etcd-ops/core';
 import type { StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import { failureLine } from '@etcd-ops/texts/failures';
+import { awaitFirstBackup, hasBackup } from './claim-cluster.ts';
 import { findEtcd, tryEtcd, type RunningEtcd } from './find-etcd.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
@@ -14,6 +15,10 @@ export interface ChosenCluster {
   /** Absent for a cluster that the bucket does not have yet. */
   stored?: StoredConfiguration | undefined;
   isKubernetes?: boolean;
+  /** The bucket has no record of the cluster. */
+  isUnclaimed?: boolean;
+  /** Another host has claimed the cluster, but has stored no backup. */
+  lacksBackup?: boolean;
 }
 
 /** With these failures, the etcd of this host is lost rather than wrongly addressed. */
@@ -59,7 +64,13 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const stored = reached.clusters.find(({ cluster }) => cluster === name);
   // A restore may have given the cluster another id, which the user confirms.
   if (stored !== undefined && !given.overwrite && !(await isBackupOf(reached, name, etcd))) throw otherCluster(name);
-  return { name, etcd, stored, isKubernetes };
+  const chosen = { name, etcd, isKubernetes };
+  if (stored === undefined) return { ...chosen, isUnclaimed: true };
+  if (stored.spec === undefined || (await hasBackup(reached.store, name, context.signal))) return { ...chosen, stored };
+  // This host has claimed the cluster in an earlier run, which it now continues.
+  const isOwn = String(draft.earlier.get('encryptionRecipients')) === String(stored.spec.encryption?.recipients);
+  if (isOwn && draft.earlier.has('standby')) return chosen;
+  return { ...chosen, stored, lacksBackup: !(await awaitFirstBackup(reached.store, name, context)) };
 }
 
 async function storedCluster({ draft, ask }: InitContext, { clusters }: ReachedStore): Promise<ChosenCluster> {
@@ -107,7 +118,8 @@ async function isBackupOf(
   );
   if (isTaken && members.length === 1) return false;
   const newest = (await readInventory(store, name)).timelines.flatMap(({ fulls }) => fulls).at(-1);
-  return newest === undefined || newest.manifest.clusterId === clusterId.toString(16);
+  const recorded = newest?.manifest ?? (await readClusterRecord(store, name));
+  return recorded === undefined || recorded.clusterId === clusterId.toString(16);
 }
 
 function noEtcd(bucket: string): EtcdOpsError {

@@ -32,3 +32,18 @@ test.for([0, 1])('a further host that names %i recipients keeps those of the rep
   );
   expect(draft.values.get('encryptionRecipients')?.toSorted()).toEqual([...recorded, ...added].toSorted());
 });
+
+test('a host with other recipients than the repository takes those only with --overwrite', async ({ signal }) => {
+  await using scratch = tempDir();
+  const [recorded, own] = [[await newRecipient()], [await newRecipient()]];
+  const draft = new SettingsDraft(scratch.file('config.yaml'), new Map([['encryptionRecipients', own]]), scratch.path);
+  const join = (overwrite: boolean): Promise<void> =>
+    obtainKey(
+      { given: { overwrite } as InitOptions, draft, environment: {}, ask: NOBODY, warnings: [], signal },
+      new LocalStore(scratch.path),
+      { name: 'prod', etcd: {}, stored: { spec: { encryption: { recipients: recorded } } } } as ChosenCluster,
+    );
+  await expect(join(false)).rejects.toThrow(`would not encrypt to ${recorded[0]}`);
+  await join(true);
+  expect(draft.values.get('encryptionRecipients')).toEqual(recorded);
+});

@@ -1,15 +1,20 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import type { ClusterSpec } from '@etcd-ops/bus';
 import {
   canOpenNewest,
   checkRecipients,
+  clusterRecordKey,
   encodeClusterName,
   EtcdOpsError,
   Identities,
   isEtcdOpsError,
   orError,
+  readClusterRecord,
+  standingWeakenings,
   type ObjectStore,
 } from '@etcd-ops/core';
+import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { parsePath } from '@etcd-ops/texts/parse';
 import { identitiesOf } from '../options/packing-options.ts';
@@ -74,11 +79,13 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
 export async function obtainKey(
   context: InitContext,
   store: ObjectStore,
-  { name, stored, etcd }: ChosenCluster,
+  { name, stored, etcd, lacksBackup = false }: ChosenCluster,
 ): Promise<void> {
   const { given, draft, warnings } = context;
-  const { encryption } = stored?.spec ?? {};
+  const encryption = stored?.spec && (stored.spec.encryption ?? (await droppedEncryption(context, store, name)));
+  const recorded = encryption?.recipients ?? [];
   if (etcd !== undefined) {
+    requireRecordedRecipients(context, recorded);
     if (given.encryptionRecipients !== undefined) {
       const known = draft.values.get('encryptionRecipients') ?? encryption?.recipients ?? [];
       draft.set('encryptionRecipients', (await checkRecipients([...known, ...given.encryptionRecipients])).texts);
@@ -87,8 +94,24 @@ export async function obtainKey(
       draft.offer('encryptionRecipients', encryption?.recipients);
     }
   }
-  const opensWith = (identities: Identities | undefined) => whyClosed(store, name, identities);
+  const opensWith = async (identities: Identities | undefined) => {
+    if (!lacksBackup) return await whyClosed(store, name, identities);
+    const fits = recorded.length === 0 || recorded.some((one) => identities?.recipients.includes(one));
+    return fits ? undefined : unfinishedSetUp(name);
+  };
   if (encryption === undefined && (await opensWith(undefined)) === undefined) return;
+  if (
+    etcd !== undefined &&
+    stored?.spec === undefined &&
+    given.encrypt &&
+    !draft.has('encryptionRecipients', 'encryptionRecipientsFile')
+  ) {
+    const message = {
+      en: `The backups of ${name} are encrypted, but the bucket does not say to which keys`,
+      zh: `${name} 的备份已加密，但无法从 bucket 得知其接收者`,
+    };
+    throw missingAnswer(message, '--encryption-recipients');
+  }
 
   adoptLeftKey(draft);
   const own = await identitiesOf(await draft.options());
@@ -96,6 +119,14 @@ export async function obtainKey(
   const key = isOwnEnough ? own : await obtainFromUser(context, opensWith);
   if (key === undefined) {
     if (own !== undefined) throw (await opensWith(own))!;
+    // The host that failed may never have shown its recovery key.
+    if (lacksBackup) throw unfinishedSetUp(name);
+    if (given.recoveryKeyFile !== undefined) {
+      warnings.push({
+        en: `No key is written to ${given.recoveryKeyFile}, because the first host has made the recovery key.`,
+        zh: `不会向 ${given.recoveryKeyFile} 写入密钥，因为恢复密钥已由第一台主机生成。`,
+      });
+    }
     warnings.push({
       en: 'This machine has no key, so it can neither restore nor prove the backups. Run init again with --identity-file and the recovery key.',
       zh: '本机没有密钥，既不能恢复也不能验证备份。请带上 --identity-file 与恢复密钥再次运行 init。',
@@ -117,6 +148,50 @@ export async function obtainKey(
   );
 }
 
+/** A writer without recipients must not make a new host give up encryption, too. */
+async function droppedEncryption(
+  { given, draft }: InitContext,
+  store: ObjectStore,
+  cluster: string,
+): Promise<ClusterSpec['encryption']> {
+  if (!given.encrypt || draft.earlier.has('standby')) return undefined;
+  const record = await readClusterRecord(store, cluster);
+  const dropped = record && standingWeakenings(record, Date.now()).find(({ what }) => what === 'encryption');
+  return parseRecordedSpec(dropped?.before)?.encryption;
+}
+
+/** After a takeover by a host that lacks one of the recorded recipients, the key in the safe might not open the new backups. */
+function requireRecordedRecipients({ given, draft }: InitContext, recorded: readonly string[]): void {
+  const own = draft.values.get('encryptionRecipients');
+  if (own === undefined || draft.has('encryptionRecipientsFile')) return;
+  const missing = recorded.filter((one) => !own.includes(one) && given.encryptionRecipients?.includes(one) !== true);
+  if (missing.length === 0) return;
+  if (given.overwrite) return draft.set('encryptionRecipients', recorded);
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `This host would not encrypt to ${missing.join(' and ')}, as the host that backs up does`,
+      zh: `负责备份的主机会加密给 ${missing.join(' 与 ')}，而本机不会`,
+    },
+    remedy: {
+      en: "To take that host's recipients, add --overwrite, and --identity-file with its recovery key. To keep those of this host, write them into that host's file, and restart its daemon.",
+      zh: '若要采用那台主机的接收者，请加上 --overwrite，并用 --identity-file 给出它的恢复密钥。若要保留本机的接收者，请把它们写入那台主机的文件并重启其守护进程。',
+    },
+  });
+}
+
+function unfinishedSetUp(cluster: string): EtcdOpsError {
+  return new EtcdOpsError('IDENTITY_MISSING', {
+    message: {
+      en: `Another run of init has chosen the keys of ${cluster}, but has stored no backup yet`,
+      zh: `另一次 init 已为 ${cluster} 选定密钥，但尚未存入任何备份`,
+    },
+    remedy: {
+      en: `Finish init on that host, or give its recovery key with --identity-file. If both are lost, delete ${clusterRecordKey(cluster)} from the bucket.`,
+      zh: `请在那台主机上完成 init，或用 --identity-file 给出它的恢复密钥。若两者均已丢失，请从 bucket 中删除 ${clusterRecordKey(cluster)}。`,
+    },
+  });
+}
+
 /** Returns a key that opens the backups. After a wrong answer it asks again, so that the earlier answers are not lost. */
 async function obtainFromUser(
   { given, ask }: InitContext,
@@ -129,6 +204,9 @@ async function obtainFromUser(
     return key;
   };
   if (given.identityFile !== undefined) return await tried({ files: given.identityFile });
+  // A playbook may give all hosts the same file, whichever of them is first.
+  const files = [given.recoveryKeyFile ?? []].flat().filter((path) => existsSync(path));
+  if (files.length > 0) return await tried({ files });
   for (;;) {
     const text = await ask.secret(WHICH_KEY, { skipsComments: true });
     if (text === undefined) return undefined;

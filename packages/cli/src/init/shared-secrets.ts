@@ -7,6 +7,7 @@ import {
   encodeClusterRecord,
   encryptBuffer,
   orError,
+  readClusterRecord,
   type ClusterRecord,
   type Identities,
   type ObjectStore,
@@ -29,7 +30,10 @@ export async function readSharedSecrets(
   cluster: string,
   identities: Identities,
 ): Promise<SharedSecrets> {
-  return z.record(z.string(), z.string()).parse(JSON.parse(await unseal(await readRecord(store, cluster), identities)));
+  const record = await readClusterRecord(store, cluster);
+  return record === undefined
+    ? {}
+    : z.record(z.string(), z.string()).parse(JSON.parse(await unseal(record, identities)));
 }
 
 /** Gives the draft the receivers of the other hosts, except where it has its own. */
@@ -61,12 +65,16 @@ export function hasSharedKey(draft: SettingsDraft): boolean {
  */
 export async function shareWithHosts(store: ObjectStore, cluster: string, draft: SettingsDraft): Promise<void> {
   const record = await readRecord(store, cluster);
-  const wanted = {
+  const wanted = await withSharedSecrets(record, draft);
+  if (!isDeepStrictEqual(wanted, record)) await store.put(clusterRecordKey(cluster), encodeClusterRecord(wanted));
+}
+
+export async function withSharedSecrets(record: ClusterRecord, draft: SettingsDraft): Promise<ClusterRecord> {
+  return {
     ...record,
     ...(hasReceiver(draft) && { hostsNotify: true }),
     ...(hasSharedKey(draft) && { hostSecrets: await sealSecrets(record, draft) }),
   };
-  if (!isDeepStrictEqual(wanted, record)) await store.put(clusterRecordKey(cluster), encodeClusterRecord(wanted));
 }
 
 async function sealSecrets(record: ClusterRecord, draft: SettingsDraft): Promise<string> {

@@ -1,6 +1,7 @@
 import { chmod, chown, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { describeError, EtcdOpsError, makeDirectories, syncDirectory, writeFileAtomic } from '@etcd-ops/core';
+import { claimCluster } from './claim-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 import { renderSettings } from './settings-file.ts';
@@ -9,12 +10,14 @@ import { renderSettings } from './settings-file.ts';
 const ORIGINALS = 'originals';
 
 /**
- * Writes the recovery key first and the settings last, so that no backup is ever encrypted to a key that was not saved.
- * @throws EtcdOpsError DISK_FAILED.
+ * Writes the recovery key first and the settings last, so that no backup is ever encrypted to a key that was not saved. A new cluster is
+ * claimed in between, so that a host that loses has no settings yet.
+ * @throws ClaimLost; EtcdOpsError DISK_FAILED, or that of the store.
  */
-export async function writeFiles(plan: InitPlan, environment: InitContext['environment']): Promise<void> {
+export async function writeFiles(plan: InitPlan, context: InitContext): Promise<void> {
   try {
-    await writeRecoveryKey(plan, environment);
+    await writeRecoveryKey(plan, context.environment);
+    if (plan.isUnclaimed) await claimCluster(plan, context);
     await writeSettings(plan);
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error)) throw error;

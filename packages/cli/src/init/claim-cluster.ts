@@ -1,0 +1,98 @@
+import { existsSync } from 'node:fs';
+import { chown, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  clusterRecordKey,
+  decodeClusterRecord,
+  encodeClusterRecord,
+  EtcdOpsError,
+  makeDirectories,
+  readClusterRecord,
+  readRepositoryNames,
+  systemClock,
+  type ObjectStore,
+} from '@etcd-ops/core';
+import { parseRecordedSpec } from '@etcd-ops/service-kit';
+import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
+import { tell } from '../output/say.ts';
+import type { InitContext } from './init-context.ts';
+import type { InitPlan } from './plan-init.ts';
+import { optionsOf } from './settings-draft.ts';
+import { withSharedSecrets } from './shared-secrets.ts';
+
+/** In a store without conditional puts, the record of a host that started at the same moment has arrived after this time. */
+const SETTLE_MS = 3_000;
+/** The host that has claimed a cluster gets this long for its first backup. */
+const FIRST_BACKUP_MS = 180_000;
+const POLL_MS = 2_000;
+
+/** Another host has claimed the cluster since the plan was made. */
+export class ClaimLost extends EtcdOpsError {
+  constructor(cluster: string) {
+    super('REPOSITORY_IN_USE', {
+      message: { en: `Another host has just set up ${cluster}`, zh: `另一台主机刚刚设置了 ${cluster}` },
+      remedy: { en: 'Run init again to join it.', zh: '请再次运行 init 以加入。' },
+    });
+  }
+}
+
+/**
+ * Creates the record of a new cluster, with its recipients and shared secrets. Of several hosts, only one succeeds.
+ * @throws ClaimLost, after removing a recovery key that nothing is encrypted to; EtcdOpsError of the store.
+ */
+export async function claimCluster(plan: InitPlan, { signal }: InitContext): Promise<void> {
+  const { store, name: cluster, draft, etcd, recoveryKey } = plan;
+  const createdAt = new Date().toISOString();
+  const spec = clusterFromOptions(await optionsOf(draft.values));
+  const facts = { cluster, clusterId: etcd!.clusterId.toString(16), createdAt, spec, specAt: createdAt };
+  const body = encodeClusterRecord(await withSharedSecrets({ version: 1, kind: 'cluster', ...facts }, draft));
+  const outcome = await createRecord(plan, body, signal);
+  if (store.capabilities.conditionalPut && outcome === 'created') return;
+  if (!store.capabilities.conditionalPut) await systemClock.sleep(SETTLE_MS, signal);
+  // A put that was repeated finds its own object.
+  const winner = await readClusterRecord(store, cluster, { signal });
+  if (isDeepStrictEqual(winner, decodeClusterRecord(body))) return;
+  // In a folder that the hosts share, the winner may have taken this very key.
+  const theirs = parseRecordedSpec(winner?.spec)?.encryption?.recipients ?? [];
+  const isUsed = spec.encryption?.recipients?.some((one) => theirs.includes(one)) === true;
+  if (recoveryKey?.text !== undefined && !isUsed) await rm(recoveryKey.path, { force: true });
+  throw new ClaimLost(cluster);
+}
+
+/** In a folder, all that root creates here must belong to the user of the service. */
+async function createRecord({ store, name, service }: InitPlan, body: Buffer, signal: AbortSignal): Promise<string> {
+  const key = clusterRecordKey(name);
+  const path = store.localPath?.(key);
+  if (service === undefined || path === undefined) return await store.put(key, body, { ifAbsent: true, signal });
+  const bucket = dirname(dirname(path));
+  const created = [bucket, dirname(path), path].filter((one) => !existsSync(one));
+  await makeDirectories(dirname(bucket), 0o755);
+  const outcome = await store.put(key, body, { ifAbsent: true, signal });
+  // A network share may know no owners. The first backup shows whether the service can write.
+  for (const one of created) await chown(one, service.uid, service.gid).catch(() => undefined);
+  return outcome;
+}
+
+export async function hasBackup(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<boolean> {
+  const { newestTimeline, fullsTo } = await readRepositoryNames(store, cluster, { signal });
+  return newestTimeline > 1 || fullsTo > 0;
+}
+
+/** Waits for the first backup of the host that has claimed the cluster, and returns whether it came. */
+export async function awaitFirstBackup(
+  store: ObjectStore,
+  cluster: string,
+  { given, signal }: InitContext,
+): Promise<boolean> {
+  const claimedMs = Date.parse((await readClusterRecord(store, cluster, { signal }))?.createdAt ?? '');
+  const deadlineMs = given.plan ? 0 : Math.min(claimedMs, Date.now()) + FIRST_BACKUP_MS;
+  if (Date.now() < deadlineMs && given.output !== 'json') {
+    tell({ en: 'Waiting for the first backup of the other host ...', zh: '正在等待另一台主机的首次备份……' });
+  }
+  while (Date.now() < deadlineMs) {
+    await systemClock.sleep(POLL_MS, signal);
+    if (await hasBackup(store, cluster, signal)) return true;
+  }
+  return false;
+}
