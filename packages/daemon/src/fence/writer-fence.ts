@@ -59,7 +59,7 @@ const REBOOT_MS_MAX = 900_000;
 const OWN_RECORDS_MAX = 64;
 const RECORD_BYTES_MAX = 1024 * 1024;
 /** With these, the record says nothing of another writer. */
-const NO_RECORD = ['STORE_NOT_FOUND', 'STORE_DENIED', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'] as const;
+const NO_RECORD = ['STORE_NOT_FOUND', 'MANIFEST_DAMAGED', 'LIMIT_EXCEEDED'] as const;
 
 export class WriterFence {
   readonly key: string;
@@ -88,6 +88,8 @@ export class WriterFence {
   /** Returns the bytes to store for a record of this writer. */
   async stamp(body: Uint8Array): Promise<Buffer> {
     const { files, writer, process } = this.#options;
+    // A record that is missing now may return with its disk, and must not look newer then.
+    this.#count ||= (await files.readState())?.count ?? 0;
     const renewal = { count: ++this.#count, nonce: randomBytes(8).toString('hex') };
     const stamped = encodeWriter({ ...decodeWriter(body), ...(process && { process }), renewal });
     this.#written = [...this.#written.slice(1 - OWN_RECORDS_MAX), digestOf(stamped)];

@@ -1,0 +1,40 @@
+import { utimes } from 'node:fs/promises';
+import { encodeWriter, LocalStore, writerKey, type WriterRecord } from '@etcd-ops/core';
+import { ManualClock, tempDir } from '@etcd-ops/test-kit';
+import { expect, test, vi } from 'vitest';
+import { activeWriter, WriterPoll } from './writer-poll.ts';
+
+test('the writers are listed only when the active one ends or misses a renewal', async () => {
+  await using dir = tempDir();
+  const [store, clock] = [new LocalStore(dir.path), new ManualClock(Date.UTC(2026, 10, 20))];
+  const list = vi.spyOn(store, 'list');
+  const poll = new WriterPoll('prod', async () => store, clock);
+  const renew = async (host: string, state: WriterRecord['state'] = 'writes'): Promise<void> => {
+    const [own, now] = [{ cluster: 'prod', writer: host.repeat(16) }, new Date(clock.now())];
+    const facts = {
+      endpoints: [],
+      clusterId: '1',
+      timeline: 1,
+      since: now.toISOString(),
+      seenAt: now.toISOString(),
+      ttlMs: 180_000,
+    };
+    await store.put(writerKey(own), encodeWriter({ version: 1, kind: 'writer', host, state, ...own, ...facts }));
+    await utimes(store.localPath(writerKey(own))!, now, now);
+  };
+  const activeAfter = async (ms: number): Promise<string | undefined> => {
+    clock.step(ms);
+    return activeWriter(await poll.read(), clock.now())?.record.host;
+  };
+  for (let polls = 0; polls < 30; polls++) {
+    if (polls % 6 === 0) await renew('a');
+    expect(await activeAfter(10_000)).toBe('a');
+  }
+  expect(list).toHaveBeenCalledTimes(1);
+
+  await renew('a', 'ended');
+  await renew('b');
+  expect(await activeAfter(0)).toBe('b');
+  expect(await activeAfter(180_000)).toBe('b');
+  expect(await activeAfter(1)).toBeUndefined();
+});
