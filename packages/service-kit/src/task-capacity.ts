@@ -4,7 +4,7 @@ type Capacity = Pick<RunTasksOptions<TaskKind>, 'concurrencyMax' | 'reserved' | 
   Required<Pick<RunTasksOptions<TaskKind>, 'intake'>>;
 
 const MIB = 1024 * 1024;
-/** At this pace a worker gets past 30 slow tasks in two seconds, or in six if it is short of CPU. */
+/** At this pace a worker gets past 30 slow tasks in two seconds, or in six if it is busy. */
 const URGENT = { tasks: 4, patienceMs: 250 };
 
 const DATABASES: Capacity = {

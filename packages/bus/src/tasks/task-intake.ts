@@ -7,16 +7,27 @@ export interface IntakeOptions {
   patienceMs: number;
 }
 
-/** A task of a busy process probably waits for the processor, and another beside it would gain nothing. It gets this many times the patience. */
-const BUSY_ROUNDS = 3;
-const BUSY_UTILIZATION = 0.8;
+/** A task of a busy process probably waits for the processor, so CPU time counts only by this share. */
+const CPU_WEIGHT = 1 / 3;
+const POLL_MS = 50;
+
+/**
+ * The time in which a task could have finished. It leaves out the time in which the process was denied the processor: more tasks at once
+ * would then only delay each other, until their requests time out.
+ */
+function availableMs(): number {
+  const { user, system } = process.cpuUsage();
+  return performance.eventLoopUtilization().idle + (CPU_WEIGHT * (user + system)) / 1_000;
+}
 
 /** Paces the pulls of a worker, so that a busy one leaves tasks to other instances, and slow tasks do not hide those behind them. */
 export class TaskIntake {
   readonly #options: IntakeOptions;
+  readonly #now: () => number;
   readonly #recent = new Set<Promise<void>>();
 
-  constructor(options: IntakeOptions) {
+  constructor(options: IntakeOptions, now = availableMs) {
+    this.#now = now;
     this.#options = options;
   }
 
@@ -31,10 +42,9 @@ export class TaskIntake {
   }
 
   async #bearWith(settled: Promise<void>): Promise<void> {
-    const before = performance.eventLoopUtilization();
-    for (let round = 1; round <= BUSY_ROUNDS; round++) {
-      if (await endsWithin(settled, this.#options.patienceMs)) return;
-      if (performance.eventLoopUtilization(before).utilization < BUSY_UTILIZATION) return;
+    const untilMs = this.#now() + this.#options.patienceMs;
+    for (let leftMs = this.#options.patienceMs; leftMs > 0; leftMs = untilMs - this.#now()) {
+      if (await endsWithin(settled, Math.max(leftMs, POLL_MS))) return;
     }
   }
 }
