@@ -46,7 +46,7 @@ test('a small task does not wait for large ones', async () => {
 
 test('clusters with a silent etcd leave the last slot to a healthy one of the same store', async () => {
   const { clock, claim, many } = setUp(SIZED);
-  const silent = many(30, { store: 'one', measure: async () => ({ isSlow: true }) });
+  const silent = many(30, { store: 'one', isRequested: true, measure: async () => ({ isSlow: true }) });
   await clock.advance(0);
   const healthy = claim({ store: 'one', bytes: 500 });
   await clock.advance(0);
@@ -87,6 +87,15 @@ test.each([
   expect([first, second, small].map(({ obstacle }) => obstacle?.reason)).toEqual([undefined, reason, undefined]);
   first[Symbol.dispose]();
   expect(second.obstacle).toBeUndefined();
+});
+
+test('one store leaves memory for a task of the same size in another', async () => {
+  const { clock, claim, many } = setUp({ ...SIZED, memory: { bytesMax: 1_000, needOf: () => 100 } });
+  const slow = many(30, { store: 'one' });
+  await clock.advance(0);
+  const healthy = claim();
+  await clock.advance(0);
+  expect([running(slow), running([healthy])]).toEqual([6, 1]);
 });
 
 test('a task of an unreachable store gets no slot, and keeps its own only until another needs it', async () => {

@@ -74,6 +74,7 @@ interface Entry extends SlotDemand {
   /** Infinity until it is measured. */
   bytes: number;
   roomBytes: number;
+  isSilent?: boolean;
   measuring?: Promise<void>;
   startedMs?: number;
   waitsFor: Obstacle | undefined;
@@ -93,6 +94,8 @@ interface Usage extends SlotLimit {
 const REVIEW_MS = 500;
 /** A task is slow if it takes longer than this, plus a second for each megabyte. Its cluster counts as slow for ten minutes, or until a fast one. */
 const SLOW = { afterMs: 5_000, bytesPerMs: 1_000, remembersMs: 600_000 };
+/** This share of the memory is kept from slow clusters, and from stores that have a slot. */
+const MEMORY_RESERVED = 1 / 3;
 /** A database is on the disk twice: as it is, and packed or rewritten. */
 const COPIES_ON_DISK = 2;
 /** An older task keeps retrying its store while no other needs its slot, so that a short outage does not cost a long upload. */
@@ -206,7 +209,9 @@ export class TaskSlots {
     for (const entry of ready) {
       const reached = usages.find((usage) => entry.bytes > usage.aboveBytes && !this.#admits(usage, entry));
       entry.waitsFor =
-        reached === undefined ? (this.#lackOfMemory(entry) ?? this.#lackOfRoom(entry)) : lackOfSlots(reached);
+        reached === undefined
+          ? (this.#lackOfMemory(entry, usages[0]!) ?? this.#lackOfRoom(entry))
+          : lackOfSlots(reached);
       if (entry.waitsFor === undefined && (next === undefined || compare(entry, next) < 0)) next = entry;
     }
     return next;
@@ -237,13 +242,15 @@ export class TaskSlots {
     return (byStore.get(entry.store) ?? 0) < free || !hasSeveral('stores');
   }
 
-  #lackOfMemory(entry: Entry): Obstacle | undefined {
-    const { memory } = this.#options;
+  #lackOfMemory(entry: Entry, { byStore }: Usage): Obstacle | undefined {
+    const { memory, hasSeveral = () => true } = this.#options;
     if (memory === undefined) return undefined;
     // The first task always starts.
     const needOf = ({ bytes }: Entry): number => Math.min(memory.needOf(bytes), memory.bytesMax / 2);
     const leftBytes = [...this.#running].reduce((left, running) => left - needOf(running), memory.bytesMax);
-    if (needOf(entry) <= leftBytes / 2) return undefined;
+    const isKeptOut = this.#isDemoted(entry) || (byStore.has(entry.store) && hasSeveral('stores'));
+    const reservedBytes = isKeptOut ? memory.bytesMax * MEMORY_RESERVED : 0;
+    if (leftBytes - needOf(entry) >= Math.max(needOf(entry), reservedBytes)) return undefined;
     return {
       reason: 'memory',
       message: 'The memory limit of the worker has no room for this task beside those that are running.',
@@ -265,7 +272,8 @@ export class TaskSlots {
     const size = await entry.measure().catch((): TaskSize => ({}));
     entry.bytes = size.bytes ?? this.#smallBytesMax! + 1;
     entry.roomBytes = size.roomBytes ?? Infinity;
-    if (size.isSlow === true) this.#markSlow(entry);
+    entry.isSilent = size.isSlow === true;
+    if (entry.isSilent) this.#markSlow(entry);
     this.#review();
   }
 
@@ -288,8 +296,9 @@ export class TaskSlots {
     return untilMs !== undefined && untilMs > this.#clock.now();
   }
 
+  /** A request is not held to the past of its cluster, but to its present. */
   #isDemoted(entry: Entry): boolean {
-    return !entry.isRequested && this.#isSlow(entry);
+    return entry.isSilent === true || (!entry.isRequested && this.#isSlow(entry));
   }
 }
 
