@@ -14,6 +14,7 @@ import { describeStoreSpec } from '@etcd-ops/core';
 import { z } from 'zod';
 import { refusedDeletions } from './refused-deletions.ts';
 import { readable } from './readable.ts';
+import { standingAttempt } from './standing-attempt.ts';
 
 export interface DestinationsStatus {
   destinations: NonNullable<StatusAnswer['clusters'][number]['destinations']>;
@@ -29,12 +30,9 @@ export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stor
         readable(lastDone(bus).get(lastDoneKey('copy', spec.name, name))),
         readable(attempts(bus).get(attemptKey(address))),
       ]);
-      const { failure, attempts: count = 0, updatedAt } = attempt?.value ?? {};
       const of = `copy ${name}`;
-      const standing: StandingFailure[] =
-        failure === undefined || updatedAt === undefined
-          ? failuresOfCopy(of, last?.value)
-          : [{ of, ...failure, at: updatedAt, ...(count > 0 ? { attempts: count } : {}) }];
+      const attempted = attempt === undefined ? [] : standingAttempt(of, attempt.value);
+      const standing = attempted.length > 0 ? attempted : failuresOfCopy(of, last?.value);
       const behindMs = behind(last?.value, stored);
       const destination = {
         name,

@@ -16,7 +16,6 @@ import {
   standingAlarms,
   streamFacts,
   TASK_KINDS,
-  type Attempt,
   type Bus,
   type ClusterSpec,
   type LastDone,
@@ -31,6 +30,7 @@ import { firstPage } from './first-page.ts';
 import { failuresOfCopy, readDestinations } from './read-destinations.ts';
 import { knownMirrors } from './known-mirrors.ts';
 import { refusedDeletions } from './refused-deletions.ts';
+import { standingAttempt } from './standing-attempt.ts';
 import { readable } from './readable.ts';
 
 type ClusterStatus = StatusAnswer['clusters'][number];
@@ -181,11 +181,6 @@ async function readAttempts(bus: Bus, cluster: string): Promise<StandingFailure[
     }),
   );
   return found.flat();
-}
-
-export function standingAttempt(kind: string, { failure, attempts: count, updatedAt }: Attempt): StandingFailure[] {
-  if (failure === undefined) return [];
-  return [{ of: kind, ...failure, at: updatedAt, ...(count > 0 ? { attempts: count } : {}) }];
 }
 
 /** Tasks that failed for good and have not succeeded since, and collections that ended with deletions refused. */

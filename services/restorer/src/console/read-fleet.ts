@@ -31,7 +31,8 @@ import {
 import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { firstPage } from '../first-page.ts';
-import { captureFailure, endedFailures, schedulesOf, standing, standingAttempt } from '../read-status.ts';
+import { captureFailure, endedFailures, schedulesOf, standing } from '../read-status.ts';
+import { standingAttempt } from '../standing-attempt.ts';
 import type { OpenAlarms } from './open-alarms.ts';
 import type { RepositoryReadings } from './repository-readings.ts';
 
