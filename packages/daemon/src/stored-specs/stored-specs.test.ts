@@ -2,7 +2,14 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clusterSpecSchema } from '@etcd-ops/bus';
-import { clusterRecordKey, encodeClusterRecord, encodeClusterName, LocalStore } from '@etcd-ops/core';
+import {
+  clusterRecordKey,
+  encodeClusterRecord,
+  encodeClusterName,
+  fullKey,
+  LocalStore,
+  manifestKey,
+} from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { isSamePlace, readStoredSpecs } from './stored-specs.ts';
 
@@ -33,6 +40,8 @@ test('reads the configurations of a store, whatever else it contains', async () 
   await put('other', { spec: specOf('prod') });
   await store.put('torn/cluster.json', Buffer.from('{'));
   await store.put('photos/cat.jpg', Buffer.from('x'));
+  const full = fullKey({ cluster: 'bare', timeline: 2, revision: 5, createdAtMs: Date.parse(AT), codec: 'none' });
+  await store.put(manifestKey(full), Buffer.from('x'));
   await store.put('file', Buffer.from('x'));
 
   const found = await readStoredSpecs(store);
@@ -47,6 +56,7 @@ test('reads the configurations of a store, whatever else it contains', async () 
   expect(encodeClusterName(odd)).not.toBe(odd);
   const problems = Object.fromEntries(found.flatMap(({ cluster, problem }) => (problem ? [[cluster, problem]] : [])));
   expect(problems).toEqual({
+    bare: 'its record cluster.json is missing',
     old: 'its record holds no configuration',
     later: expect.stringMatching(/its configuration has version 2, and this etcd-ops reads version 1/),
     wrong: expect.stringMatching(/cannot read its configuration: endpoints: /),

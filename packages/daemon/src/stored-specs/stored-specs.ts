@@ -1,12 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/bus';
 import {
+  clusterPrefix,
   clusterRecordKey,
   decodeClusterName,
   decodeClusterRecord,
   describeError,
   isEtcdOpsError,
   listFolders,
+  parseObjectKey,
   type EtcdOpsError,
   type ObjectStore,
 } from '@etcd-ops/core';
@@ -42,7 +44,7 @@ export async function readStoredSpecs(store: ObjectStore): Promise<StoredConfigu
 }
 
 /**
- * Reads the configuration from one repository; undefined when the folder is not a repository.
+ * Reads the configuration from one repository; undefined when the folder has neither a record nor a full.
  * @throws EtcdOpsError of the store.
  */
 export async function readStoredSpec(store: ObjectStore, cluster: string): Promise<StoredConfiguration | undefined> {
@@ -58,7 +60,9 @@ export async function readStoredSpec(store: ObjectStore, cluster: string): Promi
       ...(unknown.length === 0 ? {} : { unknown: unknown.map(({ path }) => path.map(String).join('.')) }),
     };
   } catch (error) {
-    if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return undefined;
+    if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) {
+      return (await hasFull(store, cluster)) ? { cluster, problem: 'its record cluster.json is missing' } : undefined;
+    }
     if (isEtcdOpsError(error, 'BUS_MESSAGE_INVALID') || isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN')) {
       return { cluster, problem: `this version cannot read its configuration: ${reasonOf(error)}` };
     }
@@ -67,6 +71,16 @@ export async function readStoredSpec(store: ObjectStore, cluster: string): Promi
     }
     throw error;
   }
+}
+
+/** Only the folders of timelines are listed, because another program's folder in the bucket may be huge. */
+async function hasFull(store: ObjectStore, cluster: string): Promise<boolean> {
+  const prefix = clusterPrefix(cluster);
+  for await (const { key } of store.list(prefix, { after: `${prefix}t0` })) {
+    if (!key.startsWith(`${prefix}t0`)) break;
+    if (parseObjectKey(key)?.kind === 'manifest') return true;
+  }
+  return false;
 }
 
 function reasonOf({ message, cause }: EtcdOpsError): string {
