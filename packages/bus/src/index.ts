@@ -55,6 +55,8 @@ export {
   noticeRecords,
   senderLeases,
 } from './state.ts';
+export { readDelivery, recordDelivery } from './delivery.ts';
+export { askFleetPage } from './services/ask-fleet-page.ts';
 export { readActions } from './read-actions.ts';
 export { connectToDaemon } from './private-server/connect-to-daemon.ts';
 export { recordAction } from './record-action.ts';

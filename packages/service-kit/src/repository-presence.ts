@@ -7,7 +7,7 @@ import { clusterPrefix, EtcdOpsError, parseObjectKey, type ObjectStore } from '@
  */
 export class RepositoryPresence {
   readonly #bus: Bus;
-  /** The key of a full that was seen, by store and cluster. While it exists, a check costs one `stat`. */
+  /** The key of an object that was seen, by store and cluster. While it exists, a check costs one `stat`. */
   readonly #seen = new Map<string, string>();
 
   constructor(bus: Bus) {
@@ -15,11 +15,11 @@ export class RepositoryPresence {
   }
 
   /**
-   * Refuses to go on in a repository that has lost all its fulls, also when that happened before this process started.
+   * Refuses to go on in a repository that has lost all its fulls and timelines, also when that happened before this process started.
    * @throws EtcdOpsError REPOSITORY_GONE; STORE_....
    */
   async require(spec: ClusterSpec, store: ObjectStore): Promise<void> {
-    if (await this.#holdsFull(spec, store)) return;
+    if (await this.#isPresent(spec, store)) return;
     const summary = await this.#lastFull(spec);
     const wasRefused = failureSchema.safeParse(summary['failure']).data;
     const lastStore = wasRefused?.code === 'REPOSITORY_GONE' ? wasRefused.facts?.['store'] : summary['store'];
@@ -27,13 +27,13 @@ export class RepositoryPresence {
     if (this.#seen.has(placeOf(spec, store)) || lastStore === store.description) throw repositoryGone(spec, store);
   }
 
-  async #holdsFull(spec: ClusterSpec, store: ObjectStore): Promise<boolean> {
+  async #isPresent(spec: ClusterSpec, store: ObjectStore): Promise<boolean> {
     if (spec.store.provider !== 'Local') return true;
     const place = placeOf(spec, store);
     const known = this.#seen.get(place) ?? (await this.#lastFull(spec))['key'];
     let found = typeof known === 'string' && (await store.stat(known)) !== undefined ? known : undefined;
     // Retention removes each full in its time.
-    found ??= await newestFullKey(store, spec.name);
+    found ??= await findLastingKey(store, spec.name);
     if (found !== undefined) this.#seen.set(place, found);
     return found !== undefined;
   }
@@ -54,10 +54,11 @@ function placeOf({ name }: ClusterSpec, { description }: ObjectStore): string {
   return `${description}\n${name}`;
 }
 
-async function newestFullKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
+/** The record of a timeline also shows that the disk is there, so a deleted full can be replaced. */
+async function findLastingKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
   let newest: string | undefined;
   for await (const { key } of store.list(clusterPrefix(cluster))) {
-    if (parseObjectKey(key)?.kind === 'full') newest = key;
+    if (['full', 'timeline'].includes(parseObjectKey(key)?.kind ?? '')) newest = key;
   }
   return newest;
 }

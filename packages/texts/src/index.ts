@@ -14,3 +14,12 @@ export { sentWarningsIn, warningTexts } from './warnings-zh.ts';
 export { shellCommand, shellLine, shellWord, visibleShellWord } from './shell-command.ts';
 export { formatTime, formatAgo, formatReached, formatAhead, formatLag, formatSpan, isInFuture } from './times.ts';
 export { shortened, visible } from './visible.ts';
+export {
+  INVARIANT_IDS,
+  INVARIANT_TEXTS,
+  TRUTH_TEXTS,
+  TRUTHS,
+  type InvariantId,
+  type Invariants,
+  type Truth,
+} from './invariants.ts';

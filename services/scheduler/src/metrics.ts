@@ -2,6 +2,7 @@ import { PROBLEM_IDS } from '@etcd-ops/actions/health';
 import { ALARM_SUBJECTS, TASK_KINDS } from '@etcd-ops/bus';
 import { PROOF_VERDICTS } from '@etcd-ops/core';
 import type { Metrics } from '@etcd-ops/service-kit';
+import { INVARIANT_IDS } from '@etcd-ops/texts';
 import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
 
 export const STORED_KINDS = ['full', 'delta'] as const;
@@ -40,6 +41,12 @@ export function createSchedulerMetrics(metrics: Metrics) {
       name: 'problem',
       help: '1 for each problem that `status` shows. That of a whole daemon or fleet has no cluster.',
       labels: { ...labels, id: PROBLEM_IDS, severity: ['critical', 'warning'] },
+      zeros: 'expected',
+    }),
+    invariant: metrics.gauge({
+      name: 'invariant',
+      help: '1 while an invariant of a healthy cluster is true, and 0 while it is false. One that is not checked has no series.',
+      labels: { ...labels, id: INVARIANT_IDS },
       zeros: 'expected',
     }),
     notifications: metrics.counter({

@@ -13,14 +13,18 @@ import {
   type Inventory,
   type ObjectStore,
   type StoreSpec,
+  type WriterEntry,
 } from '@etcd-ops/core';
+import type { Invariants } from '@etcd-ops/texts';
 import { alarmPins, readBackupFacts, type BackupFacts } from '../health/backup-facts.ts';
+import { compareChain } from '../health/compare-chain.ts';
 import type { AgeLimits } from '../health/health-limits.ts';
-import { judgeHealth, judgeServices, liveHead } from '../health/judge-health.ts';
+import { judgeCluster, judgeServices, liveHead } from '../health/judge-health.ts';
 import type { LiveHead } from '../health/judge-repository.ts';
 import { mostUrgentFirst, type HealthProblem } from '../health/problems/problem.ts';
 import { skip, type CheckFinding } from './check-finding.ts';
 import { recordIn } from '../health/reach-cluster.ts';
+import { readRemoteFacts } from '../health/remote-facts.ts';
 import { readEtcdFacts } from './etcd-facts.ts';
 import { judgeBackups, judgeDeletions, unknownBackups } from './judge-backups.ts';
 import { judgeEtcd } from './judge-etcd.ts';
@@ -54,6 +58,8 @@ export interface CheckRequest {
   limits: AgeLimits;
   /** Asks the services for their report, given the pins that the repository has. A report adds problems, and changes no finding. */
   askReport: (pins: readonly string[] | undefined) => Promise<ServicesReport | undefined>;
+  /** Returns the problems of this host, where no services report. */
+  findHostProblems?: (backups: BackupFacts | EtcdOpsError) => Promise<HealthProblem[]>;
   signal: AbortSignal;
 }
 
@@ -61,6 +67,7 @@ export interface CheckResult {
   /** The result of each check. The exit code of the command follows from them. */
   findings: CheckFinding[];
   problems: HealthProblem[];
+  invariants: Invariants;
   /** The backups are encrypted, and no key was given. */
   lacksKey: boolean;
 }
@@ -80,24 +87,33 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const { backups } = stored;
   const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
   const services = await request.askReport(pins);
-  const facts = { report: services?.report, members: etcd?.cluster, backups };
-  const problems = judgeHealth(facts, { nowMs: Date.now(), limits });
-  const isUnattended = services?.report === undefined && stored.isUnattended === true;
+  const { store, cluster } = request;
+  const isPresent = store.asOfMs === undefined;
+  const compared = request.etcd && isPresent ? await compareChain(request.etcd, etcd?.cluster, backups) : undefined;
+  const isRemote = services?.report === undefined && isPresent;
+  const { writerHead, found = [] } = isRemote ? await readRemoteFacts(store, cluster, stored.writers ?? []) : {};
+  const ofHost = (isRemote && (await request.findHostProblems?.(backups))) || [];
+  const facts = {
+    report: services?.report,
+    members: etcd?.cluster,
+    backups,
+    compared,
+    writerHead,
+    found: [...found, ...ofHost],
+  };
+  const { problems, invariants } = judgeCluster(facts, { nowMs: Date.now(), limits });
+  const isUnattended = isRemote && stored.isUnattended === true;
   const ofServices = services?.problems.length ? services.problems : isUnattended ? judgeServices(undefined) : [];
   return {
     findings,
     problems: mostUrgentFirst([...problems, ...ofServices, ...probeProblems(findings, problems)]),
+    invariants,
     lacksKey: request.identities === undefined && !(backups instanceof EtcdOpsError) && backups.sealed !== undefined,
   };
 }
 
 /** Returns whether a daemon has written here, and none does now. Copies have no record of a writer, and single backups have no deltas. */
-async function isUnattendedRepository(
-  store: ObjectStore,
-  { cluster, writers = [], timelines }: Inventory,
-): Promise<boolean> {
-  if (store.asOfMs !== undefined) return false;
-  const entries = await readWriters(store, cluster, writers);
+function isUnattendedRepository({ timelines }: Inventory, entries: readonly WriterEntry[]): boolean {
   const writing = entries.filter(({ record }) => record.state === 'writes');
   const hadDaemon = writing.length > 0 || (entries.length > 0 && timelines.some(({ deltas }) => deltas.length > 0));
   return hadDaemon && !writing.some((entry) => isLiveWriter(entry, Date.now()));
@@ -106,7 +122,12 @@ async function isUnattendedRepository(
 async function checkStore(
   request: CheckRequest,
   live: LiveHead | undefined,
-): Promise<{ findings: CheckFinding[]; backups: BackupFacts | EtcdOpsError; isUnattended?: boolean | undefined }> {
+): Promise<{
+  findings: CheckFinding[];
+  backups: BackupFacts | EtcdOpsError;
+  writers?: WriterEntry[] | undefined;
+  isUnattended?: boolean | undefined;
+}> {
   const { cluster, store, storeSpec: spec, identities, probe, fullProbe, changes, limits, signal } = request;
   const facts = await readStoreFacts(store, { cluster, spec, probe, fullProbe, signal });
   if (facts.list !== true) return { findings: [...judgeStore(facts), unknownBackups(facts.list)], backups: facts.list };
@@ -115,9 +136,10 @@ async function checkStore(
     const inventory = await readInventory(store, cluster, { signal });
     const proofs = await readProofs(store, cluster, { signal });
     const backups = await readBackupFacts(store, { inventory, proofs, decryption: { identities }, nowMs, signal });
-    return { inventory, backups, isUnattended: await isUnattendedRepository(store, inventory) };
+    const writers = await readWriters(store, cluster, inventory.writers ?? []);
+    return { inventory, backups, writers, isUnattended: isUnattendedRepository(inventory, writers) };
   });
-  const { inventory, backups, isUnattended } = read instanceof EtcdOpsError ? { backups: read } : read;
+  const { inventory, backups, writers, isUnattended } = read instanceof EtcdOpsError ? { backups: read } : read;
   const isRead = !(backups instanceof EtcdOpsError);
   const bucket = facts.bucket instanceof Error ? undefined : facts.bucket;
   const scope = { cluster, nowMs, sinceMs: changes?.sinceMs, bucket, signal };
@@ -129,5 +151,5 @@ async function checkStore(
     ...(inventory === undefined ? [] : judgeProtection(await readProtection(store, inventory, scope), nowMs)),
     ...(records === undefined ? [] : judgeDeletions(alarmPins(records.pins, nowMs))),
   ];
-  return { findings, backups, isUnattended };
+  return { findings, backups, writers, isUnattended };
 }

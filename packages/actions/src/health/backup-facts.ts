@@ -15,8 +15,9 @@ import {
   type Proofs,
   type TimelineInventory,
 } from '@etcd-ops/core';
-import { misnamedDeltas } from './misnamed-deltas.ts';
+import { readNewestChain, type NewestChain } from './newest-chain.ts';
 import { newestSeen, splitByDate } from './newest-seen.ts';
+import { findClusterRecord, readFingerprints, recordedSettings, type FoundRecord } from './recorded-facts.ts';
 
 /** What the repository shows of the health of the backups. Times in milliseconds are 0 when they are unknown. */
 export interface BackupFacts {
@@ -46,6 +47,11 @@ export interface BackupFacts {
   /** The number of expired objects that the store refused to delete. */
   refusedDeletions: number;
   alarmPins: AlarmPin[];
+  chain?: NewestChain | undefined;
+  /** `cluster.json`. It is absent where a repository without a writer has none, as an imported one may. */
+  record?: FoundRecord | undefined;
+  /** The fingerprints of the configured recipients. It is absent when they are unknown. */
+  recipients?: readonly string[] | undefined;
 }
 
 /** The pin of a deletion's alarm. `id` and `at` are those of the deletion. */
@@ -61,6 +67,8 @@ export interface BackupFactsOptions {
   proofs: Proofs;
   /** Set to try the decryption of the newest backup. */
   decryption?: { identities: Identities | undefined };
+  /** Set by the services that write here. Their settings count instead of the recorded ones. */
+  writer?: { recipients: readonly string[] | undefined; identities: Identities | undefined };
   nowMs: number;
   signal?: AbortSignal;
 }
@@ -70,7 +78,7 @@ export interface BackupFactsOptions {
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function readBackupFacts(store: ObjectStore, options: BackupFactsOptions): Promise<BackupFacts> {
-  const { inventory, proofs, decryption, nowMs, signal } = options;
+  const { inventory, proofs, decryption, writer, nowMs, signal } = options;
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   const newest = timeline && newestSeen([timeline], nowMs);
   const { dated, future = [] } = timeline === undefined ? {} : splitByDate(timeline, nowMs);
@@ -78,7 +86,14 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   const end = ranges.at(-1);
   const later = end && capturedLater(inventory, { timeline: end.timeline, revision: end.to });
   const { proven } = proofs;
+  const [chain, found] = await Promise.all([
+    readNewestChain(store, inventory, { identities: (decryption ?? writer)?.identities, signal }),
+    findClusterRecord(store, inventory.cluster, signal),
+  ]);
   const facts: BackupFacts = {
+    chain,
+    record: found === 'missing' && (writer ?? inventory.writers) === undefined ? undefined : found,
+    recipients: writer?.recipients ?? (await readRecordedRecipients(found)),
     end: end && { revision: end.to, timeMs: future.length === 0 ? (end.toTimeMs ?? 0) : lastSeenMs(dated!, end) },
     gaps: gaps(inventory)
       .filter((gap) => gap.timeline === timeline?.timeline)
@@ -87,7 +102,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
         return { after, before, since: sinceMs === undefined ? undefined : new Date(sinceMs).toISOString() };
       }),
     later: later && describeLater(later),
-    damaged: [...inventory.damaged, ...(await misnamedDeltas(store, inventory, signal))],
+    damaged: [...inventory.damaged, ...(chain?.damaged ?? [])],
     proven: proven && { full: proven.record.full, to: proven.provenTo, timeMs: Date.parse(proven.record.provedAt) },
     failedProof: failedProof(inventory, proofs),
     lost: lostStates(inventory),
@@ -113,6 +128,28 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
     signal === undefined ? {} : { signal },
   );
   return { ...facts, opens: { ...opens, hasIdentity: decryption.identities !== undefined } };
+}
+
+/** A recorded file of recipients is one of another host. */
+async function readRecordedRecipients(record: FoundRecord): Promise<readonly string[] | undefined> {
+  const { encryption } = recordedSettings(record);
+  return encryption && encryption.recipientsFile === undefined ? await readFingerprints({ encryption }) : undefined;
+}
+
+/**
+ * Notes that the store lacks what the services have stored. Nothing in a listing shows that its newest object was deleted.
+ * @param stored It MUST have been reported before the listing began.
+ */
+export function withStoredEnd(
+  facts: BackupFacts,
+  stored: { timeline: number; revision: number } | undefined,
+): BackupFacts {
+  const { chain, later } = facts;
+  if (stored === undefined || chain === undefined || later !== undefined) return facts;
+  const isShort = (stored.timeline - chain.timeline || stored.revision - chain.revision) > 0;
+  return isShort
+    ? { ...facts, later: `the store lacks revision ${stored.revision} of timeline ${stored.timeline}` }
+    : facts;
 }
 
 /** Returns the pins of alarms that have not expired, and whose keys are not back. */

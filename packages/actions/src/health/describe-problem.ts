@@ -1,4 +1,4 @@
-import { shellLine, type Language } from '@etcd-ops/texts';
+import { INVARIANT_IDS, shellLine, TRUTHS, type Language } from '@etcd-ops/texts';
 import { z } from 'zod';
 import { SEVERITIES } from './problems/problem-kind.ts';
 import { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
@@ -13,6 +13,10 @@ export const describedProblemSchema = z.object({
   manual: z.string().describe('the section of the manual'),
 });
 export type DescribedProblem = z.infer<typeof describedProblemSchema>;
+
+export const invariantsSchema = z
+  .record(z.string(), z.enum(TRUTHS))
+  .describe(`yes, no or unknown for each of ${INVARIANT_IDS.join(', ')}`);
 
 export interface DescribeOptions {
   language: Language;

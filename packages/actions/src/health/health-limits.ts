@@ -17,6 +17,8 @@ export const UNPROVEN_MS = 3 * DAY_MS;
 export const KEYLESS_MS = 15 * MINUTE_MS;
 /** The services keep the alarm of a deletion this long. Its pin lasts longer. */
 export const DELETION_ALARM_MS = DAY_MS;
+/** A repaired loss is reported this long. Nothing stays lost with a record, so its warning only has to reach the receivers. */
+export const LOSS_MS = { backups: DAY_MS, records: 15 * MINUTE_MS };
 /** A mirror reports every five seconds. */
 export const MIRROR_SILENT_MS = MINUTE_MS;
 /** A backup may wait this long for its copy, beyond three periods of the destination. */

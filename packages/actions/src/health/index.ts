@@ -1,5 +1,7 @@
 /**
- * Health is judged once, by `judgeHealth`. Commands, the console, the operator, the metric and notifications only show its list.
+ * Health is judged once, by `judgeCluster`. Commands, the console, the operator, the metrics, notifications and the heartbeat only show
+ * its result: six *invariants* that need evidence (`invariants.ts`), and the *problems* that explain a false one or need a person for
+ * another reason. `problems/problem-rules.ts` says which invariant each problem breaks, and how it becomes an alert.
  *
  * A caller gives it the sources that it reaches:
  * - The *report* is what the services have recorded in NATS. `judge-report.ts` finds what fails, and `judge-upkeep.ts` what is left undone.
@@ -11,7 +13,7 @@
  *
  * These rules always hold:
  * - The judgement is pure, and remembers nothing. So a problem ends when its facts do.
- * - An absent source causes no problem. The caller must not call that part well.
+ * - An absent source causes no problem, and leaves its invariants unknown. A false invariant always has a problem.
  * - Only a critical problem hides its consequences.
  * - Each cluster keeps its own problems. Only what people read joins those of one cause (`group-problems.ts`).
  * - A problem is an id with facts, which cross processes and versions. Its words are in `problems/`, and its limit in `health-limits.ts`.
@@ -29,17 +31,23 @@ export {
   summarizeAlarms,
 } from './cluster-report.ts';
 export { clusterState } from './cluster-state.ts';
-export { UNSTORED_MS } from './health-limits.ts';
 export { describeClusters, groupOf } from './group-problems.ts';
 export { locateStore, serverOf, withStoreOutages } from './store-outages.ts';
 export { describeEtcd } from './describe-etcd.ts';
 export {
   describedProblemSchema,
   describeProblem,
+  invariantsSchema,
   problemInOneLine,
   type DescribedProblem,
 } from './describe-problem.ts';
-export { judgeHealth, judgeServices, liveHead, type HealthFacts } from './judge-health.ts';
+export { judgeCluster, judgeHealth, judgeServices, liveHead } from './judge-health.ts';
+export type { HealthFacts } from './health-facts.ts';
+export { isProtected, isWell, observedEtcd } from './invariants.ts';
+export { compareChain } from './compare-chain.ts';
+export { findClusterRecord, readFingerprints } from './recorded-facts.ts';
+export { readRemoteFacts } from './remote-facts.ts';
+export { failureClassOf, OUTAGE_IDS, ruleOf } from './problems/problem-rules.ts';
 export { databaseBytes, isAlmostFull, withProblemTimes } from './judge-members.ts';
 export { currentEtcd, failedTaskProblem, restorableMs, restorableState } from './judge-report.ts';
 export { describeCause, type ClusterState } from './problems/problem-kind.ts';
@@ -59,8 +67,13 @@ export {
 export { besideMajority, majorityElsewhere } from './ways-in.ts';
 export { MemberReader, readMembers, type HashMode } from './read-members.ts';
 export { Refusal } from './way-out.ts';
-export { readBackupFacts, type BackupFacts } from './backup-facts.ts';
-export { readRepositoryProblems, withoutKnownAlarms, type RepositoryReading } from './repository-reading.ts';
+export { readBackupFacts, withStoredEnd, type BackupFacts } from './backup-facts.ts';
+export {
+  readRepositoryProblems,
+  withoutKnownAlarms,
+  type RepositoryContents,
+  type RepositoryReading,
+} from './repository-reading.ts';
 export { newestSeen } from './newest-seen.ts';
 export { expiresSoon, isMirrorSilent } from './judge-upkeep.ts';
 export { listeningAddresses } from './ask-peers.ts';

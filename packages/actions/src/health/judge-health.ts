@@ -1,26 +1,25 @@
 import { failureOf, type FleetLine } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
+import type { Invariants } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import type { Assessment } from './assessment.ts';
-import type { BackupFacts } from './backup-facts.ts';
 import { describeEtcd } from './describe-etcd.ts';
+import type { HealthFacts } from './health-facts.ts';
 import type { AgeLimits } from './health-limits.ts';
+import { isReadingSuperseded, judgeInvariants, unexplained } from './invariants.ts';
 import { judgeMembers } from './judge-members.ts';
-import { currentEtcd, judgeReport } from './judge-report.ts';
+import { currentEtcd, hasFullSinceReading, judgeReport } from './judge-report.ts';
 import { judgeProofs, judgeRepository, type LiveHead } from './judge-repository.ts';
 import { judgeUpkeep } from './judge-upkeep.ts';
 import { accessFailureOf } from './need-facts.ts';
+import { failureClassOf, ruleOf } from './problems/problem-rules.ts';
 import { mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
 import { outlineOf } from './split-advice.ts';
 
-/** What is known of one cluster. Each caller gives the sources that it reaches, and an absent source causes no problem. */
-export interface HealthFacts {
-  /** What the services report. */
-  report?: FleetLine | undefined;
-  /** What the members have answered just now. It takes the place of what the watcher saw last. */
-  members?: Assessment | undefined;
-  /** What the repository holds, or why it cannot be read. */
-  backups?: BackupFacts | EtcdOpsError | undefined;
+export interface Health {
+  invariants: Invariants;
+  /** The most urgent first. Each false invariant has at least one. */
+  problems: HealthProblem[];
 }
 
 export interface JudgeOptions {
@@ -30,16 +29,21 @@ export interface JudgeOptions {
 
 /** The failures with which an etcd does not answer at all. */
 const SILENCE_CODES = ['ETCD_UNREACHABLE', 'ETCD_TIMEOUT'];
-/** The failures that an etcd without a quorum causes in the capture and in tasks. */
-const OUTAGE_CODES = [...SILENCE_CODES, 'ETCD_NO_LEADER', 'ETCD_NO_LOGIN'];
 
-/** Returns the problems of a cluster, its backups and its deletion alarms, the most urgent first. It is the only judgement of health. */
-export function judgeHealth(facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
+/** Judges a cluster, its backups and its deletion alarms. It is the only judgement of health. */
+export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health {
   const { report } = facts;
   const reported =
     report === undefined ? [] : [...judgeReport(report, options.nowMs), ...judgeUpkeep(report, options.nowMs)];
   const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]);
-  return mostUrgentFirst(withBackups(running, facts, options));
+  const known = [...withBackups(running, facts, options), ...(facts.found ?? [])];
+  const invariants = judgeInvariants(facts, known, options.nowMs);
+  return { invariants, problems: mostUrgentFirst([...known, ...unexplained(invariants, known)]) };
+}
+
+/** Returns only the problems of `judgeCluster`. */
+export function judgeHealth(facts: HealthFacts, options: JudgeOptions): HealthProblem[] {
+  return judgeCluster(facts, options).problems;
 }
 
 /** Returns the problems of a daemon or fleet as a whole. `services` is undefined when none has answered. */
@@ -89,8 +93,8 @@ function withoutConsequences(problems: readonly HealthProblem[]): HealthProblem[
   const isOut = has('no-quorum', 'etcd-unreachable');
   const isUncaptured = isOut || has('not-captured');
   return problems.filter((problem) => {
-    const code = failureCode(problem);
-    return !(isOut && OUTAGE_CODES.includes(code)) && !(isUncaptured && problem.id === 'not-stored' && code === '');
+    const failure = failureClassOf(problem);
+    return !(isOut && failure === 'outage') && !(isUncaptured && problem.id === 'not-stored' && failure === undefined);
   });
 }
 
@@ -121,7 +125,18 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
     (one) =>
       (one.id !== 'deletion' || inherited.includes(one.facts.pin)) && !others.some((other) => isSame(one, other)),
   );
-  return [...others, ...news];
+  const all = [...others, ...news];
+  // Only the services know what they have stored last, and the recipients in their files.
+  const broken = isReadingSuperseded(facts) ? [] : problemsOfReading(report).filter(breaksInvariant);
+  return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
+}
+
+function problemsOfReading({ repository }: FleetLine): HealthProblem[] {
+  return (repository?.problems ?? []).filter(({ id }) => PROBLEM_IDS.includes(id as ProblemId)) as HealthProblem[];
+}
+
+function breaksInvariant(problem: HealthProblem): boolean {
+  return ruleOf(problem).breaks !== undefined;
 }
 
 /** Adds what a restorer found in the repository. A full or a proof that has ended since then may know better. */
@@ -132,11 +147,12 @@ function withReading(
   nowMs: number,
 ): HealthProblem[] {
   const isNewerThan = (kind: string): boolean => !(Date.parse(report.last[kind]?.at ?? '') > Date.parse(reading.at));
-  const found = reading.problems.filter(({ id }) => PROBLEM_IDS.includes(id as ProblemId)) as HealthProblem[];
+  const found = problemsOfReading(report);
   const hasBackups = !found.some(({ id }) => id === 'no-backup' || id === 'store-unreadable');
-  const isFullMissed =
-    report.last['full']?.ok === true && isNewerThan('full') && !running.some(({ id }) => id === 'repository-gone');
-  const stored = found.filter(({ id }) => id !== 'no-backup' || isFullMissed);
+  const isFullMissed = report.last['full']?.ok === true && !running.some(({ id }) => id === 'repository-gone');
+  const stored = found.filter(
+    (one) => (one.id !== 'no-backup' || isFullMissed) && !(breaksInvariant(one) && hasFullSinceReading(report)),
+  );
   const isCurrent = hasBackups && isNewerThan('full') && isNewerThan('verify');
   const all = [...running, ...stored];
   const isNew = (one: HealthProblem, others: HealthProblem[]): boolean => !others.some((other) => isSame(one, other));

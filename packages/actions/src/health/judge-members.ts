@@ -1,4 +1,5 @@
 import type { EtcdFacts } from '@etcd-ops/bus';
+import { DEFAULT_QUOTA_BYTES } from '@etcd-ops/core';
 import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
 import { isVoteWanted } from './advice.ts';
 import type { HealthProblem } from './problems/problem.ts';
@@ -88,8 +89,19 @@ function judgeData({ members, alarms, verdict }: EtcdFacts): HealthProblem[] {
 
 function judgeSpace(etcd: EtcdFacts): HealthProblem[] {
   if (etcd.alarms.some(({ kind }) => kind !== 'CORRUPT')) return [{ id: 'refuses-writes', facts: {} }];
+  if (isQuotaUnknown(etcd)) {
+    // A database that has outgrown the default without an alarm has a larger quota.
+    const share = (databaseBytes(etcd) ?? 0) / DEFAULT_QUOTA_BYTES;
+    const isNear = share >= QUOTA_SHARE_HIGH && share <= 1;
+    return isNear ? [{ id: 'near-default-quota', facts: { percent: Math.floor(share * 100) } }] : [];
+  }
   if (!isAlmostFull(etcd)) return [];
   return [{ id: 'almost-full', facts: { bytes: databaseBytes(etcd)!, quotaBytes: etcd.quotaBytes! } }];
+}
+
+/** Before 3.6 the quota is only in the metrics, which the client port lacks under `--listen-client-http-urls` (rancher/rke2, issue 7170). */
+export function isQuotaUnknown({ quotaBytes, verdict }: EtcdFacts): boolean {
+  return quotaBytes === undefined && verdict?.room !== 'yes';
 }
 
 export function isAlmostFull(etcd: EtcdFacts | undefined): boolean {

@@ -13,6 +13,7 @@ export function judgeReport(report: FleetLine, nowMs: number): HealthProblem[] {
     ...judgeOtherTasks(report),
     ...judgeDeletions(report),
     ...judgeMirrors(report),
+    ...judgeDelivery(report),
   ];
 }
 
@@ -31,12 +32,26 @@ export function currentEtcd(capture: FleetLine['capture'], nowMs: number): EtcdF
  * Returns the newest state that can be restored. The last reading of the store may be minutes old, so the services' own record counts while
  * it continues that reading. It does not where NATS has forgotten the backups, or where the store lacks a full or a delta for it.
  */
-export function restorableState({ durable, repository, last }: FleetLine): FleetLine['durable'] {
-  const { restorable, problems = [], at = '' } = repository ?? {};
-  if (restorable === undefined || Date.parse(last['full']?.at ?? '') > Date.parse(at)) return durable;
+export function restorableState(report: FleetLine): FleetLine['durable'] {
+  const { durable } = report;
+  if (lacksFull(report)) return undefined;
+  const { restorable, problems = [] } = report.repository ?? {};
+  if (restorable === undefined || hasFullSinceReading(report)) return durable;
   const isBroken =
     durable?.timeline !== restorable.timeline || problems.some(({ id }) => id === 'newest-not-restorable');
   return isBroken || durable.revision < restorable.revision ? restorable : durable;
+}
+
+/** Such a full may have repaired what the reading found. */
+export function hasFullSinceReading({ last: { full }, repository }: FleetLine): boolean {
+  return full?.ok === true && Date.parse(full.at) > Date.parse(repository?.at ?? '');
+}
+
+/** Deltas are stored before the first full is, and restore nothing without it. */
+function lacksFull(report: FleetLine): boolean {
+  const { repository, last } = report;
+  if (repository === undefined) return last['full'] === undefined;
+  return repository.problems.some(({ id }) => id === 'no-backup') && !hasFullSinceReading(report);
 }
 
 /**
@@ -44,8 +59,10 @@ export function restorableState({ durable, repository, last }: FleetLine): Fleet
  * the last change was long ago.
  */
 export function restorableMs(report: FleetLine): number | undefined {
-  const durable = restorableState(report);
-  const { capture, last } = report;
+  return lacksFull(report) ? undefined : storedUntilMs(report, restorableState(report));
+}
+
+function storedUntilMs({ capture, last }: FleetLine, durable: FleetLine['durable']): number | undefined {
   if (durable === undefined) {
     const { ok = false, at, tick } = last['full'] ?? {};
     // After a full that failed for good, only the tick of the last good one is known: it has every change before its tick.
@@ -74,24 +91,32 @@ function judgeCapture(report: FleetLine, nowMs: number): HealthProblem[] {
 }
 
 function judgeStoring(report: FleetLine, nowMs: number): HealthProblem[] {
-  const { capture, last, schedules, failures } = report;
+  const { capture, last, schedules, failures, repository } = report;
   const refusedAt = failures.find(({ code }) => code === 'REPOSITORY_GONE')?.at;
   const goneSince = capture?.repositoryGoneSince ?? refusedAt;
   if (goneSince !== undefined) return [{ id: 'repository-gone', since: goneSince, facts: {} }];
   const failure = failures.find(({ of }) => BACKUP_KINDS.includes(of));
   // Whether changes reach the store is judged by the services' own record.
-  const { repository, ...recorded } = report;
-  const storedMs = restorableMs(recorded);
+  const storedMs = storedUntilMs(report, report.durable);
   if (storedMs === undefined && failure === undefined) {
     return repository?.restorable === undefined ? [{ id: 'first-backup', facts: {} }] : [];
   }
   const facts = failure === undefined ? explainDelay(report) : { failure };
   if (schedules.deltaPeriodMs === 0) {
     if (missesFull(report, nowMs)) return [{ id: 'not-stored', since: last['full']!.at, facts }];
-  } else if (storedMs !== undefined && nowMs - storedMs > UNSTORED_MS + 3 * schedules.deltaPeriodMs) {
-    return [{ id: 'not-stored', since: new Date(storedMs).toISOString(), facts }];
+  } else if (storedMs !== undefined) {
+    // A capture that lags stores deltas on time, but they hold old changes.
+    const sinceMs = Math.min(storedMs, nowMs - (capture?.lagMs ?? 0));
+    if (nowMs - sinceMs > unstoredLimitMs(schedules.deltaPeriodMs)) {
+      return [{ id: 'not-stored', since: new Date(sinceMs).toISOString(), facts }];
+    }
   }
-  return failure === undefined ? [] : [failedTaskProblem(failure)];
+  if (failure !== undefined) return [failedTaskProblem(failure)];
+  return last['full'] === undefined && lacksFull(report) ? [{ id: 'first-backup', facts: {} }] : [];
+}
+
+export function unstoredLimitMs(deltaPeriodMs: number): number {
+  return UNSTORED_MS + 3 * deltaPeriodMs;
 }
 
 /** Returns what is known of a late backup whose task has not failed. */
@@ -146,4 +171,8 @@ function judgeMirrors({ mirrors = [] }: FleetLine): HealthProblem[] {
       ? []
       : [{ id: 'mirror-differs', since: compared.at, facts: { mirror: name, keys: compared.differences } }],
   );
+}
+
+function judgeDelivery({ undelivered = [] }: FleetLine): HealthProblem[] {
+  return undelivered.map(({ since, ...facts }) => ({ id: 'alerts-undelivered', since, facts }));
 }

@@ -1,7 +1,7 @@
-import type { LostState } from '@etcd-ops/core';
-import { formatNumberOf, isInFuture } from '@etcd-ops/texts';
+import { standingWeakenings, type LostState } from '@etcd-ops/core';
+import { formatNumberOf, isInFuture, type Invariants } from '@etcd-ops/texts';
 import type { BackupFacts } from './backup-facts.ts';
-import { DELETION_ALARM_MS, UNPROVEN_MS, type AgeLimits } from './health-limits.ts';
+import { DELETION_ALARM_MS, LOSS_MS, UNPROVEN_MS, type AgeLimits } from './health-limits.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
 /** The cluster at the endpoints, if it was asked and has answered. */
@@ -27,7 +27,10 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
     ...backups.lost.map(lossProblem),
     ...judgeProofs(backups, context),
     ...judgeAlarmPins(backups, context.nowMs),
+    ...judgeRecord(backups, context.nowMs),
   ];
+  const recipients = lockedOut(backups);
+  if (recipients.length > 0) problems.push({ id: 'recipients-changed', facts: { recipients } });
   if (live !== undefined && live.clusterId !== newestFull.clusterId) {
     problems.push({ id: 'other-cluster', facts: { stored: newestFull.clusterId, live: live.clusterId } });
   }
@@ -41,6 +44,38 @@ export function judgeRepository(backups: BackupFacts, context: RepositoryContext
     problems.push({ id: 'task-fails', facts: { failure: { of: 'gc', code: 'STORE_DENIED', message, remedy } } });
   }
   return problems;
+}
+
+/** Returns what the repository alone shows of the invariants. */
+export function repositoryEvidence(backups: BackupFacts): Pick<Invariants, 'chain' | 'keys' | 'records'> {
+  const { chain, later, record, recipients = [], opens } = backups;
+  if (chain === undefined) return { chain: 'no', keys: 'unknown', records: 'unknown' };
+  const areKeysKnown = chain.recipients.length === 0 || recipients.length > 0 || opens?.opens === true;
+  return {
+    chain: chain.isSound && later === undefined ? 'yes' : 'no',
+    keys: lockedOut(backups).length > 0 ? 'no' : areKeysKnown ? 'yes' : 'unknown',
+    records: record === undefined ? 'unknown' : typeof record === 'object' ? 'yes' : 'no',
+  };
+}
+
+/** Returns the recipients that cannot open the whole chain. Where the settings are unknown, the newest object shows what they were. */
+function lockedOut({ chain, recipients = chain?.recipients.at(-1) ?? [] }: BackupFacts): string[] {
+  return recipients.filter((one) => chain?.recipients.some((ofObject) => !ofObject.includes(one)));
+}
+
+function judgeRecord({ record }: BackupFacts, nowMs: number): HealthProblem[] {
+  if (typeof record !== 'object') return record === undefined ? [] : [{ id: 'record-missing', facts: {} }];
+  const losses = (record.losses ?? []).filter(
+    ({ what, at }) => nowMs - Date.parse(at) < LOSS_MS[what === 'records' ? what : 'backups'],
+  );
+  return [
+    ...losses.map(({ what, at }): HealthProblem => ({ id: 'backups-lost', since: at, facts: { what } })),
+    ...standingWeakenings(record, nowMs).map(({ what, at, host }): HealthProblem => ({
+      id: 'settings-weakened',
+      since: at,
+      facts: { what, host },
+    })),
+  ];
 }
 
 /** Returns undefined when the time is unknown, or cannot be true. */

@@ -5,15 +5,35 @@ import {
   readInventory,
   readProofs,
   restorableRanges,
+  type Inventory,
+  type ObjectInfo,
   type ObjectStore,
 } from '@etcd-ops/core';
-import { readBackupFacts } from './backup-facts.ts';
+import { readBackupFacts, withStoredEnd, type BackupFacts } from './backup-facts.ts';
 import { MESSAGE_LENGTH_MAX } from './cluster-report.ts';
-import { judgeRepository } from './judge-repository.ts';
+import { judgeRepository, repositoryEvidence } from './judge-repository.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import { reviewKey, type Prover } from './review-key.ts';
 
 export type RepositoryReading = NonNullable<FleetLine['repository']>;
+
+/** What a reading was judged from. */
+export interface RepositoryContents {
+  listed: ObjectInfo[];
+  inventory: Inventory;
+  backups: BackupFacts;
+}
+
+interface ReadingOptions {
+  cluster: string;
+  /** What the services had stored before this reading. */
+  durable: FleetLine['durable'];
+  /** The fingerprints of the configured recipients, if they are known. */
+  recipients: readonly string[] | undefined;
+  prover: Prover;
+  nowMs: number;
+  signal: AbortSignal;
+}
 
 /**
  * Reads a repository as `status` does, and returns its problems for the report of its cluster. Their facts thus cross processes and
@@ -21,18 +41,22 @@ export type RepositoryReading = NonNullable<FleetLine['repository']>;
  */
 export async function readRepositoryProblems(
   openStore: () => Promise<ObjectStore>,
-  options: { cluster: string; prover: Prover; nowMs: number; signal: AbortSignal },
-): Promise<RepositoryReading> {
-  const { cluster, nowMs, signal } = options;
+  options: ReadingOptions,
+): Promise<{ reading: RepositoryReading; contents: RepositoryContents | undefined }> {
+  const { cluster, durable, recipients, prover, nowMs, signal } = options;
+  const listed: ObjectInfo[] = [];
+  let contents: RepositoryContents | undefined;
   const found: Omit<RepositoryReading, 'problems'> = { at: new Date(nowMs).toISOString() };
   let problems: HealthProblem[];
   try {
     const store = await openStore();
     const [inventory, proofs] = await Promise.all([
-      readInventory(store, cluster, { signal }),
+      readInventory(store, cluster, { signal, onListed: (object) => listed.push(object) }),
       readProofs(store, cluster, { signal }),
     ]);
-    const backups = await readBackupFacts(store, { inventory, proofs, nowMs, signal });
+    const isEncrypted = inventory.timelines.some(({ fulls }) => fulls.at(-1)?.manifest.encryption !== undefined);
+    const writer = { recipients, identities: isEncrypted ? await prover.identities() : undefined };
+    const backups = withStoredEnd(await readBackupFacts(store, { inventory, proofs, writer, nowMs, signal }), durable);
     const range = restorableRanges(inventory).at(-1);
     if (range?.toTimeMs !== undefined) {
       found.restorable = { timeline: range.timeline, revision: range.to, at: new Date(range.toTimeMs).toISOString() };
@@ -45,6 +69,8 @@ export async function readRepositoryProblems(
       found.proven = { at: proven.record.provedAt, verdict: 'ok', revision: proven.provenTo };
     }
     problems = judgeRepository({ ...backups, sealed }, { nowMs: Date.now() });
+    found.invariants = repositoryEvidence(backups);
+    contents = { listed, inventory, backups };
   } catch (error) {
     const isLate = signal.reason instanceof DOMException && signal.reason.name === 'TimeoutError';
     const cause = isLate ? new EtcdOpsError('STORE_FAILED', { message: 'The store did not answer in time' }) : error;
@@ -54,7 +80,7 @@ export async function readRepositoryProblems(
   const short = JSON.stringify(problems, (_, value: unknown) =>
     typeof value === 'string' ? value.slice(0, MESSAGE_LENGTH_MAX) : value,
   );
-  return { ...found, problems: JSON.parse(short) as RepositoryReading['problems'] };
+  return { reading: { ...found, problems: JSON.parse(short) as RepositoryReading['problems'] }, contents };
 }
 
 /**

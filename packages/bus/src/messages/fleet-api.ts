@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { deletionAlarmSchema } from './deletion-alarm.ts';
 import { failureSchema } from './failure.ts';
 import { mirrorReportSchema } from './mirror-report.ts';
+import { deliverySchema } from './notice.ts';
 import { captureFactsSchema } from './owner.ts';
 import { durableStateSchema, schedulesSchema, standingFailureSchema } from './status-api.ts';
 import { isoTimeSchema, nameSchema, revisionSchema } from './task-base.ts';
@@ -14,6 +15,8 @@ export type StoreLocation = z.infer<typeof storeLocationSchema>;
 export const fleetRequestSchema = z.strictObject({
   /** `next` of the page before. */
   after: nameSchema.exactOptional(),
+  /** Compares the readings with the stores first: that of the named cluster, or with `true` the 20 oldest ones. */
+  confirm: z.union([z.literal(true), nameSchema]).exactOptional(),
 });
 export type FleetRequest = z.infer<typeof fleetRequestSchema>;
 
@@ -80,6 +83,10 @@ const openAlarmsSchema = z.object({
 const repositoryReadingSchema = z.object({
   /** When the reading began. */
   at: isoTimeSchema,
+  /** After this time the reading is no evidence, unless it is confirmed. Restorers up to 0.5 send neither this nor `invariants`. */
+  expiresAt: isoTimeSchema.exactOptional(),
+  /** What the repository shows of `chain`, `keys` and `records`: `yes`, `no` or `unknown`. */
+  invariants: z.record(z.string(), z.string()).exactOptional(),
   /** The newest state that the store could restore then. */
   restorable: durableStateSchema.exactOptional(),
   /** The backups are encrypted, and the restorer has no key for them. */
@@ -127,6 +134,8 @@ export const fleetLineSchema = z.object({
   deletions: openAlarmsSchema.exactOptional(),
   /** Absent: not read yet, or the restorer is of 0.3 or older. */
   repository: repositoryReadingSchema.exactOptional(),
+  /** The channels of notifications that fail. Absent: unknown. */
+  undelivered: deliverySchema.shape.failures.exactOptional(),
   schedules: schedulesSchema,
   failures: z.array(standingFailureSchema),
 });
@@ -139,6 +148,8 @@ export const fleetAnswerSchema = z.object({
   clusters: z.array(fleetLineSchema),
   /** As in `etcdops.status`, but up to half a minute old. */
   services: z.record(z.string(), z.boolean()).exactOptional(),
+  /** Of a request with `confirm`: whether the stores have answered in time. */
+  confirmed: z.boolean().exactOptional(),
   /** Name to ask for the next page with; absent on the last one. */
   next: nameSchema.exactOptional(),
 });

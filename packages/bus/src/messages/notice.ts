@@ -41,3 +41,10 @@ export type Notices = z.infer<typeof noticesSchema>;
 /** The scheduler that sends notifications. A released lease has no holder. */
 export const senderLeaseSchema = z.object({ version: z.literal(1), holder: z.string().exactOptional() });
 export type SenderLease = z.infer<typeof senderLeaseSchema>;
+
+/** The channels whose last calls have failed, as the scheduler that sends has recorded them. */
+export const deliverySchema = z.object({
+  version: z.literal(1),
+  failures: z.array(z.object({ channel: z.string(), since: isoTimeSchema, reason: z.string() })),
+});
+export type Delivery = z.infer<typeof deliverySchema>;

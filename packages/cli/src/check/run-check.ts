@@ -20,7 +20,10 @@ import { identitiesOf, type IdentityOptions } from '../options/packing-options.t
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
+import { invariantRows } from '../output/invariant-rows.ts';
 import { describeProblems, renderProblems } from '../output/render-problems.ts';
+import { findHostProblems } from '../status/host-problems.ts';
+import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 
@@ -42,8 +45,16 @@ export interface CheckOptions
 }
 
 const TEXTS = {
-  en: { columns: ['', 'what', 'found'], withHint: (found: string, hint: string) => `${found}. ${hint}` },
-  zh: { columns: ['', '项目', '结果'], withHint: (found: string, hint: string) => `${found}。${hint}` },
+  en: {
+    columns: ['', 'what', 'found'],
+    invariant: 'invariant',
+    withHint: (found: string, hint: string) => `${found}. ${hint}`,
+  },
+  zh: {
+    columns: ['', '项目', '结果'],
+    invariant: '不变量',
+    withHint: (found: string, hint: string) => `${found}。${hint}`,
+  },
 };
 
 /**
@@ -89,6 +100,13 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
       deletions: options.deletions === true,
       limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
       askReport: async (pins) => (isPresent ? await askReport(options, pins) : undefined),
+      findHostProblems: async (backups) => {
+        const specs = specsOfStateDir(options.stateDir ?? stateDirectory(options));
+        return await findHostProblems(
+          specs.find(({ name }) => name === options.clusterName),
+          backups,
+        );
+      },
       signal,
     });
   } finally {
@@ -122,19 +140,20 @@ function checkDocument(cluster: string, result: CheckResult): object {
       return { level, id, what: what.en, why: why.en, remedy: remedy?.en, code, answer };
     }),
     problems: describeAll(cluster, result, 'en'),
+    invariants: result.invariants,
   };
 }
 
 /** The problems come last, where a reader of the long table ends. They have the remedies. */
 function renderCheck(cluster: string, result: CheckResult, language: Language): string {
   const { findings, problems } = result;
-  const { columns, withHint } = TEXTS[language];
+  const { columns, invariant, withHint } = TEXTS[language];
   const rows = findings.map((finding) => {
     const { level, what, why, remedy } = finding;
     const found = isOnlyHint(finding) ? withHint(why[language], remedy![language]) : why[language];
     return [level.toUpperCase(), what[language], found];
   });
-  const table = renderTable(columns, rows);
+  const table = `${renderTable(columns, rows)}\n\n${renderTable(['', invariant], invariantRows(result.invariants, language))}`;
   if (problems.length === 0) return table;
   const described = describeAll(cluster, result, language);
   return `${table}\n\n${renderProblems(cluster, described, { nowMs: Date.now(), language })}`;

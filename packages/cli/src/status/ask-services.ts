@@ -1,11 +1,11 @@
 import { newestProof, reportFromStatus } from '@etcd-ops/actions/health';
 import {
+  askFleetPage,
   askFleetStatus,
   callApi,
   clusterKey,
   clusterSpecs,
   connectBus,
-  fleetAnswerSchema,
   statusAnswerSchema,
   type Bus,
   type ClusterSpec,
@@ -29,6 +29,8 @@ export interface ServicesPlace {
   stateDir: string;
   /** Asks for this cluster alone. */
   cluster?: string;
+  /** The cluster that matters most, where all are asked for. */
+  named?: string;
 }
 
 /** The maximum number of clusters whose settings are read, in order to ask their members. */
@@ -47,7 +49,7 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
       : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema }));
     // The clusters of a fleet may be unreachable from here, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
-    return { status, specs, lines: await readLines(bus, place).catch(() => undefined) };
+    return { status, specs, lines: await readLines(bus, place, status).catch(() => undefined) };
   } catch (error) {
     if (error instanceof EtcdOpsError) return error;
     throw error;
@@ -65,7 +67,7 @@ export function reportOf(
 ): FleetLine {
   const { deletions, ...report } = reportFromStatus(cluster, { pins, nowMs: Date.now() });
   const line = lines?.get(cluster.cluster);
-  const { repository, store, storeOutage, destinations, mistakenFolders } = line ?? {};
+  const { repository, store, storeOutage, destinations, mistakenFolders, undelivered } = line ?? {};
   const open = pins === undefined && line !== undefined ? line.deletions : deletions;
   const proven = repository && newestProof({ ...report, repository });
   return {
@@ -74,6 +76,7 @@ export function reportOf(
     ...(open && { deletions: open }),
     ...(repository && { repository }),
     ...(store && { store }),
+    ...(undelivered && { undelivered }),
     ...(storeOutage && { storeOutage }),
     ...(destinations && { destinations }),
     ...(mistakenFolders && { mistakenFolders }),
@@ -88,13 +91,16 @@ async function readSpecs(bus: Bus, { clusters }: StatusAnswer): Promise<ClusterS
   return found.flatMap((entry) => entry?.value ?? []);
 }
 
-async function readLines(bus: Bus, { cluster }: ServicesPlace): Promise<ServicesAnswer['lines']> {
+async function readLines(
+  bus: Bus,
+  { cluster, named = cluster }: ServicesPlace,
+  { clusters }: StatusAnswer,
+): Promise<ServicesAnswer['lines']> {
   const lines = new Map<string, FleetLine>();
   let page: FleetAnswer | undefined;
+  const confirm = clusters.find((one) => one.cluster === named)?.cluster ?? true;
   do {
-    page = await callApi(bus, 'fleet', page?.next === undefined ? {} : { after: page.next }, {
-      answer: fleetAnswerSchema,
-    });
+    page = await askFleetPage(bus, { after: page?.next, confirm });
     for (const line of page.clusters) lines.set(line.cluster, line);
     if (cluster !== undefined && lines.has(cluster)) break;
   } while (page.next !== undefined);

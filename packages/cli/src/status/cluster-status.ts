@@ -2,6 +2,7 @@ import type { RunningServices, StandingAlarms, StandingFailure, StatusAnswer } f
 import { ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import { nextTicks, type NextTicks } from '@etcd-ops/service-kit/schedules';
 import type { DescribedProblem, EtcdHealth } from '@etcd-ops/actions/health';
+import type { Invariants } from '@etcd-ops/texts';
 import type { RepositoryAnswer } from './repository-status.ts';
 
 /** Status of one cluster as the daemon reports it. */
@@ -10,6 +11,7 @@ type ReportedCluster = StatusAnswer['clusters'][number];
 /** Status of one cluster, combined from the daemon and the repository. */
 export type ClusterStatus = Omit<ReportedCluster, 'failures'> & {
   problems: DescribedProblem[];
+  invariants: Invariants;
   /** Difference between etcd's newest revision and the captured one, in revisions and seconds. */
   lag?: { revisions: number; seconds: number };
   /** Messages in NATS that are not in the repository yet. */
@@ -34,7 +36,7 @@ export function describeCluster(
   reported: ReportedCluster,
   nowMs: number,
   repository: RepositoryAnswer,
-): Omit<ClusterStatus, 'problems'> {
+): Omit<ClusterStatus, 'problems' | 'invariants'> {
   const { owner, schedules, failures = [], events, position } = reported;
   const { revision, headRevision, lagMs } = owner?.capture ?? {};
   const lag =

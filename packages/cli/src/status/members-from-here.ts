@@ -1,4 +1,4 @@
-import { askMembers, type Assessment } from '@etcd-ops/actions/health';
+import { askMembers, compareChain, type Assessment, type HealthFacts } from '@etcd-ops/actions/health';
 import { clusterSpecSchema, type ClusterSpec } from '@etcd-ops/bus';
 import { processEnvironment } from '@etcd-ops/service-kit';
 import { etcdctlOptions } from '../daemon/etcdctl-variables.ts';
@@ -21,37 +21,44 @@ export function isBackedUp({ status }: RepositoryReading): boolean {
 }
 
 /**
- * Asks the members of a cluster that no daemon has reported. Returns undefined where their state stays unknown.
+ * Asks the members of a cluster that no daemon has reported, and compares the backups with them. What stays unknown is absent.
  * @param own The settings of this host's daemon, which stands by or is down.
  */
 export async function membersFromHere(
   reading: RepositoryReading,
   own: ClusterSpec | undefined,
   given: EtcdReach,
-): Promise<Assessment | undefined> {
-  const { cluster: name, place } = reading;
-  if (own !== undefined) return (await askMembers([own], { withSilent: true })).get(name);
+): Promise<Pick<HealthFacts, 'members' | 'compared'>> {
+  const { cluster: name, place, backups } = reading;
+  const withChain = async (spec: ClusterSpec, members: Assessment | undefined) => ({
+    members,
+    compared: await compareChain(spec, members, backups),
+  });
+  if (own !== undefined) return await withChain(own, (await askMembers([own], { withSilent: true })).get(name));
   const recorded =
     place &&
     (await fromStore({}, { openStore: () => openGivenStore(place) }, (store) => readRecordedEtcd(store, name)));
-  if (recorded === undefined) return undefined;
+  if (recorded === undefined) return {};
   const { endpoints, cacert, cert, key } = { ...etcdctlOptions(given, processEnvironment()), ...given } as EtcdReach;
   const tls = { ...(cacert && { cacert }), ...(cert && { cert }), ...(key && { key }) };
   const reach = endpoints ? { endpoints } : recorded.isOnlyLocal ? undefined : reachOfRecord(recorded, tls);
-  if (reach === undefined) return undefined;
+  if (reach === undefined) return {};
   const spec = clusterSpecSchema.parse({ version: 1, name, store: place, ...etcdSpecOf({ ...tls, ...reach }) });
   const members = (await askMembers([spec], { withSilent: true })).get(name);
   // One recorded address may lead to an etcd that has lost its disk and started alone. The others then tell what it is.
   const answers = members?.facts.endpoints.filter(({ status }) => status !== undefined) ?? [];
   const ours = answers.filter(({ status }) => status!.clusterId.toString(16) === recorded.clusterId);
   if (ours.length > 0 && ours.length < answers.length) {
-    return (await askMembers([{ ...spec, endpoints: ours.map(({ endpoint }) => endpoint) }])).get(name);
+    return await withChain(
+      spec,
+      (await askMembers([{ ...spec, endpoints: ours.map(({ endpoint }) => endpoint) }])).get(name),
+    );
   }
   // Variables may name the etcd of another cluster.
   if (members !== undefined && answers.length > 0) {
-    return members.facts.clusterId.toString(16) === recorded.clusterId ? members : undefined;
+    return members.facts.clusterId.toString(16) === recorded.clusterId ? await withChain(spec, members) : {};
   }
   // While the daemon reaches the members, their silence only shows a firewall, unless the user has named one of them.
   const isMeant = endpoints === undefined ? !isBackedUp(reading) : sharesAddress(endpoints, recorded.endpoints);
-  return isMeant ? members : undefined;
+  return isMeant ? { members } : {};
 }

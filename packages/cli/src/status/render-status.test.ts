@@ -1,4 +1,4 @@
-import { groupOf, judgeServices, type HealthProblem } from '@etcd-ops/actions/health';
+import { groupOf, judgeCluster, judgeServices, type HealthProblem } from '@etcd-ops/actions/health';
 import type { FleetLine } from '@etcd-ops/bus';
 import { displayWidth, type Language } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
@@ -33,6 +33,8 @@ const REPORT: FleetLine = {
   capture: { at: iso(1), watching: true, timeline: 1, revision: 2_000, etcd: ETCD },
   durable: { timeline: 1, revision: 2_000, at: iso(3_600) },
   last: {},
+  repository: { at: iso(1), invariants: { chain: 'yes', keys: 'yes', records: 'yes' }, problems: [] },
+  undelivered: [],
   schedules: { timezone: 'UTC', full: '@daily', deltaPeriodMs: 10_000, gcPeriodMs: 60_000 },
   failures: [],
 };
@@ -44,8 +46,9 @@ const WELL = {
 };
 
 function shown(status: Partial<ClusterStatus>, report: FleetLine = REPORT): ShownCluster {
+  const { invariants } = judgeCluster({ report }, { nowMs: NOW });
   return {
-    status: { cluster: 'prod', problems: [], last: {}, failures: [], ...status },
+    status: { cluster: 'prod', problems: [], invariants, last: {}, failures: [], ...status },
     facts: { report, backups: status.repository && BACKUPS },
   };
 }
@@ -80,6 +83,14 @@ test('when all is well, a few lines say until when, proven when, and how long a 
 test('a cluster whose members nobody has seen is not called well', () => {
   const { capture: _, ...unseen } = REPORT;
   expect(render([shown({}, unseen)])).toMatch(/^prod: the backups are well, and the state of etcd is unknown\n/);
+});
+
+test('what was not checked is named, and an unknown quota is not taken for room', () => {
+  const { undelivered: _, ...elsewhere } = REPORT;
+  expect(render([shown({}, elsewhere)])).toMatch(/^prod: all is well\n[^]*\nnot checked +whether configured alerts/);
+  const { quotaBytes: _quota, ...etcd } = ETCD;
+  const text = render([shown({}, { ...REPORT, capture: { ...REPORT.capture!, etcd } })]);
+  expect(text).toMatch(/^prod: the backups are well, and etcd does not report its quota\n/);
 });
 
 test('what the repository holds counts, not what the services believe to have stored', () => {

@@ -1,16 +1,16 @@
 import {
-  currentEtcd,
   databaseBytes,
-  describeEtcd,
+  isWell,
   liveHead,
+  observedEtcd,
   restorableMs,
   restorableState,
-  UNSTORED_MS,
   type DescribedProblem,
   type HealthFacts,
 } from '@etcd-ops/actions/health';
 import type { ProblemGroup } from '@etcd-ops/bus';
 import { displayWidth, type Language } from '@etcd-ops/texts';
+import { invariantRows } from '../output/invariant-rows.ts';
 import { renderProblems } from '../output/render-problems.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import { DetailRows, type Row } from './detail-rows.ts';
@@ -84,7 +84,7 @@ export function renderStatus(
   ]);
   if (fits && causes.every((cause) => clustersOf(cause).length <= 1)) return whole;
   const { length: unconfirmed } = clusters.filter(
-    (one) => one.status.problems.length === 0 && verdictOf(one, options) !== texts.allWell(one.status.cluster),
+    (one) => one.status.problems.length === 0 && !isWell(one.status.invariants),
   );
   const summary = joinParts([wrongName, verdict, unconfirmed === 0 ? '' : texts.unconfirmed(unconfirmed)], '\n');
   return renderFleet(causes, summary, { ...options, screen });
@@ -123,30 +123,35 @@ function renderCluster(cluster: ShownCluster, problems: readonly DescribedProble
   const { status, facts } = cluster;
   const details = new DetailRows(status, options);
   const { restorable, others } = summarize(cluster, options);
-  const rows = [restorable, ...others, ...details.copies()];
+  // A critical problem is the reason for most of what is unknown, and must stay on the screen.
+  const namesUnchecked = !options.verbose && problems[0]?.severity !== 'critical';
+  const unchecked = namesUnchecked ? invariantRows(status.invariants, options.language, 'unknown') : [];
+  const rows = [restorable, ...others, ...details.copies(), ...unchecked];
   const head =
     problems.length === 0
       ? verdictOf(cluster, options)
       : renderProblems(cluster.title ?? status.cluster, problems, options);
-  const more = options.verbose ? [alignRows(facts.report === undefined ? details.stored() : details.live())] : [];
+  const more = options.verbose
+    ? [
+        invariantRows(status.invariants, options.language),
+        facts.report === undefined ? details.stored() : details.live(),
+      ].map(alignRows)
+    : [];
   return [head, alignRows(rows), ...more].join('\n\n');
 }
 
-/** A cluster whose members nobody has seen is not called well. */
-function verdictOf({ status, facts }: ShownCluster, { nowMs, language }: RenderOptions): string {
+/** Returns the verdict on a cluster without problems. It claims no more than the invariants do. */
+function verdictOf(
+  { status: { cluster, invariants }, facts }: ShownCluster,
+  { nowMs, language }: RenderOptions,
+): string {
   const texts = STATUS_TEXTS[language];
-  // Only the daemon knows whether these are the first changes after a quiet time, or have waited for long.
-  const { to = Infinity, toTime = '' } = status.repository?.restorable ?? {};
-  const ahead = ((facts.members && liveHead(facts.members)?.headRevision) ?? 0) - to;
-  if (facts.report === undefined && ahead > 0 && nowMs - Date.parse(toTime) > UNSTORED_MS) {
-    return texts.unstored(status.cluster, ahead);
-  }
-  return (seenEtcd(facts, nowMs) === undefined ? texts.backupsWell : texts.allWell)(status.cluster);
-}
-
-function seenEtcd({ members, report }: HealthFacts, nowMs: number): ReturnType<typeof currentEtcd> {
-  const isAnswered = members?.facts.endpoints.some(({ status }) => status !== undefined) === true;
-  return isAnswered ? describeEtcd(members) : currentEtcd(report?.capture, nowMs);
+  if (isWell(invariants)) return texts.allWell(cluster);
+  if (invariants.chain !== 'yes') return texts.unchecked(cluster);
+  if (observedEtcd(facts, nowMs) === undefined) return texts.backupsWell(cluster);
+  if (invariants.history === 'yes') return texts.quotaUnknown(cluster);
+  const { ahead = 0 } = facts.compared ?? {};
+  return facts.report === undefined && ahead > 0 ? texts.unstored(cluster, ahead) : texts.unchecked(cluster);
 }
 
 /** Answers what a reader asks first: until when can I restore, when was that proven, and how long does it take? */
@@ -198,7 +203,7 @@ function describeRestorable({ status, facts }: ShownCluster, texts: StatusTexts,
 }
 
 function describeMembers(facts: HealthFacts, texts: StatusTexts, nowMs: number): Row[] {
-  const etcd = seenEtcd(facts, nowMs);
+  const etcd = observedEtcd(facts, nowMs);
   const bytes = databaseBytes(etcd);
   return etcd === undefined || bytes === undefined ? [] : [[texts.rows.database, texts.space(bytes, etcd.quotaBytes)]];
 }

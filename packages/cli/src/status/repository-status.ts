@@ -16,7 +16,13 @@ import {
   type StoreSpec,
   type WriterEntry,
 } from '@etcd-ops/core';
-import { newestSeen, readBackupFacts, type BackupFacts } from '@etcd-ops/actions/health';
+import {
+  newestSeen,
+  readBackupFacts,
+  readRemoteFacts,
+  type BackupFacts,
+  type HealthFacts,
+} from '@etcd-ops/actions/health';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import { storeSpec } from '../store/store-spec.ts';
@@ -71,6 +77,8 @@ export interface RepositoryReading {
   isEncrypted?: boolean;
   status: RepositoryAnswer;
   backups: BackupFacts | EtcdOpsError;
+  /** What the daemon that backs up has left there for other hosts. */
+  remote?: Pick<HealthFacts, 'writerHead' | 'found'>;
   /** The ids of its pins, if it holds backups. */
   pins?: string[] | undefined;
 }
@@ -111,6 +119,7 @@ export async function readRepository(
     isEncrypted,
     status: { repository },
     backups,
+    remote: await readRemoteFacts(store, cluster, writers),
     pins: repository.fulls === 0 ? undefined : pins,
   };
 }

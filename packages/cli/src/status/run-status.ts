@@ -5,14 +5,16 @@
  * - The daemon of this host, or a fleet, reports the capture, the tasks and the open alarms (`ask-services.ts`).
  * - The members are asked with the daemon's settings, or else by the record in the repository (`members-from-here.ts`).
  *
- * `judgeHealth` turns them into problems. A source that is out of reach leaves its part unknown, and a cluster that no source names is not shown.
+ * `judgeCluster` turns them into invariants and problems. A source that is out of reach leaves its part unknown, and a cluster that no source names is not shown.
  */
 import {
   askMembers,
+  compareChain,
   describeMembers,
   groupOf,
-  judgeHealth,
+  judgeCluster,
   judgeServices,
+  withStoredEnd,
   type HealthFacts,
   type HealthProblem,
 } from '@etcd-ops/actions/health';
@@ -40,6 +42,7 @@ import { askServices, reportOf, type ServicesAnswer } from './ask-services.ts';
 import { describeCluster, withPinsLeft, type Status } from './cluster-status.ts';
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
+import { findHostProblems } from './host-problems.ts';
 import { isBackedUp, membersFromHere, type EtcdReach } from './members-from-here.ts';
 import { renderStatus, type ShownCluster } from './render-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
@@ -73,7 +76,7 @@ export async function runStatus(options: StatusOptions): Promise<void> {
   const isFleet = nats !== undefined;
   const language = options.output === 'json' ? 'en' : terminalLanguage();
   // The services are asked first, so that the repository has every backup that they report.
-  const asked = await askServices({ nats, stateDir });
+  const asked = await askServices({ nats, stateDir, named: options.clusterName });
   const answer = asked instanceof EtcdOpsError ? undefined : asked;
   const services = answer?.status.services;
   const isEmpty = isFleet && services === undefined && (await isNatsEmpty(options));
@@ -166,15 +169,17 @@ async function storedCluster(reading: RepositoryReading, seat: Seat): Promise<Sh
   const { cluster: name, backups } = reading;
   const own = specs.find((spec) => spec.name === name);
   const isPresent = options.storeAsOf === undefined;
-  const members = isPresent && !seat.isFleet ? await membersFromHere(reading, own, options) : undefined;
-  const facts = { backups, members };
+  const { members, compared } = isPresent && !seat.isFleet ? await membersFromHere(reading, own, options) : {};
+  const found = [...(reading.remote?.found ?? []), ...(await findHostProblems(own, backups))];
+  const facts = { ...reading.remote, backups, members, compared, found };
+  const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
   // Where no cluster is backed up, that is one problem of the whole.
   const isLeftOut = isPresent && !isBackedUp(reading) && readings.some(isBackedUp);
-  const judged = [...(isLeftOut ? judgeServices(undefined) : []), ...judgeHealth(facts, { nowMs: Date.now() })];
+  const judged = [...(isLeftOut ? judgeServices(undefined) : []), ...ofCluster];
   const isGuess = name === DEFAULT_CLUSTER && own === undefined && !hasBackups(reading);
   const problems = describeProblems(judged, isGuess ? undefined : name, language, keyOf(reading, seat));
   const etcd = members === undefined || members.facts.failure !== undefined ? {} : { etcd: describeMembers(members) };
-  const status = { cluster: name, problems, last: {}, failures: [], ...reading.status, ...etcd };
+  const status = { cluster: name, problems, invariants, last: {}, failures: [], ...reading.status, ...etcd };
   const groups = judged.map((problem) => groupOf(problem));
   return { status, facts, groups, title: isGuess ? describeStore({ ...options }) : undefined };
 }
@@ -194,15 +199,21 @@ async function reportedCluster(
   const isOfHost = name === seat.options.clusterName || answer.status.clusters.length === 1;
   const hostFailures = isOfHost ? await readHostFilesFailures(seat.stateDir) : [];
   const reported = { ...own, failures: [...hostFailures, ...(given.failures ?? [])] };
-  const { backups, pins } = reading ?? {};
+  const { backups: read, pins, status: stored } = reading ?? {};
+  // A copy and the past of a bucket are behind by their nature.
+  const isWritten = stored?.repository?.writer !== undefined && seat.options.storeAsOf === undefined;
+  const backups = isWritten && read && !(read instanceof EtcdOpsError) ? withStoredEnd(read, given.durable) : read;
+  const spec = answer.specs.find((one) => one.name === name);
+  const compared = spec && isWritten ? await compareChain(spec, members, backups) : undefined;
   const nowMs = Date.now();
-  const facts = { report: seat.isEmpty ? undefined : reportOf(reported, answer, pins), members, backups };
-  const judged = judgeHealth(facts, { nowMs });
+  const facts = { report: seat.isEmpty ? undefined : reportOf(reported, answer, pins), members, backups, compared };
+  const { problems: judged, invariants } = judgeCluster(facts, { nowMs });
   const status = {
     ...describeCluster(reported, nowMs, reading?.status ?? {}),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
     problems: describeProblems(judged, name, seat.language, keyOf(reading, seat)),
+    invariants,
   };
   return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
 }

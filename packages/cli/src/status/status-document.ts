@@ -1,4 +1,4 @@
-import { describedProblemSchema, verdictResultSchema } from '@etcd-ops/actions/health';
+import { describedProblemSchema, invariantsSchema, verdictResultSchema } from '@etcd-ops/actions/health';
 import { standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 
@@ -16,6 +16,7 @@ export const statusSchema = z.object({
     z.object({
       cluster: z.string(),
       problems: z.array(describedProblemSchema).describe('the most urgent first; empty when all is well'),
+      invariants: invariantsSchema,
       last: z.record(z.string(), z.unknown()),
       destinations: z
         .array(

@@ -18,6 +18,8 @@ function percent(bytes: number, quotaBytes: number): number {
 const EN = {
   allWell: (cluster: string) => `${cluster}: all is well`,
   backupsWell: (cluster: string) => `${cluster}: the backups are well, and the state of etcd is unknown`,
+  quotaUnknown: (cluster: string) => `${cluster}: the backups are well, and etcd does not report its quota`,
+  unchecked: (cluster: string) => `${cluster}: no problem is known, but the backups are not confirmed yet`,
   unstored: (cluster: string, revisions: number) =>
     `${cluster}: etcd is ${formatNumberOf(revisions, 'revision')} ahead of the backups; if that lasts, ask on the host that backs up`,
   writer: (host: string, at: string) => `the host ${host}, as of ${at}`,
@@ -139,6 +141,8 @@ const MIRROR_STATES: Readonly<Record<string, string>> = { copying: '复制中', 
 const ZH: StatusTexts = {
   allWell: (cluster) => `${cluster}：一切正常`,
   backupsWell: (cluster) => `${cluster}：备份正常，etcd 的状态未知`,
+  quotaUnknown: (cluster) => `${cluster}：备份正常，etcd 未报告其配额`,
+  unchecked: (cluster) => `${cluster}：未发现问题，但备份尚未得到确认`,
   unstored: (cluster, revisions) =>
     `${cluster}：etcd 比备份多 ${formatCount(revisions)} 个 revision；若一直如此，请到负责备份的主机上查询`,
   writer: (host, at) => `主机 ${host}，截至 ${at}`,

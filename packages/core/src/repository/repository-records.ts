@@ -24,6 +24,8 @@ export const clusterRecordSchema = lazily(() =>
     spec: z.record(z.string(), z.unknown()).exactOptional(),
     /** When `spec` was written. */
     specAt: timeField().exactOptional(),
+    /** When a daemon last found objects deleted or damaged. `what` is `fulls`, `chain` or `records`. */
+    losses: z.array(z.object({ what: z.string(), at: timeField() })).exactOptional(),
     /** An age file in base64, with which `init` hands the key and the receivers of the daemons to further hosts. */
     hostSecrets: z.string().exactOptional(),
     /** Set by `init` on a host that sends notifications, so that a further host without a key knows that it lacks them. */

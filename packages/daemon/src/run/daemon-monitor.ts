@@ -65,9 +65,9 @@ export class DaemonMonitor implements AsyncDisposable {
     }
     this.#monitor = new ProblemMonitor({
       settings,
-      observe: () =>
-        this.#ofHost?.addTo(() => this.#observe(), { isStandby: this.#daemon === undefined && isStandby }) ??
-        this.#observe(),
+      observe: (confirm) =>
+        this.#ofHost?.addTo(() => this.#observe(confirm), { isStandby: this.#daemon === undefined && isStandby }) ??
+        this.#observe(confirm),
       term: () =>
         this.#daemon ??
         (this.#standby?.isOnDuty === true || this.#ofHost?.isReporting === true ? 'standby' : undefined),
@@ -121,7 +121,7 @@ export class DaemonMonitor implements AsyncDisposable {
     }));
   }
 
-  async #observe(): Promise<Observation> {
+  async #observe(confirm?: true): Promise<Observation> {
     const daemon = this.#daemon;
     if (daemon === undefined) return (await this.#standby?.observe()) ?? partialObservation([]);
     const { cluster, stateDir } = this.#options;
@@ -129,6 +129,7 @@ export class DaemonMonitor implements AsyncDisposable {
     return await observeServices(daemon.bus, {
       nowMs: Date.now(),
       isAlone: true,
+      confirm,
       factsOf: async (line) => {
         const report = line.cluster === cluster?.name ? { ...line, failures: [...ofHost, ...line.failures] } : line;
         const spec = daemon.specOf(line.cluster);

@@ -85,6 +85,8 @@ export const EVENTS_ZH: Readonly<Record<string, string>> = {
   'leases-left': '捕获结束时，尚未得知所有租约的 TTL',
   'leases-unseen': '查询租约 TTL 失败',
   'last-state-pinned': '已固定分叉之前的最后状态；可用 unpin 解除',
+  'objects-lost': '仓库中的对象被删除或损坏',
+  'repair-failed': '无法修复仓库',
   'keys-lost': '集群的大部分 key 已消失',
   'deletion-alarm': '发生了一次删除，可能是误操作',
   'deletion-unpinned': '无法固定删除之前的状态',

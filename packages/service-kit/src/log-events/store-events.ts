@@ -40,6 +40,13 @@ export const STORE_EVENTS = {
     'Could not store a summary of deletions',
     '`etcd-ops deleted` reads the deltas instead.',
   ],
+  'objects-lost': [
+    'warn',
+    'Objects of the repository were deleted or damaged',
+    '`what` is `fulls`, `chain` or `records`. The daemon takes a full snapshot, or writes the record again.',
+  ],
+  'repair-requested': ['info', 'Requested a full snapshot to repair the backups'],
+  'repair-failed': ['warn', 'Could not repair the repository', 'The next reading of the store tries again.'],
   'origin-unseen': ['debug', 'Could not find the state from which the cluster was restored'],
   'writers-unseen': ['debug', 'Could not check whether another writer uses the repository'],
   'full-stored': ['info', 'A full snapshot was stored'],

@@ -30,7 +30,7 @@ import { isChange, type LiveClusters } from './live-clusters.ts';
 import { memberPools } from './member-pools.ts';
 import { OpenAlarms } from './open-alarms.ts';
 import { FleetReader } from './read-fleet.ts';
-import { repositoryReader } from './read-repository.ts';
+import { RepositoryReader } from './read-repository.ts';
 import { RepositoryReadings } from './repository-readings.ts';
 
 const VALUE_LENGTH_MAX = 4_096;
@@ -64,7 +64,7 @@ interface ConsoleContext {
   context: ServiceContext;
   identitiesAtHand: IdentitiesAtHand;
   restoreRoots: readonly string[];
-  /** It ends the readings of repositories. */
+  /** It ends the readings and repairs of repositories. */
   stop: AbortSignal;
 }
 
@@ -75,15 +75,16 @@ export function createConsoleApi({ context, identitiesAtHand, restoreRoots, stop
     const { pins } = await readRetentionRecords(store, cluster, { signal: AbortSignal.timeout(PINS_TIMEOUT_MS) });
     return pins.map(({ record }) => record.id);
   });
-  const repositories = new RepositoryReadings(repositoryReader(context, identitiesAtHand, stop), stop);
+  const repositories = new RepositoryReadings(() => new RepositoryReader(context, identitiesAtHand, stop), stop);
   const fleet = new FleetReader(context, () => context.clusters.all(), alarms, repositories);
+  void fleet.reconcile(stop);
   return [
     apiEndpoint({
       name: 'fleet',
       description: 'One line for each cluster',
       request: fleetRequestSchema,
       answer: fleetAnswerSchema,
-      handler: async ({ after }) => await fleet.page(after),
+      handler: async ({ after, confirm }) => await fleet.page(after, confirm),
     }),
     apiEndpoint({
       name: 'settings',

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import {
   attempts,
   clusterKey,
@@ -7,9 +8,11 @@ import {
   mistakenFolders,
   owners,
   positions,
+  readDelivery,
   runningServices,
   type Bus,
   type ClusterSpec,
+  type DeletionAlarm,
   type DeletionWatch,
   type FleetAnswer,
   type FleetLine,
@@ -32,6 +35,7 @@ import { durableState } from '../durable-state.ts';
 import { knownMirrors } from '../known-mirrors.ts';
 import { firstPage } from '../first-page.ts';
 import { captureFailure, endedFailures, schedulesOf, standing } from '../read-status.ts';
+import { readable } from '../readable.ts';
 import { standingAttempt } from '../standing-attempt.ts';
 import type { OpenAlarms } from './open-alarms.ts';
 import type { RepositoryReadings } from './repository-readings.ts';
@@ -41,6 +45,14 @@ const FRESH_MS = 2_000;
 /** Finding out that a service is missing takes a second, so no list waits for it. */
 const SERVICES_FRESH_MS = 5_000;
 const SERVICES_USABLE_MS = 30_000;
+/** The first reading comes soon, because a repair needs the records that it has seen. */
+const FIRST_RECONCILE_MS = 15_000;
+
+/** The lines without their readings, and the alarms that the services know. */
+interface Listing {
+  lines: FleetLine[];
+  alarms: Map<string, DeletionAlarm[]>;
+}
 
 interface Known {
   owner?: Owner;
@@ -57,7 +69,7 @@ export class FleetReader {
   readonly #specs: () => readonly ClusterSpec[];
   readonly #alarms: OpenAlarms;
   readonly #repositories: RepositoryReadings;
-  #read: { atMs: number; lines: Promise<FleetLine[]> } | undefined;
+  #read: { atMs: number; listing: Promise<Listing> } | undefined;
   #servicesAskedMs = 0;
   #services: { atMs: number; running: RunningServices } | undefined;
 
@@ -73,15 +85,18 @@ export class FleetReader {
     this.#repositories = repositories;
   }
 
-  async page(after: string | undefined): Promise<FleetAnswer> {
+  async page(after: string | undefined, confirm?: true | string): Promise<FleetAnswer> {
     void this.#askServices();
-    if (this.#read === undefined || Date.now() - this.#read.atMs > FRESH_MS) {
-      const lines = this.#lines();
-      lines.catch(() => (this.#read = undefined));
-      this.#read = { atMs: Date.now(), lines };
+    if (this.#read === undefined || Date.now() - this.#read.atMs > FRESH_MS || confirm !== undefined) {
+      const listing = this.#list(true);
+      listing.catch(() => (this.#read = undefined));
+      this.#read = { atMs: Date.now(), listing };
     }
-    const { atMs, lines } = this.#read;
-    const all = await lines;
+    const { atMs, listing } = this.#read;
+    const { lines, alarms } = await listing;
+    const confirmed =
+      confirm === undefined ? {} : { confirmed: await this.#repositories.confirm(lines, confirm, Date.now()) };
+    const all = lines.map((line) => withoutKnownAlarms(this.#repositories.addTo(line), alarms.get(line.cluster) ?? []));
     const first = after === undefined ? 0 : all.findIndex(({ cluster }) => cluster > after);
     const rest = first < 0 ? [] : all.slice(first);
     const clusters = firstPage(rest);
@@ -89,7 +104,17 @@ export class FleetReader {
     const next = hasMore ? { next: clusters.at(-1)!.cluster } : {};
     const isKnown = Date.now() - (this.#services?.atMs ?? 0) < SERVICES_USABLE_MS;
     const services = isKnown ? { services: this.#services!.running } : {};
-    return { at: new Date(atMs).toISOString(), total: all.length, clusters, ...services, ...next };
+    return { at: new Date(atMs).toISOString(), total: all.length, clusters, ...services, ...confirmed, ...next };
+  }
+
+  /** Keeps the readings, and with them the repairs, going while no monitor or console asks. It never rejects. */
+  async reconcile(signal: AbortSignal): Promise<void> {
+    for (let pauseMs = FIRST_RECONCILE_MS; ; pauseMs = this.#repositories.probePeriodMs) {
+      await delay(pauseMs, undefined, { signal, ref: false }).catch(() => undefined);
+      if (signal.aborted) return;
+      // The services report an outage of NATS themselves.
+      if (Date.now() - (this.#read?.atMs ?? 0) >= pauseMs) await this.#list(false).catch(() => undefined);
+    }
   }
 
   async #askServices(): Promise<void> {
@@ -99,17 +124,22 @@ export class FleetReader {
     this.#services = running && { atMs, running };
   }
 
-  async #lines(): Promise<FleetLine[]> {
-    const known = await readAll(this.#buses);
+  async #list(isShown: boolean): Promise<Listing> {
+    const [known, delivery] = await Promise.all([readAll(this.#buses), readable(readDelivery(this.#buses.bus))]);
     const clusters = this.#specs().map((spec) => [spec, known.get(clusterKey(spec.name)) ?? nothing()] as const);
     const watches = clusters.flatMap(([{ name }, { watch }]) => (watch === undefined ? [] : [[name, watch] as const]));
-    const alarms = await this.#alarms.of(new Map(watches), Date.now());
+    const alarms = isShown ? await this.#alarms.of(new Map(watches), Date.now()) : undefined;
     const lines = clusters
-      .map(([spec, facts]) => lineOf(spec, facts, alarms.get(spec.name)))
+      .map(([spec, facts]) => ({
+        ...lineOf(spec, facts, alarms?.get(spec.name)),
+        ...(delivery && { undelivered: delivery.failures }),
+      }))
       .toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
-    const alarmsOf = (cluster: string) => known.get(clusterKey(cluster))?.watch?.alarms.map(({ alarm }) => alarm) ?? [];
-    const read = await this.#repositories.addTo(withStoreOutages(lines), Date.now());
-    return read.map((line) => withoutKnownAlarms(line, alarmsOf(line.cluster)));
+    await this.#repositories.refresh(lines, Date.now(), isShown);
+    return {
+      lines: withStoreOutages(lines),
+      alarms: new Map(watches.map(([name, watch]) => [name, watch.alarms.map(({ alarm }) => alarm)])),
+    };
   }
 }
 

@@ -1,53 +1,130 @@
-import { readRepositoryProblems, type RepositoryReading } from '@etcd-ops/actions/health';
-import { listProofs } from '@etcd-ops/core';
+import { readFingerprints, readRepositoryProblems, type RepositoryReading } from '@etcd-ops/actions/health';
+import type { ClusterSpec, FleetLine } from '@etcd-ops/bus';
+import { listProofs, type Identities } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
 import type { IdentitiesAtHand } from '../identities-at-hand.ts';
-import type { ReadRepository } from './repository-readings.ts';
+import { ChainProbe } from '../reconcile/chain-probe.ts';
+import { RepositoryRepair } from '../reconcile/repository-repair.ts';
+import type { RepositorySource } from './repository-readings.ts';
 
-/** The readings of all other repositories wait behind one. */
+/** The readings of the other repositories of a store wait behind one. */
 const READING_TIMEOUT_MS = 120_000;
+const PROBE_TIMEOUT_MS = 15_000;
 /** A proof that was ordered here and has changed nothing is repeated after this time. */
 const ORDER_AGAIN_MS = 6 * 3_600_000;
 /** A proof is dated by the clock of another host, and stored a little later. */
 const PROOF_DELAY_MS = 5 * 60_000;
 
-/** Returns the function with which a restorer reads the problems of a repository. */
-export function repositoryReader(
-  context: ServiceContext,
-  identitiesAtHand: IdentitiesAtHand,
-  stop: AbortSignal,
-): ReadRepository {
-  const orderedMs = new Map<string, number>();
-  const report = (cluster: string, error: unknown): undefined => {
-    if (!stop.aborted) context.logger.warn({ endpoint: 'fleet', cluster, error }, 'A request failed');
-  };
-  const read: ReadRepository = async (cluster, recent) => {
-    const spec = specOf(context, cluster);
-    const open = async () => await context.openStore(spec.store);
-    const signal = AbortSignal.any([stop, AbortSignal.timeout(READING_TIMEOUT_MS)]);
-    if (recent !== undefined && awaitsOnlyProof(recent) && spec.identityFile === undefined) {
-      const proofs = await listProofs(await open(), cluster, { signal }).catch(() => undefined);
-      const sinceMs = Date.parse(recent.at) - PROOF_DELAY_MS;
-      if (proofs?.every(({ proof, provedAtMs }) => proof === 'edge' || provedAtMs < sinceMs) === true) return recent;
+/** Reads the repository of one cluster for a restorer, and repairs it. */
+export class RepositoryReader implements RepositorySource {
+  readonly #context: ServiceContext;
+  readonly #identitiesAtHand: IdentitiesAtHand;
+  readonly #stop: AbortSignal;
+  /** When a proof was last ordered, with the key and without it. */
+  readonly #orderedMs = new Map<boolean, number>();
+  #repair: { store: string; repair: RepositoryRepair } | undefined;
+  /** It is set while the last reading has left nothing to repair. */
+  #sound: { settings: string; probe: ChainProbe } | undefined;
+
+  constructor(context: ServiceContext, identitiesAtHand: IdentitiesAtHand, stop: AbortSignal) {
+    this.#context = context;
+    this.#identitiesAtHand = identitiesAtHand;
+    this.#stop = stop;
+  }
+
+  async read(line: FleetLine, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined> {
+    try {
+      const spec = specOf(this.#context, line.cluster);
+      const signal = AbortSignal.any([this.#stop, AbortSignal.timeout(READING_TIMEOUT_MS)]);
+      if (recent !== undefined && (await this.#awaitsOnlyProof(spec, recent, signal))) return recent;
+      const { reading, contents } = await this.#readWhole(spec, line, signal);
+      if (contents === undefined) return reading;
+      const store = await this.#context.openStore(spec.store);
+      if (this.#repair?.store !== store.description) {
+        this.#repair = { store: store.description, repair: new RepositoryRepair(this.#context) };
+      }
+      const isChanged = await this.#repair.repair
+        .reconcile({ ...contents, spec, store, line, reading, signal })
+        .catch((error: unknown) => {
+          if (!this.#stop.aborted)
+            this.#context.logger.warn({ cluster: spec.name, error }, 'Could not repair the repository');
+        });
+      return isChanged === true ? (await this.#readWhole(spec, line, signal)).reading : reading;
+    } catch (error) {
+      return this.#report(line.cluster, error);
     }
-    const orderProof = async (hasKey: boolean): Promise<void> => {
-      const order = `${hasKey} ${cluster}`;
-      if (Date.now() - (orderedMs.get(order) ?? 0) < ORDER_AGAIN_MS) return;
-      await acceptVerify({ cluster, depth: 'prove' }, context, signal).then(
-        () => orderedMs.set(order, Date.now()),
-        (error: unknown) => report(cluster, error),
-      );
+  }
+
+  async confirm({ cluster, durable }: FleetLine): Promise<boolean> {
+    try {
+      const spec = specOf(this.#context, cluster);
+      const settings = settingsOf(spec, await readFingerprints(spec));
+      if (this.#sound?.settings !== settings) return false;
+      const signal = AbortSignal.any([this.#stop, AbortSignal.timeout(PROBE_TIMEOUT_MS)]);
+      return await this.#sound.probe.confirm(await this.#context.openStore(spec.store), durable, signal);
+    } catch {
+      // The reading that follows names the cause.
+      return false;
+    }
+  }
+
+  async #readWhole(
+    spec: ClusterSpec,
+    { cluster, durable }: FleetLine,
+    signal: AbortSignal,
+  ): ReturnType<typeof readRepositoryProblems> {
+    let keys: Promise<Identities | undefined> | undefined;
+    const prover = {
+      // A key that cannot be read fails the proof, which names the cause.
+      identities: () => (keys ??= this.#identitiesAtHand(cluster).catch(() => undefined)),
+      orderProof: spec.proof.enabled ? (hasKey: boolean) => this.#orderProof(cluster, hasKey, signal) : undefined,
     };
-    // A key that cannot be read fails the proof, which names the cause.
-    const identities = async () => await identitiesAtHand(cluster).catch(() => undefined);
-    const prover = { identities, orderProof: spec.proof.enabled ? orderProof : undefined };
-    return await readRepositoryProblems(open, { cluster, prover, nowMs: Date.now(), signal });
-  };
-  return async (cluster, recent) => await read(cluster, recent).catch((error: unknown) => report(cluster, error));
+    const recipients = await readFingerprints(spec);
+    const open = async () => await this.#context.openStore(spec.store);
+    this.#sound = undefined;
+    const found = await readRepositoryProblems(open, {
+      cluster,
+      durable,
+      recipients,
+      prover,
+      nowMs: Date.now(),
+      signal,
+    });
+    if (found.contents !== undefined && !Object.values(found.reading.invariants!).includes('no')) {
+      this.#sound = { settings: settingsOf(spec, recipients), probe: new ChainProbe(found.contents) };
+    }
+    return found;
+  }
+
+  /** That state may last for months, so it must not cost a whole reading each minute. */
+  async #awaitsOnlyProof(
+    spec: ClusterSpec,
+    { problems, at }: RepositoryReading,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const isOnlyProblem = problems.every(({ id }) => id === 'nothing-proven' || id === 'gap');
+    if (!isOnlyProblem || this.#sound === undefined || spec.identityFile !== undefined) return false;
+    const proofs = await listProofs(await this.#context.openStore(spec.store), spec.name, { signal }).catch(
+      () => undefined,
+    );
+    const sinceMs = Date.parse(at) - PROOF_DELAY_MS;
+    return proofs?.every(({ proof, provedAtMs }) => proof === 'edge' || provedAtMs < sinceMs) === true;
+  }
+
+  async #orderProof(cluster: string, hasKey: boolean, signal: AbortSignal): Promise<void> {
+    if (Date.now() - (this.#orderedMs.get(hasKey) ?? 0) < ORDER_AGAIN_MS) return;
+    await acceptVerify({ cluster, depth: 'prove' }, this.#context, signal).then(
+      () => this.#orderedMs.set(hasKey, Date.now()),
+      (error: unknown) => this.#report(cluster, error),
+    );
+  }
+
+  #report(cluster: string, error: unknown): undefined {
+    if (!this.#stop.aborted) this.#context.logger.warn({ endpoint: 'fleet', cluster, error }, 'A request failed');
+  }
 }
 
-/** That state may last for months, so it must not cost a whole reading each minute. */
-function awaitsOnlyProof({ problems }: RepositoryReading): boolean {
-  return problems.every(({ id }) => id === 'nothing-proven' || id === 'gap');
+function settingsOf({ store }: ClusterSpec, recipients: readonly string[] | undefined): string {
+  return JSON.stringify([store, recipients]);
 }

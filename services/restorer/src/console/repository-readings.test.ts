@@ -1,22 +1,53 @@
 import type { FleetLine } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { RepositoryReadings } from './repository-readings.ts';
+import { RepositoryReadings, type RepositorySource } from './repository-readings.ts';
 
 const MINUTE_MS = 60_000;
 const AT = '2026-12-20T03:00:00.000Z';
 
+const FULL = { full: { at: AT, ok: true } };
+const lineOf = (fields: object = {}) => ({ cluster: 'prod', last: FULL, ...fields }) as unknown as FleetLine;
+
 function fixture(...ids: string[]) {
-  let count = 0;
-  const readings = new RepositoryReadings(async () => {
-    count++;
-    return { at: AT, problems: ids.map((id) => ({ id, facts: {} })) };
-  }, new AbortController().signal);
-  const list = async (minutes: number, last: object = { full: { at: AT, ok: true } }) => {
-    const [line] = await readings.addTo([{ cluster: 'prod', last } as FleetLine], minutes * MINUTE_MS);
-    return [count, line!.repository?.problems.map(({ id }) => id)];
+  const store = { reads: 0, probes: 0, isUnchanged: true };
+  const source: RepositorySource = {
+    read: async () => {
+      store.reads++;
+      return { at: AT, invariants: { chain: 'yes' }, problems: ids.map((id) => ({ id, facts: {} })) };
+    },
+    confirm: async () => {
+      store.probes++;
+      return store.isUnchanged;
+    },
   };
-  return { readings, list };
+  const readings = new RepositoryReadings(() => source, new AbortController().signal);
+  const list = async (minutes: number, last: object = FULL) => {
+    await readings.refresh([lineOf({ last })], minutes * MINUTE_MS);
+    return [store.reads, readings.addTo(lineOf()).repository?.problems.map(({ id }) => id)];
+  };
+  return { readings, list, store };
 }
+
+test.each([
+  ['idle', 0, 6],
+  ['busy', 1, 60],
+])('an hour of a cluster that is %s and not shown costs one reading, and otherwise probes', async (_, step, probes) => {
+  const { readings, store } = fixture('nothing-proven');
+  for (let minute = 0; minute <= 60; minute++) {
+    await readings.refresh([lineOf({ durable: { timeline: 1, revision: minute * step } })], minute * MINUTE_MS, false);
+  }
+  expect(store).toMatchObject({ reads: 1, probes });
+});
+
+test('a confirmation renews a reading, and replaces it if the store has changed', async () => {
+  const { readings, list, store } = fixture();
+  await list(0);
+  expect(await readings.confirm([lineOf()], true, MINUTE_MS)).toBe(true);
+  expect([store.reads, Date.parse(readings.addTo(lineOf()).repository!.expiresAt!)]).toEqual([1, 16 * MINUTE_MS]);
+  store.isUnchanged = false;
+  await readings.confirm([lineOf()], 'prod', MINUTE_MS);
+  expect(store.reads).toBe(2);
+});
 
 test('a repository is read again after ten minutes, a full or a changed pin, and not for each list', async () => {
   const { readings, list } = fixture('gap');
@@ -40,14 +71,15 @@ test('a repository with a problem that can be repaired is read each minute', asy
 test('a store that hangs holds back only its own repositories', async () => {
   const asked: string[] = [];
   const sound = Promise.withResolvers<void>();
-  const readings = new RepositoryReadings((cluster) => {
+  const read: RepositorySource['read'] = ({ cluster }) => {
     asked.push(cluster);
     if (cluster === 'sound') sound.resolve();
     return new Promise(() => undefined);
-  }, new AbortController().signal);
+  };
+  const readings = new RepositoryReadings(() => ({ read, confirm: async () => true }), new AbortController().signal);
   const last: object = { full: { at: AT, ok: true } };
   const buckets = Object.entries({ a: 's3://eu', b: 's3://eu', sound: 's3://us' });
-  await readings.addTo(
+  await readings.refresh(
     buckets.map(([cluster, bucket]) => ({ cluster, last, store: { bucket } }) as FleetLine),
     0,
   );

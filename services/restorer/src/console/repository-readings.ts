@@ -6,9 +6,16 @@ import type { FleetLine } from '@etcd-ops/bus';
 const PERIOD_MS = 10 * 60_000;
 /** A thousand clusters are read once an hour. */
 const PERIOD_MS_EACH = 3_600;
-/** A repaired problem must soon leave the list. A gap is never repaired, so it does not count. */
+/** A repaired problem must soon leave the list. */
 const TROUBLED_PERIOD_MS = 60_000;
-const PAUSE_MS = 250;
+/** These problems end only with time, so they do not count. */
+const LASTING = new Set(['gap', 'backups-lost', 'settings-weakened']);
+/** A repository that has got new deltas is probed this many times in a period. */
+const PROBES_IN_PERIOD = 12;
+/** The heartbeat waits for the first reading of every repository, and a probe is cheap, so those follow each other closely. */
+const PAUSE_MS = { usual: 250, short: 25 };
+/** One request confirms this many readings, and waits so long for them. The next request may use an answer that came too late. */
+const CONFIRM = { clusters: 20, waitMs: 2_500, usableMs: 20_000 };
 /** A reading that takes longer goes on beside those of other stores. */
 const SLOW_MS = 2_000;
 const READINGS_MAX = 32;
@@ -17,93 +24,172 @@ const WAIT_MS = 500;
 /** The tasks after which a repository may have other problems. */
 const TASKS = ['full', 'verify'];
 
-/**
- * MUST NOT reject. It returns undefined if it has learned nothing.
- * @param recent The last reading, if it is due again only because it has a problem.
- */
-export type ReadRepository = (
-  cluster: string,
-  recent: RepositoryReading | undefined,
-) => Promise<RepositoryReading | undefined>;
-
-interface Known {
-  /** It changes when the reading is due again. Behind a slash, it has the minute of a repository with a problem. */
-  mark: string;
-  reading?: RepositoryReading | undefined;
+/** The repository of one cluster. Neither function may reject. */
+export interface RepositorySource {
+  /**
+   * Returns undefined if it has learned nothing.
+   * @param recent The last reading, if it is due again only because it has a problem.
+   */
+  read(line: FleetLine, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
+  /** Returns whether a probe shows that the last reading was sound, and still holds. */
+  confirm(line: FleetLine): Promise<boolean>;
 }
 
-/** Keeps the problems of each repository. It reads one at a time of each store, and only while somebody asks for the list of clusters. */
+interface Known {
+  source: RepositorySource;
+  reading?: RepositoryReading | undefined;
+  /** The tasks that had ended before the last reading, and its time. */
+  tasks?: string | undefined;
+  readMs: number;
+  /** When a reading or a probe last listed the store, and the revision that was stored by then. */
+  checkedMs: number;
+  revision?: number | undefined;
+  /** The store has not answered a confirmation in time, so the reading is no evidence until it does. */
+  isOverdue?: boolean;
+  running?: Promise<void> | undefined;
+}
+
+/** `repeat` is the reading of a repository that has a problem. */
+type Work = 'read' | 'repeat' | 'probe';
+
+/** Keeps the problems of each repository. It reads one at a time of each store. */
 export class RepositoryReadings {
-  readonly #read: ReadRepository;
+  readonly #open: () => RepositorySource;
   readonly #signal: AbortSignal;
   readonly #known = new Map<string, Known>();
-  /** The clusters that wait for a reading, with their marks and stores. */
-  #due = new Map<string, { mark: string; store: string }>();
+  #due = new Map<string, { line: FleetLine; work: Work; nowMs: number }>();
   readonly #busyStores = new Set<string>();
   #isReading = false;
+  #periodMs = PERIOD_MS;
+  /** The confirmation that a request has stopped waiting for. */
+  #late: { which: true | string; beganMs: number; ended: Promise<boolean> } | undefined;
 
-  constructor(read: ReadRepository, signal: AbortSignal) {
-    this.#read = read;
+  constructor(open: () => RepositorySource, signal: AbortSignal) {
+    this.#open = open;
     this.#signal = signal;
   }
 
-  /** Returns the lines of all clusters with their last readings, and begins the readings that are due. */
-  async addTo(lines: readonly FleetLine[], nowMs: number): Promise<FleetLine[]> {
-    // A capture may continue backups of which NATS has no record.
-    const stored = lines.filter(({ durable, last, capture }) => (durable ?? last['full'] ?? capture) !== undefined);
-    const names = new Set(stored.map(({ cluster }) => cluster));
+  /** The interval in which `refresh` has work for a busy cluster. */
+  get probePeriodMs(): number {
+    return this.#periodMs / PROBES_IN_PERIOD;
+  }
+
+  /**
+   * Begins the readings that are due, given the lines of all clusters.
+   * @param isShown False when only the repairs need them. A probe then takes the place of the periodic reading.
+   */
+  async refresh(lines: readonly FleetLine[], nowMs: number, isShown = true): Promise<void> {
+    const names = new Set(lines.map(({ cluster }) => cluster));
     for (const cluster of this.#known.keys()) if (!names.has(cluster)) this.#known.delete(cluster);
-    const periodMs = Math.max(PERIOD_MS, lines.length * PERIOD_MS_EACH);
-    const readAt = (cluster: string): string => this.#known.get(cluster)?.reading?.at ?? '';
-    this.#due = new Map(
-      stored
-        .map((line) => [line.cluster, { mark: this.#markOf(line, nowMs, periodMs), store: serverOf(line) }] as const)
-        .filter(([cluster, { mark }]) => this.#known.get(cluster)?.mark !== mark)
-        .toSorted(([left], [right]) => Number(readAt(left) > readAt(right)) - Number(readAt(left) < readAt(right))),
-    );
-    if (!this.#isReading && this.#due.size > 0) {
-      const isOnly = this.#due.size === 1;
-      const read = this.#readDue();
-      if (isOnly) await Promise.race([read, delay(WAIT_MS, undefined, { ref: false })]);
+    this.#periodMs = Math.max(PERIOD_MS, lines.length * PERIOD_MS_EACH);
+    this.#due = new Map();
+    for (const line of this.#oldestFirst(lines)) {
+      const work = this.#dueWork(line, nowMs, isShown);
+      if (work !== undefined) this.#due.set(line.cluster, { line, work, nowMs });
     }
-    return lines.map((line) => {
-      const repository = this.#known.get(line.cluster)?.reading;
-      return repository === undefined ? line : { ...line, repository };
-    });
+    if (this.#isReading || this.#due.size === 0) return;
+    const isOnly = this.#due.size === 1;
+    const read = this.#readDue();
+    if (isOnly) await Promise.race([read, delay(WAIT_MS, undefined, { ref: false })]);
+  }
+
+  /** Compares the reading of one cluster, or the oldest ones, with the stores now. Returns whether that has ended in time. */
+  async confirm(lines: readonly FleetLine[], which: true | string, nowMs: number): Promise<boolean> {
+    const chosen = this.#oldestFirst(lines)
+      .filter(({ cluster }) => which === true || cluster === which)
+      .slice(0, CONFIRM.clusters);
+    const probe = async (line: FleetLine): Promise<void> => {
+      // What runs already may have listed the store before this request.
+      await this.#of(line).running;
+      await this.#run(line, 'probe', nowMs);
+    };
+    const late = this.#late?.which === which && nowMs - this.#late.beganMs < CONFIRM.usableMs ? this.#late : undefined;
+    const ended = late?.ended ?? Promise.all(chosen.map(probe)).then(() => true);
+    const hasEnded = await Promise.race([ended, delay(CONFIRM.waitMs, false, { ref: false })]);
+    this.#late = hasEnded ? undefined : (late ?? { which, beganMs: nowMs, ended });
+    for (const known of hasEnded ? [] : chosen.map((line) => this.#of(line)))
+      known.isOverdue = known.running !== undefined;
+    return hasEnded;
+  }
+
+  /** Returns a line with the last reading of its repository. */
+  addTo(line: FleetLine): FleetLine {
+    const { reading, checkedMs = 0, isOverdue = false } = this.#known.get(line.cluster) ?? {};
+    if (reading === undefined) return line;
+    // The next reading may wait for those of other clusters.
+    const expiresMs = checkedMs + (isOverdue ? 0 : 1.5 * this.#periodMs);
+    return { ...line, repository: { ...reading, expiresAt: new Date(expiresMs).toISOString() } };
   }
 
   /** The repository has changed, so the next list reads it again. */
   forget(cluster: string): void {
     const known = this.#known.get(cluster);
-    if (known !== undefined) known.mark = '';
+    if (known !== undefined) known.tasks = undefined;
   }
 
-  /** Periods begin at round times, so that several restorers read at about the same time, and agree. */
-  #markOf({ cluster, durable, last }: FleetLine, nowMs: number, periodMs: number): string {
-    const isTroubled = this.#known.get(cluster)?.reading?.problems.some(({ id }) => id !== 'gap') === true;
-    const mark = [Math.floor(nowMs / periodMs), durable?.timeline, ...TASKS.map((kind) => last[kind]?.at)].join();
-    return isTroubled ? `${mark}/${Math.floor(nowMs / TROUBLED_PERIOD_MS)}` : mark;
+  #of({ cluster }: FleetLine): Known {
+    const known = this.#known.get(cluster) ?? { source: this.#open(), readMs: 0, checkedMs: 0 };
+    this.#known.set(cluster, known);
+    return known;
+  }
+
+  #oldestFirst(lines: readonly FleetLine[]): FleetLine[] {
+    // A capture may continue backups of which NATS has no record.
+    const stored = lines.filter(({ durable, last, capture }) => (durable ?? last['full'] ?? capture) !== undefined);
+    return stored.toSorted((left, right) => this.#of(left).checkedMs - this.#of(right).checkedMs);
+  }
+
+  #dueWork(line: FleetLine, nowMs: number, isShown: boolean): Work | undefined {
+    const { tasks, reading, readMs, checkedMs, revision, running } = this.#of(line);
+    if (running !== undefined) return undefined;
+    // Periods begin at round times, so that several restorers read at about the same time, and agree.
+    const hasBegun = (periodMs: number): boolean => Math.floor(nowMs / periodMs) !== Math.floor(readMs / periodMs);
+    if (tasks !== tasksOf(line) || (isShown && hasBegun(this.#periodMs))) return 'read';
+    const isBroken = reading?.invariants === undefined || Object.values(reading.invariants).includes('no');
+    const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
+    if (isTroubled && hasBegun(TROUBLED_PERIOD_MS)) return 'repeat';
+    const pauseMs = revision === line.durable?.revision ? this.#periodMs : this.probePeriodMs;
+    return nowMs - checkedMs >= pauseMs ? 'probe' : undefined;
   }
 
   async #readDue(): Promise<void> {
     this.#isReading = true;
     while (!this.#signal.aborted && this.#busyStores.size < READINGS_MAX) {
-      const next = [...this.#due].find(([, { store }]) => !this.#busyStores.has(store));
+      const next = [...this.#due.values()].find(({ line }) => !this.#busyStores.has(serverOf(line)));
       if (next === undefined) break;
-      await Promise.race([this.#readOne(...next), delay(SLOW_MS, undefined, { ref: false })]);
-      if (this.#due.size > 0) await delay(PAUSE_MS, undefined, { ref: false });
+      const { line, work, nowMs } = next;
+      const pauseMs = work === 'probe' || this.#of(line).reading === undefined ? PAUSE_MS.short : PAUSE_MS.usual;
+      this.#due.delete(line.cluster);
+      this.#busyStores.add(serverOf(line));
+      const ended = this.#run(line, work, nowMs).finally(() => {
+        this.#busyStores.delete(serverOf(line));
+        if (!this.#isReading) void this.#readDue();
+      });
+      await Promise.race([ended, delay(SLOW_MS, undefined, { ref: false })]);
+      if (this.#due.size > 0) await delay(pauseMs, undefined, { ref: false });
     }
     this.#isReading = false;
   }
 
-  async #readOne(cluster: string, { mark, store }: { mark: string; store: string }): Promise<void> {
-    this.#due.delete(cluster);
-    const isRecent = this.#known.get(cluster)?.mark.split('/')[0] === mark.split('/')[0];
-    const known: Known = { ...this.#known.get(cluster), mark };
-    this.#known.set(cluster, known);
-    this.#busyStores.add(store);
-    known.reading = await this.#read(cluster, isRecent ? known.reading : undefined);
-    this.#busyStores.delete(store);
-    if (!this.#isReading) void this.#readDue();
+  #run(line: FleetLine, work: Work, nowMs: number): Promise<void> {
+    const known = this.#of(line);
+    return (known.running ??= check(known, line, work, nowMs).finally(() => (known.running = undefined)));
   }
+}
+
+async function check(known: Known, line: FleetLine, work: Work, nowMs: number): Promise<void> {
+  if (work !== 'probe' || !(await known.source.confirm(line))) {
+    const recent = work === 'repeat' ? known.reading : undefined;
+    known.tasks = tasksOf(line);
+    known.readMs = nowMs;
+    known.reading = await known.source.read(line, recent);
+    if (recent !== undefined && known.reading === recent) return;
+  }
+  known.checkedMs = nowMs;
+  known.isOverdue = false;
+  known.revision = line.durable?.revision;
+}
+
+function tasksOf({ durable, last }: FleetLine): string {
+  return [durable?.timeline, ...TASKS.map((kind) => last[kind]?.at)].join();
 }

@@ -27,10 +27,14 @@ export class Heartbeat {
     this.#options = options;
   }
 
+  get isDue(): boolean {
+    return this.#options.clock.now() >= this.#dueMs;
+  }
+
   /** Calls the address if that is due. Of a series of failures, the first is logged. */
   async beat(signal: AbortSignal): Promise<void> {
     const { clock, logger, timeoutMs } = this.#options;
-    if (clock.now() < this.#dueMs) return;
+    if (!this.isDue) return;
     this.#dueMs = clock.now() + INTERVAL_MS;
     try {
       await callHeartbeat(this.#address, timeoutMs, signal);

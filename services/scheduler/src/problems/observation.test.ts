@@ -13,12 +13,12 @@ const unread: FleetLine = {
   schedules: { timezone: 'UTC', full: '@daily', deltaPeriodMs: 10_000, gcPeriodMs: 60_000 },
   failures: [],
 };
-const well: FleetLine = { ...unread, repository: { at, problems: [] } };
+const well: FleetLine = { ...unread, repository: { at, invariants: { chain: 'yes' }, problems: [] } };
 const IDS = ['member-down', 'backup-fails', 'gap'];
 
 test.each<[string, FleetLine[], string[], boolean]>([
   ['all is known', [well], IDS, true],
-  ['the repository is not read yet', [unread], ['member-down', 'backup-fails'], true],
+  ['the repository is not read yet', [unread], ['member-down', 'backup-fails'], false],
   ['the members are not asked yet', [{ ...well, capture: started }], ['backup-fails'], true],
   ['the capture only begins', [{ ...well, capture: { at, watching: false } }], [], false],
   [
@@ -51,4 +51,12 @@ test('a failure is shared only if it is of a store that another cluster uses', (
     false,
     false,
   ]);
+});
+
+test('a channel that fails is one finding of the fleet, and stops the heartbeat', () => {
+  const undelivered = [{ channel: 'webhook', since: at, reason: 'The webhook answers 410' }];
+  const clusters = ['a', 'b'].map((cluster) => ({ report: { ...well, cluster, undelivered } }));
+  const { findings, isCurrent } = judgeClusters(clusters, undefined, Date.parse(at));
+  expect(findings.map(({ cluster, problem }) => [cluster, problem.id])).toEqual([[undefined, 'alerts-undelivered']]);
+  expect(isCurrent).toBe(false);
 });

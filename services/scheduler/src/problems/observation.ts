@@ -3,16 +3,17 @@ import {
   describeEtcd,
   ETCD_PROBLEMS,
   groupOf,
-  judgeHealth,
+  isProtected,
+  judgeCluster,
   judgeServices,
+  ruleOf,
   SERVICE_PROBLEMS,
   type HealthFacts,
   type HealthProblem,
 } from '@etcd-ops/actions/health';
 import {
-  callApi,
+  askFleetPage,
   failureOf,
-  fleetAnswerSchema,
   fleetId,
   isNotPermitted,
   isNotServed,
@@ -24,6 +25,7 @@ import {
   type ProblemGroup,
   type RunningServices,
 } from '@etcd-ops/bus';
+import type { Invariants } from '@etcd-ops/texts';
 
 /** `cluster` is absent for a problem of a whole daemon or fleet. */
 export interface Finding {
@@ -42,7 +44,9 @@ export interface Observation {
   findings: Finding[];
   /** Returns whether such a problem would be among the findings if it existed. An unknown state ends no problem. */
   wouldShow: (notice: Pick<Notice, 'cluster' | 'id'>) => boolean;
-  /** The backups of every cluster are current. */
+  /** The invariants of each cluster. */
+  invariants?: ReadonlyMap<string, Invariants>;
+  /** The invariants of every cluster allow a heartbeat. */
   isCurrent: boolean;
   /** The number of clusters that were judged. */
   clusters: number;
@@ -56,37 +60,25 @@ export interface ObserveOptions {
   nowMs: number;
   /** All services run in this process, so none can be missing. */
   isAlone?: boolean;
+  /** The stores are listed first, and without their answer nothing is current. */
+  confirm?: true | undefined;
   /** Adds what only this process knows of a cluster. */
   factsOf?: (line: FleetLine) => Promise<ClusterFacts>;
 }
-
-/** With one of these, the newest state of a cluster is not known to be restorable. */
-const NOT_CURRENT: ReadonlySet<HealthProblem['id']> = new Set([
-  'etcd-unreachable',
-  'no-quorum',
-  'split',
-  'not-captured',
-  'no-answer',
-  'not-stored',
-  'backup-fails',
-  'first-backup',
-  'repository-gone',
-  'store-unreadable',
-  'no-backup',
-  'newest-not-restorable',
-] as const);
 
 /**
  * Judges all clusters from the same reports as the console. Services that do not answer are a finding.
  * @throws EtcdOpsError BUS_UNREACHABLE only when the rights of this NATS user are those of 0.4 or earlier.
  */
 export async function observeServices(bus: Bus, options: ObserveOptions): Promise<Observation> {
-  const { nowMs, isAlone = false, factsOf = (report) => Promise.resolve({ report }) } = options;
+  const { nowMs, confirm, isAlone = false, factsOf = (report) => Promise.resolve({ report }) } = options;
   let services: RunningServices | undefined;
   const lines: FleetLine[] = [];
+  let isConfirmed = true;
   try {
     for (let after: string | undefined, isFirst = true; isFirst || after !== undefined; isFirst = false) {
-      const page = await callApi(bus, 'fleet', { after }, { answer: fleetAnswerSchema });
+      const page = await askFleetPage(bus, { after, confirm });
+      isConfirmed &&= page.confirmed !== false;
       lines.push(...page.clusters);
       services ??= page.services;
       after = page.next;
@@ -102,7 +94,8 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
   }
   // A restorer names the services only if it was asked shortly before.
   if (!isAlone) services ??= await runningServices(bus).catch(() => ({}));
-  return judgeClusters(await Promise.all(lines.map(factsOf)), isAlone ? undefined : services, nowMs);
+  const judged = judgeClusters(await Promise.all(lines.map(factsOf)), isAlone ? undefined : services, nowMs);
+  return { ...judged, isCurrent: judged.isCurrent && isConfirmed };
 }
 
 /** Returns an observation that can begin problems, and ends none. */
@@ -122,23 +115,26 @@ export function judgeClusters(
   const findings: Finding[] = services === undefined ? [] : judgeServices(services).map((problem) => ({ problem }));
   const areServicesKnown = !findings.some(({ problem }) => problem.id === 'services-unknown');
   const known = new Map<string, Known>();
+  const invariants = new Map<string, Invariants>();
   for (const facts of clusters) {
     const { cluster, repository } = facts.report;
-    const problems = judgeHealth(facts, { nowMs });
+    const { problems, invariants: own } = judgeCluster(facts, { nowMs });
+    invariants.set(cluster, own);
     for (const problem of problems) {
+      if (ruleOf(problem).isFleetWide) {
+        if (facts === clusters[0]) findings.push({ problem });
+        continue;
+      }
       const group = clusters.length > 1 ? groupOf(problem, facts.report) : undefined;
       findings.push({ cluster, problem, group, lacksKey: repository?.lacksKey });
     }
     known.set(cluster, knownOf(facts, problems, nowMs));
   }
-  const isCurrent =
-    known.size > 0 &&
-    services?.['uploader'] !== false &&
-    [...known.values()].every(({ tasks }) => tasks) &&
-    !findings.some(({ problem }) => NOT_CURRENT.has(problem.id));
+  const isCurrent = known.size > 0 && services?.['uploader'] !== false && [...invariants.values()].every(isProtected);
   return {
     findings,
     wouldShow: showing(known, areServicesKnown),
+    invariants,
     isCurrent,
     clusters: known.size,
     isShared: sharing(clusters),

@@ -1,8 +1,8 @@
 /**
  * Tells people of the problems that `status` shows: through notifications, a heartbeat and a metric.
  *
- * 1. An *observation* is the result of `judgeHealth` for all clusters (observation.ts). The metric shows it as it is, and the heartbeat is
- *    called while it finds the backups current.
+ * 1. An *observation* is the result of `judgeCluster` for all clusters (observation.ts). The metrics show it as it is, and the heartbeat is
+ *    called only right after one that has listed the stores and found the invariants true.
  * 2. Problems are grouped by their *cause*, and each must last for its *hold*, so that restarts send nothing (causes.ts, sightings.ts).
  * 3. A cause that has lasted gets a *notice* in the *ledger*. The announcer claims the notice, sends it, and records each channel that took
  *    it. The end goes the same way, and then the notice is removed.
@@ -18,9 +18,10 @@
  * - A notice is recorded before it is sent, so after a crash it is repeated with the same id.
  * - Without a receiver, a heartbeat or a scrape, nothing is judged.
  */
-import { kindOf } from '@etcd-ops/actions/health';
+import { kindOf, ruleOf } from '@etcd-ops/actions/health';
 import { describeError } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
+import { INVARIANT_IDS } from '@etcd-ops/texts';
 import { createSchedulerMetrics } from '../metrics.ts';
 import { Heartbeat } from '../notify/heartbeat.ts';
 import { eventsWanted, hasReceiver, type Notifications } from '../notify/notification-settings.ts';
@@ -40,7 +41,8 @@ const SCRAPE_WAIT_MS = 2_000;
 
 export interface MonitorOptions {
   settings: Notifications | undefined;
-  observe: () => Promise<Observation>;
+  /** With `confirm`, the stores are listed first. */
+  observe: (confirm?: true) => Promise<Observation>;
   /** Returns a value that changes with each new time of duty, and undefined while another process sends. */
   term: () => unknown;
   ledger: Ledger;
@@ -59,6 +61,9 @@ export class ProblemMonitor {
   #observedMs = -Infinity;
   #observing: Promise<void> | undefined;
   #isBlind = false;
+  #heartbeat: Heartbeat | undefined;
+  /** When an observation last allowed a heartbeat. */
+  #confirmedMs = -Infinity;
 
   constructor(options: MonitorOptions) {
     const { settings, reach, ledger, clock, logger } = options;
@@ -77,9 +82,13 @@ export class ProblemMonitor {
     return this.#options.term() !== undefined;
   }
 
+  get sendsProblems(): boolean {
+    return this.#announcer !== undefined;
+  }
+
   /** Serves the metric of problems, and counts notifications. Returns a function that stops the former. */
   addTo(metrics: Metrics): () => void {
-    const { problem: gauge, notifications } = createSchedulerMetrics(metrics);
+    const { problem: gauge, invariant, notifications } = createSchedulerMetrics(metrics);
     this.sender?.countIn(notifications);
     return metrics.onScrape(async () => {
       const { clock } = this.#options;
@@ -88,9 +97,17 @@ export class ProblemMonitor {
         await Promise.race([this.#observe(), clock.sleep(SCRAPE_WAIT_MS, waited.signal)]);
         waited.abort();
       }
+      invariant.reset();
+      for (const [cluster, all] of this.#latest.invariants ?? []) {
+        for (const id of INVARIANT_IDS)
+          if (all[id] !== 'unknown') invariant.set({ cluster, id }, Number(all[id] === 'yes'));
+      }
       gauge.reset();
       for (const { cluster = '', problem } of this.#latest.findings) {
         gauge.set({ cluster, id: problem.id, severity: kindOf(problem.id).severity }, 1);
+        // A standby has only findings.
+        const { breaks } = ruleOf(problem);
+        if (breaks !== undefined && cluster !== '') invariant.set({ cluster, id: breaks }, 0);
       }
     });
   }
@@ -112,6 +129,7 @@ export class ProblemMonitor {
     const announcer = this.#announcer;
     const heartbeat = settings?.heartbeat && new Heartbeat(settings.heartbeat, { ...settings, clock, logger });
     if (announcer === undefined && heartbeat === undefined) return;
+    this.#heartbeat = heartbeat;
     await ledger.load();
     const repeat = async (work: () => Promise<void>): Promise<void> => {
       for (;;) {
@@ -123,8 +141,8 @@ export class ProblemMonitor {
     // The loops are apart, so that a slow receiver delays no judgement, and a silent NATS delays no stop.
     await Promise.all([
       repeat(async () => {
-        if (clock.now() >= this.#dueMs) void this.#observe();
-        if (this.#latest.isCurrent && clock.now() < this.#dueMs + PAUSE_MS.max) await heartbeat?.beat(signal);
+        if (clock.now() - this.#confirmedMs < PAUSE_MS.min) await heartbeat?.beat(signal);
+        if (clock.now() >= this.#dueMs || this.#awaitsConfirmation) void this.#observe();
       }),
       announcer && repeat(() => announcer.step(term(), signal)),
     ]);
@@ -137,6 +155,11 @@ export class ProblemMonitor {
     this.#announcer?.note(observation);
     await this.#announcer?.step('last', signal, true);
     await this.#announcer?.flush();
+  }
+
+  /** A listing costs a request, so the stores are asked only when nothing else keeps the heartbeat back. */
+  get #awaitsConfirmation(): boolean {
+    return this.#latest.isCurrent && this.#heartbeat?.isDue === true;
   }
 
   get #dueMs(): number {
@@ -152,8 +175,10 @@ export class ProblemMonitor {
 
   async #observeNow(): Promise<void> {
     const { observe, clock } = this.#options;
+    const confirm = this.#awaitsConfirmation || undefined;
     try {
-      this.#latest = await observe();
+      this.#latest = await observe(confirm);
+      if (confirm && this.#latest.isCurrent) this.#confirmedMs = clock.now();
       this.#isBlind = false;
     } catch (error) {
       this.#latest = partialObservation([]);

@@ -6,6 +6,7 @@ import { busLedger } from './bus-ledger.ts';
 import { Ledger } from './ledger.ts';
 import { observeServices } from './observation.ts';
 import { ProblemMonitor } from './problem-monitor.ts';
+import { publishDelivery } from './publish-delivery.ts';
 import { SenderLease } from './sender-lease.ts';
 
 /** What a daemon gives to its scheduler. */
@@ -26,7 +27,7 @@ export async function runMonitoring(
     given ??
     new ProblemMonitor({
       settings,
-      observe: () => observeServices(bus, { nowMs: clock.now() }),
+      observe: (confirm) => observeServices(bus, { nowMs: clock.now(), confirm }),
       term: () => lease.term,
       ledger: new Ledger({ shared: busLedger(bus) }),
       reach: reach ?? { flags: ([command]) => (command === 'service' ? [] : ['--nats', bus.address]) },
@@ -35,6 +36,7 @@ export async function runMonitoring(
     });
   signal.addEventListener('abort', monitor.addTo(metrics), { once: true });
   const work = given === undefined ? [monitor.run(signal)] : [];
+  work.push(publishDelivery({ bus, clock }, monitor, signal));
   const { sender } = monitor;
   if (settings !== undefined && sender !== undefined) {
     work.push(runNotifier({ bus, settings, sender, monitor, clock, logger, signal }));

@@ -248,6 +248,22 @@ export const ETCD_PROBLEMS = {
     },
   }),
 
+  'near-default-quota': problemKind<{ percent: number }>({
+    severity: 'warning',
+    page: SPACE_PAGE,
+    describe: ({ percent }) => ({
+      message: {
+        en: `etcd does not report its quota, and the database fills ${percent} % of the default of 2 GiB.`,
+        zh: `etcd 未报告其配额，数据库已达到默认配额 2 GiB 的 ${percent} %。`,
+      },
+      advice: {
+        en: 'Unless etcd runs with a larger --quota-backend-bytes, it will soon refuse writes. Make room:',
+        zh: '除非 etcd 设置了更大的 --quota-backend-bytes，否则它很快会拒绝写入。请释放空间：',
+      },
+      command: ['defrag'],
+    }),
+  }),
+
   'member-removed': problemKind<{ members: string[] }>({
     severity: 'warning',
     page: MEMBERS_PAGE,

@@ -1,12 +1,20 @@
 import { DATA_PROBLEMS } from './data-problems.ts';
 import { ETCD_PROBLEMS } from './etcd-problems.ts';
+import { INVARIANT_PROBLEMS } from './invariant-problems.ts';
 import { SEVERITIES, type ProblemKind } from './problem-kind.ts';
 import { REPOSITORY_PROBLEMS } from './repository-problems.ts';
 import { SERVICE_PROBLEMS } from './service-problems.ts';
 import { UPKEEP_PROBLEMS } from './upkeep-problems.ts';
 
 /** Among problems of one severity, the earlier kind is the more urgent one. */
-const KINDS = { ...ETCD_PROBLEMS, ...DATA_PROBLEMS, ...SERVICE_PROBLEMS, ...REPOSITORY_PROBLEMS, ...UPKEEP_PROBLEMS };
+const KINDS = {
+  ...ETCD_PROBLEMS,
+  ...DATA_PROBLEMS,
+  ...SERVICE_PROBLEMS,
+  ...REPOSITORY_PROBLEMS,
+  ...INVARIANT_PROBLEMS,
+  ...UPKEEP_PROBLEMS,
+};
 
 export type ProblemId = keyof typeof KINDS;
 export const PROBLEM_IDS = Object.keys(KINDS) as ProblemId[];

@@ -50,8 +50,8 @@ export const REPOSITORY_PROBLEMS = {
         zh: '存储中没有该集群的全量备份，因此无法恢复。',
       },
       advice: {
-        en: 'Check --bucket and --cluster-name, and that the disk of the store is mounted; start `etcd-ops snapshot` if it never ran. See what is there:',
-        zh: '请检查 --bucket 和 --cluster-name，并确认存储的磁盘已挂载；若从未运行过，请启动 `etcd-ops snapshot`。查看其中的内容：',
+        en: 'Check --bucket and --cluster-name, and that the disk of the store is mounted. If the backups are lost or never began, run `etcd-ops snapshot --once` on the host that backs up. See what is there:',
+        zh: '请检查 --bucket 和 --cluster-name，并确认存储的磁盘已挂载。若备份已丢失或从未开始，请在执行备份的主机上运行 `etcd-ops snapshot --once`。查看其中的内容：',
       },
       command: ['list'],
     }),

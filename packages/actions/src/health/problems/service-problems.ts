@@ -60,8 +60,8 @@ const NO_DAEMON: ProblemTexts = {
     zh: '此处没有守护进程响应，新的变更可能没有备份。',
   },
   advice: {
-    en: 'Start `etcd-ops snapshot` or its service again. If the cluster is lost, `etcd-ops restore` needs only the backups. To compare them with etcd:',
-    zh: '请重新启动 `etcd-ops snapshot` 或其服务。若集群已丢失，`etcd-ops restore` 只需要备份即可恢复。将备份与 etcd 比较：',
+    en: 'Start `etcd-ops snapshot` or its service again, on the host that backs up. If the cluster is lost, `etcd-ops restore` needs only the backups. To compare them with etcd:',
+    zh: '请在执行备份的主机上重新启动 `etcd-ops snapshot` 或其服务。若集群已丢失，`etcd-ops restore` 只需要备份即可恢复。将备份与 etcd 比较：',
   },
   command: ['check'],
 };

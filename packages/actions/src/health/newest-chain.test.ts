@@ -13,7 +13,7 @@ import {
   RowBlockBuilder,
 } from '@etcd-ops/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { misnamedDeltas } from './misnamed-deltas.ts';
+import { readNewestChain } from './newest-chain.ts';
 
 const CREATED_MS = Date.UTC(2026, 10, 20);
 const SHA256 = 'ab'.repeat(32);
@@ -65,14 +65,15 @@ async function putFull(): Promise<void> {
   await store.put(manifestKey(key), manifest);
 }
 
-const found = async (): Promise<unknown> => await misnamedDeltas(store, await readInventory(store, 'prod'), signal);
+const found = async (): Promise<unknown> =>
+  (await readNewestChain(store, await readInventory(store, 'prod'), { signal }))?.damaged ?? [];
 
 test('reports nothing for deltas that match their names, or for a repository without deltas', async () => {
   expect(await found()).toEqual([]);
   await store.put(keyOf(11, 20), deltaOf(11, 20));
   await store.put(keyOf(21, 30), deltaOf(21, 30));
   expect(await found()).toEqual([]);
-  expect(await misnamedDeltas(store, await readInventory(store, 'other'), signal)).toEqual([]);
+  expect(await readNewestChain(store, await readInventory(store, 'other'))).toBeUndefined();
 });
 
 test('reports a delta whose first or last revision differs from its name', async () => {

@@ -1,0 +1,21 @@
+import type { FleetLine } from '@etcd-ops/bus';
+import type { EtcdOpsError } from '@etcd-ops/core';
+import type { Assessment } from './assessment.ts';
+import type { BackupFacts } from './backup-facts.ts';
+import type { ChainComparison } from './compare-chain.ts';
+import type { HealthProblem } from './problems/problem.ts';
+
+/** What is known of one cluster. Each caller gives the sources that it reaches, and an absent source causes no problem. */
+export interface HealthFacts {
+  /** What the services report. */
+  report?: FleetLine | undefined;
+  /** What the members have answered just now. It takes the place of what the watcher saw last. */
+  members?: Assessment | undefined;
+  /** What the repository holds, or why it cannot be read. */
+  backups?: BackupFacts | EtcdOpsError | undefined;
+  compared?: ChainComparison | undefined;
+  /** The head of etcd, as the host that backs up has recorded it in the repository. */
+  writerHead?: { revision: number; at: string } | undefined;
+  /** The problems that the caller has found by itself, such as those of its host. */
+  found?: readonly HealthProblem[] | undefined;
+}

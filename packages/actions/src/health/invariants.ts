@@ -1,0 +1,136 @@
+import type { EtcdFacts, FleetLine } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { INVARIANT_IDS, TRUTHS, type InvariantId, type Invariants, type Truth } from '@etcd-ops/texts';
+import type { BackupFacts } from './backup-facts.ts';
+import { describeEtcd } from './describe-etcd.ts';
+import type { HealthFacts } from './health-facts.ts';
+import { WATCHER_SILENT_MS } from './health-limits.ts';
+import { isQuotaUnknown } from './judge-members.ts';
+import { currentEtcd, hasFullSinceReading, restorableMs, unstoredLimitMs } from './judge-report.ts';
+import { repositoryEvidence } from './judge-repository.ts';
+import { ruleOf } from './problems/problem-rules.ts';
+import type { HealthProblem } from './problems/problem.ts';
+import { recordedSettings } from './recorded-facts.ts';
+
+/** The evidence for each invariant. None is true merely because no problem was found. */
+const EVIDENCE: Readonly<Record<InvariantId, (facts: HealthFacts, nowMs: number) => Truth>> = {
+  chain: (facts, nowMs) => storedEvidence('chain', facts, nowMs),
+  history: (facts, nowMs) => combine(comparedHistory(facts, nowMs), capturedHistory(facts, nowMs)),
+  keys: (facts, nowMs) => storedEvidence('keys', facts, nowMs),
+  records: (facts, nowMs) => storedEvidence('records', facts, nowMs),
+  etcd: (facts, nowMs) => {
+    const etcd = observedEtcd(facts, nowMs);
+    return etcd === undefined || isQuotaUnknown(etcd) ? 'unknown' : truthOf(etcd.verdict?.quorum ?? 'yes');
+  },
+  alerts: ({ report }) =>
+    report?.undelivered === undefined ? 'unknown' : report.undelivered.length === 0 ? 'yes' : 'no',
+};
+
+/** Returns the state of each invariant. A problem can take evidence away, and never gives any. */
+export function judgeInvariants(facts: HealthFacts, problems: readonly HealthProblem[], nowMs: number): Invariants {
+  const rules = problems.map(ruleOf);
+  const judge = (id: InvariantId): Truth => {
+    if (rules.some(({ breaks }) => breaks === id)) return 'no';
+    return rules.some(({ obscures }) => obscures?.includes(id)) ? 'unknown' : EVIDENCE[id](facts, nowMs);
+  };
+  const invariants = Object.fromEntries(INVARIANT_IDS.map((id) => [id, judge(id)])) as Invariants;
+  // The end of a chain that is broken or unread is not known to be near the head.
+  return invariants.chain !== 'yes' && invariants.history === 'yes'
+    ? { ...invariants, history: 'unknown' }
+    : invariants;
+}
+
+/** Returns a problem for each false invariant that none of the problems explains. */
+export function unexplained(invariants: Invariants, problems: readonly HealthProblem[]): HealthProblem[] {
+  const explained = new Set(problems.map(ruleOf).map(({ breaks, explains }) => breaks ?? explains));
+  return INVARIANT_IDS.filter((id) => invariants[id] === 'no' && !explained.has(id)).map((invariant) => ({
+    id: 'invariant-broken',
+    facts: { invariant },
+  }));
+}
+
+/** Returns whether a recent state of this etcd is known to be restorable, and no invariant is false. The heartbeat needs that. */
+export function isProtected(invariants: Invariants): boolean {
+  return invariants.chain === 'yes' && invariants.history === 'yes' && !Object.values(invariants).includes('no');
+}
+
+/** Returns whether a cluster without problems may be called well. The other invariants cannot be seen from every machine. */
+export function isWell(invariants: Invariants): boolean {
+  return isProtected(invariants) && invariants.etcd === 'yes';
+}
+
+/** Returns what the members have answered just now, or else to the watcher shortly before. */
+export function observedEtcd({ members, report }: HealthFacts, nowMs: number): EtcdFacts | undefined {
+  const isAnswered = members?.facts.endpoints.some(({ status }) => status !== undefined) === true;
+  return isAnswered ? describeEtcd(members) : currentEtcd(report?.capture, nowMs);
+}
+
+function combine(...sources: Truth[]): Truth {
+  return sources.includes('no') ? 'no' : sources.includes('yes') ? 'yes' : 'unknown';
+}
+
+function truthOf(word: string | undefined): Truth {
+  return TRUTHS.find((truth) => truth === word) ?? 'unknown';
+}
+
+function readBackups({ backups }: HealthFacts): BackupFacts | undefined {
+  return backups instanceof EtcdOpsError ? undefined : backups;
+}
+
+/** The services know what they have stored and configured, so their reading counts beside that of a command. */
+function storedEvidence(id: 'chain' | 'keys' | 'records', facts: HealthFacts, nowMs: number): Truth {
+  const backups = readBackups(facts);
+  const own = backups === undefined ? 'unknown' : repositoryEvidence(backups)[id];
+  const reported = facts.report === undefined ? 'unknown' : reportedEvidence(id, facts.report, nowMs);
+  return reported === 'no' && isReadingSuperseded(facts) ? own : combine(own, reported);
+}
+
+/** Returns whether a full has followed the reading of the services. A command may list that full before they report it. */
+export function isReadingSuperseded(facts: HealthFacts): boolean {
+  const { report } = facts;
+  if (report?.repository === undefined) return false;
+  return (
+    hasFullSinceReading(report) ||
+    (readBackups(facts)?.newestFull?.timeMs ?? 0) > Date.parse(report.repository.at) ||
+    (readBackups(facts)?.chain !== undefined && report.repository.problems.some(({ id }) => id === 'no-backup'))
+  );
+}
+
+function reportedEvidence(id: InvariantId, { repository, durable }: FleetLine, nowMs: number): Truth {
+  if (repository === undefined || nowMs > Date.parse(repository.expiresAt ?? '')) return 'unknown';
+  const { restorable, invariants } = repository;
+  // A restorer of 0.5 reports only what can be restored.
+  const truth = truthOf(invariants === undefined && id === 'chain' ? restorable && 'yes' : invariants?.[id]);
+  return truth === 'yes' && (restorable?.timeline ?? Infinity) < (durable?.timeline ?? 0) ? 'unknown' : truth;
+}
+
+/** A watcher compares the rows of its last revision whenever it begins, so what it captures is this etcd's history. */
+function capturedHistory({ report }: HealthFacts, nowMs: number): Truth {
+  const storedMs = report && restorableMs(report);
+  if (report === undefined || storedMs === undefined) return 'unknown';
+  const { capture, schedules, repository } = report;
+  // Without deltas, each full is compared, and a missed one is a problem.
+  if (schedules.deltaPeriodMs === 0) return 'yes';
+  if (capture?.watching !== true) return 'unknown';
+  const { timeline = Infinity, revision = Infinity, headRevision = 0, lagMs = 0 } = capture;
+  const end = repository?.restorable;
+  if (end !== undefined && (end.timeline - timeline || end.revision - Math.max(revision, headRevision)) > 0) {
+    // The store may be ahead of a watcher's last report, but not of a later one.
+    if (Date.parse(capture.at) - Date.parse(end.at) > WATCHER_SILENT_MS) return 'no';
+    if (end.timeline > timeline) return 'unknown';
+  }
+  return nowMs - storedMs + lagMs <= unstoredLimitMs(schedules.deltaPeriodMs) ? 'yes' : 'unknown';
+}
+
+function comparedHistory(facts: HealthFacts, nowMs: number): Truth {
+  const { compared, writerHead } = facts;
+  const { end, record } = readBackups(facts) ?? {};
+  if (compared === undefined || end === undefined) return 'unknown';
+  if (compared.rows === 'other') return 'no';
+  // A quiet cluster may have compacted the rows of its head, and then only the revision can be compared.
+  if (compared.ahead === 0) return 'yes';
+  // The store does not show when the first missing change was made. After a quiet time, the record of the writer does.
+  const quietMs = writerHead?.revision === end.revision ? Date.parse(writerHead.at) : 0;
+  const limitMs = unstoredLimitMs(recordedSettings(record).snapshots?.deltaPeriodMs ?? 0);
+  return compared.rows === 'same' && nowMs - Math.max(end.timeMs, quietMs) <= limitMs ? 'yes' : 'unknown';
+}

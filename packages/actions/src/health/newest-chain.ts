@@ -1,0 +1,79 @@
+import {
+  isEtcdOpsError,
+  planRestore,
+  readDeltaEnd,
+  requireOneHistory,
+  type DamagedEntry,
+  type DeltaEntry,
+  type Identities,
+  type Inventory,
+  type ObjectStore,
+} from '@etcd-ops/core';
+
+/** Number of the newest deltas to check: each costs one small read. `verify` checks all. */
+const DELTAS_MAX = 32;
+
+type DeltaEnd = Awaited<ReturnType<typeof readDeltaEnd>>;
+
+/** The full and the deltas that a restore of the newest state would read. */
+export interface NewestChain {
+  timeline: number;
+  revision: number;
+  /** The digest of the rows of `revision`, or null if that is unknown. */
+  digest: string | null;
+  /** No object of it was found damaged, doubted by a proof, or contradicted by another one. */
+  isSound: boolean;
+  /** The deltas whose ends contradict their names or cannot be read. */
+  damaged: DamagedEntry[];
+  /** The fingerprints of the recipients of each encrypted object that was read, the oldest first. */
+  recipients: (readonly string[])[];
+}
+
+/**
+ * Plans a restore of the newest state, and reads the ends of its newest deltas. Returns undefined without a full.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
+export async function readNewestChain(
+  store: ObjectStore,
+  inventory: Inventory,
+  reading: { identities?: Identities | undefined; signal?: AbortSignal | undefined } = {},
+): Promise<NewestChain | undefined> {
+  if (inventory.timelines.every(({ fulls }) => fulls.length === 0)) return undefined;
+  const plan = planRestore(inventory, { kind: 'latest' }, { allowOlder: true });
+  const { full, deltas, timeline, revision } = plan;
+  const read = await Promise.all(deltas.slice(-DELTAS_MAX).map((delta) => readEnd(store, delta, reading.signal)));
+  const ends = read.flatMap(({ end }) => end ?? []);
+  const damaged = read.flatMap(({ damage }) => damage ?? []);
+  const doubted = new Set(inventory.doubts?.map(({ key }) => key));
+  let isSound = damaged.length === 0 && ![full, ...deltas].some(({ key }) => doubted.has(key));
+  try {
+    await requireOneHistory(store, inventory, plan, reading);
+  } catch (error) {
+    if (!isEtcdOpsError(error, 'PROOF_FAILED')) throw error;
+    isSound = false;
+  }
+  const digest = (deltas.length === 0 ? full.manifest : read.at(-1)!.end)?.lastRevisionDigest ?? null;
+  const recipients = [full.manifest.encryption, ...ends].flatMap((one) =>
+    one?.recipients.length ? [one.recipients] : [],
+  );
+  return { timeline, revision, digest, isSound, damaged, recipients };
+}
+
+async function readEnd(
+  store: ObjectStore,
+  delta: DeltaEntry,
+  signal: AbortSignal | undefined,
+): Promise<{ end?: DeltaEnd; damage?: DamagedEntry }> {
+  const { key, timeline, first, last } = delta;
+  try {
+    const end = await readDeltaEnd(store, delta, signal);
+    if (end.timeline === timeline && end.firstRevision === first && end.lastRevision === last) return { end };
+    const reason = `its bytes are those of the revisions ${end.firstRevision} to ${end.lastRevision} of timeline ${end.timeline}`;
+    return { damage: { key, reason } };
+  } catch (error) {
+    // A missing delta was merged or collected since the listing.
+    if (isEtcdOpsError(error, 'STORE_NOT_FOUND')) return {};
+    if (!isEtcdOpsError(error, 'DELTA_DAMAGED') && !isEtcdOpsError(error, 'OBJECT_DAMAGED')) throw error;
+    return { damage: { key, reason: error.message } };
+  }
+}

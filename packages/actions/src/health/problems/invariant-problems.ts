@@ -1,0 +1,165 @@
+import { INVARIANT_TEXTS, type InvariantId, type LocalizedText } from '@etcd-ops/texts';
+import { problemKind, type ProblemTexts } from './problem-kind.ts';
+
+const INVARIANTS_PAGE = 'monitoring.md#what-all-is-well-means';
+const REPAIRS_PAGE = 'monitoring.md#what-the-daemon-repairs';
+const SETTINGS_PAGE = 'init.md#weaker-settings';
+
+const TAKE_FULL = {
+  advice: {
+    en: 'A running daemon takes a full snapshot by itself. If this lasts, take one on the host that backs up:',
+    zh: '运行中的守护进程会自行做一次全量备份。若问题持续，请在执行备份的主机上手动执行：',
+  },
+  command: ['snapshot', '--once', '--like-daemon'],
+};
+
+const UNEXPLAINED: Partial<Record<InvariantId, ProblemTexts>> = {
+  chain: {
+    message: { en: 'The newest state cannot be restored from the store.', zh: '无法从存储恢复最新的状态。' },
+    ...TAKE_FULL,
+  },
+  history: {
+    message: {
+      en: "The backups do not end in this etcd's history, so a restore would give other data.",
+      zh: '备份的末尾不属于此 etcd 的历史，恢复将得到不同的数据。',
+    },
+    advice: {
+      en: 'After a restore of etcd, its daemon begins a new timeline. Otherwise a clone may be backed up in its place, so stop the daemon there. See which host writes:',
+      zh: '若 etcd 刚被恢复，其守护进程会开始新的时间线。否则被备份的可能是克隆的主机，请停止那里的守护进程。查看哪台主机在写入：',
+    },
+    command: ['status', '--verbose'],
+  },
+};
+
+const LOSSES: Readonly<Record<string, LocalizedText>> = {
+  fulls: {
+    en: 'All full snapshots disappeared from the store, so earlier states may be lost.',
+    zh: '存储中的全部全量备份曾经消失，此前的状态可能已丢失。',
+  },
+  chain: {
+    en: 'A part of the newest backups was deleted or damaged in the store, so some revisions may be lost.',
+    zh: '存储中最新备份的一部分曾被删除或损坏，部分 revision 可能已丢失。',
+  },
+  records: {
+    en: 'A record of the repository was deleted or damaged, and the daemon has written it again.',
+    zh: '仓库的一条记录曾被删除或损坏，守护进程已将其重新写入。',
+  },
+};
+
+const WEAKENINGS: Readonly<Record<string, LocalizedText>> = {
+  encryption: { en: 'stores backups without encryption now', zh: '现在保存的备份不再加密' },
+  recipients: { en: 'no longer encrypts to a key that earlier backups have', zh: '不再为此前备份所用的某个密钥加密' },
+  retention: { en: 'keeps backups for less time than before', zh: '保留备份的时间比以前短' },
+};
+
+/** The problems that a comparison of the repository and the receivers with the settings shows. */
+export const INVARIANT_PROBLEMS = {
+  /** It stands for a false invariant that no other problem explains. */
+  'invariant-broken': problemKind<{ invariant: InvariantId }>({
+    severity: 'critical',
+    page: INVARIANTS_PAGE,
+    describe: ({ invariant }) => {
+      const { en, zh } = INVARIANT_TEXTS[invariant];
+      return (
+        UNEXPLAINED[invariant] ?? {
+          message: { en: `It is not true that ${en}, and the cause is unknown.`, zh: `“${zh}”不成立，原因未知。` },
+          advice: { en: 'Test etcd and the store:', zh: '请检查 etcd 与存储：' },
+          command: ['check'],
+        }
+      );
+    },
+  }),
+
+  'recipients-changed': problemKind<{ recipients: string[] }>({
+    severity: 'warning',
+    page: REPAIRS_PAGE,
+    describe: ({ recipients }) => ({
+      message: {
+        en: `The newest backups are not encrypted to ${recipients.join(', ')}, so a restore still needs an earlier key.`,
+        zh: `最新的备份没有为 ${recipients.join('、')} 加密，恢复时仍需要此前的私钥。`,
+      },
+      ...TAKE_FULL,
+    }),
+  }),
+
+  'backups-lost': problemKind<{ what: string }>({
+    severity: 'warning',
+    page: REPAIRS_PAGE,
+    describe: ({ what }) => ({
+      message: LOSSES[what] ?? LOSSES['chain']!,
+      advice: {
+        en: 'The daemon makes the present state restorable again, and this warning ends by itself. Find the cause, such as a lifecycle rule:',
+        zh: '守护进程会让当前状态重新可恢复，此警告随后自行结束。请查明原因，例如生命周期规则：',
+      },
+      command: ['check'],
+    }),
+  }),
+
+  'record-missing': problemKind({
+    severity: 'warning',
+    page: REPAIRS_PAGE,
+    describe: () => ({
+      message: {
+        en: 'The record cluster.json is missing or damaged, so a new machine does not find the settings of these backups.',
+        zh: '记录 cluster.json 缺失或已损坏，新机器无法找到这些备份的设置。',
+      },
+      advice: {
+        en: 'A restore does not need it, and a running daemon writes it again. Test the rights and the lifecycle rules of the store:',
+        zh: '恢复不需要该记录，运行中的守护进程会将其重新写入。请检查存储的权限和生命周期规则：',
+      },
+      command: ['check'],
+    }),
+  }),
+
+  /** Only the host that sends knows the channel and the reason. */
+  'alerts-undelivered': problemKind<{ channel?: string; reason?: string }>({
+    severity: 'warning',
+    page: 'notifications.md',
+    describe: ({ reason }) => ({
+      message: {
+        en: `Notifications are not delivered${reason === undefined ? '' : `: ${reason.replace(/\.$/, '')}`}.`,
+        zh: `通知无法送达${reason === undefined ? '' : `（${reason}）`}。`,
+      },
+      advice: {
+        en: 'Correct the receiver or its address, which `etcd-ops notify test` tries. The daemon keeps calling it, so ask again a minute later:',
+        zh: '请修正接收端或其地址，可用 `etcd-ops notify test` 测试。守护进程会持续重试，请在一分钟后重新查询：',
+      },
+      command: ['status'],
+    }),
+  }),
+
+  'settings-weakened': problemKind<{ what: string; host: string }>({
+    severity: 'warning',
+    page: SETTINGS_PAGE,
+    describe: ({ what, host }) => {
+      const { en, zh } = WEAKENINGS[what] ?? {
+        en: 'protects the backups less than before',
+        zh: '对备份的保护比以前弱',
+      };
+      return {
+        message: { en: `The host ${host} ${en}.`, zh: `主机 ${host} ${zh}。` },
+        advice: {
+          en: 'If that was not meant, correct the settings there. Otherwise this warning ends by itself. See what is stored:',
+          zh: '若非有意为之，请修正该主机的设置；否则此警告会自行结束。查看已保存的内容：',
+        },
+        command: ['list'],
+      };
+    },
+  }),
+
+  'recipients-differ': problemKind<{ host: string }>({
+    severity: 'warning',
+    page: SETTINGS_PAGE,
+    describe: ({ host }) => ({
+      message: {
+        en: `The host ${host} would encrypt to other keys than the daemon that backs up.`,
+        zh: `主机 ${host} 加密所用的密钥与正在执行备份的守护进程不同。`,
+      },
+      advice: {
+        en: 'After a takeover, a restore would need another key. Set that host up again, with the recovery key of the cluster:',
+        zh: '一旦由它接管，恢复将需要另一个私钥。请用该集群的恢复密钥重新设置该主机：',
+      },
+      command: ['init', '--overwrite'],
+    }),
+  }),
+};

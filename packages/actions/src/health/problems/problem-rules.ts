@@ -1,0 +1,154 @@
+import type { InvariantId } from '@etcd-ops/texts';
+import type { HealthProblem, ProblemId } from './problem.ts';
+
+/** How a kind of problem bears on the invariants, and how it becomes an alert. */
+export interface ProblemRule {
+  /** The invariant that it shows to be false, and thereby explains. */
+  breaks?: InvariantId;
+  /** The invariant that it explains if that is false. It may also concern only older backups. */
+  explains?: InvariantId;
+  /** The invariants that cannot be called true while it stands. */
+  obscures?: readonly InvariantId[];
+  /** How long its alert is pending before it fires. */
+  delayMs: number;
+  /** Problems of one group share an alert. By default, each kind is a group. */
+  group?: string;
+  /** The fact of which each value has an alert of its own. */
+  per?: 'id' | 'service' | 'task' | 'mirror' | 'destination' | 'invariant' | 'channel' | 'what' | 'host';
+  /** The fact for whose new values a firing alert is sent again. */
+  extent?: 'members' | 'after' | 'since';
+  /** The groups that cause it, and inhibit its alert. One that begins with a slash is of the whole daemon or fleet. */
+  causes?: readonly string[];
+  /** It is the same in every cluster, so it is one alert of the daemon or fleet. */
+  isFleetWide?: true;
+}
+
+/** `outage`: etcd does not serve. `store`: the cluster's own store fails. `access`: etcd or NATS refuses. `rival`: another writer. */
+type FailureClass = 'outage' | 'store' | 'access' | 'rival' | 'other';
+/** `on` has what differs when the problem carries a failure of some class. */
+type Row = ProblemRule & { on?: Partial<Record<FailureClass, Partial<ProblemRule>>> };
+
+/** It outlasts an election or the restart of a lone member, and leaves half of a minute for detection and delivery. */
+const ELECTION = 25_000;
+/** The event that reports such a problem has more fields, so it gets the time to arrive first. */
+const AFTER_EVENT = 20_000;
+/** The reboot of a host may take this long. */
+const REBOOT = 150_000;
+const MINUTE = 60_000;
+
+export const OUTAGE_IDS: readonly string[] = ['no-quorum', 'etcd-unreachable', 'quorum-unknown'] satisfies ProblemId[];
+const NO_WATCHER = '/service-missing/watcher';
+const NO_UPLOADER = '/service-missing/uploader';
+const UNCAPTURED = [...OUTAGE_IDS, 'not-captured'];
+
+const RULES: Readonly<Record<ProblemId, Row>> = {
+  split: { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION },
+  'no-quorum': { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION },
+  'etcd-unreachable': { breaks: 'etcd', obscures: ['history'], delayMs: ELECTION },
+  'majority-elsewhere': { obscures: ['etcd', 'history'], delayMs: MINUTE },
+  'quorum-unknown': { obscures: ['etcd', 'history'], delayMs: ELECTION, causes: ['no-quorum', 'etcd-unreachable'] },
+  corrupt: { breaks: 'etcd', delayMs: ELECTION },
+  'refuses-writes': { breaks: 'etcd', delayMs: 0 },
+  'member-address': { delayMs: MINUTE },
+  'member-returned': { delayMs: MINUTE },
+  'member-joining': { delayMs: MINUTE },
+  'member-down': { extent: 'members', delayMs: REBOOT },
+  'almost-full': { breaks: 'etcd', delayMs: MINUTE },
+  'near-default-quota': { obscures: ['etcd'], delayMs: MINUTE },
+  'member-removed': { delayMs: MINUTE },
+  'member-behind': { delayMs: REBOOT },
+
+  'keys-lost': { delayMs: AFTER_EVENT },
+  'cluster-replaced': { delayMs: AFTER_EVENT },
+  deletion: { per: 'id', delayMs: AFTER_EVENT },
+  'more-deletions': { delayMs: MINUTE },
+
+  'no-daemon': { delayMs: 45_000 },
+  'nats-empty': { delayMs: MINUTE },
+  'service-missing': { per: 'service', delayMs: MINUTE },
+  'services-unknown': { delayMs: REBOOT },
+  'repository-gone': { breaks: 'chain', obscures: ['keys', 'records'], delayMs: ELECTION, group: 'storing' },
+  'not-captured': {
+    breaks: 'history',
+    delayMs: MINUTE,
+    causes: [NO_WATCHER],
+    on: { store: { group: 'storing' }, access: { causes: [] }, rival: { delayMs: ELECTION } },
+  },
+  'not-stored': {
+    breaks: 'history',
+    delayMs: ELECTION,
+    group: 'storing',
+    causes: [...UNCAPTURED, NO_UPLOADER, NO_WATCHER],
+  },
+  // The failure of a task outlasts the outage that caused it, until the task has run again.
+  'backup-fails': {
+    explains: 'chain',
+    obscures: ['history'],
+    delayMs: MINUTE,
+    group: 'storing',
+    on: { outage: { delayMs: 3 * MINUTE } },
+  },
+  'task-fails': {
+    per: 'task',
+    delayMs: MINUTE,
+    on: { outage: { delayMs: 10 * MINUTE }, store: { delayMs: 3 * MINUTE, causes: ['storing'] } },
+  },
+  'no-answer': { obscures: ['history'], delayMs: MINUTE, causes: [NO_WATCHER] },
+  'mirror-differs': { per: 'mirror', delayMs: MINUTE },
+  'first-backup': { breaks: 'chain', delayMs: 4 * MINUTE, causes: [...UNCAPTURED, 'storing', NO_UPLOADER] },
+
+  // One failed reading stands for a minute, so this takes two.
+  'store-unreadable': { obscures: ['chain', 'history', 'keys', 'records'], delayMs: 90_000, group: 'storing' },
+  'no-backup': { breaks: 'chain', delayMs: MINUTE },
+  damaged: { explains: 'chain', delayMs: MINUTE },
+  'newest-not-restorable': { breaks: 'chain', delayMs: MINUTE },
+  'other-cluster': { breaks: 'history', delayMs: MINUTE },
+  'key-wrong': { breaks: 'keys', delayMs: MINUTE },
+  'full-old': { delayMs: MINUTE },
+  'check-fails': { delayMs: MINUTE },
+  'proof-failed': { explains: 'chain', delayMs: AFTER_EVENT },
+  'not-proven': { delayMs: MINUTE },
+  gap: { extent: 'after', delayMs: MINUTE },
+  'future-dates': { delayMs: MINUTE },
+  'check-warns': { delayMs: MINUTE },
+
+  'invariant-broken': { per: 'invariant', delayMs: MINUTE, causes: [...UNCAPTURED, 'storing'] },
+  'recipients-changed': { breaks: 'keys', delayMs: 4 * MINUTE, causes: [...OUTAGE_IDS, 'storing', NO_UPLOADER] },
+  'backups-lost': { per: 'what', extent: 'since', delayMs: 0 },
+  'record-missing': { breaks: 'records', delayMs: MINUTE, causes: ['storing'] },
+  'alerts-undelivered': { per: 'channel', breaks: 'alerts', delayMs: 0, isFleetWide: true },
+  'settings-weakened': { per: 'what', delayMs: 0 },
+  'recipients-differ': { per: 'host', delayMs: MINUTE },
+
+  'store-is-local': { delayMs: MINUTE },
+  'certificate-expires': { delayMs: MINUTE },
+  'copy-late': { per: 'destination', delayMs: MINUTE },
+  'mirror-silent': { per: 'mirror', delayMs: MINUTE },
+  'retention-stands': { delayMs: MINUTE },
+  'nothing-proven': { delayMs: MINUTE },
+};
+
+/** A failure says more about the cause than the kind does. A refused login, or a NATS that takes no writes, stops the capture and every task. */
+const CAUSES_OF_FAILURES: Readonly<Record<FailureClass, readonly string[]>> = {
+  outage: OUTAGE_IDS,
+  access: ['not-captured'],
+  store: [],
+  rival: [],
+  other: [],
+};
+
+export function ruleOf(problem: HealthProblem): ProblemRule {
+  const { on, ...rule } = RULES[problem.id];
+  const failure = failureClassOf(problem);
+  return failure === undefined ? rule : { ...rule, causes: CAUSES_OF_FAILURES[failure], ...on?.[failure] };
+}
+
+export function failureClassOf({ facts }: HealthProblem): FailureClass | undefined {
+  const failure: { code: string; of?: string } | undefined = 'failure' in facts ? facts.failure : undefined;
+  if (failure === undefined) return undefined;
+  const { code, of = '' } = failure;
+  if (/^ETCD_(?:UNREACHABLE|TIMEOUT|NO_LEADER|NO_LOGIN)$/.test(code)) return 'outage';
+  if (/^(?:STORE_|REPOSITORY_GONE)/.test(code) && !of.startsWith('copy')) return 'store';
+  if (code === 'REPOSITORY_IN_USE') return 'rival';
+  return /^(?:ETCD|BUS)_/.test(code) ? 'access' : 'other';
+}

@@ -1,0 +1,44 @@
+import {
+  isEtcdOpsError,
+  readClusterRecord,
+  readRecipients,
+  type ClusterRecord,
+  type ObjectStore,
+} from '@etcd-ops/core';
+import { z } from 'zod';
+
+/** Only these settings are read, so that the record of a later version serves, too. */
+const settingsSchema = z.object({
+  snapshots: z.object({ deltaPeriodMs: z.number() }).optional(),
+  encryption: z
+    .object({ recipients: z.array(z.string()).optional(), recipientsFile: z.string().optional() })
+    .optional(),
+});
+type Settings = z.infer<typeof settingsSchema>;
+
+export type FoundRecord = ClusterRecord | 'missing' | 'damaged';
+
+/** @throws EtcdOpsError STORE_..., CANCELLED. */
+export async function findClusterRecord(
+  store: ObjectStore,
+  cluster: string,
+  signal?: AbortSignal,
+): Promise<FoundRecord> {
+  try {
+    return (await readClusterRecord(store, cluster, signal && { signal })) ?? 'missing';
+  } catch (error) {
+    if (isEtcdOpsError(error, 'MANIFEST_DAMAGED') || isEtcdOpsError(error, 'LIMIT_EXCEEDED')) return 'damaged';
+    throw error;
+  }
+}
+
+export function recordedSettings(record: FoundRecord | undefined): Settings {
+  return (typeof record === 'object' && settingsSchema.safeParse(record.spec).data) || {};
+}
+
+/** Returns the fingerprints of the recipients: none without encryption, and undefined if they cannot be read on this host. */
+export async function readFingerprints({
+  encryption,
+}: Pick<Settings, 'encryption'>): Promise<readonly string[] | undefined> {
+  return encryption === undefined ? [] : (await readRecipients(encryption).catch(() => undefined))?.fingerprints;
+}

@@ -1,0 +1,20 @@
+import { isEtcdOpsError } from '@etcd-ops/core';
+import type { Bus } from '../connection.ts';
+import { fleetAnswerSchema, type FleetAnswer, type FleetRequest } from '../messages/fleet-api.ts';
+import { callApi } from './call-api.ts';
+
+/** Asks for one page of `etcdops.fleet`. Only the first page confirms the readings, because the others come from the same listing. */
+export async function askFleetPage(
+  bus: Bus,
+  { after, confirm }: { after: string | undefined; confirm: FleetRequest['confirm'] },
+): Promise<FleetAnswer> {
+  const ask = async (request: object) => await callApi(bus, 'fleet', request, { answer: fleetAnswerSchema });
+  if (after !== undefined || confirm === undefined) return await ask({ after });
+  try {
+    return await ask({ confirm });
+  } catch (error) {
+    if (isEtcdOpsError(error, 'BUS_UNREACHABLE')) throw error;
+    // Restorers up to 0.5 refuse the field.
+    return await ask({});
+  }
+}

@@ -1,0 +1,18 @@
+import {
+  INVARIANT_IDS,
+  INVARIANT_TEXTS,
+  TRUTH_TEXTS,
+  type Invariants,
+  type Language,
+  type Truth,
+} from '@etcd-ops/texts';
+
+const WHETHER = { en: 'whether ', zh: '' };
+
+/** Returns the state and the words of each invariant, or only of those in one state. */
+export function invariantRows(invariants: Invariants, language: Language, only?: Truth): [string, string][] {
+  return INVARIANT_IDS.filter((id) => only === undefined || invariants[id] === only).map((id) => [
+    TRUTH_TEXTS[invariants[id]][language],
+    `${invariants[id] === 'unknown' ? WHETHER[language] : ''}${INVARIANT_TEXTS[id][language]}`,
+  ]);
+}

@@ -1,0 +1,16 @@
+import { hostname } from 'node:os';
+import { readFingerprints, type HealthFacts, type HealthProblem } from '@etcd-ops/actions/health';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+
+/** Returns the problems of a host whose daemon stands by or is down, given the settings of that daemon. */
+export async function findHostProblems(
+  own: ClusterSpec | undefined,
+  backups: HealthFacts['backups'],
+): Promise<HealthProblem[]> {
+  if (own === undefined || backups === undefined || backups instanceof EtcdOpsError) return [];
+  const configured = await readFingerprints(own);
+  const inUse = backups.recipients ?? backups.chain?.recipients.at(-1) ?? [];
+  const lacksOne = configured !== undefined && inUse.some((recipient) => !configured.includes(recipient));
+  return lacksOne ? [{ id: 'recipients-differ', facts: { host: hostname() } }] : [];
+}

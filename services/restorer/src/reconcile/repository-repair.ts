@@ -1,0 +1,167 @@
+import { randomUUID } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import { findClusterRecord, type RepositoryContents, type RepositoryReading } from '@etcd-ops/actions/health';
+import {
+  dispatchTask,
+  lastDone,
+  lastDoneKey,
+  positionKey,
+  positions,
+  type ClusterSpec,
+  type FleetLine,
+} from '@etcd-ops/bus';
+import {
+  clusterRecordKey,
+  encodeClusterRecord,
+  encodeTimelineRecord,
+  timelineRecordKey,
+  type ClusterRecord,
+  type ObjectStore,
+  type TimelineInventory,
+  type TimelineRecord,
+} from '@etcd-ops/core';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+
+/** The pause doubles while fulls do not help, as when the store deletes each one. */
+const FULL_PAUSE_MS = { first: 60_000, max: 6 * 3_600_000 };
+
+type Loss = 'fulls' | 'chain' | 'records';
+type Context = Pick<ServiceContext, 'bus' | 'clock' | 'logger'>;
+
+interface Observed extends RepositoryContents {
+  spec: ClusterSpec;
+  store: ObjectStore;
+  /** The report from before the reading. */
+  line: FleetLine;
+  reading: RepositoryReading;
+  signal: AbortSignal;
+}
+
+/**
+ * Repairs the invariants of one repository: it writes missing records again, and queues a full where the newest state cannot be restored
+ * with the configured keys. Each loss goes into `cluster.json`, so that every host reports it after the repair.
+ */
+export class RepositoryRepair {
+  readonly #context: Context;
+  /** The records of the last reading. Only `init` could make the shared secrets in the first one again. */
+  #record: ClusterRecord | undefined;
+  #timelines = new Map<number, TimelineRecord>();
+  #hadFull = false;
+  #orders = { count: 0, nextMs: 0 };
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /**
+   * Returns whether it has written to the store.
+   * @throws EtcdOpsError STORE_..., BUS_..., CANCELLED.
+   */
+  async reconcile(observed: Observed): Promise<boolean> {
+    const { spec, store, line, inventory, backups } = observed;
+    const hasFull = backups.chain !== undefined;
+    this.#hadFull ||= hasFull;
+    if (typeof backups.record === 'object') this.#record ??= backups.record;
+    // A daemon whose capture was refused may be that of a clone.
+    if (spec.snapshots.deltaPeriodMs > 0 && line.capture?.watching !== true) return false;
+    // The mount point of a lost disk takes every write.
+    if (spec.store.provider === 'Local' && !hasFull && !inventory.timelines.some(({ record }) => record)) return false;
+    const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
+    if (!this.#hadFull && last?.summary['store'] !== store.description) return false;
+    // The scheduler repeats a full that has failed, and one that has just ended may be missing from the listing.
+    const isSettled = last?.ok !== false && last?.finishedAt === line.last['full']?.at;
+    const ofChain = isSettled ? await this.#orderFull(observed) : undefined;
+    const ofTimelines = await this.#restoreTimelines(observed);
+    const ofRecord = this.#lossOfRecord(observed);
+    const loss = ofChain ?? ofRecord ?? ofTimelines;
+    if (loss !== undefined) await this.#recordLoss(hasFull ? loss : 'fulls', observed);
+    else if (typeof backups.record === 'object') this.#record = backups.record;
+    return loss !== undefined;
+  }
+
+  /** A chain that waits for a queued full, as after a fork, has lost nothing. */
+  async #orderFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
+    const { bus, clock, logger } = this.#context;
+    const invariant = ['chain', 'keys'].find((id) => reading.invariants?.[id] === 'no');
+    if (invariant === undefined) this.#orders = { count: 0, nextMs: 0 };
+    const { count, nextMs } = this.#orders;
+    if (invariant === undefined || clock.now() < nextMs) return undefined;
+    const [id, createdAt] = [randomUUID(), new Date(clock.now()).toISOString()];
+    // Uploaders of 0.5 refuse a new cause, and `request` would let them write under a lost mount.
+    const outcome = await dispatchTask(bus, { version: 1, id, kind: 'full', cluster, cause: 'gap', createdAt });
+    if (outcome !== 'accepted') return undefined;
+    const pauseMs = Math.min(FULL_PAUSE_MS.first * 2 ** count, FULL_PAUSE_MS.max);
+    this.#orders = { count: count + 1, nextMs: clock.now() + pauseMs };
+    logger.info({ cluster, invariant, task: id }, 'Requested a full snapshot to repair the backups');
+    // A failed proof is a problem of its own.
+    const isOfProof =
+      inventory.doubts !== undefined && !reading.problems.some((one) => one.id === 'newest-not-restorable');
+    return invariant === 'chain' && !isOfProof ? 'chain' : undefined;
+  }
+
+  async #restoreTimelines({ spec: { name }, store, line, inventory, signal }: Observed): Promise<Loss | undefined> {
+    const current = line.durable?.timeline;
+    // Retention removes the record of an earlier timeline after its last full.
+    const kept = inventory.timelines.filter(({ fulls }) => fulls.length > 0).map(({ timeline }) => timeline);
+    const records = new Map<number, TimelineRecord>();
+    let loss: Loss | undefined;
+    for (const timeline of new Set(current === undefined ? kept : [...kept, current])) {
+      const found = inventory.timelines.find((one) => one.timeline === timeline);
+      const record =
+        found?.record ?? this.#timelines.get(timeline) ?? (found && (await this.#inferTimeline(name, found)));
+      if (record === undefined) continue;
+      records.set(timeline, record);
+      if (found?.record !== undefined) continue;
+      const outcome = await store.put(timelineRecordKey(name, timeline), encodeTimelineRecord(record), {
+        ifAbsent: true,
+        signal,
+      });
+      if (outcome === 'created' && this.#timelines.has(timeline)) loss = 'records';
+    }
+    this.#timelines = records;
+    return loss;
+  }
+
+  /** The uploader pins the state before a fork only while the record is absent, so none is inferred before its position is there. */
+  async #inferTimeline(
+    cluster: string,
+    { timeline, fulls: [full], deltas: [delta] }: TimelineInventory,
+  ): Promise<TimelineRecord | undefined> {
+    const position = (await positions(this.#context.bus).get(positionKey(cluster)))?.value;
+    if (full === undefined || position?.timeline !== timeline) return undefined;
+    return {
+      version: 1,
+      kind: 'timeline',
+      timeline,
+      clusterId: full.manifest.clusterId,
+      startedAtRevision: Math.min(full.revision, (delta?.first ?? Infinity) - 1),
+      cause: timeline === 1 ? 'first' : 'fork',
+      startedAt: new Date(Math.min(full.createdAtMs, delta?.lastObservedMs || Infinity)).toISOString(),
+    };
+  }
+
+  /** A scheduled full may come before the reading, and leaves a new record. In a local folder, only a person begins anew. */
+  #lossOfRecord({ spec, inventory, backups: { record } }: Observed): Loss | undefined {
+    if (typeof record !== 'object') return 'records';
+    if (record.createdAt === this.#record?.createdAt || record.losses !== undefined) return undefined;
+    const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
+    if (fulls.some(({ createdAtMs }) => createdAtMs < Date.parse(record.createdAt))) return 'records';
+    return spec.store.provider === 'Local' ? undefined : 'fulls';
+  }
+
+  async #recordLoss(what: Loss, { spec, store, backups, signal }: Observed): Promise<void> {
+    const { bus, clock, logger } = this.#context;
+    const [cluster, at] = [spec.name, new Date(clock.now()).toISOString()];
+    logger.warn({ cluster, what }, 'Objects of the repository were deleted or damaged');
+    const found = await findClusterRecord(store, cluster, signal);
+    const clusterId =
+      backups.newestFull?.clusterId ?? (await positions(bus).get(positionKey(cluster)))?.value.clusterId ?? '0';
+    const fresh = { version: 1, kind: 'cluster', cluster, clusterId, createdAt: at, spec, specAt: at } as const;
+    // The earlier secrets are encrypted to the earlier recipients.
+    const earlier = isDeepStrictEqual(this.#record?.spec?.['encryption'], spec.encryption) ? this.#record : undefined;
+    const record: ClusterRecord = { ...fresh, ...earlier, spec, ...(typeof found === 'object' && found) };
+    record.losses = [...(record.losses ?? []).filter((loss) => loss.what !== what), { what, at }];
+    await store.put(clusterRecordKey(cluster), encodeClusterRecord(record), { signal });
+    this.#record = record;
+  }
+}

@@ -1,0 +1,43 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { createLogger } from '@etcd-ops/service-kit';
+import { expect, test } from 'vitest';
+import { notificationsSchema } from '../notify/notification-settings.ts';
+import { Ledger } from './ledger.ts';
+import { partialObservation } from './observation.ts';
+import { ProblemMonitor } from './problem-monitor.ts';
+
+test('each heartbeat follows a listing of its own, so none is called while an object is gone', async () => {
+  let nowMs = 0;
+  const [beats, listings]: [number[], number[]] = [[], []];
+  await using server = createServer((_, response) => {
+    beats.push(nowMs);
+    response.writeHead(200, { connection: 'close' }).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const stop = new AbortController();
+  const isGone = (atMs: number): boolean => atMs > 50_000 && atMs < 150_000;
+  const sleep = async (ms: number): Promise<void> => {
+    await nextTurn();
+    nowMs += ms;
+    if (nowMs > 200_000) stop.abort();
+  };
+  await new ProblemMonitor({
+    settings: notificationsSchema.parse({ heartbeat: { url } }),
+    // Only a listing shows the loss.
+    observe: async (confirm) => {
+      if (confirm) listings.push(nowMs);
+      return { ...partialObservation([]), isCurrent: !(confirm && isGone(nowMs)) };
+    },
+    term: () => 1,
+    ledger: new Ledger({}),
+    reach: { flags: () => [] },
+    logger: createLogger({ level: 'error', name: 'test' }),
+    clock: { now: () => nowMs, sleep },
+  }).run(stop.signal);
+  expect(beats).toHaveLength(4);
+  expect(beats).toEqual(listings.filter((atMs) => !isGone(atMs)).map((atMs) => atMs + 1_000));
+});

@@ -1,0 +1,31 @@
+import { MESSAGE_LENGTH_MAX } from '@etcd-ops/actions/health';
+import { isNotPermitted, recordDelivery, type Bus } from '@etcd-ops/bus';
+import type { Clock } from '@etcd-ops/service-kit';
+import type { ProblemMonitor } from './problem-monitor.ts';
+
+const STEP_MS = 2_000;
+/** A receiver may restart within this time. One that refuses counts at once. */
+const TRANSIENT_MS = 90_000;
+
+/** Records in NATS which channels fail, so that every report has it. It writes only after a change, or when NATS may have lost the entry. */
+export async function publishDelivery(
+  { bus, clock }: { bus: Bus; clock: Clock },
+  monitor: Pick<ProblemMonitor, 'sender' | 'isOnDuty' | 'sendsProblems'>,
+  signal: AbortSignal,
+): Promise<void> {
+  // The alert about a channel is what tries it again. Without that, a short outage would stand until the next event.
+  const transientMs = monitor.sendsProblems ? TRANSIENT_MS : Infinity;
+  let published: string | undefined;
+  while (!signal.aborted) {
+    const failures = (monitor.sender?.deliveryFailures ?? [])
+      .filter(({ since, isPermanent }) => isPermanent || clock.now() - Date.parse(since) >= transientMs)
+      .map(({ channel, since, reason }) => ({ channel, since, reason: reason.slice(0, MESSAGE_LENGTH_MAX) }));
+    const state = JSON.stringify([bus.disconnects, failures]);
+    if (monitor.sender !== undefined && !monitor.isOnDuty) published = undefined;
+    else if (state !== published && bus.connected) {
+      const isSettled = await recordDelivery(bus, failures).then(() => true, isNotPermitted);
+      if (isSettled) published = state;
+    }
+    await clock.sleep(STEP_MS, signal).catch(() => undefined);
+  }
+}
