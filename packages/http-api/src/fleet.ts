@@ -67,6 +67,14 @@ export const fleetClusterSchema = z.object({
   name: z.string(),
   labels: z.record(z.string(), z.string()),
   problems: z.array(clusterProblemSchema).describe('The most urgent first'),
+  invariants: z
+    .record(z.string(), z.enum(['yes', 'no', 'unknown']))
+    .exactOptional()
+    .describe('By their names: `chain`, `history`, `keys`, `records`, `etcd` and `alerts`'),
+  isUnconfirmed: z
+    .literal(true)
+    .exactOptional()
+    .describe('It has no problem, but no fresh evidence of its backups either'),
   state: clusterStateSchema,
   urgency: z.enum(['bad', 'look', 'fine']),
   since: timeSchema.exactOptional().describe('Since when it is in this state, if known'),

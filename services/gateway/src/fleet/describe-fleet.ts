@@ -6,7 +6,8 @@ import {
   databaseBytes,
   describeProblem,
   isAlmostFull,
-  judgeHealth,
+  isProtected,
+  judgeCluster,
   judgeServices,
   newestProof,
   restorableMs,
@@ -109,7 +110,7 @@ function worstFirst(left: FleetCluster, right: FleetCluster): number {
 export function describeLine(line: FleetLine, nowMs: number, { describe, language, flags }: Wording): FleetCluster {
   const { cluster: name, labels = {}, capture, last, schedules } = line;
   const proven = newestProof(line);
-  const problems = judgeHealth({ report: line }, { nowMs });
+  const { problems, invariants } = judgeCluster({ report: line }, { nowMs });
   const { state, since, counts, failure } = clusterState(problems, line, nowMs);
   const restorableTo = restorableMs(line);
   // The last known head says nothing about a cluster that is out of reach.
@@ -131,6 +132,8 @@ export function describeLine(line: FleetLine, nowMs: number, { describe, languag
     name,
     labels,
     problems: described,
+    invariants,
+    ...(problems.length === 0 && !isProtected(invariants) && { isUnconfirmed: true }),
     state,
     urgency: urgencyOf(described),
     ...(since === undefined ? {} : { since }),

@@ -1,4 +1,4 @@
-import { callApi, fleetAnswerSchema, type Bus, type FleetAnswer, type FleetLine } from '@etcd-ops/bus';
+import { askFleetPage, type Bus, type FleetAnswer, type FleetLine } from '@etcd-ops/bus';
 
 /** A listing of this age is read again. All readers of one gateway share it. */
 const FRESH_MS = 2_000;
@@ -7,6 +7,8 @@ const FRESH_MS_EACH = 4;
 const FRESH_MS_MAX = 5_000;
 /** Until this age it is still answered, at once, while the next one is read: for a thousand clusters that takes a second on a busy machine. */
 const USABLE_MS = 10_000;
+/** While a page is open, the stores are listed this often. */
+const CONFIRM_MS = 30_000;
 
 export interface FleetLinesAnswer {
   atMs: number;
@@ -22,6 +24,7 @@ interface Listing {
 /** The lines of all clusters, as restorers read them. */
 export class FleetLines {
   readonly #bus: Bus;
+  #confirmedMs = -Infinity;
   #known: Listing | undefined;
   #next: Promise<Listing> | undefined;
 
@@ -55,9 +58,10 @@ export class FleetLines {
     const clusters: FleetLine[] = [];
     let page: FleetAnswer | undefined;
     let atMs = Infinity;
+    const confirm = performance.now() - this.#confirmedMs >= CONFIRM_MS || undefined;
+    if (confirm) this.#confirmedMs = performance.now();
     do {
-      const request = page?.next === undefined ? {} : { after: page.next };
-      page = await callApi(this.#bus, 'fleet', request, { answer: fleetAnswerSchema });
+      page = await askFleetPage(this.#bus, { after: page?.next, confirm });
       clusters.push(...page.clusters);
       atMs = Math.min(atMs, Date.parse(page.at));
     } while (page.next !== undefined);

@@ -7,6 +7,7 @@ import { useRepeated, type Repeated } from '../base/use-repeated.ts';
 import { Stale } from '../fleet/fleet-page.tsx';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { Health } from './health.tsx';
+import { Invariants } from './invariants.tsx';
 import { Mirrors } from './mirrors.tsx';
 import { Pins } from './pins.tsx';
 import { Settings } from './settings.tsx';
@@ -46,6 +47,7 @@ export function ClusterFacts(props: { cluster: string; timeline: Timeline; momen
       {error !== null && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
       <div className="cluster-facts">
         <Health details={data} isOld={error !== null} />
+        <Invariants invariants={error === null ? data.cluster.invariants : undefined} />
         <Mirrors mirrors={data.mirrors} />
         <Tasks cluster={cluster} tasks={data.tasks} onStart={() => void refetch()} />
         <Pins cluster={cluster} timeline={timeline} moment={moment} />

@@ -62,7 +62,7 @@ export function ClusterRow(props: {
   return (
     <div role="row" className={`board-row ${urgency}`} {...place}>
       <span role="cell" className={`cell state-word ${urgency}`}>
-        <Icon sign={state === 'no-answer' ? 'ring' : SIGNS[urgency]} />
+        <Icon sign={state === 'no-answer' || cluster.isUnconfirmed ? 'ring' : SIGNS[urgency]} />
         <span>{wordOf(cluster, texts)}</span>
       </span>
       <span role="cell" className="cell c-name">

@@ -23,6 +23,7 @@ const EN = {
   tryNow: 'Try now',
   filterState: 'State',
   filterText: 'Name, label or state',
+  unconfirmed: 'Not checked',
   groups: { all: 'All', bad: 'Need you', look: 'Worth a look', fine: 'Fine' },
   columns: {
     state: 'State',
@@ -94,6 +95,7 @@ const ZH: FleetTexts = {
   tryNow: '立即重试',
   filterState: '状态',
   filterText: '名称、标签或状态',
+  unconfirmed: '未检查',
   groups: { all: '全部', bad: '需要处理', look: '值得留意', fine: '正常' },
   columns: {
     state: '状态',

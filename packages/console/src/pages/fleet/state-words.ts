@@ -14,9 +14,15 @@ const BEFORE_DELETION: ReadonlySet<ClusterState> = new Set([
 
 /** Returns the word for a cluster in the list. */
 export function wordOf(
-  { state, deletion, urgency }: Pick<FleetCluster, 'state' | 'deletion'> & { urgency?: FleetCluster['urgency'] },
+  {
+    state,
+    deletion,
+    urgency,
+    isUnconfirmed,
+  }: Pick<FleetCluster, 'state' | 'deletion' | 'isUnconfirmed'> & { urgency?: FleetCluster['urgency'] },
   texts: FleetTexts,
 ): string {
+  if (isUnconfirmed === true) return texts.unconfirmed;
   // A problem of the repository has no state of its own.
   if (state === 'fine' && deletion === undefined && (urgency ?? 'fine') !== 'fine') return texts.backupProblem;
   return deletion === undefined || BEFORE_DELETION.has(state) ? texts.states[state] : texts.deleted;

@@ -1,0 +1,35 @@
+import type { FleetCluster } from '@etcd-ops/http-api';
+import { INVARIANT_IDS, INVARIANT_TEXTS, TRUTH_TEXTS } from '@etcd-ops/texts';
+import type { ReactNode } from 'react';
+import { usePreferences } from '../base/preferences.ts';
+import { Icon } from '../parts/icon.tsx';
+
+const TITLE = { en: 'What is checked', zh: '检查项' };
+const SIGNS = { yes: ['fine', 'dot'], no: ['bad', 'bad'], unknown: ['soft', 'ring'] } as const;
+
+/** Without `invariants`, as when the server no longer answers, each one is shown as not checked. */
+export function Invariants({ invariants }: { invariants: FleetCluster['invariants'] }): ReactNode {
+  const { language } = usePreferences();
+  return (
+    <section aria-labelledby="invariants">
+      <div className="section-head">
+        <h2 id="invariants">{TITLE[language]}</h2>
+      </div>
+      <ul className="invariants">
+        {INVARIANT_IDS.map((id) => {
+          const truth = invariants?.[id] ?? 'unknown';
+          const [color, sign] = SIGNS[truth];
+          return (
+            <li key={id}>
+              <span className={`state-word ${color}`}>
+                <Icon sign={sign} />
+                {TRUTH_TEXTS[truth][language]}
+              </span>
+              <span>{INVARIANT_TEXTS[id][language]}</span>
+            </li>
+          );
+        })}
+      </ul>
+    </section>
+  );
+}
