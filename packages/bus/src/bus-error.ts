@@ -10,10 +10,12 @@ export const API_ERROR = {
   insufficientResources: 10023,
   messageNotFound: 10037,
   insufficientStorage: 10047,
+  invalidStream: 10052,
   messageTooBig: 10054,
   streamNameInUse: 10058,
   streamNotFound: 10059,
   wrongLastSequence: 10071,
+  replicasNotSupported: 10074,
   /**
    * 2.11 and newer, streams with replicas: another write of the same subject is still in flight, so a compare-and-set cannot be decided yet.
    * Source: server/jetstream_batching.go.

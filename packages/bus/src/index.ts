@@ -5,6 +5,8 @@ export {
   cancellationKey,
   AUDIT_STREAM,
   bucketStream,
+  clusterOfStream,
+  JOBS_BUCKET,
   clusterKey,
   clusterOfTask,
   clusterToken,
@@ -65,11 +67,16 @@ export { type ConsoleUser } from './messages/console-user.ts';
 export {
   ensureConsoleTopology,
   ensureEventStream,
+  ensureStreamSize,
   ensureTopology,
+  fixedStreams,
   removeEventStream,
   SESSION_AGE_MS_MAX,
   WATCHER_SILENCE_MS,
+  type StreamSize,
 } from './topology.ts';
+export { observeStreams, type ObservedStream } from './observe-streams.ts';
+export { checkStandalone, isLackOfRoom, measureRoom, REPLICAS_MAX } from './stream-room.ts';
 
 export { type Expectation } from './events/accept-event.ts';
 export { EventAssembler, type EventRead } from './events/event-assembler.ts';
@@ -286,4 +293,4 @@ export {
 export { undeleteReportShape } from './messages/undelete-report.ts';
 export { isRepeatedTask, repeatedTaskId } from './tasks/repeated-task.ts';
 export { followDiskErrors, takesWrites } from './private-server/takes-writes.ts';
-export { releaseRemovedStreams, releaseStream, withEventStream } from './events/stream-life.ts';
+export { releasableBytes, releaseRemovedStreams, releaseStream, withEventStream } from './events/stream-life.ts';

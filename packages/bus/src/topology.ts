@@ -6,6 +6,7 @@ import {
   StorageType,
   type JetStreamManager,
   type StreamConfig,
+  type StreamInfo,
   type StreamUpdateConfig,
 } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -15,6 +16,7 @@ import {
   AUDIT_STREAM,
   AUDIT_SUBJECTS,
   bucketStream,
+  clusterOfStream,
   CLUSTERS_BUCKET,
   DEAD_STREAM,
   DEAD_SUBJECTS,
@@ -31,6 +33,7 @@ import {
   TASKS_STREAM,
   USERS_BUCKET,
 } from './names.ts';
+import { isLackOfRoom } from './stream-room.ts';
 import { isOfLaterTopology, topologyMarker } from './topology-version.ts';
 
 /** Which streams and buckets an account needs; `all` for a NATS with a single account. */
@@ -39,8 +42,8 @@ export type TopologyPart = 'all' | 'core' | 'ops';
 export interface TopologyOptions {
   /** Default `all`. */
   part?: TopologyPart;
-  /** Replicas of each stream: 1 for a single server, 3 for a cluster. */
-  replicas?: number;
+  /** Replicas of each stream: 1 for a single server, 3 for a cluster. Absent: a stream keeps its own, and a new one gets those of the work queue. */
+  replicas?: number | undefined;
   /** Size limits of the fixed streams in bytes. The server reserves this space, so they are small. */
   tasksBytesMax?: number;
   deadBytesMax?: number;
@@ -67,6 +70,8 @@ const CONSOLE_BYTES_MAX = 4 * MIB;
 const TRIES_MAX = 5;
 /** After nodes have started or returned, the leader needs some time until it counts all of them as available. */
 const PEERS_WAIT_MS = 30_000;
+/** Nodes report freed room to their leader up to a second late (`statszRateLimit` in server/events.go). */
+const ROOM_WAIT_MS = 3_000;
 const PEERS_PAUSE_MS = 500;
 
 type Config = Partial<StreamConfig> & { name: string };
@@ -78,7 +83,7 @@ export async function ensureTopology(bus: Bus, options: TopologyOptions = {}): P
 }
 
 function queueConfigs(options: TopologyOptions): Config[] {
-  const replicas = options.replicas ?? 1;
+  const { replicas } = options;
   return [
     {
       ...stream(TASKS_STREAM, [TASK_SUBJECTS], replicas, options.tasksBytesMax ?? 32 * MIB),
@@ -106,11 +111,11 @@ function queueConfigs(options: TopologyOptions): Config[] {
  * Creates what a console with users needs, in the account where requests are answered. Only such consoles need it, and the server reserves
  * its space.
  */
-export async function ensureConsoleTopology(bus: Bus, replicas = 1): Promise<void> {
+export async function ensureConsoleTopology(bus: Bus, replicas?: number): Promise<void> {
   for (const config of consoleConfigs(replicas)) await ensureStream(bus, config);
 }
 
-function consoleConfigs(replicas: number): Config[] {
+function consoleConfigs(replicas?: number): Config[] {
   return [
     bucket(USERS_BUCKET, replicas, CONSOLE_BYTES_MAX, 1),
     { ...bucket(ENDED_BUCKET, replicas, CONSOLE_BYTES_MAX, 1), max_age: nanos(SESSION_AGE_MS_MAX) },
@@ -124,7 +129,7 @@ function consoleConfigs(replicas: number): Config[] {
 
 /** Restores are requested, queued and recorded in `ops`. That account needs the task states, but no clusters. */
 function bucketConfigs(options: TopologyOptions): Config[] {
-  const replicas = options.replicas ?? 1;
+  const { replicas } = options;
   const bytesMax = options.bucketBytesMax ?? 32 * MIB;
   const clusters = bucket(CLUSTERS_BUCKET, replicas, bytesMax, 5);
   const owners = {
@@ -147,17 +152,39 @@ function bucketConfigs(options: TopologyOptions): Config[] {
 export interface EventStreamOptions {
   /** Maximum bytes in the stream before the watcher has to pause. The server reserves them. */
   bytesMax: number;
-  replicas?: number;
+  replicas?: number | undefined;
 }
 
-/** Creates the event stream of a cluster, or adjusts its limit. Called where clusters are registered, not by the watcher. */
+/** Creates the event stream of a cluster, or adjusts its limit, but never below what it holds. Called where clusters are registered, not by the watcher. */
 export async function ensureEventStream(bus: Bus, cluster: string, options: EventStreamOptions): Promise<void> {
   await ensureStream(bus, {
-    ...stream(eventsStream(cluster), [eventsSubject(cluster)], options.replicas ?? 1, options.bytesMax),
+    ...stream(eventsStream(cluster), [eventsSubject(cluster)], options.replicas, options.bytesMax),
     // A full stream refuses new messages, so that no acknowledged message is ever dropped; the watcher waits.
     discard: DiscardPolicy.New,
     allow_direct: true,
   });
+}
+
+export interface StreamSize {
+  bytesMax: number;
+  replicas: number;
+}
+
+/** Returns the limit of each stream that an account has whatever its clusters are. */
+export function fixedStreams(part: TopologyPart, { hasConsole }: { hasConsole: boolean }): Map<string, number> {
+  return new Map(fixedConfigs(part, hasConsole).map(({ name, max_bytes: bytesMax }) => [name, bytesMax!]));
+}
+
+function fixedConfigs(part: TopologyPart, hasConsole: boolean): Config[] {
+  return [...queueConfigs({}), ...bucketConfigs({ part }), ...(hasConsole ? consoleConfigs() : [])];
+}
+
+/** Creates or adjusts one event stream, or one of `fixedStreams`. */
+export async function ensureStreamSize(bus: Bus, name: string, { bytesMax, replicas }: StreamSize): Promise<void> {
+  const cluster = clusterOfStream(name);
+  if (cluster !== undefined) return await ensureEventStream(bus, cluster, { bytesMax, replicas });
+  const config = fixedConfigs('all', true).find((one) => one.name === name)!;
+  await ensureStream(bus, { ...config, max_bytes: bytesMax, num_replicas: replicas });
 }
 
 /** Removes the event stream of a cluster that is no longer managed. */
@@ -171,21 +198,21 @@ export async function removeEventStream(bus: Bus, cluster: string): Promise<void
   }
 }
 
-function stream(name: string, subjects: string[], replicas: number, bytesMax: number): Config {
+function stream(name: string, subjects: string[], replicas: number | undefined, bytesMax: number): Config {
   return {
     name,
     subjects,
     storage: StorageType.File,
     retention: RetentionPolicy.Limits,
     max_bytes: bytesMax,
-    num_replicas: replicas,
+    ...(replicas !== undefined && { num_replicas: replicas }),
     discard_new_per_subject: false,
     description: topologyMarker(),
   };
 }
 
 /** The configuration that the client's KV would create, but without direct gets: replicas would answer them, with stale values. */
-function bucket(name: string, replicas: number, bytesMax: number, history: number): Config {
+function bucket(name: string, replicas: number | undefined, bytesMax: number, history: number): Config {
   return {
     ...stream(bucketStream(name), [`$KV.${name}.>`], replicas, bytesMax),
     discard: DiscardPolicy.New,
@@ -213,16 +240,16 @@ const ESSENTIAL = ['retention', 'storage', 'discard', 'discard_new_per_subject',
 
 async function ensureStream(bus: Bus, config: Config): Promise<void> {
   const jsm = await bus.jsm();
-  const peersUntilMs = performance.now() + PEERS_WAIT_MS;
+  const startMs = performance.now();
   for (let attempt = 1; ; attempt++) {
     try {
-      const echoed = (await streamConfig(jsm, config.name)) ?? (await jsm.streams.add({ ...config })).config;
-      await compareOrAdjust(jsm, config, echoed);
+      await compareOrAdjust(jsm, config, (await readStream(jsm, config.name)) ?? (await addStream(jsm, config)));
       return;
     } catch (error) {
       // While a node is down, a creation may time out although the stream appears later: read again and decide then.
       const raced = isApiError(error, API_ERROR.streamNameInUse);
-      if (isApiError(error, API_ERROR.noPeers) && performance.now() < peersUntilMs) {
+      const waitMs = isLackOfRoom(error) ? ROOM_WAIT_MS : PEERS_WAIT_MS;
+      if (isApiError(error, API_ERROR.noPeers) && performance.now() < startMs + waitMs) {
         attempt = 0;
         await delay(PEERS_PAUSE_MS);
         continue;
@@ -234,9 +261,14 @@ async function ensureStream(bus: Bus, config: Config): Promise<void> {
   }
 }
 
-async function streamConfig(jsm: JetStreamManager, name: string): Promise<StreamConfig | undefined> {
+async function addStream(jsm: JetStreamManager, config: Config): Promise<StreamInfo> {
+  const replicas = config.num_replicas ?? (await readStream(jsm, TASKS_STREAM))?.config.num_replicas ?? 1;
+  return await jsm.streams.add({ ...config, num_replicas: replicas });
+}
+
+async function readStream(jsm: JetStreamManager, name: string): Promise<StreamInfo | undefined> {
   try {
-    return (await jsm.streams.info(name)).config;
+    return await jsm.streams.info(name);
   } catch (error) {
     if (isApiError(error, API_ERROR.streamNotFound)) return undefined;
     throw error;
@@ -244,13 +276,19 @@ async function streamConfig(jsm: JetStreamManager, name: string): Promise<Stream
 }
 
 /** Old servers silently ignore unknown settings, so only the configuration that the server returns counts. */
-async function compareOrAdjust(jsm: JetStreamManager, wanted: Config, echoed: StreamConfig): Promise<void> {
+async function compareOrAdjust(
+  jsm: JetStreamManager,
+  wanted: Config,
+  { config: echoed, state }: StreamInfo,
+): Promise<void> {
   const isNewer = isOfLaterTopology(echoed);
   const chosen = isEventsStream(wanted.name) ? CHOSEN_OF_EVENTS : CHOSEN;
   if (!isNewer) assertEssentials(wanted, echoed);
   const changes: Partial<StreamUpdateConfig> = {};
   for (const field of ADJUSTABLE) {
     if (isNewer && !chosen.includes(field)) continue;
+    // NATS would drop the oldest events to meet the new limit.
+    if (field === 'max_bytes' && isEventsStream(wanted.name) && state.bytes > wanted.max_bytes!) continue;
     if (wanted[field] !== undefined && wanted[field] !== (echoed[field] ?? false)) {
       Object.assign(changes, { [field]: wanted[field] });
     }

@@ -48,6 +48,7 @@ export class NatsProcess implements TestNats {
     whole?: string;
     access?: NatsAccess;
     flags?: readonly string[];
+    storeBytesMax?: number | undefined;
   }) {
     this.#binary = plan.binary;
     this.#access = plan.access;
@@ -55,9 +56,10 @@ export class NatsProcess implements TestNats {
     this.#dir = plan.dir;
     this.url = `nats://127.0.0.1:${plan.port}`;
     this.storeDir = plan.dir.file('store');
+    const limit = plan.storeBytesMax === undefined ? '' : `, max_file_store: ${plan.storeBytesMax}`;
     const own = [
       `listen: "127.0.0.1:${plan.port}"`,
-      `jetstream { store_dir: ${JSON.stringify(this.storeDir)} }`,
+      `jetstream { store_dir: ${JSON.stringify(this.storeDir)}${limit} }`,
       plan.config ?? '',
       '',
     ];

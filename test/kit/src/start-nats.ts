@@ -8,6 +8,8 @@ export interface StartNatsOptions {
   /** Further lines of the configuration, such as `max_payload: 65536`. */
   config?: string;
   access?: NatsAccess;
+  /** What all streams together may reserve. */
+  storeBytesMax?: number;
 }
 
 const START_TRIES_MAX = 5;
@@ -39,7 +41,7 @@ export async function startNats(options: StartNatsOptions = {}): Promise<TestNat
   for (let attempt = 1; ; attempt++) {
     const [port] = await freePorts(1);
     const { config = '', access = {} } = options;
-    const server = new NatsProcess({ binary, dir, port: port!, config, access });
+    const server = new NatsProcess({ binary, dir, port: port!, config, access, storeBytesMax: options.storeBytesMax });
     try {
       await server.start();
       return server;

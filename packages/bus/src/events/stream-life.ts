@@ -94,6 +94,11 @@ export async function releaseRemovedStreams(bus: Bus): Promise<void> {
   }
 }
 
+/** Returns the room that `releaseRemovedStreams` gains at least from the stream of a removed cluster. */
+export function releasableBytes({ bytes, bytesMax }: Pick<StreamFacts, 'bytes' | 'bytesMax'>): number {
+  return Math.max(0, bytes === 0 ? bytesMax : bytesMax - bytes - SPARE_BYTES);
+}
+
 function isCausedBy(error: unknown, code: number): boolean {
   return isEtcdOpsError(error) && isApiError(error.cause, code);
 }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { clusterKey, clusterSpecs, withEventStream, TASKS_STREAM, type ClusterSpec } from '@etcd-ops/bus';
+import { clusterKey, clusterSpecs, withEventStream, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { backupOfCluster, clusterOfBackup, readSecret } from '@etcd-ops/service-kit';
 import { shellLine } from '@etcd-ops/texts';
@@ -39,7 +39,6 @@ export class BackupRegistrar {
   readonly #operator: Operator;
   readonly #grants: SecretGrants;
   readonly #acceptances = new Map<string, Acceptance>();
-  #replicas: number | undefined;
 
   constructor(operator: Operator, grants: SecretGrants) {
     this.#operator = operator;
@@ -187,8 +186,7 @@ export class BackupRegistrar {
       const coming = `${name} next`;
       try {
         await this.#grants.set(coming, spec);
-        this.#replicas ??= (await (await bus.slowJsm()).streams.info(TASKS_STREAM)).config.num_replicas;
-        const revision = await withEventStream(bus, name, { bytesMax, replicas: this.#replicas }, () =>
+        const revision = await withEventStream(bus, name, { bytesMax }, () =>
           stored === undefined ? specs.create(key, spec) : specs.update(key, spec, stored.revision),
         );
         if (revision === undefined) throw changedMeanwhile(name);

@@ -1,0 +1,70 @@
+/**
+ * NATS reserves the limit of each stream, and tells only its system account how much is left. So the room is found by asking for streams
+ * that cannot be created: the reason of the refusal says whether they would have fitted.
+ *
+ * A single server checks its limits before the configuration (`jsStreamCreateRequest` in server/jetstream_api.go). A cluster lists every
+ * reason why it found too few nodes (`selectPeerGroup` in server/jetstream_cluster.go). Any other answer means that the room is unknown.
+ */
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { StorageType, type StreamConfig } from 'nats';
+import { API_ERROR, apiErrorText, isApiError, isDefiniteRefusal, toBusError } from './bus-error.ts';
+import type { Bus } from './connection.ts';
+
+const MIB = 1024 * 1024;
+const PROBE_STREAM = 'ETCDOPS_ROOM_PROBE';
+/** `StreamMaxReplicas` of nats-server. */
+export const REPLICAS_MAX = 5;
+/** The window exceeds the age. Without `storage`, the server would skip the check of its limits. */
+const INVALID: Partial<StreamConfig> = { storage: StorageType.File, max_age: 1e9, duplicate_window: 2e9 };
+
+/** Whether NATS refused a stream because it cannot reserve its limit. */
+export function isLackOfRoom(error: unknown): boolean {
+  const cause = isEtcdOpsError(error) ? error.cause : error;
+  if (isApiError(cause, API_ERROR.noPeers)) return apiErrorText(cause).includes('insufficient storage');
+  return isApiError(cause, API_ERROR.insufficientStorage);
+}
+
+/** Asks whether JetStream runs on one server, which keeps one copy of each stream. */
+export async function checkStandalone(bus: Bus): Promise<boolean> {
+  if (bus.nc.info?.cluster !== undefined) return false;
+  // A server outside any cluster may still be the leaf node of one.
+  return isApiError(await requestRefusal(bus, { num_replicas: REPLICAS_MAX }), API_ERROR.replicasNotSupported);
+}
+
+/**
+ * Returns how many of `wantedBytes` NATS can still reserve, to a mebibyte, and reserves nothing. Returns undefined if that is unknown, as in
+ * a cluster with more nodes than copies, where NATS chooses the nodes of each stream.
+ */
+export async function measureRoom(bus: Bus, wantedBytes: number, replicas: number): Promise<number | undefined> {
+  const isStandalone = await checkStandalone(bus);
+  if (!isStandalone && (replicas >= REPLICAS_MAX || bus.nc.info?.connect_urls?.length !== replicas)) return undefined;
+  const fits = async (bytes: number): Promise<boolean | undefined> => {
+    const impossible = isStandalone ? INVALID : { num_replicas: REPLICAS_MAX };
+    const refusal = await requestRefusal(bus, { ...impossible, max_bytes: bytes });
+    const expected = isStandalone ? [API_ERROR.invalidStream, API_ERROR.insufficientStorage] : [API_ERROR.noPeers];
+    return expected.some((code) => isApiError(refusal, code)) ? !isLackOfRoom(refusal) : undefined;
+  };
+  let [low, high] = [0, wantedBytes];
+  let bytes = wantedBytes;
+  do {
+    const answer = await fits(bytes);
+    if (answer === undefined) return undefined;
+    if (answer) low = bytes;
+    else high = bytes;
+    bytes = Math.floor((low + high) / 2);
+  } while (high - low > MIB);
+  return low;
+}
+
+async function requestRefusal(bus: Bus, config: Partial<StreamConfig>): Promise<unknown> {
+  const { streams } = await bus.slowJsm();
+  try {
+    await streams.add({ ...config, name: PROBE_STREAM });
+    // The cluster has more nodes than it advertises.
+    await streams.delete(PROBE_STREAM);
+    return undefined;
+  } catch (error) {
+    if (isDefiniteRefusal(error)) return error;
+    throw toBusError(error, 'Asking NATS for its free room');
+  }
+}
