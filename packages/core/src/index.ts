@@ -57,6 +57,7 @@ export { decryptStage, encryptStage, type ByteStage } from './formats/encryption
 export { Identities } from './formats/encryption/identities.ts';
 export {
   checkRecipients,
+  fingerprintOf,
   readRecipients,
   type Recipients,
   type RecipientsSpec,

@@ -5,7 +5,7 @@ export { parseClusters, readFleetFile, type Fleet, parseFleet } from './fleet/fl
 export { backupFirst, takeFullHere, type BackupFirstOptions } from './once/backup-first.ts';
 export { runOnceFromMajority } from './once/once-from-majority.ts';
 export { connectRequests, connectTo } from './run/connect-requests.ts';
-export { type ClusterChanges } from './run/apply-clusters.ts';
+export { type ClusterChanges } from './fleet/apply/reconcile-fleet.ts';
 export { checkEtcd } from './run/check-etcd.ts';
 export { readDaemonRecord, registerDaemon, registeredDaemons, stoppedDaemons } from './run/daemon-register.ts';
 export { flush } from './run/final-delta.ts';
@@ -27,11 +27,13 @@ export { HostFilesBackup, type StoredHostFiles } from './run/host-files.ts';
 export { runWhenElected } from './run/stand-by.ts';
 export { announceDefaultStorage } from './run/storage-estimate.ts';
 export { fleetFileSchema } from './fleet/fleet-schema.ts';
-export { applyFleet, type ApplyFleetOptions } from './fleet/apply-fleet.ts';
+export { applyFleet, type ApplyFleetOptions, type ExplainedPlan } from './fleet/apply/apply-fleet.ts';
+export { type PlanEntry } from './fleet/apply/explain-plan.ts';
+export { PlanRefusal } from './fleet/apply/refusals.ts';
 export {
   addClusters,
   editCluster,
-  registerCluster,
+  registerClusters,
   removeCluster,
   type ClusterChange,
 } from './fleet/change-clusters.ts';

@@ -95,7 +95,7 @@ test.for([
   const users = [...flags('nats', 'operator'), ...flags('nats-ops', 'operator-ops'), ...ca];
   const applied = await runCli(['apply', '--config', file, '--nats', nats.url, ...users, '-o', 'json']);
   expect(applied.exitCode, applied.stderr).toBe(0);
-  expect(JSON.parse(applied.stdout)).toEqual({ added: ['prod'], changed: [], removed: [] });
+  expect(JSON.parse(applied.stdout)).toMatchObject({ added: ['prod'], changed: [], removed: [] });
 
   const told = scratch.file('told');
   const notifications = { command: ['/bin/sh', '-c', `cat >> '${told}'`], on: ['failure'], intervalMs: 100 };

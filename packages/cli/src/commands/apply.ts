@@ -10,8 +10,8 @@ export const applyCommand = defineCommand({
   task: 'fleet',
   summary: { en: 'register the clusters of a file with a fleet', zh: '向各服务下发要备份的集群' },
   description: {
-    en: 'Creates the streams and buckets on NATS and registers the clusters of a YAML file, in the format of `up`. Running services follow at once. Later runs apply the differences; clusters missing from the file stay unless --prune is given.',
-    zh: '在 NATS 上创建所需的流和存储桶，并登记 YAML 文件（与 `up` 相同）中的集群。运行中的服务立即生效。重复执行只修改有差异的部分。不加 --prune 时，文件中没有的集群保持不变。',
+    en: 'Compares a YAML file, in the format of `up`, with the fleet on NATS. It prints each change with its consequence, checks that all fit, and then makes them. Running services follow at once. Clusters missing from the file stay unless --prune is given.',
+    zh: '比较 YAML 文件（与 `up` 相同）与 NATS 上的现状，显示每项更改及其后果，确认全部可行后再执行。运行中的服务立即生效。不加 --prune 时，文件中没有的集群保持不变。',
   },
   flags: {
     config: file({
@@ -21,7 +21,7 @@ export const applyCommand = defineCommand({
       notInFile: true,
     }),
     replicas: count({
-      default: 1,
+      defaultText: { en: 'as the fleet has; 1 in a new one', zh: '保持现有数量；新建时为 1' },
       en: 'copies of each stream: 3 with three NATS nodes',
       zh: '每个流的副本数：三节点 NATS 用 3',
     }),
@@ -32,6 +32,11 @@ export const applyCommand = defineCommand({
     console: boolean({
       en: 'also create what the console needs (`service gateway`): users, ended sessions and the audit',
       zh: '同时创建控制台（`service gateway`）所需的用户、已结束会话与审计存储',
+    }),
+    plan: boolean({
+      en: 'only print what would change in the running fleet, and what follows',
+      zh: '只显示运行中的服务将发生的更改及其后果',
+      notInFile: true,
     }),
     check: boolean({
       aliases: ['dry-run'],
@@ -49,7 +54,7 @@ export const applyCommand = defineCommand({
     ...outputFlags,
   },
   help: {
-    flags: ['config', 'check', 'prune', 'replicas'],
+    flags: ['config', 'plan', 'check', 'prune', 'replicas'],
     instead: [
       { command: 'up', en: 'to run the services, too', zh: '还要同时运行各服务' },
       { command: 'cluster', en: 'to change one cluster without a file', zh: '要不用文件而修改单个集群' },
@@ -61,7 +66,11 @@ export const applyCommand = defineCommand({
       en: 'register the clusters of the file',
       zh: '登记文件中的集群',
     },
-    { command: 'etcd-ops apply --config clusters.yaml --check', en: 'only check the file', zh: '只检查文件' },
+    {
+      command: 'etcd-ops apply --config clusters.yaml --nats nats://10.0.0.5:4222 --plan',
+      en: 'only show what would change',
+      zh: '只显示将发生的更改',
+    },
     {
       command: 'etcd-ops apply --config clusters.yaml --nats nats://10.0.0.5:4222 --prune',
       en: 'also stop backing up clusters that the file no longer has',

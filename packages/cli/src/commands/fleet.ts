@@ -39,7 +39,7 @@ export const fleetCommand = defineCommand({
     ...storeFlags,
     ...asOfFlags,
     replicas: count({
-      default: 1,
+      defaultText: { en: 'as the fleet has; 1 in a new one', zh: '保持现有数量；新建时为 1' },
       en: 'copies of each new stream: 3 with three NATS nodes',
       zh: '新建流的副本数：三节点 NATS 用 3',
     }),

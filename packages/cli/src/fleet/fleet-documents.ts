@@ -5,6 +5,22 @@ export const applySchema = z.object({
   added: z.array(z.string()),
   changed: z.array(z.string()),
   removed: z.array(z.string()),
+  applied: z.boolean().describe('false with --plan'),
+  plan: z.array(
+    z.object({
+      kind: z.enum(['cluster', 'streams']),
+      names: z.array(z.string()),
+      action: z.enum(['add', 'change', 'remove', 'keep']).describe('keep: not in the file, and still backed up'),
+      fields: z.array(
+        z.object({ path: z.array(z.string()), before: z.unknown().optional(), after: z.unknown().optional() }),
+      ),
+      consequences: z.array(z.string()),
+    }),
+  ),
+  unregistered: z
+    .array(z.string())
+    .describe('clusters with backups in a store of the file, which the fleet does not know'),
+  warnings: z.array(z.string()),
 });
 
 /** `cluster list -o json`. */

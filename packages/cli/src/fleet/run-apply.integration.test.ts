@@ -44,7 +44,7 @@ test('with --wait, apply waits for a NATS that starts later, and says what for',
   expect(notes[0]).toMatch(
     /^etcd-ops: waiting for NATS, up to 300 s: Connecting to NATS at nats:\/\/127\.0\.0\.1:\d+: /,
   );
-  expect(output.join('')).toBe('1 cluster; new: prod\n');
+  expect(output.join('')).toMatch(/^\+ cluster prod: new\n.*\n1 cluster; new: prod\n$/m);
 
   // Another host may have its certificates elsewhere.
   const store = optionsOfStore({ provider: 'Local', bucket: 'default.bak' });

@@ -1,12 +1,36 @@
-import { mistakenFolders } from '@etcd-ops/bus';
-import { retry, type EtcdOpsError } from '@etcd-ops/core';
-import { numberOf, ownText } from '@etcd-ops/texts';
+import { withoutCredentials } from '@etcd-ops/bus';
+import { describeStoreSpec, isRetriable, retry, type EtcdOpsError } from '@etcd-ops/core';
+import { numberOf, ownText, shellLine, UsageError, type LocalizedText } from '@etcd-ops/texts';
 import { describeFailure } from '@etcd-ops/texts/failures';
 import { emitJson, emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
-import { reportCheck } from '../up/check-fleet.ts';
-import { describeMistakenFolder, type PresetName } from '@etcd-ops/texts/parse';
-import { applyFleet, readFleetFile, type ApplyFleetOptions, type ClusterChanges, type Fleet } from '@etcd-ops/daemon';
+import { fleetWarnings, reportCheck } from '../up/check-fleet.ts';
+import type { PresetName } from '@etcd-ops/texts/parse';
+import {
+  applyFleet,
+  natsOfFile,
+  natsOptionsOf,
+  PlanRefusal,
+  readFleetFile,
+  type ApplyFleetOptions,
+  type ClusterChanges,
+  type ExplainedPlan,
+  type Fleet,
+  type PlanEntry,
+} from '@etcd-ops/daemon';
+import { optionsOfStore } from '../store/options-of-store.ts';
+import { flagWords } from '../options/flag-words.ts';
+import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
+import { repositoryFlags } from '../options/repository-options.ts';
+import { renderPlan } from './render-plan.ts';
+
+const CHECK_OR_PLAN = {
+  message: {
+    en: '--check reads only the file, and --plan compares it with the fleet',
+    zh: '--check 只读取文件，--plan 则与运行中的服务比较',
+  },
+  remedy: { en: 'Give one of them. Neither changes anything.', zh: '请只指定其中一个；两者都不会做任何更改。' },
+};
 
 export interface ApplyOptions extends ApplyFleetOptions {
   config: string;
@@ -17,16 +41,41 @@ export interface ApplyOptions extends ApplyFleetOptions {
   output: 'table' | 'json';
 }
 
-/** Creates the streams and buckets of a fleet on NATS, and publishes its set of clusters to the services. */
+/** Prints how a file differs from the running fleet, and applies it. */
 export async function runApply(options: ApplyOptions): Promise<void> {
+  if (options.check && options.plan) throw new UsageError([CHECK_OR_PLAN]);
   // An empty list only creates the streams. With --prune it would end all backups, which is more likely a mistake.
   const fleet = await readFleetFile(options.config, { mayBeEmpty: !options.prune, preset: options.preset });
   if (options.check) return await reportCheck(fleet, options.output);
-  const mistaken = new Map(fleet.clusters.flatMap(mistakenFolders).map((one) => [one.folder, one.mistakenFor]));
-  for (const [folder, meant] of mistaken) say(describeMistakenFolder(folder, meant).whole);
+  const warnings = new Set<string>();
+  const warn = (warning: LocalizedText): void => {
+    if (!warnings.has(warning.en)) say(warning);
+    warnings.add(warning.en);
+  };
+  (await fleetWarnings(fleet)).forEach(warn);
+  // A later plan lacks what is already done, and may repeat what is not.
+  const entries = new Map<string, PlanEntry>();
+  let unregistered: string[] = [];
+  const onPlan = (plan: ExplainedPlan): void => {
+    const further = plan.entries.filter((entry) => !entries.has(JSON.stringify(entry)));
+    if (further.length > 0 && options.output === 'table') {
+      if (entries.size > 0)
+        emitText(
+          ownText({
+            en: 'The fleet differs from that plan, which now goes on:',
+            zh: '现状与上述计划不符，计划调整如下：',
+          }),
+        );
+      emitText(renderPlan(further, process.stdout.columns || undefined));
+    }
+    for (const entry of further) entries.set(JSON.stringify(entry), entry);
+    [...plan.warnings, ...plan.unregistered.map((one) => describeUnregistered(one, options, fleet))].forEach(warn);
+    unregistered = plan.unregistered.flatMap(({ clusters }) => clusters);
+  };
   let lastReason = '';
   // Every step may be repeated, so one that a busy server did not answer in time starts all again.
-  const changes = await retry(() => applyFleet(options, fleet), {
+  const changes = await retry(() => applyFleet(options, fleet, onPlan), {
+    shouldRetry: (error) => isRetriable(error) && !(error instanceof PlanRefusal),
     deadlineMs: options.wait,
     onRetry: ({ error }) => {
       const { message, why } = describeFailure(error as EtcdOpsError);
@@ -40,17 +89,63 @@ export async function runApply(options: ApplyOptions): Promise<void> {
       });
     },
   });
-  if (options.output === 'json') emitJson(changes);
-  else emitText(describe(changes, fleet));
+  if (options.output === 'json') {
+    const plan = [...entries.values()].map((entry) => ({
+      ...entry,
+      consequences: entry.consequences.map(({ en }) => en),
+    }));
+    return emitJson({ ...changes, applied: !options.plan, plan, unregistered, warnings: [...warnings] });
+  }
+  const summary = describe(changes, fleet, [...entries.values()]);
+  emitText(
+    options.plan
+      ? ownText({ en: `Plan only, not applied: ${summary}`, zh: `仅为计划，尚未执行：${summary}` })
+      : summary,
+  );
 }
 
-function describe({ added, changed, removed }: ClusterChanges, { clusters }: Fleet): string {
+function describeUnregistered(
+  { store, clusters }: ExplainedPlan['unregistered'][number],
+  options: ApplyOptions,
+  fleet: Fleet,
+): LocalizedText {
+  const place = describeStoreSpec(store);
+  const ofFile = options.nats === undefined ? natsOfFile(fleet) : undefined;
+  const nats = [ofFile?.url ?? options.nats ?? []].flat().map(withoutCredentials);
+  const reach = flagWords(
+    { ...options, ...(ofFile && natsOptionsOf(ofFile)), nats },
+    { ...natsFlags, ...natsOpsFlags },
+  );
+  const command = shellLine([
+    'etcd-ops',
+    'fleet',
+    'rebuild',
+    ...flagWords(optionsOfStore(store), repositoryFlags),
+    ...reach,
+  ]);
+  return {
+    en: `${place} also holds backups of ${clusters.join(', ')}, which this fleet does NOT back up. If it should, run:\n  ${command}`,
+    zh: `${place} 中还有 ${clusters.join('、')} 的备份，但这套服务并未备份这些集群。如需备份，请执行：\n  ${command}`,
+  };
+}
+
+function describe(
+  { added, changed, removed }: ClusterChanges,
+  { clusters }: Fleet,
+  entries: readonly PlanEntry[],
+): string {
+  // New clusters imply new streams.
+  const ofStreams = entries.filter(
+    ({ kind, action }) => kind === 'streams' && (action === 'change' || added.length === 0),
+  );
+  const streams = new Set(ofStreams.flatMap(({ names }) => names)).size;
   const parts = [
     added.length === 0 ? '' : ownText({ en: `new: ${added.join(', ')}`, zh: `新增：${added.join('、')}` }),
-    changed.length === 0 ? '' : ownText({ en: `changed: ${changed.join(', ')}`, zh: `已更改：${changed.join('、')}` }),
+    changed.length === 0 ? '' : ownText({ en: `changed: ${changed.join(', ')}`, zh: `更改：${changed.join('、')}` }),
     removed.length === 0
       ? ''
       : ownText({ en: `no longer managed: ${removed.join(', ')}`, zh: `不再管理：${removed.join('、')}` }),
+    streams === 0 ? '' : ownText({ en: `new or changed streams: ${streams}`, zh: `新增或更改的流：${streams} 个` }),
   ].filter((part) => part !== '');
   const count = ownText(numberOf(clusters.length, 'cluster'));
   if (parts.length === 0) return ownText({ en: `${count}, nothing to change`, zh: `${count}，无需更改` });

@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { ownText } from '@etcd-ops/texts';
 import { writeNatsConfig, type NatsConfigOptions } from '@etcd-ops/daemon/nats-config';
 import { emitText } from '../output/emit.ts';
@@ -8,6 +10,12 @@ export async function runNatsConfig(options: NatsConfigOptions): Promise<void> {
   const { servers, users } = await writeNatsConfig(options, (role, { en, zh }) =>
     say({ en: `no user ${role}: ${en}`, zh: `未创建用户 ${role}：${zh}` }),
   );
+  if (servers > 1 && existsSync(join(dir, 'nats-server.conf'))) {
+    say({
+      en: 'These nodes do not take over the data of the single server in nats-server.conf. Before you stop it, save the output of `etcd-ops cluster list`. Then `apply --replicas 3` and `fleet rebuild` register the clusters again; see docs/operations/apply.md.',
+      zh: '这些节点不会接管 nats-server.conf 那台服务器的数据。停止它之前，请保存 `etcd-ops cluster list` 的输出。之后用 `apply --replicas 3` 和 `fleet rebuild` 重新登记集群；见 docs/zh/operations/apply.md。',
+    });
+  }
   emitText(
     ownText({
       en: `${dir}: ${servers === 1 ? 'one server' : `${servers} servers`}, ${users} users (${auth})`,

@@ -4,7 +4,7 @@ import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownText, renderTable } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
-import { connectFleet, planRebuild, registerCluster, type RebuildOptions, type RebuildStep } from '@etcd-ops/daemon';
+import { connectFleet, planRebuild, registerClusters, type RebuildOptions, type RebuildStep } from '@etcd-ops/daemon';
 import { readStoredSpecs, type StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -59,7 +59,7 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
       what: { en: `${names}: managed from now on.`, zh: `${names}：从现在起纳入管理。` },
       yes: options.yes,
     });
-    for (const spec of toAdd) await registerCluster(bus, spec, options.replicas);
+    await registerClusters(bus, toAdd, options.replicas);
   }
   if (options.output === 'json') return emitJson({ dryRun: options.dryRun, clusters: steps.map(withEnglishWarnings) });
   const said = options.dryRun ? 'would be registered' : 'registered';

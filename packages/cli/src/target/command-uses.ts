@@ -243,7 +243,7 @@ const changesBackups = (options: Options): Uses => ({
 
 /** By the name of the command; `words` are its arguments. Commands that work on nothing of this kind are absent. */
 export const COMMAND_USES: Readonly<Record<string, (options: Options, words: readonly string[]) => Uses>> = {
-  apply: (options) => ({ writes: when(!isOn(options, 'check'), 'fleet') }),
+  apply: (options) => ({ writes: when(!isOn(options, 'check') && !isOn(options, 'plan'), 'fleet') }),
   at: (options) => readsMoments(options),
   check,
   cluster: (options, [action]) => ({

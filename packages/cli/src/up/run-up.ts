@@ -69,6 +69,7 @@ export async function runUp(options: UpOptions, beside = ALONE): Promise<void> {
   const daemon = await monitor.startDaemon({
     stateDir,
     clusters: fleet.clusters,
+    unsized: fleet.unsized,
     restoreRoots: options.restoreRoot ?? settings.restoreRoots ?? [],
     identityFiles,
     identityCommand: keys.identityCommand,

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import {
   clusterKey,
   clusterSpecs,
-  ensureEventStream,
+  isNotPermitted,
   releaseRemovedStreams,
   withEventStream,
   type Bus,
@@ -10,10 +10,14 @@ import {
 } from '@etcd-ops/bus';
 import { describeStoreSpec, EtcdOpsError, readRecipients } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { explainEdit } from './apply/field-consequences.ts';
+import { StoreInspector } from './apply/inspect-stores.ts';
+import { reserveFleet } from './apply/reconcile-fleet.ts';
+import { requireNoLoss, requireRoom } from './apply/refusals.ts';
+import { planWithinRoom } from './apply/reserve-streams.ts';
 import { editSpec } from './edit-spec.ts';
 import { etcdWarnings, sharedEndpoints } from './cluster-warnings.ts';
 import { readSpecs, specOf, type StoredSpec } from './read-specs.ts';
-import { replicasOf } from './fleet-bus.ts';
 
 export interface ChangeOptions {
   /** Whether an etcd that does not answer is a failure instead of a warning. */
@@ -41,7 +45,7 @@ export interface ClusterChange {
   warnings: LocalizedText[];
 }
 
-/** NATS cannot write several keys atomically. So all specs are validated, and their names checked for conflicts, before the first write. */
+/** NATS cannot write several keys atomically. So all specs are validated, their names checked, and their room reserved before the first write. */
 export async function addClusters(
   bus: Bus,
   wanted: readonly ClusterSpec[],
@@ -54,23 +58,48 @@ export async function addClusters(
   const warned = await Promise.all(
     wanted.map(async (spec) => [...sharedEndpoints(spec, others), ...(await etcdWarnings(spec, options))]),
   );
-  const replicas = await replicasOf(bus);
-  const changes: ClusterChange[] = [];
-  for (const [index, spec] of wanted.entries()) {
-    const change = { cluster: spec.name, action: 'added' as const, backups: placeOf(spec), warnings: warned[index]! };
-    if (options.dryRun) changes.push(change);
-    else changes.push({ ...change, revision: await registerCluster(bus, spec, replicas) });
-  }
-  return changes;
+  if (options.dryRun) await checkRoom(bus, wanted);
+  const revisions = options.dryRun ? undefined : await registerClusters(bus, wanted);
+  return wanted.map((spec, index) => ({
+    cluster: spec.name,
+    action: 'added',
+    backups: placeOf(spec),
+    warnings: warned[index]!,
+    ...(revisions && { revision: revisions[index]! }),
+  }));
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID when the name is taken. */
-export async function registerCluster(bus: Bus, spec: ClusterSpec, replicas: number): Promise<number> {
-  const revision = await withEventStream(bus, spec.name, { bytesMax: spec.eventBytesMax, replicas }, () =>
-    clusterSpecs(bus).create(clusterKey(spec.name), spec),
-  );
-  if (revision === undefined) throw nameTaken([spec.name]);
-  return revision;
+/**
+ * Returns the revisions of the new specs. Without `replicas`, their streams get the copies that the fleet has.
+ * @throws PlanRefusal unless all of them fit; EtcdOpsError CONFIG_INVALID when a name is taken.
+ */
+export async function registerClusters(
+  bus: Bus,
+  clusters: readonly ClusterSpec[],
+  replicas?: number,
+): Promise<number[]> {
+  await reserveFleet({ core: bus }, { clusters, isPruned: () => false });
+  const revisions: number[] = [];
+  for (const spec of clusters) {
+    const revision = await withEventStream(bus, spec.name, { bytesMax: spec.eventBytesMax, replicas }, () =>
+      clusterSpecs(bus).create(clusterKey(spec.name), spec),
+    );
+    if (revision === undefined) throw nameTaken([spec.name]);
+    revisions.push(revision);
+  }
+  return revisions;
+}
+
+/** @throws PlanRefusal */
+async function checkRoom(bus: Bus, clusters: readonly ClusterSpec[]): Promise<void> {
+  try {
+    const plan = await planWithinRoom({ core: bus }, { clusters, isPruned: () => false });
+    requireNoLoss(plan);
+    requireRoom(plan);
+  } catch (error) {
+    // A user who may only read can still make a dry run.
+    if (!isNotPermitted(error)) throw error;
+  }
 }
 
 function nameTaken(names: readonly string[]): EtcdOpsError {
@@ -98,15 +127,16 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
   const warnings = [
     ...sharedEndpoints(spec, others),
     ...(await etcdWarnings(spec, options)),
+    ...(await explainEdit({ before: stored.spec, after: spec, stores: new StoreInspector() })),
     ...fileWarning(stored.spec),
     ...unknownWarning(stored),
   ];
   const change = { cluster: name, action: 'edited' as const, backups: placeOf(spec), warnings };
   if (isDeepStrictEqual(spec, stored.spec)) return { ...change, action: 'unchanged', revision: stored.revision };
+  const isResized = spec.eventBytesMax !== stored.spec.eventBytesMax;
+  if (isResized) await checkRoom(bus, [spec]);
   if (options.dryRun) return change;
-  if (spec.eventBytesMax !== stored.spec.eventBytesMax) {
-    await ensureEventStream(bus, name, { bytesMax: spec.eventBytesMax, replicas: await replicasOf(bus) });
-  }
+  if (isResized) await reserveFleet({ core: bus }, { clusters: [spec], isPruned: () => false });
   const before = { value: stored.spec, unknown: stored.unknown ?? [] };
   const written = await clusterSpecs(bus).update(clusterKey(name), spec, stored.revision, before);
   if (written === undefined) throw changedMeanwhile(name);

@@ -31,6 +31,8 @@ const fileSpecSchema = clusterSpecFields.omit({ managedBy: true }).check(checkCl
 export interface Fleet {
   settings: Omit<FleetFile, 'clusters' | 'defaults' | 'preset'>;
   clusters: ClusterSpec[];
+  /** The clusters for which the file names no `eventBytesMax`. */
+  unsized: string[];
 }
 
 type Path = readonly PropertyKey[];
@@ -147,7 +149,10 @@ class FleetReader {
     );
     this.#addTwins(written);
     if (this.#problems.length > 0) throw wrongFile(this.#place.name, this.#problems);
-    return { settings: resolveSettings(settings, this.#place.directory), clusters };
+    const unsized = clusters
+      .filter((_, index) => (written[index]!['eventBytesMax'] ?? defaults['eventBytesMax']) === undefined)
+      .map(({ name }) => name);
+    return { settings: resolveSettings(settings, this.#place.directory), clusters, unsized };
   }
 
   readClusters(): ClusterSpec[] {

@@ -1,9 +1,18 @@
-import { CLUSTERS_BUCKET, connectBus, ensureTopology, inboxPrefix, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import {
+  CLUSTERS_BUCKET,
+  connectBus,
+  ensureTopology,
+  inboxPrefix,
+  TASKS_STREAM,
+  type Bus,
+  type ClusterSpec,
+} from '@etcd-ops/bus';
 import { describeStoreSpec } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { isSamePlace, type StoredConfiguration } from '../stored-specs/stored-specs.ts';
 import { natsAccess, type NatsOptions } from '../run/nats-access.ts';
 import { opsOptions, requestOptions, type OpsOptions } from '../run/ops-options.ts';
+import { replicasOf } from './fleet-bus.ts';
 import { readSpecs } from './read-specs.ts';
 import { sharedEndpoints } from './cluster-warnings.ts';
 
@@ -11,7 +20,8 @@ export interface RebuildOptions extends NatsOptions, OpsOptions {
   /** Whether the clusters store where their records were found, whatever those say. */
   thisStore: boolean;
   dryRun: boolean;
-  replicas: number;
+  /** For new streams only. Absent: the copies that the fleet has. */
+  replicas?: number;
 }
 
 /** A cluster that NATS lacks is added, a known one is left unchanged, and an unreadable one must be added by hand. */
@@ -33,7 +43,7 @@ export async function planRebuild(
   options: RebuildOptions,
 ): Promise<RebuildStep[]> {
   if (!options.dryRun) await prepare(bus, options);
-  const known = (await hasBuckets(bus)) ? await readSpecs(bus) : [];
+  const known = (await hasStream(bus, `KV_${CLUSTERS_BUCKET}`)) ? await readSpecs(bus) : [];
   const others = known.flatMap(({ spec }) => spec ?? []);
   const context = { known: known.map(({ name }) => name), others, place: found.place, options };
   return found.stored.map((one) => planStep(one, context));
@@ -76,6 +86,8 @@ function planStep(
 
 async function prepare(bus: Bus, options: RebuildOptions): Promise<void> {
   const asked = opsOptions(options);
+  const isPrepared = await hasStream(bus, `KV_${CLUSTERS_BUCKET}`);
+  const replicas = options.replicas ?? (isPrepared ? await replicasOf(bus) : undefined);
   if (asked !== undefined) {
     const access = natsAccess(requestOptions(options));
     if (access !== undefined) {
@@ -84,15 +96,15 @@ async function prepare(bus: Bus, options: RebuildOptions): Promise<void> {
         name: 'etcd-ops fleet',
         inboxPrefix: inboxPrefix('operator-ops'),
       });
-      await ensureTopology(ops, { part: 'ops', replicas: options.replicas });
+      await ensureTopology(ops, { part: 'ops', replicas: (await hasStream(ops, TASKS_STREAM)) ? undefined : replicas });
     }
   }
-  if (await hasBuckets(bus)) return;
-  await ensureTopology(bus, { part: asked === undefined ? 'all' : 'core', replicas: options.replicas });
+  if (isPrepared) return;
+  await ensureTopology(bus, { part: asked === undefined ? 'all' : 'core', replicas });
 }
 
-async function hasBuckets(bus: Bus): Promise<boolean> {
+async function hasStream(bus: Bus, stream: string): Promise<boolean> {
   const jsm = await bus.slowJsm();
-  for await (const name of jsm.streams.names()) if (name === `KV_${CLUSTERS_BUCKET}`) return true;
+  for await (const name of jsm.streams.names()) if (name === stream) return true;
   return false;
 }

@@ -38,10 +38,10 @@ export function followFile(path: string, followed: Followed): Disposable {
 
 async function reload(path: string, cause: string, { daemon, logger, preset, needRestart }: Followed): Promise<void> {
   try {
-    const { clusters, settings } = await readFleetFile(path, { preset });
+    const { clusters, settings, unsized } = await readFleetFile(path, { preset });
     const changed = needRestart(settings);
     if (changed.length > 0) logger.warn({ cause, settings: changed }, 'Changed settings need a restart to take effect');
-    const changes = await daemon.apply(clusters);
+    const changes = await daemon.apply(clusters, unsized);
     logger.info({ cause, ...changes }, 'Configuration of the clusters reloaded');
   } catch (error) {
     const problems =

@@ -26,8 +26,9 @@ import {
 } from '@etcd-ops/service-kit';
 import { createUploaderService, uploaderSettings } from '@etcd-ops/uploader';
 import { createWatcherService, watcherSettings } from '@etcd-ops/watcher';
-import { applyClusters, type ClusterChanges } from './apply-clusters.ts';
 import { dropOutdatedEvents, withFences } from '../fence/daemon-fences.ts';
+import type { ClusterChanges } from '../fleet/apply/reconcile-fleet.ts';
+import { applyClusters } from './apply-clusters.ts';
 import { createFinalDelta } from './final-delta.ts';
 import { createLastWrites } from './last-writes.ts';
 import { createPrivateServerGuard } from './private-server-guard.ts';
@@ -47,6 +48,8 @@ export type NatsAccess = Omit<BusOptions, 'name'>;
 export interface DaemonOptions {
   stateDir: string;
   clusters: readonly ClusterSpec[];
+  /** The clusters that may get less than the default `eventBytesMax` where NATS lacks the room. */
+  unsized?: readonly string[];
   /** Default: all. */
   services?: ServiceSet;
   /** Restores requested over NATS write only below these directories. */
@@ -79,7 +82,7 @@ export interface Daemon extends AsyncDisposable {
   /** Returns the settings of a cluster. On an existing NATS only those that this daemon gave, because others can write there. */
   specOf(name: string): ClusterSpec | undefined;
   /** Replaces the set of clusters that this daemon backs up. */
-  apply(clusters: readonly ClusterSpec[]): Promise<ClusterChanges>;
+  apply(clusters: readonly ClusterSpec[], unsized?: readonly string[]): Promise<ClusterChanges>;
   /** Settles when the services have ended; rejects with the first failure. */
   readonly ended: Promise<void>;
   /** Whether they ended because the private NATS server or its files are gone. */
@@ -106,16 +109,15 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const ours = new Set<string>();
   let current: string[] = [];
   let given = options.clusters;
-  const apply = async (clusters: readonly ClusterSpec[]): Promise<ClusterChanges> => {
+  const apply = async (clusters: readonly ClusterSpec[], unsized?: readonly string[]): Promise<ClusterChanges> => {
     given = clusters;
     current = clusters.map(({ name }) => name);
     for (const name of current) ours.add(name);
-    return await applyClusters(bus, clusters, (name, spec) => {
-      if (spec?.managedBy === 'operator') return false;
-      return options.nats === undefined || ours.has(name);
-    });
+    const isOurs = (name: string, spec: ClusterSpec | undefined): boolean =>
+      spec?.managedBy !== 'operator' && (options.nats === undefined || ours.has(name));
+    return await applyClusters(bus, clusters, isOurs, unsized);
   };
-  await apply(options.clusters);
+  await apply(options.clusters, options.unsized);
 
   const metrics = createMetrics('etcd-ops');
   options.addMetrics?.(metrics);

@@ -138,7 +138,7 @@ export interface ObjectStore {
   /** Lists the objects whose key begins with `prefix` (which MUST be empty or end in `/`), in ascending key order. */
   list(prefix: string, options?: { after?: string; signal?: AbortSignal }): AsyncIterable<ObjectInfo>;
   /** Present where `listFolders` cannot skip from folder to folder, because the store may list their names in another order. */
-  folders?: ((prefix: string) => Promise<string[]>) | undefined;
+  folders?: ((prefix: string, options?: { signal?: AbortSignal }) => Promise<string[]>) | undefined;
   /**
    * Deletes any number of objects; a missing key is no error. If some cannot be deleted, the others are still deleted, and the call
    * rejects.

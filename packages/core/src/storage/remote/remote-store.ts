@@ -53,7 +53,10 @@ export class RemoteStore implements ObjectStore {
     this.#options = options;
     this.#conditionalPuts = new ConditionalPuts(bucket);
     this.versions = bucket.listVersionsPage === undefined ? undefined : remoteVersions(bucket, options.prefix);
-    this.folders = bucket.listFoldersPage === undefined ? undefined : async (prefix) => await this.#folders(prefix);
+    this.folders =
+      bucket.listFoldersPage === undefined
+        ? undefined
+        : async (prefix, options) => await this.#folders(prefix, options);
   }
 
   get description(): string {
@@ -167,13 +170,13 @@ export class RemoteStore implements ObjectStore {
     return Promise.resolve();
   }
 
-  async #folders(prefix: string): Promise<string[]> {
+  async #folders(prefix: string, options?: { signal?: AbortSignal }): Promise<string[]> {
     assertPrefix(prefix);
     const whole = this.#options.prefix + prefix;
     const names: string[] = [];
     let next: string | undefined;
     do {
-      const page = await this.#bucket.listFoldersPage!(whole, { next });
+      const page = await this.#bucket.listFoldersPage!(whole, { ...options, next });
       names.push(...page.folders.map((folder) => folder.slice(whole.length, -1)));
       next = page.next;
     } while (next !== undefined);

@@ -1,0 +1,119 @@
+import {
+  connectBus,
+  ensureConsoleTopology,
+  ensureTopology,
+  inboxPrefix,
+  type Bus,
+  type ClusterSpec,
+} from '@etcd-ops/bus';
+import { checkRecipients, EtcdOpsError } from '@etcd-ops/core';
+import { backupOfCluster } from '@etcd-ops/service-kit';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { natsAccess, type NatsOptions } from '../../run/nats-access.ts';
+import { opsOptions, type OpsOptions } from '../../run/ops-options.ts';
+import type { Fleet } from '../fleet-file.ts';
+import { natsOfFile } from '../places-of-file.ts';
+import { explainPlan, type PlanEntry } from './explain-plan.ts';
+import { StoreInspector } from './inspect-stores.ts';
+import { isWrite, type FleetPlan } from './plan-fleet.ts';
+import { findUnregistered, ignoredSettings, natsWarnings, type Unregistered } from './plan-warnings.ts';
+import { changesOf, reconcileFleet, type ClusterChanges } from './reconcile-fleet.ts';
+import { requireNoLoss, requireRoom } from './refusals.ts';
+import { planWithinRoom } from './reserve-streams.ts';
+
+export interface ApplyFleetOptions extends NatsOptions, OpsOptions {
+  /** Absent: each stream keeps its copies. */
+  replicas?: number;
+  prune: boolean;
+  /** Whether to create the streams of a console. */
+  console: boolean;
+  /** Whether to stop after the plan. */
+  plan: boolean;
+}
+
+export interface ExplainedPlan {
+  entries: PlanEntry[];
+  unregistered: Unregistered[];
+  warnings: LocalizedText[];
+}
+
+const ROOM_UNKNOWN = {
+  en: 'This NATS does not show its free room. `apply` reserves all streams before it changes a cluster.',
+  zh: '无法得知该 NATS 的剩余空间。`apply` 会先为所有流预留空间，再更改集群。',
+};
+
+/**
+ * Brings a fleet to the state of its file. `onPlan` gets the plan before any change, and a new one if the fleet turned out to differ.
+ * @throws PlanRefusal, also with `plan`; EtcdOpsError of the bus.
+ */
+export async function applyFleet(
+  options: ApplyFleetOptions,
+  fleet: Fleet,
+  onPlan: (plan: ExplainedPlan) => void,
+): Promise<ClusterChanges> {
+  await using ops =
+    opsOptions(options) === undefined ? undefined : await connect(opsAccess(options, fleet), fleet, 'operator-ops');
+  await using core = await connect(options, fleet, 'operator');
+  // The cluster of an EtcdBackup goes with its resource.
+  const isPruned = (_: string, spec: ClusterSpec | undefined): boolean =>
+    options.prune && (spec === undefined || backupOfCluster(spec) === undefined);
+  const { replicas } = options;
+  const desired = {
+    clusters: fleet.clusters,
+    unsized: fleet.unsized,
+    replicas,
+    fixed: { hasConsole: options.console },
+    isPruned,
+  };
+  const stores = new StoreInspector();
+  const review = async (plan: FleetPlan, more: LocalizedText[] = []): Promise<void> => {
+    // No host could encrypt to a mistyped recipient.
+    for (const { after } of plan.clusters.filter(isWrite)) {
+      if (after?.encryption?.recipients !== undefined) await checkRecipients(after.encryption.recipients);
+    }
+    const { unregistered, warnings } = await findUnregistered(core, plan, stores);
+    warnings.push(...natsWarnings(core, plan, replicas), ...ignoredSettings(fleet.settings), ...more);
+    onPlan({ entries: await explainPlan(plan, stores), unregistered, warnings });
+    requireNoLoss(plan);
+  };
+  if (options.plan) {
+    const plan = await planWithinRoom({ core, ops }, desired);
+    await review(plan, plan.isRoomUnknown === true ? [ROOM_UNKNOWN] : []);
+    requireRoom(plan);
+    return changesOf(plan.clusters);
+  }
+  // The streams of an earlier version may differ in more than their size.
+  const onReserved = async (): Promise<void> => {
+    if (ops !== undefined) await ensureTopology(ops, { part: 'ops' });
+    await ensureTopology(core, { part: ops === undefined ? 'all' : 'core' });
+    if (options.console) await ensureConsoleTopology(ops ?? core);
+  };
+  return await reconcileFleet({ core, ops }, desired, { review, onReserved });
+}
+
+async function connect(options: NatsOptions, fleet: Fleet, role: string): Promise<Bus> {
+  const access = natsAccess(options) ?? natsOfFile(fleet);
+  if (access === undefined) {
+    throw new EtcdOpsError('CONFIG_INVALID', {
+      message: { en: 'No NATS is named', zh: '没有指定 NATS' },
+      remedy: {
+        en: 'Add --nats nats://host:4222, or `nats: { url: ... }` to the file.',
+        zh: '请加上 --nats nats://host:4222，或在文件中写 `nats: { url: ... }`。',
+      },
+    });
+  }
+  return await connectBus({ ...access, name: `etcd-ops apply (${role})`, inboxPrefix: inboxPrefix(role) });
+}
+
+/** Returns the connection settings for the OPS account: the same servers and certificates, and a user of its own. */
+function opsAccess(options: ApplyFleetOptions, { settings: { nats } }: Fleet): NatsOptions {
+  const { natsCacert = nats?.caFile, natsCert = nats?.certFile, natsKey = nats?.keyFile } = options;
+  const urls = options.nats ?? (nats === undefined ? undefined : [nats.url].flat());
+  return {
+    ...(urls === undefined ? {} : { nats: urls }),
+    ...opsOptions(options),
+    ...(natsCacert === undefined ? {} : { natsCacert }),
+    ...(natsCert === undefined ? {} : { natsCert }),
+    ...(natsKey === undefined ? {} : { natsKey }),
+  };
+}

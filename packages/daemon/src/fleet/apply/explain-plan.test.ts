@@ -1,0 +1,88 @@
+import { clusterSpecSchema, eventsStream, type ClusterSpec } from '@etcd-ops/bus';
+import { expect, test } from 'vitest';
+import { explainPlan } from './explain-plan.ts';
+import type { SpecChange } from './field-consequences.ts';
+import type { ObservedFleet } from './observe-fleet.ts';
+import { planFleet } from './plan-fleet.ts';
+
+const MIB = 2 ** 20;
+const folder = (bucket: string) => ({ provider: 'Local', bucket });
+const copy = (name: string, bucket: string, retention = {}) => ({
+  destinations: [{ name, store: folder(bucket), retention }],
+});
+const specOf = (fields: object = {}): ClusterSpec =>
+  clusterSpecSchema.parse({
+    version: 1,
+    name: 'shop',
+    endpoints: ['a:1'],
+    store: folder('/old'),
+    encryption: { recipients: ['age1old'] },
+    ...copy('far', '/far'),
+    ...fields,
+  });
+const UNREADABLE: SpecChange['stores'] = {
+  readBackups: () => Promise.resolve(undefined),
+  countRemovals: () => Promise.resolve(undefined),
+};
+
+function running(spec: ClusterSpec): ObservedFleet {
+  const stream = { bytesMax: spec.eventBytesMax, replicas: 3, bytes: 0, isOfLaterVersion: false };
+  return {
+    clusters: [{ name: spec.name, revision: 1, spec }],
+    streams: { core: new Map([[eventsStream(spec.name), stream]]) },
+    orphaned: [],
+  };
+}
+
+async function explained(after: ClusterSpec, { prune = false, stores = UNREADABLE } = {}): Promise<string> {
+  const entries = await explainPlan(planFleet(running(specOf()), { clusters: [after], isPruned: () => prune }), stores);
+  return entries
+    .flatMap(({ fields, consequences }) => [
+      ...fields.map(({ path }) => path.join('.')),
+      ...consequences.map(({ en }) => en),
+    ])
+    .join(' ');
+}
+
+test.for<[object, RegExp]>([
+  [{}, /^$/],
+  [{ name: 'front' }, /with shop, so this etcd is backed up twice.*--prune/],
+  [{ store: folder('/new') }, /^store.bucket .*stay in Local \/old.*key of age1old/],
+  [{ store: folder('/old/') }, /^store.bucket The services use/],
+  [{ encryption: { recipients: ['age1new'] } }, /orders a full.*old key of age1old/],
+  [{ retention: { maxBackups: 2 } }, /^retention.maxBackups .*number is unknown/],
+  [{ destinations: [] }, /Copying to Local \/far ends.*stay in Local \/far/],
+  [{ store: folder('/far'), destinations: [] }, /Backups in Local \/far that the new retention/],
+  [copy('renamed', '/far'), /periodMs The services use/],
+  [copy('far', '/far', { keepLast: 1 }), /^destinations.far.retention.keepLast Backups in Local \/far/],
+  [{ snapshots: { deltaPeriodMs: 0 }, proof: { enabled: false } }, /Deltas end.*proofs end/],
+  [{ labels: { constructor: 'x' } }, /^labels.constructor /],
+])('explains %j', async ([fields, expected]) => {
+  expect(await explained(specOf(fields))).toMatch(expected);
+});
+
+test('dropped encryption names the keys of all stored fulls', async () => {
+  const { encryption: _, ...plain } = specOf();
+  const stores = {
+    ...UNREADABLE,
+    readBackups: () => Promise.resolve({ fulls: 2, deltas: 0, recipients: [[], ['age1a', 'age1b']] }),
+  };
+  expect(await explained(plain, { stores })).toMatch(/NOT ENCRYPTED.*key of age1a or age1b, and of age1old\./);
+});
+
+test('a pruned cluster names each store that it leaves', async () => {
+  expect(await explained(specOf({ name: 'front' }), { prune: true })).toMatch(
+    /with shop\. .*no longer backed up.*\/old.*\/far/,
+  );
+});
+
+test.for([
+  { had: 1024, room: Infinity, sizes: [1024, 1024] },
+  { had: 1024, room: 200, sizes: [1024, 120] },
+  { had: 240, room: Infinity, sizes: [240, 1024] },
+  { had: 256, room: Infinity, sizes: [1024, 1024] },
+])('without a named size, $had MiB and a new cluster become $sizes in a room of $room', ({ had, room, sizes }) => {
+  const desired = { clusters: [specOf(), specOf({ name: 'new' })], unsized: ['shop', 'new'], isPruned: () => false };
+  const { clusters } = planFleet(running(specOf({ eventBytesMax: had * MIB })), desired, room * MIB);
+  expect(clusters.map(({ after }) => after!.eventBytesMax / MIB)).toEqual(sizes);
+});

@@ -1,0 +1,151 @@
+import { clusterOfStream, type ClusterSpec } from '@etcd-ops/bus';
+import { describeStoreSpec } from '@etcd-ops/core';
+import { formatBytes, numberOf, type LocalizedText } from '@etcd-ops/texts';
+import { sharedEndpoints } from '../cluster-warnings.ts';
+import { compareSpecs, type FieldChange } from './compare-specs.ts';
+import { explainChange, explainLeftBehind, type SpecChange } from './field-consequences.ts';
+import { growthOf, type ClusterStep, type FleetPlan, type StreamStep } from './plan-fleet.ts';
+
+/** Clusters whose stores and members are asked at the same time. */
+const READS_MAX = 16;
+
+/** One paragraph of a plan: a cluster, or the streams that change alike. */
+export interface PlanEntry {
+  kind: 'cluster' | 'streams';
+  names: string[];
+  action: Exclude<ClusterStep['action'], 'none'>;
+  fields: FieldChange[];
+  consequences: LocalizedText[];
+}
+
+/** Lists each change of a plan with what follows from it. */
+export async function explainPlan(plan: FleetPlan, stores: SpecChange['stores']): Promise<PlanEntry[]> {
+  const entries = explainStreams(plan);
+  const outside = plan.clusters.filter(({ after }) => after === undefined);
+  const explain = async (step: ClusterStep): Promise<PlanEntry[]> => {
+    const { name, action, before, after } = step;
+    // A cluster of `cluster add` or of the operator is in no file by design.
+    if (action === 'none' || (action === 'keep' && before?.spec?.managedBy === 'operator')) return [];
+    const fields = before?.spec !== undefined && after !== undefined ? compareSpecs(before.spec, after) : [];
+    for (const { path, value } of after === undefined ? [] : (before?.unknown ?? [])) {
+      fields.push({ path: path.map(String), before: value });
+    }
+    const consequences = [
+      ...(await explainCluster(step, stores)),
+      ...(after === undefined ? [] : explainTwins(after, outside)),
+    ];
+    return [{ kind: 'cluster', names: [name], action, fields, consequences }];
+  };
+  for (let first = 0; first < plan.clusters.length; first += READS_MAX) {
+    entries.push(...(await Promise.all(plan.clusters.slice(first, first + READS_MAX).map(explain))).flat());
+  }
+  return entries;
+}
+
+async function explainCluster(
+  { action, before: listed, after }: ClusterStep,
+  stores: SpecChange['stores'],
+): Promise<LocalizedText[]> {
+  const before = listed?.spec;
+  if (before === undefined) {
+    if (after === undefined || listed !== undefined)
+      return [{ en: 'Its registered configuration cannot be read.', zh: '无法读取其已登记的配置。' }];
+    const place = describeStoreSpec(after.store);
+    return [{ en: `Its backups go to ${place}.`, zh: `其备份写入 ${place}。` }];
+  }
+  if (after !== undefined) return await explainChange({ before, after, stores });
+  if (action === 'keep') {
+    const place = describeStoreSpec(before.store);
+    return [
+      { en: `It is still backed up to ${place}. --prune ends that.`, zh: `它仍会备份到 ${place}。加 --prune 可停止。` },
+    ];
+  }
+  const texts = [{ en: 'It is no longer backed up.', zh: '不再备份该集群。' }];
+  if (before.managedBy === 'operator') {
+    texts.push({
+      en: 'It came from `cluster add` or `fleet rebuild`, not from a file.',
+      zh: '它由 `cluster add` 或 `fleet rebuild` 登记，并非来自文件。',
+    });
+  }
+  for (const { store } of [before, ...(before.destinations ?? [])])
+    texts.push(...(await explainLeftBehind({ ...before, store }, stores)));
+  return texts;
+}
+
+/** A cluster with the endpoints of one that the file lacks was probably renamed. */
+function explainTwins(spec: ClusterSpec, outside: readonly ClusterStep[]): LocalizedText[] {
+  return outside.flatMap(({ name, action, before }) => {
+    if (before?.spec === undefined || sharedEndpoints(spec, [before.spec]).length === 0) return [];
+    const twice =
+      action === 'keep'
+        ? { en: ', so this etcd is backed up twice', zh: '，因此该 etcd 会被备份两次' }
+        : { en: '', zh: '' };
+    return {
+      en: `It shares endpoints with ${name}${twice.en}. Backups do not follow a new name: the earlier ones stay under ${name}.`,
+      zh: `它与 ${name} 有相同的 endpoint${twice.zh}。备份不会随名称迁移：此前的备份仍在 ${name} 名下。`,
+    };
+  });
+}
+
+function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): PlanEntry[] {
+  const entries: PlanEntry[] = [];
+  const add = (
+    action: PlanEntry['action'],
+    steps: readonly StreamStep[],
+    fields: FieldChange[],
+    consequences: LocalizedText[],
+  ): void => {
+    const names = steps.map(({ account, name }) => (account === 'ops' ? `OPS/${name}` : name));
+    entries.push({ kind: 'streams', names, action, fields, consequences });
+  };
+  const created = streams.filter(({ before }) => before === undefined);
+  if (created.length > 0) {
+    const size = formatBytes(created.reduce((sum, step) => sum + growthOf(step), 0));
+    const texts = [
+      {
+        en: `NATS reserves ${size} on ${replicas === 1 ? 'one server' : `each of ${replicas} nodes`}.`,
+        zh: `NATS 在 ${replicas} 个节点上各预留 ${size}。`,
+      },
+    ];
+    if (reduced !== undefined) {
+      const [count, value] = [numberOf(reduced.clusters.length, 'cluster'), `${reduced.bytesMax / 2 ** 20}MiB`];
+      texts.push({
+        en: `It lacks the room for the default of 1GiB, so eventBytesMax is ${value} for ${count.en}.`,
+        zh: `其空间不足以使用默认的 1GiB，因此 ${count.zh}的 eventBytesMax 为 ${value}。`,
+      });
+    }
+    add('add', created, [], texts);
+  }
+  const scaled = streams.filter(({ before, after }) => before !== undefined && before.replicas !== after.replicas);
+  for (const [before, steps] of Map.groupBy(scaled, (step) => step.before!.replicas)) {
+    add('change', steps, [{ path: ['replicas'], before, after: replicas }], [explainReplicas(replicas)]);
+  }
+  // The entry of a cluster shows a new eventBytesMax. Any other size was set from outside.
+  const resized = new Set(
+    clusters
+      .filter(({ before, after }) => before?.spec?.eventBytesMax !== after?.eventBytesMax)
+      .map(({ name }) => name),
+  );
+  for (const step of streams) {
+    const { name, before, after } = step;
+    if (before === undefined || before.bytesMax === after.bytesMax || resized.has(clusterOfStream(name) ?? ''))
+      continue;
+    add(
+      'change',
+      [step],
+      [{ path: ['bytesMax'], before: before.bytesMax, after: after.bytesMax }],
+      [{ en: 'The stream gets its configured size again.', zh: '该流恢复为配置的大小。' }],
+    );
+  }
+  return entries;
+}
+
+function explainReplicas(replicas: number): LocalizedText {
+  const spare = Math.floor((replicas - 1) / 2);
+  return spare === 0
+    ? { en: 'The loss of ONE NATS node can then stop the backups.', zh: '此后只要一个 NATS 节点故障，备份就可能停止。' }
+    : {
+        en: `Once the copies are current, the backups survive the loss of ${spare} of their ${replicas} nodes.`,
+        zh: `副本同步完成后，${replicas} 个节点中有 ${spare} 个故障，备份仍可继续。`,
+      };
+}

@@ -1,0 +1,314 @@
+import { isDeepStrictEqual } from 'node:util';
+import { encryptionDigest, type ClusterSpec } from '@etcd-ops/bus';
+import { describeDuration, describeStoreSpec, fingerprintOf, readRecipients, storePlace } from '@etcd-ops/core';
+import { backupOfCluster } from '@etcd-ops/service-kit';
+import { formatBytes, fullsAndDeltas, type LocalizedText } from '@etcd-ops/texts';
+import { etcdWarnings } from '../cluster-warnings.ts';
+import type { RetainedStore, StoreInspector } from './inspect-stores.ts';
+
+export interface SpecChange {
+  before: ClusterSpec;
+  after: ClusterSpec;
+  stores: Pick<StoreInspector, 'readBackups' | 'countRemovals'>;
+}
+
+type Explain = (change: SpecChange) => LocalizedText[] | Promise<LocalizedText[]>;
+
+const nextTask: Explain = () => [
+  { en: 'The services use the new settings from their next task on.', zh: '各服务从下一个任务起使用新设置。' },
+];
+
+/** A new field of the spec does not compile until it has its line here. */
+const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Explain> = {
+  endpoints: explainConnection,
+  tls: explainConnection,
+  auth: explainConnection,
+  maintenanceAuth: explainConnection,
+  store: explainStore,
+  snapshots: explainSnapshots,
+  encryption: explainEncryption,
+  identityFile: ({ before: { identityFile } }) => [
+    identityFile === undefined
+      ? { en: 'The restorers need this key file on their hosts.', zh: 'restorer 所在的主机上需要有该密钥文件。' }
+      : {
+          en: `The restorers no longer read ${identityFile}. Backups that only its keys open cannot be restored, proved or merged without them.`,
+          zh: `restorer 不再读取 ${identityFile}。只能用其中密钥打开的备份，缺少这些密钥就无法恢复、验证或合并。`,
+        },
+  ],
+  retention: ({ before, after, stores }) => explainRetention(before, after, stores),
+  destinations: explainDestinations,
+  defrag: switched(
+    'defrag',
+    {
+      en: 'The members are defragmented on this schedule, and each is blocked meanwhile.',
+      zh: '各成员将按该计划整理碎片，整理期间该成员会被阻塞。',
+    },
+    {
+      en: 'The members are no longer defragmented, so their files do not shrink.',
+      zh: '不再整理成员的碎片，其文件不会缩小。',
+    },
+  ),
+  proof: switched(
+    'proof',
+    { en: 'The restorers prove the backups on this schedule.', zh: 'restorer 将按该计划验证备份。' },
+    {
+      en: 'Scheduled proofs end, so a damaged backup may go unnoticed until a restore.',
+      zh: '定时验证停止，损坏的备份可能到恢复时才被发现。',
+    },
+  ),
+  merging: switched(
+    'merging',
+    { en: 'The restorers merge small deltas.', zh: 'restorer 将合并小的增量备份。' },
+    {
+      en: 'Small deltas are no longer merged, so restores read more objects.',
+      zh: '不再合并小的增量备份，恢复时要读取更多对象。',
+    },
+  ),
+  compaction: ({ after }) => [
+    after.compaction === undefined
+      ? {
+          en: 'The fleet no longer compacts this etcd, whose history grows unless something else does.',
+          zh: '不再压缩该 etcd 的历史；若没有其他程序压缩，历史将持续增长。',
+        }
+      : {
+          en: 'The fleet compacts older history in etcd once it is stored. Clients cannot read or watch it after that.',
+          zh: '更早的历史写入存储后即在 etcd 中压缩，此后客户端无法再读取或监听。',
+        },
+  ],
+  deletionAlarm: () => [
+    { en: 'These rules decide which later deletions raise an alarm.', zh: '此后的删除是否告警，由这些规则决定。' },
+  ],
+  timeouts: nextTask,
+  timezone: async ({ before, after, stores }) => [
+    {
+      en: `Schedules, and the days that retention counts, follow ${after.timezone}.`,
+      zh: `各计划以及保留策略的日期按 ${after.timezone} 计算。`,
+    },
+    ...(await explainRetention(before, after, stores)),
+  ],
+  eventBytesMax: ({ after }) => {
+    const size = formatBytes(after.eventBytesMax);
+    return [
+      {
+        en: `While the store is away, capture pauses after ${size} of changes. A larger revision cannot be captured.`,
+        zh: `存储不可用时，变更累积到 ${size} 后捕获暂停。大于该值的 revision 无法捕获。`,
+      },
+    ];
+  },
+  labels: () => [
+    { en: 'Whatever selects clusters by label follows the new labels.', zh: '按标签选择集群的地方将使用新标签。' },
+  ],
+  managedBy: ({ before }) => [
+    backupOfCluster(before) === undefined
+      ? {
+          en: 'The file takes this cluster over from `cluster add` or `fleet rebuild`.',
+          zh: '该集群原由 `cluster add` 或 `fleet rebuild` 登记，现改由此文件管理。',
+        }
+      : {
+          en: 'The file takes this cluster over from its EtcdBackup, which the operator then refuses.',
+          zh: '该集群原由 EtcdBackup 登记，现改由此文件管理；operator 随后会拒绝该资源。',
+        },
+  ],
+};
+
+/** Says what follows from each part of a spec that differs, each sentence once. */
+export async function explainChange(change: SpecChange): Promise<LocalizedText[]> {
+  const fields = Object.keys(CONSEQUENCES) as (keyof typeof CONSEQUENCES)[];
+  const changed = fields.filter((field) => !isDeepStrictEqual(change.before[field], change.after[field]));
+  const texts = new Map<string, LocalizedText>();
+  for (const explain of new Set(changed.map((field) => CONSEQUENCES[field]))) {
+    for (const text of await explain(change)) texts.set(text.en, text);
+  }
+  return [...texts.values()];
+}
+
+/** For `cluster edit`, which warns only of backups that stay behind or need another key. */
+export async function explainEdit(change: SpecChange): Promise<LocalizedText[]> {
+  const { before, after } = change;
+  return [
+    ...(storePlace(before.store) === storePlace(after.store) ? [] : await explainStore(change)),
+    ...(encryptionDigest(before) === encryptionDigest(after) ? [] : await explainEncryption(change)),
+  ];
+}
+
+/** Says where the backups stay that the fleet no longer looks after, and which keys open them. */
+export async function explainLeftBehind(spec: ClusterSpec, stores: SpecChange['stores']): Promise<LocalizedText[]> {
+  const stored = await stores.readBackups(spec);
+  const count = stored && fullsAndDeltas(stored.fulls, stored.deltas);
+  const place = describeStoreSpec(spec.store);
+  const keys = keyNames([...(stored?.recipients ?? []), await readFingerprints(spec)]);
+  return [
+    {
+      en: `The backups of ${spec.name}${count ? ` (${count.en})` : ''} stay in ${place}, without retention or proofs. To restore them, name that store to \`etcd-ops restore\`.`,
+      zh: `${spec.name} 的备份${count ? `（${count.zh}）` : ''}留在 ${place}，不再清理或验证。要恢复它们，请向 \`etcd-ops restore\` 指定该存储。`,
+    },
+    ...(keys === undefined ? [] : [{ en: `They need the key of ${keys.en}.`, zh: `它们需要 ${keys.zh} 的密钥。` }]),
+  ];
+}
+
+function switched(field: 'defrag' | 'proof' | 'merging', on: LocalizedText, off: LocalizedText): Explain {
+  return (change) => {
+    const { enabled } = change.after[field];
+    return enabled === change.before[field].enabled ? nextTask(change) : [enabled ? on : off];
+  };
+}
+
+async function explainConnection({ before, after }: SpecChange): Promise<LocalizedText[]> {
+  const texts = [
+    {
+      en: 'The services connect anew, and continue the same backups if they reach the same etcd.',
+      zh: '各服务将重新连接；若仍是同一个 etcd，则接着原有备份继续。',
+    },
+  ];
+  if (!after.endpoints.some((endpoint) => before.endpoints.includes(endpoint))) {
+    texts.push({
+      en: 'No endpoint stays. If this is another etcd, give it another name, because a repository belongs to one cluster.',
+      zh: '原有的 endpoint 全部被替换。若这是另一个 etcd，请换一个名称，因为一个备份仓库只属于一个集群。',
+    });
+  }
+  return [...texts, ...(await etcdWarnings(after, { check: false }))];
+}
+
+async function explainStore(change: SpecChange): Promise<LocalizedText[]> {
+  const { before, after, stores } = change;
+  if (storePlace(before.store) === storePlace(after.store)) return await nextTask(change);
+  const place = describeStoreSpec(after.store);
+  const promoted = before.destinations?.find(({ store }) => storePlace(store) === storePlace(after.store));
+  const isStillUsed = after.destinations?.some(({ store }) => storePlace(store) === storePlace(before.store)) === true;
+  return [
+    {
+      en: `New backups go to ${place}, and nothing is moved there. The fleet can restore again once that store has a full snapshot.`,
+      zh: `新的备份写入 ${place}，已有备份不会迁移。该存储有了全量备份之后，各服务才能再次恢复。`,
+    },
+    ...(promoted === undefined
+      ? []
+      : await explainRetention({ ...before, retention: promoted.retention }, after, stores)),
+    ...(isStillUsed ? [] : await explainLeftBehind(before, stores)),
+  ];
+}
+
+async function explainSnapshots(change: SpecChange): Promise<LocalizedText[]> {
+  const [before, after] = [change.before.snapshots, change.after.snapshots];
+  if (before.deltaPeriodMs === after.deltaPeriodMs) return await nextTask(change);
+  const period = describeDuration(after.deltaPeriodMs);
+  return [
+    after.deltaPeriodMs === 0
+      ? {
+          en: 'Deltas end, so from now on only the moments of full snapshots can be restored.',
+          zh: '增量备份停止，此后只能恢复到各全量备份的时刻。',
+        }
+      : { en: `Changes reach the store every ${period}.`, zh: `变更每 ${period} 写入存储一次。` },
+  ];
+}
+
+async function explainEncryption(change: SpecChange): Promise<LocalizedText[]> {
+  const { before, after, stores } = change;
+  if (encryptionDigest(before) === encryptionDigest(after)) return await nextTask(change);
+  const texts = [
+    after.encryption === undefined
+      ? {
+          en: 'New backups are NOT ENCRYPTED, beginning with a full snapshot that the scheduler orders now.',
+          zh: '新的备份不再加密；scheduler 会立即安排一次全量备份。',
+        }
+      : {
+          en: 'The scheduler orders a full snapshot for the new recipients. The restorers need the key of one of them.',
+          zh: 'scheduler 会为新的接收者安排一次全量备份。restorer 需要其中一个接收者的密钥。',
+        },
+  ];
+  if (before.encryption === undefined) {
+    texts.push({
+      en: 'Earlier backups stay unencrypted until they are removed.',
+      zh: '此前的备份在删除之前仍是未加密的。',
+    });
+  }
+  const next = await readFingerprints(after);
+  const used = [...((await stores.readBackups(before))?.recipients ?? []), await readFingerprints(before)];
+  // A restorer may hold any one of the new keys, so an old set counts unless each of them opens it.
+  const keys = keyNames(used.filter((set) => next.length === 0 || !next.every((one) => set.includes(one))));
+  if (keys !== undefined) {
+    texts.push({
+      en: `Earlier backups still need the old key of ${keys.en}. Keep it, also on the restorers, until they are removed.`,
+      zh: `此前的备份仍需要 ${keys.zh} 的旧密钥。在这些备份删除之前，请保留它，restorer 上也要保留。`,
+    });
+  }
+  return texts;
+}
+
+/** A file that this host cannot read stands for its recipients. */
+async function readFingerprints({ encryption }: ClusterSpec): Promise<readonly string[]> {
+  if (encryption === undefined) return [];
+  const { recipients = [], recipientsFile = [] } = encryption;
+  const read = await readRecipients(encryption).catch(() => undefined);
+  return read?.fingerprints ?? [recipients.map(fingerprintOf), recipientsFile].flat();
+}
+
+/** One key of each set opens the backups of that set. */
+function keyNames(sets: readonly (readonly string[])[]): LocalizedText | undefined {
+  const used = sets.filter((set) => set.length > 0);
+  const joined = (or: string, and: string): string =>
+    [...new Set(used.map((set) => set.toSorted().join(or)))].join(and);
+  return used.length === 0 ? undefined : { en: joined(' or ', ', and of '), zh: joined(' 或 ', '，以及 ') };
+}
+
+async function explainRetention(
+  before: RetainedStore,
+  after: RetainedStore,
+  stores: SpecChange['stores'],
+): Promise<LocalizedText[]> {
+  const place = describeStoreSpec(after.store);
+  const removed = await stores.countRemovals(before, after);
+  if (removed === undefined) {
+    return [
+      {
+        en: `Backups in ${place} that the new retention does not keep are deleted for good. Their number is unknown, because this host can read none there.`,
+        zh: `${place} 中新保留策略不再保留的备份将被永久删除。本机读不到那里的备份，因此数量未知。`,
+      },
+    ];
+  }
+  if (removed.fulls + removed.deltas === 0) {
+    return [
+      {
+        en: `Of today's backups in ${place}, the new retention deletes none that the old one keeps.`,
+        zh: `${place} 的现有备份中，原策略保留的备份，新策略也都保留。`,
+      },
+    ];
+  }
+  const count = fullsAndDeltas(removed.fulls, removed.deltas);
+  return [
+    {
+      en: `The new retention DELETES ${count.en} in ${place} that the old one keeps.`,
+      zh: `新的保留策略将永久删除 ${place} 中原本保留的 ${count.zh}。`,
+    },
+  ];
+}
+
+async function explainDestinations(change: SpecChange): Promise<LocalizedText[]> {
+  const { before, after, stores } = change;
+  const texts: LocalizedText[] = [];
+  const holderIn = (spec: ClusterSpec, store: ClusterSpec['store']) =>
+    [spec, ...(spec.destinations ?? [])].find((one) => storePlace(one.store) === storePlace(store));
+  for (const { store } of before.destinations ?? []) {
+    if (holderIn(after, store) !== undefined) continue;
+    const place = describeStoreSpec(store);
+    texts.push(
+      { en: `Copying to ${place} ends.`, zh: `停止复制到 ${place}。` },
+      ...(await explainLeftBehind({ ...before, store }, stores)),
+    );
+  }
+  for (const { store, retention } of after.destinations ?? []) {
+    const old = holderIn(before, store);
+    const place = describeStoreSpec(store);
+    if (old === undefined || old === before) {
+      texts.push({
+        en: `The backups are copied to ${place}, where the retention of that destination applies.`,
+        zh: `备份将复制到 ${place}，并按该副本位置的保留策略清理。`,
+      });
+    }
+    if (old !== undefined && !isDeepStrictEqual(old.retention, retention)) {
+      texts.push(
+        ...(await explainRetention({ ...before, retention: old.retention }, { ...after, store, retention }, stores)),
+      );
+    }
+  }
+  return texts.length === 0 ? await nextTask(change) : texts;
+}

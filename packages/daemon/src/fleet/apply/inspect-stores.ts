@@ -1,0 +1,110 @@
+import type { ClusterSpec } from '@etcd-ops/bus';
+import {
+  clusterRecordKey,
+  decodeClusterName,
+  isEtcdOpsError,
+  listFolders,
+  openStore,
+  planCollection,
+  readInventory,
+  retentionPolicyOf,
+  storePlace,
+  type ObjectStore,
+  type StoreSpec,
+} from '@etcd-ops/core';
+
+/** Limit for each question to a store. The host of `apply` needs no access to the stores, so their silence must not hold it up. */
+const READ_TIMEOUT_MS = 8_000;
+const FIRST_ANSWER_MS = 1_000;
+const RECORD_BYTES_MAX = 1024 * 1024;
+
+export interface StoredBackups {
+  fulls: number;
+  deltas: number;
+}
+
+export type RetainedStore = Pick<ClusterSpec, 'name' | 'store' | 'retention' | 'timezone'>;
+
+/** Reads what a plan says about stored backups. Each answer is undefined if this host cannot read the store. */
+export class StoreInspector {
+  /** A store that has failed is not asked again for each of its clusters. */
+  readonly #failed = new Set<string>();
+
+  /** Returns the backups of a cluster, and the fingerprints of the recipients of its fulls. */
+  readBackups({
+    name,
+    store,
+  }: Pick<ClusterSpec, 'name' | 'store'>): Promise<(StoredBackups & { recipients: string[][] }) | undefined> {
+    return this.#read(store, async (opened, signal) => {
+      const { timelines } = await readInventory(opened, name, { signal });
+      const fulls = timelines.flatMap((timeline) => timeline.fulls);
+      // An empty folder here says nothing about the one that the services have.
+      if (fulls.length === 0) return undefined;
+      return {
+        fulls: fulls.length,
+        deltas: timelines.reduce((sum, { deltas }) => sum + deltas.length, 0),
+        recipients: fulls.map(({ manifest }) => manifest.encryption?.recipients ?? []),
+      };
+    });
+  }
+
+  /** Counts the backups that the old retention keeps, and the new one removes. */
+  countRemovals(before: RetainedStore, after: RetainedStore): Promise<StoredBackups | undefined> {
+    return this.#read(after.store, async (store, signal) => {
+      const collect = ({ name: cluster, retention, timezone: timeZone }: RetainedStore) => {
+        const policy = retentionPolicyOf({ ...retention, timeZone });
+        return planCollection({
+          store,
+          cluster,
+          policy,
+          orphanGraceMs: Infinity,
+          graceMs: retention.graceMs,
+          now: Date.now,
+          signal,
+        });
+      };
+      const [old, next] = await Promise.all([collect(before), collect(after)]);
+      if (next.inventory.timelines.length === 0) return undefined;
+      const anyway = new Set(old.plan.remove.flatMap(({ keys }) => keys));
+      const removed = next.plan.remove.filter(({ keys }) => !keys.some((key) => anyway.has(key)));
+      const count = (wanted: 'full' | 'delta'): number => removed.filter(({ kind }) => kind === wanted).length;
+      return { fulls: count('full'), deltas: count('delta') };
+    });
+  }
+
+  /** Lists the repositories of a store, apart from the known ones. */
+  listOthers(store: StoreSpec, known: ReadonlySet<string>): Promise<string[] | undefined> {
+    return this.#read(store, async (opened, signal) => {
+      const found: string[] = [];
+      for (const name of (await listFolders(opened, '', { signal })).map(decodeClusterName)) {
+        if (name === undefined || known.has(name)) continue;
+        try {
+          await opened.get(clusterRecordKey(name), { bytesMax: RECORD_BYTES_MAX, signal });
+          found.push(name);
+        } catch (error) {
+          if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
+        }
+      }
+      return found.toSorted();
+    });
+  }
+
+  async #read<T>(
+    spec: StoreSpec,
+    read: (store: ObjectStore, signal: AbortSignal) => Promise<T>,
+  ): Promise<T | undefined> {
+    if (this.#failed.has(storePlace(spec))) return undefined;
+    const signal = AbortSignal.timeout(READ_TIMEOUT_MS);
+    let store: ObjectStore | undefined;
+    try {
+      store = await openStore(spec, { firstAnswerMs: FIRST_ANSWER_MS });
+      return await read(store, signal);
+    } catch (error) {
+      if (!isEtcdOpsError(error) && !signal.aborted) throw error;
+      this.#failed.add(storePlace(spec));
+      return undefined;
+    } finally {
+      await store?.close?.();
+    }
+  }
+}

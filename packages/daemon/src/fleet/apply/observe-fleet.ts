@@ -1,0 +1,77 @@
+import {
+  bucketStream,
+  clusterKey,
+  clusterOfStream,
+  CLUSTERS_BUCKET,
+  clusterSpecs,
+  fixedStreams,
+  observeStreams,
+  type Bus,
+  type ClusterSpec,
+  type ObservedStream,
+} from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { readSpecs, type ListedSpec } from '../read-specs.ts';
+
+export interface Accounts {
+  core: Bus;
+  /** Absent where NATS has one account, or no user of the second was given. */
+  ops?: Bus | undefined;
+}
+
+/** What a file and the flags beside it ask for. */
+export interface DesiredFleet {
+  clusters: readonly ClusterSpec[];
+  /** The clusters whose `eventBytesMax` is only the default. */
+  unsized?: readonly string[] | undefined;
+  /** Absent: each stream keeps its copies. */
+  replicas?: number | undefined;
+  /** Absent: the fixed streams are left as they are. */
+  fixed?: { hasConsole: boolean };
+  /** Decides on a registered cluster that `clusters` lacks. An invalid spec is undefined. */
+  isPruned: (name: string, spec: ClusterSpec | undefined) => boolean;
+}
+
+export interface ObservedFleet {
+  /** Without those of a later version, which this one must leave alone. */
+  clusters: ListedSpec[];
+  streams: { core: Map<string, ObservedStream>; ops?: Map<string, ObservedStream> };
+  /** The streams of removed clusters, which can give their room back. */
+  orphaned: string[];
+}
+
+/** @throws EtcdOpsError BUS_VERSION_UNKNOWN when a later version has registered one of the desired clusters. */
+export async function observeFleet({ core, ops }: Accounts, desired: DesiredFleet): Promise<ObservedFleet> {
+  const fixed = fixedStreams('all', { hasConsole: true });
+  const named = new Set(desired.clusters.map(({ name }) => name));
+  const streams = await observeStreams(core, (name) => fixed.has(name));
+  const hasBucket = streams.has(bucketStream(CLUSTERS_BUCKET));
+  const listed = hasBucket ? await readSpecs(core) : [];
+  const clusters: ListedSpec[] = [];
+  for (const one of listed) {
+    try {
+      if (one.spec === undefined) await clusterSpecs(core).get(clusterKey(one.name));
+    } catch (error) {
+      if (isEtcdOpsError(error, 'BUS_VERSION_UNKNOWN') && !named.has(one.name)) continue;
+      if (!isEtcdOpsError(error, 'BUS_MESSAGE_INVALID')) throw error;
+    }
+    clusters.push(one);
+  }
+  const registered = new Set(listed.map(({ name }) => name));
+  const events = await observeStreams(core, (name) => {
+    const cluster = clusterOfStream(name);
+    return cluster !== undefined && (desired.replicas !== undefined || named.has(cluster) || !registered.has(cluster));
+  });
+  const orphaned: string[] = [];
+  for (const [name, stream] of events) {
+    streams.set(name, stream);
+    const cluster = clusterOfStream(name)!;
+    if (!hasBucket || named.has(cluster) || registered.has(cluster)) continue;
+    if (await clusterSpecs(core).wasDeleted(clusterKey(cluster))) orphaned.push(name);
+  }
+  return {
+    clusters,
+    orphaned,
+    streams: { core: streams, ...(ops && { ops: await observeStreams(ops, (name) => fixed.has(name)) }) },
+  };
+}

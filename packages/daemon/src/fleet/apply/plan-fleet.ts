@@ -1,0 +1,149 @@
+import { isDeepStrictEqual } from 'node:util';
+import {
+  eventsStream,
+  fixedStreams,
+  releasableBytes,
+  TASKS_STREAM,
+  type ClusterSpec,
+  type ObservedStream,
+  type StreamSize,
+} from '@etcd-ops/bus';
+import type { ListedSpec } from '../read-specs.ts';
+import type { Accounts, DesiredFleet, ObservedFleet } from './observe-fleet.ts';
+
+const MIB = 1024 * 1024;
+/**
+ * The sizes that replace the default `eventBytesMax` where NATS lacks the room, and that later runs keep. They are no round numbers, so that
+ * a size that is taken out of a file still returns to the default.
+ */
+const REDUCED_BYTES = [240 * MIB, 120 * MIB, 60 * MIB];
+
+export interface ClusterStep {
+  name: string;
+  /** `keep`: registered, missing from the file, and not pruned. */
+  action: 'add' | 'change' | 'remove' | 'keep' | 'none';
+  before?: ListedSpec | undefined;
+  after?: ClusterSpec;
+}
+
+export interface StreamStep {
+  account: keyof Accounts;
+  name: string;
+  before: ObservedStream | undefined;
+  after: StreamSize;
+}
+
+export interface FleetPlan {
+  observed: ObservedFleet;
+  clusters: ClusterStep[];
+  /** Only those that change. */
+  streams: StreamStep[];
+  /** The copies of a new stream. */
+  replicas: number;
+  /** What NATS has to reserve in addition. */
+  neededBytes: number;
+  /** The clusters that now get less than the default `eventBytesMax`. */
+  reduced?: { clusters: string[]; bytesMax: number };
+  /** The streams that keep their size, because they hold more than the desired one. */
+  overfull: { cluster: string; bytes: number }[];
+  /** The plan does not fit. It would with `fittingBytes` for each desired cluster. */
+  shortage?: { roomBytes: number; fittingBytes: number };
+}
+
+/** Compares a desired fleet with the observed one. `roomBytes` is what NATS can still reserve. */
+export function planFleet(observed: ObservedFleet, desired: DesiredFleet, roomBytes = Infinity): FleetPlan {
+  const plan = planWithDefault(observed, desired);
+  if (plan.neededBytes <= roomBytes) return plan;
+  for (const bytesMax of REDUCED_BYTES) {
+    const reduced = planWithDefault(observed, desired, bytesMax);
+    if (reduced.neededBytes <= roomBytes && reduced.overfull.length === plan.overfull.length) return reduced;
+  }
+  const ofClusters = plan.clusters.reduce((sum, { after }) => sum + (after?.eventBytesMax ?? 0), 0);
+  const share = (ofClusters - (plan.neededBytes - roomBytes)) / Math.max(1, desired.clusters.length);
+  return { ...plan, shortage: { roomBytes, fittingBytes: Math.max(0, Math.floor(share / MIB) * MIB) } };
+}
+
+export function isWrite({ action }: ClusterStep): boolean {
+  return action !== 'keep' && action !== 'none';
+}
+
+/** Returns what a step adds to the reservation. A stream without a limit has -1, and reserves nothing. */
+export function growthOf({ before, after }: StreamStep): number {
+  return Math.max(0, after.bytesMax) - Math.max(0, before?.bytesMax ?? 0);
+}
+
+/** Returns the room that the streams of removed clusters give back. */
+export function orphanedBytes({ orphaned, streams }: ObservedFleet): number {
+  return orphaned.reduce((sum, name) => sum + releasableBytes(streams.core.get(name)!), 0);
+}
+
+function planWithDefault(observed: ObservedFleet, desired: DesiredFleet, reducedBytes?: number): FleetPlan {
+  const { core, ops } = observed.streams;
+  const unsized = new Set(desired.unsized);
+  const reduced: string[] = [];
+  const specs = desired.clusters.map((spec) => {
+    const current = core.get(eventsStream(spec.name))?.bytesMax ?? 0;
+    if (!unsized.has(spec.name) || current === spec.eventBytesMax) return spec;
+    if (REDUCED_BYTES.includes(current)) return { ...spec, eventBytesMax: current };
+    if (reducedBytes === undefined) return spec;
+    reduced.push(spec.name);
+    return { ...spec, eventBytesMax: reducedBytes };
+  });
+
+  const sizes = { ops: new Map<string, number>(), core: new Map<string, number>() };
+  if (desired.fixed !== undefined) {
+    sizes.core = ops === undefined ? fixedStreams('all', desired.fixed) : fixedStreams('core', { hasConsole: false });
+    if (ops !== undefined) sizes.ops = fixedStreams('ops', desired.fixed);
+  }
+  for (const account of ['ops', 'core'] as const) {
+    for (const [name, { bytesMax, isOfLaterVersion }] of observed.streams[account] ?? []) {
+      if (isOfLaterVersion || !sizes[account].has(name)) sizes[account].set(name, bytesMax);
+    }
+  }
+  for (const name of observed.orphaned) sizes.core.delete(name);
+  const overfull: FleetPlan['overfull'] = [];
+  for (const { name: cluster, eventBytesMax } of specs) {
+    const bytes = core.get(eventsStream(cluster))?.bytes ?? 0;
+    if (bytes > eventBytesMax) overfull.push({ cluster, bytes });
+    else sizes.core.set(eventsStream(cluster), eventBytesMax);
+  }
+
+  const replicas = desired.replicas ?? (core.get(TASKS_STREAM) ?? ops?.get(TASKS_STREAM))?.replicas ?? 1;
+  const streams = (['ops', 'core'] as const).flatMap((account) =>
+    [...sizes[account]].flatMap(([name, bytesMax]): StreamStep[] => {
+      const before = observed.streams[account]?.get(name);
+      const after = { bytesMax, replicas: desired.replicas ?? before?.replicas ?? replicas };
+      return before?.bytesMax === bytesMax && before.replicas === after.replicas
+        ? []
+        : [{ account, name, before, after }];
+    }),
+  );
+  return {
+    observed,
+    clusters: planClusters(observed.clusters, specs, desired.isPruned),
+    streams,
+    replicas,
+    neededBytes: streams.reduce((sum, step) => sum + growthOf(step), 0) - orphanedBytes(observed),
+    overfull,
+    ...(reducedBytes !== undefined && { reduced: { clusters: reduced, bytesMax: reducedBytes } }),
+  };
+}
+
+function planClusters(
+  registered: readonly ListedSpec[],
+  specs: readonly ClusterSpec[],
+  isPruned: DesiredFleet['isPruned'],
+): ClusterStep[] {
+  const others = new Map(registered.map((one) => [one.name, one]));
+  const steps = specs.map((after): ClusterStep => {
+    const { name } = after;
+    const before = others.get(name);
+    others.delete(name);
+    if (before === undefined) return { name, action: 'add', after };
+    // An unchanged file keeps fields that a later version has added; a changed one replaces the whole spec.
+    return { name, action: isDeepStrictEqual(before.spec, after) ? 'none' : 'change', before, after };
+  });
+  for (const [name, before] of others)
+    steps.push({ name, action: isPruned(name, before.spec) ? 'remove' : 'keep', before });
+  return steps;
+}

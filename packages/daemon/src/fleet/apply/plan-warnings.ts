@@ -1,0 +1,100 @@
+import {
+  bucketStream,
+  clusterKey,
+  CLUSTERS_BUCKET,
+  clusterSpecs,
+  JOBS_BUCKET,
+  TASKS_STREAM,
+  type Bus,
+} from '@etcd-ops/bus';
+import { describeStoreSpec, storePlace, type StoreSpec } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import type { Fleet } from '../fleet-file.ts';
+import type { StoreInspector } from './inspect-stores.ts';
+import type { FleetPlan } from './plan-fleet.ts';
+
+const READS_MAX = 16;
+
+/** Repositories in a store of the fleet whose clusters it neither has nor has removed. NATS may have lost them. */
+export interface Unregistered {
+  store: StoreSpec;
+  clusters: string[];
+}
+
+/** Searches the stores of a fleet for forgotten clusters, and warns of a store that is new to it and cannot be read. */
+export async function findUnregistered(
+  bus: Bus,
+  { clusters, observed }: FleetPlan,
+  inspector: StoreInspector,
+): Promise<{ unregistered: Unregistered[]; warnings: LocalizedText[] }> {
+  const known = new Set(clusters.map(({ name }) => name));
+  const stores = [
+    ...new Map(
+      clusters.flatMap(({ after }) => (after === undefined ? [] : [[storePlace(after.store), after.store]])),
+    ).values(),
+  ];
+  const inUse = new Set(observed.clusters.map(({ spec }) => spec && JSON.stringify(spec.store)));
+  const hasBucket = observed.streams.core.has(bucketStream(CLUSTERS_BUCKET));
+  const unregistered: Unregistered[] = [];
+  const warnings: LocalizedText[] = [];
+  for (let first = 0; first < stores.length; first += READS_MAX) {
+    const some = stores.slice(first, first + READS_MAX);
+    const listed = await Promise.all(some.map((store) => inspector.listOthers(store, known)));
+    for (const [index, store] of some.entries()) {
+      const names: string[] = [];
+      for (const name of listed[index] ?? []) {
+        if (!hasBucket || !(await clusterSpecs(bus).wasDeleted(clusterKey(name)))) names.push(name);
+      }
+      if (names.length > 0) unregistered.push({ store, clusters: names });
+      if (listed[index] !== undefined || inUse.has(JSON.stringify(store))) continue;
+      const place = describeStoreSpec(store);
+      warnings.push({
+        en: `${place} cannot be read from here, so it is unknown whether it works and what it holds.`,
+        zh: `本机无法读取 ${place}，因此不知道它是否可用、存有什么。`,
+      });
+    }
+  }
+  return { unregistered, warnings };
+}
+
+/** Warns of what the plan leaves undone in NATS. */
+export function natsWarnings(bus: Bus, { observed, replicas }: FleetPlan, named: number | undefined): LocalizedText[] {
+  const { core, ops } = observed.streams;
+  const warnings: LocalizedText[] = [];
+  const isNew = !core.has(TASKS_STREAM);
+  if (!isNew && ops === undefined && !core.has(bucketStream(JOBS_BUCKET))) {
+    warnings.push({
+      en: 'This fleet has a second account, whose streams are left as they are. Add --nats-ops-nkey to include them.',
+      zh: '这套服务还有第二个账户，其中的流保持不变。加上 --nats-ops-nkey 可一并处理。',
+    });
+  }
+  const hasOneCopy =
+    named === undefined &&
+    (replicas === 1 || [...core.values(), ...(ops?.values() ?? [])].some((one) => one.replicas === 1));
+  if (bus.nc.info?.cluster === undefined) return warnings;
+  if (hasOneCopy) {
+    warnings.push({
+      en: 'NATS has several nodes, but streams have only one copy. With --replicas 3, the backups survive the loss of a node.',
+      zh: 'NATS 有多个节点，但有的流只有一个副本。加上 --replicas 3 后，一个节点故障时备份仍可继续。',
+    });
+  }
+  if (isNew) {
+    warnings.push({
+      en: 'This NATS has no fleet yet. If it replaces another, run `etcd-ops fleet rebuild` for each store with clusters that are not in this file.',
+      zh: '该 NATS 上还没有任何集群。若它取代了另一个 NATS，且有集群不在此文件中，请对其所在的每个存储执行 `etcd-ops fleet rebuild`。',
+    });
+  }
+  return warnings;
+}
+
+/** Warns of the settings of a file that belong to a process, and so do not reach the services through NATS. */
+export function ignoredSettings({ version: _version, nats: _nats, ...others }: Fleet['settings']): LocalizedText[] {
+  const names = Object.keys(others);
+  if (names.length === 0) return [];
+  return [
+    {
+      en: `Only \`up\` reads ${names.join(', ')} from this file. Separate services take such settings from their variables.`,
+      zh: `此文件中的 ${names.join('、')} 只有 \`up\` 会读取。独立运行的服务从各自的环境变量读取这类设置。`,
+    },
+  ];
+}

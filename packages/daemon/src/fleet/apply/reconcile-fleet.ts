@@ -1,0 +1,111 @@
+/**
+ * Brings the clusters and streams of a fleet to a desired state, for `apply` and for the daemons.
+ *
+ * 1. The fleet is read (`observe-fleet.ts`) and compared with that state (`plan-fleet.ts`).
+ * 2. The caller reviews the plan, and may refuse it.
+ * 3. All streams get their room, or none does (`reserve-streams.ts`).
+ * 4. Each spec is written if it still has the revision that the plan has seen.
+ * 5. The fleet is read again. If another writer came between, all steps are repeated, so two runs end as if one had followed the other.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { clusterKey, clusterSpecs, ensureEventStream, releaseRemovedStreams, type Bus } from '@etcd-ops/bus';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { observeFleet, type Accounts, type DesiredFleet } from './observe-fleet.ts';
+import { isWrite, planFleet, type ClusterStep, type FleetPlan } from './plan-fleet.ts';
+import { requireRoom } from './refusals.ts';
+import { planWithinRoom, reserveStreams } from './reserve-streams.ts';
+
+const ROUNDS_MAX = 6;
+/** The pause after a conflict is random and grows, so that one of two runs gets through. */
+const CONFLICT_PAUSE_MS = 500;
+
+export interface ClusterChanges {
+  added: string[];
+  changed: string[];
+  removed: string[];
+}
+
+export interface ReconcileHooks {
+  /** Gets each plan before anything of it is done, and throws to refuse it. */
+  review?: (plan: FleetPlan) => Promise<void>;
+  /** Runs when the streams exist, before the first spec is written. */
+  onReserved?: () => Promise<void>;
+}
+
+/** @throws PlanRefusal; EtcdOpsError CLUSTER_SPEC_CHANGED when other writers do not come to rest. */
+export async function reconcileFleet(
+  accounts: Accounts,
+  desired: DesiredFleet,
+  hooks: ReconcileHooks = {},
+): Promise<ClusterChanges> {
+  const done = new Map<string, ClusterStep>();
+  for (let round = 1; ; round++) {
+    const plan = await reserveFleet(accounts, desired, hooks);
+    await hooks.onReserved?.();
+    const revisions = new Map<string, number>();
+    for (const step of plan.clusters.filter(isWrite)) {
+      const revision = await write(accounts.core, step);
+      if (revision === undefined) break;
+      revisions.set(step.name, revision);
+      if (!done.has(step.name)) done.set(step.name, step);
+    }
+    const left = planFleet(await observeFleet(accounts, desired), desired);
+    const open =
+      left.clusters.find((step) => isWrite(step) && step.before?.revision !== (revisions.get(step.name) ?? 0)) ??
+      left.streams[0];
+    if (open === undefined) {
+      // This brings the other settings of the streams of an earlier version up to date.
+      for (const { name, after } of left.clusters) {
+        if (after !== undefined) await ensureEventStream(accounts.core, name, { bytesMax: after.eventBytesMax });
+      }
+      await releaseRemovedStreams(accounts.core);
+      return changesOf([...done.values()]);
+    }
+    if (round === ROUNDS_MAX) throw keepsChanging(open.name);
+    await delay((0.5 + Math.random()) * CONFLICT_PAUSE_MS * round);
+  }
+}
+
+/** Does the steps 1 to 3, and returns the plan whose streams are in place. @throws PlanRefusal */
+export async function reserveFleet(
+  accounts: Accounts,
+  desired: DesiredFleet,
+  { review }: ReconcileHooks = {},
+): Promise<FleetPlan> {
+  let plan: FleetPlan = await planWithinRoom(accounts, desired);
+  for (let round = 1; ; round++) {
+    await review?.(plan);
+    requireRoom(plan);
+    const refused = await reserveStreams(accounts, plan);
+    if (refused === undefined) return plan;
+    if (round === ROUNDS_MAX) throw keepsChanging('NATS');
+    plan = planFleet(plan.observed, desired, refused.roomBytes);
+  }
+}
+
+export function changesOf(steps: readonly ClusterStep[]): ClusterChanges {
+  const named = (wanted: ClusterStep['action']): string[] =>
+    steps.filter(({ action }) => action === wanted).map(({ name }) => name);
+  return { added: named('add'), changed: named('change'), removed: named('remove') };
+}
+
+/** Returns the new revision, 0 after a removal, or undefined when another writer was faster. An invalid spec has no revision to compare. */
+async function write(bus: Bus, { name, before, after }: ClusterStep): Promise<number | undefined> {
+  const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
+  if (after === undefined) return (await specs.delete(key, before?.revision)) ? 0 : undefined;
+  if (before === undefined) return await specs.create(key, after);
+  return before.revision === undefined ? await specs.put(key, after) : await specs.update(key, after, before.revision);
+}
+
+function keepsChanging(name: string): EtcdOpsError {
+  return new EtcdOpsError('CLUSTER_SPEC_CHANGED', {
+    message: {
+      en: `Another writer keeps changing ${name}, so not everything was applied`,
+      zh: `另一个写入者在不断更改 ${name}，因此未能全部应用`,
+    },
+    remedy: {
+      en: 'Let the other `apply` or `up` finish, and repeat this command.',
+      zh: '请等另一个 `apply` 或 `up` 结束后，再重新执行本命令。',
+    },
+  });
+}

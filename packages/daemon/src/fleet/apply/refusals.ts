@@ -1,0 +1,67 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { formatBytes, type LocalizedText } from '@etcd-ops/texts';
+import type { FleetPlan } from './plan-fleet.ts';
+
+const MIB = 1024 * 1024;
+
+/** NATS cannot hold what a plan asks for, and waiting for it does not help. */
+export class PlanRefusal extends EtcdOpsError {
+  constructor({ en, zh }: LocalizedText, remedy: LocalizedText) {
+    super('BUS_FAILED', { message: { en: `${en}; no cluster was changed`, zh: `${zh}；未更改任何集群` }, remedy });
+  }
+}
+
+/** @throws PlanRefusal with a size that fits. */
+export function requireRoom({ shortage, neededBytes, clusters }: FleetPlan): void {
+  if (shortage === undefined) return;
+  const [needed, room] = [formatBytes(neededBytes), formatBytes(shortage.roomBytes)];
+  const count = clusters.filter(({ after }) => after !== undefined).length;
+  const value = `\`eventBytesMax: ${shortage.fittingBytes / MIB}MiB\``;
+  const lower =
+    shortage.fittingBytes === 0
+      ? { en: 'Lower eventBytesMax of the registered clusters', zh: '请调低已登记集群的 eventBytesMax' }
+      : {
+          en: `Set ${value} or less for ${count === 1 ? 'this cluster' : `all ${count} clusters`}`,
+          zh: `请为这 ${count} 个集群设置 ${value} 或更小的值`,
+        };
+  throw new PlanRefusal(
+    {
+      en: `NATS has to reserve ${needed} more, and has room for ${room}`,
+      zh: `NATS 还需预留 ${needed}，但只剩 ${room}`,
+    },
+    {
+      en: `${lower.en}, or raise max_file_store of NATS (\`nats-config --max-file-store\`).`,
+      zh: `${lower.zh}，或调高 NATS 的 max_file_store（\`nats-config --max-file-store\`）。`,
+    },
+  );
+}
+
+/** @throws PlanRefusal if a smaller stream would drop changes. */
+export function requireNoLoss({ overfull }: Pick<FleetPlan, 'overfull'>): void {
+  if (overfull.length === 0) return;
+  const held = overfull.map(({ cluster, bytes }) => `${cluster} (${formatBytes(bytes)})`).join(', ');
+  const value = `${Math.ceil(Math.max(...overfull.map(({ bytes }) => bytes)) / MIB)}MiB`;
+  throw new PlanRefusal(
+    {
+      en: `The new eventBytesMax would drop changes that wait in NATS: ${held}`,
+      zh: `新的 eventBytesMax 会丢弃仍在 NATS 中等待的变更：${held}`,
+    },
+    {
+      en: `Wait until they are stored, or set eventBytesMax to at least ${value}.`,
+      zh: `请等待这些变更写入存储，或把 eventBytesMax 设为至少 ${value}。`,
+    },
+  );
+}
+
+export function impossibleReplicas(replicas: number, replicasMax: number): PlanRefusal {
+  return new PlanRefusal(
+    {
+      en: `${replicasMax === 1 ? 'A single NATS server keeps one copy' : `NATS keeps 1 to ${replicasMax} copies`} of a stream, not ${replicas}`,
+      zh: `${replicasMax === 1 ? '单台 NATS 的每个流只有 1' : `NATS 的每个流可有 1 至 ${replicasMax}`} 个副本，不能是 ${replicas} 个`,
+    },
+    {
+      en: 'Leave out --replicas. docs/operations/apply.md shows the way from one NATS server to three.',
+      zh: '请去掉 --replicas。从一台 NATS 扩展到三台的步骤见 docs/zh/operations/apply.md。',
+    },
+  );
+}

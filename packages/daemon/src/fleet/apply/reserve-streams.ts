@@ -1,0 +1,92 @@
+import {
+  checkStandalone,
+  clusterKey,
+  clusterOfStream,
+  clusterSpecs,
+  ensureStreamSize,
+  isLackOfRoom,
+  measureRoom,
+  releaseRemovedStreams,
+  removeEventStream,
+  REPLICAS_MAX,
+  streamFacts,
+  type Bus,
+} from '@etcd-ops/bus';
+import { observeFleet, type Accounts, type DesiredFleet } from './observe-fleet.ts';
+import { growthOf, orphanedBytes, planFleet, type FleetPlan, type StreamStep } from './plan-fleet.ts';
+import { impossibleReplicas } from './refusals.ts';
+
+const MEASUREMENTS_MAX = 10;
+
+/**
+ * Plans with the room that NATS reports, and changes nothing.
+ * @throws PlanRefusal for a number of copies that NATS cannot keep.
+ */
+export async function planWithinRoom(
+  accounts: Accounts,
+  desired: DesiredFleet,
+): Promise<FleetPlan & { isRoomUnknown?: boolean }> {
+  let plan = planFleet(await observeFleet(accounts, desired), desired);
+  const { replicas = 1 } = desired;
+  const replicasMax = replicas > 1 && (await checkStandalone(accounts.core)) ? 1 : REPLICAS_MAX;
+  if (replicas < 1 || replicas > replicasMax) throw impossibleReplicas(replicas, replicasMax);
+  for (let count = 1; plan.neededBytes > 0; count++) {
+    const roomBytes = await measureRoom(accounts.core, plan.neededBytes, plan.replicas);
+    if (roomBytes === undefined) return { ...plan, isRoomUnknown: true };
+    if (roomBytes >= plan.neededBytes) break;
+    // Another run may have used the room for the same streams meanwhile.
+    const again = planFleet(await observeFleet(accounts, desired), desired);
+    if (again.neededBytes === plan.neededBytes || count === MEASUREMENTS_MAX)
+      return planFleet(again.observed, desired, roomBytes);
+    plan = again;
+  }
+  return plan;
+}
+
+/**
+ * Gives every stream of a plan its size and its copies, or takes back what it did. Only new fixed streams stay then, because services may
+ * use them already. If NATS ran out of room, it returns the room that there was for this plan.
+ */
+export async function reserveStreams(
+  accounts: Accounts,
+  { streams, observed, replicas }: FleetPlan,
+): Promise<{ roomBytes: number } | undefined> {
+  if (observed.orphaned.length > 0) await releaseRemovedStreams(accounts.core);
+  const done: StreamStep[] = [];
+  for (const step of streams.toSorted((left, right) => rankOf(left) - rankOf(right))) {
+    try {
+      await ensureStreamSize(accounts[step.account]!, step.name, step.after);
+      done.push(step);
+    } catch (error) {
+      // A request that failed may have had its effect on some nodes.
+      await takeBack(accounts[step.account]!, step).catch(() => undefined);
+      const isFull = isLackOfRoom(error) && growthOf(step) > 0;
+      const left = isFull ? await measureRoom(accounts.core, growthOf(step), replicas).catch(() => 0) : 0;
+      try {
+        for (const one of done.toReversed()) await takeBack(accounts[one.account]!, one);
+      } catch {
+        // NATS is away. The next run finds these streams, and the first failure names the cause.
+        throw error;
+      }
+      if (!isFull) throw error;
+      return {
+        roomBytes: Math.max(0, done.reduce((sum, one) => sum + growthOf(one), left ?? 0) - orphanedBytes(observed)),
+      };
+    }
+  }
+  return undefined;
+}
+
+/** Smaller streams make room for the others, and copies are given up only when everything else has worked. */
+function rankOf(step: StreamStep): number {
+  if (growthOf(step) < 0) return 0;
+  return step.after.replicas < (step.before?.replicas ?? 0) ? 2 : 1;
+}
+
+async function takeBack(bus: Bus, { name, before }: StreamStep): Promise<void> {
+  if (before !== undefined) return await ensureStreamSize(bus, name, before);
+  const cluster = clusterOfStream(name);
+  // Another run may have registered this cluster meanwhile.
+  if (cluster === undefined || (await clusterSpecs(bus).get(clusterKey(cluster))) !== undefined) return;
+  if ((await streamFacts(bus, cluster)).lastSequence === 0) await removeEventStream(bus, cluster);
+}
