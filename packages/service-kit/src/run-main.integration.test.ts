@@ -24,6 +24,7 @@ function startProcess(dir: TempDir, environment: Record<string, string>) {
   const child = spawn(process.execPath, [join(import.meta.dirname, 'fixtures', 'test-main.ts')], {
     env: {
       PATH: process.env['PATH'],
+      NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'],
       ETCD_OPS_STATE_DIR: dir.file('state'),
       ETCD_OPS_SPOOL_DIR: dir.file('spool'),
       ETCD_OPS_HTTP_HOST: '127.0.0.1',
