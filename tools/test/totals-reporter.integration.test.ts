@@ -43,6 +43,7 @@ function runVitest(files: Readonly<Record<string, string>>, ...options: string[]
       ETCD_OPS_TEST_REPORT_DIR: join(directory, 'report'),
       ETCD_OPS_TEST_LOG_DIR: join(directory, 'logs'),
     },
+    cwd: directory,
     encoding: 'utf8',
     timeout: 60_000,
   });
