@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { NIGHTLY_FILES, testPath } from './nightly-files.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -17,4 +18,13 @@ test('bin/nightly has each drill of bin/chaos', () => {
 test('the nightly workflow runs each part of bin/nightly', () => {
   const workflow = read('.github/workflows/nightly.yml');
   expect(capture(workflow, /- bin\/nightly (\w+)/g)).toEqual(capture(listParts(), /^(\w+)/gm));
+});
+
+test('each file that is left to the night names a test that stays', () => {
+  expect(
+    Object.entries(NIGHTLY_FILES)
+      .flat()
+      .filter((name) => !existsSync(join(ROOT, testPath(name)))),
+  ).toEqual([]);
+  expect(Object.values(NIGHTLY_FILES).filter((name) => name in NIGHTLY_FILES)).toEqual([]);
 });

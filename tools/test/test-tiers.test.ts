@@ -1,8 +1,10 @@
 import { expect, test } from 'vitest';
+import { NIGHTLY_FILES } from './nightly-files.ts';
 import { vitestArguments } from './test-tiers.ts';
 
 const QUICK = ['--project=quick'];
 const SLOW = ['--project=slow', '--project=integration', '--project=e2e', '--project=chaos'];
+const NOT_NIGHTLY = Object.keys(NIGHTLY_FILES).map((name) => `--exclude=test/src/${name}.test.ts`);
 
 test.each([
   [[], QUICK],
@@ -11,8 +13,9 @@ test.each([
     ['--quick', 'mirror'],
     [...QUICK, 'mirror'],
   ],
-  [['--slow'], SLOW],
-  [['--all'], [...QUICK, ...SLOW]],
+  [['--slow'], [...SLOW, ...NOT_NIGHTLY]],
+  [['--slow', '--nightly'], SLOW],
+  [['--all'], [...QUICK, ...SLOW, ...NOT_NIGHTLY]],
   [['bolt'], [...QUICK, ...SLOW, 'bolt']],
   [
     ['-t', 'a torn page'],

@@ -1,3 +1,5 @@
+import { NIGHTLY_FILES, testPath } from './nightly-files.ts';
+
 /** One kind of test file. Its suffix says what it needs, and in which tier it runs. */
 export interface TestKind {
   /** The name of its project in vitest. */
@@ -38,7 +40,13 @@ export function vitestArguments(given: readonly string[]): string[] {
   const tier = given.includes('--slow') ? 'slow' : 'quick';
   const isAll = given.includes('--all') || (hasFilter && !given.includes(`--${tier}`));
   const kinds = TEST_KINDS.filter((kind) => isAll || kind.tier === tier);
-  return [...kinds.map(({ name }) => `--project=${name}`), ...passed];
+  const hasSlow = kinds.some((kind) => kind.tier === 'slow');
+  const leftOut = hasSlow && !hasFilter && !given.includes('--nightly') ? Object.keys(NIGHTLY_FILES) : [];
+  return [
+    ...kinds.map(({ name }) => `--project=${name}`),
+    ...leftOut.map((name) => `--exclude=${testPath(name)}`),
+    ...passed,
+  ];
 }
 
 // Prints them quoted for the shell: eval "set -- $(node test-tiers.ts "$@")"
