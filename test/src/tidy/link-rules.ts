@@ -44,7 +44,7 @@ export function anchorsOf({ text }: RepositoryFile): Set<string> {
   return new Set([...headings, ...[...text.matchAll(/<a id="([^"]+)">/g)].map(([, id = '']) => id)]);
 }
 
-const GUIDES = ['docs/internals/ARCHITECTURE.md', 'CONTRIBUTING.md'];
+const GUIDES = ['docs/internals/ARCHITECTURE.md', 'docs/internals/EXTENDING.md', 'CONTRIBUTING.md', 'test/README.md'];
 
 /** The guides for contributors name files and folders in backticks, often only by the end of their paths. Each must exist. */
 export const guidesNameRealFiles: Rule = (files) => {
