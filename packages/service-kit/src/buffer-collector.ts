@@ -11,7 +11,7 @@ export interface BufferCollectorOptions {
   bufferBytes?: () => number;
   /** Growth since the last collection that triggers the next one. */
   growthBytesMax?: number;
-  /** Interval of checks, also while buffers are in heavy use. */
+  /** Interval of checks at rest, and while buffers are in heavy use. Each check reads a file of /proc. */
   pollMs?: number;
   busyPollMs?: number;
   /** CPU time of this process. */
@@ -23,8 +23,8 @@ export interface BufferCollectorOptions {
  * arriving.
  */
 const TIME_SHARE = 5;
-/** A larger change since the last check means that buffers are in heavy use. */
-const BUSY_BYTES = MIB / 4;
+/** A faster change means that buffers are in heavy use. */
+const BUSY_BYTES_PER_MS = (10 * MIB) / 1_000;
 
 /**
  * Collects the garbage of buffers while there is little of it. V8 waits for 64 MB outside its heap, however small the heap is: more than
@@ -37,7 +37,7 @@ export function startBufferCollector(options: BufferCollectorOptions = {}): Disp
     collectYoung = () => globalThis.gc?.({ type: 'minor' }),
     bufferBytes = () => processMemory().arrayBuffers,
     growthBytesMax = 16 * MIB,
-    pollMs = 50,
+    pollMs = 200,
     busyPollMs = 5,
     cpuMs = ownCpuMs,
   } = options;
@@ -45,10 +45,11 @@ export function startBufferCollector(options: BufferCollectorOptions = {}): Disp
   let least = bufferBytes();
   let before = least;
   let notBefore = 0;
+  let pauseMs = pollMs;
   const poll = (): void => {
     let bytes = bufferBytes();
     least = Math.min(least, bytes);
-    const isBusy = Math.abs(bytes - before) > BUSY_BYTES;
+    const isBusy = Math.abs(bytes - before) > BUSY_BYTES_PER_MS * pauseMs;
     if (bytes - least >= growthBytesMax) {
       collectYoung();
       // `least` stays as it is; otherwise the leftovers of such collections would add up.
@@ -63,7 +64,9 @@ export function startBufferCollector(options: BufferCollectorOptions = {}): Disp
       }
     }
     before = bytes;
-    timer = setTimeout(poll, isBusy ? busyPollMs : pollMs).unref();
+    // Heavy use has short breaks, so the pause grows step by step.
+    pauseMs = isBusy ? busyPollMs : Math.min(pollMs, 4 * pauseMs);
+    timer = setTimeout(poll, pauseMs).unref();
   };
   let timer = setTimeout(poll, pollMs).unref();
   return { [Symbol.dispose]: () => clearTimeout(timer) };

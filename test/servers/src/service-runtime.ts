@@ -6,7 +6,12 @@ import { toolsDirectory } from '@etcd-ops/local-servers';
  * collector: with many short-lived buffers they cost several times what they save. A small young generation. A garbage collector that
  * `BufferCollector` may call.
  */
-export const SERVICE_NODE_FLAGS: readonly string[] = ['--single-threaded-gc', '--max-semi-space-size=2', '--expose-gc'];
+export const SERVICE_NODE_FLAGS: readonly string[] = [
+  '--single-threaded-gc',
+  '--max-semi-space-size=2',
+  '--heap-growing-percent=150',
+  '--expose-gc',
+];
 
 /** Returns the environment variables of such a service. */
 export function serviceEnvironment(): Record<string, string> {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { EtcdOpsError } from '../../base/errors.ts';
+import { freeBuffer } from '../../base/free-buffer.ts';
 import { joinAndFree } from '../../base/join-and-free.ts';
 import { LEVEL_DEFAULT } from '../codec/compression-level.ts';
 import { encodeLeaseRecords, LEASE_RECORD_BYTES, type LeaseRecord } from '../mvcc/lease-record.ts';
@@ -187,6 +188,7 @@ export class DeltaEncoder {
   #writeRows(batch: RowBatch): void {
     const { rowCount, firstRevision, lastRevision, plain } = batch;
     const offset = this.#offset;
+    this.#rowBytes += plain.length;
     const length = this.#writeBlock({
       type: 'rows',
       codec: this.#identity.codec,
@@ -196,7 +198,6 @@ export class DeltaEncoder {
       lastRevision,
     });
     this.#index.push({ offset, storedBytes: length - BLOCK_HEADER_BYTES, rowCount, firstRevision, lastRevision });
-    this.#rowBytes += plain.length;
   }
 
   #writeTable(type: 'leases' | 'times' | 'index', plain: Buffer, items: number): BlockSpan | undefined {
@@ -208,13 +209,14 @@ export class DeltaEncoder {
     return { offset, length: this.#writeBlock({ type, codec, plain, items, firstRevision, lastRevision }) };
   }
 
-  /** Returns the length of block header and stored bytes. */
+  /** Returns the length of block header and stored bytes. It takes over `block.plain`. */
   #writeBlock(block: BlockInput): number {
     if (block.type !== 'index') this.#content?.add(block.type, block.plain);
     const { header, stored, padding } = encodeBlock(block, this.#identity.compressionLevel);
     this.#write(header);
     this.#write(stored);
     this.#write(padding);
+    if (stored !== block.plain) freeBuffer(block.plain);
     return header.length + stored.length;
   }
 
