@@ -3,6 +3,7 @@ import { z } from 'zod';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
+export const LINGER_MS_DEFAULT = 5;
 
 /** Settings with the same description share a line in docs/SETTINGS.md. */
 const PLAIN = 'Up to this many revisions and bytes behind, one plain watch catches up.';
@@ -18,8 +19,8 @@ export const watcherSettings = z.object({
   frameBytesTarget: integerSetting({ min: 1, max: 64 * MIB, default: 384 * KIB }).describe(
     'A frame is closed at the first revision border at or above this size.',
   ),
-  lingerMs: integerSetting({ min: 0, max: 1_000, default: 5 }).describe(
-    'In a steady flow, one frame is sent in this time, with everything that arrives meanwhile; after some seconds in four times that, up to 20.',
+  lingerMs: integerSetting({ min: 0, max: 1_000, default: LINGER_MS_DEFAULT }).describe(
+    'In a steady flow, one frame is sent in this time, with everything that arrives meanwhile. After some seconds the interval is at least 50, or four times a value below 5.',
   ),
   gatheredBytesMax: integerSetting({ min: KIB, max: 1024 * MIB, default: 8 * MIB }).describe(
     'Rows gathered in memory before the watch is paused.',

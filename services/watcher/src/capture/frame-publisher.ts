@@ -9,14 +9,15 @@ import type { Frame } from './frame-gatherer.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 import type { RevisionHole } from './revision-assembler.ts';
+import { LINGER_MS_DEFAULT } from '../settings.ts';
 
 /** A frame has one time for all its revisions, so a burst keeps the short interval and its exact times. */
 const BURST_FRAMES = 200;
-const BUSY_LINGER_MS_MAX = 20;
+const BUSY_LINGER_MS = 50;
 
-/** Fewer frames take less CPU of watcher, NATS and uploader. Whoever has set a short interval keeps a short one. */
+/** Fewer frames take less CPU of watcher, NATS and uploader. An interval that was set below the default stays short. */
 export function busyLingerOf(lingerMs: number): number {
-  return Math.min(4 * lingerMs, BUSY_LINGER_MS_MAX);
+  return lingerMs < LINGER_MS_DEFAULT ? 4 * lingerMs : BUSY_LINGER_MS;
 }
 
 /** Why publishing from a watch ended. */
