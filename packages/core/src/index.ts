@@ -123,6 +123,7 @@ export {
   type RetryFailure,
   type RetryOptions,
 } from './base/retry.ts';
+export { responseTimeout, ResponseTimer, sleepForResponse } from './base/response-timer.ts';
 export {
   STORE_OPERATIONS,
   type RequestName,

@@ -1,4 +1,4 @@
-import { EtcdOpsError, isEtcdOpsError, type ErrorCode } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError, ResponseTimer, type ErrorCode } from '@etcd-ops/core';
 import type { CallOptions } from './grpc/connection.ts';
 
 /** Decides which failure to report when the endpoints failed in different ways: the first of these codes that occurred. */
@@ -33,11 +33,11 @@ export async function askAll<Member extends { readonly endpoint: string }, Answe
 ): Promise<PromiseSettledResult<Answer>[]> {
   const late = new AbortController();
   const inTime = { ...options, signal: signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]) };
-  let timer: NodeJS.Timeout | undefined;
+  let timer: ResponseTimer | undefined;
   const asked = members.map(async (member) => {
     try {
       const answer = await ask(member, inTime);
-      timer ??= setTimeout(() => late.abort(), othersMsMax);
+      timer ??= new ResponseTimer(() => late.abort(), othersMsMax);
       return answer;
     } catch (error) {
       if (!late.signal.aborted || signal?.aborted === true) throw error;
@@ -48,7 +48,7 @@ export async function askAll<Member extends { readonly endpoint: string }, Answe
   try {
     return await Promise.allSettled(asked);
   } finally {
-    clearTimeout(timer);
+    timer?.clear();
   }
 }
 

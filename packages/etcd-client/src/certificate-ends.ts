@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, responseTimeout } from '@etcd-ops/core';
 import { CONNECT_TIMEOUT_DEFAULT_MS, parseEndpoint, type EtcdAccess, type EtcdAddress } from './access.ts';
 import { openTls } from './grpc/open-socket.ts';
 import { readTlsFiles, TlsFiles, type TlsMaterial } from './grpc/tls-files.ts';
@@ -21,7 +21,7 @@ export async function certificateEnds(access: EtcdAccess, signal: AbortSignal): 
   try {
     const { cert } = readTlsFiles(tls);
     const material = new TlsFiles(tls).newest;
-    const limited = AbortSignal.any([signal, AbortSignal.timeout(connectTimeoutMs)]);
+    const limited = AbortSignal.any([signal, responseTimeout(connectTimeoutMs)]);
     const served = (await Promise.all(secure.map((address) => servedEnds(address, material, limited)))).flat();
     if (cert === undefined) return served;
     return [{ certificate: 'client', endpoint: '', endMs: endOf(new X509Certificate(cert)) }, ...served];

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { request as requestHttp, type IncomingMessage } from 'node:http';
 import { request as requestHttps } from 'node:https';
+import { ResponseTimer } from '@etcd-ops/core';
 import { parseEndpoint, type EtcdTlsAccess } from './access.ts';
 import { serverNameOf } from './grpc/open-socket.ts';
 
@@ -32,7 +33,6 @@ export async function getFromEtcd<Answer>(
   const options = {
     method: 'GET',
     socketPath,
-    timeout: timeoutMs,
     signal,
     headers: body === undefined ? {} : { 'content-length': Buffer.byteLength(body) },
     agent: false as const,
@@ -47,7 +47,9 @@ export async function getFromEtcd<Answer>(
         .then(resolve, reject)
         .finally(() => asked.destroy());
     });
-    asked.on('timeout', () => asked.destroy(new Error('no answer')));
+    const silence = new ResponseTimer(() => asked.destroy(new Error('no answer')), timeoutMs);
+    asked.once('socket', (socket) => socket.on('data', () => silence.refresh()));
+    asked.once('close', () => silence.clear());
     asked.on('error', reject);
     asked.end(body);
   });

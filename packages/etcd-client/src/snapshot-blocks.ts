@@ -1,4 +1,4 @@
-import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { describeError, EtcdOpsError, isEtcdOpsError, ResponseTimer } from '@etcd-ops/core';
 import type { ByteCall } from './grpc/byte-call.ts';
 import { RECEIVE_MESSAGE_BYTES_MAX } from './grpc/channel-options.ts';
 import type { EtcdConnection, RpcMethod } from './grpc/connection.ts';
@@ -40,7 +40,7 @@ export class SnapshotBlocks {
   #filled = 0;
   #paused = false;
   #failure: EtcdOpsError | undefined;
-  #silence: NodeJS.Timeout | undefined;
+  #silence: ResponseTimer | undefined;
   #wake: (() => void) | undefined;
 
   constructor(
@@ -153,14 +153,14 @@ export class SnapshotBlocks {
 
   async #wait(): Promise<void> {
     const details = `no answer for ${this.#silenceTimeoutMs} ms`;
-    this.#silence = setTimeout(() => {
+    this.#silence = new ResponseTimer(() => {
       this.#call.fail(unanswered(details));
     }, this.#silenceTimeoutMs);
     await new Promise<void>((resolve) => {
       this.#wake = resolve;
     });
     this.#wake = undefined;
-    clearTimeout(this.#silence);
+    this.#silence.clear();
     this.#silence = undefined;
   }
 }

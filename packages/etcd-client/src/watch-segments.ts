@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { freeBuffer } from '@etcd-ops/core';
+import { freeBuffer, ResponseTimer } from '@etcd-ops/core';
 import { REQUIRE_LEADER, type EtcdConnection } from './grpc/connection.ts';
 import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
 import type { MessageCall } from './grpc/message-call.ts';
@@ -38,7 +38,7 @@ export class SegmentedWatch {
   #begun: WatchPeek | undefined;
   #resolve!: (end: WatchEnd) => void;
   #call: MessageCall | undefined;
-  #silenceTimer: NodeJS.Timeout | undefined;
+  #silenceTimer: ResponseTimer | undefined;
   readonly #creating = new Set<number>();
   #created = false;
   /** The sink waits for the rest of a revision. */
@@ -114,14 +114,14 @@ export class SegmentedWatch {
   #limitSilence(call: MessageCall): void {
     const { createTimeoutMs = this.#connection.requestTimeoutMs } = this.#options;
     const bytesBefore = call.receivedBytes;
-    this.#silenceTimer = setTimeout(() => {
+    this.#silenceTimer = new ResponseTimer(() => {
       if (call.receivedBytes > bytesBefore) this.#limitSilence(call);
       else call.fail(unanswered(`no answer for ${createTimeoutMs} ms`));
     }, createTimeoutMs);
   }
 
   #dataArrived(): void {
-    clearTimeout(this.#silenceTimer);
+    this.#silenceTimer?.clear();
     this.#silenceTimer = undefined;
   }
 
@@ -237,7 +237,7 @@ export class SegmentedWatch {
     if (this.#ended) return;
     this.#ended = true;
     this.#scanner.stopped = true;
-    clearTimeout(this.#silenceTimer);
+    this.#silenceTimer?.clear();
     this.#options.signal?.removeEventListener('abort', this.#abort);
     this.#call?.cancel();
     reportEnd(end, this.#resolve);

@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, ResponseTimer } from '@etcd-ops/core';
 import { REQUIRE_LEADER, type EtcdConnection } from './grpc/connection.ts';
 import type { CallToken } from './grpc/member-logins.ts';
 import { unanswered, type CallStatus } from './grpc/etcd-failure.ts';
@@ -56,7 +56,7 @@ export class Watch {
   #resolve!: (end: WatchEnd) => void;
   #call: MessageCall | undefined;
   #token: CallToken | undefined;
-  #createTimer: NodeJS.Timeout | undefined;
+  #createTimer: ResponseTimer | undefined;
   /** Of a response whose last part is still to come. */
   #begun: WatchResponseFacts | undefined;
   #created = false;
@@ -125,8 +125,8 @@ export class Watch {
       });
       this.#call = call;
       call.send(encodeWatchCreate({ startRevision, fragment, range }));
-      clearTimeout(this.#createTimer);
-      this.#createTimer = setTimeout(() => {
+      this.#createTimer?.clear();
+      this.#createTimer = new ResponseTimer(() => {
         call.fail(unanswered(`no answer for ${createTimeoutMs} ms`));
       }, createTimeoutMs);
       this.#readNext();
@@ -168,7 +168,7 @@ export class Watch {
     if (facts.canceled) {
       this.#onCanceled(facts);
     } else if (facts.created) {
-      clearTimeout(this.#createTimer);
+      this.#createTimer?.clear();
       this.#created = true;
       this.#options.sink.created(revision, header?.clusterId ?? 0n, header?.memberId ?? 0n);
       if (facts.eventCount > 0 && !this.#ended) this.#options.sink.batch(!facts.fragment, revision);
@@ -215,7 +215,7 @@ export class Watch {
     if (this.#ended) return;
     this.#ended = true;
     this.#scanner.stopped = true;
-    clearTimeout(this.#createTimer);
+    this.#createTimer?.clear();
     this.#options.signal?.removeEventListener('abort', this.#abort);
     this.#call?.cancel();
     reportEnd(end, this.#resolve);

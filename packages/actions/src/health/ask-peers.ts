@@ -1,6 +1,7 @@
 import { connect } from 'node:net';
 import { bodyOf, getFromEtcd, routeOf, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import { z } from 'zod';
+import { responseTimeout, ResponseTimer } from '@etcd-ops/core';
 
 const CONNECT_TIMEOUT_MS = 2_000;
 
@@ -38,11 +39,13 @@ async function askAddress(url: string, { holdMs = 0, dial = connect }: AskAddres
     let held: NodeJS.Timeout | undefined;
     const end = (answer: PeerAnswer): void => {
       clearTimeout(held);
+      silence.clear();
       socket.destroy();
       resolve(answer);
     };
-    socket.setTimeout(CONNECT_TIMEOUT_MS, () => end('silent'));
+    const silence = new ResponseTimer(() => end('silent'), CONNECT_TIMEOUT_MS);
     socket.once('connect', () => {
+      silence.clear();
       if (holdMs === 0) return end('listens');
       held = setTimeout(() => end('listens'), holdMs);
       socket.once('end', () => end('refuses')).resume();
@@ -56,7 +59,7 @@ async function askAddress(url: string, { holdMs = 0, dial = connect }: AskAddres
 
 /** True when a peer URL neither answers a request nor refuses it in time. A refused certificate shows that etcd runs. */
 export async function hangs(peerUrl: string, tls: EtcdTlsAccess | undefined, timeoutMs: number): Promise<boolean> {
-  const signal = AbortSignal.timeout(timeoutMs);
+  const signal = responseTimeout(timeoutMs);
   const request = { endpoint: peerUrl, tls, path: '/version', timeoutMs: 2 * timeoutMs, signal };
   return await getFromEtcd(request, bodyOf).then(
     () => false,

@@ -5,6 +5,7 @@ import {
   orError,
   readRecordedCluster,
   recordedVoters,
+  responseTimeout,
   type ObjectStore,
   type RecordedCluster,
 } from '@etcd-ops/core';
@@ -23,7 +24,7 @@ const MEMBER_MS = 5_000;
 
 /** Returns the recorded members, or undefined if there are none or the store does not give them in time. */
 export async function recordIn(store: ObjectStore, cluster: string): Promise<RecordedCluster | undefined> {
-  return await readRecordedCluster(store, cluster, { signal: AbortSignal.timeout(RECORD_MS) }).catch(() => undefined);
+  return await readRecordedCluster(store, cluster, { signal: responseTimeout(RECORD_MS) }).catch(() => undefined);
 }
 
 /** Returns the access to a cluster with the members that its backups name, as far as those can be read. */

@@ -1,5 +1,5 @@
 import { createHash, type Hash } from 'node:crypto';
-import { isEtcdOpsError, keyText, orError, scanKeyValue } from '@etcd-ops/core';
+import { isEtcdOpsError, keyText, orError, responseTimeout, scanKeyValue } from '@etcd-ops/core';
 import { findCompactRevision, type CallOptions, type EtcdMember, type WatchSink } from '@etcd-ops/etcd-client';
 import type { SideWrites } from './member-facts.ts';
 
@@ -91,7 +91,7 @@ async function readRevisions(
       if (after + complete >= to || bytesRead > READ_BYTES_MAX) stop.abort();
     },
   };
-  const limits = [stop.signal, AbortSignal.timeout(timeoutMs), ...(signal === undefined ? [] : [signal])];
+  const limits = [stop.signal, responseTimeout(timeoutMs), ...(signal === undefined ? [] : [signal])];
   await client.watch({ startRevision: after + 1, sink, signal: AbortSignal.any(limits) }).closed;
   return Array.from(read.slice(0, complete), (one) => ({
     digest: one?.hash.digest('hex') ?? '',

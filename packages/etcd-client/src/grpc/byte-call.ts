@@ -1,6 +1,7 @@
 import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { status } from '@grpc/grpc-js';
+import { ResponseTimer } from '@etcd-ops/core';
 import type { EtcdAddress } from '../access.ts';
 import { outcomeOfHeaders, outcomeOfLoss, outcomeOfReset, outcomeOfResponse } from './byte-outcome.ts';
 import { callBeside, type CallBesideOptions } from './call-beside.ts';
@@ -35,8 +36,8 @@ export class ByteCall {
   readonly #socket: Socket;
   readonly #session: ClientHttp2Session;
   readonly #stream: ClientHttp2Stream;
-  readonly #connectTimer: NodeJS.Timeout;
-  #pingTimer: NodeJS.Timeout | undefined;
+  readonly #connectTimer: ResponseTimer;
+  #pingTimer: Disposable | undefined;
   #status: CallStatus | undefined;
   #allRead = false;
   #error: unknown;
@@ -49,7 +50,7 @@ export class ByteCall {
     this.#options = options;
     const { address, tls, request } = options;
     this.#socket = address.secure ? openTls(address, tls) : openTcp(address);
-    this.#connectTimer = setTimeout(() => this.#connectTimedOut(), options.connectTimeoutMs);
+    this.#connectTimer = new ResponseTimer(() => this.#connectTimedOut(), options.connectTimeoutMs);
     this.#session = connect(`${address.secure ? 'https' : 'http'}://${address.target}`, {
       createConnection: () => this.#socket,
       settings: { initialWindowSize: FLOW_CONTROL_WINDOW_BYTES, enablePush: false },
@@ -94,7 +95,7 @@ export class ByteCall {
 
   #followSession(ready: 'connect' | 'secureConnect'): void {
     const session = this.#session;
-    this.#socket.once(ready, () => clearTimeout(this.#connectTimer));
+    this.#socket.once(ready, () => this.#connectTimer.clear());
     session.once('connect', () => {
       if (this.#ended) return;
       session.setLocalWindowSize(FLOW_CONTROL_WINDOW_BYTES);
@@ -170,10 +171,10 @@ export class ByteCall {
 
   #pingLater(): void {
     this.#pingTimer = setTimeout(() => {
-      this.#pingTimer = setTimeout(() => this.#end(outcomeOfLoss('no answer to a ping')), KEEPALIVE_TIMEOUT_MS);
+      this.#pingTimer = new ResponseTimer(() => this.#end(outcomeOfLoss('no answer to a ping')), KEEPALIVE_TIMEOUT_MS);
       this.#session.ping((error) => {
         if (this.#ended || error !== null) return;
-        clearTimeout(this.#pingTimer);
+        this.#pingTimer?.[Symbol.dispose]();
         this.#pingLater();
       });
     }, KEEPALIVE_TIME_MS);
@@ -182,8 +183,8 @@ export class ByteCall {
   #end(outcome: CallStatus): void {
     if (this.#ended) return;
     this.#ended = true;
-    clearTimeout(this.#connectTimer);
-    clearTimeout(this.#pingTimer);
+    this.#connectTimer.clear();
+    this.#pingTimer?.[Symbol.dispose]();
     this.#session.destroy();
     // A session that is already closing would wait for a server that may never close its side.
     this.#socket.destroy();

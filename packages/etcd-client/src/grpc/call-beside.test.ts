@@ -64,7 +64,7 @@ test('a small call is answered over the connection of a long one whose reader ha
     expect(await world.beside({ requireLeader: true })).toEqual({ ok: true, message: ANSWER });
   }
   expect(world.seen.connections).toBe(1);
-  expect(world.seen.headers).toMatchObject({ token: 'a.token', hasleader: 'true', 'grpc-timeout': '30000m' });
+  expect(world.seen.headers).toMatchObject({ token: 'a.token', hasleader: 'true' });
   expect(world.seen.body.subarray(0, 8)).toEqual(Buffer.from('\0\0\0\0\x03ask', 'latin1'));
 });
 

@@ -1,5 +1,6 @@
 import { constants, type ClientHttp2Session } from 'node:http2';
 import { status } from '@grpc/grpc-js';
+import { ResponseTimer } from '@etcd-ops/core';
 import { outcomeOfHeaders, outcomeOfReset, outcomeOfResponse } from './byte-outcome.ts';
 import { headersOf, PREFIX_BYTES, prefixed, type CallHead } from './call-frame.ts';
 import { unanswered, type CallStatus } from './etcd-failure.ts';
@@ -22,11 +23,11 @@ export function callBeside(
   { request, timeoutMs, signal, ...head }: CallBesideOptions,
 ): Promise<UnaryOutcome | undefined> {
   return new Promise((resolve) => {
-    const stream = session.request({ ...headersOf(head), 'grpc-timeout': `${Math.ceil(timeoutMs)}m` });
+    const stream = session.request(headersOf(head));
     const chunks: Buffer[] = [];
     let said: CallStatus | undefined;
     const end = (outcome: UnaryOutcome | undefined): void => {
-      clearTimeout(timer);
+      timer.clear();
       signal?.removeEventListener('abort', abort);
       resolve(outcome);
     };
@@ -35,7 +36,7 @@ export function callBeside(
       stream.close(constants.NGHTTP2_CANCEL);
     };
     const abort = (): void => breakOff({ code: status.CANCELLED, details: 'cancelled here' });
-    const timer = setTimeout(() => {
+    const timer = new ResponseTimer(() => {
       breakOff(unanswered(`no answer within ${timeoutMs / 1_000} s`));
     }, timeoutMs);
     stream.on('response', (headers) => {

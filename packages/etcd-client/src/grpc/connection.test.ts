@@ -12,11 +12,13 @@ const DENIED = { 'grpc-status': '7', 'grpc-message': 'etcdserver: permission den
 
 /** Starts an imitation etcd that answers all calls except logins only for root, as 3.4.42, 3.5.28 and 3.6.9 do for MemberList and Alarm. */
 async function strictEtcd() {
+  const watch = Promise.withResolvers<void>();
   const server = createServer();
   const calls: string[] = [];
   server.on('session', (session) => void session.on('error', () => undefined));
   server.on('stream', (stream: ServerHttp2Stream, headers) => {
     const call = String(headers[':path']).split('/').at(-1)!;
+    if (call === 'Watch') watch.resolve();
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined).on('data', (chunk: Buffer) => chunks.push(chunk));
     stream.on('end', () => {
@@ -30,7 +32,7 @@ async function strictEtcd() {
     });
   });
   const endpoint = `http://127.0.0.1:${await listen(server)}`;
-  return { endpoint, calls, [Symbol.asyncDispose]: () => close(server) };
+  return { endpoint, calls, watched: watch.promise, [Symbol.asyncDispose]: () => close(server) };
 }
 
 const MEMBER_LIST = { service: 'Cluster', name: 'MemberList' };
@@ -92,3 +94,19 @@ test('a login that the end of an election failed is made again', async () => {
   await connection.unary(RANGE, Buffer.alloc(0));
   expect(calls).toEqual(['Authenticate', 'Authenticate', 'Range']);
 });
+
+test.each(['its own connection', 'the connection of a watch'])(
+  'a call on %s is answered after this process stood still for longer than the timeout',
+  async (way) => {
+    await using etcd = await strictEtcd();
+    using connection = new EtcdConnection(etcd.endpoint, { endpoints: [etcd.endpoint], auth: ROOT });
+    if (way === 'the connection of a watch') {
+      connection.stream({ service: 'Watch', name: 'Watch' }, await connection.token(), { onMessage() {}, onEnd() {} });
+      await etcd.watched;
+    }
+    await connection.token();
+    const answer = connection.unary(RANGE, Buffer.alloc(0), { timeoutMs: 500 });
+    setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600));
+    await expect(answer).resolves.toHaveLength(0);
+  },
+);

@@ -6,7 +6,7 @@ export interface CallStatus {
   code: status;
   details: string;
   /** This client gave up on a call that etcd did not answer. */
-  isUnanswered?: true;
+  isUnanswered?: boolean;
 }
 
 /** The end of a call that etcd did not answer in time. */

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { Channel } from '@grpc/grpc-js';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, ResponseTimer } from '@etcd-ops/core';
 import type { EtcdAddress, EtcdTlsAccess } from '../access.ts';
 import { channelCredentials, channelOptions, serverNameOption } from './channel-options.ts';
 import { openTls, type TlsSocketOptions } from './open-socket.ts';
@@ -177,7 +177,10 @@ export class SecureChannel implements Disposable {
  */
 async function probeTls(address: EtcdAddress, options: TlsSocketOptions): Promise<void> {
   const socket = openTls(address, options);
-  const timer = setTimeout(() => socket.destroy(new Error(`no answer for ${PROBE_TIMEOUT_MS} ms`)), PROBE_TIMEOUT_MS);
+  const timer = new ResponseTimer(
+    () => socket.destroy(new Error(`no answer for ${PROBE_TIMEOUT_MS} ms`)),
+    PROBE_TIMEOUT_MS,
+  );
   try {
     await once(socket, 'secureConnect');
     socket.write(CLIENT_PREFACE);
@@ -186,7 +189,7 @@ async function probeTls(address: EtcdAddress, options: TlsSocketOptions): Promis
     });
     await Promise.race([once(socket, 'data'), ended]);
   } finally {
-    clearTimeout(timer);
+    timer.clear();
     socket.on('error', () => {});
     socket.destroy();
   }

@@ -1,5 +1,6 @@
-import { status, type Channel, type InterceptingListener, type Metadata } from '@grpc/grpc-js';
-import type { CallStatus } from './etcd-failure.ts';
+import { connectivityState, status, type Channel, type InterceptingListener, type Metadata } from '@grpc/grpc-js';
+import { ResponseTimer } from '@etcd-ops/core';
+import { unanswered, type CallStatus } from './etcd-failure.ts';
 
 export interface UnaryCallOptions {
   channel: Channel;
@@ -24,7 +25,13 @@ export function unaryCall({
   signal,
 }: UnaryCallOptions): Promise<UnaryOutcome> {
   return new Promise((resolve) => {
-    const call = channel.createCall(path, Date.now() + timeoutMs, null, null, null);
+    // A deadline of gRPC would count the delay of this process, too. Cancelling ends the call at the server just as well.
+    const call = channel.createCall(path, Infinity, null, null, null);
+    const timer = new ResponseTimer(() => {
+      const isUnanswered = channel.getConnectivityState(false) === connectivityState.READY;
+      resolve({ ok: false, failure: { ...unanswered(`no answer within ${timeoutMs / 1_000} s`), isUnanswered } });
+      abort();
+    }, timeoutMs);
     const abort = (): void => call.cancelWithStatus(status.CANCELLED, 'cancelled here');
     let answer: Buffer | undefined;
     const listener: InterceptingListener = {
@@ -33,6 +40,7 @@ export function unaryCall({
         answer ??= message;
       },
       onReceiveStatus: ({ code, details }) => {
+        timer.clear();
         signal?.removeEventListener('abort', abort);
         if (code !== status.OK) resolve({ ok: false, failure: { code, details } });
         else if (answer !== undefined) resolve({ ok: true, message: answer });

@@ -1,6 +1,6 @@
 import { readFingerprints, readRepositoryProblems, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { ClusterSpec, FleetLine } from '@etcd-ops/bus';
-import { listProofs, type Identities } from '@etcd-ops/core';
+import { listProofs, responseTimeout, type Identities } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
 import type { IdentitiesAtHand } from '../identities-at-hand.ts';
@@ -36,7 +36,7 @@ export class RepositoryReader implements RepositorySource {
   async read(line: FleetLine, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined> {
     try {
       const spec = specOf(this.#context, line.cluster);
-      const signal = AbortSignal.any([this.#stop, AbortSignal.timeout(READING_TIMEOUT_MS)]);
+      const signal = AbortSignal.any([this.#stop, responseTimeout(READING_TIMEOUT_MS)]);
       if (recent !== undefined && (await this.#awaitsOnlyProof(spec, recent, signal))) return recent;
       const { reading, contents } = await this.#readWhole(spec, line, signal);
       if (contents === undefined) return reading;
@@ -61,7 +61,7 @@ export class RepositoryReader implements RepositorySource {
       const spec = specOf(this.#context, cluster);
       const settings = settingsOf(spec, await readFingerprints(spec));
       if (this.#sound?.settings !== settings) return false;
-      const signal = AbortSignal.any([this.#stop, AbortSignal.timeout(PROBE_TIMEOUT_MS)]);
+      const signal = AbortSignal.any([this.#stop, responseTimeout(PROBE_TIMEOUT_MS)]);
       return await this.#sound.probe.confirm(await this.#context.openStore(spec.store), durable, signal);
     } catch {
       // The reading that follows names the cause.

@@ -3,6 +3,7 @@ import {
   isEtcdOpsError,
   listWriters,
   readRepositoryNames,
+  sleepForResponse,
   type ObjectStore,
   type RepositoryNames,
 } from '@etcd-ops/core';
@@ -60,7 +61,7 @@ async function silenceOf(opening: Promise<ObjectStore>, { context, spec, signal 
   const successes = (): number => (store === undefined ? 0 : context.successesOf(store));
   const staysSilent = async (): Promise<boolean> => {
     const before = successes();
-    await context.clock.sleep(PATIENCE_MS, signal);
+    await sleepForResponse(context.clock, PATIENCE_MS, signal);
     return successes() === before;
   };
   for (;;) {

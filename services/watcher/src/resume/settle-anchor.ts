@@ -1,4 +1,4 @@
-import { EtcdOpsError, type Revision } from '@etcd-ops/core';
+import { EtcdOpsError, sleepForResponse, type Revision } from '@etcd-ops/core';
 import type { WatchEnd } from '@etcd-ops/etcd-client';
 import { cancelled, type Clock } from '@etcd-ops/service-kit';
 import type { CaptureWatch } from '../capture/capture-watch.ts';
@@ -39,18 +39,18 @@ export async function settleAnchor(
 ): Promise<SettledAnchor> {
   // Without a recorded digest there is nothing to compare; a compaction that overtook L still shows as the end of the watch.
   if (recorded === null) return { decision: 'continue', proven: false, answer: 'uncompared' };
-  const deadlineMs = options.clock.now() + options.anchorWaitMsMax;
-  for (;;) {
+  for (let waits = 1; ; waits++) {
+    const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
     const { answer, compactRevision } = await firstAnswer(watch, options);
     // Later revisions arrive, however slow etcd is: a compaction of L explains silence only if there are none, or forever.
-    const isAwaited = answer === 'nothing' && headRevision > watch.overlap.anchor && options.clock.now() < deadlineMs;
+    const isAwaited = answer === 'nothing' && headRevision > watch.overlap.anchor && !isLast;
     if (isAwaited) continue;
     const compaction = answer === 'same' || answer === 'compacted' ? 'below' : await compactionAt(watch);
     const decided = AT_FIRST_ANSWER[answer][compaction];
     if (decided.decision !== 'wait') {
       return { ...decided, answer, ...(compactRevision === undefined ? {} : { compactRevision }) };
     }
-    if (options.clock.now() >= deadlineMs) throw silent(watch.overlap.anchor, options.anchorWaitMsMax);
+    if (isLast) throw silent(watch.overlap.anchor, options.anchorWaitMsMax);
   }
 }
 
@@ -64,13 +64,13 @@ export async function learnAnchor(
 ): Promise<{ digest: string | null } | 'compacted'> {
   // An empty store: the first row has revision 2.
   if (watch.overlap.anchor <= 1) return { digest: null };
-  const deadlineMs = options.clock.now() + options.anchorWaitMsMax;
-  for (;;) {
+  for (let waits = 1; ; waits++) {
+    const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
     const { answer } = await firstAnswer(watch, options);
     if (answer === 'compacted') return 'compacted';
     if ((await compactionAt(watch)) === 'reached') return { digest: null };
     if (answer !== 'nothing') return { digest: watch.overlap.seen?.digest ?? null };
-    if (options.clock.now() >= deadlineMs) throw silent(watch.overlap.anchor, options.anchorWaitMsMax);
+    if (isLast) throw silent(watch.overlap.anchor, options.anchorWaitMsMax);
   }
 }
 
@@ -79,7 +79,7 @@ async function firstAnswer(
   { clock, anchorWaitMs, signal }: AnchorOptions,
 ): Promise<{ answer: FirstAnswer; compactRevision?: Revision }> {
   const waiting = new AbortController();
-  const timer = clock.sleep(anchorWaitMs, AbortSignal.any([signal, waiting.signal])).then(
+  const timer = sleepForResponse(clock, anchorWaitMs, AbortSignal.any([signal, waiting.signal])).then(
     () => 'nothing' as const,
     () => 'nothing' as const,
   );

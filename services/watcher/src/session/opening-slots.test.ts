@@ -52,12 +52,12 @@ test('takes slots back from captures that do not finish', async () => {
     const next = come('next');
     await vi.advanceTimersByTimeAsync(999);
     expect(inside).toEqual(['slow']);
-    await vi.advanceTimersByTimeAsync(1);
+    await vi.advanceTimersByTimeAsync(2);
     await next;
     // Its slot has expired already, so there is none to release.
     slow[Symbol.dispose]();
     void come('third');
-    await vi.advanceTimersByTimeAsync(999);
+    await vi.advanceTimersByTimeAsync(998);
     expect(inside).toEqual(['slow', 'next']);
   } finally {
     vi.useRealTimers();

@@ -1,10 +1,13 @@
+import { ResponseTimer } from '@etcd-ops/core';
+
 interface Waiting {
   enter: () => void;
 }
 
 /**
  * Limits how many captures are opened at a time, first come first served: if a hundred started together, all would be ready as late as the
- * last one. A slot expires after a while, so that clusters that do not answer block no others.
+ * last one. A slot expires after a while, so that clusters that do not answer block no others. It expires later in a process
+ * that lacks CPU, where more captures at a time would only slow each other down.
  */
 export class OpeningSlots {
   readonly #lentMsMax: number;
@@ -22,11 +25,11 @@ export class OpeningSlots {
     else if (!(await this.#turn(signal))) return { [Symbol.dispose]: () => {} };
     let isBack = false;
     const giveBack = (): void => {
-      clearTimeout(timer);
+      timer.clear();
       if (!isBack) this.#giveBack();
       isBack = true;
     };
-    const timer = setTimeout(giveBack, this.#lentMsMax);
+    const timer = new ResponseTimer(giveBack, this.#lentMsMax);
     return { [Symbol.dispose]: giveBack };
   }
 

@@ -1,6 +1,7 @@
 import { request as httpRequest, Agent as HttpAgent, type ClientRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, Agent as HttpsAgent } from 'node:https';
 import { createSecureContext } from 'node:tls';
+import { ResponseTimer } from '../../base/response-timer.ts';
 
 export interface StoreHttpOptions {
   /** CA certificates (PEM) to trust instead of the system's. */
@@ -89,10 +90,10 @@ export class StoreHttp {
     const { idleTimeoutMs } = this.#options;
     outgoing.once('socket', (socket) => {
       if (!socket.connecting) return;
-      const timer = setTimeout(() => {
+      const timer = new ResponseTimer(() => {
         outgoing.destroy(new StoreTimeoutError(`no connection within ${CONNECT_TIMEOUT_MS} ms`));
       }, CONNECT_TIMEOUT_MS);
-      const stop = (): void => clearTimeout(timer);
+      const stop = (): void => timer.clear();
       socket.once('connect', stop).once('close', stop);
     });
     outgoing.setTimeout(idleTimeoutMs, () => {
