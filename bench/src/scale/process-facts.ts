@@ -40,12 +40,12 @@ function mbOf(text: string, field: string): number {
 /** @throws Error with `message` after the timeout, or the reason of the signal. */
 export async function until(
   check: () => boolean | Promise<boolean>,
-  options: { timeoutMs: number; message: () => string; signal?: AbortSignal | undefined },
+  options: { timeoutMs: number; pollMs?: number; message: () => string; signal?: AbortSignal | undefined },
 ): Promise<void> {
   const deadline = performance.now() + options.timeoutMs;
   while (!(await check())) {
     if (performance.now() > deadline) throw new Error(options.message());
-    await delay(POLL_MS, undefined, options.signal === undefined ? {} : { signal: options.signal });
+    await delay(options.pollMs ?? POLL_MS, undefined, options.signal === undefined ? {} : { signal: options.signal });
   }
 }
 

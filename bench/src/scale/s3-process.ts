@@ -47,6 +47,10 @@ function copy({ first, cluster, clusterId }: NonNullable<S3Question['copy']>): v
 setInterval(count, 1_000);
 process.on('message', (question: S3Question) => {
   count();
+  if (question.isDown !== undefined) server.faults.clear();
+  if (question.isDown === true) {
+    server.faults.add({ times: Infinity, effect: { kind: 'refuse', status: 503, code: 'ServiceUnavailable' } });
+  }
   if (question.copy !== undefined) copy(question.copy);
   const keys = question.copy === undefined ? server.bucket(bucket).keys() : [];
   const report: S3Report = {

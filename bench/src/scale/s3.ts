@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import { AskedProcess } from './asked-process.ts';
 
 export interface S3Question {
+  /** Begins or ends an outage, in which each request is answered with 503. */
+  isDown?: boolean;
   /** Counts the keys with this suffix. */
   suffix?: string;
   /** Lists the keys with this prefix. */

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { freePorts, spawnGuarded, type GuardedProcess } from '@etcd-ops/local-servers';
 import { serviceEnvironment } from '@etcd-ops/test-servers';
 import { bundledProgram } from '../bundle.ts';
-import { cpuSecondsOf, forgetPeak, memoryOf, until, type MemoryFacts } from './process-facts.ts';
+import { cpuSecondsOf, forgetPeak, memoryOf, sum, until, type MemoryFacts } from './process-facts.ts';
 
 /** `up`: all six in one process. */
 export type ServiceName = 'scheduler' | 'watcher' | 'uploader' | 'garbage-collector' | 'restorer' | 'maintainer' | 'up';
@@ -27,7 +27,8 @@ interface StartOptions {
   nodeFlags: readonly string[];
   counts: ServiceCounts;
   /** For `up`: a file that names one of the clusters. */
-  fleetFile: string;
+  fleetFile?: string;
+  env?: Record<string, string>;
   /** Default: this one. */
   checkout?: string | undefined;
   signal: AbortSignal;
@@ -44,6 +45,7 @@ interface Running {
 interface LogLine {
   level: string;
   msg: string;
+  error?: { code?: string };
 }
 const QUIET = ['info', 'debug', 'trace'];
 
@@ -62,6 +64,7 @@ export class ServiceGroup implements AsyncDisposable {
     const group = new ServiceGroup(await bundledProgram(options.checkout), options);
     try {
       await group.#spawnAll();
+      await group.#allReady();
       return group;
     } catch (error) {
       await group[Symbol.asyncDispose]();
@@ -74,7 +77,12 @@ export class ServiceGroup implements AsyncDisposable {
       Array.from({ length: count }, async (_, index) => await this.#spawn(name as ServiceName, index)),
     );
     await Promise.all(starts);
-    await this.#allReady();
+  }
+
+  /** Starts all services again after `stop`, with new logs. It does not wait until they are ready. */
+  async restart(): Promise<void> {
+    this.#running.length = 0;
+    await this.#spawnAll();
   }
 
   readings(): ServiceReading[] {
@@ -86,6 +94,17 @@ export class ServiceGroup implements AsyncDisposable {
         cpuSeconds: cpuSecondsOf(pid),
         ...memoryOf(pid),
       }));
+  }
+
+  pids(service: ServiceName): number[] {
+    return this.#running
+      .filter(({ name, process }) => name === service && process.running)
+      .map((one) => one.process.pid);
+  }
+
+  /** Returns the CPU time of all instances of a service. */
+  cpuSeconds(service: ServiceName): number {
+    return sum(this.pids(service).map(cpuSecondsOf));
   }
 
   forgetPeaks(): void {
@@ -146,7 +165,7 @@ export class ServiceGroup implements AsyncDisposable {
       for (const line of (await readFile(log, 'utf8')).split('\n')) {
         const parsed = parse(line);
         if (parsed === undefined || QUIET.includes(parsed.level)) continue;
-        const said = `${name}: ${parsed.msg}`;
+        const said = `${name}: ${parsed.msg}${parsed.error?.code === undefined ? '' : ` (${parsed.error.code})`}`;
         counts.set(said, (counts.get(said) ?? 0) + 1);
       }
     }
@@ -154,7 +173,7 @@ export class ServiceGroup implements AsyncDisposable {
   }
 
   async #spawn(name: ServiceName, index: number): Promise<void> {
-    const { natsUrls, dir, nodeFlags, fleetFile } = this.#options;
+    const { natsUrls, dir, nodeFlags, env, fleetFile = '' } = this.#options;
     const [port] = await freePorts(1);
     const own = join(dir, `${name}-${index}`);
     await mkdir(own, { recursive: true });
@@ -166,6 +185,7 @@ export class ServiceGroup implements AsyncDisposable {
       env: {
         ...process.env,
         ...serviceEnvironment(),
+        ...env,
         ...(name === 'up' ? {} : serviceSettings(natsUrls, own, port!)),
       },
     });

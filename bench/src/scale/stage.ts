@@ -24,7 +24,9 @@ export interface ScaleOptions {
   counts: ServiceCounts;
   nodeFlags: readonly string[];
   /** Whose services run; default: this one. */
-  checkout?: string;
+  checkout?: string | undefined;
+  /** For `up`: the URL that gets its notifications. */
+  webhook?: string;
   signal: AbortSignal;
 }
 
@@ -82,7 +84,10 @@ export class ScaleStage implements AsyncDisposable {
     } = await standIn.ask({ endpoints: true });
     await writeFile(
       fleetFile,
-      JSON.stringify({ clusters: [fleetEntry(standInName(0), [first], storeOf(endpoint, credentials))] }),
+      JSON.stringify({
+        clusters: [fleetEntry(standInName(0), [first], storeOf(endpoint, credentials))],
+        ...(options.webhook === undefined ? {} : { notifications: { webhook: { url: options.webhook } } }),
+      }),
     );
     const services = stack.use(
       await ServiceGroup.start({
@@ -105,9 +110,11 @@ export class ScaleStage implements AsyncDisposable {
   /**
    * Registers all clusters at once, like `etcd-ops apply` with a file: a stream and a spec for each.
    * @param isBackedUp For `up` and imitated clusters: they need no first full.
+   * @param stopsServices Stops them before, so that their restart meets all clusters at once.
    */
-  async register({ isBackedUp = false } = {}): Promise<void> {
+  async register({ isBackedUp = false, stopsServices = false } = {}): Promise<void> {
     const copyFirst = isBackedUp ? await copierOfFirst(this.bus, this.s3, standInName(0)) : undefined;
+    if (stopsServices) await this.services.stop();
     const { endpoint } = await this.s3.ask({});
     const { endpoints } = await this.standIn.ask({ endpoints: true });
     const all = [
