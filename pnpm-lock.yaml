@@ -208,7 +208,7 @@ pnpmfileChecksum: sha256-peD5gGTGmWQJ8s7k5lq6RjV3KINHdEG9q2FIqabnGAg=
 
 patchedDependencies:
   '@grpc/grpc-js@1.14.7': 9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc
-  nats@2.29.3: af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211
+  nats@2.29.3: fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b
 
 importers:
 
@@ -375,7 +375,7 @@ importers:
         version: link:../undo
       nats:
         specifier: 'catalog:'
-        version: 2.29.3(patch_hash=af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211)
+        version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -448,7 +448,7 @@ importers:
         version: 1.1.2
       nats:
         specifier: 'catalog:'
-        version: 2.29.3(patch_hash=af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211)
+        version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -710,7 +710,7 @@ importers:
         version: 1.1.2
       nats:
         specifier: 'catalog:'
-        version: 2.29.3(patch_hash=af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211)
+        version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -1342,7 +1342,7 @@ importers:
         version: 1.1.2
       nats:
         specifier: 'catalog:'
-        version: 2.29.3(patch_hash=af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211)
+        version: 2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b)
     devDependencies:
       '@types/node':
         specifier: 'catalog:'
@@ -6253,7 +6253,7 @@ snapshots:
   napi-windows-process-start-time@0.1.0:
     optional: true
 
-  nats@2.29.3(patch_hash=af5b4962c9f8eb67c81211b5f006d0648bfb5e1e9fe6d1a82946d051ffa19211):
+  nats@2.29.3(patch_hash=fcf44200be1ffc1a7643b181c86e93054c6e3acc9d1d800465b9901e3a098a8b):
     dependencies:
       nkeys.js: 1.1.0
 

@@ -90,4 +90,5 @@ patchedDependencies:
   # It announces an IP address as the name of a TLS server. RFC 6066 forbids that, and Node 26 throws (DEP0123).
   '@grpc/grpc-js@1.14.7': patches/@grpc__grpc-js@1.14.7.patch
   # An attempt to connect that took too long goes on, and becomes a second connection of the client (nats-io/nats.js, issue 64).
+  # Its timeouts count the delay of a process that lacks CPU (see `ResponseTimer` in core).
   nats@2.29.3: patches/nats@2.29.3.patch

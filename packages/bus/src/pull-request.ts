@@ -1,5 +1,6 @@
 import type { Msg } from 'nats';
 import { nanos } from 'nats';
+import { ResponseTimer } from '@etcd-ops/core';
 import { cancelled, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
 
@@ -51,7 +52,7 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
       if (messages.length === batch) end('full');
     },
   });
-  const silence = setTimeout(() => end('lost'), Math.max(expiresMs, bus.requestTimeoutMs) + SILENCE_MS);
+  const silence = new ResponseTimer(() => end('lost'), Math.max(expiresMs, bus.requestTimeoutMs) + SILENCE_MS);
   const onAbort = () => end('cancelled');
   signal?.addEventListener('abort', onAbort, { once: true });
   const stopListening = bus.onStatus((status) => {
@@ -73,7 +74,7 @@ export async function pull(bus: Bus, options: PullOptions): Promise<Pulled> {
   } catch (error) {
     throw toBusError(error, `Pulling from ${options.stream}`);
   } finally {
-    clearTimeout(silence);
+    silence.clear();
     signal?.removeEventListener('abort', onAbort);
     stopListening();
     if (!subscription.isClosed()) subscription.unsubscribe();

@@ -19,3 +19,14 @@ test('an answered request creates no error object', async (context) => {
   expect(errors).toHaveBeenCalled();
   errors.mockRestore();
 });
+
+test('a request outlasts a stall of this process, and still times out without an answer', async (context) => {
+  await using server = await natsOrSkip(context, NATS_VERSIONS[0]);
+  await using bus = await connectTo(server);
+  bus.nc.subscribe('echo', { callback: (_, message) => void message.respond(message.data) });
+  bus.nc.subscribe('silent');
+  const answer = bus.nc.request('echo', 'a', { timeout: 2_000 });
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_100);
+  expect((await answer).string()).toBe('a');
+  await expect(bus.nc.request('silent', '', { timeout: 50 })).rejects.toMatchObject({ code: 'TIMEOUT' });
+});
