@@ -1,26 +1,68 @@
-import { systemClock, type Clock } from './clock.ts';
+import { cancelled, systemClock, type Clock } from './clock.ts';
+import { isSaturated } from './saturation.ts';
 
-/** Admits one caller per interval, first come first served, for work that can wait. */
+/** The polls of a thousand clusters take a third of a core. At full rate, a process with little more would never catch up. */
+const SATURATED_PERIODS = 8;
+
+export interface PaceOptions {
+  periodMs: number;
+  clock?: Clock;
+  monotonicMs?: () => number;
+  isSaturated?: () => boolean;
+}
+
+/**
+ * Admits one caller per interval, first come first served, for work that can wait. The interval is longer while the process lacks CPU, and
+ * turns that a stall has cost are not made up for.
+ */
 export class Pace {
-  readonly #periodMs: number;
-  readonly #clock: Clock;
-  readonly #monotonicMs: () => number;
+  readonly #options: Required<PaceOptions>;
+  readonly #waiting = new Set<() => void>();
+  /** Ends the timer when the last caller gives up, so that it does not keep the process alive. */
+  #admitting: AbortController | undefined;
   #nextMs = 0;
 
-  constructor(options: { periodMs: number; clock?: Clock; monotonicMs?: () => number }) {
-    this.#periodMs = options.periodMs;
-    this.#clock = options.clock ?? systemClock;
-    this.#monotonicMs = options.monotonicMs ?? (() => performance.now());
+  constructor(options: PaceOptions) {
+    this.#options = { clock: systemClock, monotonicMs: () => performance.now(), isSaturated, ...options };
   }
 
   /**
    * The first caller is admitted at once.
-   * @throws EtcdOpsError CANCELLED; the abandoned turn is lost.
+   * @throws EtcdOpsError CANCELLED
    */
   async turn(signal?: AbortSignal): Promise<void> {
-    const nowMs = this.#monotonicMs();
-    const waitMs = Math.max(0, this.#nextMs - nowMs);
-    this.#nextMs = nowMs + waitMs + this.#periodMs;
-    if (waitMs > 0) await this.#clock.sleep(waitMs, signal);
+    if (this.#waiting.size === 0 && this.#options.monotonicMs() >= this.#nextMs) return this.#beginInterval();
+    if (signal?.aborted === true) throw cancelled(signal.reason);
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const admit = (): void => {
+      signal?.removeEventListener('abort', leave);
+      resolve();
+    };
+    const leave = (): void => {
+      this.#waiting.delete(admit);
+      if (this.#waiting.size === 0) this.#admitting?.abort();
+      reject(cancelled(signal?.reason));
+    };
+    signal?.addEventListener('abort', leave, { once: true });
+    if (this.#waiting.add(admit).size === 1) void this.#admitAll();
+    await promise;
+  }
+
+  async #admitAll(): Promise<void> {
+    const { clock, monotonicMs } = this.#options;
+    const { signal } = (this.#admitting = new AbortController());
+    while (this.#waiting.size > 0) {
+      await clock.sleep(Math.ceil(this.#nextMs - monotonicMs()), signal).catch(() => undefined);
+      const [admit] = this.#waiting;
+      if (signal.aborted || admit === undefined) return;
+      this.#waiting.delete(admit);
+      this.#beginInterval();
+      admit();
+    }
+  }
+
+  #beginInterval(): void {
+    const { periodMs, monotonicMs } = this.#options;
+    this.#nextMs = monotonicMs() + periodMs * (this.#options.isSaturated() ? SATURATED_PERIODS : 1);
   }
 }

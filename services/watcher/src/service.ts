@@ -40,6 +40,8 @@ const RENEWAL_PACE_MS = 1_000;
 const LATER_PERIOD_MS = 250;
 /** Between two checks of users by one watcher: at 333 clusters, each is checked every 7 seconds. */
 const AUTH_PACE_MS = 20;
+/** Between two routine queries of a head or of all members. A thousand clusters need one in 11 ms. */
+const POLL_PACE_MS = 8;
 
 /** Captures every change of the clusters that this process owns into their event streams. Any number of replicas. */
 export function createWatcherService(context: ServiceContext, settings: WatcherSettings): Service {
@@ -65,6 +67,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
       const slots = new OpeningSlots({ slots: OPENING_MAX, lentMsMax: OPENING_MS_MAX });
       const later = new Pace({ periodMs: LATER_PERIOD_MS, clock });
       const authPace = new Pace({ periodMs: AUTH_PACE_MS, clock });
+      const pollPace = new Pace({ periodMs: POLL_PACE_MS, clock });
       const running = fleet.run(signal);
       const { claimOf, isLast } = claimsOf({ context, settings, fleet, share, signal });
       await runClusterJobs({
@@ -91,7 +94,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
             signal: jobSignal,
             spread: spreadOf(spec.name, { fleet, share, contendMs: settings.ownerContendMs }),
             async whileOwned(ownedSignal, renewNow) {
-              const shared = { context, settings, metrics, slots, later, authPace, isLast };
+              const shared = { context, settings, metrics, slots, later, authPace, pollPace, isLast };
               const capture = new ClusterCapture({ spec, claim, ...shared, onFailure: renewNow });
               captures.set(spec.name, capture);
               expectCapture(metrics, spec.name);

@@ -53,7 +53,7 @@ test('the clusters of a watcher take turns in asking an absent store, and all se
   const { clock, counts, toolsOf } = stage(async (_, time) => {
     if (time.now() < 60_000) throw new EtcdOpsError('STORE_UNREACHABLE', { message: 'refused' });
   });
-  const later = new Pace({ periodMs: 1_000, clock, monotonicMs: () => clock.now() });
+  const later = new Pace({ periodMs: 1_000, clock, monotonicMs: () => clock.now(), isSaturated: () => false });
   const all = Promise.all(Array.from({ length: 40 }, (_, index) => awaitStore({ ...toolsOf(`c${index}`), later })));
   await clock.advance(60_000);
   expect(counts.listings).toBeLessThanOrEqual(60);

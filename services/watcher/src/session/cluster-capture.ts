@@ -27,6 +27,7 @@ export interface ClusterCaptureOptions {
   slots: OpeningSlots;
   later: Pace;
   authPace: Pace;
+  pollPace: Pace;
   claim: ClusterClaim;
   /** Returns true when the whole service stops, and no other watcher takes over. */
   isLast: () => boolean;
@@ -113,7 +114,7 @@ export class ClusterCapture {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { spec, context, claim, isLast, settings, authPace } = this.#options;
+    const { spec, context, claim, isLast, settings, authPace, pollPace } = this.#options;
     using members = this.#members;
     const stop = new AbortController();
     const beside = AbortSignal.any([signal, stop.signal]);
@@ -139,7 +140,11 @@ export class ClusterCapture {
         await using loan = await context.etcd.borrow(spec, { signal: beside });
         return await loan.cluster.anyStatus({ signal: beside, timeoutMs: STATUS_TIMEOUT_MS });
       },
-      readMembers: () => health.read(),
+      readMembers: () =>
+        pollPace.turn(beside).then(
+          () => health.read(),
+          () => ({ statuses: [], pauseMs: 0 }),
+        ),
       onStatus: (status) => this.#confirmHead(status),
       clock: context.clock,
       signal: beside,
@@ -300,8 +305,10 @@ export class ClusterCapture {
   #followHead(member: EtcdMember): Disposable {
     const labels = { cluster: this.#telemetry.cluster };
     const { metrics } = this.#telemetry;
+    const ended = new AbortController();
     const poll = async (): Promise<void> => {
       this.#calmHeadTimer = undefined;
+      await this.#options.pollPace.turn(ended.signal);
       const { revision } = await member.linearizableRead();
       this.#options.claim.noteSeen(revision);
       this.#memory.headRevision = revision;
@@ -312,11 +319,10 @@ export class ClusterCapture {
       metrics.lagRevisions.set(labels, Math.max(0, revision - captured));
     };
     let timer: NodeJS.Timeout | undefined;
-    let isEnded = false;
     const wait = (): void => {
       const isCalm = this.#watching && this.#memory.lag.at(this.#options.context.clock.now())?.lagMs === 0;
       const again = (): void => {
-        if (!isEnded) wait();
+        if (!ended.signal.aborted) wait();
       };
       timer = setTimeout(() => void poll().then(again, again), isCalm ? CALM_HEAD_POLL_MS : HEAD_POLL_MS);
       this.#calmHeadTimer = isCalm ? timer : undefined;
@@ -324,7 +330,7 @@ export class ClusterCapture {
     wait();
     return {
       [Symbol.dispose]: () => {
-        isEnded = true;
+        ended.abort();
         this.#calmHeadTimer = undefined;
         clearTimeout(timer);
       },

@@ -1,0 +1,15 @@
+const WINDOW_MS = 1_000;
+const UTILIZATION_MAX = 0.9;
+
+let windowStart = performance.eventLoopUtilization();
+let wasSaturated = false;
+
+/** Whether the event loop has hardly waited of late. Time in which it has work but gets no CPU counts as busy. */
+export function isSaturated(): boolean {
+  const { active, idle, utilization } = performance.eventLoopUtilization(windowStart);
+  if (active + idle >= WINDOW_MS) {
+    wasSaturated = utilization > UTILIZATION_MAX;
+    windowStart = performance.eventLoopUtilization();
+  }
+  return wasSaturated;
+}
