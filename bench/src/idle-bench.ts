@@ -12,8 +12,7 @@ import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-servers';
-import { describeWindow, measureFor, type SampledWindow } from './scale/measure.ts';
-import { sum } from './scale/process-facts.ts';
+import { costOf, describeWindow, measureFor } from './scale/measure.ts';
 import { ScaleStage } from './scale/stage.ts';
 
 const { values } = parseArgs({
@@ -51,14 +50,6 @@ async function start({ name, stage }: (typeof fleets)[number]): Promise<void> {
     console.log(`${name} watches ${watched} clusters after ${(ms / 1_000).toFixed(0)} s`);
     if (ms > START_MS_MAX) throw new Error(`${name} did not start. It needs two cores without other load.`);
   }
-}
-
-/** Of the services and their NATS together. */
-function costOf({ from, to, seconds, meanRssMb }: SampledWindow): { cpu: number; mb: number } {
-  const [before, after] = [from, to].map(({ services, nats }) =>
-    sum([...services, nats].map(({ cpuSeconds }) => cpuSeconds)),
-  );
-  return { cpu: (after! - before!) / seconds, mb: meanRssMb + to.nats.rssMb };
 }
 
 async function compare(when: string): Promise<void> {

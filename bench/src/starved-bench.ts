@@ -1,7 +1,7 @@
 /**
  * Measures how a fleet catches up on too little CPU, after a cold start and after an outage of its store:
  *
- *     node bench/src/starved-bench.ts [--clusters 1000] [--cores 0.5] [--outage-seconds 60] [--checkout DIR]
+ *     node bench/src/starved-bench.ts [--clusters 1000] [--cores 0.5] [--outage-seconds 60] [--idle-seconds 0] [--checkout DIR]
  *
  * One `up` has the quota, while NATS, the store and the imitated etcds have none. Each cluster changes before the start, and again during
  * the outage. The run fails if a log line or an alert blames etcd, or the store before its outage. Needs Linux and root.
@@ -14,6 +14,7 @@ import { SERVICE_NODE_FLAGS } from '@etcd-ops/test-servers';
 import { startAlertReceiver } from './scale/alert-receiver.ts';
 import { describeMachine, interruption } from './scale/conditions.ts';
 import { CpuGroups } from './scale/cpu-groups.ts';
+import { costOf, describeWindow, measureFor } from './scale/measure.ts';
 import { ScaleStage, standInName } from './scale/stage.ts';
 
 const { values } = parseArgs({
@@ -22,6 +23,8 @@ const { values } = parseArgs({
     cores: { type: 'string', default: '0.5' },
     /** 0 ends the run after the cold start. */
     'outage-seconds': { type: 'string', default: '60' },
+    /** Afterwards the quota is lifted, and the idle fleet is measured for this long. Its longest period is 300 s. */
+    'idle-seconds': { type: 'string', default: '0' },
     checkout: { type: 'string' },
   },
 });
@@ -101,5 +104,15 @@ if (outageSeconds > 0) {
   await s3.ask({ isDown: false });
   console.log(`the store is back after ${outageSeconds} s`);
   await awaitCatchUp().finally(() => report([BLAMES_ETCD]));
+}
+if (Number(values['idle-seconds']) > 0) {
+  groups.limit(services.pids('up')[0]!, undefined);
+  const window = await measureFor(stage, Number(values['idle-seconds']));
+  const { cpu, mb } = costOf(window);
+  console.log(
+    [`idle for ${values['idle-seconds']} s, without a quota`, ...describeWindow(window, clusters)].join('\n'),
+  );
+  console.log(`  with NATS: ${cpu.toFixed(2)} cores and ${mb.toFixed(0)} MB on average`);
+  await report([BLAMES_ETCD]);
 }
 console.log(describeMachine());

@@ -62,6 +62,14 @@ export async function measureFor(stage: ScaleStage, seconds: number): Promise<Sa
   return { seconds: (to.atMs - from.atMs) / 1_000, from, to, meanRssMb: sum(rss) / rss.length };
 }
 
+/** Returns the mean cores and memory of the services and their NATS together. */
+export function costOf({ from, to, seconds, meanRssMb }: SampledWindow): { cpu: number; mb: number } {
+  const [before, after] = [from, to].map(({ services, nats }) =>
+    sum([...services, nats].map(({ cpuSeconds }) => cpuSeconds)),
+  );
+  return { cpu: (after! - before!) / seconds, mb: meanRssMb + to.nats.rssMb };
+}
+
 /** Describes a period in a few lines, without numbers of no interest. */
 export function describeWindow({ seconds, from, to }: Window, clusters: number): string[] {
   const lines: string[] = [];
