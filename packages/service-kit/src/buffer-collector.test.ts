@@ -83,6 +83,7 @@ test('checks more often while many buffers are allocated and freed', () => {
   vi.advanceTimersByTime(POLL_MS / 2);
   expect(state.collections + state.youngCollections).toBeGreaterThan(0);
   poll(3);
+  vi.advanceTimersToNextTimer();
   const { youngCollections } = state;
   state.bytes += 16 * MIB;
   vi.advanceTimersByTime(POLL_MS / 5);
