@@ -24,7 +24,7 @@ const { values } = parseArgs({
   },
 });
 const GAIN_MIN = 2.5;
-const WARM_UP_SECONDS = 8;
+const WARM_UP_SECONDS = 15;
 const cores = Number(values.cores);
 const signal = interruption();
 using groups = new CpuGroups();

@@ -66,7 +66,7 @@ export async function startRealFleet(options: RealFleetOptions): Promise<RealFle
   const bus = stack.use(await connectBus({ url: nats.urls, name: 'scale', requestTimeoutMs: 10_000 }));
   await ensureTopology(bus, { replicas: 1 });
   const nodeFlags = [...SERVICE_NODE_FLAGS, ...(options.nodeFlags ?? [])];
-  const env = { ETCD_OPS_RESTORE_ROOTS: restoreRoot };
+  const env = { restorer: { ETCD_OPS_RESTORE_ROOTS: restoreRoot } };
   const services = stack.use(
     await ServiceGroup.start({ natsUrls: nats.urls, dir: dir.path, nodeFlags, counts, env, checkout, signal }),
   );

@@ -28,7 +28,7 @@ interface StartOptions {
   counts: ServiceCounts;
   /** For `up`: a file that names one of the clusters. */
   fleetFile?: string;
-  env?: Record<string, string>;
+  env?: Partial<Record<ServiceName, Record<string, string>>>;
   /** Default: this one. */
   checkout?: string | undefined;
   signal: AbortSignal;
@@ -185,7 +185,7 @@ export class ServiceGroup implements AsyncDisposable {
       env: {
         ...process.env,
         ...serviceEnvironment(),
-        ...env,
+        ...env?.[name],
         ...(name === 'up' ? {} : serviceSettings(natsUrls, own, port!)),
       },
     });

@@ -31,7 +31,7 @@ export interface Workload {
 
 const OBJECTS_A_REVISION = 10;
 /** The writers stay within this many revisions of the capture, so the figure is a rate that the watchers can sustain. */
-const LEAD_REVISIONS = 40;
+const LEAD_REVISIONS = 160;
 const BACKLOG_REVISIONS = 600;
 const DATABASE_REVISIONS = 150;
 const WAIT_MS_MAX = 180_000;
