@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, ResponseTimer } from '@etcd-ops/core';
 import type { KV, KvEntry } from 'nats';
 import type { z } from 'zod';
 import { API_ERROR, isApiError, isDefiniteRefusal, toBusError } from './bus-error.ts';
@@ -95,7 +95,7 @@ export class Documents<T> {
     const list = (kv: KV) => kv.keys(prefix === '' ? '>' : `${prefix}>`);
     const iterator = await this.#try('Listing keys', (kv) => repeated(() => list(kv)));
     let isSilent = false;
-    const silence = setTimeout(() => {
+    const silence = new ResponseTimer(() => {
       isSilent = true;
       iterator.stop();
     }, this.#bus.requestTimeoutMs + SILENCE_MS);
@@ -105,7 +105,7 @@ export class Documents<T> {
         silence.refresh();
       }
     } finally {
-      clearTimeout(silence);
+      silence.clear();
     }
     if (isSilent) {
       const cause = new Error('the server announced more keys than it delivered');
@@ -144,7 +144,7 @@ export class Documents<T> {
     const iterator = await this.#try('Reading', (kv) => repeated(() => watch(kv)));
     stop = () => iterator.stop();
     if (isComplete) stop();
-    const silence = setTimeout(() => iterator.stop(), this.#bus.requestTimeoutMs + SILENCE_MS);
+    const silence = new ResponseTimer(() => iterator.stop(), this.#bus.requestTimeoutMs + SILENCE_MS);
     const found: Stored<T>[] = [];
     try {
       for await (const entry of iterator) {
@@ -155,7 +155,7 @@ export class Documents<T> {
     } catch (error) {
       throw toBusError(error, `Reading the bucket ${this.#bucket}`);
     } finally {
-      clearTimeout(silence);
+      silence.clear();
     }
     if (isComplete) return found;
     throw toBusError(new Error('the server stopped before the last entry'), `Reading the bucket ${this.#bucket}`);
