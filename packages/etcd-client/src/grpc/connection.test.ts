@@ -18,9 +18,9 @@ async function strictEtcd() {
   server.on('session', (session) => void session.on('error', () => undefined));
   server.on('stream', (stream: ServerHttp2Stream, headers) => {
     const call = String(headers[':path']).split('/').at(-1)!;
-    if (call === 'Watch') watch.resolve();
     const chunks: Buffer[] = [];
     stream.on('error', () => undefined).on('data', (chunk: Buffer) => chunks.push(chunk));
+    if (call === 'Watch') return watch.resolve();
     stream.on('end', () => {
       if (call === 'Authenticate') {
         const user = Buffer.concat(chunks).includes('root') ? 'root' : 'reader';
