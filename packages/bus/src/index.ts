@@ -257,7 +257,7 @@ export { growingPause, runTasks, type RunTasksOptions } from './tasks/run-tasks.
 export { type TaskEvent } from './tasks/task-events.ts';
 export type { TaskContext, TaskOutcome } from './tasks/task-handler.ts';
 
-export { awaitJob } from './services/await-job.ts';
+export { awaitJob, OUTAGE_MS_MAX } from './services/await-job.ts';
 export { askFleetStatus } from './services/ask-status.ts';
 export { callApi, isNotServed } from './services/call-api.ts';
 export { apiEndpoint, serveApi, type ApiEndpoint, type ServeApiOptions } from './services/serve-api.ts';

@@ -74,7 +74,7 @@ function createCopyLoop(context: ServiceContext, settings: GarbageCollectorSetti
     context,
     kind: 'copy',
     concurrencyMax: settings.copyConcurrencyMax,
-    // One dead letter reports that a destination is unavailable. The next task waits in the queue until the destination is back, with its
+    // One dead letter reports that a destination refuses copies. The next task stays in the queue until it succeeds, with its
     // newest failure in the status, instead of adding a dead letter each quarter of an hour.
     attemptsMax: (lastDone) => (lastDone?.ok === false ? Infinity : COPY_ATTEMPTS_MAX),
     async handler({ cluster, destination: name }, taskContext) {

@@ -15,7 +15,7 @@ const PAUSE_MS = 500;
 /** Services that stay away for longer are not about to return. */
 const SILENT_MS_MAX = 120_000;
 /** A command does not wait out an outage of the store, although the job does. */
-const OUTAGE_MS_MAX = 120_000;
+export const OUTAGE_MS_MAX = 120_000;
 
 export interface AwaitJobOptions {
   signal: AbortSignal;

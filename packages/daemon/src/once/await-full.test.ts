@@ -20,9 +20,23 @@ async function outcomeOf(...ends: (number | string | undefined)[]) {
   const newest = async (): Promise<LastDone | undefined> => last;
   const clock = { now: () => nowMs, sleep: async (ms: number) => void (nowMs += ms) };
   const options = { cluster, head: 7, signal: new AbortController().signal, clock };
-  const outcome = await awaitFull({ ask, newest, newestUnlessBusy: newest }, options).catch((error: unknown) => error);
+  const outcome = await awaitFull(
+    { ask, newest, newestUnlessBusy: newest, readOutage: async () => undefined },
+    options,
+  ).catch((error: unknown) => error);
   return { outcome, asked, isPrompt: nowMs < 60_000 };
 }
+
+test('a task that waits for its store ends the wait with the failure of the store', async () => {
+  let nowMs = 0;
+  const clock = { now: () => nowMs, sleep: async (ms: number) => void (nowMs += ms) };
+  const newest = async () => undefined;
+  const readOutage = async () => ({ code: 'STORE_UNREACHABLE', message: 'away' });
+  const tasks = { ask: async () => 'busy', newest, newestUnlessBusy: newest, readOutage };
+  const options = { cluster, head: 7, signal: new AbortController().signal, clock };
+  await expect(awaitFull(tasks, options)).rejects.toMatchObject({ code: 'STORE_UNREACHABLE' });
+  expect(Math.round(nowMs / 60_000)).toBe(2);
+});
 
 test('a task that failed ends the wait with its reason', async () => {
   expect(await outcomeOf('PROOF_FAILED')).toMatchObject({

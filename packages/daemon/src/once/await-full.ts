@@ -1,4 +1,4 @@
-import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
+import { OUTAGE_MS_MAX, type ClusterSpec, type Failure, type LastDone } from '@etcd-ops/bus';
 import { ERROR_CODES, EtcdOpsError, steadyClock, type Clock, type ErrorCode } from '@etcd-ops/core';
 
 const POLL_MS = 50;
@@ -22,6 +22,8 @@ export interface FullTasks {
   newest: () => Promise<LastDone | undefined>;
   /** Returns the same, but undefined if NATS is too busy to answer in time. */
   newestUnlessBusy: () => Promise<LastDone | undefined>;
+  /** Returns the failure of the store for which a task waits. Such a task does not end by itself. */
+  readOutage: () => Promise<Failure | undefined>;
 }
 
 interface AwaitFullOptions {
@@ -36,7 +38,7 @@ interface AwaitFullOptions {
  * that revision. The queue refuses a second request meanwhile, so the request is repeated until it is accepted.
  */
 export async function awaitFull(
-  { ask, newest, newestUnlessBusy }: FullTasks,
+  { ask, newest, newestUnlessBusy, readOutage }: FullTasks,
   { cluster, head, signal, clock = steadyClock }: AwaitFullOptions,
 ): Promise<LastDone> {
   const before = await newest();
@@ -54,7 +56,7 @@ export async function awaitFull(
     const done = await newestUnlessBusy();
     if (done !== undefined && done.taskId !== before?.taskId) {
       if (done.ok && reaches(done, head, cluster)) return done;
-      const failure = done.ok ? undefined : asFailure(cluster.name, done);
+      const failure = done.ok ? undefined : asFailure(cluster.name, done.summary['failure']);
       // The watcher also notices the fork, begins a new timeline, and requests its full.
       if (failure?.code === 'CLUSTER_FORKED') {
         // If the watcher requests no snapshot in time, this call requests one, at most `FORKS_MAX` times.
@@ -70,7 +72,10 @@ export async function awaitFull(
         throw failure;
       }
     }
-    if (clock.now() > deadline) {
+    const isLate = clock.now() > deadline;
+    const outage = isLate || clock.now() - startedMs > OUTAGE_MS_MAX ? await readOutage() : undefined;
+    if (outage !== undefined) throw asFailure(cluster.name, outage);
+    if (isLate) {
       throw new EtcdOpsError('ETCD_TIMEOUT', { message: `No full snapshot of ${cluster.name} was stored in time` });
     }
   }
@@ -82,8 +87,8 @@ function reaches({ summary }: LastDone, head: number | undefined, { snapshots }:
 }
 
 /** Returns the failure that the worker recorded, with the worker's error code. */
-function asFailure(cluster: string, { summary }: LastDone): EtcdOpsError {
-  const failure = (summary['failure'] ?? {}) as { code?: string; message?: string };
+export function asFailure(cluster: string, recorded: unknown): EtcdOpsError {
+  const failure = (recorded ?? {}) as { code?: string; message?: string };
   const code: ErrorCode =
     failure.code !== undefined && Object.hasOwn(ERROR_CODES, failure.code)
       ? (failure.code as ErrorCode)

@@ -3,6 +3,8 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
+  attemptKey,
+  attempts,
   callApi,
   clusterKey,
   clusterSpecs,
@@ -228,7 +230,15 @@ function fullDone(
   const { cluster, signal } = options;
   const newest = async (): Promise<LastDone | undefined> =>
     (await lastDone(bus).get(lastDoneKey('full', cluster.name)))?.value;
-  return awaitFull({ ask, newest, newestUnlessBusy: () => unlessBusy(bus, newest()) }, { cluster, head, signal });
+  const readOutage = async () => {
+    const key = attemptKey({ kind: 'full', cluster: cluster.name, id: '', pool: '' });
+    const attempt = (await unlessBusy(bus, attempts(bus).get(key)))?.value;
+    return attempt?.waitingFor?.reason === 'store' ? attempt.failure : undefined;
+  };
+  return awaitFull(
+    { ask, newest, readOutage, newestUnlessBusy: () => unlessBusy(bus, newest()) },
+    { cluster, head, signal },
+  );
 }
 
 /** Waits until everything up to `revision` is in the event stream. The next run captures what is missing after the timeout. */

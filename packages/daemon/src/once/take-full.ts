@@ -1,5 +1,15 @@
-import { awaitJob, callApi, snapshotAnswerSchema, statusAnswerSchema, type Bus, type ClusterSpec } from '@etcd-ops/bus';
+import {
+  awaitJob,
+  callApi,
+  OUTAGE_MS_MAX,
+  WAIT_RECORD_MS,
+  snapshotAnswerSchema,
+  statusAnswerSchema,
+  type Bus,
+  type ClusterSpec,
+} from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError, pause } from '@etcd-ops/core';
+import { asFailure } from './await-full.ts';
 import type { FullProgress } from './follow-progress.ts';
 
 const PAUSE_MS = 500;
@@ -15,7 +25,7 @@ export async function takeFull(
   { name: cluster, timeouts }: ClusterSpec,
   { progress, signal }: { progress: FullProgress; signal: AbortSignal },
 ): Promise<{ key: string; revision: number }> {
-  const deadline = performance.now() + timeouts.snapshotMs;
+  const startedMs = performance.now();
   for (;;) {
     const { id, outcome } = await request(bus, cluster, 'full');
     if (outcome === 'accepted') {
@@ -25,7 +35,9 @@ export async function takeFull(
       });
       return { key: String(full['key']), revision: Number(full['revision']) };
     }
-    if (performance.now() > deadline) {
+    const waitedMs = performance.now() - startedMs;
+    if (waitedMs > Math.min(OUTAGE_MS_MAX, timeouts.snapshotMs)) await requireStore(bus, cluster);
+    if (waitedMs > timeouts.snapshotMs) {
       throw new EtcdOpsError('ETCD_TIMEOUT', {
         message: {
           en: `An earlier full snapshot of ${cluster} has not ended in time, so no new one was begun`,
@@ -63,6 +75,15 @@ export async function storedByServices(
     });
     await pause(PAUSE_MS, signal);
   }
+}
+
+/** Throws the failure of the store for which an earlier full waits. Such a full keeps the queue occupied, and renews its record. */
+async function requireStore(bus: Bus, cluster: string): Promise<void> {
+  const { clusters } = await callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema });
+  const outage = clusters[0]?.failures?.find(
+    ({ of, code, at }) => of === 'full' && code.startsWith('STORE_') && Date.now() - Date.parse(at) < WAIT_RECORD_MS,
+  );
+  if (outage !== undefined) throw asFailure(cluster, outage);
 }
 
 async function request(bus: Bus, cluster: string, kind: 'full' | 'delta') {
