@@ -2,6 +2,7 @@ import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { GUARD_NODE_FLAGS, ISOLATION_VARIABLES, removeUserSettings } from './test/servers/src/isolation.ts';
+import { NIGHTLY_FILES, testPath } from './tools/test/nightly-files.ts';
 import { DrillsFirst } from './tools/test/test-order.ts';
 import { ProgressReporter } from './tools/test/test-progress.ts';
 import { TEST_KINDS } from './tools/test/test-tiers.ts';
@@ -12,6 +13,20 @@ const tests = (suffix: string): string[] => [
   `{packages,services,test}/*/src/**/*${suffix}`,
   `{test,bench}/src/**/*${suffix}`,
   `tools/**/*${suffix}`,
+];
+
+const nightlyFiles = Object.keys(NIGHTLY_FILES).map(testPath);
+const projects = [
+  ...TEST_KINDS.map(({ name, suffix, tier }) => {
+    const narrower = TEST_KINDS.filter((other) => other.name !== name && other.suffix.endsWith(suffix));
+    return {
+      name,
+      tier,
+      include: tests(suffix),
+      exclude: [...narrower.map((other) => `**/*${other.suffix}`), ...nightlyFiles],
+    };
+  }),
+  { name: 'nightly', tier: 'slow' as const, include: nightlyFiles, exclude: [] },
 ];
 
 /** A file with its servers takes up to about this much memory. */
@@ -80,17 +95,12 @@ export default defineConfig({
       reportDirectory === undefined
         ? ['default']
         : [new ProgressReporter(), new TotalsReporter(reportDirectory), new TimesReporter('.tools/test-times.tsv')],
-    projects: TEST_KINDS.map(({ name, suffix, tier }) => ({
+    projects: projects.map(({ name, tier, include, exclude }) => ({
       extends: true as const,
       test: {
         name,
-        include: tests(suffix),
-        exclude: [
-          '**/node_modules/**',
-          ...TEST_KINDS.filter((other) => other.name !== name && other.suffix.endsWith(suffix)).map(
-            (other) => `**/*${other.suffix}`,
-          ),
-        ],
+        include,
+        exclude: ['**/node_modules/**', ...exclude],
         // Loading the modules anew takes two seconds of a processor for each file, so no test replaces one (`vi.mock`).
         isolate: false,
         setupFiles: ['tools/test/test-watchdog.ts', 'tools/test/count-cpu.ts', ...SETUP_FILES],

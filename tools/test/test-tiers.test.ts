@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
-import { NIGHTLY_FILES } from './nightly-files.ts';
 import { vitestArguments } from './test-tiers.ts';
 
 const QUICK = ['--project=quick'];
 const SLOW = ['--project=slow', '--project=integration', '--project=e2e', '--project=chaos'];
-const NOT_NIGHTLY = Object.keys(NIGHTLY_FILES).map((name) => `--exclude=test/src/${name}.test.ts`);
+const NIGHTLY = '--project=nightly';
 
 test.each([
   [[], QUICK],
@@ -13,18 +12,21 @@ test.each([
     ['--quick', 'mirror'],
     [...QUICK, 'mirror'],
   ],
-  [['--slow'], [...SLOW, ...NOT_NIGHTLY]],
-  [['--slow', '--nightly'], SLOW],
-  [['--all'], [...QUICK, ...SLOW, ...NOT_NIGHTLY]],
-  [['bolt'], [...QUICK, ...SLOW, 'bolt']],
+  [['--slow'], SLOW],
+  [
+    ['--slow', '--nightly'],
+    [...SLOW, NIGHTLY],
+  ],
+  [['--all'], [...QUICK, ...SLOW]],
+  [['bolt'], [...QUICK, ...SLOW, NIGHTLY, 'bolt']],
   [
     ['-t', 'a torn page'],
-    [...QUICK, ...SLOW, '-t', 'a torn page'],
+    [...QUICK, ...SLOW, NIGHTLY, '-t', 'a torn page'],
   ],
-  [['--testNamePattern=torn'], [...QUICK, ...SLOW, '--testNamePattern=torn']],
+  [['--testNamePattern=torn'], [...QUICK, ...SLOW, NIGHTLY, '--testNamePattern=torn']],
   [
     ['--slow', 'mirror'],
-    [...SLOW, 'mirror'],
+    [...SLOW, NIGHTLY, 'mirror'],
   ],
   [
     ['--project', 'chaos'],

@@ -1,5 +1,3 @@
-import { NIGHTLY_FILES, testPath } from './nightly-files.ts';
-
 /** One kind of test file. Its suffix says what it needs, and in which tier it runs. */
 export interface TestKind {
   /** The name of its project in vitest. */
@@ -41,12 +39,8 @@ export function vitestArguments(given: readonly string[]): string[] {
   const isAll = given.includes('--all') || (hasFilter && !given.includes(`--${tier}`));
   const kinds = TEST_KINDS.filter((kind) => isAll || kind.tier === tier);
   const hasSlow = kinds.some((kind) => kind.tier === 'slow');
-  const leftOut = hasSlow && !hasFilter && !given.includes('--nightly') ? Object.keys(NIGHTLY_FILES) : [];
-  return [
-    ...kinds.map(({ name }) => `--project=${name}`),
-    ...leftOut.map((name) => `--exclude=${testPath(name)}`),
-    ...passed,
-  ];
+  const nightly = hasSlow && (hasFilter || given.includes('--nightly')) ? ['--project=nightly'] : [];
+  return [...kinds.map(({ name }) => `--project=${name}`), ...nightly, ...passed];
 }
 
 // Prints them quoted for the shell: eval "set -- $(node test-tiers.ts "$@")"
