@@ -44,3 +44,5 @@ export { parseAddress } from './run/http-address.ts';
 export { ALONE, runUntilSignal, type Beside } from './run/run-until-signal.ts';
 export { warnOfLocalStores } from './run/warn-of-local-stores.ts';
 export { warnOfPlainText } from './run/warn-of-plain-text.ts';
+export { FenceFiles } from './fence/fence-files.ts';
+export { readFenceProblems } from './run/host-problems.ts';

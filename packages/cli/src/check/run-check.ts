@@ -101,10 +101,12 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
       limits: { maxAgeMs: options.maxAge, maxDeltaAgeMs: options.maxDeltaAge, maxProofAgeMs: options.maxProofAge },
       askReport: async (pins) => (isPresent ? await askReport(options, pins) : undefined),
       findHostProblems: async (backups) => {
-        const specs = specsOfStateDir(options.stateDir ?? stateDirectory(options));
+        const stateDir = options.stateDir ?? stateDirectory(options);
+        const specs = specsOfStateDir(stateDir);
         return await findHostProblems(
           specs.find(({ name }) => name === options.clusterName),
           backups,
+          stateDir,
         );
       },
       signal,

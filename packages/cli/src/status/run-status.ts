@@ -170,7 +170,7 @@ async function storedCluster(reading: RepositoryReading, seat: Seat): Promise<Sh
   const own = specs.find((spec) => spec.name === name);
   const isPresent = options.storeAsOf === undefined;
   const { members, compared } = isPresent && !seat.isFleet ? await membersFromHere(reading, own, options) : {};
-  const found = [...(reading.remote?.found ?? []), ...(await findHostProblems(own, backups))];
+  const found = [...(reading.remote?.found ?? []), ...(await findHostProblems(own, backups, seat.stateDir))];
   const facts = { ...reading.remote, backups, members, compared, found };
   const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
   // Where no cluster is backed up, that is one problem of the whole.

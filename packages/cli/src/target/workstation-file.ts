@@ -41,8 +41,9 @@ async function inspectRepository(
   const store = await openStore(storeSpec(place));
   try {
     const { timelines, writers = [] } = await readInventory(store, cluster);
-    const newestFull = timelines.flatMap(({ fulls }) => fulls).at(-1);
-    const encryption = newestFull?.manifest.encryption ?? (await readStoredSpec(store, cluster))?.spec?.encryption;
+    // The newest full may be plain text by this very mistake.
+    const encrypted = timelines.flatMap(({ fulls }) => fulls).find(({ manifest }) => manifest.encryption !== undefined);
+    const encryption = encrypted?.manifest.encryption ?? (await readStoredSpec(store, cluster))?.spec?.encryption;
     const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);
     const [last] = await readWriters(store, cluster, newest);
     return { isEncrypted: encryption !== undefined, lastHost: last?.record.host };

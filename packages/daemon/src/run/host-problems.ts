@@ -1,7 +1,9 @@
+import { hostname } from 'node:os';
 import type { HealthProblem } from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
-import type { Clock } from '@etcd-ops/core';
+import { readClusterRecord, type Clock } from '@etcd-ops/core';
 import { partialObservation, type Observation, type storeLedger } from '@etcd-ops/scheduler';
+import { lacksRecipient, parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
@@ -16,6 +18,8 @@ export interface HostProblemsOptions {
 
 /** The end of a problem is sent within this time. */
 const ENDING_MS = 180_000;
+const RECIPIENTS_PERIOD_MS = 60_000;
+const TIMEOUT_MS = 5_000;
 
 /** Returns the problem of a fenced host, or none. */
 export async function readFenceProblems(files: FenceFiles): Promise<HealthProblem[]> {
@@ -30,6 +34,8 @@ export class HostProblems {
   readonly #options: HostProblemsOptions;
   /** When each problem was last seen, by its id. */
   readonly #seenMs = new Map<string, number>();
+  #recipientsDueMs = -Infinity;
+  #lacksRecipient = false;
 
   constructor(options: HostProblemsOptions) {
     this.#options = options;
@@ -52,6 +58,7 @@ export class HostProblems {
     const { cluster, fenceFiles, clock } = this.#options;
     const problems = await readFenceProblems(fenceFiles);
     const others = problems.length > 0 ? partialObservation([]) : await observe();
+    if (isStandby && problems.length === 0) problems.push(...(await this.#compareRecipients()));
     for (const { id } of problems) this.#seenMs.set(id, clock.now());
     for (const [id, seenMs] of this.#seenMs) if (clock.now() - seenMs > ENDING_MS) this.#seenMs.delete(id);
     return {
@@ -59,5 +66,20 @@ export class HostProblems {
       findings: [...others.findings, ...problems.map((problem) => ({ cluster: cluster.name, problem }))],
       wouldShow: (notice) => (isStandby && this.#seenMs.has(notice.id)) || others.wouldShow(notice),
     };
+  }
+
+  /** While the store is away, the last comparison stands. */
+  async #compareRecipients(): Promise<HealthProblem[]> {
+    const { cluster, writers, clock } = this.#options;
+    if (clock.now() >= this.#recipientsDueMs) {
+      this.#recipientsDueMs = clock.now() + RECIPIENTS_PERIOD_MS;
+      const record = await writers
+        .openStore()
+        .then((store) => readClusterRecord(store, cluster.name, { signal: AbortSignal.timeout(TIMEOUT_MS) }))
+        .catch(() => undefined);
+      const recorded = parseRecordedSpec(record?.spec);
+      if (recorded !== undefined) this.#lacksRecipient = lacksRecipient(cluster, recorded);
+    }
+    return this.#lacksRecipient ? [{ id: 'recipients-differ', facts: { host: hostname() } }] : [];
   }
 }

@@ -1,0 +1,53 @@
+import { clusterSpecSchema } from '@etcd-ops/bus';
+import { clusterRecordKey, encodeClusterRecord, Identities, LocalStore } from '@etcd-ops/core';
+import { partialObservation, storeLedger } from '@etcd-ops/scheduler';
+import { ManualClock, tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { FenceFiles } from '../fence/fence-files.ts';
+import { HostProblems } from './host-problems.ts';
+import { WriterPoll } from './writer-poll.ts';
+
+const AT = '2026-11-20T06:00:00.000Z';
+
+test('a host reports its fence and a missing recipient by itself, and calls no heartbeat while it is fenced', async () => {
+  await using dir = tempDir();
+  const [store, clock] = [new LocalStore(dir.path), new ManualClock()];
+  const cluster = clusterSpecSchema.parse({
+    version: 1,
+    name: 'prod',
+    endpoints: ['a:2379'],
+    store: { provider: 'Local', bucket: dir.path },
+  });
+  const fenceFiles = new FenceFiles(dir.path, cluster);
+  const problems = new HostProblems({
+    cluster,
+    fenceFiles,
+    clock,
+    writers: new WriterPoll('prod', async () => store, clock),
+  });
+  const observe = () =>
+    problems.addTo(async () => ({ ...partialObservation([]), isCurrent: true }), { isStandby: true });
+
+  await fenceFiles.fence({ reason: 'diverged', host: 'cp1', at: AT });
+  expect(await observe()).toMatchObject({
+    isCurrent: false,
+    findings: [{ problem: { id: 'not-captured', since: AT } }],
+  });
+  const shared = storeLedger(cluster, async () => store);
+  await problems.unlessReporting(shared).write([]);
+  expect(await shared.read()).toBeUndefined();
+
+  await fenceFiles.release();
+  expect((await observe()).wouldShow({ cluster: 'prod', id: 'not-captured' })).toBe(true);
+  clock.step(600_000);
+  expect((await observe()).findings).toEqual([]);
+  expect(problems.isReporting).toBe(false);
+
+  const spec = { ...cluster, encryption: { recipients: (await Identities.generate()).recipients } };
+  await store.put(
+    clusterRecordKey('prod'),
+    encodeClusterRecord({ version: 1, kind: 'cluster', cluster: 'prod', clusterId: '1', createdAt: AT, spec }),
+  );
+  clock.step(60_000);
+  expect((await observe()).findings).toMatchObject([{ problem: { id: 'recipients-differ' } }]);
+});
