@@ -15,9 +15,9 @@ export async function withoutPlainText({ name }: Command, options: Options): Pro
   const hasRecipients = (options['encryptionRecipients'] ?? options['encryptionRecipientsFile']) !== undefined;
   if (repository !== 'creates' || writes === undefined || hasRecipients) return options;
   const place = options as unknown as RepositoryOptions;
-  const { isEncrypted, lastHost } = await inspectRepository(place);
+  const { isEncrypted, isRecorded, lastHost } = await inspectRepository(place);
   if (!isEncrypted) return options;
-  if (options['once'] === true) return { ...options, likeDaemon: true };
+  if (options['once'] === true && isRecorded) return { ...options, likeDaemon: true };
   const ofDaemon = {
     en: `Start the daemon on ${lastHost ?? 'a host of etcd'}. For one backup from here, add --once. To let this machine back up, run \`etcd-ops init --role host\`.`,
     zh: `请在 ${lastHost ?? 'etcd 主机'} 上启动守护进程。若只需从本机备份一次，请加上 --once；若要让本机承担备份，请运行 \`etcd-ops init --role host\`。`,
@@ -28,7 +28,7 @@ export async function withoutPlainText({ name }: Command, options: Options): Pro
       zh: `${place.clusterName} 的备份已加密，而这台工作站的设置会写入明文`,
     },
     remedy:
-      name === 'snapshot'
+      name === 'snapshot' && options['once'] !== true
         ? ofDaemon
         : { en: 'Name the recipients with --encryption-recipients.', zh: '请用 --encryption-recipients 指定接收者。' },
   });
@@ -36,17 +36,17 @@ export async function withoutPlainText({ name }: Command, options: Options): Pro
 
 async function inspectRepository(
   place: RepositoryOptions,
-): Promise<{ isEncrypted: boolean; lastHost: string | undefined }> {
+): Promise<{ isEncrypted: boolean; isRecorded: boolean; lastHost: string | undefined }> {
   const { clusterName: cluster } = place;
   const store = await openStore(storeSpec(place));
   try {
     const { timelines, writers = [] } = await readInventory(store, cluster);
     // The newest full may be plain text by this very mistake.
-    const encrypted = timelines.flatMap(({ fulls }) => fulls).find(({ manifest }) => manifest.encryption !== undefined);
-    const encryption = encrypted?.manifest.encryption ?? (await readStoredSpec(store, cluster))?.spec?.encryption;
+    const hasEncrypted = timelines.some(({ fulls }) => fulls.some(({ manifest }) => manifest.encryption !== undefined));
+    const isRecorded = (await readStoredSpec(store, cluster))?.spec?.encryption !== undefined;
     const newest = writers.toSorted((left, right) => left.modifiedAtMs - right.modifiedAtMs).slice(-1);
     const [last] = await readWriters(store, cluster, newest);
-    return { isEncrypted: encryption !== undefined, lastHost: last?.record.host };
+    return { isEncrypted: hasEncrypted || isRecorded, isRecorded, lastHost: last?.record.host };
   } finally {
     await store.close?.();
   }
