@@ -370,6 +370,9 @@ importers:
       '@etcd-ops/core':
         specifier: workspace:*
         version: link:../core
+      '@etcd-ops/texts':
+        specifier: workspace:*
+        version: link:../texts
       '@etcd-ops/undo':
         specifier: workspace:*
         version: link:../undo

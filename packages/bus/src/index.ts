@@ -211,6 +211,7 @@ export {
   type RestoreAnswer,
   type RestoreRequest,
 } from './messages/restore-api.ts';
+export { COMMAND_ONLY_OPTIONS } from './messages/command-only-options.ts';
 export { type RestoreTarget } from './messages/restore-target.ts';
 export { restoreChangesSchema, type RestoreChanges } from './messages/restore-changes.ts';
 export { restoreOptionsShape } from './messages/restore-options.ts';

@@ -169,12 +169,14 @@ export { scanWal } from './formats/datadir/scan-wal.ts';
 export { makeScratch, type ScratchDirectory } from './base/scratch-directory.ts';
 export { asDamageOf, blaming, DamagedObjectError, layeredIfSound } from './base/damaged-object.ts';
 export {
+  refusePartialBump,
   restoreAround,
   type RestoreAroundOptions,
   type RestoreAroundReport,
 } from './operations/restore/restore-around.ts';
 export {
   LEASE_MODES,
+  settleOptions as checkRestoreOptions,
   type BuiltReport,
   type LeaseMode,
   type RestoreMember,
@@ -288,7 +290,7 @@ export { readInventory } from './repository/read-inventory.ts';
 export { readRepositoryNames, type RepositoryNames } from './repository/repository-names.ts';
 export { requireOneHistory } from './repository/diverged-deltas.ts';
 export { chooseDeltas } from './repository/choose-deltas.ts';
-export { refuseOccupied } from './operations/restore/staged-directory.ts';
+export { refuseOccupiedMember } from './operations/restore/staged-directory.ts';
 export { planRestore, timelinesFor, type RestorePlan, type RestoreTarget } from './repository/plan-restore.ts';
 export { headOf, repositoryHead, type RepositoryHead } from './repository/repository-head.ts';
 export {

@@ -54,6 +54,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
   newerTimelineEmpty: ({ newer, timeline }) => `时间线 ${newer} 已开始，但尚无内容：这是时间线 ${timeline} 的末尾。`,
   otherMembers: ({ restored, recorded, flags }) =>
     `本次恢复的成员（${restored}）与集群原有的成员（${recorded}）不同。要恢复原有成员，请给出：${flags}`,
+  wouldBeRefused: ({ problemZh }) => `此恢复将被拒绝：${problemZh}`,
   newerTimelineTooYoung: ({ newer, timeline }) =>
     `当时时间线 ${newer} 已开始，但其中没有已知早于该时间的内容：这是时间线 ${timeline}。`,
   timesEncrypted: ({ key }) => `${key} 中的时间已加密：加上 --identity-file 后，该时间可能对应更晚的 revision。`,

@@ -6,11 +6,7 @@ import {
   streamFacts,
   type Bus,
   type ClusterSpec,
-  storeOf,
   type DispatchOutcome,
-  type RestoreAnswer,
-  type RestoreRequest,
-  type RestoreTask,
   type SnapshotAnswer,
   type SnapshotRequest,
   type TaskInput,
@@ -19,57 +15,10 @@ import {
 } from '@etcd-ops/bus';
 import { EtcdOpsError, retry } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { scopeOfRequest, taskOfRequest } from './restore-request.ts';
-import { assertBelowRoots } from './restore-roots.ts';
-import type { RestorerSettings } from './settings.ts';
-import { assertServed } from './start-deadline.ts';
+import { scopeOfRequest } from './restore-request.ts';
 
 /** NATS does not answer while its nodes elect a new leader. Retrying saves the caller from repeating the request. */
 const ELECTION = { deadlineMs: 6_000, delayMsMax: 500 };
-
-/**
- * Checks and queues a request, and returns its id, under which its outcome is recorded. `signal`: aborted when the time for the answer is
- * over.
- */
-export async function acceptRestore(
-  request: RestoreRequest,
-  context: ServiceContext,
-  settings: Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>,
-  signal: AbortSignal,
-): Promise<RestoreAnswer> {
-  const spec = specOf(context, request.cluster);
-  const task = await checkedTask(request, context, settings);
-  const outcome = await queue(task, { bus: context.ops, ops: context.ops, signal });
-  if (outcome !== 'accepted') {
-    throw new EtcdOpsError('BUS_FAILED', { message: `The restore of ${spec.name} was not accepted: ${outcome}` });
-  }
-  const facts = { cluster: spec.name, taskId: task.id, to: task.to, dataDirs: task.dataDirs };
-  context.logger.info(facts, 'A restore was requested');
-  const { startBefore } = task;
-  return { id: task.id, target: task.to, ...(startBefore === undefined ? {} : { startBefore }) };
-}
-
-/**
- * Builds the task of a request, so that the caller learns of a refusal at once.
- * @throws EtcdOpsError USAGE, CONFIG_INVALID, TARGET_REFUSED; BUS_UNREACHABLE when no restorer serves the pool.
- */
-export async function checkedTask(
-  request: RestoreRequest,
-  context: ServiceContext,
-  { restoreRoots: roots, restorePool }: Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>,
-): Promise<RestoreTask> {
-  storeOf(specOf(context, request.cluster), request.destination);
-  const task = taskOfRequest(request, randomUUID(), context.clock.now());
-  // A restorer of another pool has its own roots and checks them itself.
-  if (task.pool === 'any') {
-    for (const { dataDir, walDir } of task.dataDirs) {
-      await assertBelowRoots(dataDir, roots);
-      if (walDir !== undefined) await assertBelowRoots(walDir, roots);
-    }
-  }
-  if (task.pool !== restorePool) await assertServed(context.ops, task.pool);
-  return task;
-}
 
 export async function acceptSnapshot(
   { cluster, kind, id }: SnapshotRequest,
@@ -130,7 +79,7 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
 }
 
 /** Recorded before it is queued, so that a returned id can always be looked up. */
-async function queue(
+export async function queue(
   task: TaskInput,
   { bus, ops, signal }: { bus: Bus; ops: Bus; signal: AbortSignal },
 ): Promise<DispatchOutcome> {

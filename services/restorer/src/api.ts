@@ -19,7 +19,8 @@ import {
 } from '@etcd-ops/bus';
 import { readInventory, describeFulls, restorableRanges, type Inventory } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { acceptRestore, acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
+import { acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
+import { acceptRestore, restoreTimeoutMs } from './accept-restore.ts';
 import type { IdentitiesAtHand } from './identities-at-hand.ts';
 import { planOfRequest } from './plan-of-request.ts';
 import type { ProgressMemory } from './progress-memory.ts';
@@ -59,22 +60,32 @@ export function createApi(
   memory: ProgressMemory,
   identitiesAtHand: IdentitiesAtHand,
 ): ApiEndpoint[] {
-  return [...orders(context, settings), ...questions(context, settings, { memory, identitiesAtHand })];
+  const parts = { memory, identitiesAtHand };
+  return [...orders(context, settings, parts), ...questions(context, settings, parts)];
 }
 
 type ApiSettings = Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>;
 
+interface ApiParts {
+  memory: ProgressMemory;
+  identitiesAtHand: IdentitiesAtHand;
+}
+
+/** Each request that waits for its result reads its job every two seconds. */
+const RESTORE_REQUESTS_MAX = 128;
 /** A plan for the moment before a deletion searches deltas and fulls for it. */
 const PLAN_TIMEOUT_MS = 60_000;
 
-function orders(context: ServiceContext, settings: ApiSettings): ApiEndpoint[] {
+function orders(context: ServiceContext, settings: ApiSettings, parts: ApiParts): ApiEndpoint[] {
   return [
     apiEndpoint({
       name: 'restore',
-      description: 'Restores a cluster into data directories; answers the id of the task',
+      description: 'Restores a cluster into data directories; answers the id of the task, and with wait its result',
       request: restoreRequestSchema,
       answer: restoreAnswerSchema,
-      handler: (request, { signal }) => acceptRestore(request, context, settings, signal),
+      timeoutOf: restoreTimeoutMs,
+      concurrentMax: RESTORE_REQUESTS_MAX,
+      handler: (request, { signal }) => acceptRestore(request, { context, settings, ...parts }, signal),
     }),
     apiEndpoint({
       name: 'snapshot',
@@ -102,7 +113,7 @@ function orders(context: ServiceContext, settings: ApiSettings): ApiEndpoint[] {
 function questions(
   context: ServiceContext,
   settings: ApiSettings,
-  { memory, identitiesAtHand }: { memory: ProgressMemory; identitiesAtHand: IdentitiesAtHand },
+  { memory, identitiesAtHand }: ApiParts,
 ): ApiEndpoint[] {
   const { bus, ops, clusters, openStore } = context;
   return [
@@ -129,11 +140,7 @@ function questions(
       request: planRequestSchema,
       answer: planAnswerSchema,
       timeoutMs: PLAN_TIMEOUT_MS,
-      handler: async (request, { signal }) =>
-        await planOfRequest(request, context, settings, {
-          identities: await identitiesAtHand(request.cluster),
-          signal,
-        }),
+      handler: (request, { signal }) => planOfRequest(request, { context, settings, identitiesAtHand }, signal),
     }),
     apiEndpoint({
       name: 'status',

@@ -1,32 +1,76 @@
-import { describeChosen, forecastRestore, planClusterRestore } from '@etcd-ops/actions/restore';
-import { storeOf, type PlanAnswer, type PlanRequest } from '@etcd-ops/bus';
-import { type Identities, readInventory, sendWarnings, refuseOccupied } from '@etcd-ops/core';
+import { randomUUID } from 'node:crypto';
+import { describeChosen, forecastRestore, type PlannedRestore } from '@etcd-ops/actions/restore';
+import { explainByVersions } from '@etcd-ops/actions/versions';
+import { storeOf, type PlanAnswer, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
+import { type RecordedMember, sendWarnings } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { checkedTask, specOf } from './accept-request.ts';
-import { settleRequest } from './restore-request.ts';
+import { specOf } from './accept-request.ts';
+import type { IdentitiesAtHand } from './identities-at-hand.ts';
+import { needsRecordedMembers } from './request-members.ts';
+import { assertTargetsAllowed, planMoment, planTask, refuseTakenTargets } from './restore-plan.ts';
+import { settleRequest, taskOfRequest } from './restore-request.ts';
 import type { RestorerSettings } from './settings.ts';
+import { assertServed } from './start-deadline.ts';
 
-/** What the same request to `etcdops.restore` would do. Refuses what that would refuse. */
-export async function planOfRequest(
-  request: PlanRequest,
-  context: ServiceContext,
-  settings: Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>,
-  { identities, signal }: { identities: Identities | undefined; signal: AbortSignal },
-): Promise<PlanAnswer> {
-  const spec = specOf(context, request.cluster);
-  let members: readonly { dataDir: string }[] = [];
-  if (request.dataDir !== undefined || request.dataDirs !== undefined) {
-    const { pool, dataDirs } = await checkedTask(request, context, settings);
-    // The directories of another pool are on another host. Only those below the roots may be looked into.
-    if (pool === 'any') members = dataDirs;
-    for (const { dataDir } of members) await refuseOccupied(dataDir);
-  }
+/** The restorer that has received a request. */
+export interface RequestHost {
+  context: ServiceContext;
+  settings: Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>;
+  identitiesAtHand: IdentitiesAtHand;
+}
+
+/**
+ * Builds the task of a request, and refuses what is wrong whatever the backups hold.
+ * @throws EtcdOpsError USAGE, CONFIG_INVALID, TARGET_REFUSED; BUS_UNREACHABLE when no restorer serves the pool.
+ */
+export async function checkedTask(
+  request: RestoreRequest,
+  { context, settings: { restoreRoots: roots, restorePool } }: RequestHost,
+  recorded?: readonly RecordedMember[],
+): Promise<RestoreTask> {
+  storeOf(specOf(context, request.cluster), request.destination);
+  const { pool = 'any' } = request;
+  // A restorer of another pool has its own roots and checks them itself.
+  const root = pool === 'any' ? roots[0] : undefined;
+  const task = taskOfRequest(request, randomUUID(), context.clock.now(), { recorded, root });
+  if (pool === 'any') await assertTargetsAllowed(task, roots);
+  if (pool !== restorePool) await assertServed(context.ops, pool);
+  return task;
+}
+
+/** Plans the moment of a request from the cluster's store. */
+export async function planRequestedMoment(
+  request: RestoreRequest,
+  { context, identitiesAtHand }: RequestHost,
+  signal: AbortSignal,
+): Promise<PlannedRestore> {
+  const { cluster, destination } = request;
+  const spec = specOf(context, cluster);
   const { to, options } = settleRequest(request);
-  const store = await context.openStore(storeOf(spec, request.destination));
-  const inventory = await readInventory(store, spec.name, { signal });
-  const backups = { kind: 'repository', store, inventory, identities } as const;
-  await using planned = await planClusterRestore({ to, ...options }, { backups, signal, nowMs: context.clock.now() });
-  const forecast = await forecastRestore(planned, { members, signal });
+  const store = await context.openStore(storeOf(spec, destination));
+  const source = { store, identities: await identitiesAtHand(cluster) };
+  try {
+    return await planMoment({ cluster, to, ...options }, source, { signal, nowMs: context.clock.now() });
+  } catch (error) {
+    throw await explainByVersions(error, { store, cluster, signal });
+  }
+}
+
+/** What the same request to `etcdops.restore` would do. Refuses what that would refuse, but needs no key. */
+export async function planOfRequest(
+  request: RestoreRequest,
+  host: RequestHost,
+  signal: AbortSignal,
+): Promise<PlanAnswer> {
+  const hasTargets = request.dataDir !== undefined || request.dataDirs !== undefined || request.allMembers === true;
+  let task = hasTargets ? await checkedTask(request, host) : undefined;
+  // The directories of another pool are on another host. Only those below the roots may be looked into.
+  const isHere = task?.pool === 'any';
+  if (isHere && !needsRecordedMembers(request)) await refuseTakenTargets(task!);
+  await using planned = await planRequestedMoment(request, host, signal);
+  if (needsRecordedMembers(request)) task = await checkedTask(request, host, planned.recordedMembers ?? []);
+  const ofTask = task && (await planTask(task, planned, { isHere, isPreview: true }));
+  const forecast = await forecastRestore(planned, { members: isHere ? task?.dataDirs : [], signal });
   const { plan } = forecast;
   const { cluster, timeline, revision, full, cutFull, deltas, bytesToFetch, expectedDbBytes, warnings } = plan;
   return {
@@ -38,7 +82,8 @@ export async function planOfRequest(
     deltas: deltas.map(({ key }) => key),
     bytesToFetch,
     expectedDbBytes,
+    ...(task && { initialCluster: task.initialCluster }),
     ...describeChosen({ ...forecast, latestObservedMs: plan.latestObservedMs }),
-    ...sendWarnings(warnings),
+    ...sendWarnings([...warnings, ...(ofTask?.warnings ?? [])]),
   };
 }

@@ -54,12 +54,26 @@ describe('taskOfRequest', () => {
     ['less than a moment that is named', { dataDir: '/r/x', revision: 7, allowOlder: true }],
     ['two prefixes', { dataDir: '/r/x', beforeDelete: 'a', beforeDeletePrefix: 'b' }],
     ['two TTLs', { dataDir: '/r/x', leaseUnknownTtl: '60s', leaseUnknownTtlSeconds: 60 }],
+    ['two timelines', { dataDir: '/r/x', revision: '7@2', timeline: 3 }],
+    ['two tokens', { dataDir: '/r/x', token: 'a', initialClusterToken: 'b' }],
+    ['a file of all members', { dataDir: '/r/x', snapshotFile: true, allMembers: true }],
+    ['peer URLs of another member', { dataDir: '/r/x', initialAdvertisePeerUrls: 'http://a:1' }],
     ['no directory', {}],
     ['two kinds of directories', { dataDir: '/r/x', dataDirs: [{ member: 'a', dataDir: '/r/y' }] }],
     ['one directory for several members', { dataDir: '/r/x', initialCluster: 'a=http://a:1,b=http://b:1' }],
     ['members that cannot be read', { dataDir: '/r/x', initialCluster: 'nonsense' }],
   ])('refuses %s', (_, request) => {
     expect(() => task(request)).toThrow(expect.objectContaining({ code: 'USAGE' }));
+  });
+
+  it('keeps start files and SHA-256 from workers that would skip them', () => {
+    for (const words of [{ allMembers: true }, { startFiles: '/r/s' }, { verify: 'sha256' }]) {
+      expect(task({ dataDir: '/r/x', ...words }).version).toBe(6);
+    }
+    expect(task({ dataDir: '/r/x', wait: true, name: 'default', revision: '7@2' })).toMatchObject({
+      version: 1,
+      to: { revision: 7, timeline: 2 },
+    });
   });
 
   it('accepts every option of the request, and uses version 2 where an older worker would do something else', () => {

@@ -8,19 +8,14 @@ import {
   type VerifyTask,
   versionOfRestore,
 } from '@etcd-ops/bus';
-import { durationMs, EtcdOpsError, type LocalizedText, parseInitialCluster } from '@etcd-ops/core';
+import { durationMs } from '@etcd-ops/core';
+import { usage } from './request-errors.ts';
+import { membersOfRequest, type MemberDefaults } from './request-members.ts';
 
-/** Member name for a request without members: etcd's own default. */
-const DEFAULT_MEMBER = 'default';
-const DEFAULT_PEER_URL = 'http://localhost:2380';
 /** How long a request waits for a restorer of its pool. */
 const START_WITHIN_MS = 15 * 60_000;
-const REMEDY = {
-  en: 'docs/internals/MESSAGES.md lists the fields of each request.',
-  zh: 'docs/internals/MESSAGES.md 列出了各请求的字段。',
-};
 
-const { dataDirs: _, initialCluster: __, ...taskOptionsShape } = restoreOptionsShape;
+const { dataDirs: _, initialCluster: __, token: ___, ...taskOptionsShape } = restoreOptionsShape;
 type TaskOptions = Pick<RestoreTask, keyof typeof taskOptionsShape>;
 /** Options that a task takes over unchanged. */
 const OPTIONS = Object.keys(taskOptionsShape) as (keyof TaskOptions)[];
@@ -40,16 +35,8 @@ type Moment = Pick<
 
 /** @throws EtcdOpsError USAGE when more than one moment is named. */
 export function targetOfRequest(request: Moment): RestoreTarget {
-  const {
-    revision,
-    time,
-    snapshot,
-    beforeDelete,
-    beforeDeleteNamespace: namespace,
-    prefix,
-    timeline,
-    allowOlder,
-  } = request;
+  const { revision, timeline } = revisionOf(request);
+  const { time, snapshot, beforeDelete, beforeDeleteNamespace: namespace, prefix, allowOlder } = request;
   const below = request.beforeDeletePrefix ?? (prefix === true ? beforeDelete : undefined);
   const key = prefix === true ? undefined : beforeDelete;
   if (request.beforeDeletePrefix !== undefined && beforeDelete !== undefined) {
@@ -93,6 +80,15 @@ export function targetOfRequest(request: Moment): RestoreTarget {
   return { kind: 'snapshot', key: snapshot };
 }
 
+function revisionOf({ revision, timeline }: Moment): Record<'revision' | 'timeline', number | undefined> {
+  if (typeof revision !== 'object') return { revision, timeline };
+  if (timeline === undefined || timeline === revision.timeline) return revision;
+  throw usage({
+    en: `revision names the timeline ${revision.timeline}, and timeline says ${timeline}`,
+    zh: `revision 指定的时间线是 ${revision.timeline}，而 timeline 是 ${timeline}`,
+  });
+}
+
 /**
  * Which chains a request refers to.
  * @throws EtcdOpsError USAGE when it names more than one thing.
@@ -114,16 +110,13 @@ export function scopeOfRequest({ revision, snapshot, all, timeline }: VerifyRequ
  * Builds the task of a request.
  * @throws EtcdOpsError USAGE naming options that exclude each other.
  */
-export function taskOfRequest(request: RestoreRequest, id: string, createdAtMs: number): RestoreTask {
-  const initialCluster = request.initialCluster ?? `${DEFAULT_MEMBER}=${DEFAULT_PEER_URL}`;
-  const members = new Set(parseInitialCluster(initialCluster).map(({ name }) => name));
-  const dataDirs = dataDirsOf(request, members);
-  if (request.snapshotFile === true && (dataDirs.length > 1 || dataDirs[0]?.walDir !== undefined)) {
-    throw usage({
-      en: 'A snapshot file needs one directory, and no walDir',
-      zh: '快照文件只需要一个目录，且不能有 walDir',
-    });
-  }
+export function taskOfRequest(
+  request: RestoreRequest,
+  id: string,
+  createdAtMs: number,
+  defaults: MemberDefaults = {},
+): RestoreTask {
+  const members = membersOfRequest(request, id, defaults);
   const { cluster, pool = 'any' } = request;
   const { to, options } = settleRequest(request);
   const startWithinMs = request.startWithin === undefined ? START_WITHIN_MS : durationMs(request.startWithin)!;
@@ -137,8 +130,7 @@ export function taskOfRequest(request: RestoreRequest, id: string, createdAtMs: 
     startBefore: new Date(createdAtMs + startWithinMs).toISOString(),
     to,
     ...options,
-    dataDirs,
-    initialCluster,
+    ...members,
   };
   return { version: versionOfRestore(task), ...task };
 }
@@ -150,36 +142,7 @@ export function taskOfRequest(request: RestoreRequest, id: string, createdAtMs: 
 export function settleRequest(request: RestoreRequest): { to: RestoreTarget; options: TaskOptions } {
   const to = targetOfRequest(request);
   const { leaseUnknownTtlSeconds } = settleChanges(request);
-  const options: TaskOptions = { token: request.token };
+  const options: TaskOptions = {};
   for (const name of OPTIONS) if (request[name] !== undefined) Object.assign(options, { [name]: request[name] });
   return { to, options: { ...options, ...(leaseUnknownTtlSeconds === undefined ? {} : { leaseUnknownTtlSeconds }) } };
-}
-
-function dataDirsOf({ dataDir, dataDirs }: RestoreRequest, members: ReadonlySet<string>): RestoreTask['dataDirs'] {
-  if (dataDirs !== undefined && dataDir !== undefined) {
-    throw usage({ en: 'Name dataDir or dataDirs, not both', zh: 'dataDir 与 dataDirs 只能指定一个' });
-  }
-  if (dataDirs !== undefined) {
-    const foreign = dataDirs.find(({ member }) => !members.has(member));
-    if (foreign === undefined) return dataDirs;
-    throw usage({
-      en: `dataDirs names ${foreign.member}, and initialCluster has ${[...members].join(', ')}`,
-      zh: `dataDirs 中有 ${foreign.member}，而 initialCluster 的成员是 ${[...members].join('、')}`,
-    });
-  }
-  if (dataDir === undefined) {
-    throw usage({ en: 'Name the data directory to restore into', zh: '请指定要恢复到的数据目录' });
-  }
-  const [member] = members;
-  if (member === undefined || members.size !== 1) {
-    throw usage({
-      en: 'With several members, say in dataDirs whose directory it is',
-      zh: '有多个成员时，请在 dataDirs 中说明目录属于哪个成员',
-    });
-  }
-  return [{ member, dataDir }];
-}
-
-function usage(message: LocalizedText): EtcdOpsError {
-  return new EtcdOpsError('USAGE', { message, remedy: REMEDY });
 }

@@ -1,4 +1,4 @@
-import { createReadStream, mkdirSync, readdirSync } from 'node:fs';
+import { createReadStream, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { restoreRequestSchema } from '@etcd-ops/bus';
 import { adoptFull, computeMembership, inspectDataDir, LocalStore, parseInitialCluster } from '@etcd-ops/core';
@@ -12,7 +12,7 @@ const GOLDEN = fileURLToPath(
   new URL('../../../packages/core/src/formats/bolt/golden/etcd-3.4.23-snapshot.db', import.meta.url),
 );
 
-test.each([{ snapshotFile: true as const }, {}])(
+test.each([{ snapshotFile: true as const }, {}, { allMembers: true }])(
   'a restore with %j that was not reported is reported by the next attempt, and not repeated',
   async (options) => {
     await using dir = tempDir();
@@ -32,7 +32,12 @@ test.each([{ snapshotFile: true as const }, {}])(
       openSource: () => Promise.resolve({ store }),
       context: { signal: new AbortController().signal, progress: () => {} },
     });
+    // The worker may have been killed between the data and the start files.
+    const files = () => readdirSync(roots[0]!, { recursive: true, encoding: 'utf8' }).toSorted();
+    const whole = files();
+    if (task.startFiles !== undefined) rmSync(task.startFiles, { recursive: true });
     expect(await findUnreportedRestore(task, roots)).toEqual(outcome);
+    expect(files()).toEqual(whole);
     expect(await findUnreportedRestore({ ...task, id: 'id-2' }, roots)).toBeUndefined();
   },
 );

@@ -1,28 +1,30 @@
 import { join } from 'node:path';
-import { applyClusterRestore, describeChosen, planClusterRestore } from '@etcd-ops/actions/restore';
+import { applyClusterRestore, describeChosen, nextStep } from '@etcd-ops/actions/restore';
+import { writeStartFile } from '@etcd-ops/actions/start-files';
 import type { RestoreTask, TaskContext, TaskOutcome } from '@etcd-ops/bus';
 import {
   finishKilledRestore,
   finishKilledSnapshot,
   isBeingRestored,
-  parseInitialCluster,
-  readInventory,
-  sameRevisionHint,
   writeSignedSnapshot,
   writtenLeases,
-  type Identities,
-  type ObjectStore,
   type RestoreAroundReport,
 } from '@etcd-ops/core';
+import { z } from 'zod';
 import { withPinnedTargets, type Target } from './pinned-targets.ts';
+import { errorOfFailure } from './request-errors.ts';
+import {
+  assertTargetsAllowed,
+  planMoment,
+  planTask,
+  SNAPSHOT_NAME,
+  startDirectoriesOf,
+  type RestoreSource,
+  type TaskPlan,
+} from './restore-plan.ts';
 
-const SNAPSHOT_NAME = 'snapshot.db';
-
-/** What a restore reads from. */
-export interface RestoreSource {
-  store: ObjectStore;
-  identities?: Identities | undefined;
-}
+/** A receipt lies where other users may write, so its file names must not lead out of their folder. */
+const startTextsSchema = z.array(z.record(z.string().regex(/^etcd[\w.-]+$/), z.string()));
 
 export interface RestoreTaskOptions {
   roots: readonly string[];
@@ -39,9 +41,14 @@ export async function runRestoreTask(
   task: RestoreTask,
   { roots, openSource, context }: RestoreTaskOptions,
 ): Promise<TaskOutcome> {
-  return await withPinnedTargets(task.dataDirs, roots, async (dataDirs) => ({
-    summary: await restoreInto(dataDirs, task, await openSource(), context),
-  }));
+  if (task.refusal !== undefined) throw errorOfFailure(task.refusal);
+  await assertTargetsAllowed(task, roots);
+  return await withPinnedTargets(
+    task.dataDirs,
+    roots,
+    async (dataDirs) =>
+      await finishRestore(task, await restoreInto(dataDirs, task, await openSource(), context), roots),
+  );
 }
 
 /**
@@ -52,14 +59,57 @@ export async function findUnreportedRestore(
   task: RestoreTask,
   roots: readonly string[],
 ): Promise<TaskOutcome | 'working' | undefined> {
+  if (task.refusal !== undefined) return undefined;
   return await withPinnedTargets(task.dataDirs, roots, async (dataDirs) => {
     const file = snapshotFileOf(task, dataDirs);
     const places = file === undefined ? dataDirs : [{ member: dataDirs[0]!.member, dataDir: file }];
     if (await isBeingRestored(places, task.id)) return 'working';
     const summary =
       file === undefined ? await finishKilledRestore(dataDirs, task.id) : await finishKilledSnapshot(file, task.id);
-    return summary && { summary };
+    return summary && (await finishRestore(task, summary, roots));
   });
+}
+
+/**
+ * Writes the start files once the data is there, so a restore that fails leaves none. Their texts are part of the receipt, from which the
+ * next worker takes them if this one is killed in between.
+ */
+async function finishRestore(
+  task: RestoreTask,
+  { startTexts, ...summary }: Record<string, unknown>,
+  roots: readonly string[],
+): Promise<TaskOutcome> {
+  if (task.startFiles === undefined) return { summary };
+  const texts = startTextsSchema.length(task.dataDirs.length).parse(startTexts);
+  const folders = startDirectoriesOf(task).map((dataDir, index) => ({ member: task.dataDirs[index]!.member, dataDir }));
+  await withPinnedTargets(folders, roots, async (pinned) => {
+    for (const [index, { dataDir: folder }] of pinned.entries()) {
+      for (const [name, text] of Object.entries(texts[index]!)) await writeStartFile(folder, name, text);
+    }
+  });
+  return { summary };
+}
+
+function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan): string {
+  const { cluster, dataDirs, startFiles, startDataDir } = task;
+  if (task.snapshotFile === true) {
+    return `Next: give ${SNAPSHOT_NAME} to \`etcdutl snapshot restore\` on each host, or to the restore procedure of your distribution.`;
+  }
+  const steps = [nextStep(dataDirs, startFiles !== undefined).en];
+  if (hasOtherMembers && members.initialCluster.length === 1) {
+    steps.push(
+      `This is a cluster of one member: copies on several hosts would be separate clusters. "allMembers":true restores the members of ${cluster}.`,
+    );
+  } else if (!hasOtherMembers) {
+    steps.push('Stop all old members first.');
+  }
+  if (startFiles !== undefined) {
+    const place = startDataDir ?? 'the same path as here ("startDataDir" names another)';
+    steps.push(
+      `The start files expect the data at ${place}. A host that keeps its settings needs only the folder member.`,
+    );
+  }
+  return steps.join(' ');
 }
 
 /** Undefined for a restore of data directories. */
@@ -70,16 +120,18 @@ function snapshotFileOf(task: RestoreTask, [first]: readonly Target[]): string |
 async function restoreInto(
   dataDirs: Target[],
   task: RestoreTask,
-  { store, identities }: RestoreSource,
+  source: RestoreSource,
   { signal, progress }: RestoreTaskOptions['context'],
 ): Promise<Record<string, unknown>> {
   progress({ phase: 'plan', bytesDone: 0 });
-  const initialCluster = parseInitialCluster(task.initialCluster);
-  const inventory = await readInventory(store, task.cluster, { signal });
-  await using planned = await planClusterRestore(task, {
-    backups: { kind: 'repository', store, inventory, identities },
-    signal,
-  });
+  await using planned = await planMoment(task, source, { signal });
+  const taskPlan = await planTask(task, planned, { isHere: true });
+  const { startTexts, startNotes } = taskPlan;
+  const startFiles = startDirectoriesOf(task).map((directory, index) => ({
+    name: task.dataDirs[index]!.member,
+    directory,
+    files: Object.keys(startTexts[index]!),
+  }));
   const { beforeDelete, changes, plan } = planned;
   const summaryOf = (report: Omit<RestoreAroundReport, 'phaseMs'>): Record<string, unknown> => {
     const leases = writtenLeases(report.leases, changes.leases);
@@ -96,18 +148,16 @@ async function restoreInto(
       leases: { ...leases, unknown: leases.unknown.map((id) => BigInt.asUintN(64, id).toString(16)) },
       ...describeChosen({ ...report, beforeDelete }),
       damaged: report.damaged,
-      warnings: [
-        ...report.warnings,
-        ...sameRevisionHint({
-          restored: task.dataDirs.length,
-          members: initialCluster.length,
-          isNamed: ['revision', 'snapshot'].includes(task.to.kind),
-          ask: `"revision":${report.revision},"timeline":${report.timeline}`,
-        }),
-      ].map(String),
+      warnings: [...report.warnings, ...taskPlan.warnings].map(String),
+      ...(startFiles.length > 0 && { startFiles, startNotes, startTexts }),
+      next: describeNext(task, taskPlan),
     };
   };
-  const members = { initialCluster, token: task.token };
+  const members = {
+    initialCluster: taskPlan.members.initialCluster,
+    token: task.token,
+    sha256: task.verify === 'sha256',
+  };
   const context = {
     signal,
     onProgress: (phase: string, bytesDone: number, bytesTotal: number) =>

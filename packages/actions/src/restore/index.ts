@@ -1,11 +1,14 @@
 export { adoptRepository, type AdoptedRepository } from './adopted-repository.ts';
 export { applyClusterRestore, applyRestoreToFile } from './apply-restore.ts';
 export { type BackupOrigin, describeOrigin } from './backup-origin.ts';
+export { checkRestore } from './check-restore.ts';
 export { describeChosen } from './chosen.ts';
 export { describeRestore, describeRestorePlan } from './describe-restore.ts';
 export { forecastRestore, type ForecastRestore } from './forecast-restore.ts';
 export { formerNameLines } from './former-name.ts';
-export { type MemberPlan, planMemberDirectories } from './member-directories.ts';
+export { memberList, type MemberPlan, placeFor, planMemberDirectories } from './member-directories.ts';
+export { type FormatOptions, otherMembersWarnings, sameRevisionWarnings } from './member-warnings.ts';
+export { nextStep } from './next-step.ts';
 export { refuseOpenLoss } from './open-loss.ts';
 export { giveTo, missingParents, parseOwner, type Owner } from './owner.ts';
 export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './plan-restore.ts';

@@ -65,6 +65,14 @@ export function planMemberDirectories(options: MemberOptions): MemberPlan {
   return { initialCluster, token, members };
 }
 
+/** Writes members in the syntax of etcd's --initial-cluster, in an order that does not depend on the given one. */
+export function memberList(members: readonly { name: string; peerUrls: readonly string[] }[]): string {
+  return members
+    .flatMap(({ name, peerUrls }) => peerUrls.map((url) => `${name}=${url}`))
+    .toSorted()
+    .join(',');
+}
+
 function refuseShared(members: MemberPlan['members']): void {
   for (const [index, { dataDir, member }] of members.entries()) {
     const other = members.slice(0, index).find((one) => one.dataDir === dataDir);

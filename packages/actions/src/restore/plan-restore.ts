@@ -1,6 +1,8 @@
 import { resolve } from 'node:path';
 import {
+  checkRestoreOptions,
   readClusterFacts,
+  requireIdentity,
   type MemberSettings,
   type DatabaseForecast,
   distinctWarnings,
@@ -56,6 +58,10 @@ interface Found extends AsyncDisposable {
   forecast?(options: Omit<ForecastOptions, 'store' | 'plan'>): Promise<DatabaseForecast>;
   /** Reads which Kubernetes namespaces are being deleted in that state; absent where `forecast` is. */
   readTerminating?: () => Promise<string[]>;
+  /** Refuses the options that `run` would refuse; absent for a file and for backups of other tools. */
+  checkOptions?: (options: Omit<RunOptions, 'receipt'>) => void;
+  /** Refuses backups that no key at hand decrypts; absent where nothing is encrypted. */
+  checkIdentity?: () => Promise<void>;
   run(options: RunOptions): Promise<RestoreAroundReport>;
 }
 
@@ -122,6 +128,8 @@ async function inRepository(
     readSettings: () => readClusterFacts(store, inventory, plan, { signal }),
     forecast: (options) => forecastDatabase({ ...options, store, inventory, identities, plan }),
     readTerminating: () => terminatingInPlan(store, plan, { identities, signal }),
+    checkOptions: (options) => void checkRestoreOptions({ ...options, store, plan }),
+    checkIdentity: () => requireIdentity(store, plan, { identities, signal }),
     run: (options) =>
       restoreAround({ ...options, store, inventory, identities, safeBump, restoreTo: fixed(restoreTo, plan) }),
     [Symbol.asyncDispose]: nothing,

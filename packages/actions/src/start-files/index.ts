@@ -5,5 +5,6 @@ export { rejoinCommands } from './rejoin-commands.ts';
 export { etcdFlags, renderEnvironment } from './render.ts';
 export { assumptionNotes, settingsNotes } from './settings-notes.ts';
 export { planStart } from './start-plan.ts';
-export { writeStartFiles, type StartFiles } from './write-start-files.ts';
+export { planRestoredStarts, refuseTakenStartFiles } from './restored-starts.ts';
+export { renderStartFiles, writeStartFile, writeStartFiles, type StartFiles } from './write-start-files.ts';
 export { requireCreatable } from './require-creatable.ts';

@@ -24,20 +24,24 @@ export async function writeStartFiles(
   const written: StartFiles[] = [];
   for (const start of starts) {
     const directory = join(resolve(options.directory), fileName(start.name));
-    const image = options.image ?? etcdImage(start.etcdVersion);
-    const files = {
-      'etcd.service': renderUnit(start),
-      'etcd.env': renderEnvironment(start),
-      'etcd.conf.yml': renderConfig(start),
-      'etcd-pod.yaml': renderPod(start, image),
-    };
-    for (const [name, text] of Object.entries(files)) await writeNew(directory, name, text);
+    const files = renderStartFiles(start, options.image);
+    for (const [name, text] of Object.entries(files)) await writeStartFile(directory, name, text);
     written.push({ name: start.name, directory, files: Object.keys(files) });
   }
   return written;
 }
 
-async function writeNew(directory: string, name: string, text: string): Promise<void> {
+/** Returns the text of each file by its name. */
+export function renderStartFiles(start: MemberStart, image = etcdImage(start.etcdVersion)): Record<string, string> {
+  return {
+    'etcd.service': renderUnit(start),
+    'etcd.env': renderEnvironment(start),
+    'etcd.conf.yml': renderConfig(start),
+    'etcd-pod.yaml': renderPod(start, image),
+  };
+}
+
+export async function writeStartFile(directory: string, name: string, text: string): Promise<void> {
   const path = join(directory, name);
   try {
     await makeDirectories(directory);

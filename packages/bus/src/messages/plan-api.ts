@@ -9,7 +9,8 @@ import { warningsShape } from './warnings-shape.ts';
  * checked if given.
  */
 export const planRequestSchema = restoreRequestSchema;
-export type PlanRequest = z.infer<typeof planRequestSchema>;
+/** A request as programs send it, to either subject: its revision is a number. */
+export type PlanRequest = z.infer<typeof planRequestSchema> & { revision?: number };
 
 export const planAnswerSchema = z.object({
   cluster: nameSchema,
@@ -20,6 +21,8 @@ export const planAnswerSchema = z.object({
   deltas: z.array(z.string()),
   bytesToFetch: z.number().int().min(0),
   expectedDbBytes: z.number().int().min(0),
+  /** The members of the restored cluster; absent where the request names neither directories nor `allMembers`. */
+  initialCluster: z.string().exactOptional(),
   ...restoreChosenShape,
   ...warningsShape,
 });

@@ -5,7 +5,7 @@ import { destinationNameSchema } from './destination-spec.ts';
 import { restoreChangesShape } from './restore-changes.ts';
 import { nameSchema } from './task-base.ts';
 
-const pathSchema = z.string().min(1).max(4096);
+export const pathSchema = z.string().min(1).max(4096);
 
 const dataDirsSchema = z
   .array(z.strictObject({ member: nameSchema, dataDir: pathSchema, walDir: pathSchema.exactOptional() }))
@@ -35,6 +35,18 @@ function checkDataDirs({ value, issues }: { value: DataDirs; issues: z.core.$Zod
   }
 }
 
+/** The files that start each member. All paths but the first are those of the members' hosts, and a restorer opens none of them. */
+const startFilesShape = {
+  /** Gets a folder for each member. */
+  startFiles: pathSchema.exactOptional(),
+  startDataDir: pathSchema.exactOptional(),
+  clientUrls: z.string().min(1).max(65_536).exactOptional(),
+  etcdImage: z.string().min(1).max(1024).exactOptional(),
+  cacert: pathSchema.exactOptional(),
+  cert: pathSchema.exactOptional(),
+  key: pathSchema.exactOptional(),
+};
+
 /** What a restore writes, and for which membership; shared by the requests and the task. */
 export const restoreOptionsShape = {
   /** One data directory for each member to write, with the member's name. */
@@ -48,6 +60,8 @@ export const restoreOptionsShape = {
   /** For `latest`: accept the newest restorable revision even if later ones were captured. Without it, such a restore is refused. */
   allowOlder: z.boolean().exactOptional(),
   skipHashCheck: z.boolean().exactOptional(),
+  /** The checksum with which objects are read; default crc. */
+  verify: z.enum(['crc', 'sha256']).exactOptional(),
   /** Number of deltas fetched in parallel; default 4. */
   maxFetchers: z.number().int().min(1).max(64).exactOptional(),
   /**
@@ -56,4 +70,5 @@ export const restoreOptionsShape = {
    */
   snapshotFile: z.literal(true).exactOptional(),
   ...restoreChangesShape,
+  ...startFilesShape,
 };

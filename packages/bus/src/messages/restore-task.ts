@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { failureSchema } from './failure.ts';
 import { restoreOptionsShape } from './restore-options.ts';
 import { restoreTargetSchema } from './restore-target.ts';
 import { isoTimeSchema, nameSchema, taskBaseShape } from './task-base.ts';
@@ -9,27 +10,30 @@ import { CHANGES_SINCE, type RestoreChanges } from './restore-changes.ts';
  * else. A task that uses fields added after version 1 therefore has a higher version (`versionOfRestore`); older workers leave it to
  * newer ones.
  */
-export const RESTORE_TASK_VERSION = 5;
+export const RESTORE_TASK_VERSION = 6;
 
 /** Restores into data directories below the worker's configured roots. Contains names only: the store comes from the spec. */
 export const restoreTaskSchema = z.object({
   ...taskBaseShape,
-  version: z.literal([1, 2, 3, 4, RESTORE_TASK_VERSION]),
+  version: z.literal([1, 2, 3, 4, 5, RESTORE_TASK_VERSION]),
   kind: z.literal('restore'),
   requestId: nameSchema,
   to: restoreTargetSchema,
   /** A worker that becomes available after this time does not start the task, because it has expired for the client. */
   startBefore: isoTimeSchema.exactOptional(),
+  /** The failure that the first reply has reported. The worker only records it, so the job cannot contradict that reply. */
+  refusal: failureSchema.exactOptional(),
   ...restoreOptionsShape,
 });
 export type RestoreTask = z.infer<typeof restoreTaskSchema>;
 
 /** Returns the lowest version whose workers do what the task says. */
 export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTask['version'] {
-  const { to, destination, snapshotFile, target } = task;
+  const { to, destination, snapshotFile, target, startFiles, verify } = task;
   const isNewMoment = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);
   const changes = (Object.keys(CHANGES_SINCE) as (keyof RestoreChanges)[]).filter((name) => task[name] !== undefined);
   return Math.max(
+    startFiles !== undefined || verify === 'sha256' ? 6 : 1,
     target === '3.8' ? 5 : 1,
     to.kind === 'before-delete-namespace' ? 4 : 1,
     snapshotFile === true ? 3 : 1,

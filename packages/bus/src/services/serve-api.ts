@@ -30,6 +30,10 @@ export interface ApiEndpoint<Request = unknown, Answer = unknown> {
   handler(request: Request, context: { signal: AbortSignal; subject: string }): Promise<Answer>;
   /** For an endpoint that may have to read a lot; default: the timeout of the service. */
   timeoutMs?: number;
+  /** Returns the timeout of a request that needs another one than the endpoint's. */
+  timeoutOf?(request: Request): number | undefined;
+  /** For an endpoint whose requests may wait: they count against this limit, and leave that of the service to the others. */
+  concurrentMax?: number;
 }
 
 export interface ServeApiOptions {
@@ -75,9 +79,11 @@ export async function serveApi(bus: Bus, options: ServeApiOptions): Promise<Serv
   } catch (error) {
     throw toBusError(error, `Serving ${name}`);
   }
-  const limits = { running: 0, concurrentMax: options.concurrentMax ?? CONCURRENT_MAX };
+  const shared = { running: 0, concurrentMax: options.concurrentMax ?? CONCURRENT_MAX };
   const group = service.addGroup(API_NAME);
   for (const endpoint of endpoints) {
+    const { concurrentMax } = endpoint;
+    const limits = concurrentMax === undefined ? shared : { running: 0, concurrentMax };
     group.addEndpoint(endpoint.name, {
       subject: endpoint.subject ?? endpoint.name,
       handler: (error, message) => {
@@ -171,7 +177,7 @@ async function withDeadline(
   options: AnswerOptions & { subject: string },
 ): Promise<unknown> {
   const { subject } = options;
-  const timeoutMs = endpoint.timeoutMs ?? options.timeoutMs ?? TIMEOUT_MS;
+  const timeoutMs = endpoint.timeoutOf?.(request) ?? endpoint.timeoutMs ?? options.timeoutMs ?? TIMEOUT_MS;
   const deadline = AbortSignal.timeout(timeoutMs);
   const signal = AbortSignal.any([options.signal, deadline]);
   const { promise: late, reject } = Promise.withResolvers<never>();

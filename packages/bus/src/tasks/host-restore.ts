@@ -1,8 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { z } from 'zod';
 import type { Bus } from '../connection.ts';
-import type { PlanAnswer } from '../messages/plan-api.ts';
-import type { restoreRequestSchema } from '../messages/restore-api.ts';
+import type { PlanAnswer, PlanRequest } from '../messages/plan-api.ts';
 import { isPoolServed } from './served-pools.ts';
 import type { RestoreChanges } from '../messages/restore-changes.ts';
 
@@ -35,7 +33,7 @@ export function hostRestoreRequest(
   { cluster, revision, timeline, bumped }: Pick<PlanAnswer, 'cluster' | 'revision' | 'timeline' | 'bumped'>,
   { member, pool, dataDir }: HostRestore,
   { initialCluster, token, changes = {} }: { initialCluster: string; token: string; changes?: RestoreChanges },
-): z.input<typeof restoreRequestSchema> {
+): PlanRequest {
   const { safeBump: _, ...common } = changes;
   const bump = bumped === undefined ? {} : { bumpRevision: bumped.by, markCompacted: true };
   return {

@@ -29,7 +29,6 @@ import {
   type LocalizedText,
   ownText,
   revisionOfTimeline,
-  shellLine,
   terminalLanguage,
 } from '@etcd-ops/texts';
 import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
@@ -109,27 +108,6 @@ export function emitReport(
     ...memberRows(report.members, startFiles),
     ...noteRows(report.warnings),
   ]);
-}
-
-/** Says what to do with the directories that `restore` has written. */
-export function nextStep({ members }: RestoreAroundReport, startFiles: readonly StartFiles[]): LocalizedText {
-  if (startFiles.length > 0) {
-    return {
-      en: 'Next: put the data directory and the start files of each member on its host, and start etcd.',
-      zh: '下一步：把每个成员的数据目录和启动文件放到其主机上，然后启动 etcd。',
-    };
-  }
-  if (members.length > 1) {
-    return {
-      en: 'Next: put each data directory on the host of its member, and start etcd on it.',
-      zh: '下一步：把每个数据目录放到对应成员的主机上，并在其上启动 etcd。',
-    };
-  }
-  const flags = members.map(({ name, dataDir }) => shellLine(['--name', name, '--data-dir', dataDir])).join('');
-  return {
-    en: `Next: start etcd with its usual settings and ${flags}`,
-    zh: `下一步：按平常的设置启动 etcd，并指定 ${flags}`,
-  };
 }
 
 /** Reports `restore --to-file`. */

@@ -1,22 +1,27 @@
 import {
   applyClusterRestore,
   applyRestoreToFile,
+  checkRestore,
   forecastRestore,
+  type FormatOptions,
   type MemberPlan,
+  nextStep,
+  otherMembersWarnings,
   parseOwner,
   planMemberDirectories,
   type PlannedRestore,
+  sameRevisionWarnings,
 } from '@etcd-ops/actions/restore';
-import { type RestoreOptions as CoreRestoreOptions, type RestorePlan, sameRevisionHint, Warning } from '@etcd-ops/core';
+import { isEtcdOpsError, type RestoreOptions as CoreRestoreOptions, type RestorePlan, Warning } from '@etcd-ops/core';
 import { ownText, restoreFlagWords, shellLine } from '@etcd-ops/texts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { withProgress } from '../output/progress-line.ts';
-import { otherMembersWarnings } from './other-members.ts';
-import { emitFile, emitPlan, emitReport, nextStep } from './report.ts';
+import { emitFile, emitPlan, emitReport } from './report.ts';
 import { planSource } from './restore-source.ts';
 import type { RestoreOptions } from './restore-options.ts';
-import { wantedChangesOf } from './state-changes.ts';
 import { emitText } from '../output/emit.ts';
+
+const asFlags: FormatOptions = (options) => shellLine(restoreFlagWords(options));
 
 /**
  * Plans a restore, prints the plan, restores and reports. A signal cancels it and removes everything written.
@@ -34,8 +39,8 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     );
     return emitFile(written, source, output);
   }
-  const plan = withWordForOthers(source.plan, members, options);
-  const others = otherMembersWarnings(source.recordedMembers ?? [], members, options);
+  const plan = withWordForOthers(source, members, options);
+  const others = otherMembersWarnings(source, members, options, asFlags);
   // Programs that restore into a scratch member may take any warning for a failure, so they get this in `origin`.
   const restoring =
     output === 'json'
@@ -50,8 +55,9 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     (options.startFiles ?? options.memberConfig) === undefined ? undefined : await import('./start-files.ts');
   const starts = (await files?.startsOf(members, restoring, options)) ?? [];
   if (options.plan === true) {
+    const checked = await withRefusal(restoring, members);
     return emitPlan(
-      await forecastRestore(restoring, { isExact: true, tempDir: options.tempDir, members: members.members, signal }),
+      await forecastRestore(checked, { isExact: true, tempDir: options.tempDir, members: members.members, signal }),
       members,
       options,
     );
@@ -70,7 +76,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   );
   const startFiles = (await files?.writeFiles(starts, options)) ?? [];
   emitReport(report, restoring, { startFiles, output, verbose: options.verbose });
-  if (output === 'table') emitText(`\n${ownText(nextStep(report, startFiles))}`);
+  if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0))}`);
 }
 
 /** A mirror of this name continues from the restored state. */
@@ -83,12 +89,10 @@ async function lastKeysFor(
   return (restored) => keysForMirror({ name, cluster, plan }, restored);
 }
 
-function withWordForOthers(
-  plan: RestorePlan,
-  { members, initialCluster }: MemberPlan,
-  options: RestoreOptions,
-): RestorePlan {
-  const { revision, timeline, warnings } = plan;
+function withWordForOthers(planned: PlannedRestore, directories: MemberPlan, options: RestoreOptions): RestorePlan {
+  const { plan } = planned;
+  const { members, initialCluster } = directories;
+  const { revision, warnings } = plan;
   if (options.fromFile !== undefined) {
     if (members.length === initialCluster.length) return plan;
     return {
@@ -102,15 +106,24 @@ function withWordForOthers(
       ],
     };
   }
-  // All members must begin with equal data, so they need every change, and the keys of a mirror.
-  const { leases, ...changes } = wantedChangesOf(options);
-  const { forMirror } = options;
-  const state = { revision, timeline, ...changes, leases: leases === 'renew' ? undefined : leases, forMirror };
-  const word = sameRevisionHint({
-    restored: members.length,
-    members: initialCluster.length,
-    isNamed: options.revision !== undefined || options.snapshot !== undefined,
-    ask: shellLine(restoreFlagWords(state)),
+  // The keys of a mirror are part of the data that all members must share.
+  const word = sameRevisionWarnings(planned, directories, (state) =>
+    asFlags({ ...state, forMirror: options.forMirror }),
+  );
+  return { ...plan, warnings: [...warnings, ...word] };
+}
+
+/** A plan also succeeds where its restore would not, such as beside the data that is still in use, so the refusal is a warning. */
+async function withRefusal(planned: PlannedRestore, members: MemberPlan): Promise<PlannedRestore> {
+  // A directory that this user cannot read is no obstacle to a plan.
+  const refusal = await checkRestore(planned, members, { directories: true, identity: false, bump: false }).catch(
+    (error: unknown) => error,
+  );
+  if (!isEtcdOpsError(refusal)) return planned;
+  const { failureTexts } = await import('@etcd-ops/texts/failures');
+  const warning = new Warning('wouldBeRefused', {
+    problem: refusal.message,
+    problemZh: failureTexts(refusal).message.zh,
   });
-  return word.length === 0 ? plan : { ...plan, warnings: [...warnings, ...word] };
+  return { ...planned, plan: { ...planned.plan, warnings: [...planned.plan.warnings, warning] } };
 }

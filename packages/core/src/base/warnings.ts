@@ -66,6 +66,7 @@ const TEXTS = {
     `Timeline ${newer} has begun, but holds nothing yet: this is the end of timeline ${timeline}.`,
   otherMembers: ({ restored, recorded, flags }: { restored: string; recorded: string; flags: string }) =>
     `This restore has other members (${restored}) than the cluster had (${recorded}). To restore those, give: ${flags}`,
+  wouldBeRefused: ({ problem }: { problem: string; problemZh: string }) => `This restore would be refused: ${problem}`,
   newerTimelineTooYoung: ({ newer, timeline }: { newer: number; timeline: number }) =>
     `Timeline ${newer} had begun by then, but holds nothing known to be that old: this is timeline ${timeline}.`,
   timesEncrypted: ({ key }: { key: string }) =>

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { type PlanAnswer, type RestoreChanges, restoreChangesSchema, type RestoreRequest } from '@etcd-ops/bus';
+import { type PlanAnswer, type PlanRequest, type RestoreChanges, restoreChangesSchema } from '@etcd-ops/bus';
 import type { RestoreOrder, RestorePlan } from '@etcd-ops/http-api';
 import { restoreCommandWords } from '@etcd-ops/texts';
 import { EtcdOpsError, issueTexts, joinTexts } from '@etcd-ops/core';
@@ -11,7 +11,7 @@ export function newClusterToken(): string {
 }
 
 /** The request to a restorer for the choices on the page. */
-export function restoreRequest(cluster: string, order: RestoreOrder): RestoreRequest {
+export function restoreRequest(cluster: string, order: RestoreOrder): PlanRequest {
   const { revision, timeline, members, asFile, isWatched: safeBump, token = newClusterToken() } = order;
   return {
     cluster,
@@ -67,7 +67,10 @@ export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, .
 }
 
 export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<RestorePlan, 'command' | 'token'> {
-  const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, bumped, warnings } = plan;
+  const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, bumped } = plan;
+  // The page shows the members as its own fields, whereas these warnings advise fields of a request.
+  const isShown = (_: unknown, index: number): boolean =>
+    !['otherMembers', 'sameRevisionForOthers'].includes(plan.warningFacts?.[index]?.id ?? '');
   return {
     revision,
     timeline,
@@ -75,8 +78,8 @@ export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<
     bytesToFetch,
     databaseBytes: expectedDbBytes,
     quotaBytes: plan.database?.quotaBytes,
-    warnings,
-    warningFacts: plan.warningFacts,
+    warnings: plan.warnings.filter(isShown),
+    warningFacts: plan.warningFacts?.filter(isShown),
     ...(latestObserved === undefined ? {} : { time: latestObserved }),
     ...(expectedMs === undefined ? {} : { estimatedSeconds: Math.ceil(expectedMs / 1_000) }),
     ...(bumped === undefined ? {} : { continuesAt: bumped.revision }),

@@ -16,14 +16,14 @@ export class RestorerFixture extends ServiceFixture {
   readonly root = this.dir.file('root');
 
   /** Starts no restorer, for tests whose restorers are processes of their own. */
-  static async openWithoutRestorer(endpoints = ['127.0.0.1:1']): Promise<RestorerFixture> {
-    const fixture = new RestorerFixture(await ServiceFixture.startParts({ spec: { name: CLUSTER, endpoints } }));
+  static async openWithoutRestorer(endpoints = ['127.0.0.1:1'], name = CLUSTER): Promise<RestorerFixture> {
+    const fixture = new RestorerFixture(await ServiceFixture.startParts({ spec: { name, endpoints } }));
     mkdirSync(fixture.root);
     return fixture;
   }
 
-  static async open(endpoints?: string[]): Promise<RestorerFixture> {
-    const fixture = await RestorerFixture.openWithoutRestorer(endpoints);
+  static async open(endpoints?: string[], name?: string): Promise<RestorerFixture> {
+    const fixture = await RestorerFixture.openWithoutRestorer(endpoints, name);
     const settings = restorerSettings.parse({ restoreRoots: [fixture.root] });
     fixture.owned.use(await fixture.run(createRestorerService(await fixture.createContext('restorer'), settings)));
     await eventually(() => callApi(fixture.bus, 'status', {}, { answer: statusAnswerSchema }));

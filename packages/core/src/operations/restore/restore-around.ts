@@ -87,7 +87,7 @@ export async function restoreAround(options: RestoreAroundOptions): Promise<Rest
   const compared = plan.full.key;
   onPlan?.(plan);
   const safeBump = bumpFor(wanted, inventory, plan.revision);
-  if (safeBump !== undefined) refuseForSome(safeBump, options);
+  if (safeBump !== undefined) refusePartialBump(safeBump, options);
   const bump = safeBump === undefined ? {} : { bumpRevision: safeBump.by };
   for (;;) {
     const isFixed = restoreTo.kind === 'snapshot';
@@ -133,7 +133,10 @@ function bumpFor(
 }
 
 /** A safe bump grows with time: members restored one by one would each get a different revision, and never be equal again. */
-function refuseForSome({ by }: SafeBump, { dataDirs, initialCluster }: RestoreAroundOptions): void {
+export function refusePartialBump(
+  { by }: SafeBump,
+  { dataDirs, initialCluster }: Pick<RestoreOptions, 'dataDirs' | 'initialCluster'>,
+): void {
   if (dataDirs.length >= initialCluster.length) return;
   throw new EtcdOpsError('MEMBER_ALONE', {
     message: {

@@ -1,4 +1,4 @@
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { lstat, mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
@@ -222,11 +222,20 @@ function workOf(target: string, inside: boolean): string {
 }
 
 /**
- * For plans: refuses a target that a restore would refuse, and changes nothing.
- * @throws EtcdOpsError when it is no directory, or not empty.
+ * For plans: refuses the directories of a member that a restore would refuse, and changes nothing.
+ * @throws EtcdOpsError when one is no directory, or not empty.
  */
-export async function refuseOccupied(target: string): Promise<void> {
-  await isEmptyDirectory(target);
+export async function refuseOccupiedMember({
+  dataDir,
+  walDir,
+}: {
+  dataDir: string;
+  walDir?: string | undefined;
+}): Promise<void> {
+  await isEmptyDirectory(dataDir);
+  // A killed restore may have published its log, which the next one removes.
+  const wasBegun = [true, false].some((inside) => existsSync(workOf(dataDir, inside)));
+  if (walDir !== undefined && !wasBegun) await isEmptyDirectory(walDir);
 }
 
 /** False when the target does not exist; refuses one that is not empty. */

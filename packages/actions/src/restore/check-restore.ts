@@ -1,0 +1,29 @@
+import { refuseOccupiedMember, refusePartialBump } from '@etcd-ops/core';
+import type { MemberPlan } from './member-directories.ts';
+import type { PlannedRestore } from './plan-restore.ts';
+
+export interface RestoreChecks {
+  /** The directories are those of this host, and must be free. */
+  directories: boolean;
+  /** This process would decrypt the backups. A plan that is only shown needs no key. */
+  identity: boolean;
+  /** A plan that is only shown may compute a safe bump for one member, which all members then get as a number. */
+  bump: boolean;
+}
+
+/**
+ * Refuses what `applyClusterRestore` would refuse, with the engine's own checks, but writes nothing.
+ * @throws EtcdOpsError MEMBER_ALONE, USAGE, TARGET_OCCUPIED, IDENTITY_MISSING, and what the store throws.
+ */
+export async function checkRestore(
+  { safeBump, bumped, wanted, checkOptions, checkIdentity }: PlannedRestore,
+  { members: dataDirs, initialCluster, token }: MemberPlan,
+  checks: RestoreChecks,
+): Promise<void> {
+  if (checks.bump && safeBump !== undefined) refusePartialBump(safeBump, { dataDirs, initialCluster });
+  if (checks.directories) {
+    checkOptions?.({ dataDirs, initialCluster, token, target: wanted.target, bumpRevision: bumped?.by });
+    for (const member of dataDirs) await refuseOccupiedMember(member);
+  }
+  if (checks.identity) await checkIdentity?.();
+}

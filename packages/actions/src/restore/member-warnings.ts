@@ -1,0 +1,58 @@
+import type { RestoreChanges } from '@etcd-ops/bus';
+import { sameRevisionHint, Warning } from '@etcd-ops/core';
+import { memberList, type MemberPlan } from './member-directories.ts';
+import type { PlannedRestore } from './plan-restore.ts';
+
+/** Writes options as the caller types them: `--revision 5`, or `"revision":5`. */
+export type FormatOptions = (options: Record<string, string | number | boolean | string[] | undefined>) => string;
+
+/**
+ * Warns of a restore whose members are not those of the cluster. The defaults stay those of etcdctl, because a restored member that has the
+ * real peer URLs calls the real hosts as soon as it starts.
+ */
+export function otherMembersWarnings(
+  { recordedMembers: recorded = [] }: Pick<PlannedRestore, 'recordedMembers'>,
+  { initialCluster }: Pick<MemberPlan, 'initialCluster'>,
+  {
+    name,
+    allMembers,
+    startFiles,
+  }: { name?: string | undefined; allMembers?: boolean | undefined; startFiles?: string | undefined },
+  format: FormatOptions,
+): Warning[] {
+  const [restored, peers] = [memberList(initialCluster), memberList(recorded)];
+  if (recorded.length === 0 || restored === peers) return [];
+  const own = recorded.length === 1 ? recorded[0] : recorded.find((member) => member.name === name);
+  const which = allMembers === true || own === undefined ? { allMembers: true } : { name: own.name };
+  const clients = memberList(recorded.map((member) => ({ name: member.name, peerUrls: member.clientUrls })));
+  const ofFiles = startFiles === undefined || clients === '' ? {} : { clientUrls: clients };
+  const flags = format({ ...which, initialCluster: peers, ...ofFiles });
+  return [new Warning('otherMembers', { restored, recorded: recorded.map((member) => member.name).join(', '), flags })];
+}
+
+/** Says what the members that are restored elsewhere must be given. All must begin with equal data, so they need every change, too. */
+export function sameRevisionWarnings(
+  { plan: { revision, timeline }, wanted }: Pick<PlannedRestore, 'plan' | 'wanted'>,
+  { members, initialCluster }: MemberPlan,
+  format: FormatOptions,
+): Warning[] {
+  const { to, leases, leaseUnknownTtlSeconds, bumpRevision, markCompacted, safeBump, clearAlarms } = wanted;
+  const { keepHistory, onlyPrefix, quotaBackendBytes } = wanted;
+  const changes = {
+    leaseUnknownTtlSeconds,
+    bumpRevision,
+    markCompacted,
+    safeBump,
+    clearAlarms,
+    keepHistory,
+    onlyPrefix,
+    quotaBackendBytes,
+    leases: leases === 'renew' ? undefined : leases,
+  } satisfies Record<keyof RestoreChanges, unknown>;
+  return sameRevisionHint({
+    restored: members.length,
+    members: initialCluster.length,
+    isNamed: to.kind === 'revision' || to.kind === 'snapshot',
+    ask: format({ revision, timeline, ...changes }),
+  });
+}

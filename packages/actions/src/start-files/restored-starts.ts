@@ -1,0 +1,60 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { EtcdOpsError, type LocalizedText, type MemberSettings } from '@etcd-ops/core';
+import type { MemberPlan } from '../restore/member-directories.ts';
+import type { PlannedRestore } from '../restore/plan-restore.ts';
+import { fileName } from './member-file-name.ts';
+import type { MemberStart } from './member-start.ts';
+import { settingsNotes } from './settings-notes.ts';
+import { planStart, type StartOptions } from './start-plan.ts';
+
+interface RestoredStartOptions extends StartOptions {
+  /** The data directory on the hosts; `{name}` stands for each member. */
+  startDataDir?: string | undefined;
+  target?: string | undefined;
+  quotaBackendBytes?: number | undefined;
+}
+
+/** Determines how the members of a restore start, with the settings that the backups record. */
+export async function planRestoredStarts(
+  { plan, readSettings }: PlannedRestore,
+  { members, initialCluster, token }: MemberPlan,
+  options: RestoredStartOptions,
+): Promise<{ starts: MemberStart[]; notes: LocalizedText[] }> {
+  const starts = planStart(
+    {
+      initialCluster,
+      token,
+      members: members.map(({ spec, dataDir, walDir }) => ({
+        spec,
+        dataDir: options.startDataDir?.replaceAll('{name}', fileName(spec.name)) ?? dataDir,
+        walDir,
+      })),
+      etcdVersion: options.target ?? plan.full.manifest.etcdVersion,
+      learned: withQuota(await readSettings?.(), options.quotaBackendBytes),
+    },
+    options,
+  );
+  // Members mostly share their notes.
+  return { starts, notes: [...new Map(starts.flatMap(settingsNotes).map((one) => [one.en, one])).values()] };
+}
+
+/** A quota that was given replaces the cluster's, because the database was made to fit it. */
+function withQuota(learned: MemberSettings = {}, quotaBytes: number | undefined): MemberSettings {
+  if (quotaBytes === undefined) return learned;
+  const { isQuotaOff: _, ...others } = learned;
+  return { ...others, quotaBytes };
+}
+
+/** @throws EtcdOpsError TARGET_OCCUPIED when the folder for the start files of a member exists. */
+export function refuseTakenStartFiles(directory: string, { members }: MemberPlan): void {
+  const taken = members.map(({ member }) => resolve(directory, fileName(member))).find((path) => existsSync(path));
+  if (taken === undefined) return;
+  throw new EtcdOpsError('TARGET_OCCUPIED', {
+    message: { en: `--start-files: ${taken} already exists`, zh: `--start-files：${taken} 已存在` },
+    remedy: {
+      en: 'Name another directory with --start-files; nothing is replaced.',
+      zh: '请用 --start-files 指定其他目录；不会覆盖任何内容。',
+    },
+  });
+}

@@ -1,0 +1,161 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { awaitJob, callApi, planAnswerSchema, restoreAnswerSchema, restoreRequestSchema } from '@etcd-ops/bus';
+import { computeMembership, EtcdOpsError, inspectDataDir, parseInitialCluster } from '@etcd-ops/core';
+import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
+import type { ServiceContext } from '@etcd-ops/service-kit';
+import { eventually, ManualClock, missingServers, skipFor } from '@etcd-ops/test-kit';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { acceptRestore, awaitEnd } from './accept-restore.ts';
+import { preflightRestore } from './preflight-restore.ts';
+import { RestorerFixture } from './testing/restorer-fixture.ts';
+
+const NAMES = ['m1', 'm2', 'm3'];
+const PEERS = NAMES.map((name) => `${name}=http://${name}.invalid:2380`).join(',');
+
+describe('a request for a cluster of three', skipFor(missingServers()), () => {
+  let fixture: RestorerFixture;
+  let context: ServiceContext;
+  const at = (path: string): string => join(fixture.root, path);
+  const send = (fields: object) =>
+    callApi(fixture.bus, 'restore', { cluster: 'test', ...fields }, { answer: restoreAnswerSchema, timeoutMs: 60_000 });
+  const plan = (fields: object) =>
+    callApi(fixture.bus, 'plan', { cluster: 'test', ...fields }, { answer: planAnswerSchema });
+  const requestOf = (fields: object) => restoreRequestSchema.parse({ cluster: 'test', ...fields });
+  /** Its clock stands still, so no plan runs out of time. */
+  const hostOf = (parts: Partial<ServiceContext> = {}, restorePool = 'any') => ({
+    context: { ...context, clock: new ManualClock(Date.now()), ...parts },
+    settings: { restoreRoots: [fixture.root], restorePool },
+    identitiesAtHand: async () => undefined,
+    memory: { of: () => undefined },
+  });
+  const accept = (fields: object, host = hostOf()) =>
+    acceptRestore(requestOf(fields), host, new AbortController().signal);
+
+  beforeAll(async () => {
+    fixture = await RestorerFixture.open(undefined, 'test');
+    context = await fixture.createContext('restorer');
+    const repository = new TestRepository(fixture.spec.store.bucket);
+    writeModelStore(fixture.dir.file('full'), rowsOfHistory([[{ key: 'a' }], [{ key: 'b' }]]));
+    await repository.addFull(fixture.dir.file('full'));
+    const members = NAMES.map((name, index) => ({
+      id: String(index + 1),
+      name,
+      peerUrls: [`http://${name}.invalid:2380`],
+      clientUrls: [`http://${name}.invalid:12379`],
+    }));
+    await repository.addWriter({ host: 'elsewhere', endpoints: ['http://m1.invalid:12379'], members });
+    mkdirSync(at('taken/m2/member'), { recursive: true });
+  });
+  afterAll(() => fixture[Symbol.asyncDispose]());
+
+  test('allMembers restores the recorded members as one new cluster, with start files, also twice at once', async () => {
+    const old = computeMembership(parseInitialCluster(PEERS), 'etcd-cluster').clusterId;
+    for (const { state, summary } of await Promise.all([1, 2].map(() => send({ allMembers: true, wait: true })))) {
+      expect({ state, ...summary }).toMatchObject({
+        state: 'done',
+        warnings: [],
+        next: expect.stringContaining('start files'),
+      });
+      const folder = dirname((summary!['dataDirs'] as string[])[0]!);
+      expect(readdirSync(folder)).toEqual([...NAMES, 'start']);
+      for (const name of NAMES) {
+        const settings = readFileSync(join(folder, 'start', name, 'etcd.env'), 'utf8');
+        expect(settings).toContain(`http://${name}.invalid:12379`);
+        const { clusterId } = computeMembership(parseInitialCluster(PEERS), /TOKEN="?([\w-]+)/.exec(settings)![1]!);
+        expect(clusterId).not.toBe(old);
+        expect(await inspectDataDir({ dataDir: join(folder, name) })).toMatchObject({
+          facts: { clusterId, revision: 3 },
+        });
+      }
+    }
+  });
+
+  test('a released request keeps its layout, and its plan, reply and result give advice that works', async ({
+    signal,
+  }) => {
+    const dataDir = at('released');
+    const planned = await plan({ dataDir });
+    const { id, warnings, follow } = await accept({ dataDir });
+    expect(follow).toBe(`nats req etcdops.job '{"id":"${id}"}'`);
+    expect(warnings).toEqual([expect.stringContaining('than the cluster had (m1, m2, m3)')]);
+    expect(planned.warnings).toEqual(warnings);
+    expect(await awaitJob(fixture.bus, id, { signal })).toMatchObject({ dataDirs: [dataDir], warnings });
+    expect(readdirSync(dataDir)).toEqual(['member']);
+    const advised = JSON.parse(`{${warnings![0]!.split('give: ')[1]}}`) as object;
+    expect(await plan({ dataDir, ...advised })).toMatchObject({ initialCluster: PEERS, warnings: [] });
+  });
+
+  test.for<[string, () => object]>([
+    ['TARGET_OCCUPIED', () => ({ dataDir: at('taken/m2') })],
+    ['TARGET_OCCUPIED', () => ({ walDir: at('taken/m2') })],
+    ['TARGET_OCCUPIED', () => ({ allMembers: true, dataDir: at('taken/{name}') })],
+    ['TARGET_OCCUPIED', () => ({ allMembers: true, startFiles: at('taken') })],
+    ['REVISION_NOT_RESTORABLE', () => ({ revision: 9_999 })],
+    ['REVISION_NOT_RESTORABLE', () => ({ allMembers: true, beforeDelete: 'a' })],
+    ['MEMBER_ALONE', () => ({ name: 'm1', initialCluster: PEERS, safeBump: true })],
+  ])('the first reply has its id and the failure %s, and so has the job (%#)', async ([code, fields], { signal }) => {
+    const reply = await accept({ dataDir: at('refused/x'), ...fields() });
+    expect(reply).toMatchObject({ state: 'failed', error: { code, remedy: expect.not.stringContaining(' --') } });
+    await expect(awaitJob(fixture.bus, reply.id, { signal })).rejects.toMatchObject({ code });
+    expect([existsSync(at('refused')), readdirSync(at('taken'))]).toEqual([false, ['m2']]);
+  });
+
+  test('a request and its plan are refused before anything is queued or read', async () => {
+    const [inside, outside] = [at('data'), `${fixture.root}-beside`];
+    for (const [fields, code] of [
+      [{ dataDir: outside }, 'TARGET_REFUSED'],
+      [{ dataDirs: [{ member: 'default', dataDir: inside, walDir: outside }] }, 'TARGET_REFUSED'],
+      [{ allMembers: true, startFiles: outside }, 'TARGET_REFUSED'],
+      [{ allMembers: true, dataDir: 'relative' }, 'TARGET_REFUSED'],
+      [{ dataDir: inside, startFiles: inside }, 'USAGE'],
+      [{ dataDir: inside, cluster: 'prod' }, 'USAGE'],
+    ] as const) {
+      await expect(send(fields)).rejects.toMatchObject({ code });
+      await expect(plan(fields)).rejects.toMatchObject({ code });
+    }
+    await expect(plan({ dataDir: at('taken') })).rejects.toMatchObject({ code: 'TARGET_OCCUPIED' });
+    // The caller has been told of a timeout by then.
+    await expect(acceptRestore(requestOf({ dataDir: inside }), hostOf(), AbortSignal.abort())).rejects.toThrow(
+      /abort|cancel/i,
+    );
+  });
+
+  test('a store that hangs or fails, or the trouble of another host, leaves the decision to the worker', async ({
+    signal,
+  }) => {
+    const request = requestOf({ dataDir: at('open') });
+    const failing = (code: 'STORE_FAILED' | 'NO_BACKUP') => ({
+      openStore: () => Promise.reject(new EtcdOpsError(code, { message: code })),
+    });
+    const clock = new ManualClock(Date.now());
+    const hosts = [
+      hostOf({ clock, openStore: () => new Promise(() => {}) }),
+      hostOf(failing('STORE_FAILED')),
+      hostOf(failing('NO_BACKUP'), 'm1'),
+    ];
+    const checks = Promise.all(hosts.map((host) => preflightRestore(request, host, signal)));
+    await eventually(() => clock.sleeping > 0);
+    await clock.advance(2_000);
+    for (const { task, warnings } of await checks) {
+      expect([task.refusal, warnings]).toEqual([undefined, [expect.stringContaining('not fully checked')]]);
+    }
+    await expect(accept({ allMembers: true }, hosts[1])).rejects.toMatchObject({ code: 'STORE_FAILED' });
+  });
+});
+
+test.for(['its limit', 'the end of the service'])(
+  'a wait outlasts failed reads, and gives the last state at %s',
+  async (end) => {
+    const [clock, stop] = [new ManualClock(), new AbortController()];
+    const read = async () => {
+      if (clock.now() < 1_000) throw new EtcdOpsError('BUS_FAILED', { message: 'no leader' });
+      return { state: 'running' as const };
+    };
+    const waiting = awaitEnd(read, { clock, untilMs: 10_000, signal: stop.signal });
+    await clock.advance(5_000);
+    if (end === 'its limit') await clock.advance(7_000);
+    else stop.abort();
+    expect(await waiting).toEqual({ state: 'running' });
+  },
+);

@@ -1,0 +1,92 @@
+import { forecastRestore } from '@etcd-ops/actions/restore';
+import { failureOf, type RestoreRequest, type RestoreTask } from '@etcd-ops/bus';
+import { type ErrorCode, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { checkedTask, planRequestedMoment, type RequestHost } from './plan-of-request.ts';
+import { needsRecordedMembers } from './request-members.ts';
+import { assertTargetsAllowed, planTask, refuseTakenTargets } from './restore-plan.ts';
+
+/** `nats req` waits 5 s by default, and a slow store must not cost the caller the id of its job. */
+const PLAN_MS_MAX = 2_000;
+/** Without its members a request has no task, so it waits longer. Finding a deletion can take this long. */
+export const MEMBERS_MS_MAX = 60_000;
+
+/** These failures follow from the request and the backups. Others may be due to this host's disks, keys or credentials. */
+const ON_EVERY_HOST: readonly ErrorCode[] = [
+  'USAGE',
+  'MEMBER_ALONE',
+  'LOSS_OPEN',
+  'REVISION_NOT_RESTORABLE',
+  'TIME_NOT_RESTORABLE',
+  'NEWEST_NOT_RESTORABLE',
+];
+
+/**
+ * Plans a restore before it is queued. A failure that the worker would meet becomes the task's `refusal`. Where the plan stays open, as in
+ * an outage of the store, a warning says so, and the worker decides.
+ * @throws EtcdOpsError as `checkedTask`, and the store's failure if the members cannot be read.
+ */
+export async function preflightRestore(
+  request: RestoreRequest,
+  host: RequestHost,
+  stop: AbortSignal,
+): Promise<{ task: RestoreTask; warnings: string[] }> {
+  const { context, settings } = host;
+  let task = await checkedTask(request, host);
+  let hasMembers = !needsRecordedMembers(request);
+  let warnings: string[] = [];
+  const isHere = task.pool === settings.restorePool;
+  const ended = new AbortController();
+  const signal = AbortSignal.any([stop, ended.signal]);
+
+  const checkTargets = async (): Promise<void> => {
+    if (!isHere) return;
+    await assertTargetsAllowed(task, settings.restoreRoots);
+    await refuseTakenTargets(task);
+  };
+  const plan = async (): Promise<void> => {
+    if (hasMembers) await checkTargets();
+    await using planned = await planRequestedMoment(request, host, signal);
+    if (!hasMembers) {
+      task = await checkedTask(request, host, planned.recordedMembers ?? []);
+      hasMembers = true;
+      await checkTargets();
+    }
+    const own = (await planTask(task, planned, { isHere })).warnings;
+    warnings = [...planned.plan.warnings, ...own].map(String);
+    // Reading the namespaces may unpack the whole full, and the result warns of them anyway.
+    const { readTerminating: _, ...quick } = planned;
+    const forecast = await forecastRestore(quick, { members: isHere ? task.dataDirs : [], signal });
+    warnings = [...forecast.plan.warnings, ...own].map(String);
+  };
+  const expire = async (): Promise<never> => {
+    let waitedMs = 0;
+    for (;;) {
+      await context.clock.sleep(PLAN_MS_MAX, signal);
+      waitedMs += PLAN_MS_MAX;
+      if (!hasMembers && waitedMs < MEMBERS_MS_MAX) continue;
+      throw new EtcdOpsError('STORE_FAILED', {
+        message: `The backups of ${task.cluster} were not read within ${waitedMs / 1_000} s`,
+      });
+    }
+  };
+
+  try {
+    await Promise.race([plan(), expire()]);
+    return { task, warnings };
+  } catch (error) {
+    stop.throwIfAborted();
+    if (isEtcdOpsError(error) && !error.retriable && (isHere || ON_EVERY_HOST.includes(error.code))) {
+      return { task: { ...task, refusal: failureOf(error) }, warnings };
+    }
+    if (!hasMembers) throw error;
+    return {
+      task,
+      warnings: [
+        ...warnings,
+        `The plan is not fully checked, so the job may still be refused. ${failureOf(error).message}`,
+      ],
+    };
+  } finally {
+    ended.abort();
+  }
+}

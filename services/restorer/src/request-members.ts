@@ -1,0 +1,136 @@
+import { isAbsolute, join } from 'node:path';
+import { memberList, placeFor, planMemberDirectories } from '@etcd-ops/actions/restore';
+import { fileName } from '@etcd-ops/actions/start-files';
+import type { RestoreRequest, RestoreTask } from '@etcd-ops/bus';
+import { parseInitialCluster, type RecordedMember } from '@etcd-ops/core';
+import { parseList } from '@etcd-ops/texts/parse';
+import { usage } from './request-errors.ts';
+import { refused } from './restore-roots.ts';
+
+/** These are etcd's own defaults. */
+const DEFAULT_CLUSTER = 'default=http://localhost:2380';
+const DEFAULT_TOKEN = 'etcd-cluster';
+const ID_CHARACTERS = 8;
+
+/** What `allMembers` takes where the request is silent. */
+export interface MemberDefaults {
+  /** The members that the backups record; absent before they are read. */
+  recorded?: readonly RecordedMember[] | undefined;
+  /** Gets a new folder for a request without `dataDir`. */
+  root?: string | undefined;
+}
+
+type Members = Pick<RestoreTask, 'dataDirs' | 'initialCluster' | 'token' | 'startFiles' | 'clientUrls'>;
+
+export function needsRecordedMembers({ allMembers, initialCluster }: RestoreRequest): boolean {
+  return allMembers === true && initialCluster === undefined;
+}
+
+/**
+ * Settles the members of a request and their directories, so that every attempt of its task writes the same ones.
+ * @throws EtcdOpsError USAGE, TARGET_REFUSED
+ */
+export function membersOfRequest(request: RestoreRequest, id: string, { recorded, root }: MemberDefaults): Members {
+  refuseConflicts(request);
+  const token = request.token ?? request.initialClusterToken;
+  const { initialCluster = DEFAULT_CLUSTER } = request;
+  if (request.allMembers !== true) {
+    return { dataDirs: dataDirsOf({ ...request, initialCluster }), initialCluster, token: token ?? DEFAULT_TOKEN };
+  }
+  const shortId = id.slice(0, ID_CHARACTERS);
+  const { dataDir = root && join(root, `${fileName(request.cluster)}-${shortId}`, '{name}') } = request;
+  if (dataDir === undefined) throw noDirectory();
+  const known =
+    recorded !== undefined && needsRecordedMembers(request) ? ofRecord(recorded, request) : { initialCluster };
+  return {
+    ...known,
+    dataDirs: dataDirsOf({ ...request, ...known, dataDir }),
+    // The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster.
+    token: token ?? `restored-${shortId}`,
+    startFiles: request.startFiles ?? placeFor(dataDir, 'start', true),
+  };
+}
+
+function ofRecord(
+  recorded: readonly RecordedMember[],
+  request: RestoreRequest,
+): Pick<Members, 'initialCluster' | 'clientUrls'> {
+  if (recorded.length === 0) {
+    throw usage({
+      en: `No members of ${request.cluster} were found in its backups: name them in initialCluster`,
+      zh: `在 ${request.cluster} 的备份中没有找到成员：请在 initialCluster 中给出`,
+    });
+  }
+  const initialCluster = memberList(recorded);
+  // Records of 0.4 have no client URLs, and members may all advertise localhost.
+  const urls = recorded.flatMap(({ clientUrls }) => clientUrls);
+  const areUsable = recorded.every(({ clientUrls }) => clientUrls.length > 0) && new Set(urls).size === urls.length;
+  if (!areUsable || request.clientUrls !== undefined) return { initialCluster };
+  return {
+    initialCluster,
+    clientUrls: memberList(recorded.map(({ name, clientUrls }) => ({ name, peerUrls: clientUrls }))),
+  };
+}
+
+const CONFLICTS: readonly [keyof RestoreRequest, (keyof RestoreRequest)[]][] = [
+  ['dataDirs', ['dataDir', 'walDir', 'name', 'allMembers', 'initialAdvertisePeerUrls']],
+  ['snapshotFile', ['walDir', 'allMembers', 'startFiles']],
+  ['initialClusterToken', ['token']],
+];
+
+function refuseConflicts(request: RestoreRequest): void {
+  const isGiven = (name: keyof RestoreRequest): boolean => (request[name] ?? false) !== false;
+  for (const [one, others] of CONFLICTS) {
+    const other = others.find(isGiven);
+    if (!isGiven(one) || other === undefined) continue;
+    throw usage({ en: `Name ${other} or ${one}, not both`, zh: `${other} 与 ${one} 只能指定一个` });
+  }
+  const { snapshotFile, dataDirs = [] } = request;
+  if (snapshotFile === true && (dataDirs.length > 1 || dataDirs[0]?.walDir !== undefined)) {
+    throw usage({
+      en: 'A snapshot file needs one directory, and no walDir',
+      zh: '快照文件只需要一个目录，且不能有 walDir',
+    });
+  }
+}
+
+function dataDirsOf(request: RestoreRequest & { initialCluster: string }): Members['dataDirs'] {
+  const { dataDir, walDir, dataDirs, name, allMembers, initialAdvertisePeerUrls: peerUrls } = request;
+  const names = parseInitialCluster(request.initialCluster).map((member) => member.name);
+  if (dataDirs !== undefined) {
+    const foreign = dataDirs.find(({ member }) => !names.includes(member));
+    if (foreign === undefined) return dataDirs;
+    throw usage({
+      en: `dataDirs names ${foreign.member}, and initialCluster has ${names.join(', ')}`,
+      zh: `dataDirs 中有 ${foreign.member}，而 initialCluster 的成员是 ${names.join('、')}`,
+    });
+  }
+  if (dataDir === undefined) throw noDirectory();
+  if (name === undefined && allMembers !== true) {
+    if (names.length !== 1) {
+      throw usage({
+        en: 'With several members, say in name or dataDirs whose directory it is, or give allMembers',
+        zh: '有多个成员时，请在 name 或 dataDirs 中说明目录属于哪个成员，或给出 allMembers',
+      });
+    }
+    // In requests of 0.5 and before, the path counts exactly as it is written.
+    if (walDir === undefined && peerUrls === undefined) return [{ member: names[0]!, dataDir }];
+  }
+  const relative = [dataDir, walDir ?? dataDir].find((path) => !isAbsolute(path));
+  if (relative !== undefined) throw refused(relative, 'it is not an absolute path');
+  const { members } = planMemberDirectories({
+    ...request,
+    name: name ?? names[0]!,
+    initialClusterToken: DEFAULT_TOKEN,
+    initialAdvertisePeerUrls: peerUrls === undefined ? undefined : parseList(peerUrls),
+  });
+  return members.map((one) => ({
+    member: one.member,
+    dataDir: one.dataDir,
+    ...(one.walDir && { walDir: one.walDir }),
+  }));
+}
+
+function noDirectory(): Error {
+  return usage({ en: 'Name the data directory to restore into', zh: '请指定要恢复到的数据目录' });
+}

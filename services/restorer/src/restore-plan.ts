@@ -1,0 +1,137 @@
+import { existsSync } from 'node:fs';
+import { join, normalize } from 'node:path';
+import {
+  checkRestore,
+  type FormatOptions,
+  type MemberPlan,
+  otherMembersWarnings,
+  planClusterRestore,
+  type PlannedRestore,
+  sameRevisionWarnings,
+  type WantedRestore,
+} from '@etcd-ops/actions/restore';
+import { fileName, planRestoredStarts, refuseTakenStartFiles, renderStartFiles } from '@etcd-ops/actions/start-files';
+import type { RestoreTask } from '@etcd-ops/bus';
+import {
+  EtcdOpsError,
+  type Identities,
+  type ObjectStore,
+  parseInitialCluster,
+  readInventory,
+  refuseOccupiedMember,
+  type Warning,
+} from '@etcd-ops/core';
+import { usage, withFieldNames } from './request-errors.ts';
+import { assertBelowRoots } from './restore-roots.ts';
+
+export const SNAPSHOT_NAME = 'snapshot.db';
+
+/** What a restore reads from. */
+export interface RestoreSource {
+  store: ObjectStore;
+  identities?: Identities | undefined;
+}
+
+/** What a task adds to the plan of its moment. */
+export interface TaskPlan {
+  members: MemberPlan;
+  warnings: Warning[];
+  /** The members are not those that the cluster had. */
+  hasOtherMembers: boolean;
+  /** For each member, the texts of its start files by their names; empty where none are wanted. */
+  startTexts: Record<string, string>[];
+  /** Where the settings in those files come from. */
+  startNotes: string[];
+}
+
+const asFields: FormatOptions = (options) => JSON.stringify(options).slice(1, -1);
+
+/** Resolves the moment of a request or a task, as `etcd-ops restore` does. */
+export async function planMoment(
+  wanted: WantedRestore & { cluster: string },
+  { store, identities }: RestoreSource,
+  context: { signal: AbortSignal; nowMs?: number },
+): Promise<PlannedRestore> {
+  const inventory = await readInventory(store, wanted.cluster, { signal: context.signal });
+  return await planClusterRestore(wanted, {
+    backups: { kind: 'repository', store, inventory, identities },
+    ...context,
+  });
+}
+
+/**
+ * Completes the plan with the checks, warnings and start files of the command. The first reply, `etcdops.plan` and the worker all call it.
+ * @param isHere The directories and keys of this process are those of the restore.
+ */
+export async function planTask(
+  task: RestoreTask,
+  planned: PlannedRestore,
+  { isHere, isPreview = false }: { isHere: boolean; isPreview?: boolean },
+): Promise<TaskPlan> {
+  const members = membersOf(task);
+  const isFile = task.snapshotFile === true;
+  await checkRestore(planned, members, {
+    directories: isHere && !isFile,
+    identity: isHere && !isPreview,
+    bump: !isPreview,
+  });
+  if (isHere) await refuseTakenTargets(task);
+  const chosen = { name: task.dataDirs[0]!.member, allMembers: task.dataDirs.length > 1, startFiles: task.startFiles };
+  // A snapshot file gets its members when it is restored.
+  const others = isFile ? [] : otherMembersWarnings(planned, members, chosen, asFields);
+  const { starts = [], notes = [] } =
+    task.startFiles === undefined ? {} : await planRestoredStarts(planned, members, task);
+  return {
+    members,
+    warnings: [...sameRevisionWarnings(planned, members, asFields), ...others],
+    hasOtherMembers: others.length > 0,
+    startTexts: starts.map((start) => renderStartFiles(start, task.etcdImage)),
+    startNotes: notes.map(({ en }) => withFieldNames(en)),
+  };
+}
+
+/**
+ * Refuses a task whose targets hold something. It needs no store.
+ * @throws EtcdOpsError TARGET_OCCUPIED
+ */
+export async function refuseTakenTargets(task: RestoreTask): Promise<void> {
+  if (task.snapshotFile === true) {
+    const path = join(task.dataDirs[0]!.dataDir, SNAPSHOT_NAME);
+    if (existsSync(path))
+      throw new EtcdOpsError('TARGET_OCCUPIED', { message: `${path} already exists`, facts: { path } });
+    return;
+  }
+  for (const member of task.dataDirs) await refuseOccupiedMember(member);
+  if (task.startFiles !== undefined) refuseTakenStartFiles(task.startFiles, membersOf(task));
+}
+
+/** @throws EtcdOpsError TARGET_REFUSED for a target outside the roots; USAGE for start files among the data. */
+export async function assertTargetsAllowed(task: RestoreTask, roots: readonly string[]): Promise<void> {
+  const data = task.dataDirs.flatMap(({ dataDir, walDir }) => (walDir === undefined ? [dataDir] : [dataDir, walDir]));
+  const starts = startDirectoriesOf(task);
+  for (const path of [...data, ...starts]) await assertBelowRoots(path, roots);
+  const shared = data.find((path) => starts.some((start) => `${start}/`.startsWith(normalize(`${path}/`))));
+  if (shared === undefined) return;
+  throw usage({
+    en: `The start files would be inside of ${shared}: name another directory in startFiles`,
+    zh: `启动文件会位于 ${shared} 之内：请在 startFiles 中指定其他目录`,
+  });
+}
+
+/** Returns the folders of the start files, in the order of the members. */
+export function startDirectoriesOf({ startFiles, dataDirs }: RestoreTask): string[] {
+  return startFiles === undefined ? [] : dataDirs.map(({ member }) => join(startFiles, fileName(member)));
+}
+
+function membersOf({ dataDirs, token, ...task }: RestoreTask): MemberPlan {
+  const initialCluster = parseInitialCluster(task.initialCluster);
+  const members = dataDirs.map((place) => {
+    const spec = initialCluster.find(({ name }) => name === place.member);
+    if (spec !== undefined) return { ...place, spec };
+    throw usage({
+      en: `initialCluster has no member ${place.member}`,
+      zh: `initialCluster 中没有成员 ${place.member}`,
+    });
+  });
+  return { initialCluster, token, members };
+}
