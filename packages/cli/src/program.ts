@@ -67,7 +67,10 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
     const { explainFailure } = await import('./failure/explain-failure.ts');
     const { withBucket } = await import('./failure/with-bucket.ts');
     const { withCommands } = await import('./failure/with-commands.ts');
-    throw withCommands(await withBucket(explainFailure(error, target.options), target.options), command, rest);
+    const { withFleetPaths } = await import('./failure/with-fleet-paths.ts');
+    const explained = await withBucket(explainFailure(error, target.options), target.options);
+    const call = { ...line, command, words: wordsOf(line), clusterName: target.options['clusterName'] };
+    throw withCommands(await withFleetPaths(explained, call, host), command, rest);
   }
 }
 
@@ -89,14 +92,17 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
 
 async function targetOf(
   command: Command,
-  { options, argument, more, used }: Extract<CommandLine, { kind: 'run' }>,
+  { options, used, ...line }: Extract<CommandLine, { kind: 'run' }>,
   host: TargetHost,
 ): Promise<Target> {
   // These need no cluster, and must start as quickly as help.
   if (command.task === 'shell') return { options, [Symbol.asyncDispose]: async () => undefined };
   const { resolveTarget } = await import('./target/resolve-target.ts');
-  const words = argument === undefined ? [] : [argument, ...more];
-  return await resolveTarget(command, { options, words, used }, host);
+  return await resolveTarget(command, { options, words: wordsOf(line), used }, host);
+}
+
+function wordsOf({ argument, more }: { argument: string | undefined; more: readonly string[] }): string[] {
+  return argument === undefined ? [] : [argument, ...more];
 }
 
 async function printHelp(words: readonly string[], { environment, stdout }: ProgramContext): Promise<void> {

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { askFleetStatus } from '@etcd-ops/bus';
+import { accessSync, constants, existsSync } from 'node:fs';
+import { askFleetStatus, type ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import {
   connectFleet,
@@ -44,7 +44,23 @@ export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlac
   const reach = access === undefined ? { stateDir } : { nats: natsOptionsOf(access) };
   const about = { source, identityFile: identityFile?.length === 0 ? undefined : identityFile, ...reach };
   const specs = isEtcdOpsError(asked) ? specsOfStateDir(stateDir!) : asked;
-  return specs.map((spec) => knownBySpec(record === undefined ? spec : withFilesOfHere(spec), about));
+  return specs.map((spec) =>
+    knownBySpec(record === undefined ? spec : withFilesOfHere(spec), {
+      ...about,
+      identityFile: about.identityFile ?? readableKeyOf(spec),
+    }),
+  );
+}
+
+/** The key that a cluster names for its restorers also serves a command that sees their files. */
+function readableKeyOf({ identityFile }: ClusterSpec): string[] | undefined {
+  if (identityFile === undefined) return undefined;
+  try {
+    accessSync(identityFile, constants.R_OK);
+    return [identityFile];
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns only the names, which a user of the account OPS may ask for. */

@@ -1,0 +1,68 @@
+import { existsSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
+import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
+import { flagName, type Command } from '../options/define-command.ts';
+import { COMMAND_USES } from '../target/command-uses.ts';
+import type { KnownCluster } from '../target/known-cluster.ts';
+import { askFleet, fleetOfEnvironment, type Host } from '../target/list-known.ts';
+import type { GivenCall } from '../target/resolve-target.ts';
+
+/** The options that a fleet's configuration fills with paths. Whoever lacks one file of a group mostly lacks the others, too. */
+const PATH_GROUPS = [
+  ['bucket', 'storeCredentialsFile', 'storeCredentialsDir', 'storeCacert'],
+  ['cacert', 'cert', 'key', 'etcdPasswordFile', 'maintenancePasswordFile'],
+];
+
+interface FailedCall extends GivenCall {
+  command: Command;
+  /** The cluster that was named or found. */
+  clusterName: unknown;
+}
+
+/**
+ * Explains a failure that is due to a path in the configuration of a fleet, which only its services can open. The fleet is asked again
+ * here, because commands read that configuration in several ways.
+ */
+export async function withFleetPaths(error: unknown, call: FailedCall, host: Host): Promise<unknown> {
+  const { command, words, options, clusterName } = call;
+  if (!isEtcdOpsError(error) || error.code.startsWith('BUS_')) return error;
+  // What a restorer cannot open is not missing on this machine alone.
+  if (COMMAND_USES[command.name]?.(options, words).fleet === 'runs-command') return error;
+  const named = describeError(error).match(/(?<=^|[\s'"])\/[^\s'":,;]+/g) ?? [];
+  if (named.every((path) => existsSync(path))) return error;
+  try {
+    const nats = options['nats'] === undefined ? fleetOfEnvironment(host) : options;
+    const clusters = nats === undefined ? [] : await askFleet({ options: nats });
+    const cluster = clusters.find(({ name }) => name === clusterName);
+    return cluster === undefined ? error : explainFleetPaths(error, cluster, call);
+  } catch {
+    // The failure of the command matters more than that of its explanation.
+    return error;
+  }
+}
+
+/** Replaces the remedy of a failure that names an absent path of this cluster. Its code, and so the exit code, stays. */
+export function explainFleetPaths(
+  error: EtcdOpsError,
+  { store, etcd }: Pick<KnownCluster, 'store' | 'etcd'>,
+  { command, used }: { command: Command; used: Pick<ReadonlySet<string>, 'has'> },
+): EtcdOpsError {
+  const pathOf = (key: string): string => (store[key] ?? etcd[key] ?? '') as string;
+  const isAbsent = (key: string): boolean =>
+    key in command.flags && !used.has(key) && isAbsolute(pathOf(key)) && !existsSync(pathOf(key));
+  const absent = PATH_GROUPS.map((group) => group.filter(isAbsent)).find((group) =>
+    group.some((key) => describeError(error).includes(pathOf(key))),
+  );
+  if (absent === undefined) return error;
+  const flags = absent.map((key) => `--${flagName(key)}`);
+  const paths = absent.map(pathOf);
+  return EtcdOpsError.relayed(error.code, {
+    message: error.message,
+    cause: error.cause,
+    facts: error.facts,
+    remedy: {
+      en: `The fleet's services see ${paths.join(', ')} in their containers or on their hosts, and this machine does not. Name a copy or mount on this machine with ${flags.join(', ')}. Or run the command beside the services, as with \`docker compose run --rm cli\`.`,
+      zh: `${paths.join('、')} 是多集群服务的容器或主机中的路径，本机没有。请用 ${flags.join('、')} 指定本机上的副本或挂载点；或在服务所在之处执行该命令，如 \`docker compose run --rm cli\`。`,
+    },
+  });
+}
