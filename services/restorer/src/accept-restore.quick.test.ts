@@ -101,6 +101,16 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     expect([existsSync(at('refused')), readdirSync(at('taken'))]).toEqual([false, ['m2']]);
   });
 
+  test('only a request with wait waits for the first full snapshot', async () => {
+    const empty = new TestRepository(fixture.dir.file('empty')).store;
+    const emptyOnce = () => {
+      const stores = [empty];
+      return hostOf({ clock: context.clock, openStore: async () => stores.pop() ?? fixture.store });
+    };
+    expect(await accept({ allMembers: true }, emptyOnce())).toMatchObject({ error: { code: 'NO_BACKUP' } });
+    expect(await accept({ allMembers: true, wait: true }, emptyOnce())).toMatchObject({ state: 'done' });
+  });
+
   test('a request and its plan are refused before anything is queued or read', async () => {
     const [inside, outside] = [at('data'), `${fixture.root}-beside`];
     for (const [fields, code] of [

@@ -1,4 +1,11 @@
-import type { Failure, JobAnswer, RestoreAnswer, RestoreRequest } from '@etcd-ops/bus';
+import {
+  type Failure,
+  type JobAnswer,
+  lastDone,
+  lastDoneKey,
+  type RestoreAnswer,
+  type RestoreRequest,
+} from '@etcd-ops/bus';
 import { type Clock, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { queue } from './accept-request.ts';
 import type { RequestHost } from './plan-of-request.ts';
@@ -12,6 +19,7 @@ import { needsRecordedMembers } from './request-members.ts';
 const WAIT_MS_MAX = 270_000;
 /** Time to queue the task or to read its job once more. */
 const SPARE_MS = 20_000;
+const FIRST_FULL_MS_MAX = 120_000;
 const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 2_000;
 const OPEN_STATES: readonly string[] = ['waiting', 'running', 'retrying'];
@@ -35,7 +43,7 @@ export async function acceptRestore(
   const { context, memory } = host;
   const { ops, clock, logger } = context;
   const untilMs = clock.now() + WAIT_MS_MAX;
-  const { task, warnings } = await preflightRestore(request, host, signal);
+  const { task, warnings } = await preflightAfterFirstFull(request, host, signal);
   const { id, cluster, to, dataDirs, startBefore, refusal } = task;
   const outcome = await queue(task, { bus: ops, ops, signal });
   if (outcome !== 'accepted') {
@@ -66,6 +74,22 @@ export async function acceptRestore(
   };
 }
 
+/** A request right after the start of a fleet can overtake the first full snapshot, so one with `wait` waits for that, too. */
+async function preflightAfterFirstFull(
+  request: RestoreRequest,
+  host: RequestHost,
+  signal: AbortSignal,
+): ReturnType<typeof preflightRestore> {
+  const { bus, clock } = host.context;
+  const untilMs = clock.now() + (request.wait === true ? FIRST_FULL_MS_MAX : 0);
+  for (let hasFullEnded = false; ;) {
+    const checked = await preflightRestore(request, host, signal);
+    if (checked.task.refusal?.code !== 'NO_BACKUP' || hasFullEnded || clock.now() >= untilMs) return checked;
+    hasFullEnded = (await lastDone(bus).get(lastDoneKey('full', request.cluster))) !== undefined;
+    if (!hasFullEnded) await clock.sleep(POLL_MS_MAX, signal);
+  }
+}
+
 type JobState = Pick<JobAnswer, 'state' | 'summary' | 'failure'>;
 
 /** Returns the job when it has ended, or its last state when the time is over or the service stops: the caller still needs its id. */
@@ -92,6 +116,14 @@ export async function awaitEnd(
 
 function describeFailure(failure: Failure): NonNullable<RestoreAnswer['error']> {
   const { code, message } = failure;
+  // The usual remedy of this code is for a daemon.
+  if (code === 'NO_BACKUP' && failure.remedy === undefined) {
+    return {
+      code,
+      message,
+      remedy: 'Repeat the request after the first full snapshot. `etcd-ops status` shows what delays it.',
+    };
+  }
   const error = errorOfFailure(failure);
   return {
     code,
