@@ -3,7 +3,7 @@
 #   docker compose up --build --wait                     # ends when all is healthy; backups begin at once
 #   docker compose up --wait --scale watcher=3 --scale uploader=3
 #   docker compose run --rm cli status                   # the command line, as the fleet's operator
-#   docker compose run --rm nats-box nats req etcdops.restore '{"cluster":"lone","dataDir":"/restored/lone"}'
+#   docker compose run --rm nats-box nats req --timeout 5m etcdops.restore '{"cluster":"three","allMembers":true,"wait":true}'
 #   docker compose run --rm cli apply --config /fleet/clusters.yaml   # your own clusters, from the folder deploy/fleet
 #   docker compose --profile s3 up --wait                # an S3 server, and backups in it
 #   docker compose --profile observe up --wait           # Prometheus on :9090, Grafana on :3000
@@ -275,10 +275,15 @@ services:
 
   # The command line as the fleet's operator, with the repositories and what was restored: docker compose run --rm cli cluster list,
   # docker compose run --rm cli list --bucket /backups --cluster-name lone
+  # For `recover --ssh`, lend it your keys or your agent: docker compose run --rm -u root -v ~/.ssh:/ssh:ro -v "$SSH_AUTH_SOCK":/ssh-agent cli ...
   cli:
     <<: *etcd-ops
     profiles: [tools]
+    entrypoint: [sh, /start-cli.sh]
     command: [help]
+    # Only with `-u root` do these apply: to read your keys, to become the services' user, and to pass signals on to the command.
+    cap_add: [CHOWN, DAC_OVERRIDE, SETGID, SETUID, KILL]
+    tmpfs: ['/tmp:size=64m,mode=1777', '/home/node/.ssh:size=16m,mode=700,uid=1000,gid=1000']
     healthcheck: { disable: true }
     # What it has to unpack may be larger than /tmp.
     environment:
@@ -287,6 +292,7 @@ services:
       # The home folder is read-only, and `get` and `diff` keep an index.
       XDG_CACHE_HOME: /spool/cache
     volumes:
+      - ./deploy/compose/start-cli.sh:/start-cli.sh:ro
       - user-operator:/users/operator:ro
       - user-operator-ops:/users/operator-ops:ro
       - backups:/backups

@@ -5,8 +5,12 @@ ARG NODE_IMAGE=node:24-bookworm-slim
 ARG NATS_IMAGE=nats:2.15-alpine
 # Of the same release of Debian as Node's: it gets the program `node` alone, without npm and its libraries.
 ARG BASE_IMAGE=debian:bookworm-slim
+# For `at -- etcdctl` and `verify --boot`.
+ARG ETCD_IMAGE=quay.io/coreos/etcd:v3.5.16
 
 FROM ${NATS_IMAGE} AS nats
+
+FROM ${ETCD_IMAGE} AS etcd
 
 FROM ${NODE_IMAGE} AS program
 ARG PNPM_VERSION=12.21.0
@@ -40,6 +44,8 @@ ENV NODE_ENV=production \
     # What runs for months gives freed memory back (docs/operations/monitoring.md, Memory).
     MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=131072 MALLOC_TRIM_THRESHOLD_=131072 \
     ETCD_OPS_HTTP_PORT=9100 ETCD_OPS_STATE_DIR=/state ETCD_OPS_SPOOL_DIR=/spool
+# `recover --ssh` runs the client of OpenSSH. The image has no keys, and no service starts it.
+RUN apt-get update && apt-get install --yes --no-install-recommends openssh-client && rm -rf /var/lib/apt/lists/*
 # New volumes take the owner of the directory that they are mounted on.
 RUN groupadd --gid 1000 node && useradd --uid 1000 --gid node --create-home node \
  && mkdir -p /state /spool /backups /restored /data /nats /users \
@@ -47,6 +53,8 @@ RUN groupadd --gid 1000 node && useradd --uid 1000 --gid node --create-home node
  && chown -R node:node /state /spool /backups /restored /data /nats /users
 COPY --from=program /usr/local/bin/node /usr/local/bin/node
 COPY --from=nats /usr/local/bin/nats-server /usr/local/bin/nats-server
+# Outside of PATH, because a restorer that finds an etcd starts it in each proof, for which its memory limit may be too low.
+COPY --from=etcd /usr/local/bin/etcd /usr/local/bin/etcdctl /opt/etcd/
 COPY --from=program /program /app/program
 COPY --chmod=0755 deploy/etcd-ops.sh /usr/local/bin/etcd-ops
 COPY --chmod=0755 deploy/ready.sh /usr/local/bin/etcd-ops-ready
