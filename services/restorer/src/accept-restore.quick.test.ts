@@ -96,7 +96,10 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     ['MEMBER_ALONE', () => ({ name: 'm1', initialCluster: PEERS, safeBump: true })],
   ])('the first reply has its id and the failure %s, and so has the job (%#)', async ([code, fields], { signal }) => {
     const reply = await accept({ dataDir: at('refused/x'), ...fields() });
-    expect(reply).toMatchObject({ state: 'failed', error: { code, remedy: expect.not.stringContaining(' --') } });
+    expect(reply).toMatchObject({
+      state: 'failed',
+      error: { code, remedy: expect.not.stringMatching(/--(?:time|start|bump)/) },
+    });
     await expect(awaitJob(fixture.bus, reply.id, { signal })).rejects.toMatchObject({ code });
     expect([existsSync(at('refused')), readdirSync(at('taken'))]).toEqual([false, ['m2']]);
   });

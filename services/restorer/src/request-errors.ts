@@ -20,9 +20,14 @@ export function errorOfFailure({ code, ...details }: Failure): EtcdOpsError {
 
 /** Rewrites the flags in a text of the command as fields of a request: `--timeline 2` becomes `"timeline":2`. */
 export function withFieldNames(text: string): string {
-  return text.replaceAll(/(?<![^\s(])--([a-z-]+)(?: (\d+)\b)?/g, (flag, name: string, value: string | undefined) => {
-    const field = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-    if (!Object.hasOwn(restoreRequestSchema.shape, field)) return flag;
-    return value === undefined ? `"${field}"` : `"${field}":${value}`;
-  });
+  return text.replaceAll(
+    /`[^`]*`|(?<![^\s(])--([a-z-]+)(?: (\d+)\b)?/g,
+    (flag, name: string | undefined, value: string | undefined) => {
+      // A quoted command keeps its flags.
+      if (name === undefined) return flag;
+      const field = name.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+      if (!Object.hasOwn(restoreRequestSchema.shape, field)) return flag;
+      return value === undefined ? `"${field}"` : `"${field}":${value}`;
+    },
+  );
 }
