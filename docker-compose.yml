@@ -186,6 +186,8 @@ services:
       - ./deploy/compose:/config:ro
       - user-operator:/users/operator:ro
       - user-operator-ops:/users/operator-ops:ro
+      - backups:/backups:ro
+      - s3-keys:/s3:ro
 
   apply-s3:
     <<: *apply
