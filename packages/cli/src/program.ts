@@ -67,7 +67,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
     const { explainFailure } = await import('./failure/explain-failure.ts');
     const { withBucket } = await import('./failure/with-bucket.ts');
     const { withCommands } = await import('./failure/with-commands.ts');
-    const { withFleetPaths } = await import('./failure/with-fleet-paths.ts');
+    const { withFleetPaths } = await import('./target/with-fleet-paths.ts');
     const explained = await withBucket(explainFailure(error, target.options), target.options);
     const call = { ...line, command, words: wordsOf(line), clusterName: target.options['clusterName'] };
     throw withCommands(await withFleetPaths(explained, call, host), command, rest);

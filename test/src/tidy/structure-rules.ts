@@ -15,7 +15,7 @@ const belowPackages: Readonly<Record<string, readonly string[]>> = {
   kubernetes: ['core'],
   undo: ['core', 'kubernetes'],
   'etcd-client': ['core', 'undo', 'texts'],
-  bus: ['core', 'undo'],
+  bus: ['core', 'texts', 'undo'],
   'service-kit': ['core', 'kubernetes', 'texts', 'bus', 'etcd-client'],
   actions: ['core', 'kubernetes', 'undo', 'bus', 'etcd-client', 'service-kit', 'texts', 'local-servers'],
   'http-api': ['bus', 'actions'],

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { describeError, EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { flagName, type Command } from '../options/define-command.ts';
-import { COMMAND_USES } from '../target/command-uses.ts';
-import type { KnownCluster } from '../target/known-cluster.ts';
-import { askFleet, fleetOfEnvironment, type Host } from '../target/list-known.ts';
-import type { GivenCall } from '../target/resolve-target.ts';
+import { COMMAND_USES } from './command-uses.ts';
+import type { KnownCluster } from './known-cluster.ts';
+import { askFleet, fleetOfEnvironment, type Host } from './list-known.ts';
+import type { GivenCall } from './resolve-target.ts';
 
 /** The options that a fleet's configuration fills with paths. Whoever lacks one file of a group mostly lacks the others, too. */
 const PATH_GROUPS = [
