@@ -57,7 +57,10 @@ export function explainFleetPaths(
   const flags = absent.map((key) => `--${flagName(key)}`);
   const paths = absent.map(pathOf);
   return EtcdOpsError.relayed(error.code, {
-    message: error.message,
+    // Whether the cluster has backups is not known here.
+    message: absent.includes('bucket')
+      ? { en: 'The backups are not on this machine', zh: '备份不在本机上' }
+      : error.message,
     cause: error.cause,
     facts: error.facts,
     remedy: {
