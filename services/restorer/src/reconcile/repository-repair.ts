@@ -58,14 +58,13 @@ export class RepositoryRepair {
    * @throws EtcdOpsError STORE_..., BUS_..., CANCELLED.
    */
   async reconcile(observed: Observed): Promise<boolean> {
-    const { spec, store, line, inventory, backups } = observed;
+    const { spec, store, line, backups } = observed;
     const hasFull = backups.chain !== undefined;
     this.#hadFull ||= hasFull;
     if (typeof backups.record === 'object') this.#record ??= backups.record;
     // A daemon whose capture was refused may be that of a clone.
     if (spec.snapshots.deltaPeriodMs > 0 && line.capture?.watching !== true) return false;
-    // The mount point of a lost disk takes every write.
-    if (spec.store.provider === 'Local' && !hasFull && !inventory.timelines.some(({ record }) => record)) return false;
+    if (spec.store.provider === 'Local' && !(await isMounted(observed))) return false;
     const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
     if (!this.#hadFull && last?.summary['store'] !== store.description) return false;
     // The scheduler repeats a full that has failed, and one that has just ended may be missing from the listing.
@@ -164,4 +163,11 @@ export class RepositoryRepair {
     await store.put(clusterRecordKey(cluster), encodeClusterRecord(record), { signal });
     this.#record = record;
   }
+}
+
+/** The mount point of a lost disk takes every write. The disk may go during a reading, so an object of that reading must still be there. */
+async function isMounted({ store, inventory: { cluster, timelines }, backups }: Observed): Promise<boolean> {
+  const recorded = timelines.findLast(({ record }) => record !== undefined);
+  const key = backups.newestFull?.key ?? (recorded && timelineRecordKey(cluster, recorded.timeline));
+  return key !== undefined && (await store.stat(key)) !== undefined;
 }
