@@ -26,6 +26,7 @@ jobs:
           - bin/nightly kubernetes
           - bin/nightly healing
           - bin/nightly problems
+          - bin/nightly admin
           - bin/nightly hosts
           - bin/nightly fuzz
           - bin/mutate retention

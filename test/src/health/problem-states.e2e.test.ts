@@ -2,9 +2,10 @@ import { rename, rm } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually, skipFor } from '@etcd-ops/test-kit';
 import { describe, test } from 'vitest';
-import { beforeSuite, missingProduction, printedCommands } from '../fixture/index.ts';
+import { describeVerdict, Oracle } from '../chaos/oracle/oracle.ts';
+import { AGE_KEY, beforeSuite, missingProduction, printedCommands } from '../fixture/index.ts';
 import { startDaemons, startFleet, WAIT, type Installation } from './states/installations.ts';
-import { STATES } from './states/states.ts';
+import { flapQuorum, STATES } from './states/states.ts';
 import { expectEverywhere, expectMetric, heartbeatsOf, messagesOf } from './states/views.ts';
 
 /** Most problems must last for a while before they are sent, so `bin/chaos problems` sets this for the whole table. */
@@ -15,12 +16,24 @@ const QUIET_MS = 45_000;
 /** The values of `what` that the first release has documented. */
 const FIRST_KINDS = ['failure', 'gap', 'fork', 'proof', 'dead-letter'];
 
-for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': startFleet })) {
+function startOracle({ production: { hosts, s3, webhook } }: Installation): Promise<Oracle> {
+  return Oracle.start({ keys: hosts[0].keys, s3, webhook, deltaPeriodMs: 1_000, recoveryKey: () => AGE_KEY.identity });
+}
+
+/** The long form mostly waits, so two installations of each kind share its states. */
+const PARTS = IS_LONG ? [0, 1] : [0];
+const SUITES = Object.entries({ daemons: startDaemons, 'a fleet': startFleet }).flatMap(([kind, start]) => {
+  const all = STATES.filter(({ only = kind, isShort }) => only === kind && (IS_LONG || isShort));
+  return PARTS.map((part) => ({ kind, start, part, states: all.filter((_, index) => index % PARTS.length === part) }));
+});
+
+for (const { kind, start, part, states } of SUITES) {
   describe.concurrent(
     `status, check, the console, the metric and the webhook of ${kind} agree`,
     skipFor(missingProduction()),
     () => {
       let installation: Installation;
+      let oracle: Oracle;
       const sent = (sinceMs: number): string[] =>
         messagesOf(installation, sinceMs).map(({ what, problem }) =>
           problem ? `${problem.id} ${problem.state}` : what,
@@ -28,10 +41,11 @@ for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': s
 
       beforeSuite(async (owned) => {
         installation = await start(owned);
+        if (IS_LONG) oracle = owned.use(await startOracle(installation));
         await eventually(() => heartbeatsOf(installation, 0) > 0, WAIT);
       });
 
-      for (const state of STATES.filter(({ only = kind, isShort }) => only === kind && (IS_LONG || isShort))) {
+      for (const state of states) {
         test(`on ${state.name}`, { ...LONG, concurrent: false }, async ({ expect }) => {
           const { id } = state;
           const startMs = Date.now();
@@ -42,7 +56,10 @@ for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': s
           }
           expect.soft(sent(startMs)).toEqual([`${id} open`]);
           expect(FIRST_KINDS).toContain(message.what);
-          await (state.isUnanswered ? expectMetric : expectEverywhere)(installation, id);
+          // A failure must not skip the repair, because the later states need a healthy installation.
+          await expect
+            .soft((state.isUnanswered ? expectMetric : expectEverywhere)(installation, id))
+            .resolves.toBeUndefined();
           await state.meanwhile?.(installation);
           if (!state.isShort) await delay(QUIET_MS);
           if (state.stopsHeartbeat) expect.soft(heartbeatsOf(installation, message.atMs)).toBe(0);
@@ -53,57 +70,76 @@ for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': s
           await expectEverywhere(installation, undefined);
           expect.soft(sent(startMs)).toEqual([`${id} open`, `${id} ended`]);
           await eventually(() => heartbeatsOf(installation, message.atMs) > 0, WAIT);
+          if (IS_LONG) oracle.noteStatus((await installation.seat().run(['status', ...installation.flags])).stdout);
         });
       }
 
       if (!IS_LONG) return;
-      test('that restarts and a restore are no problem', { ...LONG, concurrent: false }, async ({ expect }) => {
-        const { hosts, plans, initialCluster, stored, seat } = installation.production;
-        const write = async (): Promise<void> =>
-          await stored(await eventually(() => hosts[0].keys.put('/healthy', String(Date.now())), WAIT));
-        const startMs = Date.now();
-        for (const { member } of hosts) {
-          await member.stop();
-          await member.restart();
+      if (part === 0) {
+        test('on a flapping quorum', { ...LONG, concurrent: false }, async ({ expect }) => {
+          const startMs = Date.now();
+          await flapQuorum(installation);
+          const [message] = messagesOf(installation, startMs);
+          expect(message?.problem?.id).toMatch(/quorum/);
+          process.stdout.write(`${kind}, a flapping quorum, after ${message!.atMs - startMs} ms:\n${message!.text}\n`);
+          await eventually(() => sent(startMs).length > 1, WAIT);
+          expect(sent(startMs)).toEqual(['open', 'ended'].map((state) => `${message!.problem!.id} ${state}`));
+        });
+      } else {
+        test('that restarts and a restore are no problem', { ...LONG, concurrent: false }, async ({ expect }) => {
+          const { hosts, plans, initialCluster, stored, seat } = installation.production;
+          const write = async (): Promise<void> =>
+            await stored(await eventually(() => hosts[0].keys.put('/healthy', String(Date.now())), WAIT));
+          const startMs = Date.now();
+          for (const { member } of hosts) {
+            await member.stop();
+            await member.restart();
+            await write();
+          }
+          await installation.restart();
           await write();
-        }
-        await installation.restart();
-        await write();
 
-        const restore = [
-          'restore',
-          '--cluster-name',
-          'prod',
-          '--initial-cluster',
-          initialCluster,
-          '--bump-revision',
-          '1000000000',
-          '--mark-compacted',
-        ];
-        for (const { name, dataDir } of plans) {
-          const { exitCode, stderr } = await seat('newMachine').run([
-            ...restore,
-            '--name',
-            name,
-            '--data-dir',
-            `${dataDir}.new`,
-          ]);
-          expect(exitCode, stderr).toBe(0);
-        }
-        await Promise.all(hosts.map(({ member }) => member.kill()));
-        for (const { dataDir } of plans) {
-          await rm(dataDir, { recursive: true });
-          await rename(`${dataDir}.new`, dataDir);
-        }
-        await Promise.all(hosts.map(({ member }) => member.restart()));
-        await write();
-        await delay(2 * QUIET_MS);
-        const warnings = installation.log().match(/^.*"level":"(?:warn|error)".*$/gm) ?? [];
-        process.stdout.write(
-          `${kind} logged: ${[...new Set(warnings.map((line) => /"event":"([^"]+)/.exec(line)?.[1]))].join(', ')}\n`,
-        );
-        expect.soft(sent(startMs)).toEqual(['fork']);
-        await expectEverywhere(installation, undefined);
+          const restore = [
+            'restore',
+            '--cluster-name',
+            'prod',
+            '--initial-cluster',
+            initialCluster,
+            '--bump-revision',
+            '1000000000',
+            '--mark-compacted',
+          ];
+          for (const { name, dataDir } of plans) {
+            const { exitCode, stderr } = await seat('newMachine').run([
+              ...restore,
+              '--name',
+              name,
+              '--data-dir',
+              `${dataDir}.new`,
+            ]);
+            expect(exitCode, stderr).toBe(0);
+          }
+          await Promise.all(hosts.map(({ member }) => member.kill()));
+          for (const { dataDir } of plans) {
+            await rm(dataDir, { recursive: true });
+            await rename(`${dataDir}.new`, dataDir);
+          }
+          await Promise.all(hosts.map(({ member }) => member.restart()));
+          await write();
+          await delay(2 * QUIET_MS);
+          const warnings = installation.log().match(/^.*"level":"(?:warn|error)".*$/gm) ?? [];
+          process.stdout.write(
+            `${kind} logged: ${[...new Set(warnings.map((line) => /"event":"([^"]+)/.exec(line)?.[1]))].join(', ')}\n`,
+          );
+          expect.soft(sent(startMs)).toEqual(['fork']);
+          await expectEverywhere(installation, undefined);
+        });
+      }
+
+      test('with the oracle', { ...LONG, concurrent: false }, async ({ expect }) => {
+        const verdict = await oracle.verdict();
+        process.stdout.write(`${kind}: ${describeVerdict(verdict)}\n`);
+        expect(verdict.findings).toEqual([]);
       });
     },
   );

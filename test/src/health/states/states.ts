@@ -1,8 +1,10 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { readRetentionRecords } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { expect } from 'vitest';
 import type { Seat } from '../../fixture/seat.ts';
 import { WAIT, type Installation } from './installations.ts';
+import { messagesOf } from './views.ts';
 
 export interface State {
   name: string;
@@ -40,6 +42,17 @@ const signalNats = (signal: string) => (installation: Installation) =>
 async function paste(seat: Seat, command: string): Promise<void> {
   const { exitCode, stderr } = await seat.paste(`${command} --yes`).result;
   expect(exitCode, `${command}\n${stderr}`).toBe(0);
+}
+
+/** Kills two members for 15 s at a time, until a message has arrived. */
+export async function flapQuorum(installation: Installation): Promise<void> {
+  const startMs = Date.now();
+  while (messagesOf(installation, startMs).length === 0 && Date.now() - startMs < WAIT.timeoutMs) {
+    await members('kill', 1, 2)(installation);
+    await delay(15_000);
+    await members('restart', 1, 2)(installation);
+    await delay(5_000);
+  }
 }
 
 export const STATES: readonly State[] = [

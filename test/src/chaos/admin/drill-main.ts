@@ -1,0 +1,63 @@
+/**
+ * The drill of an administrator's acts: `bin/chaos admin --rounds 30 --seed 7`. `--round 12 --rounds 1 --verbose` repeats one round with
+ * its logs, and `--acts clone-host,reboot-slowly` plays a round of your choice. That flag may be repeated.
+ *
+ * Each round sets up a host with `init`, and does two or three things to it (acts.ts): objects are deleted, the host is cloned or reverted
+ * to an older disk, the recovery key is changed, or `init` runs again. Then it only watches, for five minutes.
+ *
+ * The product may repair the damage or raise an alarm. A round fails when the oracle refutes a heartbeat or a `status`
+ * (../oracle/oracle.ts), or when the heartbeat has stopped although `status` is well. Rounds mostly wait, so several fit on one core.
+ */
+import { parseArgs } from 'node:util';
+import { Random } from '@etcd-ops/test-kit';
+import { chaosSeed } from '../world/chaos-env.ts';
+import { ACT_NAMES, type ActName } from './acts.ts';
+import { runRound } from './run-round.ts';
+
+const { values } = parseArgs({
+  options: {
+    rounds: { type: 'string', default: '30' },
+    round: { type: 'string', default: '1' },
+    seed: { type: 'string' },
+    parallel: { type: 'string', default: '5' },
+    acts: { type: 'string', multiple: true },
+    verbose: { type: 'boolean', default: false },
+  },
+});
+const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.seed);
+const chosen = values.acts?.map((list) => list.split(',').map(parseAct));
+const indexes = Array.from({ length: chosen?.length ?? Number(values.rounds) }).keys();
+const ends = { protected: 0, alarmed: 0, failed: 0 };
+
+function parseAct(text: string): ActName {
+  const name = ACT_NAMES.find((one) => one === text);
+  if (name === undefined) throw new Error(`There is no act ${text}. The acts are ${ACT_NAMES.join(', ')}.`);
+  return name;
+}
+
+function drawActs(number: number, random: Random): ActName[] {
+  const further = Array.from({ length: random.integer(1, 2) }, () => random.pick(ACT_NAMES));
+  return [ACT_NAMES[(number - 1) % ACT_NAMES.length]!, ...further];
+}
+
+async function work(): Promise<void> {
+  for (const index of indexes) {
+    const number = Number(values.round) + index;
+    const random = new Random(seed * 10_000 + number);
+    const acts = chosen?.[index] ?? drawActs(number, random);
+    const { end, summary, findings, transcript } = await runRound(acts, random);
+    ends[end]++;
+    const details = [
+      summary,
+      ...findings.map((one) => `FOUND ${one}`),
+      ...(values.verbose || end === 'failed' ? transcript : []),
+    ];
+    const lines = details.flatMap((text) => text.split('\n'));
+    process.stdout.write(`${[`round ${number}: ${acts.join()} -> ${end}`, ...lines].join('\n    ')}\n`);
+  }
+}
+
+process.stdout.write(`seed ${seed}\n`);
+await Promise.all(Array.from({ length: Number(values.parallel) }, work));
+process.stdout.write(`seed ${seed}: ${JSON.stringify(ends)}\n`);
+process.exitCode = ends.failed === 0 && ends.protected + ends.alarmed > 0 ? 0 : 1;

@@ -1,0 +1,120 @@
+import { execFile } from 'node:child_process';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
+import { Keys, Seat, type CliResult, type RunningCli } from '../../fixture/index.ts';
+
+export const DELTA_PERIOD_MS = 3_000;
+const WRITE_PERIOD_MS = 2_000;
+/** The pause after which systemd would start a daemon that has exited. */
+const RESTART_MS = 15_000;
+/** The oracle reads the last writes within this time. */
+const SETTLE_MS = 2_000;
+
+interface HostOptions {
+  name: string;
+  /** It has the folders `etcd` and `home`. */
+  disk: string;
+  variables: Record<string, string>;
+  /** A program that runs the daemon. */
+  through?: readonly string[];
+}
+
+/** A machine with a lone etcd, an application that writes to it, and the daemon as `init` sets it up. */
+export class Host implements AsyncDisposable {
+  readonly etcd: TestEtcd;
+  readonly keys: Keys;
+  readonly disk: string;
+  readonly home: string;
+  readonly configFile: string;
+  readonly #options: HostOptions;
+  readonly #runs: RunningCli[] = [];
+  readonly #timers: NodeJS.Timeout[];
+  #isEnabled = false;
+  #isWriting = true;
+  #writes = 0;
+
+  private constructor(options: HostOptions, etcd: TestEtcd) {
+    this.#options = options;
+    this.etcd = etcd;
+    this.keys = new Keys(etcd);
+    this.disk = options.disk;
+    this.home = join(options.disk, 'home');
+    this.configFile = join(this.home, 'config.yaml');
+    this.#timers = [
+      setInterval(() => this.#write(), WRITE_PERIOD_MS),
+      setInterval(() => this.#supervise(), RESTART_MS),
+    ];
+  }
+
+  static async boot(options: HostOptions): Promise<Host> {
+    return new Host(options, await startEtcd({ dataDir: join(options.disk, 'etcd') }));
+  }
+
+  async run(words: readonly string[]): Promise<CliResult> {
+    return await this.#seat().run([...words, '--config', this.configFile]);
+  }
+
+  startDaemon(): void {
+    const flags = ['--http', '127.0.0.1:0', '--delta-snapshot-period', `${DELTA_PERIOD_MS}ms`];
+    const { through = [] } = this.#options;
+    this.#runs.push(this.#seat().start(['snapshot', '--config', this.configFile, ...flags], { through }));
+    this.#isEnabled = true;
+  }
+
+  async stopDaemon(signal?: NodeJS.Signals): Promise<void> {
+    this.#isEnabled = false;
+    await this.#runs.at(-1)?.stop(signal);
+  }
+
+  /** Shuts the machine down, does something, and boots it again. */
+  async whileDown(work: () => Promise<unknown>): Promise<void> {
+    const wasEnabled = this.#isEnabled;
+    this.#isWriting = false;
+    await Promise.all([this.stopDaemon(), delay(SETTLE_MS)]);
+    await this.etcd.stop();
+    await work();
+    await this.etcd.restart();
+    await delay(SETTLE_MS);
+    this.#isWriting = true;
+    if (wasEnabled) this.startDaemon();
+  }
+
+  async editConfig(edit: (text: string) => string): Promise<void> {
+    await writeFile(this.configFile, edit(await readFile(this.configFile, 'utf8')));
+  }
+
+  log(): string {
+    return this.#runs
+      .map((run) => run.errors())
+      .join('')
+      .replaceAll(/^(?=.)/gm, `${this.#options.name}: `);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#timers.forEach(clearInterval);
+    await this.stopDaemon('SIGKILL');
+    await this.etcd[Symbol.asyncDispose]();
+  }
+
+  #seat(): Seat {
+    return new Seat(this.home, this.#options.variables);
+  }
+
+  /** No key is written twice, so a single row of another history shows in every later state. */
+  #write(): void {
+    if (this.#isWriting) this.keys.put(`/${this.#options.name}/${++this.#writes}`, 'value').catch(() => undefined);
+  }
+
+  #supervise(): void {
+    if (this.#isEnabled && this.#runs.at(-1)!.child.exitCode !== null) this.startDaemon();
+  }
+}
+
+/** Replaces a folder with a copy of another, which keeps its modes and times. */
+export async function copyFolder(from: string, to: string): Promise<void> {
+  await rm(to, { recursive: true, force: true });
+  await promisify(execFile)('cp', ['-a', from, to]);
+}

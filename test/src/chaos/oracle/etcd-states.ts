@@ -1,0 +1,62 @@
+import { createHash } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Keys, StoredKey } from '../../fixture/index.ts';
+
+const POLL_MS = 500;
+/** After a larger jump, such as a bump, only this many revisions are read. */
+const REVISIONS_MAX = 500;
+
+/** Records each state of an etcd through its own API, and until when it held it. The record outlives a revert or a compaction of etcd. */
+export class EtcdStates implements Disposable {
+  readonly #keys: Keys;
+  readonly #heldUntilMs = new Map<string, number>();
+  readonly #stop = new AbortController();
+  #last: { revision: number; digest: string } | undefined;
+
+  private constructor(keys: Keys) {
+    this.#keys = keys;
+  }
+
+  static async follow(keys: Keys): Promise<EtcdStates> {
+    const states = new EtcdStates(keys);
+    await states.#readNewStates();
+    void states.#poll();
+    return states;
+  }
+
+  /** Returns a time shortly after etcd left this state, Infinity for the present one, and undefined for one that it never had. */
+  heldUntilMs(state: readonly StoredKey[]): number | undefined {
+    return this.#heldUntilMs.get(digestState(state));
+  }
+
+  [Symbol.dispose](): void {
+    this.#stop.abort();
+  }
+
+  async #poll(): Promise<void> {
+    while (await delay(POLL_MS, true, { signal: this.#stop.signal }).catch(() => false)) {
+      // The drills stop etcd, and the next poll continues where this one has failed.
+      await this.#readNewStates().catch(() => undefined);
+    }
+  }
+
+  async #readNewStates(): Promise<void> {
+    const head = await this.#keys.revision();
+    const seenMs = Date.now();
+    const known = this.#last?.revision ?? 0;
+    for (let revision = head < known ? head : Math.max(known + 1, head - REVISIONS_MAX); revision <= head; revision++) {
+      const state = await this.#keys.list('', { revision }).catch((error: unknown) => {
+        if (String(error).includes('compacted')) return undefined;
+        throw error;
+      });
+      if (state === undefined) continue;
+      if (this.#last !== undefined) this.#heldUntilMs.set(this.#last.digest, seenMs);
+      this.#last = { revision, digest: digestState(state) };
+      this.#heldUntilMs.set(this.#last.digest, Infinity);
+    }
+  }
+}
+
+function digestState(state: readonly StoredKey[]): string {
+  return createHash('sha256').update(JSON.stringify(state)).digest('hex');
+}

@@ -1,0 +1,141 @@
+/**
+ * The oracle that the drills share: whenever `status` says that all is well, or the heartbeat is called, a new machine with only the bucket
+ * and the recovery key restores what etcd held a stated time before.
+ *
+ * It uses no code of the product. What etcd held comes from etcd (etcd-states.ts), and the restore is typed as the manual has it, on a copy
+ * of the bucket from the moment of the claim (new-machine.ts). Keys are compared with their values, revisions, versions and leases.
+ */
+import type { Keys, S3Bucket, Webhook } from '../../fixture/index.ts';
+import { EtcdStates } from './etcd-states.ts';
+import { copyObjects, restoreOnNewMachine, type Remains } from './new-machine.ts';
+
+/** The manual promises a state that is no older than this and three periods of deltas. */
+export const STATED_LAG_MS = 240_000;
+/** A heartbeat may rest on a listing of the store that is this old. */
+const LISTING_AGE_MS_MAX = 20_000;
+/** `status` names the time at which it saw a revision, and a busy machine sees that late. */
+const OBSERVATION_LAG_MS = 10_000;
+
+export interface OracleOptions {
+  /** The etcd that must be backed up. */
+  keys: Keys;
+  s3: Pick<S3Bucket, 'bucket'>;
+  /** Each call of its path `/heartbeat` is a claim. */
+  webhook: Webhook;
+  deltaPeriodMs: number;
+  /** Returns the key that is in the safe now. */
+  recoveryKey?: () => string;
+  /** It is needed where the bucket has several clusters. */
+  cluster?: string;
+}
+
+export interface Verdict {
+  claims: number;
+  /** One sentence for each claim that was false. */
+  findings: string[];
+  /** The age of the oldest restored state, at the time of its claim. */
+  lagMsMax: number;
+}
+
+interface Claim extends Remains {
+  source: 'status' | 'heartbeat';
+  atMs: number;
+  /** Every change before this time must be restored. */
+  untilMs: number;
+}
+
+export class Oracle implements AsyncDisposable {
+  readonly #options: OracleOptions;
+  readonly #states: EtcdStates;
+  readonly #verdict: Verdict = { claims: 0, findings: [], lagMsMax: 0 };
+  #checks = Promise.resolve();
+  #lastRestore: { remains: Remains; state: ReturnType<typeof restoreOnNewMachine> } | undefined;
+  #deletedMs = -Infinity;
+
+  private constructor(options: OracleOptions, states: EtcdStates) {
+    this.#options = options;
+    this.#states = states;
+    options.webhook.listeners.add(this.#onCall);
+  }
+
+  static async start(options: OracleOptions): Promise<Oracle> {
+    return new Oracle(options, await EtcdStates.follow(options.keys));
+  }
+
+  /** Excuses the heartbeats whose evidence may be older than a deletion in the bucket. */
+  noteDeletion(): void {
+    this.#deletedMs = Date.now();
+  }
+
+  /** Takes the English output of a `status` for this cluster that has just ended. Returns whether it calls the backups well. */
+  noteStatus(output: string): boolean {
+    if (!/^\S+: (?:all is|the backups are) well/m.test(output)) return false;
+    const until = /restorable +until (\S+ \S+Z)/.exec(output)?.[1];
+    this.#noteClaim('status', until === undefined ? 0 : Date.parse(until) - OBSERVATION_LAG_MS);
+    return true;
+  }
+
+  /** Waits for the restores of all claims so far. */
+  async verdict(): Promise<Verdict> {
+    await this.#checks;
+    return structuredClone(this.#verdict);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#options.webhook.listeners.delete(this.#onCall);
+    await this.#checks;
+    this.#states[Symbol.dispose]();
+  }
+
+  readonly #onCall = (path: string): void => {
+    // `init` and `notify test` try the address right after their test message, also before the first backup.
+    if (this.#options.webhook.calls.at(-2)?.body.includes('"what":"test"') === true) return;
+    if (path === '/heartbeat' && Date.now() - this.#deletedMs > LISTING_AGE_MS_MAX) this.#noteClaim('heartbeat');
+  };
+
+  #noteClaim(source: Claim['source'], printedMs = 0): void {
+    const { s3, recoveryKey, cluster, deltaPeriodMs } = this.#options;
+    const atMs = Date.now();
+    const untilMs = Math.max(printedMs, atMs - STATED_LAG_MS - 3 * deltaPeriodMs);
+    const claim = { source, atMs, untilMs, objects: copyObjects(s3), recoveryKey: recoveryKey?.(), cluster };
+    this.#checks = this.#checks.then(async () => {
+      const fault = await this.#refute(claim).catch(
+        (error: unknown) => `the restore fails: ${String(error).replaceAll(/\s+/g, ' ')}`,
+      );
+      this.#verdict.claims++;
+      if (fault === undefined) return;
+      this.#verdict.findings.push(`the ${source} of ${new Date(atMs).toISOString()} was false: ${fault}`);
+    });
+  }
+
+  async #refute(claim: Claim): Promise<string | undefined> {
+    if (this.#lastRestore === undefined || !isSame(this.#lastRestore.remains, claim)) {
+      this.#lastRestore = { remains: claim, state: restoreOnNewMachine(claim) };
+    }
+    const state = await this.#lastRestore.state;
+    const heldUntilMs = this.#states.heldUntilMs(state);
+    const newest = state.toSorted((left, right) => left.modRevision - right.modRevision).at(-1);
+    const restored = `${state.length} keys, the newest ${newest?.key} of revision ${newest?.modRevision}`;
+    if (heldUntilMs === undefined) return `etcd never had the restored state (${restored})`;
+    const lagMs = claim.atMs - heldUntilMs;
+    this.#verdict.lagMsMax = Math.max(this.#verdict.lagMsMax, lagMs);
+    return heldUntilMs >= claim.untilMs
+      ? undefined
+      : `the restored state is ${Math.round(lagMs / 1_000)} s old (${restored})`;
+  }
+}
+
+/** The daemons of an idle cluster renew only their own records, which is not worth another restore. */
+function isSame(left: Remains, right: Remains): boolean {
+  return (
+    left.recoveryKey === right.recoveryKey &&
+    left.objects.size === right.objects.size &&
+    [...left.objects].every(([key, object]) =>
+      key.includes('/writer/') ? right.objects.has(key) : right.objects.get(key) === object,
+    )
+  );
+}
+
+export function describeVerdict({ claims, findings, lagMsMax }: Verdict): string {
+  return `${claims - findings.length} of ${claims} claims held, with states up to ${Math.round(lagMsMax / 1_000)} s old`;
+}
