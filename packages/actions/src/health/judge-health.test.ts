@@ -132,6 +132,11 @@ describe('the state of a cluster', () => {
       { state: 'backup-fails', failure: failure('full', 600) },
     ],
     ['a full is an hour late, and there are no deltas', onlyFulls(2 * 3_600), { state: 'fine' }],
+    [
+      'deltas fail beside a full',
+      { failures: [failure('full', 5), failure('delta', 9)] },
+      { state: 'backup-fails', failure: failure('delta', 9) },
+    ],
     ['the store failed just now', { failures: [failure('full', 5)] }, { state: 'backup-fails' }],
     [
       'the repository is gone',

@@ -95,7 +95,8 @@ function judgeStoring(report: FleetLine, nowMs: number): HealthProblem[] {
   const refusedAt = failures.find(({ code }) => code === 'REPOSITORY_GONE')?.at;
   const goneSince = capture?.repositoryGoneSince ?? refusedAt;
   if (goneSince !== undefined) return [{ id: 'repository-gone', since: goneSince, facts: {} }];
-  const failure = failures.find(({ of }) => BACKUP_KINDS.includes(of));
+  // While only a full fails, changes are still stored, so its failure must not hide that of a delta.
+  const failure = failures.find(({ of }) => of === 'delta') ?? failures.find(({ of }) => of === 'full');
   // Whether changes reach the store is judged by the services' own record.
   const storedMs = storedUntilMs(report, report.durable);
   if (storedMs === undefined && failure === undefined) {

@@ -236,6 +236,17 @@ test('a task that an outage of etcd has failed is no message of its own', async 
   expect(world.sent()).toEqual(['no-quorum open', 'no-quorum ended']);
 });
 
+test('a store that refuses its keys is one alert, also when another task fails before a backup does', async () => {
+  await using world = startWorld();
+  const daemon = await world.start('a');
+  const gc = failing('task-fails', 'gc', 'STORE_CREDENTIALS');
+  expect(daemon.covers({ cluster: 'prod', problem: gc })).toBe(true);
+  expect(daemon.covers({ cluster: 'prod', problem: failing('task-fails', 'copy', 'STORE_CREDENTIALS') })).toBe(false);
+  await world.show([daemon], 30, [gc]);
+  await world.show([daemon], 300, [gc, failing('backup-fails', 'delta', 'STORE_CREDENTIALS')]);
+  expect(world.sent()).toEqual(['backup-fails open']);
+});
+
 test('damaged records silence nothing, and those of encrypted backups name no keys', async () => {
   await using world = startWorld();
   await writeFile(world.scratch.file('a'), '{"notices":[{');

@@ -70,6 +70,7 @@ export class Announcer {
     const isExplained = explanationsOf(finding).some((key) => notices.has(key) || this.#sightings.has(key));
     return (
       isOfOutage(finding.problem) ||
+      isOfWholeStore(finding) ||
       isExplained ||
       notices.has(causeOf(finding)) ||
       this.#reported.has(causeOf(finding))
@@ -232,6 +233,16 @@ export class Announcer {
     }
     if (changes.size > 0) await ledger.record(changes);
   }
+}
+
+/** Backups fail for the same reason, which is one alert whichever task meets it first. A denied right may concern only one task. */
+function isOfWholeStore(finding: Finding): boolean {
+  const { problem } = finding;
+  return (
+    problem.id === 'task-fails' &&
+    problem.facts.failure.code === 'STORE_CREDENTIALS' &&
+    explanationsOf(finding).length > 0
+  );
 }
 
 function union(left: readonly string[], right: readonly string[]): string[] {
