@@ -32,7 +32,7 @@ export {
 } from './cluster-report.ts';
 export { clusterState } from './cluster-state.ts';
 export { describeClusters, groupOf } from './group-problems.ts';
-export { locateStore, serverOf, withStoreOutages } from './store-outages.ts';
+export { isStoreOutage, locateStore, serverOf, withStoreOutages } from './store-outages.ts';
 export { describeEtcd } from './describe-etcd.ts';
 export {
   describedProblemSchema,

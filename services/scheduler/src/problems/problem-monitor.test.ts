@@ -1,8 +1,10 @@
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { createLogger } from '@etcd-ops/service-kit';
+import { ManualClock, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { notificationsSchema } from '../notify/notification-settings.ts';
 import { Ledger } from './ledger.ts';
@@ -40,4 +42,25 @@ test('each heartbeat follows a listing of its own, so none is called while an ob
   }).run(stop.signal);
   expect(beats).toHaveLength(4);
   expect(beats).toEqual(listings.filter((atMs) => !isGone(atMs)).map((atMs) => atMs + 1_000));
+});
+
+test('a receiver that wants only failed tasks hears of an unreachable store, and of no other problem', async () => {
+  await using scratch = tempDir();
+  const failure = { of: 'delta', code: 'STORE_UNREACHABLE', message: 'It does not answer' };
+  const observation = partialObservation([
+    { cluster: 'far', problem: { id: 'backup-fails', facts: { failure } } },
+    { cluster: 'near', problem: { id: 'etcd-unreachable', facts: {} } },
+  ]);
+  await new ProblemMonitor({
+    settings: notificationsSchema.parse({ command: ['sh', '-c', 'cat >"$0"', scratch.file('sent')], on: ['failure'] }),
+    observe: async () => observation,
+    term: () => 1,
+    ledger: new Ledger({}),
+    reach: { flags: () => [] },
+    logger: createLogger({ level: 'error', name: 'test' }),
+    clock: new ManualClock(Date.UTC(2027, 0)),
+  }).sendLast(observation, new AbortController().signal);
+  expect(JSON.parse(readFileSync(scratch.file('sent'), 'utf8'))).toMatchObject({
+    happenings: [{ what: 'failure', cluster: 'far', problem: { id: 'backup-fails' } }],
+  });
 });

@@ -18,7 +18,7 @@
  * - A notice is recorded before it is sent, so after a crash it is repeated with the same id.
  * - Without a receiver, a heartbeat or a scrape, nothing is judged.
  */
-import { kindOf, ruleOf } from '@etcd-ops/actions/health';
+import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/actions/health';
 import { describeError } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
 import { INVARIANT_IDS } from '@etcd-ops/texts';
@@ -71,9 +71,9 @@ export class ProblemMonitor {
     this.wording = { ...reach, language: settings?.language ?? 'en' };
     if (settings === undefined || !hasReceiver(settings)) return;
     this.sender = new Sender({ settings, clock, logger });
-    if (!eventsWanted(settings).includes('problem')) return;
+    if (!this.sendsProblems && !eventsWanted(settings).includes('failure')) return;
     // A receiver that has not asked for `problem` may refuse a `what` that its version of the schema lacks.
-    const what = settings.on === undefined ? 'failure' : 'problem';
+    const what = settings.on?.includes('problem') === true ? 'problem' : 'failure';
     const onError = (error: unknown): void => this.#noteBlind(error);
     this.#announcer = new Announcer({ ledger, sender: this.sender, what, wording: this.wording, clock, onError });
   }
@@ -83,7 +83,8 @@ export class ProblemMonitor {
   }
 
   get sendsProblems(): boolean {
-    return this.#announcer !== undefined;
+    const { settings } = this.#options;
+    return settings !== undefined && hasReceiver(settings) && eventsWanted(settings).includes('problem');
   }
 
   /** Serves the metric of problems, and counts notifications. Returns a function that stops the former. */
@@ -120,7 +121,7 @@ export class ProblemMonitor {
   }
 
   noteEvent(finding: Finding, channels: readonly string[]): void {
-    this.#announcer?.noteEvent(finding, channels);
+    if (this.sendsProblems) this.#announcer?.noteEvent(finding, channels);
   }
 
   /** Never rejects, because a fault here must not stop the backups. */
@@ -152,7 +153,7 @@ export class ProblemMonitor {
   /** Sends the problems of a process that is about to exit, after `run` has ended. */
   async sendLast(observation: Observation, signal: AbortSignal): Promise<void> {
     await this.#observing;
-    this.#announcer?.note(observation);
+    this.#announce(observation);
     await this.#announcer?.step('last', signal, true);
     await this.#announcer?.flush();
   }
@@ -184,8 +185,17 @@ export class ProblemMonitor {
       this.#latest = partialObservation([]);
       this.#noteBlind(error);
     }
-    this.#announcer?.note(this.#latest);
+    this.#announce(this.#latest);
     this.#observedMs = clock.now();
+  }
+
+  /** The tasks of an unreachable store wait and never fail. So a receiver that wants only failed tasks gets that problem in their place. */
+  #announce(observation: Observation): void {
+    const findings = observation.findings.filter(
+      ({ problem: { facts } }) =>
+        this.sendsProblems || ('failure' in facts && facts.failure !== undefined && isStoreOutage(facts.failure)),
+    );
+    this.#announcer?.note({ ...observation, findings });
   }
 
   #noteBlind(error: unknown): void {
