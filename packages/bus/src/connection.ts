@@ -83,6 +83,8 @@ export async function connectBus(options: BusOptions): Promise<Bus> {
 export class Bus implements AsyncDisposable {
   readonly nc: NatsConnection;
   readonly js: JetStreamClient;
+  /** JetStream client with a short timeout, for requests that are retried when they get no answer. */
+  readonly quickJs: JetStreamClient;
   readonly requestTimeoutMs: number;
   readonly #options: BusOptions;
   readonly #jetStream: JetStreamManagerOptions;
@@ -99,11 +101,17 @@ export class Bus implements AsyncDisposable {
     this.requestTimeoutMs = options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS;
     this.#jetStream = { timeout: this.requestTimeoutMs, checkAPI: false };
     this.js = nc.jetstream(this.#jetStream);
+    this.quickJs = nc.jetstream({ ...this.#jetStream, timeout: QUICK_REQUEST_TIMEOUT_MS });
     void this.#followStatus();
   }
 
   get connected(): boolean {
     return this.#connected && !this.nc.isClosed();
+  }
+
+  /** Whether the server is one of several nodes. */
+  get isClustered(): boolean {
+    return this.nc.info?.cluster !== undefined;
   }
 
   /** The servers as `--nats` takes them, without credentials. */

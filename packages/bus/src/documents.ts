@@ -1,5 +1,5 @@
 import { EtcdOpsError, ResponseTimer } from '@etcd-ops/core';
-import type { KV, KvEntry } from 'nats';
+import type { JetStreamClient, KV, KvEntry } from 'nats';
 import type { z } from 'zod';
 import { API_ERROR, isApiError, isDefiniteRefusal, toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
@@ -30,8 +30,12 @@ const IN_FLIGHT_PAUSE_MS = 10;
  */
 const SILENCE_MS = 2_000;
 
-/** KV handles per connection and bucket. Opening one costs a request, and a fleet has a thousand clusters. */
-const VIEWS = new WeakMap<Bus, Map<string, Promise<KV>>>();
+const CONSUMER_TRIES_MAX = 4;
+/** A cluster gets these before the others. With one of three nodes dead, all nine fail once in 20,000 times. */
+const QUICK_CONSUMER_TRIES = 5;
+
+/** KV handles per client and bucket. Opening one costs a request, and a fleet has a thousand clusters. */
+const VIEWS = new WeakMap<JetStreamClient, Map<string, Promise<KV>>>();
 
 /**
  * JSON documents of one schema in a KV bucket. Reads go to the stream's leader: the client's default handle asks any replica, and replicas
@@ -93,7 +97,7 @@ export class Documents<T> {
   async keys(prefix = ''): Promise<string[]> {
     const keys: string[] = [];
     const list = (kv: KV) => kv.keys(prefix === '' ? '>' : `${prefix}>`);
-    const iterator = await this.#try('Listing keys', (kv) => repeated(() => list(kv)));
+    const iterator = await this.#openConsumer('Listing keys', list);
     let isSilent = false;
     const silence = new ResponseTimer(() => {
       isSilent = true;
@@ -141,7 +145,7 @@ export class Documents<T> {
       stop();
     };
     const watch = (kv: KV) => kv.watch({ key, initializedFn });
-    const iterator = await this.#try('Reading', (kv) => repeated(() => watch(kv)));
+    const iterator = await this.#openConsumer('Reading', watch);
     stop = () => iterator.stop();
     if (isComplete) stop();
     const silence = new ResponseTimer(() => iterator.stop(), this.#bus.requestTimeoutMs + SILENCE_MS);
@@ -177,7 +181,7 @@ export class Documents<T> {
         key: prefix === '' ? '>' : `${prefix}>`,
         ...(onInitialized === undefined ? {} : { initializedFn: onInitialized }),
       });
-    const iterator = await this.#try('Watching', (kv) => repeated(() => watch(kv)));
+    const iterator = await this.#openConsumer('Watching', watch, 0);
     const stop = () => iterator.stop();
     signal.addEventListener('abort', stop, { once: true });
     try {
@@ -247,28 +251,34 @@ export class Documents<T> {
     }
   }
 
-  #kv(): Promise<KV> {
-    const views = VIEWS.get(this.#bus) ?? new Map<string, Promise<KV>>();
-    VIEWS.set(this.#bus, views);
+  /**
+   * Retries the creation of a consumer, because a cluster may place it on a dead node (see `reading-consumer.ts`).
+   * @param quickTries A consumer that lives long takes none, because it would keep their short timeout.
+   */
+  async #openConsumer<R>(
+    what: string,
+    open: (kv: KV) => Promise<R>,
+    quickTries = this.#bus.isClustered ? QUICK_CONSUMER_TRIES : 0,
+  ): Promise<R> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await open(await this.#kv(attempt <= quickTries ? this.#bus.quickJs : this.#bus.js));
+      } catch (error) {
+        const isFinal = isDefiniteRefusal(error) || attempt >= quickTries + CONSUMER_TRIES_MAX;
+        if (isFinal) throw toBusError(error, `${what} in ${this.#bucket}`);
+      }
+    }
+  }
+
+  #kv(js = this.#bus.js): Promise<KV> {
+    const views = VIEWS.get(js) ?? new Map<string, Promise<KV>>();
+    VIEWS.set(js, views);
     const known = views.get(this.#bucket);
     if (known !== undefined) return known;
     // bindOnly makes the client read from the leader.
-    const view = this.#bus.js.views.kv(this.#bucket, { bindOnly: true });
+    const view = js.views.kv(this.#bucket, { bindOnly: true });
     views.set(this.#bucket, view);
     view.catch(() => views.delete(this.#bucket));
     return view;
-  }
-}
-
-const CONSUMER_TRIES_MAX = 4;
-
-/** Retries the creation of a consumer, because a cluster may place it on a dead node (see `reading-consumer.ts`). */
-async function repeated<R>(make: () => Promise<R>): Promise<R> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      return await make();
-    } catch (error) {
-      if (isDefiniteRefusal(error) || attempt >= CONSUMER_TRIES_MAX) throw error;
-    }
   }
 }

@@ -1,7 +1,8 @@
-import { eventually, NATS_VERSIONS } from '@etcd-ops/test-kit';
+import { eventually, findBinary, missingBinary, NATS_VERSIONS, startNatsCluster } from '@etcd-ops/test-kit';
 import { AckPolicy } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
+import { connectBus } from './connection.ts';
 import { followStream } from './follow-stream.ts';
 import { ANY_POOL, DONE_SUBJECTS, HISTORY_STREAM, taskDurable, taskFilter, TASKS_STREAM, watcherKey } from './names.ts';
 import { runningServices } from './running-services.ts';
@@ -106,4 +107,24 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     await Promise.all(readers);
     for (const check of checks) expect(check).toMatchObject({ status: 'fulfilled', value: { scheduler: false } });
   });
+});
+
+test('the scheduler is found after the death of the NATS node on which it read the history', async (context) => {
+  if (findBinary('nats-server') === undefined) context.skip(missingBinary('nats-server'));
+  await using cluster = await startNatsCluster();
+  await using bus = await connectBus({ url: cluster.urls, name: 'scheduler' });
+  await eventually(() => ensureTopology(bus, { replicas: 3 }));
+  const { consumers } = await bus.jsm();
+  const earlier = await consumers.add(HISTORY_STREAM, { name: 'earlier', ack_policy: AckPolicy.None, num_replicas: 1 });
+  await cluster.servers[Number(earlier.cluster?.leader?.slice(1)) - 1]!.kill();
+  const stop = new AbortController();
+  const follow = eventually(() =>
+    followStream(bus, { stream: HISTORY_STREAM, filter: DONE_SUBJECTS, signal: stop.signal }).next(),
+  );
+  await eventually(async () => (await runningServices(bus))['scheduler']);
+  stop.abort();
+  await follow;
+  // The consumer of the dead node might be that of a scheduler.
+  const services = await eventually(() => runningServices(bus));
+  expect([services['scheduler'], services['uploader']]).toEqual([undefined, false]);
 });

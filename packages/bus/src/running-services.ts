@@ -1,4 +1,4 @@
-import { NatsError, type ApiError, type ConsumerInfo } from 'nats';
+import { ErrorCode, NatsError, type ApiError, type ConsumerInfo } from 'nats';
 import { setTimeout as delay } from 'node:timers/promises';
 import { toBusError } from './bus-error.ts';
 import type { Bus } from './connection.ts';
@@ -31,37 +31,45 @@ const WORKERS: Readonly<Record<string, readonly TaskKind[]>> = {
 /** A worker is invisible between two pull requests, so it counts as missing only after this many checks. */
 const POLLS_MAX = 4;
 const POLL_PAUSE_MS = 250;
+/** A cluster waits this long for a dead node before it lists the rest (`jsClusteredConsumerListRequest` in `jetstream_cluster.go`). */
+const GATHER_MS = 4_000;
 
 /**
  * Returns which services run, judged by their activity on the bus. This needs no heartbeats and also finds services of other versions.
  * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE
  */
 export async function runningServices(bus: Bus): Promise<RunningServices> {
+  const found = await Promise.all([findScheduler, findWatcher, findWorkers].map((find) => poll(() => find(bus))));
+  return Object.assign({}, ...found) as RunningServices;
+}
+
+async function poll(find: () => Promise<RunningServices>): Promise<RunningServices> {
   const seen: RunningServices = {};
-  for (let poll = 1; ; poll++) {
-    for (const [name, isThere] of Object.entries(await pollOnce(bus))) seen[name] = isThere || seen[name] === true;
-    if (poll === POLLS_MAX || !Object.values(seen).includes(false)) return seen;
+  for (let count = 1; ; count++) {
+    for (const [name, isThere] of Object.entries(await find())) seen[name] = isThere || seen[name] === true;
+    if (count === POLLS_MAX || !Object.values(seen).includes(false)) return seen;
     await delay(POLL_PAUSE_MS);
   }
 }
 
-async function pollOnce(bus: Bus): Promise<RunningServices> {
-  const [tasks, history, watchers] = await Promise.all([
-    consumersOf(bus, TASKS_STREAM),
-    consumersOf(bus, HISTORY_STREAM),
-    owners(bus).keys(WATCHERS_PREFIX),
-  ]);
+/** Only the scheduler follows the whole history. */
+async function findScheduler(bus: Bus): Promise<RunningServices> {
+  const { consumers, isComplete } = await listConsumers(bus, HISTORY_STREAM);
+  const scheduler = consumers.some((one) => one.config.filter_subject === DONE_SUBJECTS && one.num_waiting > 0);
+  return scheduler || isComplete ? { scheduler } : {};
+}
+
+async function findWatcher(bus: Bus): Promise<RunningServices> {
+  return { watcher: (await owners(bus).keys(WATCHERS_PREFIX)).length > 0 };
+}
+
+async function findWorkers(bus: Bus): Promise<RunningServices> {
+  const { consumers, isComplete } = await listConsumers(bus, TASKS_STREAM);
   const workers = Object.entries(WORKERS).map(([name, kinds]): [string, boolean] => [
     name,
-    tasks?.some((one) => kinds.some((kind) => kind === one.name) && isAsked(one)) === true,
+    consumers.some((one) => kinds.some((kind) => kind === one.name) && isAsked(one)),
   ]);
-  // Only the scheduler follows the whole history.
-  const scheduler = history?.some((one) => one.config.filter_subject === DONE_SUBJECTS && one.num_waiting > 0);
-  return {
-    ...(scheduler === undefined ? {} : { scheduler }),
-    watcher: watchers.length > 0,
-    ...(tasks === undefined ? {} : Object.fromEntries(workers)),
-  };
+  return Object.fromEntries(workers.filter(([, isThere]) => isThere || isComplete));
 }
 
 function isAsked({ num_waiting, num_ack_pending }: ConsumerInfo): boolean {
@@ -69,25 +77,28 @@ function isAsked({ num_waiting, num_ack_pending }: ConsumerInfo): boolean {
 }
 
 /**
- * Returns undefined when the list is not available or incomplete: the permissions are those of an older version, JetStream refuses to
- * answer, or a NATS node is down.
+ * The list is incomplete when the permissions are those of an older version, JetStream does not answer, or a consumer is on a dead node.
+ * It then shows that a service runs, but not that one is missing.
  */
-async function consumersOf(bus: Bus, stream: string): Promise<ConsumerInfo[] | undefined> {
-  const found: ConsumerInfo[] = [];
+async function listConsumers(bus: Bus, stream: string): Promise<{ consumers: ConsumerInfo[]; isComplete: boolean }> {
+  const consumers: ConsumerInfo[] = [];
+  let isComplete = true;
   try {
     for (let offset = 0; ;) {
       // The client's own list does not report nodes that failed to answer.
       const answer = await bus.nc.request(`$JS.API.CONSUMER.LIST.${stream}`, JSON.stringify({ offset }), {
-        timeout: bus.requestTimeoutMs,
+        timeout: bus.requestTimeoutMs + (bus.isClustered ? GATHER_MS : 0),
       });
-      const { error, consumers, missing = [], total, limit } = answer.json<ConsumerPage>();
-      if (error !== undefined || missing.length > 0) return undefined;
-      found.push(...consumers.filter((one) => one !== null));
-      offset += limit;
-      if (offset >= total) return found;
+      const page = answer.json<ConsumerPage>();
+      if (page.error !== undefined) return { consumers, isComplete: false };
+      consumers.push(...page.consumers.filter((one) => one !== null));
+      isComplete &&= (page.missing ?? []).length === 0;
+      offset += page.limit;
+      if (offset >= page.total) return { consumers, isComplete };
     }
   } catch (error) {
-    if (error instanceof NatsError && error.isPermissionError()) return undefined;
+    const isUnanswered = error instanceof NatsError && (error.isPermissionError() || error.code === ErrorCode.Timeout);
+    if (isUnanswered) return { consumers, isComplete: false };
     throw toBusError(error, `Looking for the services that read ${stream}`);
   }
 }
