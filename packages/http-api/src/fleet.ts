@@ -54,6 +54,14 @@ const openDeletionSchema = z.object({
 });
 
 const clusterProblemSchema = healthProblemSchema.extend({
+  group: z
+    .object({
+      key: z.string(),
+      isOneCause: z.boolean().describe('False: the problems are alike, but may have separate causes'),
+      store: z.string().exactOptional().describe('The store that is the cause'),
+    })
+    .exactOptional()
+    .describe('Problems with the same key can be shown as one, also across clusters'),
   deletion: openDeletionSchema.omit({ others: true }).exactOptional().describe('The alarm of the problem `deletion`'),
 });
 export type ClusterProblem = z.infer<typeof clusterProblemSchema>;

@@ -5,6 +5,7 @@ import {
   currentEtcd,
   databaseBytes,
   describeProblem,
+  groupOf,
   isAlmostFull,
   isProtected,
   judgeCluster,
@@ -126,6 +127,7 @@ export function describeLine(line: FleetLine, nowMs: number, { describe, languag
       flags: () => flags,
       lacksKey: line.repository?.lacksKey === true,
     }),
+    group: groupOf(problem, line),
     ...alarmOf(line, problem.facts),
   }));
   return {

@@ -4,6 +4,7 @@ import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { placesOfDeletion } from '../fleet/deletion-places.ts';
 import { isDown } from '../fleet/state-words.ts';
 import { useFleetTexts } from '../fleet/use-fleet-texts.ts';
+import { criticalFirst, oncePerCause } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
 import { TimelinePage } from '../timeline/timeline-page.tsx';
 import { ClusterFacts, useClusterState } from './cluster-facts.tsx';
@@ -20,10 +21,10 @@ export function ClusterPage(props: {
   // The problems stand above the timeline, and would push it down if they came later.
   const isAnswered = data !== undefined || error !== null;
   const all: ClusterProblem[] = [...(data?.cluster.problems ?? []), ...(data?.problems ?? [])];
-  const problems = all
+  const problems = oncePerCause(all)
     // A daemon with a new state directory knows nothing of the backups that it continues.
     .filter(({ id }) => id !== 'first-backup' || timeline?.newest === undefined)
-    .toSorted((left, right) => Number(right.severity === 'critical') - Number(left.severity === 'critical'));
+    .toSorted(criticalFirst);
   const alarms = problems.flatMap(({ deletion }) => deletion ?? []);
   const buttonsOf = ({ deletion }: ClusterProblem, isMain: boolean): ReactNode => {
     if (deletion === undefined || data?.lacksKey === true) return undefined;

@@ -43,11 +43,19 @@ export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; o
       {start.error !== null && <Failure error={start.error} />}
       {tasks.length === 0 && <p className="soft">{texts.noTasks}</p>}
       <ul className="task-list">
-        {tasks.map((task) => (
+        {withoutRepeatedFailures(tasks).map((task) => (
           <Task key={`${task.kind}/${task.state}`} task={task} />
         ))}
       </ul>
     </section>
+  );
+}
+
+/** Tasks that have failed for the same reason give it once. */
+function withoutRepeatedFailures(tasks: readonly ClusterTask[]): ClusterTask[] {
+  const reasons = tasks.map(({ failure }) => `${failure?.title} ${failure?.remedy}`);
+  return tasks.map(({ failure, ...task }, index) =>
+    failure !== undefined && reasons.indexOf(reasons[index]!) === index ? { ...task, failure } : task,
   );
 }
 

@@ -8,6 +8,7 @@ import { age, clockTime, DAY_MS, dayTime, shortTime } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { readable } from '../keys/readable.ts';
 import { Icon } from '../parts/icon.tsx';
+import { oncePerCause, type SharedProblem } from '../problems/causes.ts';
 import { placesOfDeletion } from './deletion-places.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
 import { isDown, provenWords, wordOf } from './state-words.ts';
@@ -51,14 +52,19 @@ interface RowPlace {
 
 export function ClusterRow(props: {
   cluster: FleetCluster;
+  /** The problems that the page shows above the list. */
+  shared: readonly SharedProblem[];
   place: RowPlace;
   isCurrent: boolean;
   onFocus: () => void;
 }): ReactNode {
-  const { cluster, place, isCurrent, onFocus } = props;
+  const { cluster, shared, place, isCurrent, onFocus } = props;
   const texts = useFleetTexts();
   const { language } = usePreferences();
   const { name, state, urgency, problems, proof, behind, labels, written, lastFull, nextFull } = cluster;
+  const messages = oncePerCause(problems).map(({ group, message }) =>
+    shared.some((one) => one.group?.key === group?.key) ? texts.seeAbove(group?.store) : message,
+  );
   return (
     <div role="row" className={`board-row ${urgency}`} {...place}>
       <span role="cell" className={`cell state-word ${urgency}`}>
@@ -69,12 +75,12 @@ export function ClusterRow(props: {
         <a href={hrefOf({ page: 'timeline', cluster: name })} tabIndex={isCurrent ? 0 : -1} onFocus={onFocus}>
           {name}
         </a>
-        {problems.slice(0, PROBLEMS_MAX).map(({ message }, index) => (
+        {messages.slice(0, PROBLEMS_MAX).map((message, index) => (
           <small key={index} title={readable(message)}>
             {readable(message)}
           </small>
         ))}
-        {problems.length > PROBLEMS_MAX && <small>{texts.moreProblems(problems.length - PROBLEMS_MAX)}</small>}
+        {messages.length > PROBLEMS_MAX && <small>{texts.moreProblems(messages.length - PROBLEMS_MAX)}</small>}
       </span>
       <Restorable cluster={cluster} />
       <span role="cell" className="cell c-proof">

@@ -9,6 +9,7 @@ import { CopyButton } from '../parts/copy-button.tsx';
 import { PendingPage, useNoAnswerRemedy } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
+import { sharedProblems, type SharedProblem } from '../problems/causes.ts';
 import { Problems } from '../problems/problems.tsx';
 import { useFleet } from './use-fleet.ts';
 import { useFleetTexts } from './use-fleet-texts.ts';
@@ -30,13 +31,14 @@ export function FleetPage(): ReactNode {
   }, [texts]);
   if (data === undefined) return <PendingPage title={texts.clusters} error={error} onRetry={() => void refetch()} />;
   const { clusters, asOf, problems = [] } = data;
+  const shared = sharedProblems(clusters);
   const leads = problems.length > 0 && clusters.every(({ urgency }) => urgency !== 'bad');
   return (
     <main className="page fleet">
       {error !== null && <Stale error={error} sinceMs={dataUpdatedAt} onRetry={() => void refetch()} />}
       {!leads && <Headline clusters={clusters} nowMs={error === null ? Date.parse(asOf) : undefined} />}
-      <Problems problems={problems} leads={leads} />
-      {clusters.length === 0 ? <NoCluster /> : <Board clusters={clusters} asOf={asOf} />}
+      <Problems problems={[...problems, ...shared]} leads={leads} />
+      {clusters.length === 0 ? <NoCluster /> : <Board clusters={clusters} shared={shared} asOf={asOf} />}
     </main>
   );
 }
@@ -62,7 +64,12 @@ function Headline({ clusters, nowMs }: { clusters: readonly FleetCluster[]; nowM
   );
 }
 
-function Board({ clusters, asOf }: { clusters: readonly FleetCluster[]; asOf: string }): ReactNode {
+function Board(props: {
+  clusters: readonly FleetCluster[];
+  shared: readonly SharedProblem[];
+  asOf: string;
+}): ReactNode {
+  const { clusters, shared, asOf } = props;
   const texts = useFleetTexts();
   const { language } = usePreferences();
   // In the address, so that the list is the same after a look at one cluster, and after a reload.
@@ -111,7 +118,7 @@ function Board({ clusters, asOf }: { clusters: readonly FleetCluster[]; asOf: st
           </button>
         </section>
       ) : (
-        <Scoreboard clusters={shown} />
+        <Scoreboard clusters={shown} shared={shared} />
       )}
     </>
   );

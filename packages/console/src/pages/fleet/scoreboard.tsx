@@ -11,6 +11,7 @@ import {
   type RefObject,
 } from 'react';
 import { grouped } from '../base/grouped.ts';
+import type { SharedProblem } from '../problems/causes.ts';
 import { ClusterRow, COLUMNS } from './cluster-row.tsx';
 import { useFleetTexts } from './use-fleet-texts.ts';
 
@@ -22,14 +23,16 @@ const HEIGHTS = { group: 40, bad: 57, look: 57, fine: 33 };
 const HEAD_PX = 36;
 
 /** One line for each cluster. Only the visible ones are in the document; the arrow keys go from one to the next. */
-export function Scoreboard({ clusters }: { clusters: readonly FleetCluster[] }): ReactNode {
+export function Scoreboard(props: { clusters: readonly FleetCluster[]; shared: readonly SharedProblem[] }): ReactNode {
+  const { clusters, shared } = props;
   const texts = useFleetTexts();
   const board = useRef<HTMLDivElement>(null);
   const [top, setTop] = useState(0);
   const [isUsed, setIsUsed] = useState(false);
   const ordered = useSteadyOrder(clusters, isUsed);
   const rows = useMemo(() => rowsOf(ordered), [ordered]);
-  useLayoutEffect(() => setTop(board.current?.offsetTop ?? 0), []);
+  // The shared problems stand above the list, and move it.
+  useLayoutEffect(() => setTop(board.current?.offsetTop ?? 0), [shared]);
   const virtual = useVisibleRows(rows, top);
   const { current, setCurrent, onKeyDown } = useArrowKeys(rows, {
     board,
@@ -76,6 +79,7 @@ export function Scoreboard({ clusters }: { clusters: readonly FleetCluster[] }):
             <ClusterRow
               key={key}
               cluster={row.cluster}
+              shared={shared}
               isCurrent={row.cluster.name === current}
               onFocus={() => setCurrent(row.cluster.name)}
               place={place}

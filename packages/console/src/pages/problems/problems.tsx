@@ -1,6 +1,8 @@
 import type { ClusterProblem } from '@etcd-ops/http-api';
 import { shellLine } from '@etcd-ops/texts';
 import { Suspense, useState, type ReactNode } from 'react';
+import { grouped } from '../base/grouped.ts';
+import { hrefOf } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
@@ -10,6 +12,7 @@ import { Waiting } from '../parts/failure.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { lazily } from '../parts/lazily.tsx';
 import { Prose } from '../parts/prose.tsx';
+import type { SharedProblem } from './causes.ts';
 
 const Runbook = lazily(async () => (await import('./runbook.tsx')).Runbook);
 
@@ -18,12 +21,19 @@ const EN = {
   severities: { critical: 'Critical', warning: 'Warning' },
   began: (ago: string) => `Began ${ago}`,
   runbook: 'Runbook',
+  affects: (count: string, store: string | undefined) =>
+    `${store === undefined ? 'One cause' : `The store ${store}`} affects ${count} clusters`,
+  more: (count: string) => `and ${count} more`,
+  example: (cluster: string) => `For example, in ${cluster}: `,
 };
 const ZH: typeof EN = {
   problems: '问题',
   severities: { critical: '严重', warning: '警告' },
   began: (ago) => `始于 ${ago}`,
   runbook: '处理手册',
+  affects: (count, store) => `${store === undefined ? '同一原因' : `存储 ${store} `}影响了 ${count} 个集群`,
+  more: (count) => `及另外 ${count} 个`,
+  example: (cluster) => `以 ${cluster} 为例：`,
 };
 const TEXTS = { en: EN, zh: ZH };
 const SIGNS = { critical: 'bad', warning: 'warn' } as const;
@@ -31,9 +41,11 @@ const URGENCIES = { critical: 'bad', warning: 'look' } as const;
 
 /** A longer sentence has a cause behind its colon, which is too much for a headline. */
 const HEADLINE_LENGTH_MAX = 120;
+/** The list of clusters has the others. */
+const NAMES_MAX = 12;
 
 interface ProblemsProps {
-  problems: readonly ClusterProblem[];
+  problems: readonly (ClusterProblem | SharedProblem)[];
   /** The first problem is the headline of the page, and has its main button. */
   leads?: boolean;
   /** Returns the buttons of a problem that the console can repair. Without any, its command is the repair. */
@@ -62,6 +74,24 @@ export function Problems({ problems, leads = false, buttonsOf }: ProblemsProps):
   );
 }
 
+function AffectedClusters({ problem: { clusters, group } }: { problem: SharedProblem }): ReactNode {
+  const texts = TEXTS[usePreferences().language];
+  return (
+    <p className="affected">
+      <strong role="status">{texts.affects(grouped(clusters.length), group?.store)}</strong>
+      {clusters
+        .toSorted()
+        .slice(0, NAMES_MAX)
+        .map((cluster) => (
+          <a key={cluster} href={hrefOf({ page: 'timeline', cluster })}>
+            {cluster}
+          </a>
+        ))}
+      {clusters.length > NAMES_MAX && <span>{texts.more(grouped(clusters.length - NAMES_MAX))}</span>}
+    </p>
+  );
+}
+
 function splitHeadline(message: string): [headline: string, cause: string] {
   const [, head, cause = ''] =
     message.length > HEADLINE_LENGTH_MAX ? (/^(.+?)(?:: |：)(.+)$/s.exec(message) ?? []) : [];
@@ -73,7 +103,7 @@ function Problem({
   isLead,
   buttons,
 }: {
-  problem: ClusterProblem;
+  problem: ClusterProblem | SharedProblem;
   isLead: boolean;
   buttons: ReactNode;
 }): ReactNode {
@@ -92,8 +122,11 @@ function Problem({
       </span>
       <div>
         {isLead && <h1 aria-live="polite">{headline}</h1>}
+        {'clusters' in problem && <AffectedClusters problem={problem} />}
         <p>
-          {sentence !== '' && <strong role="status">{sentence}</strong>}{' '}
+          {'clusters' in problem
+            ? texts.example(problem.clusters[0]!) + sentence
+            : sentence !== '' && <strong role="status">{sentence}</strong>}{' '}
           {since !== undefined && (
             <span className="quiet">{texts.began(common.ago(age(nowMs - Date.parse(since), common)))}</span>
           )}

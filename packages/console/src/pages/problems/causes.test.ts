@@ -1,0 +1,21 @@
+import type { ClusterProblem } from '@etcd-ops/http-api';
+import { expect, test } from 'vitest';
+import { oncePerCause, sharedProblems } from './causes.ts';
+
+function problem(message: string, key?: string, severity: ClusterProblem['severity'] = 'warning'): ClusterProblem {
+  const group = key === undefined ? {} : { group: { key, isOneCause: key !== 'alike' } };
+  return { id: 'task-fails', severity, message, advice: '', command: [], manual: '', ...group };
+}
+
+test('the tasks that one store has failed are one problem, and others stay apart', () => {
+  const problems = [problem('delta', 'eu'), problem('one'), problem('gc', 'eu'), problem('two'), problem('copy', 'us')];
+  expect(oncePerCause(problems).map(({ message }) => message)).toEqual(['delta', 'one', 'two', 'copy']);
+});
+
+test('a shared cause has its most severe problem, and names each cluster once', () => {
+  const shared = sharedProblems([
+    { name: 'idle', problems: [problem('gc', 'eu'), problem('merge', 'eu'), problem('etcd', 'alike')] },
+    { name: 'busy', problems: [problem('delta', 'eu', 'critical'), problem('copy', 'us'), problem('etcd', 'alike')] },
+  ]);
+  expect(shared).toMatchObject([{ message: 'delta', clusters: ['busy', 'idle'] }]);
+});

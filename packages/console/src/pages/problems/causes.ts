@@ -1,0 +1,34 @@
+import type { ClusterProblem, FleetCluster } from '@etcd-ops/http-api';
+
+/** The page has room for so many above its list. The others stay in the rows of their clusters. */
+const SHARED_MAX = 3;
+
+/** A problem that stands for those of several clusters. It is that of the first one. */
+export type SharedProblem = ClusterProblem & { clusters: readonly string[] };
+
+/** Returns the first problem of each cause, such as of all tasks that one store has failed. */
+export function oncePerCause(problems: readonly ClusterProblem[]): ClusterProblem[] {
+  return problems.filter(
+    ({ group }, index) => group === undefined || problems.findIndex((one) => one.group?.key === group.key) === index,
+  );
+}
+
+/**
+ * Returns the causes that several clusters share, the most urgent first.
+ * @param clusters Those that the reader may see.
+ */
+export function sharedProblems(clusters: readonly Pick<FleetCluster, 'name' | 'problems'>[]): SharedProblem[] {
+  const all = clusters.flatMap(({ name, problems }) => oncePerCause(problems).map((problem) => ({ name, problem })));
+  const shared = new Map<string, ClusterProblem & { clusters: string[] }>();
+  for (const { name, problem } of all.toSorted((left, right) => criticalFirst(left.problem, right.problem))) {
+    if (problem.group?.isOneCause !== true) continue;
+    const first = shared.get(problem.group.key);
+    if (first === undefined) shared.set(problem.group.key, { ...problem, clusters: [name] });
+    else first.clusters.push(name);
+  }
+  return [...shared.values()].filter((problem) => problem.clusters.length > 1).slice(0, SHARED_MAX);
+}
+
+export function criticalFirst(left: ClusterProblem, right: ClusterProblem): number {
+  return Number(right.severity === 'critical') - Number(left.severity === 'critical');
+}
