@@ -1,17 +1,16 @@
 import { Random } from '@etcd-ops/test-kit';
 import { SERVICE_NAMES } from '../world/service-process.ts';
 
+/** These strike one of the two stores, and one of the two etcds. */
+export const STORE_FAULTS = ['store refuses', 'store is silent', 'store is slow'] as const;
+export const ETCD_FAULTS = ['etcd down', 'etcd frozen', 'etcd is slow'] as const;
+/** These strike the only NATS, or one of three nodes. */
+export const NATS_FAULTS = ['NATS down', 'NATS frozen'] as const;
 const DISK_FAULTS = ['NATS disk full', 'spool disk full'] as const;
-const OTHER_FAULTS = [
-  'store refuses',
-  'store is silent',
-  'etcd down',
-  'etcd frozen',
-  'NATS down',
-  'NATS frozen',
-  'service down',
-  'service frozen',
-] as const;
+const OTHER_FAULTS = [...STORE_FAULTS, ...ETCD_FAULTS, ...NATS_FAULTS, 'service down', 'service frozen'] as const;
+
+export const LAYOUTS = ['daemon', 'fleet', 'three-nodes'] as const;
+export type Layout = (typeof LAYOUTS)[number];
 
 export interface Fault {
   kind: (typeof DISK_FAULTS | typeof OTHER_FAULTS)[number];
@@ -22,8 +21,12 @@ export interface Fault {
 }
 
 export interface Round {
-  form: 'daemon' | 'fleet';
+  layout: Layout;
   natsVersion: string;
+  /** The index of the NATS node that faults strike. */
+  natsNode: number;
+  /** How many clusters have both the store and the etcd that faults strike. */
+  clusters: number;
   faults: Fault[];
   /** When the daily full and the daily proof are due. */
   tickSeconds: number;
@@ -31,30 +34,59 @@ export interface Round {
   fallsQuiet: boolean;
 }
 
-/** Forms and versions take turns by the number of the round. All else follows from the seed. */
-export function drawRound(seed: number, number: number, options: { natsVersions: string[]; hasDisks: boolean }): Round {
+interface DrawOptions {
+  layout: Layout | undefined;
+  clusters: number;
+  natsVersions: string[];
+  hasDisks: boolean;
+}
+
+/** Layouts, versions and the two sorts of faults take turns by the number of the round. All else follows from the seed. */
+export function drawRound(seed: number, number: number, options: DrawOptions): Round {
   const random = new Random(seed * 10_000 + number);
-  const kinds = new Set<Fault['kind']>();
-  for (const count = random.integer(2, 4); kinds.size < count;) {
-    kinds.add(random.pick([...OTHER_FAULTS, ...(options.hasDisks ? DISK_FAULTS : [])]));
-  }
-  const faults = [...kinds].map((kind) => {
-    const fromSeconds = random.integer(0, 15);
-    return { kind, service: random.pick(SERVICE_NAMES), fromSeconds, toSeconds: fromSeconds + random.integer(5, 40) };
-  });
+  const { layout = LAYOUTS[(number - 1) % LAYOUTS.length]!, clusters, natsVersions, hasDisks } = options;
+  const version = natsVersions[Math.floor(number / 2) % natsVersions.length]!;
+  const isReplicated = layout === 'three-nodes';
   return {
-    form: number % 2 === 1 ? 'daemon' : 'fleet',
-    natsVersion: options.natsVersions[Math.floor(number / 2) % options.natsVersions.length]!,
-    faults,
+    layout,
+    // Replicas need 2.10, as docs/operations/fleet.md says.
+    natsVersion: isReplicated && version === '2.9' ? '2.10' : version,
+    natsNode: isReplicated ? random.integer(0, 2) : 0,
+    clusters,
+    faults: number % 2 === 1 ? drawPartialOutage(random, isReplicated) : drawAnyFaults(random, hasDisks),
     tickSeconds: random.integer(5, 20),
     fallsQuiet: random.fraction() < 0.5,
   };
 }
 
-export function describeRound({ form, natsVersion, faults, tickSeconds, fallsQuiet }: Round): string {
+function drawAnyFaults(random: Random, hasDisks: boolean): Fault[] {
+  const kinds = new Set<Fault['kind']>();
+  for (const count = random.integer(2, 4); kinds.size < count;) {
+    kinds.add(random.pick([...OTHER_FAULTS, ...(hasDisks ? DISK_FAULTS : [])]));
+  }
+  return [...kinds].map((kind) => drawFault(random, kind, random.integer(5, 40)));
+}
+
+/** These faults spare some clusters, and last long enough for alerts. */
+function drawPartialOutage(random: Random, isReplicated: boolean): Fault[] {
+  const [store, etcd] = [random.pick(STORE_FAULTS), random.pick(ETCD_FAULTS)];
+  const kinds = [...random.pick([[store], [etcd], [store, etcd]]), ...(isReplicated ? [random.pick(NATS_FAULTS)] : [])];
+  return kinds.map((kind) => drawFault(random, kind, random.integer(120, 140)));
+}
+
+function drawFault(random: Random, kind: Fault['kind'], seconds: number): Fault {
+  const fromSeconds = random.integer(0, 15);
+  return { kind, service: random.pick(SERVICE_NAMES), fromSeconds, toSeconds: fromSeconds + seconds };
+}
+
+export function isAmong({ kind }: Fault, kinds: readonly Fault['kind'][]): boolean {
+  return kinds.includes(kind);
+}
+
+export function describeRound({ layout, natsVersion, faults, tickSeconds, fallsQuiet }: Round): string {
   const spans = faults.map(
     ({ kind, service, fromSeconds, toSeconds }) =>
-      `${kind.replace('service', form === 'fleet' ? service : form)} ${fromSeconds}-${toSeconds} s`,
+      `${kind.replace('service', layout === 'daemon' ? layout : service)} ${fromSeconds}-${toSeconds} s`,
   );
-  return `${form}, NATS ${natsVersion}, tick at ${tickSeconds} s${fallsQuiet ? ', then quiet' : ''}: ${spans.join(', ')}`;
+  return `${layout}, NATS ${natsVersion}, tick at ${tickSeconds} s${fallsQuiet ? ', then quiet' : ''}: ${spans.join(', ')}`;
 }

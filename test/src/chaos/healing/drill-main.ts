@@ -1,21 +1,28 @@
 /**
  * The drill of outages: `bin/chaos healing --rounds 40 --seed 7`. `--round 12 --rounds 1 --verbose` repeats one round with its logs.
  *
- * Each round starts a daemon or a fleet on the oldest or the newest nats-server. Two to four faults overlap around the time of the daily
- * full and proof. Then they end, and nothing is touched, except that a supervisor starts processes that have exited. A round fails unless,
- * within two minutes:
+ * Each round starts a daemon, a fleet, or a fleet on three NATS nodes (`--layout daemon`, `fleet` or `three-nodes`), on the oldest or the
+ * newest nats-server. There are two etcds and two stores, and faults strike one of each. Six clusters (`--clusters`) have both of those, and
+ * three more have the other combinations. In an odd round, that store or etcd or both fail for two minutes, beside one of three NATS nodes.
+ * In an even round, two to four short faults of any kind overlap. The daily full and proof are due meanwhile.
  *
- * - the store and its copy restore every revision, and have the daily full;
+ * The first invariant is healing. After the faults nothing is touched, except that a supervisor starts processes that have exited. Within
+ * two minutes:
+ *
+ * - the stores and a copy restore every revision of every cluster, and have the daily fulls;
  * - the daily proof and retention have run;
  * - `status` shows no problem.
  *
  * At last a restore must have the hash of etcd. One thing may need a person: the NATS of a fleet after its disk was full. If `status` names
  * the restart, the drill does it, and the two minutes begin again.
+ *
+ * The second invariant is isolation: clusters that no fault touches stay within the budget, and raise no alert (isolation.ts). The budget is
+ * in real time, so give each round of `--parallel` a core.
  */
 import { parseArgs } from 'node:util';
 import { oldestAndNewestNats } from '@etcd-ops/test-kit';
 import { chaosSeed } from '../world/chaos-env.ts';
-import { describeRound, drawRound } from './draw-round.ts';
+import { describeRound, drawRound, LAYOUTS } from './draw-round.ts';
 import { runRound } from './run-round.ts';
 
 const { values } = parseArgs({
@@ -23,7 +30,9 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '40' },
     round: { type: 'string', default: '1' },
     seed: { type: 'string' },
-    parallel: { type: 'string', default: '4' },
+    parallel: { type: 'string', default: '2' },
+    layout: { type: 'string' },
+    clusters: { type: 'string', default: '6' },
     /** Set by `bin/chaos` where it can make a mount namespace. */
     mounts: { type: 'boolean', default: false },
     verbose: { type: 'boolean', default: false },
@@ -31,16 +40,26 @@ const { values } = parseArgs({
 });
 const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.seed);
 const numbers = Array.from({ length: Number(values.rounds) }, (_, index) => Number(values.round) + index).values();
+const layout = LAYOUTS.find((one) => one === values.layout);
+if (layout !== values.layout) throw new Error(`--layout takes ${LAYOUTS.join(', ')}`);
+const clusters = Number(values.clusters);
+if (!(clusters >= 1)) throw new Error('--clusters takes a number from 1');
 const ends = { healed: 0, person: 0, failed: 0 };
 
 async function play(number: number): Promise<string[]> {
-  const round = drawRound(seed, number, { natsVersions: oldestAndNewestNats(), hasDisks: values.mounts });
+  const round = drawRound(seed, number, {
+    layout,
+    clusters,
+    natsVersions: oldestAndNewestNats(),
+    hasDisks: values.mounts,
+  });
   const name = `round ${number}: ${describeRound(round)}`;
   try {
-    const { end, seconds, findings, restarted, log } = await runRound(round);
+    const { end, seconds, findings, restarted, waits = '', log } = await runRound(round);
     ends[end]++;
     return [
       `${name} -> ${[...restarted.map((one) => `${one} exited`), end].join(' -> ')} after ${seconds} s`,
+      ...(waits === '' ? [] : [`untouched: ${waits}`]),
       ...findings.map((finding) => `FOUND ${finding}`),
       ...(values.verbose || end === 'failed' ? log.trim().split('\n') : []),
     ];

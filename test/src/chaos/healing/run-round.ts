@@ -1,9 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { listProofs, LocalStore, openStore, readInventory, restorableRanges, type ObjectStore } from '@etcd-ops/core';
+import { listProofs, LocalStore, readInventory, restorableRanges } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { bootRestored, Keys, runCli, untilRestorable } from '../../fixture/index.ts';
 import type { Round } from './draw-round.ts';
-import { CLUSTER, startSite, type Site } from './site.ts';
+import { describeSamples, judgeAlerts, judgeSamples, sampleUntouched } from './isolation.ts';
+import { MAIN_CLUSTER, startSite, type Site, type SiteCluster } from './site.ts';
 import { strike, supervise } from './strike.ts';
 
 const HEALING_MS_MAX = 120_000;
@@ -19,14 +20,15 @@ export interface Outcome {
   findings: string[];
   /** Processes that ended by themselves and were started again. */
   restarted: string[];
+  /** The longest waits of the untouched clusters. */
+  waits?: string;
   log: string;
 }
 
 /** What must be in the stores afterwards. */
 interface Due {
-  store: ObjectStore;
   tickMs: number;
-  revision: number;
+  revisions: ReadonlyMap<Keys, number>;
 }
 
 export async function runRound(round: Round): Promise<Outcome> {
@@ -46,26 +48,33 @@ export async function runRound(round: Round): Promise<Outcome> {
 
 async function playRound(round: Round, site: Site): Promise<Omit<Outcome, 'log'>> {
   await using owned = new AsyncDisposableStack();
-  const { keys, nats } = site;
-  const store = await openStore(site.s3.spec);
-  owned.defer(() => store.close?.());
+  const { clusters, nats } = site;
+  const etcds = [...new Set(clusters.map(({ etcd }) => etcd.keys))];
   // A full needs only some of the services, and polling the store would slow down their start.
   for (const command of site.processes.values()) await command.printed('service-started');
-  await untilRestorable(store, CLUSTER, 1);
+  for (const { store, name } of clusters) await untilRestorable(store.objects, name, 1);
   let count = 0;
-  const writer = setInterval(
-    () => void keys.put(`key/${++count % 50}`, `${count} `.repeat(500)).catch(() => undefined),
-    300,
-  );
+  const writer = setInterval(() => {
+    for (const keys of etcds) keys.put(`key/${++count % 50}`, `${count} `.repeat(500)).catch(() => undefined);
+  }, 300);
   owned.defer(() => clearInterval(writer));
-  const beginMs = Math.ceil((Date.now() + LEAD_MS) / 1_000) * 1_000;
+  const beginMs = Math.ceil((Date.now() + site.configureMs + LEAD_MS) / 1_000) * 1_000;
   const tick = new Date(beginMs + round.tickSeconds * 1_000);
   await site.configure(`${tick.getUTCSeconds()} ${tick.getUTCMinutes()} ${tick.getUTCHours()} * * *`);
   await delay(Math.max(0, beginMs - Date.now()));
+  const healed = new AbortController();
+  owned.defer(() => healed.abort());
+  const sampling = sampleUntouched(round, site, healed.signal);
+  // It is awaited only at the end of the round.
+  sampling.catch(() => undefined);
   await Promise.all(round.faults.map((fault) => strike(fault, site)));
-  if (round.fallsQuiet) clearInterval(writer);
+  if (round.fallsQuiet) {
+    clearInterval(writer);
+    healed.abort();
+  }
 
-  const due = { store, tickMs: tick.getTime(), revision: await eventually(() => keys.revision()) };
+  const heads = etcds.map(async (keys) => [keys, await eventually(() => keys.revision())] as const);
+  const due = { tickMs: tick.getTime(), revisions: new Map(await Promise.all(heads)) };
   let healing = await awaitHealing(site, due);
   const needsPerson =
     nats !== undefined &&
@@ -76,9 +85,15 @@ async function playRound(round: Round, site: Site): Promise<Omit<Outcome, 'log'>
     await nats.start();
     healing = await awaitHealing(site, due);
   }
-  const findings = healing.findings.length > 0 ? healing.findings : await compareRestore(site, due);
+  healed.abort();
+  const samples = await sampling;
+  const findings = [...healing.findings, ...judgeSamples(samples), ...judgeAlerts(round, site)];
+  if (healing.findings.length === 0) {
+    for (const cluster of [clusters[0]!, clusters.at(-1)!]) findings.push(...(await compareRestore(cluster, due)));
+  }
   return {
     ...healing,
+    waits: describeSamples(samples),
     findings,
     end: findings.length > 0 ? 'failed' : needsPerson ? 'person' : 'healed',
   };
@@ -90,7 +105,7 @@ async function awaitHealing(site: Site, due: Due): Promise<Omit<Outcome, 'end' |
     restarted.push(...(await supervise(site)));
     const ms = Date.now() - beginMs;
     const isLast = ms >= HEALING_MS_MAX - LOOK_MS;
-    const findings = await missingWork(site, due);
+    const findings = (await Promise.all(site.clusters.map((cluster) => missingWork(cluster, site, due)))).flat();
     // Only now, because a process takes the processor from the services.
     if (findings.length === 0 || isLast) findings.push(...(await judgeStatus(site, due)));
     if (findings.length === 0 || isLast) return { findings, restarted, seconds: Math.round(ms / 1_000) };
@@ -98,10 +113,12 @@ async function awaitHealing(site: Site, due: Due): Promise<Omit<Outcome, 'end' |
 }
 
 /** Reads the stores themselves, so that it depends on no record of the services. */
-async function missingWork({ copies }: Site, { store, tickMs, revision }: Due): Promise<string[]> {
+async function missingWork(cluster: SiteCluster, { copies }: Site, { tickMs, revisions }: Due): Promise<string[]> {
   const findings: string[] = [];
-  for (const [name, one] of Object.entries({ store, copy: new LocalStore(copies) })) {
-    const inventory = await readInventory(one, CLUSTER);
+  const [store, revision] = [cluster.store.objects, revisions.get(cluster.etcd.keys)!];
+  const stores = { store, ...(cluster.name === MAIN_CLUSTER && { copy: new LocalStore(copies) }) };
+  for (const [name, one] of Object.entries(stores)) {
+    const inventory = await readInventory(one, cluster.name);
     const ranges = restorableRanges(inventory);
     if (ranges.length !== 1 || ranges[0]!.to < revision) {
       findings.push(`the ${name} restores ${ranges.map(({ from, to }) => `${from}-${to}`).join(', ')} of ${revision}`);
@@ -109,32 +126,32 @@ async function missingWork({ copies }: Site, { store, tickMs, revision }: Due): 
     const fulls = inventory.timelines.flatMap((timeline) => timeline.fulls);
     if (!fulls.some(({ createdAtMs }) => createdAtMs >= tickMs)) findings.push(`the ${name} lacks the daily full`);
   }
-  const isProven = (await listProofs(store, CLUSTER)).some(
+  const isProven = (await listProofs(store, cluster.name)).some(
     ({ proof, provedAtMs }) => proof === 'chain' && provedAtMs >= tickMs,
   );
-  return isProven ? findings : [...findings, 'the daily proof is missing'];
+  if (!isProven) findings.push('the daily proof is missing');
+  return findings.map((finding) => `${cluster.name}: ${finding}`);
 }
 
 interface Status {
   problems?: object[];
-  clusters?: { problems: object[]; last: { gc?: { finishedAt: string } } }[];
+  clusters?: { cluster: string; problems: object[]; last: { gc?: { finishedAt: string } } }[];
 }
 
-async function judgeStatus({ nats, stateDir }: Site, { tickMs }: Due): Promise<string[]> {
-  const { stdout, stderr } = await runCli([
-    'status',
-    ...(nats ? ['--nats', nats.url] : ['--state-dir', stateDir]),
-    '-o',
-    'json',
-  ]);
-  const { problems = [], clusters: [cluster] = [] } = JSON.parse(stdout || '{}') as Status;
-  if (cluster === undefined) return [`status knows no cluster: ${stdout}${stderr}`];
-  const findings = [...problems, ...cluster.problems].map((problem) => `status has ${JSON.stringify(problem)}`);
-  return Date.parse(cluster.last.gc?.finishedAt ?? '') >= tickMs ? findings : [...findings, 'retention has not run'];
+async function judgeStatus(site: Site, { tickMs }: Due): Promise<string[]> {
+  const { stdout, stderr } = await runCli(['status', ...site.flags, '-o', 'json']);
+  const { problems = [], clusters = [] } = JSON.parse(stdout || '{}') as Status;
+  if (clusters.length < site.clusters.length) return [`status knows ${clusters.length} clusters: ${stdout}${stderr}`];
+  const findings = [...problems, ...clusters.flatMap((one) => one.problems)].map(
+    (problem) => `status has ${JSON.stringify(problem)}`,
+  );
+  const { last } = clusters.find(({ cluster }) => cluster === MAIN_CLUSTER)!;
+  return Date.parse(last.gc?.finishedAt ?? '') >= tickMs ? findings : [...findings, 'retention has not run'];
 }
 
-async function compareRestore({ s3, keys }: Site, { revision }: Due): Promise<string[]> {
-  await using restored = await bootRestored([...s3.flags, '--cluster-name', CLUSTER, '--revision', String(revision)]);
+async function compareRestore({ name, store, etcd: { keys } }: SiteCluster, { revisions }: Due): Promise<string[]> {
+  const revision = revisions.get(keys)!;
+  await using restored = await bootRestored([...store.flags, '--cluster-name', name, '--revision', String(revision)]);
   const [found, wanted] = [await new Keys(restored).hashKV(revision), await keys.hashKV(revision)];
-  return found.hash === wanted.hash ? [] : [`the restore of revision ${revision} has another hash than etcd`];
+  return found.hash === wanted.hash ? [] : [`${name}: the restore of revision ${revision} has another hash than etcd`];
 }

@@ -4,6 +4,10 @@ import { fillDisk } from './disk.ts';
 import type { Fault } from './draw-round.ts';
 import type { Site } from './site.ts';
 
+/** A slow server holds each answer back for this long, which is below all timeouts. */
+const SLOW_MS = 1_500;
+const AWAKE_MS = 100;
+
 /** Lets one fault begin and end at its times. What it has killed, it starts again, except the private NATS, which is its daemon's task. */
 export async function strike({ kind, service, fromSeconds, toSeconds }: Fault, site: Site): Promise<void> {
   await delay(fromSeconds * 1_000);
@@ -22,6 +26,7 @@ export async function strike({ kind, service, fromSeconds, toSeconds }: Fault, s
     site.storeProxy.faults[fault] = isOn;
     site.storeProxy.cut();
   };
+  const delayStore = (delayMs: number) => () => (site.storeProxy.faults.delayMs = delayMs);
   const { nats } = site;
   const member = site.etcd.members[0]!;
   const name = nats === undefined ? 'daemon' : service;
@@ -30,6 +35,8 @@ export async function strike({ kind, service, fromSeconds, toSeconds }: Fault, s
   const faults: Record<Fault['kind'], () => Promise<void>> = {
     'store refuses': () => during(setStore('refuse', true), setStore('refuse', false)),
     'store is silent': () => during(setStore('blackHole', true), setStore('blackHole', false)),
+    'store is slow': () => during(delayStore(SLOW_MS), delayStore(0)),
+    'etcd is slow': () => stutter((signal) => member.signal(signal), ms),
     'etcd down': () =>
       during(
         () => member.kill(),
@@ -53,6 +60,14 @@ export async function strike({ kind, service, fromSeconds, toSeconds }: Fault, s
     'spool disk full': () => fillDisk(site.disks.spool, ms),
   };
   await faults[kind]();
+}
+
+async function stutter(send: (signal: NodeJS.Signals) => unknown, ms: number): Promise<void> {
+  for (const endMs = Date.now() + ms; Date.now() < endMs; await delay(AWAKE_MS)) {
+    send('SIGSTOP');
+    await delay(SLOW_MS);
+    send('SIGCONT');
+  }
 }
 
 /** Starts the processes that have ended by themselves, as systemd or a kubelet would, and returns their names. */
