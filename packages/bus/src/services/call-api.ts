@@ -1,22 +1,50 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { ErrorCode, NatsError, ServiceErrorCodeHeader, type Msg } from 'nats';
 import type { z } from 'zod';
-import { toBusError } from '../bus-error.ts';
+import { isNotPermitted, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
 import { apiSubject } from '../names.ts';
+import { pause } from '../pull-request.ts';
 import { apiErrorSchema, errorOf, FACTS_HEADER } from './api-error.ts';
 
 const TIMEOUT_MS = 12_000;
+/** These endpoints only read what NATS has recorded, so a request may be repeated. */
+const REPEATABLE = new Set(['status', 'fleet', 'job']);
+/** The streams of a dead node have new leaders after four to nine seconds (`maxElectionTimeoutDefault` in nats-server's `raft.go`). */
+const ELECTION_MS = 12_000;
+const REPEAT_PAUSE_MS = 500;
+
+interface CallOptions<Answer> {
+  answer: z.ZodType<Answer>;
+  timeoutMs?: number;
+}
 
 /**
- * Sends a request to `etcdops.<endpoint>`.
+ * Sends a request to `etcdops.<endpoint>`. A question about the state outlasts an election among the nodes of NATS, unless it has a timeout.
  * @throws EtcdOpsError with the code of the remote error; BUS_UNREACHABLE when the endpoint is not served or does not answer in time.
  */
 export async function callApi<Answer>(
   bus: Bus,
   endpoint: string,
   request: unknown,
-  options: { answer: z.ZodType<Answer>; timeoutMs?: number },
+  options: CallOptions<Answer>,
+): Promise<Answer> {
+  const mayRepeat = bus.isClustered && REPEATABLE.has(endpoint) && options.timeoutMs === undefined;
+  for (const endMs = performance.now() + ELECTION_MS; ; await pause(REPEAT_PAUSE_MS)) {
+    try {
+      return await callOnce(bus, endpoint, request, options);
+    } catch (error) {
+      const mayPass = isEtcdOpsError(error, 'BUS_UNREACHABLE') && !isNotServed(error) && !isNotPermitted(error);
+      if (!mayRepeat || !mayPass || !bus.connected || performance.now() >= endMs) throw error;
+    }
+  }
+}
+
+async function callOnce<Answer>(
+  bus: Bus,
+  endpoint: string,
+  request: unknown,
+  options: CallOptions<Answer>,
 ): Promise<Answer> {
   const subject = apiSubject(endpoint);
   let message: Msg;
