@@ -4,6 +4,8 @@ import { COLON, displayWidth, wrap, type Language } from '@etcd-ops/texts';
 import { renderProblem, severityWord } from '../output/render-problems.ts';
 import { STATUS_TEXTS } from './status-texts.ts';
 
+const SENTENCE_WIDTH_MIN = 30;
+
 export interface Screen {
   rows: number;
   columns: number;
@@ -83,10 +85,13 @@ function causeInFull(cause: readonly FleetProblem[], options: FleetOptions): str
 }
 
 function causeInOneLine(cause: readonly FleetProblem[], { language, screen }: FleetOptions): string {
-  const { cluster = STATUS_TEXTS[language].services, problem } = cause[0]!;
+  const { cluster = STATUS_TEXTS[language].services, problem, group } = cause[0]!;
   const clusters = clustersOf(cause);
-  const name = clusters.length > 1 ? describeClusters(clusters, { language, lengthMax: screen.columns / 6 }) : cluster;
+  const all = describeClusters(clusters, { store: group?.store, language, lengthMax: screen.columns / 4 });
+  const name = clusters.length > 1 ? all : cluster;
   const head = `${severityWord(problem.severity, language)} ${name}${COLON[language]}`;
-  const [start, ...rest] = wrap(problem.message, screen.columns - displayWidth(head) - '...'.length);
+  // Behind long names, the sentence gets a further row.
+  const rows = Math.ceil((displayWidth(head) + SENTENCE_WIDTH_MIN) / screen.columns);
+  const [start, ...rest] = wrap(problem.message, rows * screen.columns - displayWidth(head) - '...'.length);
   return `${head}${start}${rest.length === 0 ? '' : '...'}`;
 }
