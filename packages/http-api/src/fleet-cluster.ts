@@ -15,6 +15,7 @@ export const taskSchema = z.object({
   bytesDone: z.number().exactOptional(),
   bytesTotal: z.number().exactOptional(),
   failure: describedFailureSchema.exactOptional(),
+  group: z.string().exactOptional().describe('It is the same for tasks that have failed in the same way'),
 });
 export type ClusterTask = z.infer<typeof taskSchema>;
 

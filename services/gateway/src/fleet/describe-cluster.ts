@@ -1,4 +1,4 @@
-import { currentEtcd, isMirrorSilent } from '@etcd-ops/actions/health';
+import { currentEtcd, failedTaskProblem, groupOf, isMirrorSilent } from '@etcd-ops/actions/health';
 import type { FleetLine, MirrorReport, Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterDetails, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';
@@ -85,7 +85,8 @@ function lastTasks(line: FleetLine, describe: Describe): ClusterTask[] {
     .flatMap((kind): ClusterTask[] => {
       const failure = failures.find(({ of }) => of === kind);
       if (failure !== undefined) {
-        return [{ kind, state: 'failed', at: failure.at, failure: describeStanding(failure, describe) }];
+        const group = groupOf(failedTaskProblem(failure), line).key;
+        return [{ kind, state: 'failed', at: failure.at, failure: describeStanding(failure, describe), group }];
       }
       const done = last[kind];
       if (done === undefined) return [];

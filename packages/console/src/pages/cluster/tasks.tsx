@@ -8,6 +8,7 @@ import { age } from '../base/times.ts';
 import { useClock } from '../base/use-clock.ts';
 import { Failure } from '../parts/failure.tsx';
 import { Prose } from '../parts/prose.tsx';
+import { tasksByCause, type ListedTask } from '../problems/causes.ts';
 import { useTimeLeft } from './use-time-left.ts';
 import { useClusterTexts } from './cluster-texts.ts';
 
@@ -43,7 +44,7 @@ export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; o
       {start.error !== null && <Failure error={start.error} />}
       {tasks.length === 0 && <p className="soft">{texts.noTasks}</p>}
       <ul className="task-list">
-        {withoutRepeatedFailures(tasks).map((task) => (
+        {tasksByCause(tasks).map((task) => (
           <Task key={`${task.kind}/${task.state}`} task={task} />
         ))}
       </ul>
@@ -51,17 +52,9 @@ export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; o
   );
 }
 
-/** Tasks that have failed for the same reason give it once. */
-function withoutRepeatedFailures(tasks: readonly ClusterTask[]): ClusterTask[] {
-  const reasons = tasks.map(({ failure }) => `${failure?.title} ${failure?.remedy}`);
-  return tasks.map(({ failure, ...task }, index) =>
-    failure !== undefined && reasons.indexOf(reasons[index]!) === index ? { ...task, failure } : task,
-  );
-}
-
 /** @param children Stand before the name of the task. */
-export function Task({ task, children }: { task: ClusterTask; children?: ReactNode }): ReactNode {
-  const { kind, state, at, bytesDone, bytesTotal, failure, unproven } = task;
+export function Task({ task, children }: { task: ListedTask; children?: ReactNode }): ReactNode {
+  const { kind, state, at, bytesDone, bytesTotal, failure, unproven, isRepeated = false } = task;
   const texts = useClusterTexts();
   const common = useTexts();
   const nowMs = useClock();
@@ -81,8 +74,9 @@ export function Task({ task, children }: { task: ClusterTask; children?: ReactNo
       </span>
       <span className={state === 'failed' || unproven === 'failed' ? 'late' : 'quiet'}>
         {state === 'running' ? running : state === 'done' ? done(when) : texts.failed(when)}
+        {isRepeated && texts.sameFailure}
       </span>
-      {failure !== undefined && (
+      {failure !== undefined && !isRepeated && (
         <p>
           {failure.title}. <Prose text={failure.remedy} />
         </p>

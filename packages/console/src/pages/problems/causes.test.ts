@@ -1,6 +1,6 @@
 import type { ClusterProblem } from '@etcd-ops/http-api';
 import { expect, test } from 'vitest';
-import { oncePerCause, sharedProblems } from './causes.ts';
+import { oncePerCause, sharedProblems, tasksByCause } from './causes.ts';
 
 function problem(message: string, key?: string, severity: ClusterProblem['severity'] = 'warning'): ClusterProblem {
   const group = key === undefined ? {} : { group: { key, isOneCause: key !== 'alike' } };
@@ -18,4 +18,11 @@ test('a shared cause has its most severe problem, and names each cluster once', 
     { name: 'busy', problems: [problem('delta', 'eu', 'critical'), problem('copy', 'us'), problem('etcd', 'alike')] },
   ]);
   expect(shared).toMatchObject([{ message: 'delta', clusters: ['busy', 'idle'] }]);
+});
+
+test('tasks that have failed in the same way follow each other, and only the first gives the reason', () => {
+  const groups = Object.entries({ delta: 'eu', defrag: undefined, copy: 'us', witness: undefined, gc: 'eu' });
+  const tasks = groups.map(([kind, group]) => ({ kind, state: 'failed' as const, at: '', ...(group && { group }) }));
+  const shown = tasksByCause(tasks).map(({ kind, isRepeated }) => (isRepeated ? `(${kind})` : kind));
+  expect(shown).toEqual(['delta', '(gc)', 'defrag', 'copy', 'witness']);
 });

@@ -1,4 +1,4 @@
-import type { ClusterProblem, FleetCluster } from '@etcd-ops/http-api';
+import type { ClusterProblem, ClusterTask, FleetCluster } from '@etcd-ops/http-api';
 
 /** The page has room for so many above its list. The others stay in the rows of their clusters. */
 const SHARED_MAX = 3;
@@ -27,6 +27,20 @@ export function sharedProblems(clusters: readonly Pick<FleetCluster, 'name' | 'p
     else first.clusters.push(name);
   }
   return [...shared.values()].filter((problem) => problem.clusters.length > 1).slice(0, SHARED_MAX);
+}
+
+/** `isRepeated`: the task before it has failed in the same way. */
+export type ListedTask = ClusterTask & { isRepeated?: boolean };
+
+/** Moves the tasks that have failed in the same way behind the first of them. */
+export function tasksByCause<Task extends ClusterTask>(tasks: readonly Task[]): (Task & ListedTask)[] {
+  const groups = new Map<unknown, (Task & ListedTask)[]>();
+  for (const task of tasks) {
+    const group = groups.get(task.group);
+    if (group === undefined) groups.set(task.group ?? task, [task]);
+    else group.push({ ...task, isRepeated: true });
+  }
+  return [...groups.values()].flat();
 }
 
 export function criticalFirst(left: ClusterProblem, right: ClusterProblem): number {

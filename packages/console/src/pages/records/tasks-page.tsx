@@ -8,6 +8,7 @@ import { useRepeated } from '../base/use-repeated.ts';
 import { Task } from '../cluster/tasks.tsx';
 import { Stale } from '../fleet/fleet-page.tsx';
 import { PendingPage } from '../parts/failure.tsx';
+import { tasksByCause } from '../problems/causes.ts';
 import { useRecordTexts } from './record-texts.ts';
 
 const REFRESH_MS = 5_000;
@@ -34,7 +35,7 @@ export function TasksPage(): ReactNode {
         <p>{texts.tasksWhy}</p>
       </div>
       <ul className="task-list">
-        {data.tasks.map((task, index) => (
+        {tasksByCause(data.tasks).map((task, index) => (
           <Task key={`${task.cluster}/${task.kind}/${task.state === 'running' ? index : ''}`} task={task}>
             <a className="of-cluster" href={hrefOf({ page: 'timeline', cluster: task.cluster })}>
               {task.cluster}
