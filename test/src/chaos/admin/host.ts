@@ -5,6 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
 import { Keys, Seat, type CliResult, type RunningCli } from '../../fixture/index.ts';
+import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
 
 export const DELTA_PERIOD_MS = 3_000;
 const WRITE_PERIOD_MS = 2_000;
@@ -54,7 +55,7 @@ export class Host implements AsyncDisposable {
   }
 
   async run(words: readonly string[]): Promise<CliResult> {
-    return await this.#seat().run([...words, '--config', this.configFile]);
+    return await this.#seat().run([...words, '--config', this.configFile], PATIENT_COMMAND);
   }
 
   startDaemon(): void {
