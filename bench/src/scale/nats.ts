@@ -1,12 +1,11 @@
 import {
-  findBinary,
+  findBinaries,
   freePorts,
   missingBinary,
   spawnGuarded,
   tempDir,
   type GuardedProcess,
 } from '@etcd-ops/local-servers';
-import { oldestAndNewestNats } from '@etcd-ops/test-kit';
 import { writeFile } from 'node:fs/promises';
 import { cpuSecondsOf, memoryOf, openFilesOf, sum, until } from './process-facts.ts';
 
@@ -63,7 +62,7 @@ export class ScaleNats implements AsyncDisposable {
   }
 
   static async start(count: number): Promise<ScaleNats> {
-    const binary = findBinary('nats-server', oldestAndNewestNats()[1]);
+    const binary = findBinaries('nats-server').at(-1);
     if (binary === undefined) throw new Error(`There is ${missingBinary('nats-server')}`);
     await using stack = new AsyncDisposableStack();
     const dir = stack.use(tempDir('etcd-ops-scale-nats-'));
@@ -83,7 +82,7 @@ export class ScaleNats implements AsyncDisposable {
       ];
       const path = dir.file(`n${index + 1}.conf`);
       await writeFile(path, `${lines.join('\n')}\n`);
-      const server = await spawnGuarded(binary, ['-c', path]);
+      const server = await spawnGuarded(binary.path, ['-c', path]);
       stack.defer(async () => await server.stop());
       servers.push(server);
     }
@@ -91,7 +90,7 @@ export class ScaleNats implements AsyncDisposable {
       {
         urls: clients!.map((port) => `nats://127.0.0.1:${port}`),
         monitors: monitors!.map((port) => `http://127.0.0.1:${port}`),
-        version: /\d+\.\d+\.\d+/.exec(binary)?.[0] ?? '',
+        version: binary.version,
         servers,
       },
       stack.move(),
