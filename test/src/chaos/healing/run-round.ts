@@ -8,6 +8,8 @@ import { MAIN_CLUSTER, startSite, type Site, type SiteCluster } from './site.ts'
 import { strike, supervise } from './strike.ts';
 
 const HEALING_MS_MAX = 120_000;
+/** The first fulls of many clusters take minutes on a busy machine, and are not what the drill judges. */
+const START_MS_MAX = 300_000;
 const LOOK_MS = 4_000;
 /** Time for the services to take up the schedule of the round. */
 const LEAD_MS = 10_000;
@@ -52,7 +54,9 @@ async function playRound(round: Round, site: Site): Promise<Omit<Outcome, 'log'>
   const etcds = [...new Set(clusters.map(({ etcd }) => etcd.keys))];
   // A full needs only some of the services, and polling the store would slow down their start.
   for (const command of site.processes.values()) await command.printed('service-started');
-  for (const { store, name } of clusters) await untilRestorable(store.objects, name, 1);
+  for (const { store, name } of clusters) {
+    await eventually(() => untilRestorable(store.objects, name, 1), { timeoutMs: START_MS_MAX });
+  }
   let count = 0;
   const writer = setInterval(() => {
     for (const keys of etcds) keys.put(`key/${++count % 50}`, `${count} `.repeat(500)).catch(() => undefined);
