@@ -1,4 +1,4 @@
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, LocalStore } from '@etcd-ops/core';
 import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { StoreBreaker } from './store-breaker.ts';
@@ -84,4 +84,17 @@ test('clusters share a breaker across prefixes, but not across credentials or bu
     false,
     false,
   ]);
+});
+
+test('the outage of a shared store names no object of another cluster', async () => {
+  const [clock, store] = [new ManualClock(), new LocalStore('/nonexistent')];
+  store.stat = (key) => Promise.reject(new EtcdOpsError('STORE_UNREACHABLE', { message: `Reading ${key} failed` }));
+  using breakers = new StoreBreakers({ openStore: async () => store, logger: testLogger('test'), clock });
+  const spec = { provider: 'S3' as const, bucket: 'one' };
+  breakers.of(spec, 'payroll')!.noteRequest()(REFUSED);
+  await clock.advance(10_000);
+  expect(breakers.of(spec, 'shop')!.outage()).toMatchObject({
+    code: 'STORE_UNREACHABLE',
+    message: 'S3 one is unavailable',
+  });
 });

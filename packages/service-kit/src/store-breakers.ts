@@ -1,9 +1,9 @@
 import { setMaxListeners } from 'node:events';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { clusterRecordKey, storePlace, type ObjectStore } from '@etcd-ops/core';
+import { clusterRecordKey, EtcdOpsError, storePlace, type ObjectStore } from '@etcd-ops/core';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
-import { StoreBreaker } from './store-breaker.ts';
+import { isOutage, StoreBreaker } from './store-breaker.ts';
 
 type StoreSpec = ClusterSpec['store'];
 
@@ -46,10 +46,19 @@ export class StoreBreakers implements Disposable {
     const breaker = new StoreBreaker({
       store,
       // The changed spec also gives the probe its own connection, so that it does not wait behind the requests of tasks.
-      probe: async () =>
-        await (
-          await openStore({ ...spec, retryDeadlineMs: 0, requestsInFlightMax: 1 })
-        ).stat(clusterRecordKey(cluster)),
+      probe: async () => {
+        const opened = await openStore({ ...spec, retryDeadlineMs: 0, requestsInFlightMax: 1 });
+        await opened.stat(clusterRecordKey(cluster)).catch((error: unknown) => {
+          // Every cluster of the store is shown this error, so it must not name the object of one.
+          if (isOutage(error)) {
+            throw new EtcdOpsError(error.code === 'STORE_BUSY' ? error.code : 'STORE_UNREACHABLE', {
+              message: `${store} is unavailable`,
+              cause: error.cause,
+            });
+          }
+          throw error;
+        });
+      },
       onChange(error) {
         if (error === undefined) logger.info({ store }, 'The store answers again; its tasks continue');
         else logger.warn({ store, error }, 'The store is unreachable; its tasks wait');
