@@ -73,7 +73,8 @@ console.log(
 );
 for (const job of values.jobs.split(',')) {
   const workload = WORKLOADS[job];
-  if (workload === undefined)
+  if (workload === undefined) {
     throw new Error(`There is no job ${job}: choose from ${Object.keys(WORKLOADS).join(', ')}`);
+  }
   await compare(job, workload);
 }

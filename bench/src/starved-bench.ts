@@ -92,18 +92,26 @@ async function report(wrong: readonly RegExp[]): Promise<void> {
   }
 }
 
+async function catchUpAndReport(wrong: readonly RegExp[]): Promise<void> {
+  try {
+    await awaitCatchUp();
+  } finally {
+    await report(wrong);
+  }
+}
+
 await stage.register({ isBackedUp: true, stopsServices: true });
 await writeFor(3);
 console.log(`cold start of ${clusters} clusters on ${values.cores} cores`);
 await services.restart();
 groups.limit(services.pids('up')[0]!, Number(values.cores));
-await awaitCatchUp().finally(() => report([BLAMES_ETCD, BLAMES_STORE]));
+await catchUpAndReport([BLAMES_ETCD, BLAMES_STORE]);
 if (outageSeconds > 0) {
   await s3.ask({ isDown: true });
   await writeFor(outageSeconds);
   await s3.ask({ isDown: false });
   console.log(`the store is back after ${outageSeconds} s`);
-  await awaitCatchUp().finally(() => report([BLAMES_ETCD]));
+  await catchUpAndReport([BLAMES_ETCD]);
 }
 if (Number(values['idle-seconds']) > 0) {
   groups.limit(services.pids('up')[0]!, undefined);

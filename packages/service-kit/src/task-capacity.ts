@@ -52,8 +52,9 @@ export function capacityOf(
   memoryLimit = process.constrainedMemory(),
 ): Capacity {
   const usual = DEFAULTS[kind];
-  if (configured !== undefined)
+  if (configured !== undefined) {
     return { concurrencyMax: configured, reserved: 1, intake: { ...usual.intake, tasks: configured } };
+  }
   const need = MEMORY[kind];
   // Without a limit, Node reports 0 or the largest value of a cgroup.
   if (need === undefined || memoryLimit === 0 || memoryLimit > Number.MAX_SAFE_INTEGER) return usual;

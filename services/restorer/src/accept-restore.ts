@@ -65,8 +65,9 @@ export async function acceptRestore(
     failure,
   } = await awaitEnd(() => readJob(id, context, memory, signal), { clock, untilMs, signal });
   if (state === 'done') return { ...accepted, state, summary };
-  if (failure !== undefined && !OPEN_STATES.includes(state))
+  if (failure !== undefined && !OPEN_STATES.includes(state)) {
     return { ...accepted, state, error: describeFailure(failure) };
+  }
   return {
     ...accepted,
     state,

@@ -13,7 +13,7 @@ test('a waiting and a running restore are cancelled without a trace, and a finis
   await using fixture = await RestorerFixture.openWithoutRestorer(etcd.endpoints);
   const { bus, root, store } = fixture;
   await storeFull(fixture, etcd);
-  vi.spyOn(store, 'localPath').mockReturnValue(undefined as never);
+  vi.spyOn(store, 'localPath').mockReturnValue(undefined);
   const download = vi.spyOn(store, 'stream').mockImplementation(async function* (_, options) {
     await systemClock.sleep(Infinity, options?.signal);
     yield Buffer.alloc(0);

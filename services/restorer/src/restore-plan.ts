@@ -97,8 +97,9 @@ export async function planTask(
 export async function refuseTakenTargets(task: RestoreTask): Promise<void> {
   if (task.snapshotFile === true) {
     const path = join(task.dataDirs[0]!.dataDir, SNAPSHOT_NAME);
-    if (existsSync(path))
+    if (existsSync(path)) {
       throw new EtcdOpsError('TARGET_OCCUPIED', { message: `${path} already exists`, facts: { path } });
+    }
     return;
   }
   for (const member of task.dataDirs) await refuseOccupiedMember(member);

@@ -18,8 +18,9 @@ export function missingRealNode(): string | undefined {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'a real node needs root on Linux';
   const missing = OF_MACHINE.filter((name) => findOnMachine(name) === undefined);
   if (findCniFolder() === undefined) missing.push('the CNI plugins');
-  if (missing.length > 0)
+  if (missing.length > 0) {
     return `a real node needs ${missing.join(', ')}: test/src/real-node/README.md names the packages`;
+  }
   const unfetched = [...FETCHED, ...OF_KUBEADM].filter((name) => findFetched(name) === undefined);
   if (unfetched.length > 0) return `no ${unfetched.join(', ')}: bin/test --slow fetches them with micromamba`;
   if (findBinary('etcd', '3.5') === undefined) return missingBinary('etcd', '3.5');

@@ -68,8 +68,9 @@ export async function awaitSlot(
         if (since === undefined) continue;
         recorded = { reason, sinceMs: Date.parse(since), atMs: now() };
       }
-      if (failure !== undefined && isRequested(task) && now() - recorded.sinceMs > REQUEST_OUTAGE_MS_MAX)
+      if (failure !== undefined && isRequested(task) && now() - recorded.sinceMs > REQUEST_OUTAGE_MS_MAX) {
         return failure;
+      }
       const usualMs =
         failure === undefined ? Math.min(delivery.deliveries * OFFER_MS.perDelivery, OFFER_MS.max) : OFFER_MS.max;
       if (now() - offeredMs < Math.max(usualMs, slots.waiting * OFFER_MS.perWaiting)) continue;

@@ -18,7 +18,7 @@ import {
   TASKS_STREAM,
 } from '../names.ts';
 import { pull } from '../pull-request.ts';
-import { attempts, lastDone } from '../state.ts';
+import { attempts as attemptRecords, lastDone } from '../state.ts';
 import { connectImpatientlyTo, connectTo } from '../testing/connect-to.ts';
 import { ensureTopology } from '../topology.ts';
 import { dispatchTask } from './dispatch-task.ts';
@@ -373,13 +373,13 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     });
     for (const cluster of ['a', 'b', 'good']) await dispatchTask(bus, gcTask(cluster));
     const waiting = async () =>
-      (await attempts(bus).all('attempt.')).filter(({ value }) => value.waitingFor !== undefined);
+      (await attemptRecords(bus).all('attempt.')).filter(({ value }) => value.waitingFor !== undefined);
     await eventually(async () => first.count('done') === 1 && (await waiting()).length === 2);
     expect((await waiting())[0]?.value).toMatchObject({ attempts: 0, failure, waitingFor: { reason: 'store' } });
     await first.end();
     const second = work({ attemptsMax: 1, handler: async () => ({}) });
     await eventually(() => second.count('done') === 2);
-    expect(await attempts(bus).all('attempt.')).toEqual([]);
+    expect(await attemptRecords(bus).all('attempt.')).toEqual([]);
   });
 
   test('a task that waits in a busy worker moves to one that starts later', async (context) => {

@@ -202,8 +202,9 @@ export class TaskRunner<K extends Task['kind']> {
     const { delivery, task, cancel } = received;
     const { attempt, earlier, before } = next;
     const { handler, abortSignal, now, onEvent } = this.#options;
-    if (earlier?.waitingFor !== undefined)
+    if (earlier?.waitingFor !== undefined) {
       await this.#patiently(delivery, () => this.#record(task, withoutWaiting(earlier)));
+    }
     const lastDone = before?.value;
     const startedMs = now();
     onEvent({ type: 'started', task, attempt });

@@ -69,8 +69,9 @@ test('a request goes first, and a cluster that was slow goes last', async () => 
     request: claim({ isRequested: true }),
   };
   const order: string[] = [];
-  for (const [name, one] of Object.entries(line))
+  for (const [name, one] of Object.entries(line)) {
     void one.granted.then(() => (order.push(name), one[Symbol.dispose]()));
+  }
   await clock.advance(6_000);
   first[Symbol.dispose]();
   await clock.advance(0);

@@ -59,13 +59,14 @@ export async function runApply(options: ApplyOptions): Promise<void> {
   const onPlan = (plan: ExplainedPlan): void => {
     const further = plan.entries.filter((entry) => !entries.has(JSON.stringify(entry)));
     if (further.length > 0 && options.output === 'table') {
-      if (entries.size > 0)
+      if (entries.size > 0) {
         emitText(
           ownText({
             en: 'The fleet differs from that plan, which now goes on:',
             zh: '现状与上述计划不符，计划调整如下：',
           }),
         );
+      }
       emitText(renderPlan(further, process.stdout.columns || undefined));
     }
     for (const entry of further) entries.set(JSON.stringify(entry), entry);

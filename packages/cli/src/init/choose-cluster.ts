@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { EtcdOpsError, isLiveWriter, listWriters, readClusterRecord, readInventory, readWriters } from '@etcd-ops/core';
 import type { StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import { failureLine } from '@etcd-ops/texts/failures';
-import { awaitFirstBackup, hasBackup } from './claim-cluster.ts';
+import { awaitFirstBackup, hasBackup } from './first-backup.ts';
 import { findEtcd, tryEtcd, type RunningEtcd } from './find-etcd.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';

@@ -9,13 +9,10 @@ import {
   EtcdOpsError,
   makeDirectories,
   readClusterRecord,
-  readRepositoryNames,
   systemClock,
-  type ObjectStore,
 } from '@etcd-ops/core';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
-import { tell } from '../output/say.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 import { optionsOf } from './settings-draft.ts';
@@ -23,9 +20,6 @@ import { withSharedSecrets } from './shared-secrets.ts';
 
 /** In a store without conditional puts, the record of a host that started at the same moment has arrived after this time. */
 const SETTLE_MS = 3_000;
-/** The host that has claimed a cluster gets this long for its first backup. */
-const FIRST_BACKUP_MS = 180_000;
-const POLL_MS = 2_000;
 
 /** Another host has claimed the cluster since the plan was made. */
 export class ClaimLost extends EtcdOpsError {
@@ -72,27 +66,4 @@ async function createRecord({ store, name, service }: InitPlan, body: Buffer, si
   // A network share may know no owners. The first backup shows whether the service can write.
   for (const one of created) await chown(one, service.uid, service.gid).catch(() => undefined);
   return outcome;
-}
-
-export async function hasBackup(store: ObjectStore, cluster: string, signal: AbortSignal): Promise<boolean> {
-  const { newestTimeline, fullsTo } = await readRepositoryNames(store, cluster, { signal });
-  return newestTimeline > 1 || fullsTo > 0;
-}
-
-/** Waits for the first backup of the host that has claimed the cluster, and returns whether it came. */
-export async function awaitFirstBackup(
-  store: ObjectStore,
-  cluster: string,
-  { given, signal }: InitContext,
-): Promise<boolean> {
-  const claimedMs = Date.parse((await readClusterRecord(store, cluster, { signal }))?.createdAt ?? '');
-  const deadlineMs = given.plan ? 0 : Math.min(claimedMs, Date.now()) + FIRST_BACKUP_MS;
-  if (Date.now() < deadlineMs && given.output !== 'json') {
-    tell({ en: 'Waiting for the first backup of the other host ...', zh: '正在等待另一台主机的首次备份……' });
-  }
-  while (Date.now() < deadlineMs) {
-    await systemClock.sleep(POLL_MS, signal);
-    if (await hasBackup(store, cluster, signal)) return true;
-  }
-  return false;
 }

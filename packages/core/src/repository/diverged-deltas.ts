@@ -115,8 +115,9 @@ async function compareWithFull(
   reading: Reading,
 ): Promise<Divergence | undefined> {
   const { lastRevisionDigest: recorded, compactRevision } = manifest;
-  if (delta === undefined || delta.first > revision || recorded === null || compactRevision >= revision)
+  if (delta === undefined || delta.first > revision || recorded === null || compactRevision >= revision) {
     return undefined;
+  }
   const digest = await readIfPossible(store, delta, reading, (reader) =>
     digestOfRevisionIn(reader, revision, reading.signal),
   );

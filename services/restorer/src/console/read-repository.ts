@@ -47,8 +47,9 @@ export class RepositoryReader implements RepositorySource {
       const isChanged = await this.#repair.repair
         .reconcile({ ...contents, spec, store, line, reading, signal })
         .catch((error: unknown) => {
-          if (!this.#stop.aborted)
+          if (!this.#stop.aborted) {
             this.#context.logger.warn({ cluster: spec.name, error }, 'Could not repair the repository');
+          }
         });
       return isChanged === true ? (await this.#readWhole(spec, line, signal)).reading : reading;
     } catch (error) {

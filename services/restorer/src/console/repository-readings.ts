@@ -107,8 +107,9 @@ export class RepositoryReadings {
     const ended = late?.ended ?? Promise.all(chosen.map(probe)).then(() => true);
     const hasEnded = await Promise.race([ended, delay(CONFIRM.waitMs, false, { ref: false })]);
     this.#late = hasEnded ? undefined : (late ?? { which, beganMs: nowMs, ended });
-    for (const known of hasEnded ? [] : chosen.map((line) => this.#of(line)))
+    for (const known of hasEnded ? [] : chosen.map((line) => this.#of(line))) {
       known.isOverdue = known.running !== undefined;
+    }
     return hasEnded;
   }
 

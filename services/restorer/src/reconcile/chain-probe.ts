@@ -53,9 +53,9 @@ export class ChainProbe {
     let revision = this.#revision;
     for (const object of listed) {
       const name = parseObjectKey(object.key);
-      if (name?.kind === 'delta' && name.timeline === this.#timeline && name.first === revision + 1)
+      if (name?.kind === 'delta' && name.timeline === this.#timeline && name.first === revision + 1) {
         revision = name.last;
-      else known.push(object);
+      } else known.push(object);
     }
     const isShort = durable !== undefined && (durable.timeline !== this.#timeline || durable.revision > revision);
     if (isShort || record?.bytes !== this.#recordBytes || digestOf(known) !== this.#digest) return false;

@@ -100,8 +100,9 @@ export class ProblemMonitor {
       }
       invariant.reset();
       for (const [cluster, all] of this.#latest.invariants ?? []) {
-        for (const id of INVARIANT_IDS)
+        for (const id of INVARIANT_IDS) {
           if (all[id] !== 'unknown') invariant.set({ cluster, id }, Number(all[id] === 'yes'));
+        }
       }
       gauge.reset();
       for (const { cluster = '', problem } of this.#latest.findings) {

@@ -88,8 +88,9 @@ export class Sightings {
   /** Returns the scope to which an open problem has shrunk, once that has lasted. */
   reducedScope(notice: Notice): Scope | undefined {
     const seen = this.#seen.get(notice.key);
-    if (seen === undefined || this.#unsettled.has(notice.key) || seen.lastMs - seen.firstMs < REDUCED_MS)
+    if (seen === undefined || this.#unsettled.has(notice.key) || seen.lastMs - seen.firstMs < REDUCED_MS) {
       return undefined;
+    }
     const sent = noticeScope(notice);
     return exceeds(sent, seen.scope) && !exceeds(seen.scope, sent) ? seen.scope : undefined;
   }

@@ -29,8 +29,9 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
   try {
     await install(site);
     const isWell = await playActs(acts, site, random, note);
-    if (isWell && !hasHeartbeat(site, Date.now() - SILENCE_MS))
+    if (isWell && !hasHeartbeat(site, Date.now() - SILENCE_MS)) {
       findings.push('status is well, but the heartbeat has stopped');
+    }
   } catch (error) {
     findings.push(`the round broke off: ${String(error)}`);
   }

@@ -116,8 +116,8 @@ test.each([
   ['with the key', traceOrigin],
   ['without the key', originByDigests],
 ])('%s, a bump that brings back an earlier timeline is no gap, unlike revisions that were missed', async (_, trace) => {
-  const before = rowsOfHistory([...'abcdefgh'].map((key) => put(key)));
-  const refilled = rowsOfHistory([...'wxyz'].map((key) => put(key)));
+  const before = rowsOfHistory('abcdefgh'.split('').map((key) => put(key)));
+  const refilled = rowsOfHistory('wxyz'.split('').map((key) => put(key)));
   const gapsAfter = async (path: string) => {
     const repository = await backedUp(before);
     await repository.addFull(restored(refilled, 3, { isRaised: false }), { timeline: 2 });

@@ -38,7 +38,7 @@ const streamsOf = (bus: Bus) => observeStreams(bus, () => true);
 async function advisedSize(refused: Promise<unknown>): Promise<string> {
   const remedy = await refused.then(
     () => '',
-    (error: EtcdOpsError) => error.remedy,
+    (error: unknown) => (error as EtcdOpsError).remedy,
   );
   expect(remedy).toMatch(/eventBytesMax: \d+MiB/);
   return /\d+MiB/.exec(remedy)![0];

@@ -48,8 +48,9 @@ async function explainCluster(
 ): Promise<LocalizedText[]> {
   const before = listed?.spec;
   if (before === undefined) {
-    if (after === undefined || listed !== undefined)
+    if (after === undefined || listed !== undefined) {
       return [{ en: 'Its registered configuration cannot be read.', zh: '无法读取其已登记的配置。' }];
+    }
     const place = describeStoreSpec(after.store);
     return [{ en: `Its backups go to ${place}.`, zh: `其备份写入 ${place}。` }];
   }
@@ -67,8 +68,9 @@ async function explainCluster(
       zh: '它由 `cluster add` 或 `fleet rebuild` 登记，并非来自文件。',
     });
   }
-  for (const { store } of [before, ...(before.destinations ?? [])])
+  for (const { store } of [before, ...(before.destinations ?? [])]) {
     texts.push(...(await explainLeftBehind({ ...before, store }, stores)));
+  }
   return texts;
 }
 
@@ -128,8 +130,9 @@ function explainStreams({ streams, clusters, reduced, replicas }: FleetPlan): Pl
   );
   for (const step of streams) {
     const { name, before, after } = step;
-    if (before === undefined || before.bytesMax === after.bytesMax || resized.has(clusterOfStream(name) ?? ''))
+    if (before === undefined || before.bytesMax === after.bytesMax || resized.has(clusterOfStream(name) ?? '')) {
       continue;
+    }
     add(
       'change',
       [step],

@@ -143,7 +143,8 @@ function planClusters(
     // An unchanged file keeps fields that a later version has added; a changed one replaces the whole spec.
     return { name, action: isDeepStrictEqual(before.spec, after) ? 'none' : 'change', before, after };
   });
-  for (const [name, before] of others)
+  for (const [name, before] of others) {
     steps.push({ name, action: isPruned(name, before.spec) ? 'remove' : 'keep', before });
+  }
   return steps;
 }

@@ -36,8 +36,9 @@ export async function planWithinRoom(
     if (roomBytes >= plan.neededBytes) break;
     // Another run may have used the room for the same streams meanwhile.
     const again = planFleet(await observeFleet(accounts, desired), desired);
-    if (again.neededBytes === plan.neededBytes || count === MEASUREMENTS_MAX)
+    if (again.neededBytes === plan.neededBytes || count === MEASUREMENTS_MAX) {
       return planFleet(again.observed, desired, roomBytes);
+    }
     plan = again;
   }
   return plan;
