@@ -1,8 +1,8 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { isQuickWithServers } from './test-tiers.ts';
 
-/** These files are short, because a drill elsewhere does their work, and each runs for up to a minute. */
-const DRILLS = /\/(?:drill\.e2e|undelete\.chaos|mirror\.chaos|storm\.chaos)\.test\.ts$/;
+/** These files are short, because a drill elsewhere does their work, and each runs for minutes. */
+const DRILLS = /\/(?:drill\.e2e|recipes\.e2e|undelete\.chaos|mirror\.chaos|storm\.chaos)\.test\.ts$/;
 
 /**
  * Without the times of an earlier run, vitest begins with the largest files. A drill, or a quick test with servers, would then come

@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { findBinary, missingServers, tempDir } from '@etcd-ops/test-kit';
+import { findBinary, missingServers, NIGHTLY_ONLY, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { beforeAll, expect, test } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..');
@@ -23,19 +23,23 @@ beforeAll(() => {
   if (missingDpkg === undefined) path = build();
 });
 
-test('the same commit gives the same bytes, whatever the time zone, language and umask', (context) => {
-  if (missingDpkg !== undefined) return context.skip(missingDpkg);
-  const digest = (): string => createHash('sha256').update(readFileSync(path)).digest('hex');
-  const first = digest();
-  rmSync(path);
-  const before = process.umask(0o077);
-  try {
-    expect(build({ TZ: 'Asia/Shanghai', LC_ALL: 'C.UTF-8' })).toBe(path);
-  } finally {
-    process.umask(before);
-  }
-  expect(digest()).toBe(first);
-});
+test(
+  'the same commit gives the same bytes, whatever the time zone, language and umask',
+  skipFor(NIGHTLY_ONLY),
+  (context) => {
+    if (missingDpkg !== undefined) return context.skip(missingDpkg);
+    const digest = (): string => createHash('sha256').update(readFileSync(path)).digest('hex');
+    const first = digest();
+    rmSync(path);
+    const before = process.umask(0o077);
+    try {
+      expect(build({ TZ: 'Asia/Shanghai', LC_ALL: 'C.UTF-8' })).toBe(path);
+    } finally {
+      process.umask(before);
+    }
+    expect(digest()).toBe(first);
+  },
+);
 
 test('it is installed, backs up the etcd of the host, is upgraded and purged, and backups stay', async (context) => {
   const missing = missingDpkg ?? missingServers() ?? missingSystem();

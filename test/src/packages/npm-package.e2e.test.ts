@@ -9,6 +9,8 @@ import {
   findBuiltFile,
   missingOpenssl,
   missingServers,
+  NIGHTLY_ONLY,
+  skipFor,
   startEtcd,
 } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -191,6 +193,7 @@ test('a missing nats-server is named, with the package that has it', (context) =
 
 test(
   "npm installs it from a git URL, with the machine's own Node",
+  { ...skipFor(NIGHTLY_ONLY), timeout: GIT_MS_MAX },
   (context) => {
     if (!existsSync(join(ROOT, '.git'))) context.skip('this is no clone');
     const own = join(parent, 'from git');
@@ -203,5 +206,4 @@ test(
     expect(status, stderr).toBe(0);
     expect(stdout).toMatch(/^etcd-ops \d/);
   },
-  GIT_MS_MAX,
 );
