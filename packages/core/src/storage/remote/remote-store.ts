@@ -54,9 +54,7 @@ export class RemoteStore implements ObjectStore {
     this.#conditionalPuts = new ConditionalPuts(bucket);
     this.versions = bucket.listVersionsPage === undefined ? undefined : remoteVersions(bucket, options.prefix);
     this.folders =
-      bucket.listFoldersPage === undefined
-        ? undefined
-        : async (prefix, options) => await this.#folders(prefix, options);
+      bucket.listFoldersPage === undefined ? undefined : async (prefix, call) => await this.#folders(prefix, call);
   }
 
   get description(): string {
