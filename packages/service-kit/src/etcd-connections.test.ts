@@ -55,6 +55,17 @@ describe('EtcdConnections', () => {
     await expect(connections.borrow(makeSpec())).rejects.toMatchObject({ code: 'CANCELLED' });
   });
 
+  it.each([
+    ['ETCD_WRONG_CLUSTER', [true, false]],
+    ['ETCD_TIMEOUT', [false]],
+  ] as const)('repeats work once on a new connection only if the cluster has another id: %s', async (code, closed) => {
+    const { connections, made } = setUp();
+    const work = vi.fn(() => Promise.reject(new EtcdOpsError(code, { message: code })));
+    await expect(connections.use(makeSpec(), {}, work)).rejects.toMatchObject({ code });
+    expect(work).toHaveBeenCalledTimes(closed.length);
+    expect(made.map((one) => one.closed)).toEqual(closed);
+  });
+
   it('reconnects when the access changed, and closes the old connection after its last user', async () => {
     const { connections, made } = setUp();
     const old = await connections.borrow(makeSpec('a:1'));

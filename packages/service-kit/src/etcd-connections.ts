@@ -1,6 +1,6 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import type { EtcdAccess, EtcdCluster } from '@etcd-ops/etcd-client';
-import { EtcdOpsError } from '@etcd-ops/core';
+import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { orCancelled } from './or-cancelled.ts';
 import type { Logger } from './logger.ts';
 import { Pace } from './pace.ts';
@@ -94,6 +94,26 @@ export class EtcdConnections implements AsyncDisposable {
     } catch (error) {
       void giveBack();
       throw error;
+    }
+  }
+
+  /**
+   * Runs repeatable work with a borrowed connection. A connection refuses every cluster id but its first, and a restored cluster has a new
+   * one, so after such a refusal the work runs once more on a new connection.
+   */
+  async use<Result>(
+    spec: ClusterSpec,
+    options: { signal?: AbortSignal },
+    work: (cluster: EtcdCluster) => Promise<Result>,
+  ): Promise<Result> {
+    for (let isRepeated = false; ; isRepeated = true) {
+      await using loan = await this.borrow(spec, options);
+      try {
+        return await work(loan.cluster);
+      } catch (error) {
+        if (isRepeated || !isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) throw error;
+        this.forget(spec.name);
+      }
     }
   }
 

@@ -128,28 +128,37 @@ function createFullService(
       const known = { ...recalled, store: store.description };
       if (full !== undefined) return { summary: { ...summaryOf(full), ...known }, doneAtMs: full.createdAtMs };
       await followMajority(spec, context, taskContext.signal);
-      await using loan = await etcd.borrow(spec, { signal: taskContext.signal });
-      const packing = await packingOf(spec);
-      const reviewed = { spec, taskId: task.id, context, store, packing, isCatchUp: true, signal: taskContext.signal };
-      const review = task.after === undefined ? undefined : await startReview(reviewed);
-      const options = {
-        spec,
-        bus,
-        store,
-        packing,
-        review,
-        etcd: loan.cluster,
-        spool,
-        spoolBytesMax,
-        deltaObjectBytesMax,
-        logger,
-        metrics,
-        clock,
-      };
-      const outcome = await runFullTask(task, { ...options, isGuest: settings.isGuest, context: taskContext });
-      const alarms = (await review?.alarms({ isRepeated: taskContext.isRedelivered })) ?? [];
-      const summary = { ...outcome.summary, ...known };
-      return { ...outcome, summary: alarms.length === 0 ? summary : { ...summary, alarms } };
+      return await etcd.use(spec, { signal: taskContext.signal }, async (cluster) => {
+        const packing = await packingOf(spec);
+        const reviewed = {
+          spec,
+          taskId: task.id,
+          context,
+          store,
+          packing,
+          isCatchUp: true,
+          signal: taskContext.signal,
+        };
+        const review = task.after === undefined ? undefined : await startReview(reviewed);
+        const options = {
+          spec,
+          bus,
+          store,
+          packing,
+          review,
+          etcd: cluster,
+          spool,
+          spoolBytesMax,
+          deltaObjectBytesMax,
+          logger,
+          metrics,
+          clock,
+        };
+        const outcome = await runFullTask(task, { ...options, isGuest: settings.isGuest, context: taskContext });
+        const alarms = (await review?.alarms({ isRepeated: taskContext.isRedelivered })) ?? [];
+        const summary = { ...outcome.summary, ...known };
+        return { ...outcome, summary: alarms.length === 0 ? summary : { ...summary, alarms } };
+      });
     },
   });
 }
