@@ -18,6 +18,8 @@
  *
  * The second invariant is isolation: clusters that no fault touches stay within the budget, and raise no alert (isolation.ts). The budget is
  * in real time, so give each round of `--parallel` a core.
+ *
+ * The oracle tests each heartbeat, and the last `status`, by a restore (../oracle/oracle.ts).
  */
 import { parseArgs } from 'node:util';
 import { oldestAndNewestNats } from '@etcd-ops/test-kit';
@@ -55,11 +57,12 @@ async function play(number: number): Promise<string[]> {
   });
   const name = `round ${number}: ${describeRound(round)}`;
   try {
-    const { end, seconds, findings, restarted, waits = '', log } = await runRound(round);
+    const { end, seconds, findings, restarted, waits = '', claims, log } = await runRound(round);
     ends[end]++;
     return [
       `${name} -> ${[...restarted.map((one) => `${one} exited`), end].join(' -> ')} after ${seconds} s`,
       ...(waits === '' ? [] : [`untouched: ${waits}`]),
+      ...(claims === undefined ? [] : [claims]),
       ...findings.map((finding) => `FOUND ${finding}`),
       ...(values.verbose || end === 'failed' ? log.trim().split('\n') : []),
     ];

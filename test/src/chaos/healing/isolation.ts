@@ -133,6 +133,7 @@ export function judgeAlerts(round: Round, site: Site): string[] {
   const untouched = untouchedClusters(round, site).map(({ name }) => name);
   if (untouched.length === 0) return [];
   const alerts = site.webhook.calls
+    .filter(({ path }) => path === '/notify')
     .flatMap(({ body }) => notificationSchema.parse(JSON.parse(body)).happenings)
     .filter(({ problem }) => problem?.state !== 'ended');
   const findings = alerts

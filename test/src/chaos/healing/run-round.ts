@@ -2,9 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { listProofs, LocalStore, readInventory, restorableRanges } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { bootRestored, Keys, runCli, untilRestorable } from '../../fixture/index.ts';
+import { describeVerdict, Oracle } from '../oracle/oracle.ts';
 import type { Round } from './draw-round.ts';
 import { describeSamples, judgeAlerts, judgeSamples, sampleUntouched } from './isolation.ts';
-import { MAIN_CLUSTER, startSite, type Site, type SiteCluster } from './site.ts';
+import { MAIN_CLUSTER, MAIN_DELTA_PERIOD_MS, startSite, type Site, type SiteCluster } from './site.ts';
 import { strike, supervise } from './strike.ts';
 
 const HEALING_MS_MAX = 120_000;
@@ -24,6 +25,8 @@ export interface Outcome {
   restarted: string[];
   /** The longest waits of the untouched clusters. */
   waits?: string;
+  /** What the oracle has tested. */
+  claims?: string;
   log: string;
 }
 
@@ -57,6 +60,7 @@ async function playRound(round: Round, site: Site): Promise<Omit<Outcome, 'log'>
   for (const { store, name } of clusters) {
     await eventually(() => untilRestorable(store.objects, name, 1), { timeoutMs: START_MS_MAX });
   }
+  const oracle = owned.use(await startOracle(site));
   let count = 0;
   const writer = setInterval(() => {
     for (const keys of etcds) keys.put(`key/${++count % 50}`, `${count} `.repeat(500)).catch(() => undefined);
@@ -95,12 +99,22 @@ async function playRound(round: Round, site: Site): Promise<Omit<Outcome, 'log'>
   if (healing.findings.length === 0) {
     for (const cluster of [clusters[0]!, clusters.at(-1)!]) findings.push(...(await compareRestore(cluster, due)));
   }
+  oracle.noteStatus((await runCli(['status', ...site.flags, '--cluster-name', MAIN_CLUSTER])).stdout);
+  const verdict = await oracle.verdict();
+  findings.push(...verdict.findings);
   return {
     ...healing,
+    claims: describeVerdict(verdict),
     waits: describeSamples(samples),
     findings,
     end: findings.length > 0 ? 'failed' : needsPerson ? 'person' : 'healed',
   };
+}
+
+/** It watches the main cluster, which every fault strikes. */
+function startOracle({ clusters, webhook }: Site): Promise<Oracle> {
+  const { name, etcd, store } = clusters[0]!;
+  return Oracle.start({ cluster: name, keys: etcd.keys, s3: store, webhook, deltaPeriodMs: MAIN_DELTA_PERIOD_MS });
 }
 
 async function awaitHealing(site: Site, due: Due): Promise<Omit<Outcome, 'end' | 'log'>> {

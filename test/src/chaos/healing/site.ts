@@ -11,13 +11,22 @@ import {
   tempDir,
   type TestNats,
 } from '@etcd-ops/test-kit';
-import { Keys, runCliOk, startCli, startS3Bucket, startWebhook, type RunningCli } from '../../fixture/index.ts';
+import {
+  Keys,
+  runCliOk,
+  startCli,
+  startS3Bucket,
+  startWebhook,
+  type RunningCli,
+  type S3Bucket,
+} from '../../fixture/index.ts';
 import { SERVICE_NAMES } from '../world/service-process.ts';
 import { mountDisk } from './disk.ts';
 import type { Round } from './draw-round.ts';
 
 /** Only this cluster has a destination, and short periods. */
 export const MAIN_CLUSTER = 'prod';
+export const MAIN_DELTA_PERIOD_MS = 5_000;
 /** NATS reserves this for each cluster, and the disks here are small. */
 const EVENT_BYTES_MAX = 32 * 2 ** 20;
 
@@ -27,7 +36,7 @@ export interface SiteCluster {
   name: string;
   etcd: { isStruck: boolean; endpoints: readonly string[]; keys: Keys };
   /** Only `spec` leads through the faults. */
-  store: { isStruck: boolean; spec: StoreSpec; objects: ObjectStore; flags: string[] };
+  store: { isStruck: boolean; spec: StoreSpec; objects: ObjectStore; flags: string[]; bucket: S3Bucket['bucket'] };
 }
 
 /** Starts the clusters, a webhook, and a daemon or a fleet. All timeouts and pauses have their defaults. */
@@ -36,7 +45,7 @@ export async function startSite(round: Round) {
   const scratch = owned.use(tempDir('etcd-ops-healing-'));
   const { etcd, storeProxy, clusters } = await startClusters(round.clusters, owned);
   const webhook = owned.use(await startWebhook());
-  const notifications = { webhook: { url: webhook.url } };
+  const notifications = { webhook: { url: `${webhook.url}/notify` }, heartbeat: { url: `${webhook.url}/heartbeat` } };
   const nodes = await startNodes(round, owned);
   const [nats, natsUrls] = [nodes[round.natsNode], nodes.map(({ url }) => url)];
   const [stateDir, file, copies] = [scratch.file('state'), scratch.file('clusters.yaml'), scratch.file('copies')];
@@ -104,12 +113,12 @@ export async function startSite(round: Round) {
 async function startClusters(count: number, owned: AsyncDisposableStack) {
   const startRegion = async (isStruck: boolean) => {
     const server = owned.use(await startEtcd());
-    const { spec, flags } = owned.use(await startS3Bucket());
+    const { spec, flags, bucket } = owned.use(await startS3Bucket());
     const proxy = owned.use(await faultProxy(spec.endpoint));
     const objects = await openStore(spec);
     owned.defer(() => objects.close?.());
     const etcd = { isStruck, endpoints: server.endpoints, keys: new Keys(server) };
-    return { server, proxy, etcd, store: { isStruck, spec: { ...spec, endpoint: proxy.url }, objects, flags } };
+    return { server, proxy, etcd, store: { isStruck, spec: { ...spec, endpoint: proxy.url }, objects, flags, bucket } };
   };
   const [struck, spared] = [await startRegion(true), await startRegion(false)];
   const names = Array.from({ length: count }, (_, index) => (index === 0 ? MAIN_CLUSTER : `near-${index}`));
@@ -144,7 +153,7 @@ function entryOf({ name, etcd, store }: SiteCluster, schedule: string, copies: s
   if (name !== MAIN_CLUSTER) return entry;
   return {
     ...entry,
-    snapshots: { schedule, deltaPeriodMs: 5_000 },
+    snapshots: { schedule, deltaPeriodMs: MAIN_DELTA_PERIOD_MS },
     retention: { gcPeriodMs: 10_000 },
     destinations: [{ name: 'far', store: { provider: 'Local', bucket: copies }, periodMs: 10_000 }],
   };
