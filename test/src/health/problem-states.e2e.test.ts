@@ -20,14 +20,7 @@ function startOracle({ production: { hosts, s3, webhook } }: Installation): Prom
   return Oracle.start({ keys: hosts[0].keys, s3, webhook, deltaPeriodMs: 1_000, recoveryKey: () => AGE_KEY.identity });
 }
 
-/** The long form mostly waits, so two installations of each kind share its states. */
-const PARTS = IS_LONG ? [0, 1] : [0];
-const SUITES = Object.entries({ daemons: startDaemons, 'a fleet': startFleet }).flatMap(([kind, start]) => {
-  const all = STATES.filter(({ only = kind, isShort }) => only === kind && (IS_LONG || isShort));
-  return PARTS.map((part) => ({ kind, start, part, states: all.filter((_, index) => index % PARTS.length === part) }));
-});
-
-for (const { kind, start, part, states } of SUITES) {
+for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': startFleet })) {
   describe.concurrent(
     `status, check, the console, the metric and the webhook of ${kind} agree`,
     skipFor(missingProduction()),
@@ -45,7 +38,7 @@ for (const { kind, start, part, states } of SUITES) {
         await eventually(() => heartbeatsOf(installation, 0) > 0, WAIT);
       });
 
-      for (const state of states) {
+      for (const state of STATES.filter(({ only = kind, isShort }) => only === kind && (IS_LONG || isShort))) {
         test(`on ${state.name}`, { ...LONG, concurrent: false }, async ({ expect }) => {
           const { id } = state;
           const startMs = Date.now();
@@ -75,66 +68,64 @@ for (const { kind, start, part, states } of SUITES) {
       }
 
       if (!IS_LONG) return;
-      if (part === 0) {
-        test('on a flapping quorum', { ...LONG, concurrent: false }, async ({ expect }) => {
-          const startMs = Date.now();
-          await flapQuorum(installation);
-          const [message] = messagesOf(installation, startMs);
-          expect(message?.problem?.id).toMatch(/quorum/);
-          process.stdout.write(`${kind}, a flapping quorum, after ${message!.atMs - startMs} ms:\n${message!.text}\n`);
-          await eventually(() => sent(startMs).length > 1, WAIT);
-          expect(sent(startMs)).toEqual(['open', 'ended'].map((state) => `${message!.problem!.id} ${state}`));
-        });
-      } else {
-        test('that restarts and a restore are no problem', { ...LONG, concurrent: false }, async ({ expect }) => {
-          const { hosts, plans, initialCluster, stored, seat } = installation.production;
-          const write = async (): Promise<void> =>
-            await stored(await eventually(() => hosts[0].keys.put('/healthy', String(Date.now())), WAIT));
-          const startMs = Date.now();
-          for (const { member } of hosts) {
-            await member.stop();
-            await member.restart();
-            await write();
-          }
-          await installation.restart();
-          await write();
+      test('on a flapping quorum', { ...LONG, concurrent: false }, async ({ expect }) => {
+        const startMs = Date.now();
+        await flapQuorum(installation);
+        const [message] = messagesOf(installation, startMs);
+        expect(message?.problem?.id).toMatch(/quorum/);
+        process.stdout.write(`${kind}, a flapping quorum, after ${message!.atMs - startMs} ms:\n${message!.text}\n`);
+        await eventually(() => sent(startMs).length > 1, WAIT);
+        expect(sent(startMs)).toEqual(['open', 'ended'].map((state) => `${message!.problem!.id} ${state}`));
+      });
 
-          const restore = [
-            'restore',
-            '--cluster-name',
-            'prod',
-            '--initial-cluster',
-            initialCluster,
-            '--bump-revision',
-            '1000000000',
-            '--mark-compacted',
-          ];
-          for (const { name, dataDir } of plans) {
-            const { exitCode, stderr } = await seat('newMachine').run([
-              ...restore,
-              '--name',
-              name,
-              '--data-dir',
-              `${dataDir}.new`,
-            ]);
-            expect(exitCode, stderr).toBe(0);
-          }
-          await Promise.all(hosts.map(({ member }) => member.kill()));
-          for (const { dataDir } of plans) {
-            await rm(dataDir, { recursive: true });
-            await rename(`${dataDir}.new`, dataDir);
-          }
-          await Promise.all(hosts.map(({ member }) => member.restart()));
+      test('that restarts and a restore are no problem', { ...LONG, concurrent: false }, async ({ expect }) => {
+        const { hosts, plans, initialCluster, stored, seat } = installation.production;
+        const write = async (): Promise<void> =>
+          await stored(await eventually(() => hosts[0].keys.put('/healthy', String(Date.now())), WAIT));
+        const startMs = Date.now();
+        for (const { member } of hosts) {
+          await member.stop();
+          await member.restart();
           await write();
-          await delay(2 * QUIET_MS);
-          const warnings = installation.log().match(/^.*"level":"(?:warn|error)".*$/gm) ?? [];
-          process.stdout.write(
-            `${kind} logged: ${[...new Set(warnings.map((line) => /"event":"([^"]+)/.exec(line)?.[1]))].join(', ')}\n`,
-          );
-          expect.soft(sent(startMs)).toEqual(['fork']);
-          await expectEverywhere(installation, undefined);
-        });
-      }
+        }
+        await installation.restart();
+        await write();
+
+        const restore = [
+          'restore',
+          '--cluster-name',
+          'prod',
+          '--initial-cluster',
+          initialCluster,
+          '--bump-revision',
+          '1000000000',
+          '--mark-compacted',
+        ];
+        for (const { name, dataDir } of plans) {
+          const { exitCode, stderr } = await seat('newMachine').run([
+            ...restore,
+            '--name',
+            name,
+            '--data-dir',
+            `${dataDir}.new`,
+          ]);
+          expect(exitCode, stderr).toBe(0);
+        }
+        await Promise.all(hosts.map(({ member }) => member.kill()));
+        for (const { dataDir } of plans) {
+          await rm(dataDir, { recursive: true });
+          await rename(`${dataDir}.new`, dataDir);
+        }
+        await Promise.all(hosts.map(({ member }) => member.restart()));
+        await write();
+        await delay(2 * QUIET_MS);
+        const warnings = installation.log().match(/^.*"level":"(?:warn|error)".*$/gm) ?? [];
+        process.stdout.write(
+          `${kind} logged: ${[...new Set(warnings.map((line) => /"event":"([^"]+)/.exec(line)?.[1]))].join(', ')}\n`,
+        );
+        expect.soft(sent(startMs)).toEqual(['fork']);
+        await expectEverywhere(installation, undefined);
+      });
 
       test('with the oracle', { ...LONG, concurrent: false }, async ({ expect }) => {
         const verdict = await oracle.verdict();
