@@ -3,7 +3,7 @@
 /** A deprecated call becomes an error in a later Node, so it fails the tests today. */
 export const GUARD_NODE_FLAGS: readonly string[] = [
   '--throw-deprecation',
-  `--import=${new URL('refuse-default-ports.ts', import.meta.url).href}`,
+  ...['allow-url-parse.ts', 'refuse-default-ports.ts'].map((file) => `--import=${new URL(file, import.meta.url).href}`),
 ];
 
 /** The variables of each process of the test runner. */
