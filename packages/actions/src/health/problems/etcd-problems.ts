@@ -260,7 +260,7 @@ export const ETCD_PROBLEMS = {
         en: 'Unless etcd runs with a larger --quota-backend-bytes, it will soon refuse writes. Make room:',
         zh: '除非 etcd 设置了更大的 --quota-backend-bytes，否则它很快会拒绝写入。请释放空间：',
       },
-      command: ['defrag'],
+      command: ['recover', 'space'],
     }),
   }),
 
