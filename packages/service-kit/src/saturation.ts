@@ -1,3 +1,5 @@
+import { performance } from 'node:perf_hooks';
+
 const WINDOW_MS = 1_000;
 const UTILIZATION_MAX = 0.9;
 

@@ -1,7 +1,8 @@
+import dns from 'node:dns';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { FOREIGN_ANSWERS } from '@etcd-ops/test-servers';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ACCOUNT, BUCKET, ImitatedS3 } from '../testing/imitated-s3.ts';
 import { S3Bucket } from './s3-bucket.ts';
 import { findPlace } from './s3-find-place.ts';
@@ -72,6 +73,10 @@ test('after a timeout no other style is tried', async () => {
 });
 
 test('if no style gets an answer of S3, the error names both, and the bucket never seems empty', async () => {
+  // The direct way is tried, too. A machine without a network would answer its lookup with another error.
+  const notFound = (_host: string, _options: object, done: (error: Error) => void) =>
+    setImmediate(done, Object.assign(new Error('no such host'), { code: 'ENOTFOUND' }));
+  using _ = vi.spyOn(dns, 'lookup').mockImplementation(notFound as never);
   const answer = FOREIGN_ANSWERS['a sign-in page']!;
   service.server.faults.add({ times: Infinity, effect: { kind: 'foreign-answer', answer } });
   await expect(bucketAt(`http://${HOST}`).listPage('', {})).rejects.toMatchObject({
