@@ -21,7 +21,7 @@ const BUDGET_MS = { delta: 20_000, full: 10_000, restore: 10_000 };
 /** When one of three nodes leaves or returns, NATS elects leaders, and clients reconnect. That time counts for no budget. */
 const ELECTION_MS = 20_000;
 const GIVE_UP_MS = 60_000;
-const POLL_MS = 500;
+const POLL_MS = 1_000;
 /** Fulls are rare, because a full would also store the change that waits for a delta. */
 const PAUSE_MS = { delta: 1_000, full: 45_000, restore: 20_000 };
 /** A store that refuses or an etcd that is down for this long must have raised an alert. */

@@ -119,11 +119,18 @@ function startOracle({ clusters, webhook }: Site): Promise<Oracle> {
 
 async function awaitHealing(site: Site, due: Due): Promise<Omit<Outcome, 'end' | 'log'>> {
   const restarted: string[] = [];
+  const pending = new Set(site.clusters);
   for (const beginMs = Date.now(); ; await delay(LOOK_MS)) {
     restarted.push(...(await supervise(site)));
     const ms = Date.now() - beginMs;
     const isLast = ms >= HEALING_MS_MAX - LOOK_MS;
-    const findings = (await Promise.all(site.clusters.map((cluster) => missingWork(cluster, site, due)))).flat();
+    const findings: string[] = [];
+    // This process also serves both stores, so it reads as little as it can.
+    for (const cluster of pending) {
+      findings.push(...(await missingWork(cluster, site, due)));
+      if (findings.length === 0) pending.delete(cluster);
+      else if (!isLast) break;
+    }
     // Only now, because a process takes the processor from the services.
     if (findings.length === 0 || isLast) findings.push(...(await judgeStatus(site, due)));
     if (findings.length === 0 || isLast) return { findings, restarted, seconds: Math.round(ms / 1_000) };
