@@ -46,6 +46,18 @@ test.for<[string, string, EtcdSample | undefined, ReturnType<typeof writer>, Sto
   expect(check.judge(record, stored)).toBe(expected);
 });
 
+test.for([
+  ['other', sample(160, 60)],
+  ['unknown', sample(160, 60, { raftIndex: 4 })],
+] as const)('after yielding to a writer with other rows, the first comparison gives %s', ([expected, now]) => {
+  const check = new DivergenceCheck();
+  check.note(sample(100, 50));
+  check.noteTakeover();
+  check.note(now);
+  expect(check.isDue(writer(150, 55))).toBe(true);
+  expect(check.judge(writer(150, 55), end(55, 'other'))).toBe(expected);
+});
+
 test('the repository is not listed while the cluster is idle, and seldom once it is proven', () => {
   const check = started();
   check.note(sample(160, 50));

@@ -55,6 +55,12 @@ export class DivergenceCheck {
     if (sample !== undefined) this.#samples = [...this.#samples.slice(1 - SAMPLES_MAX), sample];
   }
 
+  /** No writer is alive when this host takes over. If it later yields to one, a single comparison therefore decides. */
+  noteTakeover(): void {
+    this.#baseline ??= { aliveMs: 0, timeline: Infinity };
+    this.#last = undefined;
+  }
+
   /** Returns whether a comparison could show something new. */
   isDue({ seenAt, headRevision }: Writer): boolean {
     const [last, now] = [this.#last, this.#samples.at(-1)];

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fleetId, removePrivateStore, type ClusterSpec } from '@etcd-ops/bus';
 import { describeError, makeDirectories, systemClock } from '@etcd-ops/core';
 import { createMetrics, startHealthServer, type Logger, type ServiceHealth } from '@etcd-ops/service-kit';
+import { DivergenceCheck } from '../fence/divergence-check.ts';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
 import { TakeoverCheck } from './takeover-check.ts';
@@ -37,16 +38,21 @@ const OWN_WRITER = 'writer-id';
  * ended by itself.
  */
 export async function runWhenElected(options: StandbyOptions): Promise<void> {
-  while (await waitForTurn(options)) {
+  // The evidence outlives a turn as the writer, because a clone that started together with its origin yields to it after seconds.
+  const divergence = new DivergenceCheck();
+  while (await waitForTurn(options, divergence)) {
+    divergence.noteTakeover();
     const daemon = await options.start();
     using duty = watchDuty(daemon, options);
     await options.run(daemon);
     if (!duty.isOver) return;
+    // A running machine may have been cloned with its memory, and rows from before that must not lift its fence.
+    if ((await options.fenceFiles.readRefusal()) !== undefined) divergence.note(undefined);
   }
 }
 
 /** Returns false when a signal arrived. */
-async function waitForTurn(options: StandbyOptions): Promise<boolean> {
+async function waitForTurn(options: StandbyOptions, divergence: DivergenceCheck): Promise<boolean> {
   const { cluster, http, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
   using cancel = options.cancelOnSignal();
   let health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon' };
@@ -54,7 +60,12 @@ async function waitForTurn(options: StandbyOptions): Promise<boolean> {
   const metrics = createMetrics('etcd-ops');
   options.addMetrics?.(metrics);
   await using _server = await startHealthServer({ ...http, services: [service], metrics, logger });
-  const takeover = new TakeoverCheck({ ...options, own: await recallWriterId(options), signal: cancel.signal });
+  const takeover = new TakeoverCheck({
+    ...options,
+    divergence,
+    own: await recallWriterId(options),
+    signal: cancel.signal,
+  });
   let reported = '';
   let freePolls = 0;
   for (;;) {

@@ -4,7 +4,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { orError, repositoryInUse, type WriterEntry } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
-import { compareStoredEnd, DivergenceCheck } from '../fence/divergence-check.ts';
+import { compareStoredEnd, type DivergenceCheck } from '../fence/divergence-check.ts';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { POLL_TIMEOUT_MS_MAX } from './check-etcd.ts';
 import { activeWriter, type WriterPoll } from './writer-poll.ts';
@@ -15,19 +15,21 @@ export interface TakeoverOptions {
   fenceFiles: FenceFiles;
   /** The writer id of the daemon that ran here last. */
   own: string;
+  divergence: DivergenceCheck;
   signal: AbortSignal;
 }
 
 /** Decides at each poll of a standby whether it may take over. */
 export class TakeoverCheck {
   readonly #options: TakeoverOptions;
-  readonly #divergence = new DivergenceCheck();
+  readonly #divergence: DivergenceCheck;
   #wasFenced = false;
   /** The given endpoints may not lead to the recorded members. */
   #isInDoubt = false;
 
   constructor(options: TakeoverOptions) {
     this.#options = options;
+    this.#divergence = options.divergence;
   }
 
   /**
