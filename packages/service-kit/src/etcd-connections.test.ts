@@ -60,7 +60,7 @@ describe('EtcdConnections', () => {
     ['ETCD_TIMEOUT', [false]],
   ] as const)('repeats work once on a new connection only if the cluster has another id: %s', async (code, closed) => {
     const { connections, made } = setUp();
-    const work = vi.fn(() => Promise.reject(new EtcdOpsError(code, { message: code })));
+    const work = vi.fn<() => Promise<never>>(() => Promise.reject(new EtcdOpsError(code, { message: code })));
     await expect(connections.use(makeSpec(), {}, work)).rejects.toMatchObject({ code });
     expect(work).toHaveBeenCalledTimes(closed.length);
     expect(made.map((one) => one.closed)).toEqual(closed);
