@@ -59,6 +59,12 @@ function judge(facts: HealthFacts): unknown[] {
 
 test.each<Case<Partial<FleetLine>>>([
   ['all is known', {}, {}, []],
+  [
+    'the newest full has lost most keys',
+    { last: { full: { at: ago(10), ok: true, lostKeys: { before: 900, now: 3 } } } },
+    { history: 'unknown' },
+    ['keys-lost'],
+  ],
   ['the reading has expired', { repository: { ...READING, expiresAt: ago(1) } }, UNSEEN, []],
   ['the reading is from before a fork', { durable: { ...END, timeline: 2, at: ago(1) } }, UNSEEN, []],
   [

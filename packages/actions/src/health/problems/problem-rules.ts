@@ -58,8 +58,9 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'member-removed': { delayMs: MINUTE },
   'member-behind': { delayMs: REBOOT },
 
-  'keys-lost': { delayMs: AFTER_EVENT },
-  'cluster-replaced': { delayMs: AFTER_EVENT },
+  // Until somebody accepts such a loss, a restore refuses to take the end of the chain for the cluster's state.
+  'keys-lost': { obscures: ['history'], delayMs: AFTER_EVENT },
+  'cluster-replaced': { obscures: ['history'], delayMs: AFTER_EVENT },
   deletion: { per: 'id', delayMs: AFTER_EVENT },
   'more-deletions': { delayMs: MINUTE },
 
