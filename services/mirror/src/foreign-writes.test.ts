@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { ForeignWrites } from './foreign-writes.ts';
 
 /** Returns the sink of its watch, too. */
-function start(): { writes: ForeignWrites; put: (revision: number, key: string) => void } {
+function start(): { writes: ForeignWrites; put: (revision: number, key: string) => void; sink: WatchSink } {
   let sink: WatchSink | undefined;
   const keys = {
     watch: (options: WatchOptions) => {
@@ -21,7 +21,7 @@ function start(): { writes: ForeignWrites; put: (revision: number, key: string) 
     sink!.row(revision, false, ByteSlice.of(Buffer.from([0x0a, key.length, ...Buffer.from(key)])), 0n);
     sink!.batch(true, revision);
   };
-  return { writes, put };
+  return { writes, put, sink: sink! };
 }
 
 const found = (writes: ForeignWrites): number[] => writes.take().map(({ revision }) => revision);
@@ -53,4 +53,14 @@ test('an attempt whose answer was lost is none of another client', () => {
   put(15, 'copy/a');
   put(16, 'copy/a');
   expect(found(writes)).toEqual([14, 16]);
+});
+
+test('a write of the past is found although answers to requests for progress overtake it', async () => {
+  const { writes, put, sink } = start();
+  using _writes = writes;
+  sink.created(11, 1n, 1n);
+  for (let answer = 0; answer < 5; answer++) sink.progress(11);
+  const judged = writes.reach(11, 60_000).then(() => found(writes));
+  setImmediate(put, 11, 'copy/a');
+  expect(await judged).toEqual([11]);
 });

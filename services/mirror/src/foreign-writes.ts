@@ -4,6 +4,11 @@ import { watchedRange, type KeyMapping } from '@etcd-ops/etcd-client/mirror-reco
 
 const REOPEN_MS = 1_000;
 const PROGRESS_MS = 20;
+/**
+ * etcd sends the events of the past every 100 ms (`syncWatchersLoop`), and old versions answer a request for progress before that. So a
+ * watch that begins in the past ignores this many answers. They are counted, because a clock would also run while etcd stands still.
+ */
+const EARLY_ANSWERS = 15;
 /** Enough to name; a client that writes more is noticed all the same. */
 const UNCLAIMED_MAX = 10_000;
 
@@ -119,12 +124,15 @@ export class ForeignWrites implements Disposable {
   }
 
   #open(): Watch {
+    let answersToIgnore = 0;
     return this.#keys.watch({
       startRevision: this.#next,
       range: watchedRange(this.#mapping.toPrefix),
       signal: this.#stop.signal,
       sink: {
-        created: () => {},
+        created: (headerRevision) => {
+          if (headerRevision >= this.#next) answersToIgnore = EARLY_ANSWERS;
+        },
         row: (revision, isDeletion, value) => {
           this.#seen = revision;
           this.#see(revision, isDeletion, () => Buffer.from(scanKeyValue(value.view()).key));
@@ -133,6 +141,7 @@ export class ForeignWrites implements Disposable {
         batch: () => this.#passed(this.#seen),
         // Before etcd 3.4.25 and 3.5.8 it may overtake events, so it proves nothing about own transactions.
         progress: (headerRevision) => {
+          if (answersToIgnore-- > 0) return;
           this.#reached = Math.max(this.#reached, headerRevision);
           this.#onMoved?.();
         },
