@@ -136,7 +136,7 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
       ['defragmented', 0],
     ] as const) {
       const tick = new Date(Date.now() - hours * HOUR_MS).toISOString();
-      await dispatchTask(fixture.bus, {
+      const task = {
         version: 1,
         id,
         kind: 'defrag',
@@ -144,7 +144,11 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
         cause: 'schedule',
         tick,
         createdAt: tick,
-      });
+      } as const;
+      // The task before stays in the queue for a moment after its result is recorded.
+      await eventually(
+        async () => (await dispatchTask(fixture.bus, task, { messageId: crypto.randomUUID() })) === 'accepted',
+      );
       const done = await eventually(async () => {
         const last = (await lastDone(fixture.bus).get(lastDoneKey('defrag', 'test')))?.value;
         return last?.taskId === id && last;
