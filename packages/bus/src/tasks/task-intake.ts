@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks';
 import { endsWithin } from './ends-within.ts';
 
 export interface IntakeOptions {
