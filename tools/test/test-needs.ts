@@ -17,7 +17,7 @@ const NEEDS = {
   browser: /\bopenBrowser\b/,
   kubernetes: /findBinary\(\s*'(?:kube-apiserver|helm)'/,
   minio: /\bstartMinio\b/,
-  kubelet: /\bstartRealNode\b/,
+  kubelet: /(?<!function )\bstartRealNode\b/,
   azurite: /\bstartAzurite\b/,
   node: /\bfindNewestNode\b/,
   gcs: /\bstartFakeGcs\b/,
