@@ -303,6 +303,25 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     expect(seen).toEqual([...Array.from({ length: 119 }, () => 'left'), 'started', 'done']);
   });
 
+  test('a delivery that arrives during the search for unreported work does not give the task up', async (context) => {
+    const { bus, work } = await setUp(context);
+    const search = Promise.withResolvers<object>();
+    let searches = 0;
+    const { count } = work({
+      attemptsMax: 1,
+      concurrencyMax: 2,
+      findUnreported: () => (++searches === 1 ? search.promise : Promise.reject(new Error('The target is locked'))),
+      handler: () => Promise.resolve({}),
+    });
+    await dispatchTask(bus, gcTask('a'));
+    await eventually(() => searches === 1);
+    await takeBack(bus);
+    await eventually(() => count('left') + count('dead') === 1);
+    search.resolve({});
+    await eventually(() => count('done') === 1);
+    expect(count('dead')).toBe(0);
+  });
+
   test('a worker that fails because another one was faster records the result of that one', async (context) => {
     const { bus, work } = await setUp(context);
     let done: object | undefined;

@@ -177,7 +177,7 @@ export class TaskRunner<K extends Task['kind']> {
   async #findUnreported(task: TaskOf<K>, attempts: number): Promise<DoneWork | 'working' | undefined> {
     // If the search fails, the handler meets the same error and reports it.
     const poll = async () => await this.#options.findUnreported?.(task).catch(() => undefined);
-    const found = this.#unreported.of(task) ?? (await poll());
+    const found = this.#unreported.of(task) ?? (await this.#unreported.search(task, poll));
     if (found === 'working') return this.#unreported.countLeft(task) < ORPHAN_REDELIVERIES_MAX ? found : undefined;
     if (found === undefined || 'outcome' in found) return found;
     const nowMs = this.#options.now();

@@ -18,6 +18,7 @@ const REMEMBERED_MAX = 1_000;
 export class UnreportedWork {
   readonly #byTask = new Map<string, DoneWork | 'working'>();
   readonly #timesLeft = new Map<string, number>();
+  readonly #searched = new Set<string>();
 
   /** Keeps the latest thousand tasks. */
   remember(task: Task, work: DoneWork | 'working'): void {
@@ -35,6 +36,21 @@ export class UnreportedWork {
 
   of(task: Task): DoneWork | 'working' | undefined {
     return this.#byTask.get(keyOf(task));
+  }
+
+  /**
+   * Searches for the work of other processes. Two deliveries of a task can arrive together, and a search may lock what it reads. So the
+   * second one leaves the task to the first.
+   */
+  async search<Found>(task: Task, find: () => Promise<Found>): Promise<Found | 'working'> {
+    const key = keyOf(task);
+    if (this.#searched.has(key)) return 'working';
+    this.#searched.add(key);
+    try {
+      return await find();
+    } finally {
+      this.#searched.delete(key);
+    }
   }
 
   /** The result was reported, or the work failed. */
