@@ -10,8 +10,10 @@ import {
   type ClusterSpec,
   type ObservedStream,
 } from '@etcd-ops/bus';
-import { isEtcdOpsError } from '@etcd-ops/core';
+import { isEtcdOpsError, retry } from '@etcd-ops/core';
 import { readSpecs, type ListedSpec } from '../read-specs.ts';
+
+const ELECTION_MS = 20_000;
 
 export interface Accounts {
   core: Bus;
@@ -46,7 +48,7 @@ export async function observeFleet({ core, ops }: Accounts, desired: DesiredFlee
   const named = new Set(desired.clusters.map(({ name }) => name));
   const streams = await observeStreams(core, (name) => fixed.has(name));
   const hasBucket = streams.has(bucketStream(CLUSTERS_BUCKET));
-  const listed = hasBucket ? await readSpecs(core) : [];
+  const listed = hasBucket ? await readSpecsAfterElection(core) : [];
   const clusters: ListedSpec[] = [];
   for (const one of listed) {
     try {
@@ -74,4 +76,11 @@ export async function observeFleet({ core, ops }: Accounts, desired: DesiredFlee
     orphaned,
     streams: { core: streams, ...(ops && { ops: await observeStreams(ops, (name) => fixed.has(name)) }) },
   };
+}
+
+/** A bucket elects a leader when it gets more copies, and NATS answers no read meanwhile. */
+async function readSpecsAfterElection(bus: Bus): Promise<ListedSpec[]> {
+  const shouldRetry = (error: unknown): boolean =>
+    bus.isClustered && bus.connected && isEtcdOpsError(error, 'BUS_UNREACHABLE');
+  return await retry(() => readSpecs(bus), { deadlineMs: ELECTION_MS, shouldRetry });
 }
