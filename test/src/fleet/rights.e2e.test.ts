@@ -18,6 +18,8 @@ import {
   findBinary,
   missingBinary,
   missingOpenssl,
+  NATS_VERSIONS,
+  oldestAndNewestNats,
   QUIET_SCHEDULE,
   startEtcd,
   startNats,
@@ -38,8 +40,8 @@ const WAIT = { timeoutMs: 120_000 };
  * restores, and nats-server reports no permission violations.
  */
 test.for([
-  { nats: '2.9', auth: 'password', encrypted: false },
-  { nats: '2.10', auth: 'nkey', encrypted: true },
+  { nats: NATS_VERSIONS[0], auth: 'password', encrypted: false },
+  { nats: oldestAndNewestNats().at(-1)!, auth: 'nkey', encrypted: true },
 ] as const)('a fleet with minimal permissions on nats-server $nats, $auth, TLS $encrypted', async (world, context) => {
   const reason =
     etcdVersions().length === 0
