@@ -38,7 +38,7 @@ export {
   type ClusterChange,
 } from './fleet/change-clusters.ts';
 export { defaultStateDir, natsOfFile } from './fleet/places-of-file.ts';
-export { planRebuild, type RebuildOptions, type RebuildStep } from './fleet/plan-rebuild.ts';
+export { planFleetRebuild, type RebuildOptions, type RebuildStep } from './fleet/plan-rebuild.ts';
 export { followFile } from './run/follow-file.ts';
 export { parseAddress } from './run/http-address.ts';
 export { ALONE, runUntilSignal, type Beside } from './run/run-until-signal.ts';

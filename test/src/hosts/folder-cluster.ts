@@ -74,7 +74,7 @@ export async function startFolderCluster(count: number) {
     ) {
       const context = { ...contextFor(cutAt && STEPS[cutAt].en), credentials };
       await using plan = await planRebuild(
-        { ...common, action, wanted: { to: { kind: 'latest' } }, wish: [], ...request },
+        { ...common, action, wanted: { to: { kind: 'latest' } }, targetFlags: [], ...request },
         context,
       );
       return await applyRebuild(plan, context);

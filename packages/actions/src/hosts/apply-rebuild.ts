@@ -27,10 +27,10 @@ import {
 import { onEach, runSteps, STEPS, type StepName, type StepWork } from './host-steps.ts';
 import type { HostsContext, HostsResult } from './hosts-request.ts';
 import { clusterIdsOf, mayBeLater } from './known-backups.ts';
-import { readDisk } from './look/read-disk.ts';
-import { askCluster, hasLeader, writeRecord, type MemberHost } from './member-host.ts';
+import { readDisk } from './inspect/read-disk.ts';
+import { fetchMemberList, probeLeader, writeRecord, type MemberHost } from './member-host.ts';
 import { describeRebuild, type RebuildPlan } from './plan-rebuild.ts';
-import { dropReminders, remindOfAbsent } from './remind-of-absent.ts';
+import { removePlaceholderLearner, addPlaceholderLearner } from './placeholder-learner.ts';
 
 /** A standby takes over from a daemon on a lost host after about three minutes. */
 const BACKUPS_MS_MAX = 600_000;
@@ -52,7 +52,7 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
     scratch: scratch.path,
     wait: { timeoutMs: request.timeoutMs, signal: context.signal },
   };
-  await settleEarlier(plan);
+  await cleanUpPrevious(plan);
   await runSteps(steps, {
     hosts,
     work: record.action === 'undo' ? workOfUndo(run) : workOfRecovery(run),
@@ -60,7 +60,7 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
       writeRecord(host, { ...record, step, serial: record.serial + 1 + [...steps, 'done'].indexOf(step) }),
     async onStep(step) {
       const count = `[${steps.indexOf(step) + 1}/${steps.length}]`;
-      await tell(run, { en: `${count} ${STEPS[step].en}`, zh: `${count} ${STEPS[step].zh}` });
+      await report(run, { en: `${count} ${STEPS[step].en}`, zh: `${count} ${STEPS[step].zh}` });
     },
   });
   const result = { ...describeRebuild({ ...plan, record }), isPlan: false };
@@ -76,7 +76,7 @@ interface Run {
 }
 
 /** Clears up after the recovery that this one replaces. A swap that it has begun is finished, because its data may be the newest. */
-async function settleEarlier({ site: { record: earlier }, record, hosts }: RebuildPlan): Promise<void> {
+async function cleanUpPrevious({ site: { record: earlier }, record, hosts }: RebuildPlan): Promise<void> {
   if (earlier === undefined || earlier.token === record.token) return;
   const { token, step } = earlier;
   await onEach(hosts, async (host) => {
@@ -104,19 +104,19 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
         const { identity, entries } = await readDisk(host.shell, host.etcd, signal);
         const clusterId = identity?.clusterId;
         if (clusterId !== undefined && clusterId !== (previousClusterId(record) ?? clusterId)) {
-          return await tell(run, {
+          return await report(run, {
             en: `the disk of ${host.name} is not used: it holds the cluster ${clusterId.toString(16)}`,
             zh: `不使用 ${host.name} 的磁盘：它属于集群 ${clusterId.toString(16)}`,
           });
         }
         if (entries.includes('member') && mayBeLater(identity, plan.restore?.plan.timeline, plan.known)) {
-          return await tell(run, {
+          return await report(run, {
             en: `the disk of ${host.name} is not used: it may continue a later timeline`,
             zh: `不使用 ${host.name} 的磁盘：它可能属于更晚的时间线`,
           });
         }
         const failures = await fetchData(host, copyOf(host, plan, scratch), progress('fetch', 0));
-        for (const failure of failures) await tell(run, failureTexts(failure).message);
+        for (const failure of failures) await report(run, failureTexts(failure).message);
       },
     },
     build: {
@@ -153,7 +153,7 @@ function workOfUndo(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
       async each(host) {
         await removeStaged(host, record);
         if ((await host.change('[ ! -e "$data/member" ] || echo found')) === '') {
-          return await tell(run, {
+          return await report(run, {
             en: `${host.name} had no data, and is not started`,
             zh: `${host.name} 原本没有数据，因此不启动`,
           });
@@ -168,14 +168,14 @@ function workOfUndo(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
           const access = plan.site.accessTo([host]);
           using member = new EtcdMember(access.endpoints[0]!, access);
           await awaitService(host, host.etcd.service, wait, async () => {
-            if (!hasMajority()) return (await askCluster(host)) !== undefined;
+            if (!hasMajority()) return (await fetchMemberList(host)) !== undefined;
             const status = await orError(() => member.status({ signal: wait.signal }));
-            if (isEtcdOpsError(status, 'ETCD_AUTH')) return await hasLeader(host);
+            if (isEtcdOpsError(status, 'ETCD_AUTH')) return await probeLeader(host);
             return !isEtcdOpsError(status) && status.leaderId !== 0n;
           });
         });
         if (hasMajority()) return;
-        await tell(run, {
+        await report(run, {
           en: 'these hosts alone are no quorum of the old cluster',
           zh: '仅凭这些主机，旧集群达不到法定人数',
         });
@@ -208,7 +208,7 @@ async function compare(run: Run): Promise<void> {
     wait,
   } = run;
   const access = site.accessTo(hosts);
-  await dropReminders(site, hosts, record.absent, context);
+  await removePlaceholderLearner(site, hosts, record.absent, context);
   const cluster = { clusterId: newClusterId(record), members: record.members, startRevision: record.raisedTo! };
   // All members have just run, so one that is missing now was cut off.
   const { equal } = await compareNewMembers(cluster, access, {
@@ -221,7 +221,7 @@ async function compare(run: Run): Promise<void> {
   if (equal.value !== 'yes' && hosts.length > 1) throw uncompared(equal.reason);
   using member = new EtcdMember(access.endpoints[0]!, access);
   await proveWrite(member, { signal: wait.signal });
-  await remindOfAbsent(site, hosts, record.absent, request, context);
+  await addPlaceholderLearner(site, hosts, record.absent, request, context);
 }
 
 function uncompared({ en, zh }: LocalizedText, code: ErrorCode = 'ETCD_UNREACHABLE'): EtcdOpsError {
@@ -256,6 +256,6 @@ async function awaitBackups({ plan: { known }, record, wait: { timeoutMs, signal
   });
 }
 
-async function tell({ context }: Run, text: LocalizedText): Promise<void> {
+async function report({ context }: Run, text: LocalizedText): Promise<void> {
   await context.onProgress({ kind: 'note', text });
 }

@@ -18,7 +18,7 @@ import type { HostsContext } from './hosts-request.ts';
 import type { MemberHost } from './member-host.ts';
 import type { RebuildPlan } from './plan-rebuild.ts';
 
-/** A file does not show how far its cluster went. This is the bump that OpenShift's restore uses. */
+/** A snapshot file does not show which revision its cluster reached later. This is the bump that OpenShift's restore uses. */
 const BUMP_OF_FILES = 1_000_000_000;
 
 export function copyOf(host: MemberHost, { hosts }: RebuildPlan, scratch: string): string {

@@ -6,14 +6,14 @@ import { Refusal } from '../health/way-out.ts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { newClusterId } from './host-record.ts';
 import { runScript } from './host-shell.ts';
-import type { HostSite, Visit } from './host-site.ts';
+import type { HostSite, HostProbe } from './host-site.ts';
 import { onEach } from './host-steps.ts';
 import type { RebuildRequest } from './hosts-request.ts';
 import type { KnownBackups } from './known-backups.ts';
 import { isSameMember } from './member-host.ts';
 import { probePort } from './reach/dial-from-host.ts';
 
-export interface Absentee {
+export interface AbsentMember {
   member: MemberSpec;
   why: LocalizedText;
 }
@@ -23,7 +23,7 @@ export interface Absentee {
  * cluster, so all these lists count. Returns the members that are left out.
  * @throws EtcdOpsError HOST_UNREACHABLE without consent to leave one out; DATA_DIR_IN_USE if its etcd runs; HOST_*, USAGE.
  */
-export async function findHosts(site: HostSite, known: KnownBackups, request: RebuildRequest): Promise<Absentee[]> {
+export async function findHosts(site: HostSite, known: KnownBackups, request: RebuildRequest): Promise<AbsentMember[]> {
   const given = request.initialCluster === undefined ? [] : parseInitialCluster(request.initialCluster);
   const hasOpenLoss = known.inventory !== undefined && openLosses(known.inventory).length > 0;
   const listed = (): MemberSpec[] => {
@@ -44,11 +44,11 @@ export async function findHosts(site: HostSite, known: KnownBackups, request: Re
     site.hosts
       .flatMap(({ etcd }) => etcd.flags.get('initial-cluster') ?? [])
       .flatMap((text) => parseInitialCluster(text));
-  const missing = await site.seekAll(() => [...listed(), ...(isConfigUsed ? configured() : [])]);
+  const missing = await site.locateAll(() => [...listed(), ...(isConfigUsed ? configured() : [])]);
   // A named host that does not answer may be a member which no list has.
   if (site.unreached.length > missing.length) throw site.unreached[0]!;
   // kubeadm's first host lists only itself, however many have joined since.
-  if (listed().length === 0 && missing.length === 0 && site.hosts.length === 1 && site.hosts[0]!.look.way === 'pod') {
+  if (listed().length === 0 && missing.length === 0 && site.hosts.length === 1 && site.hosts[0]!.facts.way === 'pod') {
     const own = `${site.hosts[0]!.name}=${site.hosts[0]!.peerUrls[0]}`;
     throw new EtcdOpsError('USAGE', {
       message: {
@@ -70,17 +70,17 @@ export async function findHosts(site: HostSite, known: KnownBackups, request: Re
 
 async function judgeAbsence(
   { name, peerUrls }: MemberSpec,
-  visit: Visit,
+  visit: HostProbe,
   { hosts, record }: HostSite,
   { stopped = [] }: RebuildRequest,
-): Promise<Absentee & { needsConsent: boolean }> {
+): Promise<AbsentMember & { needsConsent: boolean }> {
   const member = { name, peerUrls };
   const wasLeftOut = record?.absent.some((one) => isSameMember(one, member)) === true;
-  const isVouched = stopped.includes(name) || (wasLeftOut && record.step !== 'done');
+  const isDeclaredStopped = stopped.includes(name) || (wasLeftOut && record.step !== 'done');
   let why = { en: 'its host has no etcd', zh: '其主机上没有 etcd' };
   let mayReturn = true;
   if ('failure' in visit) {
-    if (visit.failure.code !== 'HOST_UNREACHABLE' && !isVouched) throw visit.failure;
+    if (visit.failure.code !== 'HOST_UNREACHABLE' && !isDeclaredStopped) throw visit.failure;
     why = failureTexts(visit.failure).message;
   } else if ('blank' in visit) {
     mayReturn = (await runScript(visit.blank, `find "$root${DATA_DIR}/" -maxdepth 2 -name member || :`)) !== '';
@@ -93,7 +93,7 @@ async function judgeAbsence(
   }
   const url = peerUrls[0]!;
   if ((await probePort({ shell: hosts[0]!.shell, url })) !== 'listens') {
-    return { member, why, needsConsent: mayReturn && !isVouched };
+    return { member, why, needsConsent: mayReturn && !isDeclaredStopped };
   }
   throw new EtcdOpsError('DATA_DIR_IN_USE', {
     message: {
@@ -107,9 +107,20 @@ async function judgeAbsence(
   });
 }
 
-function withoutConsent(open: readonly Absentee[], { action, wish, ssh, stopped = [] }: RebuildRequest): EtcdOpsError {
+function withoutConsent(
+  open: readonly AbsentMember[],
+  { action, targetFlags, ssh, stopped = [] }: RebuildRequest,
+): EtcdOpsError {
   const names = open.map(({ member }) => member.name);
-  const words = ['recover', action, ...wish, '--ssh', ssh.join(','), '--stopped', [...stopped, ...names].join(',')];
+  const words = [
+    'recover',
+    action,
+    ...targetFlags,
+    '--ssh',
+    ssh.join(','),
+    '--stopped',
+    [...stopped, ...names].join(','),
+  ];
   return new Refusal('HOST_UNREACHABLE', {
     message: {
       en: `The old cluster may still run on ${open.map(({ member, why }) => `${member.name} (${why.en})`).join(' and ')}`,

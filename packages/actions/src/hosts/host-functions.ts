@@ -1,6 +1,6 @@
 import { RECEIPT_NAME } from '@etcd-ops/core';
-import { HOLD_FILE, JOIN_FILE } from './look/read-units.ts';
-import { FIND_FUNCTIONS, PARKED } from './look/survey-host.ts';
+import { DISABLE_FILE, JOIN_FILE } from './inspect/read-units.ts';
+import { FIND_FUNCTIONS, PARKED } from './inspect/survey-host.ts';
 
 /** The first line of a manifest that is in place only while its member joins. */
 export const JOIN_MARK = '# etcd-ops: only until this member has joined';
@@ -20,7 +20,7 @@ etcd_processes() {
 }
 # etcd locks its database, also from a container.
 etcd_runs() { { [ -f "$data/member/snap/db" ] && ! flock -n "$data/member/snap/db" true; } || [ -n "$(etcd_processes)" ]; }
-# The control plane of a tenant has the same programs, but not the network of the host.
+# Pods of a hosted control plane run the same programs, so only processes in the host's network namespace count.
 host_processes() {
   processes "$1" | while read -r process; do if [ "$process/ns/net" -ef /proc/self/ns/net ]; then basename "$process"; fi; done
 }
@@ -78,13 +78,13 @@ swap() {
 }
 `;
 
-/** A unit is held by a drop-in whose condition is its own absence, so that a host which boots does not start it. */
+/** A drop-in disables a unit: its start condition fails while the drop-in exists, so the unit stays stopped after a reboot. */
 export const HOST_FUNCTIONS = String.raw`${SWAP_FUNCTIONS}
-drop_ins() { hold=$root/etc/systemd/system/$1.d/${HOLD_FILE} join=$root/run/systemd/system/$1.d/${JOIN_FILE}; }
+drop_ins() { disable=$root/etc/systemd/system/$1.d/${DISABLE_FILE} join=$root/run/systemd/system/$1.d/${JOIN_FILE}; }
 put() { mkdir -p "$(dirname "$1")"; next=$(dirname "$1")/.etcd-ops-next; (umask 077; cat >"$next"); sync "$next"; mv -f "$next" "$1"; sync "$(dirname "$1")"; }
 stop_unit() {
   drop_ins "$1"; rm -f "$join"
-  printf '[Unit]\nConditionPathExists=!%s\n' "$hold" | put "$hold"; chmod 644 "$hold"
+  printf '[Unit]\nConditionPathExists=!%s\n' "$disable" | put "$disable"; chmod 644 "$disable"
   systemctl daemon-reload
   # An etcd without a quorum can hang in its shutdown for minutes. Each write that it has acknowledged is on its disk already.
   timeout 3 systemctl stop -- "$1" || { systemctl kill -s KILL -- "$1" || :; systemctl stop -- "$1"; }
@@ -92,7 +92,7 @@ stop_unit() {
 # etcd reports its start only once there is a quorum, so this must not wait for it.
 launch_unit() { systemctl daemon-reload; systemctl reset-failed -- "$1" 2>/dev/null || :; systemctl start --no-block -- "$1"; }
 start_unit() {
-  drop_ins "$1"; rm -f "$join" "$hold"; rmdir "$(dirname "$join")" "$(dirname "$hold")" 2>/dev/null || :
+  drop_ins "$1"; rm -f "$join" "$disable"; rmdir "$(dirname "$join")" "$(dirname "$disable")" 2>/dev/null || :
   sync "$root/etc/systemd/system"
   launch_unit "$1"
 }

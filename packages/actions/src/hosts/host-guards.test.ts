@@ -19,7 +19,7 @@ import { sendData } from './copy-data.ts';
 import { findHosts } from './find-hosts.ts';
 import type { HostRecord } from './host-record.ts';
 import { startKubernetes, stopEtcd } from './host-services.ts';
-import { HostSite, type Visit } from './host-site.ts';
+import { HostSite, type HostProbe } from './host-site.ts';
 import type { HostsContext, RebuildRequest } from './hosts-request.ts';
 import { joinHost } from './join-host.ts';
 import type { KnownBackups } from './known-backups.ts';
@@ -54,7 +54,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       shell,
       dataDir,
       disk: {},
-      look: { services: [unit('kube-scheduler'), unit('kube-apiserver', `--secure-port=${port}`)] },
+      facts: { services: [unit('kube-scheduler'), unit('kube-apiserver', `--secure-port=${port}`)] },
       etcd: { service: unit('etcd'), flags: new Map(), dataDir, walDir: join(dataDir, 'member', 'wal') },
       ports: { peer: { shell, url: member.peerUrls[0] } },
       async change(script: string, { id = 'data' } = {}) {
@@ -105,7 +105,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
     const { inventory } = await sampleBackups(scratch.file('backups'), 'a loss');
     const withData = folderHost(scratch.file('other'));
     withData.write('var/lib/etcd/member/snap/db', '');
-    const visits: Record<string, Visit> = {
+    const visits: Record<string, HostProbe> = {
       unreachable: { failure: new EtcdOpsError('HOST_UNREACHABLE', { message: 'off' }) },
       failed: { failure: new EtcdOpsError('HOST_FAILED', { message: 'broken' }) },
       blank: { blank: shell },
@@ -119,7 +119,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       const own = { ...hostWith(String), ...members[0], disk: { record }, running: { members: only('etcd') } };
       const request = {
         action: 'cluster',
-        wish: [],
+        targetFlags: [],
         ssh: [],
         stopped: [consent === 'by name' ? 'm2' : 'm20'],
         initialCluster: list === 'request' ? `m2=${member.peerUrls[0]}` : undefined,
@@ -129,7 +129,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       for (let at = 0; at < silentNames; at++) {
         site.unreached.push(new EtcdOpsError('HOST_UNREACHABLE', { message: 'off' }));
       }
-      vi.spyOn(site, 'seek').mockImplementation(async ({ name }) =>
+      vi.spyOn(site, 'locate').mockImplementation(async ({ name }) =>
         name === 'm1' ? { host: site.hosts[0]! } : visits[visit]!,
       );
       const recorded = { members: only('backups'), former: only('before a loss') };

@@ -12,7 +12,7 @@ const RUN_LOCK = '"$root/run/etcd-ops-recover.lock"';
 const AWAIT_STEP = 'exec 8>>"$root/run/etcd-ops-step.lock"; flock -w 300 8';
 
 /** The lock ends with the connection, or 90 s after the last heartbeat. A step of a killed command may still run, so that is awaited. */
-const HOLD = `for program in flock timeout bash cksum; do command -v $program >/dev/null || { echo "$program is missing" >&2; exit 1; }; done
+const ACQUIRE_LOCK = `for program in flock timeout bash cksum; do command -v $program >/dev/null || { echo "$program is missing" >&2; exit 1; }; done
 umask 077; mkdir -p "$root/run"; exec 9>>${RUN_LOCK}
 flock -w 2 9 || { echo "held $(cat ${RUN_LOCK})"; exit; }
 printf %s "$holder" >${RUN_LOCK}
@@ -28,7 +28,7 @@ export const WHILE_LOCKED = `${AWAIT_STEP}
 /** @throws EtcdOpsError RECOVERY_RUNNING, HOST_UNREACHABLE, HOST_FAILED. */
 export async function lockHost(shell: HostShell): Promise<HostLock> {
   const holder = `${hostname()}, pid ${process.pid} #${randomBytes(8).toString('hex')}`;
-  const session = startScript(shell, HOLD, { holder });
+  const session = startScript(shell, ACQUIRE_LOCK, { holder });
   const answer = await firstOutput(session);
   if (answer !== 'locked\n') {
     endScript(session);

@@ -16,14 +16,14 @@ const recordSchema = z.object({
   /** Grows with each step, across recoveries. The highest one of all hosts counts. */
   serial: z.int(),
   action: z.enum(['cluster', 'quorum', 'undo']),
-  /** The flags that chose the state, as they were typed. */
+  /** The target flags, which chose the state, as they were typed. The name is that of the stored field. */
   wish: z.array(z.string()),
   step: z.enum([...STEP_NAMES, 'done']),
-  /** Of the new cluster. */
+  /** The initial cluster token of the new cluster. */
   token,
   /** The token in the name of the old data. A recovery that replaces an unfinished one inherits it. */
   keptAs: token,
-  /** Of the cluster that is replaced, in hex. */
+  /** The id of the cluster that is replaced, in hex. */
   previousId: z
     .string()
     .regex(/^[\da-f]+$/)

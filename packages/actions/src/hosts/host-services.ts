@@ -1,9 +1,9 @@
 import { EtcdOpsError, pause } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { flagsOfWords } from '../start-files/member-config.ts';
-import { programOf, type HostService } from './look/host-service.ts';
-import { readHostFiles } from './look/survey-host.ts';
-import { askCluster, failedOn, ownPort, type MemberHost, type RunningCluster } from './member-host.ts';
+import { programOf, type HostService } from './inspect/host-service.ts';
+import { readHostFiles } from './inspect/survey-host.ts';
+import { fetchMemberList, failedOn, ownPort, type MemberHost, type RunningCluster } from './member-host.ts';
 import { getFromPort, probePort } from './reach/dial-from-host.ts';
 
 export interface Wait {
@@ -20,8 +20,8 @@ const POLL_MS_MIN = 100;
 const POLL_MS_MAX = 2_000;
 const HOST_CHECK_MS = 5_000;
 
-export function kubernetesOf({ look }: MemberHost): HostService[] {
-  return KUBERNETES.flatMap((name) => look.services.filter((one) => programOf(one) === name && !one.isIdle));
+export function kubernetesOf({ facts }: MemberHost): HostService[] {
+  return KUBERNETES.flatMap((name) => facts.services.filter((one) => programOf(one) === name && !one.isIdle));
 }
 
 /** Stops the control plane of a host, and waits until its processes are gone. All other pods run on. */
@@ -73,7 +73,7 @@ export async function awaitEtcd(
   isReady: (seen: RunningCluster) => boolean,
 ): Promise<void> {
   await awaitService(host, host.etcd.service, wait, async () => {
-    const seen = await askCluster(host);
+    const seen = await fetchMemberList(host);
     return seen !== undefined && isReady(seen);
   });
 }

@@ -6,14 +6,14 @@ import { newestRecord, type HostRecord } from './host-record.ts';
 import type { HostShell } from './host-shell.ts';
 import { onEach } from './host-steps.ts';
 import type { HostsContext, HostsRequest } from './hosts-request.ts';
-import { lookAtHost } from './look/look-at-host.ts';
+import { inspectHost } from './inspect/inspect-host.ts';
 import { examineHost, failedOn, isSameMember, unsupported, type MemberHost } from './member-host.ts';
 import { destinationsOf, parseNamedHost, type NamedHost } from './reach/destinations.ts';
 import type { Port } from './reach/dial-from-host.ts';
 import { routePorts } from './reach/route-ports.ts';
 
 /** What is found at a destination. A blank host answers, and has no etcd. */
-export type Visit = { host: MemberHost } | { blank: HostShell } | { failure: EtcdOpsError };
+export type HostProbe = { host: MemberHost } | { blank: HostShell } | { failure: EtcdOpsError };
 
 /** The hosts of one call, with their connections and locks. Each is locked before it is read, so what was read stays true. */
 export class HostSite implements AsyncDisposable {
@@ -25,7 +25,7 @@ export class HostSite implements AsyncDisposable {
   readonly #request: HostsRequest;
   readonly #context: HostsContext;
   readonly #opened = new AsyncDisposableStack();
-  readonly #visits = new Map<string, Promise<Visit>>();
+  readonly #visits = new Map<string, Promise<HostProbe>>();
   #connecting: Promise<unknown> = Promise.resolve();
 
   constructor(request: HostsRequest, context: HostsContext) {
@@ -39,11 +39,11 @@ export class HostSite implements AsyncDisposable {
   }
 
   /**
-   * Visits the named hosts. One that does not answer counts later, as the host of its member.
+   * Connects to the named hosts. An unreachable one is reported later, together with its member.
    * @throws EtcdOpsError HOST_* unless one of them has an etcd; RECOVERY_RUNNING.
    */
   async enter(known: readonly MemberSpec[]): Promise<void> {
-    const visits: Visit[] = [];
+    const visits: HostProbe[] = [];
     const peerUrls = known.flatMap((member) => member.peerUrls);
     for (const { destination, member } of this.#named) {
       const visit = await this.#visit(destination, peerUrls);
@@ -54,7 +54,7 @@ export class HostSite implements AsyncDisposable {
       this.unreached.push(visit.failure);
     }
     if (this.hosts.length > 0) return;
-    const [first] = visits as [Exclude<Visit, { host: unknown }>];
+    const [first] = visits as [Exclude<HostProbe, { host: unknown }>];
     if ('blank' in first) throw unsupported(first.blank, 'none');
     if (first.failure.code !== 'HOST_UNREACHABLE') throw first.failure;
     throw new EtcdOpsError('HOST_UNREACHABLE', {
@@ -67,14 +67,14 @@ export class HostSite implements AsyncDisposable {
   }
 
   /** Finds the host of a member. Without peer URLs, the name decides. */
-  async seek(member: MemberSpec): Promise<Visit> {
+  async locate(member: MemberSpec): Promise<HostProbe> {
     const isIt = (host: MemberHost): boolean =>
       member.peerUrls.length === 0 ? host.name === member.name : isSameMember(host, member);
     const known = this.hosts.find(isIt);
     if (known !== undefined) return { host: known };
     const { shell, name } = this.hosts[0]!;
     const named = this.#named.find((one) => one.member === member.name)?.destination;
-    let visit: Visit = {
+    let visit: HostProbe = {
       failure: new EtcdOpsError('HOST_UNREACHABLE', {
         message: { en: `${member.name} has no address that ssh accepts`, zh: `${member.name} 没有 ssh 可用的地址` },
       }),
@@ -96,15 +96,15 @@ export class HostSite implements AsyncDisposable {
     return { failure: failedOn(visit.host.shell, text) };
   }
 
-  /** Seeks members until no found host names another one. Returns those without a host. */
-  async seekAll(members: () => readonly MemberSpec[]): Promise<{ member: MemberSpec; visit: Visit }[]> {
-    const sought: { member: MemberSpec; visit: Visit }[] = [];
+  /** Locates members until the hosts that were found list no further one. Returns those without a host. */
+  async locateAll(members: () => readonly MemberSpec[]): Promise<{ member: MemberSpec; visit: HostProbe }[]> {
+    const sought: { member: MemberSpec; visit: HostProbe }[] = [];
     for (;;) {
       const open = members()
         .filter((one, index, all) => all.findIndex((other) => isSameMember(one, other)) === index)
         .filter((one) => !sought.some(({ member }) => isSameMember(member, one)));
       if (open.length === 0) return sought.filter(({ visit }) => !('host' in visit));
-      sought.push(...(await onEach(open, async (member) => ({ member, visit: await this.seek(member) }))));
+      sought.push(...(await onEach(open, async (member) => ({ member, visit: await this.locate(member) }))));
     }
   }
 
@@ -135,7 +135,7 @@ export class HostSite implements AsyncDisposable {
     await this.#opened.disposeAsync();
   }
 
-  #visit(destination: string, peerUrls: readonly string[]): Promise<Visit> {
+  #visit(destination: string, peerUrls: readonly string[]): Promise<HostProbe> {
     const visit =
       this.#visits.get(destination) ??
       orError(() => this.#read(destination, peerUrls)).then((found) => {
@@ -147,15 +147,15 @@ export class HostSite implements AsyncDisposable {
     return visit;
   }
 
-  async #read(destination: string, peerUrls: readonly string[]): Promise<Visit> {
+  async #read(destination: string, peerUrls: readonly string[]): Promise<HostProbe> {
     const { connect, signal, isInteractive, credentials } = this.#context;
     const connected = this.#connecting.then(() => connect(destination, signal));
     if (isInteractive === true) this.#connecting = connected.catch(() => undefined);
     const shell = this.#opened.use(await connected);
     const lock = this.#request.isPreview === true ? undefined : this.#opened.use(await lockHost(shell));
-    const look = await lookAtHost(shell, { peerUrls, signal });
-    if (look.way === 'none') return { blank: shell };
-    return { host: await examineHost(shell, look, { holder: lock?.holder, tls: credentials.tls, signal }) };
+    const facts = await inspectHost(shell, { peerUrls, signal });
+    if (facts.way === 'none') return { blank: shell };
+    return { host: await examineHost(shell, facts, { holder: lock?.holder, tls: credentials.tls, signal }) };
   }
 }
 

@@ -12,7 +12,7 @@ export interface HostsRequest {
   /** Members whose hosts are off for certain. */
   stopped?: readonly string[] | undefined;
   allowOtherCluster?: boolean | undefined;
-  /** For each wait. */
+  /** The timeout of each single wait. */
   timeoutMs: number;
   /** The plan is only shown, so no host is locked. */
   isPreview?: boolean | undefined;
@@ -22,7 +22,7 @@ export interface RebuildRequest extends HostsRequest {
   action: HostAction;
   wanted: WantedRestore;
   /** The flags that chose the state, as they were typed. A call with the same ones continues an interrupted one. */
-  wish: readonly string[];
+  targetFlags: readonly string[];
   /** Members beyond those that the backups and the hosts know. */
   initialCluster?: string | undefined;
   /** Copies of further data directories, on this machine. */

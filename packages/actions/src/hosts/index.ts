@@ -1,7 +1,7 @@
 /**
  * Recovers a cluster on its own hosts, from a machine that has only ssh and the backups.
  *
- * 1. `host-site.ts` connects to each host, locks it, and looks how etcd runs there (`look/`). `reach/` then routes the etcd clients of this
+ * 1. `host-site.ts` connects to each host, locks it, and inspects how etcd runs there (`inspect/`). `reach/` then routes the etcd clients of this
  *    process through the hosts, with the hosts' certificates.
  * 2. `plan-rebuild.ts` checks everything that can be checked, and chooses the steps from the table in `host-steps.ts`.
  * 3. `apply-rebuild.ts` gives each step its work. What a host does is in `host-functions.ts`, which the printed scripts share.
@@ -10,7 +10,7 @@
  *
  * This always holds:
  * - A step begins only when the one before it is complete on all hosts, and each host has stored the *record* that says so.
- * - A stopped service is *held*, so it stays stopped when its host boots. A manifest is parked, and a unit gets a drop-in.
+ * - A stopped service is *disabled*, so it stays stopped when its host boots. A manifest is parked, and a unit gets a drop-in.
  * - No data is moved while an etcd uses it, and old data is never deleted.
  * - Each recovery has a new *token*, which names its folders and gives the cluster a new id. Data of two attempts therefore never mixes.
  * - A member whose host does not answer is *absent*. It is left out only with consent, and gets no vote in the new cluster.
@@ -20,7 +20,7 @@ export { applyRebuild } from './apply-rebuild.ts';
 export { localShell, type HostShell } from './host-shell.ts';
 export { STEPS, type HostAction } from './host-steps.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';
-export { lookAtHost, type HostLook } from './look/look-at-host.ts';
+export { inspectHost, type HostFacts } from './inspect/inspect-host.ts';
 export { describeHost, describeRebuild, planRebuild, type RebuildPlan } from './plan-rebuild.ts';
 export { connectHost } from './reach/connect-host.ts';
 export { applyReplacement, planReplacement, type ReplacePlan } from './replace-member.ts';

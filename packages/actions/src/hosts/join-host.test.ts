@@ -2,7 +2,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { joinSettings } from './join-host.ts';
-import { lookAtHost } from './look/look-at-host.ts';
+import { inspectHost } from './inspect/inspect-host.ts';
 import { folderHost } from './testing/folder-host.ts';
 
 const MEMBERS = [1, 2].map((number) => ({ name: `m${number}`, peerUrls: [`http://m${number}:1`] }));
@@ -20,7 +20,7 @@ test('a pod joins with all that its manifest has, except the variables that the 
     { name: 'ETCD_INITIAL_CLUSTER_STATE', value: 'new' },
   ];
   host.write('etc/kubernetes/manifests/etcd.yaml', JSON.stringify({ spec: { containers: [{ ...kept, env }] } }));
-  const { text } = joinSettings((await lookAtHost(host)).etcd!, MEMBERS);
+  const { text } = joinSettings((await inspectHost(host)).etcd!, MEMBERS);
   const args = Object.entries(JOINING).map(([flag, value]) => `--${flag}=${value}`);
   expect(parse(text, { version: '1.1' })).toEqual({ spec: { containers: [{ ...kept, args, env: env.slice(0, 1) }] } });
 });
@@ -30,7 +30,7 @@ test('a unit with a configuration file joins with a copy of it, whose path stays
   const host = folderHost(scratch.path);
   const file = host.write('etcd.yml', 'data-dir: /100% $x\ndiscovery-srv: example.com\ninitial-cluster-state: new\n');
   host.install('ExecStart=/bin/etcd', `Environment=ETCD_CONFIG_FILE=${file}`);
-  const { text, config } = joinSettings((await lookAtHost(host)).etcd!, MEMBERS);
+  const { text, config } = joinSettings((await inspectHost(host)).etcd!, MEMBERS);
   expect(parse(config!)).toEqual({ ...JOINING, 'data-dir': '/100% $x', 'discovery-srv': '' });
   expect(text).toContain('UnsetEnvironment=ETCD_CONFIG_FILE\n');
   expect(text).toContain('ExecStart="/bin/etcd" "--config-file=/100%% $$x/etcd-ops-join.yml"');

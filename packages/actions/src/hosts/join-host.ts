@@ -5,9 +5,9 @@ import { parseDocument, stringify } from 'yaml';
 import { initialClusterOf } from '../recover/old-members.ts';
 import { JOIN_MARK } from './host-functions.ts';
 import { awaitEtcd, startService, stopEtcd, stopKubernetes, type Wait } from './host-services.ts';
-import type { HostEtcd } from './look/look-at-host.ts';
-import { readDisk } from './look/read-disk.ts';
-import { parseManifest } from './look/read-pods.ts';
+import type { HostEtcd } from './inspect/inspect-host.ts';
+import { readDisk } from './inspect/read-disk.ts';
+import { parseManifest } from './inspect/read-pods.ts';
 import { isSameMember, type MemberHost, type RunningCluster } from './member-host.ts';
 import { hostOfUrl } from './reach/destinations.ts';
 
@@ -29,7 +29,7 @@ export async function joinHost(host: MemberHost, cluster: RunningCluster, wait: 
   const own = cluster.members.find((member) => isSameMember(member, host))!;
   await stopKubernetes(host);
   await stopEtcd(host);
-  // The leader remembers what an interrupted call has copied already, so that data must stay.
+  // The leader tracks how far this member has replicated its log, so data from an interrupted join must stay.
   if ((await readDisk(host.shell, etcd, wait.signal)).identity?.memberId !== own.id) {
     const label = `lost-${new Date().toISOString().replaceAll(/[-:]/g, '')}`;
     await host.change('mkdir -p -m 700 "$data"; chown "$owner" "$data/"; set_aside "$label"', { label });

@@ -11,7 +11,7 @@ import { writersOf } from '../restore/backup-origin.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
 import type { HostsContext } from './hosts-request.ts';
-import type { HostDisk } from './look/read-disk.ts';
+import type { HostDisk } from './inspect/read-disk.ts';
 import type { MemberHost } from './member-host.ts';
 
 /** What the backups say about the cluster. */

@@ -21,7 +21,7 @@ import { stopEtcd, stopKubernetes } from './host-services.ts';
 import { HostSite } from './host-site.ts';
 import type { HostAction } from './host-steps.ts';
 import type { HostsContext } from './hosts-request.ts';
-import { lookAtHost, type HostEtcd, type HostLook } from './look/look-at-host.ts';
+import { inspectHost, type HostEtcd, type HostFacts } from './inspect/inspect-host.ts';
 import { examineHost, type MemberHost } from './member-host.ts';
 import { planRebuild, type RebuildPlan } from './plan-rebuild.ts';
 import { missingHostPrograms } from './testing/folder-host.ts';
@@ -56,7 +56,7 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
   });
 
   function plan(action: HostAction, isPreview = false): Promise<RebuildPlan> {
-    const common = { ssh: ['m1'], initialCluster: `m1=${peerUrlOf(1)}`, wish: [], timeoutMs: 60_000 };
+    const common = { ssh: ['m1'], initialCluster: `m1=${peerUrlOf(1)}`, targetFlags: [], timeoutMs: 60_000 };
     return planRebuild({ ...common, action, isPreview, wanted: { to: { kind: 'latest' } } }, context);
   }
 
@@ -67,13 +67,13 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
     await using planned = await plan(action);
     etcd.clusterId = action === 'undo' ? CLUSTER_ID : newClusterId(planned.record);
     const seen: string[] = [];
-    const look = (step: string): number => seen.push(`${step}: ${historyOf(host.dataDir)} ${host.pods()}`.trim());
+    const observe = (step: string): number => seen.push(`${step}: ${historyOf(host.dataDir)} ${host.pods()}`.trim());
     const onProgress: HostsContext['onProgress'] = (event) => {
-      if ('text' in event && event.text.en.startsWith('[')) look(planned.steps[seen.length]!);
+      if ('text' in event && event.text.en.startsWith('[')) observe(planned.steps[seen.length]!);
     };
     const { raisedTo } = await applyRebuild(planned, { ...context, onProgress });
     if (action !== 'undo') expect(raisedTo).toBeGreaterThan(LIVE_REVISION);
-    look('end');
+    observe('end');
     expect(await inspectDataDir(host)).toMatchObject({ facts: { clusterId: etcd.clusterId } });
     return seen;
   }
@@ -107,18 +107,18 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
     using _ = lockDatabase(host.dataDir);
     using lock = await lockHost(host.shell);
     const examination = { holder: lock.holder, tls: undefined, signal: context.signal };
-    const member = await examineHost(host.shell, await lookAtHost(host.shell), examination);
+    const member = await examineHost(host.shell, await inspectHost(host.shell), examination);
     await expect(stopEtcd(member)).rejects.toThrow('an etcd still runs');
   });
 
   test('a host of which etcd could not start, or would leave the others, is refused', async () => {
-    const look = await lookAtHost(host.shell);
-    const etcd = look.etcd!;
-    const withEtcd = (changes: Partial<HostEtcd>): HostLook => ({ ...look, etcd: { ...etcd, ...changes } });
+    const facts = await inspectHost(host.shell);
+    const etcd = facts.etcd!;
+    const withEtcd = (changes: Partial<HostEtcd>): HostFacts => ({ ...facts, etcd: { ...etcd, ...changes } });
     const runBy = (program: string) => withEtcd({ service: { ...etcd.service, kind: 'unit', words: [program] } });
     for (const [seen, reason] of [
-      [{ ...look, isKubeletRunning: false }, 'the kubelet does not run'],
-      [{ ...look, way: 'container' }, 'runs in a container'],
+      [{ ...facts, isKubeletRunning: false }, 'the kubelet does not run'],
+      [{ ...facts, way: 'container' }, 'runs in a container'],
       [withEtcd({ flags: new Map([['force-new-cluster', 'true']]) }), 'sets force-new-cluster'],
       [withEtcd({ dataDir: '/data/$(NAME)' }), 'do not show its folders'],
       [withEtcd({ walDir: undefined }), 'do not show its folders'],
@@ -135,10 +135,10 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
   test('a host is not taken for that of a member with another address', async () => {
     await using site = new HostSite({ ssh: ['m1', 'm2=m1'], timeoutMs: 0, isPreview: true }, context);
     await site.enter([]);
-    expect(await site.seek({ name: 'm2', peerUrls: [peerUrlOf(2)] })).toMatchObject({
+    expect(await site.locate({ name: 'm2', peerUrls: [peerUrlOf(2)] })).toMatchObject({
       failure: { code: 'HOST_FAILED' },
     });
-    expect(await site.seek({ name: 'm1', peerUrls: [peerUrlOf(2)] })).toMatchObject({
+    expect(await site.locate({ name: 'm1', peerUrls: [peerUrlOf(2)] })).toMatchObject({
       failure: { code: 'HOST_FAILED' },
     });
     expect(site.hosts).toHaveLength(1);
@@ -177,10 +177,10 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
     });
 
     test('an API server without its controllers is awaited, too', async () => {
-      const { look, ...member } = planned.hosts[0]!;
-      const services = look.services.filter(({ words }) => words[0] === 'kube-apiserver');
+      const { facts, ...member } = planned.hosts[0]!;
+      const services = facts.services.filter(({ words }) => words[0] === 'kube-apiserver');
       const change = vi.fn<MemberHost['change']>().mockResolvedValue('');
-      await stopKubernetes({ ...member, look: { ...look, services }, change });
+      await stopKubernetes({ ...member, facts: { ...facts, services }, change });
       expect(change).toHaveBeenLastCalledWith(expect.stringMatching(/^end_pods/), { names: 'kube-apiserver' });
     });
 
@@ -208,10 +208,10 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
       expect(scripts.filter((script) => /^(?:start_|put_back)/.test(script))).toEqual(['put_back "first" "$token"']);
     });
 
-    const reminder = { name: '', host: 4, isLearner: true, state: 'lost' } as const;
-    const COURSES: Record<string, Course> = {
-      'equal members take a write, and one that was left out gets a reminder': [[{}, {}], 'write, add m4', 'done'],
-      'the reminder of an earlier call is made anew': [[{}, {}, reminder], 'remove m4, write, add m4', 'done'],
+    const placeholder = { name: '', host: 4, isLearner: true, state: 'lost' } as const;
+    const SCENARIOS: Record<string, Course> = {
+      'equal members take a write, and one that was left out gets a placeholder': [[{}, {}], 'write, add m4', 'done'],
+      'the placeholder of an earlier call is made anew': [[{}, {}, placeholder], 'remove m4, write, add m4', 'done'],
       'members that differ are a failure': [[{}, { data: 2 }], '', 'PROOF_FAILED'],
       'a member without a hash is no success': [[{}, { hashFailure: 'ETCD_TIMEOUT' }], '', 'ETCD_UNREACHABLE'],
       'a user who may not compare is no success': [[{}, { hashFailure: 'ETCD_AUTH' }], '', 'ETCD_UNREACHABLE'],
@@ -225,7 +225,7 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
       ],
     };
 
-    test.for(Object.entries(COURSES))('at the end, %s', async ([, [members, calls, outcome, event]]) => {
+    test.for(Object.entries(SCENARIOS))('at the end, %s', async ([, [members, calls, outcome, event]]) => {
       using etcd = Object.assign(new ModelEtcd(members), { clusterId: newClusterId(planned.record) });
       event?.(etcd);
       const hosts = etcd.voters.map(() => ({ ...planned.hosts[0]!, change: async () => '' }));

@@ -7,23 +7,23 @@ import { HOST_FUNCTIONS } from './host-functions.ts';
 import { WHILE_LOCKED } from './host-lock.ts';
 import { RECORD_FILE, type HostRecord } from './host-record.ts';
 import { runScript, type HostShell, type ScriptOptions } from './host-shell.ts';
-import { certificatesOf, type ClientTls } from './look/client-certificate.ts';
-import type { HostEtcd, HostLook } from './look/look-at-host.ts';
-import { readDisk, type HostDisk } from './look/read-disk.ts';
-import { readHostFiles } from './look/survey-host.ts';
+import { certificatesOf, type ClientTls } from './inspect/client-certificate.ts';
+import type { HostEtcd, HostFacts } from './inspect/inspect-host.ts';
+import { readDisk, type HostDisk } from './inspect/read-disk.ts';
+import { readHostFiles } from './inspect/survey-host.ts';
 import { getFromPort, type Port } from './reach/dial-from-host.ts';
 
 /** A host whose etcd can be stopped, given other data, and started. */
 export interface MemberHost extends MemberSpec {
   shell: HostShell;
-  look: HostLook;
+  facts: HostFacts;
   etcd: HostEtcd;
   dataDir: string;
   /** Set if the log has a folder of its own. */
   logDir: string | undefined;
   disk: HostDisk;
   ports: { client: Port; peer: Port };
-  /** What its etcd said during the look; undefined if it did not run. */
+  /** What its etcd said during the inspection; undefined if it did not run. */
   running: RunningCluster | undefined;
   /** Runs a step with the functions of `HOST_FUNCTIONS`, if this command still holds the host's lock. */
   change(script: string, values?: ScriptOptions['values']): Promise<string>;
@@ -36,7 +36,7 @@ export interface RunningCluster {
 }
 
 export interface Examination {
-  /** Of the host's lock; undefined for a plan that is only shown. */
+  /** The holder of the host's lock; undefined for a plan that is only shown. */
   holder: string | undefined;
   /** A client certificate of the user, which replaces that of the host. */
   tls: EtcdTlsAccess | undefined;
@@ -46,10 +46,10 @@ export interface Examination {
 /** @throws EtcdOpsError HOST_UNSUPPORTED; HOST_FAILED if etcd could not start there, or could not be observed. */
 export async function examineHost(
   shell: HostShell,
-  look: HostLook,
+  facts: HostFacts,
   { holder, tls, signal }: Examination,
 ): Promise<MemberHost> {
-  const { etcd, way, client } = look;
+  const { etcd, way, client } = facts;
   if (etcd === undefined || (way !== 'pod' && way !== 'unit')) throw unsupported(shell, way);
   const { name, peerUrls, dataDir, walDir, listenPeerUrls } = etcd;
   const logDir = walDir === `${dataDir}/member/wal` ? undefined : walDir;
@@ -67,7 +67,8 @@ export async function examineHost(
   const paths = [etcd.tls.server, etcd.tls.peer, client.tls ?? {}].flatMap((one) => Object.values<string>({ ...one }));
   const [disk, files] = await Promise.all([readDisk(shell, etcd, signal), readHostFiles(shell, paths, signal)]);
   if (disk.program === 'script') throw unsupported(shell, 'process');
-  const obstacle = obstacleOf(look, disk, tls) ?? paths.map((path) => flawOfFile(path, files.get(path))).find(Boolean);
+  const obstacle =
+    obstacleOf(facts, disk, tls) ?? paths.map((path) => checkTlsFile(path, files.get(path))).find(Boolean);
   if (obstacle !== undefined) throw failedOn(shell, obstacle);
   const textsOf = ({ caFile = '', certFile = '', keyFile = '' }: ClientTls = {}) => ({
     ca: files.get(caFile),
@@ -85,14 +86,14 @@ export async function examineHost(
     name,
     peerUrls,
     shell,
-    look,
+    facts,
     etcd,
     dataDir,
     logDir,
     disk,
     ports,
     change,
-    running: await askCluster({ ports }),
+    running: await fetchMemberList({ ports }),
   };
 }
 
@@ -125,7 +126,7 @@ const membersSchema = z.array(
 );
 
 /** Asks on the peer URL, where etcd answers without a quorum and without a user. */
-export async function askCluster({ ports }: Pick<MemberHost, 'ports'>): Promise<RunningCluster | undefined> {
+export async function fetchMemberList({ ports }: Pick<MemberHost, 'ports'>): Promise<RunningCluster | undefined> {
   const answer = await getFromPort(ports.peer, '/members');
   const id = answer?.headers['x-etcd-cluster-id'];
   if (answer?.statusCode !== 200 || id === undefined) return undefined;
@@ -135,7 +136,7 @@ export async function askCluster({ ports }: Pick<MemberHost, 'ports'>): Promise<
 }
 
 /** Asks the metrics, which need no user. An etcd older than 3.6 that has had no quorum since its start does not answer. */
-export async function hasLeader({ ports }: Pick<MemberHost, 'ports'>): Promise<boolean> {
+export async function probeLeader({ ports }: Pick<MemberHost, 'ports'>): Promise<boolean> {
   return /^etcd_server_has_leader 1$/m.test((await getFromPort(ports.client, '/metrics'))?.body ?? '');
 }
 
@@ -151,9 +152,9 @@ export function failedOn({ label }: HostShell, { en, zh }: LocalizedText): EtcdO
   return new EtcdOpsError('HOST_FAILED', { message: { en: `${label}: ${en}`, zh: `${label}：${zh}` } });
 }
 
-function obstacleOf(look: HostLook, disk: HostDisk, given: EtcdTlsAccess | undefined): LocalizedText | undefined {
-  const { service, flags, dataDir, tls } = look.etcd!;
-  if (look.way === 'pod' && !look.isKubeletRunning) {
+function obstacleOf(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | undefined): LocalizedText | undefined {
+  const { service, flags, dataDir, tls } = facts.etcd!;
+  if (facts.way === 'pod' && !facts.isKubeletRunning) {
     return {
       en: 'the kubelet does not run, so nothing would stop or start etcd',
       zh: 'kubelet 未运行，因此无法停止或启动 etcd',
@@ -167,7 +168,7 @@ function obstacleOf(look: HostLook, disk: HostDisk, given: EtcdTlsAccess | undef
       zh: `${service.id} 设置了 force-new-cluster，该成员启动时会脱离其他成员`,
     };
   }
-  if (tls.server.caFile && look.client?.tls && !look.client.tls.certFile && !given?.certFile) {
+  if (tls.server.caFile && facts.client?.tls && !facts.client.tls.certFile && !given?.certFile) {
     return {
       en: `no valid certificate beside ${tls.server.certFile} may be used by a client; renew it, or give --cert and --key`,
       zh: `${tls.server.certFile} 旁没有可供客户端使用的有效证书；请续期，或给出 --cert 和 --key`,
@@ -176,7 +177,7 @@ function obstacleOf(look: HostLook, disk: HostDisk, given: EtcdTlsAccess | undef
   return undefined;
 }
 
-function flawOfFile(path: string, text: string | undefined): LocalizedText | undefined {
+function checkTlsFile(path: string, text: string | undefined): LocalizedText | undefined {
   if (text === undefined) return { en: `etcd needs ${path}, which is missing`, zh: `缺少 etcd 所需的 ${path}` };
   const ends = certificatesOf(text).map(({ validToDate }) => validToDate.getTime());
   if (ends.length === 0 || Math.max(...ends) > Date.now()) return undefined;
@@ -193,7 +194,7 @@ const OTHER_WAYS: Readonly<Record<string, LocalizedText>> = {
   none: { en: 'no static pod and no systemd unit runs etcd', zh: '没有运行 etcd 的静态 Pod 或 systemd unit' },
 };
 
-export function unsupported({ label }: HostShell, way: HostLook['way'] | 'settings'): EtcdOpsError {
+export function unsupported({ label }: HostShell, way: HostFacts['way'] | 'settings'): EtcdOpsError {
   const { en, zh } = OTHER_WAYS[way] ?? { en: `${way} manages this etcd`, zh: `该 etcd 由 ${way} 管理` };
   const page = `docs/operations/${way in OTHER_WAYS ? 'cluster-lost.md#by-hand' : `distributions.md#${way}`}`;
   return new EtcdOpsError('HOST_UNSUPPORTED', {

@@ -9,26 +9,26 @@ import { Refusal } from '../health/way-out.ts';
 import { readLastState } from '../recover/last-state.ts';
 import { forecastRestore } from '../restore/forecast-restore.ts';
 import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
-import { findHosts, type Absentee } from './find-hosts.ts';
+import { findHosts, type AbsentMember } from './find-hosts.ts';
 import { currentClusterId, newClusterId, type HostRecord } from './host-record.ts';
 import { kubernetesOf } from './host-services.ts';
 import { HostSite } from './host-site.ts';
 import { hasSwapped, onEach, stepsLeft, type StepName } from './host-steps.ts';
 import type { HostsContext, HostsResult, RebuildRequest } from './hosts-request.ts';
 import { clusterIdsOf, readKnownBackups, refuseOtherCluster, type KnownBackups } from './known-backups.ts';
-import { failedOn, hasLeader, isSameMember, type MemberHost } from './member-host.ts';
+import { failedOn, probeLeader, isSameMember, type MemberHost } from './member-host.ts';
 
 /** The hosts and the backups, as one call has found them. */
-interface Situation {
+interface ObservedState {
   request: RebuildRequest;
   site: HostSite;
   known: KnownBackups;
-  absent: Absentee[];
+  absent: AbsentMember[];
   /** Of the members that answer. */
   statuses: MemberStatus[];
 }
 
-interface Course {
+interface StepPlan {
   record: HostRecord;
   steps: StepName[];
   isContinued: boolean;
@@ -38,7 +38,7 @@ interface Course {
 }
 
 /** Disposing of it releases the hosts. */
-export interface RebuildPlan extends Situation, Course, AsyncDisposable {
+export interface RebuildPlan extends ObservedState, StepPlan, AsyncDisposable {
   hosts: MemberHost[];
   /** The newest revision of a running member. */
   liveRevision: number | undefined;
@@ -48,7 +48,7 @@ export interface RebuildPlan extends Situation, Course, AsyncDisposable {
 export const LOG_BYTES = 128_000_000;
 
 /**
- * Looks at all hosts, and plans a recovery of all members, the rest of an interrupted one, or its undoing. Changes nothing.
+ * Inspects all hosts, and plans a recovery of all members, the rest of an interrupted one, or its undoing. Changes nothing.
  * @throws EtcdOpsError HOST_*, RECOVERY_RUNNING, DATA_DIR_*, NOTHING_TO_DO, IDENTITY_MISSING, DISK_FAILED, those of a restore plan.
  */
 export async function planRebuild(request: RebuildRequest, context: HostsContext): Promise<RebuildPlan> {
@@ -58,18 +58,20 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   await site.enter(known.recorded?.members ?? []);
   const absent = await findHosts(site, known, request);
   await site.route(site.hosts.flatMap(({ running }) => running?.members ?? []));
-  const statuses = await statusesOf(site, context.signal);
-  const found = { request, site, known, absent, statuses };
-  const course =
-    request.action === 'undo' ? planUndo(found) : (planRest(found) ?? (await planAnew(found, opened, context)));
-  const hosts = course.record.members.flatMap((member) => site.hosts.find((host) => isSameMember(host, member)) ?? []);
+  const statuses = await fetchStatuses(site, context.signal);
+  const observed = { request, site, known, absent, statuses };
+  const planned =
+    request.action === 'undo'
+      ? planUndo(observed)
+      : (planResume(observed) ?? (await planNewRecovery(observed, opened, context)));
+  const hosts = planned.record.members.flatMap((member) => site.hosts.find((host) => isSameMember(host, member)) ?? []);
   const hasKubernetes = hosts.some((host) => kubernetesOf(host).length > 0);
-  const steps = course.steps
+  const steps = planned.steps
     .filter((step) => hasKubernetes || !step.endsWith('-kubernetes'))
-    .filter((step) => course.record.hadDaemon || step !== 'await-backups');
+    .filter((step) => planned.record.hadDaemon || step !== 'await-backups');
   const liveRevision = statuses.length === 0 ? undefined : Math.max(...statuses.map(({ revision }) => revision));
   const kept = opened.move();
-  return { ...found, ...course, hosts, steps, liveRevision, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  return { ...observed, ...planned, hosts, steps, liveRevision, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
 export function describeRebuild({ hosts, record, steps, isContinued }: RebuildPlan): HostsResult {
@@ -103,7 +105,7 @@ export function describeHost({
   };
 }
 
-async function statusesOf(site: HostSite, signal: AbortSignal): Promise<MemberStatus[]> {
+async function fetchStatuses(site: HostSite, signal: AbortSignal): Promise<MemberStatus[]> {
   const access = site.accessTo(site.hosts.filter(({ running }) => running !== undefined));
   const answers = await Promise.all(
     access.endpoints.map(async (endpoint) => {
@@ -118,7 +120,7 @@ async function statusesOf(site: HostSite, signal: AbortSignal): Promise<MemberSt
  * A member that has started anew leads a cluster of its own, so most of all known members must have one member list, and a leader. A status
  * may be missing only because the member is slow, or asks for a user.
  */
-async function hasQuorum({ site: { hosts }, absent, statuses }: Situation): Promise<boolean> {
+async function probeQuorum({ site: { hosts }, absent, statuses }: ObservedState): Promise<boolean> {
   const isMajority = ({ length }: readonly unknown[]): boolean => 2 * length > hosts.length + absent.length;
   const lists = Map.groupBy(
     hosts.filter(({ running }) => running !== undefined),
@@ -126,13 +128,13 @@ async function hasQuorum({ site: { hosts }, absent, statuses }: Situation): Prom
   );
   const isLed = async (host: MemberHost): Promise<boolean> => {
     const status = statuses.find(({ memberId }) => memberId === host.disk.identity?.memberId);
-    return status === undefined ? await hasLeader(host) : status.leaderId !== 0n;
+    return status === undefined ? await probeLeader(host) : status.leaderId !== 0n;
   };
   return isMajority((await onEach([...lists.values()].find(isMajority) ?? [], isLed)).filter(Boolean));
 }
 
-function isRepeated({ request: { action, wish }, site: { record } }: Situation): boolean {
-  return record?.action === action && record.step !== 'done' && record.wish.join('\0') === wish.join('\0');
+function isRepeated({ request: { action, targetFlags }, site: { record } }: ObservedState): boolean {
+  return record?.action === action && record.step !== 'done' && record.wish.join('\0') === targetFlags.join('\0');
 }
 
 /** Whether all members of that recovery have been seen to run. */
@@ -141,12 +143,12 @@ function hasServed({ step }: HostRecord): boolean {
 }
 
 /** Returns the rest of a recovery that was interrupted in or after its swap; undefined if a new one has to begin. */
-function planRest(found: Situation): Course | undefined {
-  const { request, site } = found;
+function planResume(observed: ObservedState): StepPlan | undefined {
+  const { request, site } = observed;
   const { record } = site;
   if (record === undefined || record.step === 'done') return undefined;
   if (record.action !== 'undo' && !hasSwapped(record.step)) return undefined;
-  if (!isRepeated(found)) {
+  if (!isRepeated(observed)) {
     if (hasServed(record) || record.step === 'await-members') return undefined;
     const words = ['recover', record.action, ...record.wish, '--ssh', request.ssh.join(',')];
     throw new Refusal('RECOVERY_RUNNING', {
@@ -169,7 +171,7 @@ function planRest(found: Situation): Course | undefined {
     : undefined;
 }
 
-function planUndo({ site: { record, hosts } }: Situation): Course {
+function planUndo({ site: { record, hosts } }: ObservedState): StepPlan {
   if (record === undefined || (record.action === 'undo' && record.step === 'done')) {
     throw new EtcdOpsError('NOTHING_TO_DO', {
       message: { en: 'These hosts have no recovery that could be undone', zh: '这些主机上没有可以撤销的恢复' },
@@ -199,40 +201,44 @@ function planUndo({ site: { record, hosts } }: Situation): Course {
   });
 }
 
-async function planAnew(found: Situation, opened: AsyncDisposableStack, context: HostsContext): Promise<Course> {
-  const { request, site, known } = found;
+async function planNewRecovery(
+  observed: ObservedState,
+  opened: AsyncDisposableStack,
+  context: HostsContext,
+): Promise<StepPlan> {
+  const { request, site, known } = observed;
   const { action } = request;
   const { hosts, record: earlier } = site;
   if (request.allowOtherCluster !== true) refuseOtherCluster(hosts, known.clusterIds, earlier);
-  const isHalted = hosts.some(({ look }) => look.services.some(({ isHeld }) => isHeld));
-  if (action === 'quorum' && !isHalted && (await hasQuorum(found))) {
-    // It refuses where a repair without an outage will do, and that may be so where the members cannot be asked.
+  const isHalted = hosts.some(({ facts }) => facts.services.some(({ isDisabled }) => isDisabled));
+  if (action === 'quorum' && !isHalted && (await probeQuorum(observed))) {
+    // readLastState throws if the cluster can be repaired without an outage. If the members cannot be queried, that cannot be ruled out.
     const { cluster } = await readLastState(site.accessTo(hosts), context.signal);
     if (isEtcdOpsError(cluster)) throw cluster;
   }
-  const restore = opened.use(await planBackups(found, context));
+  const restore = opened.use(await planBackups(observed, context));
   const forecast = restore && (await forecastRestore(restore, { signal: context.signal }));
-  await refuseFullDisks(found, forecast?.plan.expectedDbBytes ?? 0, context);
+  await refuseFullDisks(observed, forecast?.plan.expectedDbBytes ?? 0, context);
 
   const token = `recovered-${randomBytes(4).toString('hex')}`;
   const members = hosts
     .map(({ name, peerUrls }) => ({ name, peerUrls }))
     .toSorted((a, b) => a.name.localeCompare(b.name));
-  // Names or addresses that clash show before anything stops.
+  // This throws for duplicate names or peer URLs, before any etcd is stopped.
   computeMembership(members, token);
   const absent = new Map(
-    [...(earlier?.absent ?? []), ...found.absent.map(({ member }) => member)].map((one) => [one.name, one]),
+    [...(earlier?.absent ?? []), ...observed.absent.map(({ member }) => member)].map((one) => [one.name, one]),
   );
   const open = earlier !== undefined && earlier.action !== 'undo' && !hasServed(earlier) ? earlier : undefined;
   const record: HostRecord = {
     version: 1,
     serial: earlier?.serial ?? 0,
     action,
-    wish: [...request.wish],
+    wish: [...request.targetFlags],
     step: 'build',
     token,
     keptAs: open !== undefined && (hasSwapped(open.step) || open.keptAs !== open.token) ? open.keptAs : token,
-    previousId: idOfDisks(found, restore)?.toString(16),
+    previousId: idOfDisks(observed, restore)?.toString(16),
     members,
     absent: [...absent.values()].filter(
       (one) => !hosts.some((host) => host.name === one.name || isSameMember(host, one)),
@@ -245,7 +251,7 @@ async function planAnew(found: Situation, opened: AsyncDisposableStack, context:
   return {
     record,
     steps: stepsLeft(action),
-    isContinued: isRepeated(found),
+    isContinued: isRepeated(observed),
     restore: restore && { ...restore, plan: forecast!.plan },
     notes,
   };
@@ -256,15 +262,15 @@ const NEEDS_USER = {
   zh: 'etcd 启用了认证。除非主机上的某个证书具有 root 角色，否则最后的比较需要 --user。',
 };
 
-async function planBackups(found: Situation, context: HostsContext): Promise<PlannedRestore | undefined> {
+async function planBackups(observed: ObservedState, context: HostsContext): Promise<PlannedRestore | undefined> {
   const {
     request,
     site,
     known: { backups },
-  } = found;
+  } = observed;
   const { signal, onRestoreProgress: onProgress } = context;
   if (isEtcdOpsError(backups)) throw backups;
-  const pinned = isRepeated(found) && request.wanted.to.kind === 'time' ? site.record?.state : undefined;
+  const pinned = isRepeated(observed) && request.wanted.to.kind === 'time' ? site.record?.state : undefined;
   const wanted = {
     ...request.wanted,
     clearAlarms: true,
@@ -286,7 +292,7 @@ async function planBackups(found: Situation, context: HostsContext): Promise<Pla
 
 /** Returns the cluster whose disks continue the backups. A recovery that no backup has seen yet is newer than all of them. */
 function idOfDisks(
-  { site: { hosts, record }, known }: Situation,
+  { site: { hosts, record }, known }: ObservedState,
   restore: PlannedRestore | undefined,
 ): bigint | undefined {
   const onDisks = hosts.flatMap(({ disk }) => disk.identity?.clusterId ?? []);
@@ -305,7 +311,7 @@ export function refuseFullHost({ shell, dataDir, disk }: MemberHost, bytes: numb
 }
 
 async function refuseFullDisks(
-  { request, site }: Situation,
+  { request, site }: ObservedState,
   restoredBytes: number,
   context: HostsContext,
 ): Promise<void> {

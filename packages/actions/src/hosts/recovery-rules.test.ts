@@ -27,7 +27,7 @@ const REQUEST = { ssh: ['m1'], timeoutMs: 1_000 };
 class ModelHost {
   readonly folders = new Map<string, bigint>();
   readonly member: (typeof MEMBERS)[number];
-  state: 'runs' | 'held' | 'down' = 'runs';
+  state: 'runs' | 'disabled' | 'down' = 'runs';
   record: HostRecord | undefined;
   freeBytes = 1e12;
   usedBytes = 0;
@@ -61,7 +61,7 @@ class ModelHost {
       ...this.member,
       shell: { label: this.member.name },
       dataDir: '/var/lib/etcd',
-      look: { way: 'unit', services: [{ words: ['etcd'], isHeld: this.state === 'held' }, ...others] },
+      facts: { way: 'unit', services: [{ words: ['etcd'], isDisabled: this.state === 'disabled' }, ...others] },
       etcd: { flags: new Map(), service: { id: 'etcd.service' } },
       disk: {
         ...room,
@@ -78,7 +78,7 @@ class ModelHost {
 
   take(step: StepName, record: HostRecord): void {
     const { token, keptAs } = record;
-    if (step === 'stop-etcd') this.state = 'held';
+    if (step === 'stop-etcd') this.state = 'disabled';
     else if (step === 'prepare') this.folders.set(token, newClusterId(record));
     else if (step === 'swap' && this.data !== newClusterId(record)) this.#swap(token);
     else if (step === 'put-back' && (this.folders.has(`member.lost-${keptAs}`) || this.#has(record))) {
@@ -92,7 +92,7 @@ class ModelHost {
   }
 
   #swap(token: string): void {
-    assert(this.state === 'held' && this.folders.has(token), 'a swap needs a stopped etcd and its new data');
+    assert(this.state === 'disabled' && this.folders.has(token), 'a swap needs a stopped etcd and its new data');
     this.#move('member', `member.lost-${token}`);
     this.#move(token, 'member');
   }
@@ -137,7 +137,7 @@ afterAll(async () => {
 
 interface Call extends Partial<RebuildRequest> {
   action: HostAction;
-  wish: string[];
+  targetFlags: string[];
   /** It is interrupted in this step, after so many hosts. */
   cut?: readonly [StepName, number] | null;
 }
@@ -161,7 +161,7 @@ async function run(planned: RebuildPlan, cut: Call['cut']): Promise<void> {
 const CUTS = ['prepare', 'stop-etcd', 'swap', 'put-back', 'start-etcd', 'await-members', 'compare'] as const;
 const calls = fc.record({
   action: fc.constantFrom<HostAction>('cluster', 'quorum', 'quorum', 'undo'),
-  wish: fc.constantFrom([], [], [], ['--revision', '2']).map((words): string[] => [...words]),
+  targetFlags: fc.constantFrom([], [], [], ['--revision', '2']).map((words): string[] => [...words]),
   cut: fc.option(fc.tuple(fc.constantFrom(...CUTS), fc.nat(3)), { freq: 8 }),
   before: fc.constantFrom('nothing', 'nothing', 'nothing', 'a crash', 'a lost disk'),
 });
@@ -173,8 +173,12 @@ test('after any interrupted calls, no newer data is made again, no cluster split
     startHosts();
     let wayBack = hosts.map(({ data }) => data);
     let isDiskLost = false;
-    for (const { before, ...given } of [...drawn, { action: 'undo', before: 'nothing', wish: [] } as const]) {
-      const call = { ...given, wish: given.action === 'undo' ? [] : [...given.wish], allowOtherCluster: true };
+    for (const { before, ...given } of [...drawn, { action: 'undo', before: 'nothing', targetFlags: [] } as const]) {
+      const call = {
+        ...given,
+        targetFlags: given.action === 'undo' ? [] : [...given.targetFlags],
+        allowOtherCluster: true,
+      };
       for (const host of hosts.slice(before === 'a crash' ? 1 : before === 'a lost disk' ? 2 : 3)) {
         if (host.state === 'runs') host.state = 'down';
         if (before !== 'a lost disk') continue;
@@ -183,7 +187,7 @@ test('after any interrupted calls, no newer data is made again, no cluster split
       }
       const last = hosts[0]!.record;
       const isOpen = last !== undefined && last.step !== 'done' && (last.action === 'undo' || reached('swap', last));
-      const isSame = isOpen && last.action === call.action && last.wish.join() === call.wish.join();
+      const isSame = isOpen && last.action === call.action && last.wish.join() === call.targetFlags.join();
       const planned = await plan(call);
       if (isEtcdOpsError(planned)) {
         const hasNoRecovery = last === undefined || (last.action === 'undo' && last.step === 'done');
@@ -213,7 +217,7 @@ test('after any interrupted calls, no newer data is made again, no cluster split
 
 test('only the data of the backups, or of a recovery from them, is replaced without consent', async () => {
   const codeOf = async (): Promise<string | undefined> => {
-    const planned = await plan({ action: 'cluster', wish: [] });
+    const planned = await plan({ action: 'cluster', targetFlags: [] });
     if (isEtcdOpsError(planned)) return planned.code;
     await using _ = planned;
     await run(planned, null);
@@ -221,7 +225,7 @@ test('only the data of the backups, or of a recovery from them, is replaced with
   };
   hosts = MEMBERS.map((member, at) => new ModelHost(member, at === 2 ? 99n : backedUp));
   expect(await codeOf()).toBe('DATA_DIR_FOREIGN');
-  expect(await outcomeOf({ action: 'cluster', wish: [], allowOtherCluster: true })).toBe('planned');
+  expect(await outcomeOf({ action: 'cluster', targetFlags: [], allowOtherCluster: true })).toBe('planned');
   hosts[2]!.folders.set('member', backedUp);
   // The record of the second recovery no longer names the cluster of the backups.
   expect([await codeOf(), await codeOf(), await codeOf()]).toEqual([undefined, undefined, 'DATA_DIR_FOREIGN']);
@@ -231,7 +235,7 @@ test('hosts that were left out are never the cluster that a member joins, and on
   const [first, ...others] = startHosts();
   first.state = 'down';
   hosts = [first];
-  await using planned = (await plan({ action: 'quorum', wish: [] })) as RebuildPlan;
+  await using planned = (await plan({ action: 'quorum', targetFlags: [] })) as RebuildPlan;
   await run({ ...planned, record: { ...planned.record, absent: MEMBERS.slice(1) } }, null);
   first.listed = [first.member, { ...MEMBERS[1], name: '', isLearner: true }];
   hosts = [...others, first];
@@ -241,7 +245,9 @@ test('hosts that were left out are never the cluster that a member joins, and on
   expect(replacement.sound.map(({ name }) => name)).toEqual(['m1']);
 
   others[1].folders.set('member', first.data!);
-  expect(await plan({ action: 'undo', wish: [] })).toMatchObject({ message: expect.stringMatching(/^m3 has joined/) });
+  expect(await plan({ action: 'undo', targetFlags: [] })).toMatchObject({
+    message: expect.stringMatching(/^m3 has joined/),
+  });
 });
 
 function startHosts(): [ModelHost, ModelHost, ModelHost] {
@@ -276,8 +282,8 @@ test(
   skipFor(missingHostPrograms()),
   async () => {
     const [port, closed] = await freePorts(2);
-    let hasLeader = 0;
-    await using metrics = createServer((_, response) => response.end(`etcd_server_has_leader ${hasLeader}\n`));
+    let probeLeader = 0;
+    await using metrics = createServer((_, response) => response.end(`etcd_server_has_leader ${probeLeader}\n`));
     await once(metrics.listen(port, '127.0.0.1'), 'listening');
     const client = { shell: folderHost(scratch.file('host')), url: `http://127.0.0.1:${port}` };
     const outcomes: string[] = [];
@@ -286,7 +292,7 @@ test(
       [3, 0],
       [1, 1],
     ] as const) {
-      hasLeader = leader;
+      probeLeader = leader;
       for (const host of startHosts().slice(0, together)) {
         Object.assign(host, {
           ports: { client },
@@ -294,7 +300,7 @@ test(
         });
       }
       endpoints = [`http://127.0.0.1:${closed}`];
-      outcomes.push(await outcomeOf({ action: 'quorum', wish: [] }).finally(() => (endpoints = [])));
+      outcomes.push(await outcomeOf({ action: 'quorum', targetFlags: [] }).finally(() => (endpoints = [])));
     }
     expect(outcomes).toEqual(['ETCD_UNREACHABLE', 'planned', 'planned']);
   },
@@ -302,34 +308,34 @@ test(
 
 test('nothing stops while a host or this machine lacks the room', async () => {
   startHosts()[2].freeBytes = 1e8;
-  expect(await outcomeOf({ action: 'cluster', wish: [] })).toBe('HOST_FAILED');
+  expect(await outcomeOf({ action: 'cluster', targetFlags: [] })).toBe('HOST_FAILED');
   await expect(planReplacement({ ...REQUEST, members: ['m3'], hash: 'auto' }, context)).rejects.toThrow(
     'm3: /var/lib/etcd needs',
   );
   Object.assign(startHosts()[0], { usedBytes: 2e12, freeBytes: 1e20 });
-  expect(await outcomeOf({ action: 'quorum', wish: [] })).toBe('HOST_FAILED');
+  expect(await outcomeOf({ action: 'quorum', targetFlags: [] })).toBe('HOST_FAILED');
   for (const host of hosts) Object.assign(host, { usedBytes: 1e18, freeBytes: 1e20 });
-  expect(await outcomeOf({ action: 'quorum', wish: [] })).toBe('DISK_FAILED');
+  expect(await outcomeOf({ action: 'quorum', targetFlags: [] })).toBe('DISK_FAILED');
 });
 
 test('without backups, only a disk can be the source, and a store that fails is not taken for an empty one', async () => {
   const none = { openBackups: withoutBackups };
   const failing = { openBackups: () => Promise.reject(new EtcdOpsError('STORE_FAILED', { message: 'down' })) };
-  const quorum: Call = { action: 'quorum', wish: [] };
+  const quorum: Call = { action: 'quorum', targetFlags: [] };
   startHosts();
   expect(await outcomeOf(quorum, none)).toBe('planned');
   expect(await outcomeOf(quorum, failing)).toBe('STORE_FAILED');
   expect(await outcomeOf({ ...quorum, wanted: { to: { kind: 'revision', revision: 99 } } })).toBe(
     'REVISION_NOT_RESTORABLE',
   );
-  expect(await outcomeOf({ action: 'cluster', wish: [] }, none)).toBe('NO_BACKUP');
+  expect(await outcomeOf({ action: 'cluster', targetFlags: [] }, none)).toBe('NO_BACKUP');
   for (const host of hosts) Object.assign(host, { state: 'down' }).folders.clear();
   expect(await outcomeOf(quorum, none)).toBe('NO_BACKUP');
 });
 
 test('nothing stops without the key of the backups, and a daemon that runs has to continue', async () => {
   startHosts();
-  const call: Call = { action: 'cluster', wish: [] };
+  const call: Call = { action: 'cluster', targetFlags: [] };
   expect(await outcomeOf(call, { openBackups: () => sampleBackups(scratch.file('encrypted'), 'encrypted') })).toBe(
     'IDENTITY_MISSING',
   );
@@ -342,11 +348,11 @@ test('nothing stops without the key of the backups, and a daemon that runs has t
 
 test('the record that has come furthest counts, and a damaged one is not run over', async () => {
   startHosts();
-  const { record } = await runCall({ action: 'cluster', wish: [], cut: ['swap', 1] });
+  const { record } = await runCall({ action: 'cluster', targetFlags: [], cut: ['swap', 1] });
   const last = hosts[0]!.record!;
   hosts[0]!.record = { ...last, step: 'stop-etcd', serial: last.serial - 1 };
   hosts[2]!.record = undefined;
-  expect((await runCall({ action: 'cluster', wish: [] })).record.token).toBe(record.token);
+  expect((await runCall({ action: 'cluster', targetFlags: [] })).record.token).toBe(record.token);
   expect(parseRecord(JSON.stringify(last), 'm1')).toEqual(last);
   for (const text of ['', JSON.stringify({ ...last, version: 2 }), JSON.stringify({ ...last, token: '' })]) {
     expect(() => parseRecord(text, 'm1')).toThrow('is damaged');
@@ -355,58 +361,58 @@ test('the record that has come furthest counts, and a damaged one is not run ove
 
 test('one host decides that Kubernetes is stopped, and the oldest etcd for which the data is made', async () => {
   Object.assign(startHosts()[1], { programs: ['kube-apiserver'], version: '3.5.16' });
-  await using planned = (await plan({ action: 'cluster', wish: [] })) as RebuildPlan;
+  await using planned = (await plan({ action: 'cluster', targetFlags: [] })) as RebuildPlan;
   expect(planned.steps).toEqual(expect.arrayContaining(['stop-kubernetes', 'start-kubernetes']));
   await using folder = tempDir();
   expect((await buildData(planned, folder.path, context)).target).toBe('3.5');
   for (const host of hosts) host.version = '3.6.5';
-  await using upgraded = (await plan({ action: 'cluster', wish: [] })) as RebuildPlan;
+  await using upgraded = (await plan({ action: 'cluster', targetFlags: [] })) as RebuildPlan;
   await using other = tempDir();
   expect((await buildData(upgraded, other.path, context)).target).toBe('3.6');
 });
 
 test('a repeated call with a relative time restores the moment of the first one', async () => {
   startHosts();
-  const call: Call = { action: 'cluster', wish: ['--time', '10m'], cut: ['prepare', 1] };
+  const call: Call = { action: 'cluster', targetFlags: ['--time', '10m'], cut: ['prepare', 1] };
   await runCall({ ...call, wanted: { to: { kind: 'revision', revision: 2 } } });
   const later = { ...call, wanted: { to: { kind: 'time', timeMs: Date.now() } } } as const;
   expect((await runCall(later)).record.state?.revision).toBe(2);
   expect((await runCall(call)).record.state?.revision, 'the newest state is not fixed').toBe(3);
   await runCall({ ...call, wanted: { to: { kind: 'revision', revision: 2 } } });
-  expect((await runCall({ ...later, wish: ['--time', '5m'] })).record.state?.revision).toBe(3);
+  expect((await runCall({ ...later, targetFlags: ['--time', '5m'] })).record.state?.revision).toBe(3);
 });
 
 test('a swap that cannot be continued is finished before the disks are read, because its data may be the newest', async () => {
   const [first, second, third] = startHosts();
-  const { record } = await runCall({ action: 'quorum', wish: [], cut: ['swap', 1] });
+  const { record } = await runCall({ action: 'quorum', targetFlags: [], cut: ['swap', 1] });
   third.folders.clear();
-  await runCall({ action: 'quorum', wish: [], cut: ['read-disks', 0] });
+  await runCall({ action: 'quorum', targetFlags: [], cut: ['read-disks', 0] });
   expect([first.data, second.data]).toEqual([newClusterId(record), newClusterId(record)]);
-  await runCall({ action: 'quorum', wish: [] });
-  await runCall({ action: 'undo', wish: [] });
+  await runCall({ action: 'quorum', targetFlags: [] });
+  await runCall({ action: 'undo', targetFlags: [] });
   expect([first.data, second.data]).toEqual([backedUp, backedUp]);
 });
 
 test('a quorum that is lost again before the end of its recovery is recovered from the new disks', async () => {
   startHosts();
-  const { record } = await runCall({ action: 'quorum', wish: [], cut: ['compare', 0] });
+  const { record } = await runCall({ action: 'quorum', targetFlags: [], cut: ['compare', 0] });
   for (const host of hosts.slice(1)) host.state = 'down';
-  const again = await runCall({ action: 'quorum', wish: [] });
+  const again = await runCall({ action: 'quorum', targetFlags: [] });
   expect([again.steps.includes('read-disks'), previousClusterId(again.record)]).toEqual([true, newClusterId(record)]);
 });
 
 test('no undo moves the data away when the old one is gone', async () => {
   startHosts();
-  const { record } = await runCall({ action: 'cluster', wish: [] });
+  const { record } = await runCall({ action: 'cluster', targetFlags: [] });
   for (const host of hosts) host.folders.delete(`member.lost-${record.token}`);
-  expect(await plan({ action: 'undo', wish: [] })).toMatchObject({
+  expect(await plan({ action: 'undo', targetFlags: [] })).toMatchObject({
     message: expect.stringMatching(/^No host has the old data/),
   });
 });
 
 test('the new revision is above all that clients may have seen', async () => {
   startHosts();
-  await using planned = (await plan({ action: 'cluster', wish: [] })) as RebuildPlan;
+  await using planned = (await plan({ action: 'cluster', targetFlags: [] })) as RebuildPlan;
   const raisedWith = async (liveRevision: number, raisedTo: number): Promise<number> => {
     await using folder = tempDir();
     const site = { record: { raisedTo } } as HostSite;
@@ -434,7 +440,7 @@ test('no member that is to be replaced counts as sound', async () => {
   const [first, , third] = startHosts();
   // An interrupted call has added the third member, and has not started it.
   first.listed = [first.member, { ...third.member, id: 7n }];
-  third.state = 'held';
+  third.state = 'disabled';
   await using replacement = await planReplacement({ ...REQUEST, members: ['m2', 'm3'], hash: 'auto' }, context);
   expect(replacement.sound.map(({ name }) => name)).toEqual(['m1']);
 });
@@ -443,7 +449,7 @@ test('without backups, the disks of two clusters name none as the one that is re
   const none = { openBackups: withoutBackups };
   startHosts();
   for (const expected of [backedUp, undefined]) {
-    await using planned = (await plan({ action: 'quorum', wish: [] }, none)) as RebuildPlan;
+    await using planned = (await plan({ action: 'quorum', targetFlags: [] }, none)) as RebuildPlan;
     expect(previousClusterId(planned.record)).toBe(expected);
     hosts[2]!.folders.set('member', 99n);
   }

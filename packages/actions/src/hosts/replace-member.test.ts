@@ -32,19 +32,19 @@ test(
       onProgress: () => undefined,
     };
     const seen: string[] = [];
-    const look = (call: string): number => {
+    const observe = (call: string): number => {
       const files = globSync([`*${SNAPSHOT_FILE}`, '*/var/lib/etcd/member*'], { cwd: scratch.path }).toSorted();
       const names = files.map((path) => path.replace(/\/.*\//, ':').replace(/-\d.*/, ''));
       return seen.push(`${call}: ${names.join(' ')}, ${lost.pods()}`);
     };
-    etcd.onCall = look;
+    etcd.onCall = observe;
 
     await using plan = await planReplacement(
       { ssh: ['m1'], members: ['m3'], hash: 'auto', timeoutMs: 60_000 },
       context,
     );
     await applyReplacement(plan, context);
-    look('end');
+    observe('end');
     expect(seen).toEqual([
       'remove m3: m1:before-member.db m1:member m3:member, etcd api controller scheduler',
       'add m3: m1:before-member.db m1:member m3:member, etcd api controller scheduler',

@@ -21,7 +21,7 @@ import type { HostsContext, HostsRequest } from './hosts-request.ts';
 import { joinHost, kubeadmSteps } from './join-host.ts';
 import { readKnownBackups, refuseOtherCluster, type KnownBackups } from './known-backups.ts';
 import {
-  askCluster,
+  fetchMemberList,
   failedOn,
   isSameMember,
   unsupported,
@@ -30,7 +30,7 @@ import {
   type RunningCluster,
 } from './member-host.ts';
 import { LOG_BYTES, refuseFullHost } from './plan-rebuild.ts';
-import { dropReminders, isReminder, remindOfAbsent } from './remind-of-absent.ts';
+import { removePlaceholderLearner, isPlaceholderLearner, addPlaceholderLearner } from './placeholder-learner.ts';
 
 export interface ReplaceRequest extends HostsRequest {
   /** Names, ids or peer URLs. */
@@ -40,7 +40,7 @@ export interface ReplaceRequest extends HostsRequest {
   hash: HashMode;
 }
 
-/** Without a host, it waits for `kubeadm join`. */
+/** A member to replace. `host` is undefined for a blank host, which the user sets up with `kubeadm join`. */
 type Target = MemberSpec & { host: MemberHost | undefined };
 
 interface Replacement {
@@ -53,13 +53,13 @@ interface Replacement {
 
 /** Disposing of it releases the hosts. */
 export interface ReplacePlan extends Replacement, AsyncDisposable {
-  /** The changes of the member list. Absent while an interrupted start or another member's reminder has to be cleared first. */
+  /** The changes of the member list. Absent while an interrupted start or another member's placeholder has to be cleared first. */
   changes: MemberRecoveryPlan | undefined;
   result: MemberRecoveryResult;
 }
 
 /**
- * Looks at the hosts, and plans the replacement of members. Changes nothing.
+ * Inspects the hosts, and plans the replacement of members. Changes nothing.
  * @throws EtcdOpsError HOST_*, RECOVERY_RUNNING, DATA_DIR_FOREIGN, and those of `planMemberRecovery`.
  */
 export async function planReplacement(request: ReplaceRequest, context: HostsContext): Promise<ReplacePlan> {
@@ -69,10 +69,10 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
   const recorded = known.recorded?.members ?? [];
   await site.enter(recorded);
   const live = () => site.hosts.flatMap(({ running }) => running?.members ?? []);
-  await site.seekAll(() => [...live(), ...recorded].filter(({ name }) => name !== ''));
+  await site.locateAll(() => [...live(), ...recorded].filter(({ name }) => name !== ''));
   const targets: Target[] = [];
   for (const word of new Set(request.members)) targets.push(await findTarget(word, site, known, request));
-  const sound = soundHosts(site, targets, request);
+  const sound = healthyHosts(site, targets, request);
   const cluster = sound[0]!.running!;
   for (const { host } of targets) {
     if (host === undefined) continue;
@@ -93,7 +93,7 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
   ]);
   const found = { request, site, targets, sound };
   const isDeferred =
-    cluster.members.some((member) => isReminder(member, othersAbsent(found))) ||
+    cluster.members.some((member) => isPlaceholderLearner(member, othersAbsent(found))) ||
     targets.some(({ host }) => host !== undefined && isJoining(host, cluster));
   const planned = isDeferred ? undefined : await orError(() => planChanges(found, context));
   // A call that was interrupted after the promotion has only left something to clear up.
@@ -120,10 +120,10 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   const wait = { timeoutMs: request.timeoutMs, signal: context.signal };
   const hosts = targets.flatMap(({ host }) => host ?? []);
   const absent = othersAbsent(plan);
-  for (const host of hosts.filter((one) => one.etcd.service.isHeld && isJoining(one, sound[0]!.running!))) {
+  for (const host of hosts.filter((one) => one.etcd.service.isDisabled && isJoining(one, sound[0]!.running!))) {
     await joinHost(host, sound[0]!.running!, wait);
   }
-  await dropReminders(site, sound, absent, context);
+  await removePlaceholderLearner(site, sound, absent, context);
   const changes = plan.changes ?? (await orError(() => planChanges(plan, context)));
   if (isEtcdOpsError(changes) && changes.code !== 'NOTHING_TO_DO') throw changes;
   const result = isEtcdOpsError(changes)
@@ -135,7 +135,7 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
     await host.change(`rm -f "$root${SNAPSHOT_FILE}"`);
     if (record !== undefined) await writeRecord(host, { ...record, absent, serial: record.serial + 1 });
   });
-  await remindOfAbsent(site, sound, absent, request, context);
+  await addPlaceholderLearner(site, sound, absent, request, context);
   return { ...result, isPlan: false };
 }
 
@@ -157,7 +157,7 @@ async function findTarget(
   // A host that the user names may have a new address.
   const ofHost = site.hosts.find((host) => host.name === name)?.peerUrls;
   const peerUrls = urlsOf(word, request.peerUrls) ?? ofHost ?? listed?.peerUrls ?? [];
-  const visit = await site.seek({ name, peerUrls });
+  const visit = await site.locate({ name, peerUrls });
   if ('host' in visit) return { name: visit.host.name, peerUrls: visit.host.peerUrls, host: visit.host };
   if (peerUrls.length === 0) {
     const names = [...new Set(all.map((one) => one.name).filter(Boolean))];
@@ -170,12 +170,12 @@ async function findTarget(
     });
   }
   if ('failure' in visit) throw visit.failure;
-  if (site.hosts[0]!.look.way !== 'pod') throw unsupported(visit.blank, 'none');
+  if (site.hosts[0]!.facts.way !== 'pod') throw unsupported(visit.blank, 'none');
   return { name, peerUrls, host: undefined };
 }
 
 /** Hosts that were left out of a recovery may have revived the old cluster. No member of the new one is ever sent there. */
-function soundHosts({ hosts, record }: HostSite, targets: readonly Target[], { ssh }: ReplaceRequest): MemberHost[] {
+function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], { ssh }: ReplaceRequest): MemberHost[] {
   const running = hosts.filter((host) => host.running !== undefined);
   const others = running.filter((host) => !targets.some((target) => target.host === host));
   const recovered = record && currentClusterId(record);
@@ -194,8 +194,8 @@ function soundHosts({ hosts, record }: HostSite, targets: readonly Target[], { s
 }
 
 /** An interrupted call has given it the data of a listed member, and has not started everything again. */
-function isJoining({ look, disk: { identity } }: MemberHost, { members }: RunningCluster): boolean {
-  return look.services.some(({ isHeld }) => isHeld) && members.some(({ id }) => id === identity?.memberId);
+function isJoining({ facts, disk: { identity } }: MemberHost, { members }: RunningCluster): boolean {
+  return facts.services.some(({ isDisabled }) => isDisabled) && members.some(({ id }) => id === identity?.memberId);
 }
 
 function othersAbsent({ site, targets }: Replacement): MemberSpec[] {
@@ -248,7 +248,7 @@ function memberContext(found: Replacement, context: HostsContext): MemberRecover
       await context.onProgress({ kind: 'note', text });
       const isAdded = (seen?: RunningCluster) =>
         seen?.members.some((one) => one.name === '' && isSameMember(one, host));
-      const cluster = (await Promise.all(sound.map(askCluster))).find(isAdded);
+      const cluster = (await Promise.all(sound.map(fetchMemberList))).find(isAdded);
       if (cluster === undefined) {
         throw failedOn(sound[0]!.shell, { en: `etcd does not list ${name}`, zh: `etcd 的成员列表中没有 ${name}` });
       }

@@ -2,7 +2,7 @@ import type { MemberSpec } from '@etcd-ops/core';
 import { shellWord, type LocalizedText } from '@etcd-ops/texts';
 import { SWAP_FUNCTIONS } from '../hosts/host-functions.ts';
 import { assignments } from '../hosts/host-shell.ts';
-import { PARKED } from '../hosts/look/survey-host.ts';
+import { PARKED } from '../hosts/inspect/survey-host.ts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { fileName } from '../start-files/member-file-name.ts';
 

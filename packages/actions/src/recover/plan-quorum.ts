@@ -82,7 +82,7 @@ export type QuorumPlan = QuorumStep &
 
 const PLAN_TIMEOUT_MS = 70_000;
 
-/** A full that is stored now would pass for saved, and the restore would not see it. */
+/** A restore with --store-as-of would not see a full that is stored now. */
 const NOT_INTO_THE_PAST = {
   en: 'the last state of the live members is not backed up, because --store-as-of only reads; once they are stopped, name a data directory of theirs with --from-data-dir',
   zh: '--store-as-of 只读取存储，因此不备份存活成员的最后状态；请在其停止后用 --from-data-dir 指定其中一个数据目录',
@@ -122,7 +122,7 @@ async function nextStep(
   if (!isEtcdOpsError(backups) && backups.kind === 'repository' && request.timeline === undefined) {
     refuseOpenLoss(backups.inventory);
   }
-  const { old, clusterId, newMembers } = await oldClusterOf(
+  const { old, clusterId, newMembers } = await inspectOldCluster(
     request,
     last,
     isEtcdOpsError(backups) ? undefined : backups,
@@ -134,7 +134,7 @@ async function nextStep(
       const wanted = 'en' in last.backup ? undefined : last.backup;
       const isSameCluster = !isEtcdOpsError(last.cluster) && last.cluster.facts.clusterId === clusterId;
       const isCompared = wanted !== undefined && isSameCluster && !isEtcdOpsError(backups);
-      // Nobody is asked to stop a survivor for a rebuild that cannot follow. Its last state is stored in any case.
+      // The rebuild is checked before the user is asked to stop a survivor. Its last state is stored in any case.
       const lack = await orError(async () => {
         const hosts = await orError(async () => await planOnHosts(request, old.members, [], context));
         if (isEtcdOpsError(hosts, 'USAGE')) throw hosts;
@@ -148,7 +148,7 @@ async function nextStep(
       };
     }
   }
-  return { ...(await planRebuild({ request, old, clusterId, earlier, notes }, backups, context)), newMembers };
+  return { ...(await planNewCluster({ request, old, clusterId, earlier, notes }, backups, context)), newMembers };
 }
 
 function inventoryOf(backups: RestoreBackups | undefined): Inventory | undefined {
@@ -159,7 +159,7 @@ function inventoryOf(backups: RestoreBackups | undefined): Inventory | undefined
       : undefined;
 }
 
-async function oldClusterOf(
+async function inspectOldCluster(
   { initialCluster, stopped, timeline, clientUrls }: SettledQuorumRequest,
   { cluster }: LastState,
   backups: RestoreBackups | undefined,
@@ -250,7 +250,7 @@ interface Rebuilding {
   notes: LocalizedText[];
 }
 
-async function planRebuild(
+async function planNewCluster(
   rebuilding: Rebuilding,
   backups: RestoreBackups | EtcdOpsError,
   context: QuorumContext,

@@ -153,12 +153,12 @@ class MemberRun {
         return await this.#compareAlone();
       case 'disarm':
         return await this.#disarm();
-      case 'remind':
-        return await this.#remind(stage.rejoin);
+      case 'placeholder':
+        return await this.#addPlaceholder(stage.rejoin);
     }
   }
 
-  async #remind({ name, peerUrls }: Rejoin): Promise<void> {
+  async #addPlaceholder({ name, peerUrls }: Rejoin): Promise<void> {
     await this.#perform({ kind: 'add-learner', name, peerUrls });
     const text = { en: 'still to be replaced', zh: '仍需更换' };
     await this.#context.onProgress({ kind: 'command', text, words: rejoinWords(this.#plan.alsoRemoved) });

@@ -4,8 +4,8 @@ export type RecoveryStage =
   | { kind: 'backup' | 'compare' | 'disarm' }
   | { kind: 'remove-lost'; lost: Rejoin[] }
   | { kind: 'rejoin'; rejoin: Rejoin }
-  /** A removed member that was not asked for stays in the member list as a learner, so that `members` reminds of it. */
-  | { kind: 'remind'; rejoin: Rejoin };
+  /** A removed member that was not asked for stays in the member list as a learner, so that `members` reports it as missing. */
+  | { kind: 'placeholder'; rejoin: Rejoin };
 
 type Planned = Omit<MemberSteps, 'why'>;
 
@@ -16,14 +16,14 @@ export function recoveryStages({ steps, rejoins, alsoRemoved }: Planned): Recove
   const lost = [...rejoins, ...alsoRemoved].filter(
     (one) => one.steps.includes('remove') && one.member?.sound.value !== 'no',
   );
-  const reminded = alsoRemoved.find(({ member }) => member?.name !== '');
+  const placeholder = alsoRemoved.find(({ member }) => member?.name !== '');
   return [
     ...ifPlanned('backup'),
     ...(steps.includes('remove') ? [{ kind: 'remove-lost' as const, lost }] : []),
     ...rejoins.filter((one) => one.steps.length > 0).map((rejoin) => ({ kind: 'rejoin' as const, rejoin })),
     ...ifPlanned('compare'),
     ...ifPlanned('disarm'),
-    ...(reminded === undefined ? [] : [{ kind: 'remind' as const, rejoin: reminded }]),
+    ...(placeholder === undefined ? [] : [{ kind: 'placeholder' as const, rejoin: placeholder }]),
   ];
 }
 
@@ -31,7 +31,7 @@ export function recoveryStages({ steps, rejoins, alsoRemoved }: Planned): Recove
 export function recoverySteps(plan: Planned): { step: MemberStep; member: string }[] {
   return recoveryStages(plan).flatMap((stage): { step: MemberStep; member: string }[] => {
     if (stage.kind === 'remove-lost') return stage.lost.map(({ name }) => ({ step: 'remove', member: name }));
-    if (stage.kind === 'remind') return [{ step: 'add', member: stage.rejoin.name }];
+    if (stage.kind === 'placeholder') return [{ step: 'add', member: stage.rejoin.name }];
     if (stage.kind !== 'rejoin') return [{ step: stage.kind, member: '' }];
     const { name, steps, member } = stage.rejoin;
     const left = steps.filter((step) => step !== 'backup' && (step !== 'remove' || member?.sound.value === 'no'));

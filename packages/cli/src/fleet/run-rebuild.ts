@@ -4,7 +4,13 @@ import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { ownText, renderTable } from '@etcd-ops/texts';
 import { storeSpec } from '../store/store-spec.ts';
-import { connectFleet, planRebuild, registerClusters, type RebuildOptions, type RebuildStep } from '@etcd-ops/daemon';
+import {
+  connectFleet,
+  planFleetRebuild,
+  registerClusters,
+  type RebuildOptions,
+  type RebuildStep,
+} from '@etcd-ops/daemon';
 import { readStoredSpecs, type StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
@@ -50,7 +56,7 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
     });
   }
   await using bus = await connectFleet(options);
-  const steps = await planRebuild(bus, { stored, place }, options);
+  const steps = await planFleetRebuild(bus, { stored, place }, options);
   const toAdd = steps.flatMap(({ action, spec }) => (action === 'add' && spec !== undefined ? [spec] : []));
   if (options.output === 'table' || (!options.yes && !options.dryRun)) writeStderr(`${render(steps)}\n`);
   if (!options.dryRun && toAdd.length > 0) {

@@ -1,4 +1,4 @@
-import { localShell, lookAtHost, type HostLook } from '@etcd-ops/actions/hosts';
+import { localShell, inspectHost, type HostFacts } from '@etcd-ops/actions/hosts';
 import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
@@ -15,17 +15,17 @@ export interface RunningEtcd {
 }
 
 /** Returns how etcd runs on this machine. Unless the user has named a way into it, the draft gets the one that was found. */
-export async function findEtcd({ draft, signal }: InitContext): Promise<HostLook> {
-  const look = await lookAtHost(localShell(), { signal });
-  if (look.client === undefined || draft.has('endpoints')) return look;
-  const { endpoints, tls } = look.client;
+export async function findEtcd({ draft, signal }: InitContext): Promise<HostFacts> {
+  const facts = await inspectHost(localShell(), { signal });
+  if (facts.client === undefined || draft.has('endpoints')) return facts;
+  const { endpoints, tls } = facts.client;
   draft.set('endpoints', endpoints.slice(0, 1));
   draft.offer('cacert', tls?.caFile);
   if (!draft.has('cert', 'key')) {
     draft.offer('cert', tls?.certFile);
     draft.offer('key', tls?.keyFile);
   }
-  return look;
+  return facts;
 }
 
 /** Connects as the daemon will, and asks for a user if etcd wants one. Returns the failure of an etcd that cannot be backed up. */

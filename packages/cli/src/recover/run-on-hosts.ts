@@ -38,7 +38,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     ...options,
     action,
     wanted: { to, allowOlder, skipHashCheck, ...wantedHistoryOf(options) },
-    wish: wishOf(options),
+    targetFlags: targetFlagsOf(options),
     fromDataDirs: options.fromDataDir,
     timeoutMs: options.timeout,
     isPreview: options.plan,
@@ -115,7 +115,7 @@ async function withHosts(options: HostsOptions, work: (context: HostsContext) =>
   );
 }
 
-const WISHES = [
+const TARGET_FLAGS = [
   'revision',
   'timeline',
   'snapshot',
@@ -128,8 +128,8 @@ const WISHES = [
 ] as const;
 
 /** A time counts as it was typed, because `10m` is another moment in each call of the same command. */
-function wishOf(options: HostsOptions, args: readonly string[] = process.argv): string[] {
-  const words = WISHES.flatMap((key) => {
+function targetFlagsOf(options: HostsOptions, args: readonly string[] = process.argv): string[] {
+  const words = TARGET_FLAGS.flatMap((key) => {
     const value = options[key] ?? false;
     return value === false ? [] : [`--${flagName(key)}`, ...(value === true ? [] : [String(value)])];
   });

@@ -37,7 +37,7 @@ export interface RebuildStep {
  * Compares the configurations in a store with the clusters that NATS knows. Unless it is a dry run, it first creates the streams and
  * buckets that a NATS without data lacks.
  */
-export async function planRebuild(
+export async function planFleetRebuild(
   bus: Bus,
   found: { stored: readonly StoredConfiguration[]; place: ClusterSpec['store'] },
   options: RebuildOptions,

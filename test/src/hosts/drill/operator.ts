@@ -33,15 +33,15 @@ export class Operator {
     });
   }
 
-  /** Starts `recover` on the workstation, or on the host `seat`. */
-  start(words: readonly string[], entry: SshHost, seat?: SshHost): RunningCli {
+  /** Starts `recover` on the workstation, or on the host `runner`. */
+  start(words: readonly string[], entry: SshHost, runner?: SshHost): RunningCli {
     const all = ['recover', ...words, '--ssh', entry.destination];
-    const through = seat && ['ssh', seat.destination, `sudo sh -c 'echo $$ >${PID_FILE}; exec "$@"' sh`];
+    const through = runner && ['ssh', runner.destination, `sudo sh -c 'echo $$ >${PID_FILE}; exec "$@"' sh`];
     const command = startCli([...all, ...this.#site.cluster.repository.flags, '--yes'], {
       timeoutMs: COMMAND_MS_MAX,
       ...(through && { through }),
     });
-    const line = `${all.join(' ')}${seat ? `, on ${seat.name}` : ''}`;
+    const line = `${all.join(' ')}${runner ? `, on ${runner.name}` : ''}`;
     console.log(`  ${line}`);
     this.#commands.push({ line, command });
     return command;
@@ -53,22 +53,22 @@ export class Operator {
    */
   async recover(words: readonly string[], hosts = this.#site.cluster.hosts): Promise<void> {
     const random = this.#random;
-    const [entry, seat] = [random.pick(hosts), random.pick([random.pick(hosts), undefined, undefined])];
+    const [entry, runner] = [random.pick(hosts), random.pick([random.pick(hosts), undefined, undefined])];
     const victim = random.pick([...hosts, undefined, undefined]);
     const [count, delayMs] = [random.integer(2, words[0] === 'member' ? 6 : 11), random.integer(0, this.#site.stepMs)];
-    const first = this.start(words, entry, seat);
+    const first = this.start(words, entry, runner);
     const lines = (): string[] => first.errors().match(/^etcd-ops: .*/gm) ?? [];
     await eventually(() => lines().length >= count || first.child.exitCode !== null, { timeoutMs: COMMAND_MS_MAX });
     await Promise.race([sleep(delayMs), first.result]);
     if (first.child.exitCode !== null) return assertSuccess(await first.result);
 
     console.log(`  ${victim === undefined ? 'killed' : `${victim.name} lost its power`} after "${lines().at(-1)}"`);
-    if (victim === undefined) await seat?.run(`kill -KILL $(cat ${PID_FILE}) || :`);
+    if (victim === undefined) await runner?.run(`kill -KILL $(cat ${PID_FILE}) || :`);
     await victim?.cutPower();
-    if (victim === undefined || victim === seat) await first.stop('SIGKILL');
+    if (victim === undefined || victim === runner) await first.stop('SIGKILL');
     await victim?.boot();
     if ((await first.result).exitCode === 0) return;
-    assertSuccess(await this.start(words, entry, seat).result);
+    assertSuccess(await this.start(words, entry, runner).result);
   }
 }
 

@@ -40,7 +40,7 @@ export const connectHost: Connect = async (destination, signal) => {
     };
   };
   const master = startScript(
-    shellWith('ControlMaster=yes', ...(await cipherOptions(destination, signal))),
+    shellWith('ControlMaster=yes', ...(await readCipherOptions(destination, signal))),
     'echo; exec cat >/dev/null',
   );
   opened.defer(() => endScript(master));
@@ -54,7 +54,7 @@ export const connectHost: Connect = async (destination, signal) => {
  * Puts AES-GCM first among the ciphers that the user's configuration allows. Processors have instructions for it, so it copies a database
  * with a fraction of the CPU time of ChaCha20, which ssh prefers.
  */
-async function cipherOptions(destination: string, signal: AbortSignal): Promise<string[]> {
+async function readCipherOptions(destination: string, signal: AbortSignal): Promise<string[]> {
   // An ssh that fails here fails again when it connects, and says why.
   const settings = await new Promise<string>((resolve) => {
     execFile('ssh', ['-G', '--', destination], { signal }, (_, output) => resolve(output));

@@ -9,7 +9,7 @@ import { readPods } from './read-pods.ts';
 import { readUnits, variablesOf } from './read-units.ts';
 import { readHostFiles, surveyHost, type Parts } from './survey-host.ts';
 
-export interface HostLook {
+export interface HostFacts {
   /** `process`: etcd is started by hand, or by a script. `none`: no etcd was found with the rights of the shell. */
   way: 'pod' | 'unit' | 'container' | 'process' | 'none' | Distribution['way'];
   hostname: string;
@@ -40,7 +40,7 @@ export interface HostEtcd {
   tls: { server: ClientTls; peer: ClientTls };
 }
 
-export interface LookOptions {
+export interface InspectOptions {
   /** Chooses among several etcds of one host. */
   peerUrls?: readonly string[] | undefined;
   signal?: AbortSignal | undefined;
@@ -52,7 +52,10 @@ const CONTAINERS = /docker|podman|libpod|nerdctl|kubepods|containerd|\brkt\b/;
  * Reads how etcd runs on a host, also while it is stopped. Changes nothing, and connects to no etcd.
  * @throws EtcdOpsError HOST_UNREACHABLE, HOST_FAILED, CANCELLED.
  */
-export async function lookAtHost(shell: HostShell, { peerUrls = [], signal }: LookOptions = {}): Promise<HostLook> {
+export async function inspectHost(
+  shell: HostShell,
+  { peerUrls = [], signal }: InspectOptions = {},
+): Promise<HostFacts> {
   const parts = await surveyHost(shell, [...DISTRIBUTIONS.map(({ marker }) => marker), ...TRACES.keys()], signal);
   const services = [...readPods(parts), ...readUnits(parts)];
   const hostname = parts('host').get('name')?.trim() ?? '';
@@ -83,7 +86,7 @@ function rankOf({ kind, id, isIdle }: HostService): number {
   return kind === 'process' ? 2 : Number(posix.parse(id).name !== 'etcd');
 }
 
-function hiddenWay(parts: Parts, services: readonly HostService[]): HostLook['way'] {
+function hiddenWay(parts: Parts, services: readonly HostService[]): HostFacts['way'] {
   if (/^ID="?talos/m.test(parts('host').get('system') ?? '')) return 'talos';
   const trace = [...TRACES].find(([path]) => parts('marker').has(path));
   if (trace !== undefined) return trace[1];
@@ -105,7 +108,7 @@ function readProcesses(parts: Parts): HostService[] {
       words: command.split('\n'),
       variables: variablesOf(variables.split('\n')),
       text,
-      isHeld: false,
+      isDisabled: false,
       isIdle: false,
       onHost: (path) => (CONTAINERS.test(text) ? undefined : posix.resolve('/', folder.trim(), path)),
     };

@@ -9,7 +9,7 @@ export interface HostService {
   /** The manifest, the unit with its drop-ins, or the cgroups of the process. */
   text: string;
   /** A recovery has stopped it, and it stays stopped when the host boots. */
-  isHeld: boolean;
+  isDisabled: boolean;
   /** It neither runs, nor starts with the host. */
   isIdle: boolean;
   user?: string | undefined;

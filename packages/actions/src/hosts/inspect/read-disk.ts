@@ -1,8 +1,8 @@
 import { identityOfWal } from '@etcd-ops/core';
 import { parseRecord, RECORD_FILE, SNAPSHOT_FILE, type HostRecord } from '../host-record.ts';
 import type { HostShell } from '../host-shell.ts';
-import type { HostEtcd } from './look-at-host.ts';
-import { askParts } from './survey-host.ts';
+import type { HostEtcd } from './inspect-host.ts';
+import { fetchParts } from './survey-host.ts';
 
 export interface HostDisk {
   /** Whose log it has; undefined without a readable one. */
@@ -47,7 +47,7 @@ text record "$root${RECORD_FILE}"`;
 export async function readDisk(shell: HostShell, etcd: HostEtcd, signal: AbortSignal): Promise<HostDisk> {
   const { kind, words, user, group, image = '' } = etcd.service;
   const values = { data: etcd.dataDir, wal: etcd.walDir, user, group, program: kind === 'unit' ? words[0] : '' };
-  const parts = await askParts(shell, READ, { values, signal });
+  const parts = await fetchParts(shell, READ, { values, signal });
   const fact = (name: string): string => parts('disk').get(name)?.trim() ?? '';
   const [record] = parts('record').values();
   const heads = [...parts('log').values()].map((hex) => Buffer.from(hex.replaceAll(/\s/g, ''), 'hex'));

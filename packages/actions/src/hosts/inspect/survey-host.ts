@@ -52,7 +52,7 @@ done 2>/dev/null`;
 export type Parts = (kind: string) => ReadonlyMap<string, string>;
 
 /** Runs a script that answers with `part` and `text`. What a login prints before the first part is ignored. */
-export async function askParts(shell: HostShell, script: string, options: ScriptOptions): Promise<Parts> {
+export async function fetchParts(shell: HostShell, script: string, options: ScriptOptions): Promise<Parts> {
   const fields = (await runScript(shell, PART_FUNCTIONS + script, options)).split('\0');
   const kinds = new Map<string, Map<string, string>>();
   for (let at = 1; at + 2 < fields.length; at += 3) {
@@ -63,7 +63,7 @@ export async function askParts(shell: HostShell, script: string, options: Script
 
 /** Collects the static pods, units and processes that may be etcd, and which of the marking paths exist. */
 export async function surveyHost(shell: HostShell, markers: readonly string[], signal?: AbortSignal): Promise<Parts> {
-  return await askParts(shell, SURVEY, { values: { markers: markers.join('\n') }, signal });
+  return await fetchParts(shell, SURVEY, { values: { markers: markers.join('\n') }, signal });
 }
 
 /** Returns the first MiB of those text files that can be read. */
@@ -76,5 +76,5 @@ export async function readHostFiles(
   if (named.length === 0) return new Map();
   const values = Object.fromEntries(named.map((path, index) => [`file${index}`, path]));
   const script = Object.keys(values).map((name) => `text file "$${name}"`);
-  return (await askParts(shell, script.join('\n'), { values, signal }))('file');
+  return (await fetchParts(shell, script.join('\n'), { values, signal }))('file');
 }

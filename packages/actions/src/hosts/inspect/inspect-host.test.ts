@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { runScript } from '../host-shell.ts';
 import { folderHost, type FolderHost } from '../testing/folder-host.ts';
-import { lookAtHost } from './look-at-host.ts';
+import { inspectHost } from './inspect-host.ts';
 import { readPods } from './read-pods.ts';
 import { readUnits } from './read-units.ts';
 
@@ -24,7 +24,7 @@ test("Debian's unit takes its settings from variables, of which the file's win",
     '#ExecStart=/bin/false\nExecStart=/usr/bin/etcd $DAEMON_ARGS',
     `User=etcd\nEnvironment=ETCD_NAME=vm "ETCD_DATA_DIR=/my data"\nEnvironmentFiles=${file} (ignore_errors=yes)`,
   );
-  expect(await lookAtHost(host)).toMatchObject({
+  expect(await inspectHost(host)).toMatchObject({
     way: 'unit',
     client: { endpoints: ['http://127.0.0.1:1'] },
     etcd: { name: 'm 1', dataDir: '/my data', walDir: '/log#1', service: { id: 'etcd.service', user: 'etcd' } },
@@ -38,15 +38,15 @@ test.each([
 ])('the unit %j has its data in %s', async (unit, dataDir) => {
   const host = newHost();
   host.install(unit, 'Environment=N=n\nWorkingDirectory=/srv');
-  expect((await lookAtHost(host)).etcd).toMatchObject({ dataDir, walDir: `${dataDir}/member/wal` });
+  expect((await inspectHost(host)).etcd).toMatchObject({ dataDir, walDir: `${dataDir}/member/wal` });
 });
 
 test('a configuration file replaces all flags, and a missing one is named', async () => {
   const host = newHost();
   host.install(`ExecStart=/bin/etcd --wal-dir /ignored --config-file ${host.root}/etcd.yml`);
-  await expect(lookAtHost(host)).rejects.toThrow('etcd.yml, which cannot be read');
+  await expect(inspectHost(host)).rejects.toThrow('etcd.yml, which cannot be read');
   host.write('etcd.yml', 'data-dir: /data\n');
-  expect((await lookAtHost(host)).etcd).toMatchObject({ dataDir: '/data', walDir: '/data/member/wal' });
+  expect((await inspectHost(host)).etcd).toMatchObject({ dataDir: '/data', walDir: '/data/member/wal' });
 });
 
 test.each(['pods', 'pods.stopped-by-etcd-ops'])('a manifest in %s gives the paths of the host', async (folder) => {
@@ -69,9 +69,9 @@ test.each(['pods', 'pods.stopped-by-etcd-ops'])('a manifest in %s gives the path
       volumeMounts: [{ name: data, mountPath: /data, subPath: etcd }, { name: pki, mountPath: /p/ }]
   volumes: [{ name: data, hostPath: { path: /mnt } }, { name: pki, hostPath: { path: ${host.root}/pki } }]`,
   );
-  const { client, etcd } = await lookAtHost(host);
+  const { client, etcd } = await inspectHost(host);
   expect(etcd).toMatchObject({ dataDir: '/mnt/etcd/one', walDir: undefined });
-  expect(etcd?.service).toMatchObject({ id: `${host.root}/pods/etcd.yaml`, isHeld: folder !== 'pods' });
+  expect(etcd?.service).toMatchObject({ id: `${host.root}/pods/etcd.yaml`, isDisabled: folder !== 'pods' });
   expect(client?.endpoints).toEqual(['https://127.0.0.1:1', 'https://10.0.0.1:1']);
   expect(client?.tls?.keyFile).toBe(`${host.root}/pki/healthcheck-client.key`);
 });
@@ -90,7 +90,7 @@ test.each([
 ])('the way %s is recognised', async (way, files) => {
   const host = newHost();
   for (const [path, text] of Object.entries(files)) host.write(path, text);
-  expect((await lookAtHost(host)).way).toBe(way);
+  expect((await inspectHost(host)).way).toBe(way);
 });
 
 const awkward = fc.string({

@@ -4,7 +4,7 @@ import { programOf, type HostService } from './host-service.ts';
 import type { Parts } from './survey-host.ts';
 
 /** The drop-in that keeps a unit stopped. */
-export const HOLD_FILE = 'zz-etcd-ops-hold.conf';
+export const DISABLE_FILE = 'zz-etcd-ops-hold.conf';
 /** The drop-in with which a member joins. It sorts after the other one, whose condition it lifts. */
 export const JOIN_FILE = 'zz-etcd-ops-join.conf';
 
@@ -28,7 +28,7 @@ export function readUnits(parts: Parts): HostService[] {
       .split(/^(?=# \/)/m)
       .filter((file) => !file.split('\n', 1)[0]!.endsWith(JOIN_FILE))
       .join('');
-    const isHeld = text.includes(HOLD_FILE);
+    const isDisabled = text.includes(DISABLE_FILE);
     const folder = one('WorkingDirectory')?.replace(/^[!-]/, '') ?? '/';
     units.set(id, {
       kind: 'unit',
@@ -36,8 +36,8 @@ export function readUnits(parts: Parts): HostService[] {
       words: commandOf(text, specifiersOf(id, parts), variables),
       variables,
       text,
-      isHeld,
-      isIdle: !isHeld && one('ActiveState') === 'inactive' && one('UnitFileState') !== 'enabled',
+      isDisabled,
+      isIdle: !isDisabled && one('ActiveState') === 'inactive' && one('UnitFileState') !== 'enabled',
       user: one('User'),
       group: one('Group'),
       onHost: (path) => (path.startsWith('/') || folder.startsWith('/') ? posix.resolve(folder, path) : undefined),

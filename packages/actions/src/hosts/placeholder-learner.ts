@@ -8,8 +8,8 @@ import { isSameMember, type MemberHost, type RunningCluster } from './member-hos
 /** etcd changes its members only once all have been connected for five seconds. */
 const CHANGE_MS_MAX = 60_000;
 
-/** A learner that never started stands for a member that was left out. It has no vote, and `status` reports it. */
-export function isReminder(
+/** A member that was left out is added as a learner that never starts, so that `status` reports it as missing. It has no vote. */
+export function isPlaceholderLearner(
   member: Pick<RunningCluster['members'][number], 'name' | 'isLearner' | 'peerUrls'>,
   absent: readonly MemberSpec[],
 ): boolean {
@@ -17,7 +17,7 @@ export function isReminder(
 }
 
 /** Names the command for each member that is still missing. Only the first gets a learner, because etcd accepts one at a time. */
-export async function remindOfAbsent(
+export async function addPlaceholderLearner(
   site: HostSite,
   hosts: readonly MemberHost[],
   absent: readonly MemberSpec[],
@@ -39,7 +39,7 @@ export async function remindOfAbsent(
   }
 }
 
-export async function dropReminders(
+export async function removePlaceholderLearner(
   site: HostSite,
   hosts: readonly MemberHost[],
   absent: readonly MemberSpec[],
@@ -48,7 +48,7 @@ export async function dropReminders(
   if (absent.length === 0) return;
   using session = quietSession(site, hosts, context);
   const cluster = await session.assess();
-  const member = cluster.members.find((one) => isReminder(one, absent));
+  const member = cluster.members.find((one) => isPlaceholderLearner(one, absent));
   if (member !== undefined) await performStep({ kind: 'remove', member }, cluster, session, CHANGE_MS_MAX);
 }
 

@@ -35,7 +35,7 @@ export function readPods(parts: Parts): HostService[] {
     const name = posix.basename(path);
     const parked = `${folder}${PARKED}/${name}`;
     if (path !== parked && parts('manifest').has(parked)) return [];
-    return containersOf({ kind: 'pod', id: `${folder}/${name}`, text, isHeld: path === parked, isIdle: false });
+    return containersOf({ kind: 'pod', id: `${folder}/${name}`, text, isDisabled: path === parked, isIdle: false });
   });
 }
 
@@ -48,7 +48,7 @@ export function parseManifest(text: string): unknown {
   }
 }
 
-function containersOf(pod: Pick<HostService, 'kind' | 'id' | 'text' | 'isHeld' | 'isIdle'>): HostService[] {
+function containersOf(pod: Pick<HostService, 'kind' | 'id' | 'text' | 'isDisabled' | 'isIdle'>): HostService[] {
   const spec = podSchema.safeParse(parseManifest(pod.text)).data?.spec;
   if (spec === undefined) return [];
   return spec.containers.map(({ image, command, args, env, workingDir, securityContext, volumeMounts }) => {
