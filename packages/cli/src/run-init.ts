@@ -28,14 +28,14 @@ import { emitJson, emitText } from './output/emit.ts';
 import { say, writeStderr } from './output/say.ts';
 import { defaultConfigPaths } from './target/default-config.ts';
 import { SERVICE_FOLDERS } from './target/service-folders.ts';
-import { applyInit, stepsOf } from './init/apply-init.ts';
+import { applyInit, dueSteps } from './init/apply-init.ts';
 import { ClaimLost } from './init/claim-cluster.ts';
 import type { InitContext } from './init/init-context.ts';
 import type { InitResult } from './commands/init-result.ts';
 import { CommandFailure } from './init/own-command.ts';
 import { findPackagedService } from './init/packaged-service.ts';
 import { planInit, type InitPlan } from './init/plan-init.ts';
-import { declined, missingAnswer, NOBODY, TERMINAL } from './init/questions.ts';
+import { declined, missingAnswer, NON_INTERACTIVE, TERMINAL } from './init/questions.ts';
 import { renderOutcome, renderPlan, renderWarning } from './init/render-init.ts';
 import { SettingsDraft } from './init/settings-draft.ts';
 import { readSettings } from './init/settings-file.ts';
@@ -69,7 +69,7 @@ async function planAndApply(given: InitOptions): Promise<number | void> {
     given,
     environment: { ...service?.variables, ...shell },
     draft: new SettingsDraft(path, earlier, scratch.path),
-    ask: !given.yes && process.stdin.isTTY && process.stderr.isTTY ? TERMINAL : NOBODY,
+    ask: !given.yes && process.stdin.isTTY && process.stderr.isTTY ? TERMINAL : NON_INTERACTIVE,
     warnings: [],
     signal: cancel.signal,
   };
@@ -114,7 +114,7 @@ function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): Init
     recipients: [...(draft.values.get('encryptionRecipients') ?? [])],
     recoveryKeyFile: plan.recoveryKey?.path,
     replaced: draft.replaced(),
-    steps: stepsOf(plan),
+    steps: dueSteps(plan),
     warnings: warnings.map(({ en }) => en),
   };
 }

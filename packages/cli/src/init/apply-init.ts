@@ -8,7 +8,7 @@ import type { InitStep } from '../commands/init-result.ts';
 import { CommandFailure, runOwnCommand } from './own-command.ts';
 import { configureService, serviceFailure, startService } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
-import { optionsOf } from './settings-draft.ts';
+import { parseSettings } from './settings-draft.ts';
 import { hasReceiver, hasSharedKey, shareWithHosts } from './shared-secrets.ts';
 import { writeFiles } from './write-files.ts';
 
@@ -25,12 +25,12 @@ interface Step extends LocalizedText {
 const isHost = ({ etcd }: InitPlan): boolean => etcd !== undefined;
 const hasKey = ({ draft }: InitPlan): boolean => draft.has('identityFile', 'identityCommand');
 
-/** In their order. Each may run again, so a second call continues one that failed. */
+/** The steps run in this order. Each is idempotent, so a second call continues one that failed. */
 const STEPS: Record<InitStep, Step> = {
   store: {
     en: 'Trying to write to the store',
     zh: '正在试写存储',
-    // A folder is created for the user of the service, and the first backup tries it.
+    // A local folder is not tested here: it is created later, for the user of the service.
     isDue: (plan) => isHost(plan) && plan.storeSpec.provider !== 'Local',
     run: ({ store, storeSpec: spec, name }, { signal }) => requireWritableStore(store, { cluster: name, spec, signal }),
   },
@@ -62,13 +62,13 @@ const STEPS: Record<InitStep, Step> = {
     en: 'Starting the service, and waiting for a backup',
     zh: '正在启动服务并等待备份',
     isDue: ({ service }) => service?.isStarted === true,
-    run: startAndObserve,
+    run: startAndAwaitBackup,
   },
   backup: {
     en: 'Taking a backup',
     zh: '正在备份',
     isDue: (plan) => isHost(plan) && plan.service?.isStarted !== true,
-    run: backUpInTurn,
+    run: backUpWithRetries,
   },
   secrets: {
     en: 'Storing what further hosts need',
@@ -90,20 +90,20 @@ const STEPS: Record<InitStep, Step> = {
   },
 };
 
-export function stepsOf(plan: InitPlan): InitStep[] {
+export function dueSteps(plan: InitPlan): InitStep[] {
   return (Object.keys(STEPS) as InitStep[]).filter((name) => STEPS[name].isDue(plan));
 }
 
 /** @throws CommandFailure; EtcdOpsError of the store, DISK_FAILED, HOST_FAILED. */
 export async function applyInit(plan: InitPlan, context: InitContext): Promise<void> {
-  for (const step of stepsOf(plan).map((name) => STEPS[name])) {
+  for (const step of dueSteps(plan).map((name) => STEPS[name])) {
     if (context.given.output !== 'json') tell({ en: `${step.en} ...`, zh: `${step.zh}……` });
     await step.run(plan, context);
   }
 }
 
 /** Hosts that are set up together each take a backup, and the repository admits one of them at a time. */
-async function backUpInTurn(plan: InitPlan, context: InitContext): Promise<void> {
+async function backUpWithRetries(plan: InitPlan, context: InitContext): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {
       return await runOwnCommand(['snapshot', '--once', '--log-level', 'error', '--progress', 'none'], plan, context);
@@ -115,7 +115,7 @@ async function backUpInTurn(plan: InitPlan, context: InitContext): Promise<void>
   }
 }
 
-/** The backups of this host do not depend on this step, and no further run would get past a lock. */
+/** A permanent failure, such as an object lock, is only a warning, because this host's backups do not depend on this step. */
 async function shareOrWarn({ store, name, draft }: InitPlan, { warnings }: InitContext): Promise<void> {
   const failure = await orError(() => shareWithHosts(store, name, draft));
   if (!isEtcdOpsError(failure)) return;
@@ -128,16 +128,16 @@ async function shareOrWarn({ store, name, draft }: InitPlan, { warnings }: InitC
 }
 
 /** Waits until the service says that it is ready, and the bucket has what etcd held when this command began. */
-async function startAndObserve({ draft, store, name, etcd }: InitPlan, { signal }: InitContext): Promise<void> {
-  const { http, etcdSnapshotTimeout } = await optionsOf(draft.values);
+async function startAndAwaitBackup({ draft, store, name, etcd }: InitPlan, { signal }: InitContext): Promise<void> {
+  const { http, etcdSnapshotTimeout } = await parseSettings(draft.values);
   const requireRunning = startService();
-  const until = async (msMax: number, otherwise: LocalizedText, holds: () => Promise<boolean>): Promise<void> => {
+  const until = async (msMax: number, otherwise: LocalizedText, condition: () => Promise<boolean>): Promise<void> => {
     const deadline = performance.now() + msMax;
     do {
       if (performance.now() > deadline) throw serviceFailure(otherwise);
       await systemClock.sleep(POLL_MS, signal);
       requireRunning();
-    } while (!(await holds()));
+    } while (!(await condition()));
   };
   const url = `http://${http.replace(/^(?:0\.0\.0\.0|\[::\])?:/, '127.0.0.1:')}/readyz`;
   const isReady = async (): Promise<boolean> =>

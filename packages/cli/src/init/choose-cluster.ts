@@ -21,9 +21,9 @@ export interface ChosenCluster {
   lacksBackup?: boolean;
 }
 
-/** With these failures, the etcd of this host is lost rather than wrongly addressed. */
+/** These errors mean that etcd is down, not that its settings are wrong. */
 const DOWN = new Set(['ETCD_UNREACHABLE', 'ETCD_TIMEOUT', 'ETCD_NO_LEADER', 'ETCD_NO_LOGIN']);
-const PLAIN_WAYS = new Set(['unit', 'process', 'container', 'none']);
+const NON_KUBERNETES_RUNTIMES = new Set(['unit', 'process', 'container', 'none']);
 
 /**
  * Decides whether this machine backs a cluster up or only reads its backups, and which cluster of the bucket that is.
@@ -34,13 +34,13 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const role = given.role ?? (draft.earlier.has('standby') ? 'host' : undefined);
   const named = draft.get('clusterName');
   const hasBackups = reached.clusters.some(({ cluster }) => named === undefined || cluster === named);
-  if (role === 'workstation') return await storedCluster(context, reached);
+  if (role === 'workstation') return await chooseStoredCluster(context, reached);
   const way = role === 'host' && draft.has('endpoints') ? 'none' : (await findEtcd(context)).way;
   const mayBeNew = reached.clusters.length === 0 || (draft.has('endpoints') && !hasBackups);
-  if (role === undefined && way === 'none' && !mayBeNew) return await storedCluster(context, reached);
+  if (role === undefined && way === 'none' && !mayBeNew) return await chooseStoredCluster(context, reached);
 
   if (!draft.has('endpoints')) {
-    draft.offer(
+    draft.setDefault(
       'endpoints',
       await ask.text({
         en: 'No etcd was found here. At which URL does it answer?',
@@ -57,13 +57,14 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
       en: `This host takes no backups yet: ${en}. \`etcd-ops status\` names the repair; afterwards, run init again.`,
       zh: `本机暂不进行备份：${zh}。\`etcd-ops status\` 会给出修复方法；修复后请再次运行 init。`,
     });
-    return await storedCluster(context, reached);
+    return await chooseStoredCluster(context, reached);
   }
-  const isKubernetes = !PLAIN_WAYS.has(way);
-  const name = named ?? (await nameFor(context, reached, etcd)) ?? (isKubernetes ? 'kubernetes' : 'etcd');
+  const isKubernetes = !NON_KUBERNETES_RUNTIMES.has(way);
+  const name = named ?? (await chooseName(context, reached, etcd)) ?? (isKubernetes ? 'kubernetes' : 'etcd');
   const stored = reached.clusters.find(({ cluster }) => cluster === name);
   // A restore may have given the cluster another id, which the user confirms.
-  if (stored !== undefined && !given.overwrite && !(await isBackupOf(reached, name, etcd))) throw otherCluster(name);
+  if (stored !== undefined && !given.overwrite && !(await checkBackupsMatch(reached, name, etcd)))
+    throw otherCluster(name);
   const chosen = { name, etcd, isKubernetes };
   if (stored === undefined) return { ...chosen, isUnclaimed: true };
   if (stored.spec === undefined || (await hasBackup(reached.store, name, context.signal))) return { ...chosen, stored };
@@ -73,7 +74,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   return { ...chosen, stored, lacksBackup: !(await awaitFirstBackup(reached.store, name, context)) };
 }
 
-async function storedCluster({ draft, ask }: InitContext, { clusters }: ReachedStore): Promise<ChosenCluster> {
+async function chooseStoredCluster({ draft, ask }: InitContext, { clusters }: ReachedStore): Promise<ChosenCluster> {
   const bucket = draft.get('bucket')!;
   const names = clusters.map(({ cluster }) => cluster);
   if (names.length === 0) throw noEtcd(bucket);
@@ -90,11 +91,12 @@ async function storedCluster({ draft, ask }: InitContext, { clusters }: ReachedS
 }
 
 /** Returns undefined for an empty bucket, where any name will do. */
-async function nameFor({ ask }: InitContext, reached: ReachedStore, etcd: RunningEtcd): Promise<string | undefined> {
+async function chooseName({ ask }: InitContext, reached: ReachedStore, etcd: RunningEtcd): Promise<string | undefined> {
   const names = reached.clusters.map(({ cluster }) => cluster);
   if (names.length === 0) return undefined;
   // All lone members with etcd's default settings have one id, so only a person can say which of them this is.
-  for (const name of etcd.members.length > 1 ? names : []) if (await isBackupOf(reached, name, etcd)) return name;
+  for (const name of etcd.members.length > 1 ? names : [])
+    if (await checkBackupsMatch(reached, name, etcd)) return name;
   const known = { en: `The bucket has backups of ${names.join(', ')}`, zh: `bucket 中已有 ${names.join('、')} 的备份` };
   const name = await ask.text({
     en: `${known.en}. What is this cluster called?`,
@@ -107,7 +109,7 @@ async function nameFor({ ask }: InitContext, reached: ReachedStore, etcd: Runnin
   );
 }
 
-async function isBackupOf(
+async function checkBackupsMatch(
   { store }: ReachedStore,
   name: string,
   { clusterId, members }: RunningEtcd,

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { InitOptions } from '../options/init-options.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import { obtainKey } from './choose-keys.ts';
-import { NOBODY } from './questions.ts';
+import { NON_INTERACTIVE } from './questions.ts';
 import { SettingsDraft } from './settings-draft.ts';
 
 const newRecipient = async (): Promise<string> => (await Identities.generate()).recipients[0]!;
@@ -26,7 +26,7 @@ test.for([0, 1])('a further host that names %i recipients keeps those of the rep
   const etcd = { clusterId: 1n, members: ['m1'], revision: 1 };
 
   await obtainKey(
-    { given, draft, environment: {}, ask: NOBODY, warnings: [], signal: new AbortController().signal },
+    { given, draft, environment: {}, ask: NON_INTERACTIVE, warnings: [], signal: new AbortController().signal },
     new LocalStore(scratch.path),
     { name: 'prod', etcd, stored: { spec } as ChosenCluster['stored'] },
   );
@@ -39,7 +39,7 @@ test('a host with other recipients than the repository takes those only with --o
   const draft = new SettingsDraft(scratch.file('config.yaml'), new Map([['encryptionRecipients', own]]), scratch.path);
   const join = (overwrite: boolean): Promise<void> =>
     obtainKey(
-      { given: { overwrite } as InitOptions, draft, environment: {}, ask: NOBODY, warnings: [], signal },
+      { given: { overwrite } as InitOptions, draft, environment: {}, ask: NON_INTERACTIVE, warnings: [], signal },
       new LocalStore(scratch.path),
       { name: 'prod', etcd: {}, stored: { spec: { encryption: { recipients: recorded } } } } as ChosenCluster,
     );

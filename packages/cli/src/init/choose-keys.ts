@@ -44,30 +44,30 @@ export interface RecoveryKey {
 export async function createKeys({ given, draft }: InitContext, cluster: string): Promise<RecoveryKey | undefined> {
   if (!given.encrypt) return undefined;
   const path = resolve(given.recoveryKeyFile ?? `${encodeClusterName(cluster)}-recovery-key.txt`);
-  const ofUser = [
+  const userRecipients = [
     ...(given.encryptionRecipients ?? []),
     ...((await identitiesOf({ identityFile: given.identityFile ?? [] }))?.recipients ?? []),
   ];
-  if (ofUser.length === 0 && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
+  if (userRecipients.length === 0 && draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
     return existsSync(path) ? { path } : undefined;
   }
 
-  adoptLeftKey(draft);
-  let ofDaemons = await identitiesOf(await draft.options());
-  if (ofDaemons === undefined) {
-    ofDaemons = await Identities.generate({ beside: ofUser });
-    keepKey(draft, ofDaemons.keyFileText());
+  adoptExistingKey(draft);
+  let daemonKey = await identitiesOf(await draft.options());
+  if (daemonKey === undefined) {
+    daemonKey = await Identities.generate({ beside: userRecipients });
+    appendKey(draft, daemonKey.keyFileText());
   }
   const encryptTo = async (others: readonly string[]): Promise<void> =>
-    draft.set('encryptionRecipients', (await checkRecipients([...ofDaemons.recipients, ...others])).texts);
-  if (ofUser.length > 0) {
-    await encryptTo(ofUser);
+    draft.set('encryptionRecipients', (await checkRecipients([...daemonKey.recipients, ...others])).texts);
+  if (userRecipients.length > 0) {
+    await encryptTo(userRecipients);
     return undefined;
   }
   const isWritten = existsSync(path);
   const recovery = await (isWritten
     ? Identities.fromFiles([path])
-    : Identities.generate({ beside: ofDaemons.recipients }));
+    : Identities.generate({ beside: daemonKey.recipients }));
   await encryptTo(recovery.recipients);
   return isWritten ? { path } : { path, text: recovery.keyFileText() };
 }
@@ -82,7 +82,7 @@ export async function obtainKey(
   { name, stored, etcd, lacksBackup = false }: ChosenCluster,
 ): Promise<void> {
   const { given, draft, warnings } = context;
-  const encryption = stored?.spec && (stored.spec.encryption ?? (await droppedEncryption(context, store, name)));
+  const encryption = stored?.spec && (stored.spec.encryption ?? (await readDroppedEncryption(context, store, name)));
   const recorded = encryption?.recipients ?? [];
   if (etcd !== undefined) {
     requireRecordedRecipients(context, recorded);
@@ -91,15 +91,15 @@ export async function obtainKey(
       draft.set('encryptionRecipients', (await checkRecipients([...known, ...given.encryptionRecipients])).texts);
     } else if (!draft.has('encryptionRecipients', 'encryptionRecipientsFile')) {
       if (encryption?.recipientsFile !== undefined) throw unknownRecipients(encryption.recipientsFile);
-      draft.offer('encryptionRecipients', encryption?.recipients);
+      draft.setDefault('encryptionRecipients', encryption?.recipients);
     }
   }
-  const opensWith = async (identities: Identities | undefined) => {
-    if (!lacksBackup) return await whyClosed(store, name, identities);
+  const checkKey = async (identities: Identities | undefined) => {
+    if (!lacksBackup) return await findDecryptionError(store, name, identities);
     const fits = recorded.length === 0 || recorded.some((one) => identities?.recipients.includes(one));
     return fits ? undefined : unfinishedSetUp(name);
   };
-  if (encryption === undefined && (await opensWith(undefined)) === undefined) return;
+  if (encryption === undefined && (await checkKey(undefined)) === undefined) return;
   if (
     etcd !== undefined &&
     stored?.spec === undefined &&
@@ -113,12 +113,12 @@ export async function obtainKey(
     throw missingAnswer(message, '--encryption-recipients');
   }
 
-  adoptLeftKey(draft);
+  adoptExistingKey(draft);
   const own = await identitiesOf(await draft.options());
-  const isOwnEnough = own !== undefined && given.identityFile === undefined && (await opensWith(own)) === undefined;
-  const key = isOwnEnough ? own : await obtainFromUser(context, opensWith);
+  const isOwnEnough = own !== undefined && given.identityFile === undefined && (await checkKey(own)) === undefined;
+  const key = isOwnEnough ? own : await obtainFromUser(context, checkKey);
   if (key === undefined) {
-    if (own !== undefined) throw (await opensWith(own))!;
+    if (own !== undefined) throw (await checkKey(own))!;
     // The host that failed may never have shown its recovery key.
     if (lacksBackup) throw unfinishedSetUp(name);
     if (given.recoveryKeyFile !== undefined) {
@@ -140,16 +140,16 @@ export async function obtainKey(
   });
   if (etcd !== undefined) adoptReceivers(draft, shared ?? {});
   if (isOwnEnough) return;
-  const ofDaemons =
+  const daemonKey =
     shared?.identity === undefined ? undefined : await Identities.from({ texts: [{ name, text: shared.identity }] });
-  keepKey(
+  appendKey(
     draft,
-    (ofDaemons !== undefined && (await opensWith(ofDaemons)) === undefined ? ofDaemons : key).keyFileText(),
+    (daemonKey !== undefined && (await checkKey(daemonKey)) === undefined ? daemonKey : key).keyFileText(),
   );
 }
 
-/** A writer without recipients must not make a new host give up encryption, too. */
-async function droppedEncryption(
+/** Returns the encryption that was recorded before a misconfigured daemon dropped it, so that a new host still encrypts. */
+async function readDroppedEncryption(
   { given, draft }: InitContext,
   store: ObjectStore,
   cluster: string,
@@ -195,11 +195,11 @@ function unfinishedSetUp(cluster: string): EtcdOpsError {
 /** Returns a key that opens the backups. After a wrong answer it asks again, so that the earlier answers are not lost. */
 async function obtainFromUser(
   { given, ask }: InitContext,
-  whyClosedTo: (key: Identities) => Promise<EtcdOpsError | undefined>,
+  checkKey: (key: Identities) => Promise<EtcdOpsError | undefined>,
 ): Promise<Identities | undefined> {
   const tried = async (sources: Parameters<typeof Identities.from>[0]): Promise<Identities> => {
     const key = await Identities.from(sources);
-    const closed = await whyClosedTo(key);
+    const closed = await checkKey(key);
     if (closed !== undefined) throw closed;
     return key;
   };
@@ -210,7 +210,7 @@ async function obtainFromUser(
   for (;;) {
     const text = await ask.secret(WHICH_KEY, { skipsComments: true });
     if (text === undefined) return undefined;
-    // What is no file may be a mistyped key, which no message may repeat as a path.
+    // An answer that names no file is parsed as a key, so that a mistyped key never appears in an error as a path.
     const path = parsePath(text);
     const key = await orError(() =>
       tried(existsSync(path) ? { files: [path] } : { texts: [{ name: '--identity-file', text }] }),
@@ -221,7 +221,7 @@ async function obtainFromUser(
 }
 
 /** Returns undefined if the keys open the newest backup, or if there is none. */
-async function whyClosed(
+async function findDecryptionError(
   store: ObjectStore,
   cluster: string,
   identities: Identities | undefined,
@@ -241,14 +241,14 @@ async function whyClosed(
   }
 }
 
-/** A key may have outlived its file of settings. */
-function adoptLeftKey(draft: SettingsDraft): void {
+/** Reuses the key in the private folder, which remains when the file of settings is deleted. */
+function adoptExistingKey(draft: SettingsDraft): void {
   const path = draft.secretPath('identityFile');
-  if (existsSync(path)) draft.offer('identityFile', path);
+  if (existsSync(path)) draft.setDefault('identityFile', path);
 }
 
 /** Keys are only ever added, because an earlier one may be the last that opens some backup. */
-function keepKey(draft: SettingsDraft, text: string): void {
+function appendKey(draft: SettingsDraft, text: string): void {
   const path = draft.secretPath('identityFile');
   const earlier = existsSync(path) ? readFileSync(path, 'utf8') : '';
   const others = draft.values.get('identityFile')?.filter((one) => one !== path) ?? [];

@@ -3,13 +3,13 @@ import { terminalLanguage } from '@etcd-ops/texts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { SettingsDraft } from './settings-draft.ts';
-import { doHostsNotify, hasReceiver } from './shared-secrets.ts';
+import { readHostsNotify, hasReceiver } from './shared-secrets.ts';
 
-const FIRST = {
+const ASK_FIRST_HOST = {
   en: 'Which webhook is told of problems? Paste its URL (Slack, DingTalk, Feishu, WeCom or your own), or leave it empty.',
   zh: '出现问题时通知哪个 webhook？请粘贴其 URL（Slack、钉钉、飞书、企业微信或自建），或留空。',
 };
-const FURTHER = {
+const ASK_JOINING_HOST = {
   en: 'The other hosts tell a webhook of problems, and this one must, too. Paste its URL.',
   zh: '其他主机会把问题通知给一个 webhook，本机也必须如此。请粘贴其 URL。',
 };
@@ -23,14 +23,14 @@ export async function chooseReceiver(
   store: ObjectStore,
   { name, stored }: ChosenCluster,
 ): Promise<void> {
-  const isExpected = stored?.spec !== undefined && (await doHostsNotify(store, name));
-  const url = hasReceiver(draft) ? undefined : await ask.secret(isExpected ? FURTHER : FIRST);
+  const isExpected = stored?.spec !== undefined && (await readHostsNotify(store, name));
+  const url = hasReceiver(draft) ? undefined : await ask.secret(isExpected ? ASK_JOINING_HOST : ASK_FIRST_HOST);
   if (url !== undefined) {
     draft.setSecret('notifyUrlFile', url);
-    draft.offer('notifyLanguage', terminalLanguage());
+    draft.setDefault('notifyLanguage', terminalLanguage());
   }
   if (!hasReceiver(draft)) {
-    if (isExpected) throw silentHost(draft, stored.spec?.encryption !== undefined);
+    if (isExpected) throw missingReceiver(draft, stored.spec?.encryption !== undefined);
     warnings.push({
       en: 'Nobody is told of problems. Run init again with --notify-url.',
       zh: '出现问题时不会通知任何人。请带上 --notify-url 再次运行 init。',
@@ -43,7 +43,7 @@ export async function chooseReceiver(
   }
 }
 
-function silentHost(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsError {
+function missingReceiver(draft: SettingsDraft, isEncrypted: boolean): EtcdOpsError {
   const withKey = {
     en: "Give the recovery key with --identity-file: it opens their webhook and the daemons' key, and is not kept. With --notify-url instead, this host notifies but cannot prove backups.",
     zh: '请用 --identity-file 给出恢复密钥：它会打开其他主机的 webhook 与守护进程的密钥，自身不会被保存。若改用 --notify-url，本机可以通知，但不能验证备份。',

@@ -15,7 +15,7 @@ import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
-import { optionsOf } from './settings-draft.ts';
+import { parseSettings } from './settings-draft.ts';
 import { withSharedSecrets } from './shared-secrets.ts';
 
 /** In a store without conditional puts, the record of a host that started at the same moment has arrived after this time. */
@@ -38,13 +38,13 @@ export class ClaimLost extends EtcdOpsError {
 export async function claimCluster(plan: InitPlan, { signal }: InitContext): Promise<void> {
   const { store, name: cluster, draft, etcd, recoveryKey } = plan;
   const createdAt = new Date().toISOString();
-  const spec = clusterFromOptions(await optionsOf(draft.values));
+  const spec = clusterFromOptions(await parseSettings(draft.values));
   const facts = { cluster, clusterId: etcd!.clusterId.toString(16), createdAt, spec, specAt: createdAt };
   const body = encodeClusterRecord(await withSharedSecrets({ version: 1, kind: 'cluster', ...facts }, draft));
   const outcome = await createRecord(plan, body, signal);
   if (store.capabilities.conditionalPut && outcome === 'created') return;
   if (!store.capabilities.conditionalPut) await systemClock.sleep(SETTLE_MS, signal);
-  // A put that was repeated finds its own object.
+  // A retried put reports a conflict with its own first attempt, so the content decides who has won.
   const winner = await readClusterRecord(store, cluster, { signal });
   if (isDeepStrictEqual(winner, decodeClusterRecord(body))) return;
   // In a folder that the hosts share, the winner may have taken this very key.
@@ -63,7 +63,7 @@ async function createRecord({ store, name, service }: InitPlan, body: Buffer, si
   const created = [bucket, dirname(path), path].filter((one) => !existsSync(one));
   await makeDirectories(dirname(bucket), 0o755);
   const outcome = await store.put(key, body, { ifAbsent: true, signal });
-  // A network share may know no owners. The first backup shows whether the service can write.
+  // A network share may not support chown. The first backup shows whether the service can write.
   for (const one of created) await chown(one, service.uid, service.gid).catch(() => undefined);
   return outcome;
 }

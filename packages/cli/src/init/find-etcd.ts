@@ -5,8 +5,8 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import type { InitContext } from './init-context.ts';
 
-/** A person waits, and on the day after no etcd answers. */
-const ANSWER_MS_MAX = 10_000;
+/** The timeout is short because `init` is interactive, and also runs while etcd is down. */
+const ETCD_TIMEOUT_MS = 10_000;
 
 export interface RunningEtcd {
   clusterId: bigint;
@@ -14,16 +14,16 @@ export interface RunningEtcd {
   revision: number;
 }
 
-/** Returns how etcd runs on this machine. Unless the user has named a way into it, the draft gets the one that was found. */
+/** Returns how etcd runs on this machine. The draft gets its endpoint and certificates, unless the user has given endpoints. */
 export async function findEtcd({ draft, signal }: InitContext): Promise<HostFacts> {
   const facts = await inspectHost(localShell(), { signal });
   if (facts.client === undefined || draft.has('endpoints')) return facts;
   const { endpoints, tls } = facts.client;
   draft.set('endpoints', endpoints.slice(0, 1));
-  draft.offer('cacert', tls?.caFile);
+  draft.setDefault('cacert', tls?.caFile);
   if (!draft.has('cert', 'key')) {
-    draft.offer('cert', tls?.certFile);
-    draft.offer('key', tls?.keyFile);
+    draft.setDefault('cert', tls?.certFile);
+    draft.setDefault('key', tls?.keyFile);
   }
   return facts;
 }
@@ -38,7 +38,7 @@ export async function tryEtcd(context: InitContext): Promise<RunningEtcd | EtcdO
   }
   const found = await orError(() => readEtcd(context));
   if (!isEtcdOpsError(found, 'ETCD_AUTH') || draft.has('etcdUsername')) return found;
-  draft.offer(
+  draft.setDefault(
     'etcdUsername',
     await ask.text({ en: 'Which user of etcd has the role root?', zh: 'etcd 的哪个用户拥有 root 角色？' }),
   );
@@ -48,7 +48,7 @@ export async function tryEtcd(context: InitContext): Promise<RunningEtcd | EtcdO
 async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
   const access = etcdAccess(clusterFromOptions(await draft.options()));
   await using etcd = await EtcdCluster.connect(
-    { ...access, connectTimeoutMs: ANSWER_MS_MAX, requestTimeoutMs: ANSWER_MS_MAX },
+    { ...access, connectTimeoutMs: ETCD_TIMEOUT_MS, requestTimeoutMs: ETCD_TIMEOUT_MS },
     { signal },
   );
   const { head } = await etcd.chooseForWatch({ signal });

@@ -5,13 +5,13 @@ import { settingFlags } from '../options/init-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
 import type { InitContext } from './init-context.ts';
 
-const PARTS_OF_PLACE = new Set(['bucket', 'storageProvider', 'storeFolder']);
+const BUCKET_URL_PARTS = new Set(['bucket', 'storageProvider', 'storeFolder']);
 
 /** Puts the flags of the call into the draft, with absolute paths, and with each secret in a file. */
 export function takeGivenSettings({ given, draft }: InitContext): void {
   for (const { key, flag } of flagsOf({ flags: settingFlags })) {
     const value = given[key as keyof typeof settingFlags];
-    if (!(key in settingFlags) || PARTS_OF_PLACE.has(key) || value === undefined || value === flag.defaultValue) {
+    if (!(key in settingFlags) || BUCKET_URL_PARTS.has(key) || value === undefined || value === flag.defaultValue) {
       continue;
     }
     draft.set(
@@ -20,8 +20,8 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
     );
   }
   if (given.bucket !== undefined) {
-    for (const key of PARTS_OF_PLACE) draft.values.delete(key);
-    draft.set('bucket', placeOf({ ...given, bucket: given.bucket }));
+    for (const key of BUCKET_URL_PARTS) draft.values.delete(key);
+    draft.set('bucket', bucketUrl({ ...given, bucket: given.bucket }));
   }
   const [, user, behindColon] = /^([^:]*):(.*)$/s.exec(given.etcdUsername ?? '') ?? [];
   if (user !== undefined) draft.set('etcdUsername', user);
@@ -38,7 +38,7 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
 }
 
 /** Returns the one value of `--bucket` that names provider, bucket and folder. */
-export function placeOf(options: Pick<RepositoryOptions, 'storageProvider' | 'bucket' | 'storeFolder'>): string {
+export function bucketUrl(options: Pick<RepositoryOptions, 'storageProvider' | 'bucket' | 'storeFolder'>): string {
   const { storageProvider, bucket, storeFolder } = options;
   if (storageProvider === 'Local') return resolve(bucket);
   return `${schemeOf(storageProvider)}${bucket}${storeFolder === undefined ? '' : `/${storeFolder}`}`;

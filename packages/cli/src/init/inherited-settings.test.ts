@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { inheritedSettings } from './inherited-settings.ts';
-import { optionsOf, type Settings } from './settings-draft.ts';
+import { parseSettings, type Settings } from './settings-draft.ts';
 
 const VALUES = {
   preset: ['recommended', 'none'],
@@ -28,7 +28,7 @@ const VALUES = {
   alarmPin: ['0', '10d'],
 };
 
-const specOf = async (settings: Settings) => clusterFromOptions(await optionsOf(settings));
+const specOf = async (settings: Settings) => clusterFromOptions(await parseSettings(settings));
 
 test('a host that joins gets the configuration of the first one, whatever its flags were', async () => {
   const choices = Object.fromEntries(Object.entries(VALUES).map(([key, values]) => [key, fc.constantFrom(...values)]));

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { clusterFromOptions, FLAGS_OF_FIELDS } from '../daemon/cluster-from-options.ts';
-import { optionsOf, type Settings } from './settings-draft.ts';
+import { parseSettings, type Settings } from './settings-draft.ts';
 
 /** These differ from host to host, or have a step of their own. */
 const NOT_SHARED = /^(?:name|endpoints|encryption\.)/;
@@ -10,11 +10,11 @@ const UNITS = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, 
 /** Returns the fewest settings with which a daemon treats a cluster as the recorded one did, above all in what it keeps. */
 export async function inheritedSettings(recorded: ClusterSpec): Promise<Settings> {
   const wanted = settingsOf(recorded);
-  // No flag takes the window of the preset away again.
+  // The recommended preset sets a point-in-time window that no flag can unset.
   const settings: Settings = new Map([['preset', [wanted.has('pointInTimeWindow') ? 'recommended' : 'none']]]);
   // Some defaults depend on other settings, so each is compared after those before it are set.
   for (const [key, texts] of wanted) {
-    const present = settingsOf(clusterFromOptions(await optionsOf(settings)));
+    const present = settingsOf(clusterFromOptions(await parseSettings(settings)));
     if (key === 'timezone' || !isDeepStrictEqual(present.get(key), texts)) settings.set(key, texts);
   }
   return settings;

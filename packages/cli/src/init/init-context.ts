@@ -9,7 +9,7 @@ export interface InitContext {
   environment: Readonly<Record<string, string | undefined>>;
   draft: SettingsDraft;
   ask: Questions;
-  /** What the set-up will lack, each with its way out. */
+  /** Each warning names something that the set-up will lack, and its remedy. */
   warnings: LocalizedText[];
   signal: AbortSignal;
 }

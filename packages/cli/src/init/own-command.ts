@@ -5,8 +5,8 @@ import { SERVICE_FOLDERS } from '../target/service-folders.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 
-/** These say where programs are. All other variables of etcd-ops and etcdctl would hide a mistake in the file. */
-const OF_LAUNCHER = /^(?:PATH|LANG|LANGUAGE|LC_\w+|ETCD_OPS_(?:TOOLS_DIR|SYSTEM_ROOT|NATS_SERVER))$/;
+/** Only the locale and the paths of programs are passed on. Other variables of etcd-ops and etcdctl would hide a mistake in the file. */
+const LAUNCHER_VARIABLES = /^(?:PATH|LANG|LANGUAGE|LC_\w+|ETCD_OPS_(?:TOOLS_DIR|SYSTEM_ROOT|NATS_SERVER))$/;
 
 /** A command has failed, and the message is all that it printed. */
 export class CommandFailure extends Error {
@@ -27,12 +27,13 @@ export async function runOwnCommand(
   { draft, service }: InitPlan,
   { environment, signal }: InitContext,
 ): Promise<void> {
-  const isKept = ([name]: [string, unknown]): boolean => OF_LAUNCHER.test(name) || !/^(?:ETCD_OPS|ETCDCTL)_/.test(name);
-  const ofLauncher = Object.entries(environment).filter(([name]) => OF_LAUNCHER.test(name));
+  const isKept = ([name]: [string, unknown]): boolean =>
+    LAUNCHER_VARIABLES.test(name) || !/^(?:ETCD_OPS|ETCDCTL)_/.test(name);
+  const launcherVariables = Object.entries(environment).filter(([name]) => LAUNCHER_VARIABLES.test(name));
   const variables =
     service === undefined
       ? Object.entries(environment)
-      : [...ofLauncher, ...Object.entries({ ...service.variables, HOME: SERVICE_FOLDERS.state })];
+      : [...launcherVariables, ...Object.entries({ ...service.variables, HOME: SERVICE_FOLDERS.state })];
   const child = spawn(process.execPath, [process.argv[1]!, ...words, '--config', draft.path], {
     env: Object.fromEntries(variables.filter(isKept)),
     stdio: ['ignore', 'pipe', 'pipe'],

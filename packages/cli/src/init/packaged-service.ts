@@ -10,7 +10,7 @@ import { SERVICE_FOLDERS } from '../target/service-folders.ts';
 import type { Settings } from './settings-draft.ts';
 
 export const UNIT = 'etcd-ops-snapshot.service';
-/** The port that the pods of a control plane use, too. */
+/** The daemon's pods on a Kubernetes control plane listen on the same port. */
 export const SERVICE_HTTP = '127.0.0.1:9379';
 const VARIABLES_FILE = join(SERVICE_FOLDERS.settings, 'snapshot.env');
 /** Variables win over the file, and the unit sets one for the bucket. An empty one counts as unset. */
@@ -28,8 +28,8 @@ export interface PackagedService {
 
 /** Returns undefined unless systemd runs here and has the unit. */
 export function findPackagedService(): PackagedService | undefined {
-  if (!existsSync('/run/systemd/system') || unitProperty('LoadState') !== 'loaded') return undefined;
-  const user = unitProperty('User') || 'root';
+  if (!existsSync('/run/systemd/system') || readUnitProperty('LoadState') !== 'loaded') return undefined;
+  const user = readUnitProperty('User') || 'root';
   const [uid, gid] = ['-u', '-g'].map((flag) => Number(run('id', flag, user))) as [number, number];
   const variables = readVariables(VARIABLES_FILE);
   const settings: Settings = new Map();
@@ -79,9 +79,9 @@ export function startService(): () => void {
   run('systemctl', 'daemon-reload');
   run('systemctl', 'enable', UNIT);
   run('systemctl', 'restart', UNIT);
-  const pid = unitProperty('MainPID');
+  const pid = readUnitProperty('MainPID');
   return () => {
-    if (pid === '0' || unitProperty('MainPID') !== pid) throw serviceFailure({ en: 'has ended', zh: '已退出' });
+    if (pid === '0' || readUnitProperty('MainPID') !== pid) throw serviceFailure({ en: 'has ended', zh: '已退出' });
   };
 }
 
@@ -99,7 +99,7 @@ export function serviceFailure(what: { en: string; zh: string }): EtcdOpsError {
   });
 }
 
-function unitProperty(name: string): string {
+function readUnitProperty(name: string): string {
   return run('systemctl', 'show', '--value', '--property', name, UNIT);
 }
 

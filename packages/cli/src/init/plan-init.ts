@@ -44,10 +44,11 @@ export async function planInit(context: InitContext, packaged: PackagedService |
   if (packaged === undefined) {
     const states = environment['XDG_STATE_HOME'] ?? join(homedir(), '.local', 'state');
     // The default for a remote store depends on the working directory.
-    if (options.storageProvider !== 'Local') draft.offer('stateDir', stateDirectory(options, join(states, 'etcd-ops')));
+    if (options.storageProvider !== 'Local')
+      draft.setDefault('stateDir', stateDirectory(options, join(states, 'etcd-ops')));
     return plan;
   }
-  draft.offer('http', SERVICE_HTTP);
+  draft.setDefault('http', SERVICE_HTTP);
   const question = { en: 'Start the service now, and with each boot?', zh: '是否现在启动服务，并随系统启动？' };
   const isStarted = given.startService && (given.plan || (await ask.yesOrNo(question, true)) !== false);
   return { ...plan, service: { ...packaged, isStarted, copies: planCopies(draft, packaged) } };
@@ -55,7 +56,7 @@ export async function planInit(context: InitContext, packaged: PackagedService |
 
 async function chooseSchedule({ draft }: InitContext, { name, stored }: ChosenCluster): Promise<void> {
   draft.set('standby', 'true');
-  if (stored === undefined) return draft.offer('preset', 'recommended');
+  if (stored === undefined) return draft.setDefault('preset', 'recommended');
   if (stored.spec === undefined) {
     if (draft.has('preset')) return;
     throw new EtcdOpsError('CONFIG_INVALID', {
@@ -69,5 +70,5 @@ async function chooseSchedule({ draft }: InitContext, { name, stored }: ChosenCl
       },
     });
   }
-  for (const [key, texts] of await inheritedSettings(stored.spec)) draft.offer(key, texts);
+  for (const [key, texts] of await inheritedSettings(stored.spec)) draft.setDefault(key, texts);
 }

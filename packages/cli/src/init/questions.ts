@@ -2,7 +2,7 @@ import { confirm, isCancel, password, select, text } from '@clack/prompts';
 import { EtcdOpsError, plainValue } from '@etcd-ops/core';
 import { ownText, type LocalizedText } from '@etcd-ops/texts';
 
-/** Each answer is undefined if it was left empty, or if nobody can be asked. */
+/** Each answer is undefined if it was left empty, or if the call is not interactive. */
 export interface Questions {
   text(question: LocalizedText): Promise<string | undefined>;
   /** The answer is not shown. With `skipsComments`, a whole file may be pasted, whose first lines begin with #. */
@@ -12,7 +12,12 @@ export interface Questions {
 }
 
 const unanswered = async (): Promise<undefined> => undefined;
-export const NOBODY: Questions = { text: unanswered, secret: unanswered, choice: unanswered, yesOrNo: unanswered };
+export const NON_INTERACTIVE: Questions = {
+  text: unanswered,
+  secret: unanswered,
+  choice: unanswered,
+  yesOrNo: unanswered,
+};
 
 const about = (question: LocalizedText) => ({ message: ownText(question), output: process.stderr });
 

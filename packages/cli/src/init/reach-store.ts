@@ -12,7 +12,7 @@ import {
 import { readStoredSpecs, type StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
-import { placeOf } from './given-settings.ts';
+import { bucketUrl } from './given-settings.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
 
@@ -38,11 +38,11 @@ const SERVICE = {
 export async function reachStore(context: InitContext): Promise<ReachedStore> {
   const { draft, ask } = context;
   if (!draft.has('bucket')) {
-    draft.offer('bucket', await ask.text(WHERE));
+    draft.setDefault('bucket', await ask.text(WHERE));
     if (!draft.has('bucket')) {
       throw missingAnswer({ en: 'The backups have no place', zh: '尚未指定备份位置' }, '--bucket');
     }
-    draft.set('bucket', placeOf(await draft.options()));
+    draft.set('bucket', bucketUrl(await draft.options()));
   }
   const { storageProvider: provider, storeProfile } = await draft.options();
   if (provider === 'Local') {
@@ -53,16 +53,16 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
   const found = await readStoreEnvironment(provider, context.environment, storeProfile);
   const hasFiles = draft.has('storeCredentialsDir', 'storeCredentialsFile');
   if (!hasFiles) keepCredentials(context, found);
-  draft.offer('storeAccount', found.account);
+  draft.setDefault('storeAccount', found.account);
   if (!draft.has('storeEndpoint')) {
-    draft.offer('storeEndpoint', found.endpoint);
-    draft.offer('storeRegion', found.region);
+    draft.setDefault('storeEndpoint', found.endpoint);
+    draft.setDefault('storeRegion', found.region);
   }
-  // Files of credentials may name the place themselves.
-  const needsPlace = (provider === 'S3' || provider === 'OSS') && !hasFiles && found.path === undefined;
-  if (needsPlace && !draft.has('storeEndpoint', 'storeRegion')) {
+  // A file of credentials may contain the endpoint or the region.
+  const needsEndpoint = (provider === 'S3' || provider === 'OSS') && !hasFiles && found.path === undefined;
+  if (needsEndpoint && !draft.has('storeEndpoint', 'storeRegion')) {
     const answer = await ask.text(SERVICE);
-    draft.offer(/[.:]/.test(answer ?? '') ? 'storeEndpoint' : 'storeRegion', answer);
+    draft.setDefault(/[.:]/.test(answer ?? '') ? 'storeEndpoint' : 'storeRegion', answer);
   }
   if (
     !draft.has('storeCredentialsDir', 'storeCredentialsFile', 'storeProfile') &&
@@ -96,7 +96,7 @@ function keepCredentials({ draft, warnings }: InitContext, found: StoreEnvironme
       zh: '存储的凭证会过期，因此不予保存。如需长期凭证，请给出 --store-credentials-file。',
     });
   } else if (found.keys !== undefined) draft.setSecret('storeCredentialsFile', JSON.stringify(found.keys));
-  else draft.offer('storeProfile', found.profile);
+  else draft.setDefault('storeProfile', found.profile);
 }
 
 async function askForKeys({ draft, ask }: InitContext, names: readonly [string, string] | undefined): Promise<void> {

@@ -80,8 +80,8 @@ const TEXTS: Record<Language, typeof EN> = {
   },
 };
 
-/** The settings that lead any machine to the backups. */
-const WAY = [
+/** The settings with which another machine finds the backups. */
+const LOCATION_SETTINGS = [
   'bucket',
   'storageProvider',
   'storeFolder',
@@ -105,7 +105,7 @@ export function renderPlan({ name, draft, etcd, service }: InitPlan, result: Ini
   const receivers = (['notifyUrlFile', 'heartbeatUrlFile'] as const).map(
     (key) => URL.parse(readValue(draft.readSecret(key) ?? '', 'word'))?.host,
   );
-  const ofHost = etcd && [
+  const hostRows = etcd && [
     [labels.etcd, texts.members(draft.values.get('endpoints')!.join(','), etcd.members.toSorted())],
     [labels.keeps, result.isNew && draft.earlier.size === 0 ? texts.recommended : texts.asBefore],
     ...rows(labels.keys, [...result.recipients, draft.get('encryptionRecipientsFile')], texts.plain),
@@ -119,7 +119,7 @@ export function renderPlan({ name, draft, etcd, service }: InitPlan, result: Ini
         labels.backups,
         `${result.bucket} (${etcd === undefined ? texts.reads : result.isNew ? texts.isNew : texts.joins})`,
       ],
-      ...(ofHost ?? []),
+      ...(hostRows ?? []),
       [labels.file, draft.path],
       ...rows(labels.copies, service?.copies.map(({ original }) => original) ?? []),
       ...rows(labels.service, [service && `${UNIT} ${texts.starts(service.isStarted)}`]),
@@ -128,7 +128,7 @@ export function renderPlan({ name, draft, etcd, service }: InitPlan, result: Ini
   );
 }
 
-/** `config` are the words by which a command finds the file. */
+/** `config` is the `--config` flag for the printed commands, and is empty for a default file. */
 export function renderOutcome(
   plan: InitPlan,
   result: InitResult,
@@ -137,7 +137,7 @@ export function renderOutcome(
   const texts = TEXTS[language];
   const { name, draft, service } = plan;
   const line = (...words: string[]): string => shellLine([...(service === undefined ? [] : ['sudo']), ...words]);
-  const way = WAY.flatMap((key) => (draft.has(key) ? [`--${flagName(key)}`, draft.get(key)!] : []));
+  const way = LOCATION_SETTINGS.flatMap((key) => (draft.has(key) ? [`--${flagName(key)}`, draft.get(key)!] : []));
   const key = result.recoveryKeyFile === undefined ? texts.ownKey : texts.moveKey(result.recoveryKeyFile);
   const safe = [
     result.recipients.length > 0 && key,

@@ -17,20 +17,22 @@ export interface FileCopy {
 /** Lets the draft name a private copy of each file that the service may not read, such as the keys of kubeadm. */
 export function planCopies(draft: SettingsDraft, user: { uid: number; gid: number }): FileCopy[] {
   const copies: FileCopy[] = [];
-  const isOpen = (path: string): boolean =>
+  const isReadable = (path: string): boolean =>
     !HIDDEN.test(path) &&
     !HIDDEN.test(realpathSync(path)) &&
     spawnSync('test', ['-r', path], { uid: user.uid, gid: user.gid }).status === 0;
   // A renewed certificate beside the old copy of its key would be refused.
-  const isPairClosed = [draft.get('cert'), draft.get('key')].some((path) => path !== undefined && !isOpen(path));
+  const isPairUnreadable = [draft.get('cert'), draft.get('key')].some(
+    (path) => path !== undefined && !isReadable(path),
+  );
   for (const [key, [path = '']] of draft.values) {
     const isRead = snapshotCommand.flags[key]?.value === 'file' || key === 'storeCredentialsDir';
     if (!isRead || path.startsWith(`${draft.secretsFolder}/`) || !existsSync(path)) continue;
     const names = statSync(path).isDirectory()
       ? readdirSync(path).filter((name) => statSync(join(path, name)).isFile())
       : [''];
-    const isOfClosedPair = isPairClosed && (key === 'cert' || key === 'key');
-    if (!isOfClosedPair && isOpen(path) && names.every((name) => isOpen(join(path, name)))) continue;
+    const isOfUnreadablePair = isPairUnreadable && (key === 'cert' || key === 'key');
+    if (!isOfUnreadablePair && isReadable(path) && names.every((name) => isReadable(join(path, name)))) continue;
     const place = names[0] === '' ? draft.secretPath(key) : `${draft.secretPath(key)}.d`;
     for (const name of names) {
       const [original, copy] = [join(path, name), join(place, name)];

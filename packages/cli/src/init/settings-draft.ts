@@ -47,7 +47,7 @@ export class SettingsDraft {
   }
 
   /** Sets a value that was found or is recommended, unless the user has one. */
-  offer(key: string, value: string | readonly string[] | undefined): void {
+  setDefault(key: string, value: string | readonly string[] | undefined): void {
     if (value !== undefined && !this.values.has(key)) this.set(key, value);
   }
 
@@ -85,12 +85,12 @@ export class SettingsDraft {
       writeFileSync(path, this.secrets.get(text)!, { mode: 0o600 });
       return path;
     };
-    return await optionsOf(new Map([...this.values].map(([key, texts]) => [key, texts.map(tried)])));
+    return await parseSettings(new Map([...this.values].map(([key, texts]) => [key, texts.map(tried)])));
   }
 }
 
 /** Returns what `snapshot` makes of these settings alone. */
-export async function optionsOf(settings: Settings): Promise<SnapshotOptions> {
+export async function parseSettings(settings: Settings): Promise<SnapshotOptions> {
   const values = [...settings].map(([key, texts]) => ({ key, texts, where: `--${flagName(key)}` }));
   const line = await readCommandLine(snapshotCommand, [], {}, values);
   return (line as Extract<typeof line, { kind: 'run' }>).options as unknown as SnapshotOptions;

@@ -38,7 +38,7 @@ const PARAGRAPHS: readonly (LocalizedText & { sections: readonly string[] })[] =
   },
 ];
 /** All other settings stand below `snapshot`, because some of them mean something else to other commands. */
-const OF_DAEMON = {
+const DAEMON_COMMENT = {
   en: 'The daemon. With standby, it waits while that of another host works.',
   zh: '守护进程。设置了 standby 时，它会在另一台主机工作期间待命。',
 };
@@ -92,7 +92,7 @@ export async function renderSettings(path: string, settings: Settings): Promise<
     }
   }
   for (const { key } of added.get(undefined) ?? []) {
-    if (!top.has('snapshot')) top.add(new Pair(begin('snapshot', OF_DAEMON), new YAMLMap()));
+    if (!top.has('snapshot')) top.add(new Pair(begin('snapshot', DAEMON_COMMENT), new YAMLMap()));
     top.setIn(['snapshot', flagName(key)], nodeOf(settings.get(key)!));
   }
   return document.toString({ lineWidth: 0 });

@@ -39,10 +39,10 @@ export async function readSharedSecrets(
 /** Gives the draft the receivers of the other hosts, except where it has its own. */
 export function adoptReceivers(draft: SettingsDraft, shared: SharedSecrets): void {
   const hasWebhook = draft.has('notifyUrlFile');
-  const isOpen = (key: (typeof FILES)[number] | (typeof WORDS)[number]): boolean =>
+  const isAdopted = (key: (typeof FILES)[number] | (typeof WORDS)[number]): boolean =>
     shared[key] !== undefined && !draft.has(key) && !(hasWebhook && key.startsWith('notify'));
-  for (const key of FILES.filter(isOpen)) draft.setSecret(key, shared[key]!);
-  for (const key of WORDS.filter(isOpen)) draft.set(key, shared[key]!);
+  for (const key of FILES.filter(isAdopted)) draft.setSecret(key, shared[key]!);
+  for (const key of WORDS.filter(isAdopted)) draft.set(key, shared[key]!);
 }
 
 export function hasReceiver(draft: SettingsDraft): boolean {
@@ -50,7 +50,7 @@ export function hasReceiver(draft: SettingsDraft): boolean {
 }
 
 /** Returns whether `init` has given some host of the cluster a receiver. That fact needs no key. */
-export async function doHostsNotify(store: ObjectStore, cluster: string): Promise<boolean> {
+export async function readHostsNotify(store: ObjectStore, cluster: string): Promise<boolean> {
   return (await readRecord(store, cluster)).hostsNotify === true;
 }
 
@@ -81,7 +81,7 @@ async function sealSecrets(record: ClusterRecord, draft: SettingsDraft): Promise
   const recipients = draft.values.get('encryptionRecipients')!;
   const plain = JSON.stringify({
     identity: draft.readSecret('identityFile'),
-    // An age file does not name its recipients, and a new one must be able to open it.
+    // An age file does not reveal its recipients. Listing them here makes a new recipient cause a new encryption.
     recipients: recipients.toSorted().join(),
     ...Object.fromEntries([
       ...FILES.map((key) => [key, draft.readSecret(key)]),

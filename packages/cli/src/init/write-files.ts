@@ -41,7 +41,7 @@ async function writeRecoveryKey(
   if (recoveryKey?.text === undefined) return;
   await writeFile(recoveryKey.path, recoveryKey.text, { mode: 0o600, flag: 'wx', flush: true });
   await syncDirectory(dirname(recoveryKey.path));
-  // The person behind sudo has to fetch it. A removable disk may know no owners.
+  // The user who ran sudo must be able to copy the key. A removable disk may not support chown.
   if (SUDO_UID && SUDO_GID) await chown(recoveryKey.path, Number(SUDO_UID), Number(SUDO_GID)).catch(() => undefined);
 }
 
@@ -61,7 +61,7 @@ async function writeSettings({ draft, service }: InitPlan): Promise<void> {
     await makeDirectories(dirname(linkOf(copy)), 0o700);
     await symlink(original, linkOf(copy));
   }
-  // An earlier run may have written some of them while this was no host yet.
+  // An earlier run may have written some of them for a workstation, without the service's group.
   const named = [...draft.values.values()]
     .flat()
     .filter((path) => dirname(path) === draft.secretsFolder && !path.endsWith('.d'));
