@@ -9,12 +9,14 @@ export const ROOT = join(import.meta.dirname, '..', '..', '..');
 export const NODE_NAME = 'cp1';
 export const NODE_ADDRESS = '10.0.0.1';
 export const CRI_SOCKET = 'unix:///run/containerd/containerd.sock';
-export const CGROUP = 'etcd-ops-node';
+/** Nodes of different names share neither cgroups nor the lock, so they can run side by side. */
+const INSTANCE = process.env['ETCD_OPS_TEST_NODE'] ?? 'node';
+export const CGROUP = `etcd-ops-${INSTANCE}`;
 /** The files of the fixture itself, as the node sees them. */
 export const OWN_FOLDER = '/var/test-node';
 
 /** A node takes most of a small machine, so a second one waits for this lock. The file also names the process of the node. */
-const LOCK_FILE = '/run/etcd-ops-node.lock';
+const LOCK_FILE = `/run/${CGROUP}.lock`;
 const LOCK_TIMEOUT_MS = 3_600_000;
 /** All pods together weigh as much as four busy processes. */
 const CPU_SHARES = 4096;
@@ -54,6 +56,7 @@ export const NODE_ENVIRONMENT = {
   PATH: `${OWN_FOLDER}/bin:${SYSTEM_PATH}`,
   HOME: `${OWN_FOLDER}/home`,
   KUBECONFIG: '/etc/kubernetes/admin.conf',
+  ETCD_OPS_TEST_NODE: INSTANCE,
 };
 
 /**
