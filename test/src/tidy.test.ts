@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { foldersImportDownward } from './tidy/folder-order.ts';
+import { noImportsFormCycle } from './tidy/import-cycles.ts';
 import { importsOf } from './tidy/imports.ts';
 import { guidesNameRealFiles, linksLeadSomewhere } from './tidy/link-rules.ts';
 import { noPollStartsProcess } from './tidy/poll-rules.ts';
@@ -139,6 +140,17 @@ const rules: Readonly<Record<string, RuleCase>> = {
       [source('packages/core/src/new-one/a.ts', 'export {};')],
       [source('services/watcher/src/leases/a.ts', "import { a } from '../session/b.ts';")],
     ],
+  },
+  'no imports form a cycle': {
+    rule: noImportsFormCycle,
+    good: [source('a.ts', "import './b.ts';", "import './c.ts';"), source('b.ts', "import './c.ts';"), file('c.ts')],
+    bad: ["import '../a.ts';", "import type { A } from '../a.ts';", joined('await import', "('../a.ts');")].map(
+      (line) => [
+        source('a.ts', "import './b.ts';"),
+        source('b.ts', "export { c } from './c/c.ts';"),
+        source('c/c.ts', line),
+      ],
+    ),
   },
   'the product declares what it imports': {
     rule: productDeclaresItsImports,

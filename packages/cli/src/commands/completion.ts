@@ -1,11 +1,11 @@
 import { SHELLS } from '../completion/shells.ts';
-import { defineCommand, type Command } from '../options/define-command.ts';
+import { defineCommand, type Command, type RunnableCommand } from '../options/define-command.ts';
 
 /**
  * `etcd-ops completion SHELL`: prints a script that completes commands, flags and their values. `commands`: all commands, including this
  * one.
  */
-export function completionCommand(commands: () => readonly Command[]): Command {
+export function completionCommand(commands: () => readonly Command[]): RunnableCommand {
   return defineCommand({
     name: 'completion',
     task: 'shell',

@@ -1,8 +1,11 @@
-import { defineCommand } from '../options/define-command.ts';
+import type { CommandSpec } from '../options/define-command.ts';
 import { initFlags } from '../options/init-options.ts';
 
-/** `etcd-ops init`: sets up the backups on a host of etcd, or the way to them on another machine. */
-export const initCommand = defineCommand({
+/**
+ * `etcd-ops init` sets up the backups on a host of etcd, or access to them on another machine. Its code parses settings, for which it needs
+ * the list of all commands. So `load-command.ts` adds that code, and the list holds only this description.
+ */
+export const initCommand: Omit<CommandSpec<typeof initFlags>, 'run'> = {
   name: 'init',
   task: 'backup',
   summary: { en: 'set up backups on this host, or connect to them', zh: '在本机配置备份，或连接到已有的备份' },
@@ -30,8 +33,4 @@ export const initCommand = defineCommand({
     },
   ],
   exitCodes: [8, 9, 11, 12, 13],
-  run: async (options) => {
-    const { runInit } = await import('../run-init.ts');
-    return await runInit(options);
-  },
-});
+};

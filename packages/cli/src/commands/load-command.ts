@@ -1,13 +1,16 @@
-import type { Command } from '../options/define-command.ts';
+import { defineCommand, type RunnableCommand } from '../options/define-command.ts';
 
 /** A command loads only its own description: those of the others take longer than `version`. */
-const LOADERS: Readonly<Record<string, () => Promise<Command>>> = {
+const LOADERS: Readonly<Record<string, () => Promise<RunnableCommand>>> = {
   apply: async () => (await import('./apply.ts')).applyCommand,
   at: async () => (await import('./at.ts')).atCommand,
   check: async () => (await import('./check.ts')).checkCommand,
   cluster: async () => (await import('./cluster.ts')).clusterCommand,
   compact: async () => (await import('./compact.ts')).compactCommand,
-  completion: async () => (await import('./command-list.ts')).COMMANDS.find(({ name }) => name === 'completion')!,
+  completion: async () => {
+    const { COMMANDS } = await import('./command-list.ts');
+    return (await import('./completion.ts')).completionCommand(() => COMMANDS);
+  },
   copy: async () => (await import('./copy.ts')).copyCommand,
   deleted: async () => (await import('./deleted.ts')).deletedCommand,
   demo: async () => (await import('./demo.ts')).demoCommand,
@@ -21,7 +24,11 @@ const LOADERS: Readonly<Record<string, () => Promise<Command>>> = {
   history: async () => (await import('./history.ts')).historyCommand,
   import: async () => (await import('./import.ts')).importCommand,
   info: async () => (await import('./info.ts')).infoCommand,
-  init: async () => (await import('./init.ts')).initCommand,
+  init: async () =>
+    defineCommand({
+      ...(await import('./init.ts')).initCommand,
+      run: async (options) => await (await import('../run-init.ts')).runInit(options),
+    }),
   inspect: async () => (await import('./inspect.ts')).inspectCommand,
   list: async () => (await import('./list.ts')).listCommand,
   members: async () => (await import('./members.ts')).membersCommand,
@@ -54,7 +61,7 @@ export function isCommand(name: string): boolean {
 }
 
 /** @throws UsageError that names the nearest command, or the nearest of `otherNames`. */
-export async function loadCommand(name: string, otherNames: readonly string[] = []): Promise<Command> {
+export async function loadCommand(name: string, otherNames: readonly string[] = []): Promise<RunnableCommand> {
   if (isCommand(name)) return await LOADERS[name]!();
   const { unknownCommand } = await import('../options/unknown-names.ts');
   throw unknownCommand(name, [...Object.keys(LOADERS), 'help', ...otherNames]);

@@ -99,7 +99,9 @@ export interface CommandSpec<F extends Flags = Flags> {
 }
 
 /** The description of a command for parsing, help, completion and the documents. */
-export interface Command extends Omit<CommandSpec, 'run'> {
+export type Command = Omit<CommandSpec, 'run'>;
+
+export interface RunnableCommand extends Command {
   run(options: Record<string, unknown>, argument: string | undefined, more: readonly string[]): Promise<number | void>;
 }
 
@@ -107,7 +109,7 @@ export interface Command extends Omit<CommandSpec, 'run'> {
  * Single source for the description of a command. Its flags, their other spellings, `ETCD_OPS_*` variables, configuration keys, help in
  * both languages, completion and docs/COMMANDS.md are derived from it.
  */
-export function defineCommand<const F extends Flags>(spec: CommandSpec<F>): Command {
+export function defineCommand<const F extends Flags>(spec: CommandSpec<F>): RunnableCommand {
   // The flags that define the type of the options also parsed them.
   return { ...spec, run: (options, argument, more) => spec.run(options as OptionsOf<F>, argument, more) };
 }

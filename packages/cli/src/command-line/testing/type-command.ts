@@ -1,9 +1,12 @@
 import { vi } from 'vitest';
-import type { Command } from '../../options/define-command.ts';
+import type { RunnableCommand } from '../../options/define-command.ts';
 import { readCommandLine } from '../command-line.ts';
 
 /** Runs a command in this process with the arguments that a user types. `printed` is its standard output, also when it fails. */
-export async function tryCommand(command: Command, ...line: string[]): Promise<{ printed: string; error?: Error }> {
+export async function tryCommand(
+  command: RunnableCommand,
+  ...line: string[]
+): Promise<{ printed: string; error?: Error }> {
   const read = await readCommandLine(command, line, {});
   if (read.kind === 'help') throw new Error('help was asked for');
   const printed: string[] = [];
@@ -18,7 +21,7 @@ export async function tryCommand(command: Command, ...line: string[]): Promise<{
 }
 
 /** Returns what the command prints. @throws its error. */
-export async function typeCommand(command: Command, ...line: string[]): Promise<string> {
+export async function typeCommand(command: RunnableCommand, ...line: string[]): Promise<string> {
   const { printed, error } = await tryCommand(command, ...line);
   if (error !== undefined) throw error;
   return printed;
