@@ -72,12 +72,25 @@ export async function inspectHost(
   const found = read.filter((one) => one !== undefined);
   const etcd = found.find((one) => one.peerUrls.some((url) => peerUrls.includes(url))) ?? found[0];
   if (etcd === undefined) return { ...host, way: hiddenWay(parts, [...candidates, ...services]) };
-  const { service, listenClientUrls } = etcd;
-  const isSecure = listenClientUrls[0]?.startsWith('https:') === true;
-  const endpoints = listenClientUrls.filter((url) => url.startsWith('https:') === isSecure);
-  const client = { endpoints, ...(isSecure && { tls: await findClientTls(shell, etcd.tls, signal) }) };
+  const { service } = etcd;
+  const client = await findClientAccess(shell, etcd, signal);
   const way = service.kind === 'process' && CONTAINERS.test(service.text) ? 'container' : service.kind;
-  return { ...host, way, etcd, ...(endpoints.length > 0 && { client }) };
+  return { ...host, way, etcd, ...(client.endpoints.length > 0 && { client }) };
+}
+
+/** kubeasz serves plain HTTP on loopback, and advertises TLS. A client that follows the member list then needs the certificates, too. */
+async function findClientAccess(
+  shell: HostShell,
+  { listenClientUrls, clientUrls, tls: files }: HostEtcd,
+  signal?: AbortSignal,
+): Promise<NonNullable<HostFacts['client']>> {
+  const isSecure = (url: string): boolean => url.startsWith('https:');
+  const { secure = [], plain = [] } = Object.groupBy(listenClientUrls, (url) => (isSecure(url) ? 'secure' : 'plain'));
+  const isFirst = secure[0] === listenClientUrls[0];
+  if (secure.length === 0 || !(isFirst || clientUrls.some(isSecure))) return { endpoints: plain };
+  const tls = await findClientTls(shell, files, signal);
+  const isUsable = (files.server.caFile === undefined ? tls.caFile : tls.certFile) !== undefined;
+  return isFirst || isUsable ? { endpoints: secure, tls } : { endpoints: plain };
 }
 
 /** A running process says more than a unit that is not in use, and `etcd` comes before `etcd-events`. */
