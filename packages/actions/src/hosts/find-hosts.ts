@@ -8,9 +8,9 @@ import { newClusterId } from './host-record.ts';
 import { runScript } from './host-shell.ts';
 import type { HostSite, HostProbe } from './host-site.ts';
 import { onEach } from './host-steps.ts';
-import type { RebuildRequest } from './hosts-request.ts';
+import type { HostsContext, RebuildRequest } from './hosts-request.ts';
 import type { KnownBackups } from './known-backups.ts';
-import { isSameMember } from './member-host.ts';
+import { combineFailures, isSameMember } from './member-host.ts';
 import { probePort } from './reach/dial-from-host.ts';
 
 export interface AbsentMember {
@@ -23,7 +23,12 @@ export interface AbsentMember {
  * cluster, so all these lists count. Returns the members that are left out.
  * @throws EtcdOpsError HOST_UNREACHABLE without consent to leave one out; DATA_DIR_IN_USE if its etcd runs; HOST_*, USAGE.
  */
-export async function findHosts(site: HostSite, known: KnownBackups, request: RebuildRequest): Promise<AbsentMember[]> {
+export async function findHosts(
+  site: HostSite,
+  known: KnownBackups,
+  request: RebuildRequest,
+  confirmStopped?: HostsContext['confirmStopped'],
+): Promise<AbsentMember[]> {
   const given = request.initialCluster === undefined ? [] : parseInitialCluster(request.initialCluster);
   const hasOpenLoss = known.inventory !== undefined && openLosses(known.inventory).length > 0;
   const listed = (): MemberSpec[] => {
@@ -46,7 +51,7 @@ export async function findHosts(site: HostSite, known: KnownBackups, request: Re
       .flatMap((text) => parseInitialCluster(text));
   const missing = await site.locateAll(() => [...listed(), ...(isConfigUsed ? configured() : [])]);
   // A named host that does not answer may be a member which no list has.
-  if (site.unreached.length > missing.length) throw site.unreached[0]!;
+  if (site.unreached.length > missing.length) throw combineFailures(site.unreached);
   // kubeadm's first host lists only itself, however many have joined since.
   if (listed().length === 0 && missing.length === 0 && site.hosts.length === 1 && site.hosts[0]!.facts.way === 'pod') {
     const own = `${site.hosts[0]!.name}=${site.hosts[0]!.peerUrls[0]}`;
@@ -63,9 +68,22 @@ export async function findHosts(site: HostSite, known: KnownBackups, request: Re
   }
   missing.sort((left, right) => left.member.name.localeCompare(right.member.name));
   const judged = await onEach(missing, ({ member, visit }) => judgeAbsence(member, visit, site, request));
+  const failures = judged.flatMap(({ failure }) => failure ?? []);
+  if (failures.length > 0) {
+    throw combineFailures([...failures, ...missing.flatMap(({ visit }) => ('failure' in visit ? visit.failure : []))]);
+  }
+  if (judged.some(({ isRunning }) => isRunning)) throw stillRunning(judged, request);
   const open = judged.filter(({ needsConsent }) => needsConsent);
-  if (open.length > 0) throw withoutConsent(open, request);
+  if (open.length > 0 && (await confirmStopped?.(describeRisk(open))) !== true) throw withoutConsent(open, request);
   return judged;
+}
+
+interface Absence extends AbsentMember {
+  needsConsent?: boolean;
+  /** Its peer port is open. */
+  isRunning?: boolean;
+  /** Its host answers, but cannot take part. */
+  failure?: EtcdOpsError;
 }
 
 async function judgeAbsence(
@@ -73,15 +91,15 @@ async function judgeAbsence(
   visit: HostProbe,
   { hosts, record }: HostSite,
   { stopped = [] }: RebuildRequest,
-): Promise<AbsentMember & { needsConsent: boolean }> {
+): Promise<Absence> {
   const member = { name, peerUrls };
   const wasLeftOut = record?.absent.some((one) => isSameMember(one, member)) === true;
   const isDeclaredStopped = stopped.includes(name) || (wasLeftOut && record.step !== 'done');
   let why = { en: 'its host has no etcd', zh: '其主机上没有 etcd' };
   let mayReturn = true;
   if ('failure' in visit) {
-    if (visit.failure.code !== 'HOST_UNREACHABLE' && !isDeclaredStopped) throw visit.failure;
     why = failureTexts(visit.failure).message;
+    if (visit.failure.code !== 'HOST_UNREACHABLE' && !isDeclaredStopped) return { member, why, failure: visit.failure };
   } else if ('blank' in visit) {
     mayReturn = (await runScript(visit.blank, `find "$root${DATA_DIR}/" -maxdepth 2 -name member || :`)) !== '';
     if (mayReturn) {
@@ -91,20 +109,37 @@ async function judgeAbsence(
       };
     }
   }
-  const url = peerUrls[0]!;
-  if ((await probePort({ shell: hosts[0]!.shell, url })) !== 'listens') {
-    return { member, why, needsConsent: mayReturn && !isDeclaredStopped };
-  }
-  throw new EtcdOpsError('DATA_DIR_IN_USE', {
+  const isRunning = (await probePort({ shell: hosts[0]!.shell, url: peerUrls[0]! })) === 'listens';
+  return { member, why, isRunning, needsConsent: mayReturn && !isDeclaredStopped };
+}
+
+function stillRunning(absences: readonly Absence[], { ssh }: RebuildRequest): EtcdOpsError {
+  const running = absences.filter(({ isRunning }) => isRunning).map(({ member }) => member.name);
+  const others = ssh.filter((entry) => !running.some((name) => entry.startsWith(`${name}=`)));
+  const hosts = [...others, ...running.map((name) => `${name}=user@host`)].join(',');
+  const { en, zh } = describeAbsent(absences);
+  return new EtcdOpsError('DATA_DIR_IN_USE', {
     message: {
-      en: `${name} runs at ${url}, and cannot be stopped from here (${why.en})`,
-      zh: `${name} 正在 ${url} 运行，且无法从本机停止（${why.zh}）`,
+      en: `etcd runs on ${running.join(', ')}, and cannot be stopped from here. No usable host was found for ${en}`,
+      zh: `etcd 正在 ${running.join('、')} 上运行，且无法从本机停止。以下成员没有可用的主机：${zh}`,
     },
     remedy: {
-      en: `Name its host with --ssh ${name}=user@host, or stop etcd there. Nothing was changed.`,
-      zh: `请用 --ssh ${name}=user@host 指定其主机，或在那里停止 etcd。未改动任何内容。`,
+      en: `Name the hosts with --ssh ${hosts}, or stop etcd there. Nothing was changed.`,
+      zh: `请用 --ssh ${hosts} 指定这些主机，或在那里停止 etcd。未改动任何内容。`,
     },
   });
+}
+
+function describeAbsent(absent: readonly AbsentMember[]): LocalizedText {
+  return {
+    en: absent.map(({ member, why }) => `${member.name} (${why.en})`).join(' and '),
+    zh: absent.map(({ member, why }) => `${member.name}（${why.zh}）`).join('、'),
+  };
+}
+
+function describeRisk(absent: readonly AbsentMember[]): LocalizedText {
+  const { en, zh } = describeAbsent(absent);
+  return { en: `The old cluster may still run on ${en}`, zh: `旧集群可能仍在 ${zh}上运行` };
 }
 
 function withoutConsent(
@@ -122,10 +157,7 @@ function withoutConsent(
     [...stopped, ...names].join(','),
   ];
   return new Refusal('HOST_UNREACHABLE', {
-    message: {
-      en: `The old cluster may still run on ${open.map(({ member, why }) => `${member.name} (${why.en})`).join(' and ')}`,
-      zh: `旧集群可能仍在 ${open.map(({ member, why }) => `${member.name}（${why.zh}）`).join('、')}上运行`,
-    },
+    message: describeRisk(open),
     wayOut: {
       manual: manual('check-hosts', {
         en: `Bring each host back, or name it with --ssh ${names[0]}=user@host.`,

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
-import type { Readable, Writable } from 'node:stream';
+import { Transform, type Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/texts';
@@ -10,6 +10,8 @@ export interface HostShell {
   readonly label: string;
   /** The words that make a command run as root; empty where it does anyway. */
   readonly sudo: readonly string[];
+  /** `sudo -S` reads it from the standard input, so it is in no command line. */
+  readonly sudoPassword?: string;
   /** Where the system's folders are found, if not at `/`. */
   readonly root?: string;
   spawn(words: readonly string[]): ChildProcessWithoutNullStreams;
@@ -26,10 +28,16 @@ export interface ScriptOptions {
 }
 
 /**
- * A script travels as the first line of the standard input. So it is in no command line, no login shell interprets it, and a connection that
- * breaks cannot run half of it.
+ * A script travels as one line of the standard input. So it is in no command line, no login shell interprets it, and a connection that
+ * breaks cannot run half of it. Earlier lines are skipped, because sudo leaves the password unread if it no longer needs one.
  */
-const RUN_FIRST_LINE = ['sh', '-c', 'IFS= read -r line && eval "$(printf %b "$line")"'];
+const RUN_SCRIPT_LINE = [
+  'sh',
+  '-c',
+  'while IFS= read -r line; do case $line in "set -eu"*) eval "$(printf %b "$line")"; exit ;; esac; done; exit 1',
+];
+/** Each script prints this first, on both outputs. Anything before it comes from the login, such as an `echo` in `.bashrc`. */
+const OUTPUT_MARKER = ':etcd-ops-output:';
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 const ERROR_CHARACTERS_MAX = 2_000;
 /** The exit status of ssh for its own failures. */
@@ -48,16 +56,22 @@ export function assignments(values: NonNullable<ScriptOptions['values']>): strin
 
 export interface StartedScript {
   child: ChildProcessWithoutNullStreams;
+  /** The standard output, without that of the login. */
+  stdout: Readable;
   /** Resolves at the script's end, with its failure if it had one. */
   ended: Promise<EtcdOpsError | undefined>;
 }
 
 /** Starts a POSIX script that ends at its first failure, and leaves its standard input open. */
 export function startScript(shell: HostShell, script: string, values: ScriptOptions['values'] = {}): StartedScript {
-  const child = shell.spawn([...shell.sudo, ...RUN_FIRST_LINE]);
-  const text = `set -eu\nexport LC_ALL=C\n${assignments({ root: shell.root, ...values })}${script}`;
+  const child = shell.spawn([...shell.sudo, ...RUN_SCRIPT_LINE]);
+  const marker = `printf ${OUTPUT_MARKER}; printf ${OUTPUT_MARKER} >&2`;
+  const password = shell.sudo.length > 0 && shell.sudoPassword !== undefined ? `${shell.sudoPassword}\n` : '';
+  const text = `set -eu\n${marker}\nexport LC_ALL=C\n${assignments({ root: shell.root, ...values })}${script}`;
   // A script that ends before it has read everything is judged by its exit status.
-  child.stdin.on('error', () => undefined).write(`${text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`);
+  child.stdin
+    .on('error', () => undefined)
+    .write(`${password}${text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n`);
   let errors = '';
   child.stderr
     .setEncoding('utf8')
@@ -71,7 +85,24 @@ export function startScript(shell: HostShell, script: string, values: ScriptOpti
     });
     child.once('close', (status) => resolve(status === 0 ? undefined : failureOf(shell, status, errors)));
   });
-  return { child, ended };
+  const stdout = skipLoginOutput();
+  // The reader of `stdout` sees a failure.
+  pipeline(child.stdout, stdout).catch(() => undefined);
+  return { child, stdout, ended };
+}
+
+function skipLoginOutput(): Transform {
+  let skipped: Buffer | undefined = Buffer.alloc(0);
+  return new Transform({
+    transform(chunk: Buffer, _encoding, done) {
+      if (skipped === undefined) return done(null, chunk);
+      const seen: Buffer = Buffer.concat([skipped.subarray(-OUTPUT_MARKER.length), chunk]);
+      const at = seen.indexOf(OUTPUT_MARKER);
+      skipped = at < 0 ? seen : undefined;
+      const rest = seen.subarray(at + OUTPUT_MARKER.length);
+      done(null, at < 0 || rest.length === 0 ? undefined : rest);
+    },
+  });
 }
 
 /**
@@ -82,12 +113,12 @@ export async function runScript(shell: HostShell, script: string, options: Scrip
   const { values, input = [], output, signal } = options;
   if (signal?.aborted) throw cancelled();
   const started = startScript(shell, script, values);
-  const { child } = started;
+  const { child, stdout } = started;
   const stop = (): void => endScript(started);
   signal?.addEventListener('abort', stop);
   const [sent, received] = await Promise.allSettled([
     send(input, child.stdin),
-    output === undefined ? textOf(child.stdout) : pipeline(child.stdout, output).then(() => ''),
+    output === undefined ? textOf(stdout) : pipeline(stdout, output).then(() => ''),
   ]);
   const failure = await started.ended;
   signal?.removeEventListener('abort', stop);
@@ -99,8 +130,8 @@ export async function runScript(shell: HostShell, script: string, options: Scrip
 }
 
 /** Waits for the first output of a script that goes on running. */
-export async function firstOutput({ child, ended }: StartedScript): Promise<string> {
-  const said = new Promise<string>((resolve) => child.stdout.once('data', (part) => resolve(String(part))));
+export async function firstOutput({ stdout, ended }: StartedScript): Promise<string> {
+  const said = new Promise<string>((resolve) => stdout.once('data', (part) => resolve(String(part))));
   const first = await Promise.race([said, ended]);
   if (first instanceof Error) throw first;
   return first ?? '';
@@ -139,6 +170,8 @@ function cancelled(): EtcdOpsError {
 
 function failureOf({ label }: HostShell, status: number | null, errors: string): EtcdOpsError {
   const said = errors
+    .split(OUTPUT_MARKER)
+    .at(-1)!
     .trim()
     .split(/\r?\n/)
     .slice(-3)

@@ -3,17 +3,22 @@ import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { lockHost } from './host-lock.ts';
 import { newestRecord, type HostRecord } from './host-record.ts';
-import type { HostShell } from './host-shell.ts';
+import { runScript, type HostShell } from './host-shell.ts';
 import { onEach } from './host-steps.ts';
 import type { HostsContext, HostsRequest } from './hosts-request.ts';
 import { inspectHost } from './inspect/inspect-host.ts';
-import { examineHost, failedOn, isSameMember, unsupported, type MemberHost } from './member-host.ts';
+import { combineFailures, examineHost, failedOn, isSameMember, unsupported, type MemberHost } from './member-host.ts';
 import { destinationsOf, parseNamedHost, type NamedHost } from './reach/destinations.ts';
 import type { Port } from './reach/dial-from-host.ts';
 import { routePorts } from './reach/route-ports.ts';
 
 /** What is found at a destination. A blank host answers, and has no etcd. */
 export type HostProbe = { host: MemberHost } | { blank: HostShell } | { failure: EtcdOpsError };
+
+/** Cloned machines share their machine id, and containers share the boot id of their kernel, so no single value identifies a host. */
+const IDENTIFY = `echo "$root"; uname -n
+cat "$root/etc/machine-id" /proc/sys/kernel/random/boot_id 2>/dev/null || :
+readlink /proc/self/ns/net || :`;
 
 /** The hosts of one call, with their connections and locks. Each is locked before it is read, so what was read stays true. */
 export class HostSite implements AsyncDisposable {
@@ -26,6 +31,8 @@ export class HostSite implements AsyncDisposable {
   readonly #context: HostsContext;
   readonly #opened = new AsyncDisposableStack();
   readonly #visits = new Map<string, Promise<HostProbe>>();
+  /** Several destinations may lead to one machine, which is locked and inspected once. */
+  readonly #machines = new Map<string, Promise<HostProbe>>();
   #connecting: Promise<unknown> = Promise.resolve();
 
   constructor(request: HostsRequest, context: HostsContext) {
@@ -44,21 +51,22 @@ export class HostSite implements AsyncDisposable {
    */
   async enter(known: readonly MemberSpec[]): Promise<void> {
     const visits: HostProbe[] = [];
+    const failures: EtcdOpsError[] = [];
     const peerUrls = known.flatMap((member) => member.peerUrls);
     for (const { destination, member } of this.#named) {
       const visit = await this.#visit(destination, peerUrls);
       visits.push(visit);
       if ('host' in visit && !this.hosts.includes(visit.host)) this.hosts.push(visit.host);
       if (!('failure' in visit) || (member !== undefined && this.#request.stopped?.includes(member))) continue;
-      if (visit.failure.code !== 'HOST_UNREACHABLE') throw visit.failure;
-      this.unreached.push(visit.failure);
+      (visit.failure.code === 'HOST_UNREACHABLE' ? this.unreached : failures).push(visit.failure);
     }
+    if (failures.length > 0) throw combineFailures([...failures, ...this.unreached]);
     if (this.hosts.length > 0) return;
     const [first] = visits as [Exclude<HostProbe, { host: unknown }>];
     if ('blank' in first) throw unsupported(first.blank, 'none');
     if (first.failure.code !== 'HOST_UNREACHABLE') throw first.failure;
     throw new EtcdOpsError('HOST_UNREACHABLE', {
-      message: failureTexts(first.failure).message,
+      message: failureTexts(combineFailures([first.failure, ...this.unreached])).message,
       remedy: {
         en: 'Name a host at which `ssh` logs in. Talos has no ssh: follow docs/operations/distributions.md#talos.',
         zh: '请指定一台可以用 `ssh` 登录的主机。Talos 没有 ssh：请按 docs/operations/distributions.md#talos 操作。',
@@ -66,11 +74,13 @@ export class HostSite implements AsyncDisposable {
     });
   }
 
-  /** Finds the host of a member. Without peer URLs, the name decides. */
+  /** Finds the host of a member. Without peer URLs, the name decides, which may also be a name of its machine. */
   async locate(member: MemberSpec): Promise<HostProbe> {
     const isIt = (host: MemberHost): boolean =>
       member.peerUrls.length === 0 ? host.name === member.name : isSameMember(host, member);
-    const known = this.hosts.find(isIt);
+    const isByName = member.peerUrls.length === 0;
+    const machines = this.hosts.filter(({ facts }) => isByName && facts.hostname === member.name);
+    const known = this.hosts.find(isIt) ?? (machines.length === 1 ? machines[0] : undefined);
     if (known !== undefined) return { host: known };
     const { shell, name } = this.hosts[0]!;
     const named = this.#named.find((one) => one.member === member.name)?.destination;
@@ -81,6 +91,11 @@ export class HostSite implements AsyncDisposable {
     };
     for (const destination of named ? [named] : destinationsOf(member, { destination: shell.label, name })) {
       visit = await this.#visit(destination, member.peerUrls);
+      if ('host' in visit && this.hosts.includes(visit.host)) {
+        if (isByName || isIt(visit.host)) return visit;
+        // A member may have the name of another member's machine.
+        continue;
+      }
       if (!('failure' in visit) || visit.failure.code !== 'HOST_UNREACHABLE') break;
     }
     if (!('host' in visit)) return visit;
@@ -148,10 +163,24 @@ export class HostSite implements AsyncDisposable {
   }
 
   async #read(destination: string, peerUrls: readonly string[]): Promise<HostProbe> {
-    const { connect, signal, isInteractive, credentials } = this.#context;
-    const connected = this.#connecting.then(() => connect(destination, signal));
-    if (isInteractive === true) this.#connecting = connected.catch(() => undefined);
+    const { connect, signal, isInteractive } = this.#context;
+    const connected = this.#connecting.then(() => connect(destination, signal, this.#named[0]?.destination));
+    if (isInteractive === true) {
+      // Ctrl-C at one prompt also cancels the logins that wait behind it.
+      this.#connecting = connected.catch((error: unknown) => {
+        if (isEtcdOpsError(error, 'CANCELLED')) throw error;
+      });
+      this.#connecting.catch(() => undefined);
+    }
     const shell = this.#opened.use(await connected);
+    const machine = await runScript(shell, IDENTIFY, { signal });
+    const probe = this.#machines.get(machine) ?? this.#inspect(shell, peerUrls);
+    this.#machines.set(machine, probe);
+    return await probe;
+  }
+
+  async #inspect(shell: HostShell, peerUrls: readonly string[]): Promise<HostProbe> {
+    const { signal, credentials } = this.#context;
     const lock = this.#request.isPreview === true ? undefined : this.#opened.use(await lockHost(shell));
     const facts = await inspectHost(shell, { peerUrls, signal });
     if (facts.way === 'none') return { blank: shell };

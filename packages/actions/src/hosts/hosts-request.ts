@@ -1,4 +1,5 @@
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { z } from 'zod';
 import type { MemberContext } from '../members/member-context.ts';
 import type { BackupsContext } from '../recover/compare-with-backups.ts';
@@ -35,6 +36,8 @@ export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onPro
   isStoreAsOf?: boolean | undefined;
   /** ssh may ask questions on the terminal, which must not mix. */
   isInteractive?: boolean | undefined;
+  /** Asks the user whether hosts that do not answer are off. Without it, only `stopped` leaves a host out. */
+  confirmStopped?: ((risk: LocalizedText) => Promise<boolean>) | undefined;
   /** The user of etcd, and a certificate that replaces those of the hosts. */
   credentials: Pick<EtcdAccess, 'auth' | 'maintenanceAuth' | 'tls'>;
   onRestoreProgress?: OnRestoreProgress | undefined;

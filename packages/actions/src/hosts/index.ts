@@ -22,5 +22,5 @@ export { STEPS, type HostAction } from './host-steps.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';
 export { inspectHost, type HostFacts } from './inspect/inspect-host.ts';
 export { describeHost, describeRebuild, planRebuild, type RebuildPlan } from './plan-rebuild.ts';
-export { connectHost } from './reach/connect-host.ts';
+export { createConnector } from './reach/connect-host.ts';
 export { applyReplacement, planReplacement, type ReplacePlan } from './replace-member.ts';

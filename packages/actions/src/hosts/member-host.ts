@@ -2,6 +2,7 @@ import { createSecureContext } from 'node:tls';
 import { EtcdOpsError, type MemberSpec } from '@etcd-ops/core';
 import { readTlsFiles, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import { z } from 'zod';
 import { HOST_FUNCTIONS } from './host-functions.ts';
 import { WHILE_LOCKED } from './host-lock.ts';
@@ -10,6 +11,7 @@ import { runScript, type HostShell, type ScriptOptions } from './host-shell.ts';
 import { certificatesOf, type ClientTls } from './inspect/client-certificate.ts';
 import type { HostEtcd, HostFacts } from './inspect/inspect-host.ts';
 import { readDisk, type HostDisk } from './inspect/read-disk.ts';
+import { findDuplicateManifests } from './inspect/read-pods.ts';
 import { readHostFiles } from './inspect/survey-host.ts';
 import { getFromPort, type Port } from './reach/dial-from-host.ts';
 
@@ -152,12 +154,32 @@ export function failedOn({ label }: HostShell, { en, zh }: LocalizedText): EtcdO
   return new EtcdOpsError('HOST_FAILED', { message: { en: `${label}: ${en}`, zh: `${label}：${zh}` } });
 }
 
+/** Reports the failures of several hosts at once, with the code and the remedy of the first. */
+export function combineFailures(failures: readonly EtcdOpsError[]): EtcdOpsError {
+  const texts = [...new Set(failures)].map((failure) => failureTexts(failure));
+  if (texts.length === 1) return failures[0]!;
+  return new EtcdOpsError(failures[0]!.code, {
+    message: {
+      en: texts.map(({ message }) => message.en).join('; '),
+      zh: texts.map(({ message }) => message.zh).join('；'),
+    },
+    remedy: texts[0]!.remedy,
+  });
+}
+
 function obstacleOf(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | undefined): LocalizedText | undefined {
   const { service, flags, dataDir, tls } = facts.etcd!;
   if (facts.way === 'pod' && !facts.isKubeletRunning) {
     return {
       en: 'the kubelet does not run, so nothing would stop or start etcd',
       zh: 'kubelet 未运行，因此无法停止或启动 etcd',
+    };
+  }
+  const duplicates = findDuplicateManifests(facts.services);
+  if (duplicates.length > 0) {
+    return {
+      en: `${duplicates.join(' and ')} define the same pod, and the kubelet reads every file there; move the copy out of that folder`,
+      zh: `${duplicates.join(' 与 ')} 定义了同一个 Pod，而 kubelet 会读取该目录中的所有文件；请把副本移出该目录`,
     };
   }
   if (disk.program === 'missing') return { en: `${service.words[0]} is missing`, zh: `缺少 ${service.words[0]}` };

@@ -56,7 +56,7 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   const site = opened.use(new HostSite(request, context));
   const known = await readKnownBackups(context);
   await site.enter(known.recorded?.members ?? []);
-  const absent = await findHosts(site, known, request);
+  const absent = await findHosts(site, known, request, context.confirmStopped);
   await site.route(site.hosts.flatMap(({ running }) => running?.members ?? []));
   const statuses = await fetchStatuses(site, context.signal);
   const observed = { request, site, known, absent, statuses };

@@ -282,8 +282,8 @@ test(
   skipFor(missingHostPrograms()),
   async () => {
     const [port, closed] = await freePorts(2);
-    let probeLeader = 0;
-    await using metrics = createServer((_, response) => response.end(`etcd_server_has_leader ${probeLeader}\n`));
+    let hasLeader = 0;
+    await using metrics = createServer((_, response) => response.end(`etcd_server_has_leader ${hasLeader}\n`));
     await once(metrics.listen(port, '127.0.0.1'), 'listening');
     const client = { shell: folderHost(scratch.file('host')), url: `http://127.0.0.1:${port}` };
     const outcomes: string[] = [];
@@ -292,7 +292,7 @@ test(
       [3, 0],
       [1, 1],
     ] as const) {
-      probeLeader = leader;
+      hasLeader = leader;
       for (const host of startHosts().slice(0, together)) {
         Object.assign(host, {
           ports: { client },

@@ -71,7 +71,10 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
   const live = () => site.hosts.flatMap(({ running }) => running?.members ?? []);
   await site.locateAll(() => [...live(), ...recorded].filter(({ name }) => name !== ''));
   const targets: Target[] = [];
-  for (const word of new Set(request.members)) targets.push(await findTarget(word, site, known, request));
+  for (const word of request.members) {
+    const target = await findTarget(word, site, known, request);
+    if (!targets.some((other) => isSameMember(other, target))) targets.push(target);
+  }
   const sound = healthyHosts(site, targets, request);
   const cluster = sound[0]!.running!;
   for (const { host } of targets) {

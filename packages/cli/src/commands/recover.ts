@@ -9,6 +9,7 @@ import { momentFlags, OLDER_WILL_DO } from '../options/moment-options.ts';
 import { natsFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { sshFlags } from '../options/ssh-options.ts';
 import { historyFlags } from '../options/history-options.ts';
 
 function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): Flag<Value> {
@@ -87,11 +88,7 @@ export const recoverCommand = defineCommand({
       zh: '只显示将要做的事',
       notInFile: true,
     }),
-    ssh: list({
-      value: 'user@host',
-      en: 'do the steps on the hosts, with ssh and sudo; the other hosts are found, or named as member=user@host',
-      zh: '通过 ssh 与 sudo 完成各主机上的步骤；其他主机会自动找到，也可写作 成员=user@host',
-    }),
+    ...sshFlags,
     allowOtherCluster: boolean({
       lineOnly: true,
       en: 'with --ssh: replace the data of hosts although the backups do not know their cluster',

@@ -31,9 +31,16 @@ export async function confirm({
       remedy: { en: 'Add --yes to confirm.', zh: '请加上 --yes 以确认。' },
     });
   }
-  const question = ownText({ en: 'Go on?', zh: '是否继续？' });
-  if (/^y(es)?$/i.test(await ask(`${ownText(what)}\n${question} [y/N] `, { input, output }))) return;
+  if (await askYesOrNo({ en: `${what.en}\nGo on?`, zh: `${what.zh}\n是否继续？` }, { input, output })) return;
   throw new EtcdOpsError('CANCELLED', { message: 'Nothing was done: the answer was not yes' });
+}
+
+/** Only `y` and `yes` count as yes. */
+export async function askYesOrNo(
+  question: LocalizedText,
+  terminal: { input: Readable; output: Writable } = { input: process.stdin, output: process.stderr },
+): Promise<boolean> {
+  return /^y(es)?$/i.test(await ask(`${ownText(question)} [y/N] `, terminal));
 }
 
 /**

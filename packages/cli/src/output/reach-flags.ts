@@ -33,7 +33,7 @@ export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
   info: DATA,
   list: { ...BACKUPS, ...VIEW },
   members: REACH,
-  recover: { ...REACH, ssh: VALUE },
+  recover: { ...REACH, ssh: VALUE, sudoPasswordFile: VALUE },
   restore: { ...DATA, ...VIEW },
   rollback: UNDO,
   snapshot: { ...DATA, ...etcdFlags },

@@ -1,7 +1,6 @@
 import {
   applyRebuild,
   applyReplacement,
-  connectHost,
   describeHost,
   describeRebuild,
   planRebuild,
@@ -9,22 +8,25 @@ import {
   type HostAction,
   type HostsContext,
 } from '@etcd-ops/actions/hosts';
-import { ownText } from '@etcd-ops/texts';
+import { ownText, type LocalizedText } from '@etcd-ops/texts';
 import { showEvent } from '../members/member-events.ts';
 import { flagName } from '../options/define-command.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { wantedHistoryOf } from '../options/history-options.ts';
 import type { MomentOptions } from '../options/moment-options.ts';
+import type { SshOptions } from '../options/ssh-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
-import { confirm } from '../output/confirm.ts';
+import { askYesOrNo, confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { withReachFlags } from '../output/reach-flags.ts';
 import { openBackups, wantedMomentOf } from '../restore/restore-source.ts';
 import { consequenceOf, emitHosts, emitOutcome, emitRebuildPlan, replacementLines } from './hosts-report.ts';
 import type { RecoverOptions } from './run-recover.ts';
+import { sshConnector } from './ssh-connector.ts';
 
 export type HostsOptions = RecoverOptions &
+  SshOptions &
   MomentOptions & { ssh: string[]; fromFile?: string; skipHashCheck: boolean; allowOtherCluster: boolean };
 
 /** `recover cluster`, `quorum` and `undo` with --ssh. */
@@ -90,13 +92,14 @@ export async function runReplacement(members: readonly string[], options: HostsO
 async function withHosts(options: HostsOptions, work: (context: HostsContext) => Promise<void>): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
+  const canAsk = !options.yes && process.stdin.isTTY && process.stderr.isTTY;
   const { fromFile: path, tempDir } = options;
   const { endpoints: _, ...credentials } = etcdSpecOf(options);
   await withReachFlags(() =>
     withProgress(options.progress, (onRestoreProgress, line) =>
       work({
-        connect: connectHost,
-        isInteractive: process.stdin.isTTY,
+        ...sshConnector(options),
+        ...(canAsk && { confirmStopped }),
         isStoreAsOf: options.storeAsOf !== undefined,
         credentials,
         signal,
@@ -113,6 +116,13 @@ async function withHosts(options: HostsOptions, work: (context: HostsContext) =>
       }),
     ),
   );
+}
+
+async function confirmStopped({ en, zh }: LocalizedText): Promise<boolean> {
+  return await askYesOrNo({
+    en: `${en}.\nAre these hosts off for certain?`,
+    zh: `${zh}。\n是否确认这些主机已停机？`,
+  });
 }
 
 const TARGET_FLAGS = [

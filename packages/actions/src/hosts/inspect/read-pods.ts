@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
-import type { HostService } from './host-service.ts';
+import { programOf, type HostService } from './host-service.ts';
 import { PARKED, type Parts } from './survey-host.ts';
 
 const listOf = <Item extends z.ZodType>(item: Item) =>
@@ -10,6 +10,7 @@ const listOf = <Item extends z.ZodType>(item: Item) =>
     .nullish()
     .transform((list) => list ?? []);
 const securitySchema = z.object({ runAsUser: z.int().optional(), runAsGroup: z.int().optional() }).nullish();
+const namedSchema = z.object({ metadata: z.object({ name: z.string() }) });
 const podSchema = z.object({
   spec: z.object({
     securityContext: securitySchema,
@@ -37,6 +38,25 @@ export function readPods(parts: Parts): HostService[] {
     if (path !== parked && parts('manifest').has(parked)) return [];
     return containersOf({ kind: 'pod', id: `${folder}/${name}`, text, isDisabled: path === parked, isIdle: false });
   });
+}
+
+/**
+ * Returns manifests that define the same pod of the control plane, such as etcd.yaml and etcd.yaml.bak. The kubelet reads every file whose
+ * name does not begin with a dot, so the copy would restart a pod that a recovery has stopped.
+ */
+export function findDuplicateManifests(services: readonly HostService[]): string[] {
+  const pods = services
+    .filter(
+      (one) => one.kind === 'pod' && /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))$/.test(programOf(one)),
+    )
+    .map((one) => ({ ...one, name: namedSchema.safeParse(parseManifest(one.text)).data?.metadata.name }));
+  for (const { id, name, words } of pods.filter(({ isDisabled }) => !isDisabled)) {
+    const same = pods.filter(
+      (other) => (name !== undefined && other.name === name) || String(other.words) === String(words),
+    );
+    if (same.some((other) => other.id !== id)) return [...new Set(same.map((other) => other.id))];
+  }
+  return [];
 }
 
 /** Returns undefined for a text that the kubelet would skip, too. */

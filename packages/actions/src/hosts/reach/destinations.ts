@@ -31,12 +31,17 @@ export function hostOfDestination(destination: string): string {
   return withoutBrackets(partsOf(destination)?.[2] ?? '');
 }
 
+/** Whether two destinations name the same user and port, or both name none. */
+export function hasSameLogin(left: string, right: string): boolean {
+  return [1, 3].every((part) => partsOf(left)?.[part] === partsOf(right)?.[part]);
+}
+
 export function hostOfUrl(url: string): string {
   return withoutBrackets(URL.parse(url)?.hostname ?? '');
 }
 
 /**
- * Returns where to seek the host of a member, with the user and the port of the first host. If that one was called by its member's name,
+ * Returns where to look for the host of a member, with the user and the port of the first host. If that one was called by its member's name,
  * the names are probably what the user's ssh knows.
  */
 export function destinationsOf({ name, peerUrls }: MemberSpec, first: { destination: string; name: string }): string[] {

@@ -37,7 +37,7 @@ async function dialPlain({ shell, url }: Port): Promise<Duplex | Exclude<PeerAns
   } finally {
     clearTimeout(timer);
   }
-  const stream = Duplex.from({ readable: relay.child.stdout, writable: relay.child.stdin });
+  const stream = Duplex.from({ readable: relay.stdout, writable: relay.child.stdin });
   return stream.on('error', () => undefined).once('close', () => endScript(relay));
 }
 

@@ -1,0 +1,77 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { runScript, type HostShell } from '../host-shell.ts';
+
+/** Returns the sudo password of a login, or undefined if there is no further one to try. */
+export type AskSudoPassword = (login: string, wasRejected: boolean) => Promise<string | undefined>;
+
+/** pam_faillock locks an account at the third failure by default (faillock.conf(5)). */
+const ATTEMPTS_MAX = 2;
+const PROBE = 'if [ "$(id -u)" = 0 ]; then echo root; elif sudo -n sh -c : 2>&1; then echo sudo; fi';
+/** sudo gets only this line, because it would take each further one for another attempt. */
+const TRY_PASSWORD = String.raw`if printf '%s\n' "$password" | sudo -S -k -p '' sh -c : 2>&1; then echo sudo; fi`;
+const NEEDS_PASSWORD = /password is required|authentication is required/i;
+const NOT_PERMITTED = /sudoers|not allowed|may not run/;
+
+/** Gives shells the rights of root. A password that one host accepts is tried on the next, and is kept only in memory. */
+export class Sudo {
+  readonly #ask: AskSudoPassword | undefined;
+  #password: string | undefined;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(ask?: AskSudoPassword) {
+    this.#ask = ask;
+  }
+
+  /** @throws EtcdOpsError HOST_FAILED, HOST_UNREACHABLE, CANCELLED. */
+  async elevate(shell: HostShell, signal: AbortSignal): Promise<HostShell> {
+    const answer = lastLine(await runScript(shell, PROBE, { signal }));
+    if (answer === 'root') return shell;
+    if (answer === 'sudo') return { ...shell, sudo: ['sudo', '-n'] };
+    if (!NEEDS_PASSWORD.test(answer)) throw notPermitted(shell, answer);
+    const elevated = this.#queue.then(() => this.#authenticate(shell, signal));
+    this.#queue = elevated.catch(() => undefined);
+    return await elevated;
+  }
+
+  async #authenticate(shell: HostShell, signal: AbortSignal): Promise<HostShell> {
+    const { label } = shell;
+    let failures = 0;
+    for (; failures < ATTEMPTS_MAX; failures++) {
+      const password = (failures === 0 ? this.#password : undefined) ?? (await this.#ask?.(label, failures > 0));
+      if (password === undefined) break;
+      const answer = await runScript(shell, TRY_PASSWORD, { values: { password }, signal });
+      if (lastLine(answer) === 'sudo') {
+        this.#password = password;
+        return { ...shell, sudo: ['sudo', '-S', '-k', '--prompt='], sudoPassword: password };
+      }
+      if (NOT_PERMITTED.test(answer)) throw notPermitted(shell, lastLine(answer));
+    }
+    throw new EtcdOpsError('HOST_FAILED', {
+      message:
+        failures === 0
+          ? { en: `${label}: sudo needs a password`, zh: `${label}：sudo 需要密码` }
+          : { en: `${label}: sudo has rejected the password`, zh: `${label}：sudo 拒绝了该密码` },
+      remedy: {
+        en: 'Run the command in a terminal, where it asks for the password, or give it with --sudo-password-file.',
+        zh: '请在终端中执行该命令（它会询问密码），或用 --sudo-password-file 给出密码。',
+      },
+    });
+  }
+}
+
+function lastLine(text: string): string {
+  return text.trim().split('\n').at(-1)!;
+}
+
+function notPermitted({ label }: HostShell, reason: string): EtcdOpsError {
+  return new EtcdOpsError('HOST_FAILED', {
+    message: {
+      en: `${label} is not root, and cannot use sudo (${reason})`,
+      zh: `${label} 不是 root，也无法使用 sudo（${reason}）`,
+    },
+    remedy: {
+      en: 'With --ssh, name root or a user who may run `sudo sh`.',
+      zh: '请用 --ssh 指定 root，或可以执行 `sudo sh` 的用户。',
+    },
+  });
+}

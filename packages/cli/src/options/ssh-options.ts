@@ -1,0 +1,19 @@
+import { file, list } from './flag.ts';
+
+export const sshFlags = {
+  ssh: list({
+    value: 'user@host',
+    en: 'do the steps on the hosts, with ssh and sudo; the other hosts are found, or named as member=user@host',
+    zh: '通过 ssh 与 sudo 完成各主机上的步骤；其他主机会自动找到，也可写作 成员=user@host',
+  }),
+  sudoPasswordFile: file({
+    defaultText: { en: 'asked for once', zh: '询问一次' },
+    en: 'with --ssh: file with the password that sudo needs on the hosts',
+    zh: '配合 --ssh：保存各主机 sudo 密码的文件',
+  }),
+};
+
+export interface SshOptions {
+  ssh?: string[];
+  sudoPasswordFile?: string;
+}
