@@ -132,11 +132,23 @@ export class Documents<T> {
    * cannot read are left out.
    */
   async all(prefix = ''): Promise<Stored<T>[]> {
-    return await this.matching(`${prefix}>`);
+    return this.select(await this.scan(prefix));
   }
 
-  /** As `all`, for the keys that match a subject filter, such as `position.*`. */
-  async matching(key: string): Promise<Stored<T>[]> {
+  /** Returns the readable documents among the entries of `scan` whose keys match. */
+  select(entries: readonly KvEntry[], keys?: RegExp): Stored<T>[] {
+    return entries
+      .filter(({ key }) => keys?.test(key) ?? true)
+      .map((entry) => this.#change(entry))
+      .flatMap((change) => (change.kind === 'put' ? [change.entry] : []));
+  }
+
+  /**
+   * Returns the entries below a prefix, whatever their schema. To read thousands, take the whole bucket and `select`. Where a block of the
+   * stream is mostly overwritten, a narrower wildcard makes the server walk all matching keys for each entry that it delivers. Source:
+   * `firstMatching` in nats-server's server/filestore.go.
+   */
+  async scan(prefix = ''): Promise<KvEntry[]> {
     let isComplete = false;
     let stop = (): void => undefined;
     // Called at once when all entries have arrived, before there is an iterator; else after the last one.
@@ -144,24 +156,23 @@ export class Documents<T> {
       isComplete = true;
       stop();
     };
-    const watch = (kv: KV) => kv.watch({ key, initializedFn });
+    const watch = (kv: KV) => kv.watch({ key: `${prefix}>`, initializedFn });
     const iterator = await this.#openConsumer('Reading', watch);
     stop = () => iterator.stop();
     if (isComplete) stop();
     const silence = new ResponseTimer(() => iterator.stop(), this.#bus.requestTimeoutMs + SILENCE_MS);
-    const found: Stored<T>[] = [];
+    const found = new Map<string, KvEntry>();
     try {
       for await (const entry of iterator) {
         silence.refresh();
-        const change = this.#change(entry);
-        if (change.kind === 'put') found.push(change.entry);
+        found.set(entry.key, entry);
       }
     } catch (error) {
       throw toBusError(error, `Reading the bucket ${this.#bucket}`);
     } finally {
       silence.clear();
     }
-    if (isComplete) return found;
+    if (isComplete) return [...found.values()];
     throw toBusError(new Error('the server stopped before the last entry'), `Reading the bucket ${this.#bucket}`);
   }
 

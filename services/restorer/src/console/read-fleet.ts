@@ -148,16 +148,17 @@ function nothing(): Known {
 }
 
 async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string, Known>> {
-  const [held, durable, watches, done, restores, tried, reports] = await Promise.all([
+  const [held, state, restores] = await Promise.all([
     owners(bus).all(),
-    positions(bus).matching('position.*'),
-    deletionWatches(bus).matching('position.*.deletions'),
-    lastDone(bus).all('last.'),
+    positions(bus).scan(),
     // Restores are recorded in the account that requests come from.
     bus === ops ? [] : lastDone(ops).all('last.restore.'),
-    attempts(bus).all('attempt.'),
-    mirrorReports(bus).all('mirror.'),
   ]);
+  const durable = positions(bus).select(state, /^position\.[^.]+$/);
+  const watches = deletionWatches(bus).select(state, /^position\.[^.]+\.deletions$/);
+  const done = lastDone(bus).select(state, /^last\./);
+  const tried = attempts(bus).select(state, /^attempt\./);
+  const reports = mirrorReports(bus).select(state, /^mirror\./);
   const known = new Map<string, Known>();
   const of = (cluster: string): Known => {
     const found = known.get(cluster) ?? nothing();
