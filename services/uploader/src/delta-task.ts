@@ -35,6 +35,17 @@ export interface DeltaTaskOptions {
 const STARTS_MAX = 16;
 /** How often another uploader may be faster before the task is returned to the queue. */
 const RACES_MAX = 20;
+/** A task that is older has kept the next ones out of the queue, as in an outage of the store. */
+const LATE_MS = 30_000;
+
+/** Moves the cut of a late task to the end of the stream, so that a fleet catches up in one pass through the queue. */
+export async function extendLateCut(task: DeltaTask, { bus, clock }: DeltaTaskOptions): Promise<DeltaTask> {
+  if (clock.now() - Date.parse(task.createdAt) < LATE_MS) {
+    return task;
+  }
+  const { lastSequence } = await streamFacts(bus, task.cluster);
+  return { ...task, cutSequence: Math.max(task.cutSequence, lastSequence) };
+}
 
 /**
  * Makes the events up to the task's cut durable: object, then position, then trim. A crash between any two steps is harmless: the same

@@ -4,6 +4,8 @@ import {
   dispatchTask,
   lastDone,
   lastDoneKey,
+  positionKey,
+  positions,
   streamFacts,
   type DeltaTask,
   type FullTask,
@@ -59,6 +61,17 @@ describe('the uploader', skipFor(missingServers()), () => {
       expect((await run(fixture, task)).summary, task.kind).toMatchObject({ failure: { code: 'REPOSITORY_GONE' } });
     }
     expect(await run(fixture, fullTask())).toMatchObject({ ok: true });
+  });
+
+  it('stores what has arrived while a delta task was late', async () => {
+    await using fixture = await UploaderFixture.open(['127.0.0.1:1']);
+    await using _uploader = await fixture.startUploader({});
+    await writeEvents(fixture.bus, 5);
+    await run(fixture, { ...deltaTask(2), createdAt: new Date(Date.now() + 3_600_000).toISOString() });
+    const readSequence = async () => (await positions(fixture.bus).get(positionKey(CLUSTER)))?.value.sequence;
+    expect(await readSequence()).toBe(2);
+    await run(fixture, { ...deltaTask(3), createdAt: new Date(0).toISOString() });
+    expect(await readSequence()).toBe(6);
   });
 
   it('stores the last changes of a removed cluster, and then removes its stream', async () => {

@@ -10,7 +10,7 @@ import {
   type ServiceContext,
 } from '@etcd-ops/service-kit';
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
-import { runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
+import { extendLateCut, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
 import { runFullTask, summaryOf } from './full-task.ts';
 import { pauseBehindFull } from './full-pause.ts';
 import { measureFull } from './measure-full.ts';
@@ -84,7 +84,7 @@ function createDeltaService(context: ServiceContext, settings: UploaderOptions, 
       const options = await prepare(spec, signal);
       const { store, packing } = options;
       const review = await startReview({ spec, taskId: task.id, context, store, packing, signal });
-      const outcome = await runDeltaTask(task, { ...options, review });
+      const outcome = await runDeltaTask(await extendLateCut(task, options), { ...options, review });
       const alarms = await review.alarms({ isRepeated: isRedelivered });
       // Such a configuration may be for one stale full only; a full knows, and stores it if it is not.
       const isForOne = spec.snapshots.allowStale === true;
