@@ -168,7 +168,9 @@ describe.each(versions)('etcd %s', skipFor(versions.length === 0 ? 'no etcd' : u
   });
 });
 
-it('processes a task of the scheduler with the settings of the spec', async ({ skip }) => {
+it('processes a task of the scheduler with the settings of the spec, also after the cluster id has changed', async ({
+  skip,
+}) => {
   skip(findBinary('nats-server') === undefined, missingBinary('nats-server'));
   skip(findBinary('etcd') === undefined, missingBinary('etcd'));
   await using etcd = await startEtcd();
@@ -194,6 +196,9 @@ it('processes a task of the scheduler with the settings of the spec', async ({ s
     metrics,
     stateDir: dir.file('state'),
     spoolDir: dir.file('spool'),
+  });
+  await context.etcd.use(context.clusters.get('prod')!, {}, async (cluster) => {
+    cluster.members()[0]!.expectCluster(1n, 'the cluster before a restore');
   });
   const stop = new AbortController();
   const ended = runServices([createMaintainerService(context)], {

@@ -36,12 +36,13 @@ function createWitnessLoop(context: ServiceContext, settings: MaintainerSettings
     async handler(task, { signal, lastDone }) {
       const spec = specOf(context, task.cluster);
       const store = await context.openStore(spec.store);
-      await using loan = await context.etcd.borrow(spec, { signal });
-      // First: a compaction leaves hashes that cost nothing.
-      const compactedTo = await compactHistory(loan.cluster, spec, { ...context, signal });
-      const witness = { spec, bus, store, etcd: loan.cluster, logger, metrics, clock, signal, lastDone };
-      const { summary, ...outcome } = await runWitnessTask(witness);
-      return { ...outcome, summary: { ...summary, ...(compactedTo === undefined ? {} : { compactedTo }) } };
+      return await context.etcd.use(spec, { signal }, async (etcd) => {
+        // First: a compaction leaves hashes that cost nothing.
+        const compactedTo = await compactHistory(etcd, spec, { ...context, signal });
+        const witness = { spec, bus, store, etcd, logger, metrics, clock, signal, lastDone };
+        const { summary, ...outcome } = await runWitnessTask(witness);
+        return { ...outcome, summary: { ...summary, ...(compactedTo === undefined ? {} : { compactedTo }) } };
+      });
     },
   });
 }
@@ -61,29 +62,30 @@ function createDefragLoop(context: ServiceContext, settings: MaintainerSettings)
     backoffMs: pauseAfter,
     async handler(task, { signal, ...taskContext }) {
       const spec = specOf(context, task.cluster);
-      await using loan = await context.etcd.borrow(spec, { signal });
-      const compactedTo = await compactHistory(loan.cluster, spec, { ...context, signal });
-      const { minReclaimBytes, minReclaimPercent = settings.maintainerReclaimPercentMin } = spec.defrag;
-      const report = await defragAndDisarm(loan.cluster, {
-        limits: {
-          reclaimBytesMin: minReclaimBytes,
-          reclaimRatioMin: minReclaimPercent / 100,
-          lagEntriesMax: settings.maintainerLagEntriesMax,
-        },
-        startBeforeMs: windowEndOf(task, spec.defrag, runningSinceMs),
-        defragTimeoutMs: spec.timeouts.defragMs,
-        recoveryTimeoutMs: settings.maintainerRecoveryTimeoutMs,
-        requestTimeoutMs: spec.timeouts.requestMs,
-        clock: context.clock,
-        logger: logger.child({ cluster: spec.name }),
-        signal,
-        onProgress: ({ en }) => taskContext.progress({ phase: en.slice(0, 64), bytesDone: 0 }),
+      return await context.etcd.use(spec, { signal }, async (etcd) => {
+        const compactedTo = await compactHistory(etcd, spec, { ...context, signal });
+        const { minReclaimBytes, minReclaimPercent = settings.maintainerReclaimPercentMin } = spec.defrag;
+        const report = await defragAndDisarm(etcd, {
+          limits: {
+            reclaimBytesMin: minReclaimBytes,
+            reclaimRatioMin: minReclaimPercent / 100,
+            lagEntriesMax: settings.maintainerLagEntriesMax,
+          },
+          startBeforeMs: windowEndOf(task, spec.defrag, runningSinceMs),
+          defragTimeoutMs: spec.timeouts.defragMs,
+          recoveryTimeoutMs: settings.maintainerRecoveryTimeoutMs,
+          requestTimeoutMs: spec.timeouts.requestMs,
+          clock: context.clock,
+          logger: logger.child({ cluster: spec.name }),
+          signal,
+          onProgress: ({ en }) => taskContext.progress({ phase: en.slice(0, 64), bytesDone: 0 }),
+        });
+        metrics.note(spec.name, report);
+        return {
+          summary: { ...report, ...(compactedTo === undefined ? {} : { compactedTo }) },
+          changed: report.members.some(({ outcome }) => outcome === 'defragmented'),
+        };
       });
-      metrics.note(spec.name, report);
-      return {
-        summary: { ...report, ...(compactedTo === undefined ? {} : { compactedTo }) },
-        changed: report.members.some(({ outcome }) => outcome === 'defragmented'),
-      };
     },
   });
 }

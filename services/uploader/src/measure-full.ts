@@ -8,8 +8,7 @@ export async function measureFull(spec: ClusterSpec, { bus, etcd, spoolDir }: Se
   const estimate = await estimateByLastFull(bus, spec.name, spoolDir);
   const signal = AbortSignal.timeout(ANSWER_MS_MAX);
   try {
-    await using loan = await etcd.borrow(spec, { signal });
-    const { dbBytes } = await Promise.any(loan.cluster.members().map((member) => member.status({ signal })));
+    const { dbBytes } = await etcd.use(spec, { signal }, (cluster) => cluster.anyStatus({ signal }));
     return { ...estimate, bytes: dbBytes };
   } catch {
     // The task meets the same error, and reports it.

@@ -244,7 +244,9 @@ export class ClusterCapture {
     try {
       await this.#chooseEndpoints(signal);
       await using loan = await context.etcd.borrow(spec, { signal });
-      const { member, head } = await loan.cluster.chooseForWatch({ signal, among: this.#among });
+      const { member, head } = await loan.cluster
+        .chooseForWatch({ signal, among: this.#among })
+        .catch(explainNewClusterId);
       this.#watched = { endpoint: member.endpoint, leave };
       await member.requireWholeKeySpace({ signal });
       using _head = this.#followHead(member);
@@ -361,4 +363,19 @@ export class ClusterCapture {
 
 function ttlsOf({ asking, waiting }: TtlBacklog): Pick<CaptureFacts, 'ttlsAsked' | 'ttlsWaiting'> {
   return { ...(asking === 0 ? {} : { ttlsAsked: asking }), ...(waiting === 0 ? {} : { ttlsWaiting: waiting }) };
+}
+
+/** The endpoints were of one cluster when the connection was made, so the usual advice to correct them does not fit. */
+function explainNewClusterId(error: unknown): never {
+  if (!isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) {
+    throw error;
+  }
+  throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
+    message: { en: 'etcd answers with a new cluster id', zh: 'etcd 返回了新的集群 ID' },
+    remedy: {
+      en: 'This is expected after a restore, and the watcher reconnects by itself.',
+      zh: '恢复之后出现此情况属于正常，watcher 会自动重新连接。',
+    },
+    cause: error,
+  });
 }
