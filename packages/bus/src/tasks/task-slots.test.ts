@@ -44,6 +44,16 @@ test('a small task does not wait for large ones', async () => {
   expect([running(large), running([small])]).toEqual([3, 1]);
 });
 
+test('one request of another store starts while scheduled tasks fill the limit of its size', async () => {
+  const { clock, claim, many } = setUp(SIZED);
+  const scheduled = many(30, { bytes: 101 });
+  await clock.advance(0);
+  const sameStore = claim({ bytes: 101, isRequested: true, store: 's1' });
+  const requests = many(2, { bytes: 101, isRequested: true });
+  await clock.advance(0);
+  expect([scheduled, [sameStore], requests].map(running)).toEqual([3, 0, 1]);
+});
+
 test('clusters with a silent etcd leave the last slot to a healthy one of the same store', async () => {
   const { clock, claim, many } = setUp(SIZED);
   const silent = many(30, { store: 'one', isRequested: true, measure: async () => ({ isSlow: true }) });

@@ -7,6 +7,7 @@ import type { WaitReason } from '../messages/waiting-for.ts';
 //
 // What always holds:
 // - No more than `concurrencyMax` tasks run, and fewer of each larger size. This bounds memory and disk, and leaves slots for small tasks.
+//   If scheduled tasks fill the first size limit, one request may run beyond it, because all their stores may have turned slow at once.
 // - The last slots of each limit are closed to a cluster that has a slot, to a store that has as many as are left, and to scheduled tasks of
 //   a cluster that was slow. Nothing is reserved for other clusters or stores if there are none.
 // - A task with an obstacle, such as an unreachable store, gets no slot, and loses the one that it has as soon as another task needs it.
@@ -87,6 +88,7 @@ interface Entry extends SlotDemand {
 interface Usage extends SlotLimit {
   aboveBytes: number;
   running: number;
+  hasRequest: boolean;
   clusters: Set<string>;
   byStore: Map<string, number>;
 }
@@ -220,10 +222,11 @@ export class TaskSlots {
   #usages(): Usage[] {
     const { concurrencyMax, reserved = 0, sizeLimits = [] } = this.#options;
     return [{ concurrencyMax, reserved, aboveBytes: -1 }, ...sizeLimits].map((limit) => {
-      const usage: Usage = { ...limit, running: 0, clusters: new Set(), byStore: new Map() };
+      const usage: Usage = { ...limit, running: 0, hasRequest: false, clusters: new Set(), byStore: new Map() };
       for (const entry of this.#running) {
         if (entry.bytes <= limit.aboveBytes) continue;
         usage.running++;
+        usage.hasRequest ||= entry.isRequested;
         usage.clusters.add(entry.cluster);
         // The cause may be the cluster's etcd, which must not count against the other clusters of its store.
         if (!this.#isDemoted(entry)) usage.byStore.set(entry.store, (usage.byStore.get(entry.store) ?? 0) + 1);
@@ -232,9 +235,11 @@ export class TaskSlots {
     });
   }
 
-  #admits({ concurrencyMax, reserved = 0, running, clusters, byStore }: Usage, entry: Entry): boolean {
+  #admits(usage: Usage, entry: Entry): boolean {
+    const { concurrencyMax, reserved = 0, running, clusters, byStore } = usage;
     const { hasSeveral = () => true } = this.#options;
-    const free = concurrencyMax - running;
+    const hasSpare = entry.isRequested && !usage.hasRequest && usage.aboveBytes === this.#smallBytesMax;
+    const free = concurrencyMax - running + (hasSpare && running === concurrencyMax ? 1 : 0);
     if (free <= 0) return false;
     if (free > reserved || running === 0 || !hasSeveral('clusters')) return true;
     // Measuring may show that the cluster is slow.
@@ -305,5 +310,8 @@ export class TaskSlots {
 function lackOfSlots({ concurrencyMax, running, aboveBytes }: Usage): Obstacle {
   const size = aboveBytes < 0 ? '' : ` for tasks above ${aboveBytes / 2 ** 20} MiB`;
   const rest = running < concurrencyMax ? ', and keeps the rest for other clusters and stores' : '';
-  return { reason: 'slot', message: `The worker uses ${running} of ${concurrencyMax} slots${size}${rest}.` };
+  return {
+    reason: 'slot',
+    message: `The worker uses ${Math.min(running, concurrencyMax)} of ${concurrencyMax} slots${size}${rest}.`,
+  };
 }
