@@ -64,6 +64,10 @@ export const taskPathSchema = clusterPathSchema.extend({ task: z.string().min(1)
 
 export const taskStateSchema = z.object({
   state: z.enum(['waiting', 'running', 'retrying', 'done', 'failed', 'unknown']),
+  waitingFor: z
+    .object({ reason: z.string(), message: z.string(), since: timeSchema })
+    .exactOptional()
+    .describe('Why the task does not start: worker, store, slot, memory or disk'),
   phase: z.string().exactOptional(),
   bytesDone: z.number().exactOptional(),
   bytesTotal: z.number().exactOptional(),

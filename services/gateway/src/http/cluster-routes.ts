@@ -84,12 +84,13 @@ export function clusterRoutes(
         const job = await callApi(bus, 'job', { id: params.task }, { answer: jobAnswerSchema });
         // The right was checked for the cluster of the address.
         if (job.cluster !== params.cluster) return { state: 'unknown' as const };
-        const { state, progress, failure, kind, acceptedAt } = job;
+        const { state, progress, failure, kind, acceptedAt, waitingFor } = job;
         const { phase, bytesDone, bytesTotal } = progress ?? {};
         const file = taskStateSchema.shape.file.safeParse(job.summary?.['file']).data;
         const standing = failure === undefined ? undefined : { ...failure, of: kind, at: job.finishedAt ?? acceptedAt };
         return {
           state,
+          ...(waitingFor && { waitingFor }),
           ...(phase === undefined ? {} : { phase }),
           ...(bytesDone === undefined ? {} : { bytesDone }),
           ...(bytesTotal === undefined ? {} : { bytesTotal }),

@@ -85,7 +85,8 @@ const COPY_OF_SECRET = 'backup/db';
 
 const NO_ANSWER = { maxPayloadBytes: 1e6, nc: { request: () => Promise.reject(new Error('no answer')) } };
 const AT = '2026-01-01T00:00:00.000Z';
-const TASK = { id: 'a-task', cluster: 'prod', kind: 'full', state: 'done', acceptedAt: AT, attempts: 1 };
+const WAITING = { state: 'waiting', waitingFor: { reason: 'slot', message: 'busy', since: AT } };
+const TASK = { id: 'a-task', cluster: 'prod', kind: 'full', ...WAITING, acceptedAt: AT, attempts: 1 };
 const LINE = {
   cluster: 'prod',
   last: {},
@@ -206,7 +207,7 @@ test.for(['/clusters', '/fleet', '/tasks'])('%s names only the clusters of the u
 
 test('a task is not shown at the address of another cluster', async () => {
   const route = { method: 'GET', path: `/clusters/{cluster}/tasks/${TASK.id}` };
-  expect((await ask('admin', route)).json()).toMatchObject({ state: 'done' });
+  expect((await ask('admin', route)).json()).toMatchObject(WAITING);
   expect((await ask('staging', route, { cluster: 'staging' })).json()).toEqual({ state: 'unknown' });
 });
 

@@ -129,7 +129,7 @@ export function Course(props: {
     refetchInterval: ({ state }) => (['done', 'failed'].includes(state.data?.state ?? '') ? false : REFRESH_MS),
   });
   if (error !== null) return <Failure error={error} onRetry={() => void refetch()} />;
-  const { state = 'waiting', bytesDone = 0, bytesTotal, file, failure } = data ?? {};
+  const { state = 'waiting', bytesDone = 0, bytesTotal, file, failure, waitingFor } = data ?? {};
   if (state === 'done' && file !== undefined) return <FileFacts file={file} />;
   if (state === 'done') {
     return (
@@ -149,7 +149,7 @@ export function Course(props: {
       {state !== 'failed' && (
         <>
           <p>
-            <strong>{texts.phases[state] ?? state}</strong>
+            <strong>{texts.waitsFor[waitingFor?.reason ?? ''] ?? texts.phases[state] ?? state}</strong>
           </p>
           <progress
             value={bytesTotal === undefined ? undefined : bytesDone}
