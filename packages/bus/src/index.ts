@@ -247,7 +247,7 @@ export { findResult } from './tasks/find-result.ts';
 export { lastResult } from './tasks/last-result.ts';
 export { queueDepths } from './tasks/queue-depths.ts';
 export { ensureReader, readBatch } from './tasks/durable-reader.ts';
-export { hasQueuedTask, queuedTask } from './tasks/queued-task.ts';
+export { hasQueuedTask, queuedTask, readQueuedRestores } from './tasks/queued-task.ts';
 export { hostRestoreRequest, poolsWithoutRestorer, type HostRestore } from './tasks/host-restore.ts';
 export { isPoolServed } from './tasks/served-pools.ts';
 export { WAIT_REASONS, type WaitReason } from './messages/waiting-for.ts';

@@ -104,6 +104,13 @@ describe('a request for a cluster of three', skipFor(missingServers()), () => {
     expect([existsSync(at('refused')), readdirSync(at('taken'))]).toEqual([false, ['m2']]);
   });
 
+  test('of two simultaneous requests for one folder, a reply names the other job', async () => {
+    const order = (path: string) => accept({ dataDir: at(path), pool: 'idle' }, hostOf({}, 'idle'));
+    const [first, second, apart] = await Promise.all([order('same'), order('same'), order('apart')]);
+    expect(String(first.warnings).includes(second.id) || String(second.warnings).includes(first.id)).toBe(true);
+    expect(String(apart.warnings)).not.toContain('also restores');
+  });
+
   test('only a request with wait waits for the first full snapshot', async () => {
     const empty = new TestRepository(fixture.dir.file('empty')).store;
     const emptyOnce = () => {

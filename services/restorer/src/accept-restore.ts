@@ -14,6 +14,7 @@ import type { ProgressMemory } from './progress-memory.ts';
 import { readJob } from './read-job.ts';
 import { errorOfFailure, withFieldNames } from './request-errors.ts';
 import { needsRecordedMembers } from './request-members.ts';
+import { findSharedTargets } from './shared-targets.ts';
 
 /** The rights of a restorer let it answer for five minutes (`allow_responses`), and NATS drops a later reply. */
 const WAIT_MS_MAX = 270_000;
@@ -58,7 +59,9 @@ export async function acceptRestore(
     follow: `nats req etcdops.job '${JSON.stringify({ id })}'`,
   };
   if (refusal !== undefined) return { ...accepted, state: 'failed', error: describeFailure(refusal) };
-  if (request.wait !== true) return { ...accepted, state: 'waiting', warnings };
+  if (request.wait !== true) {
+    return { ...accepted, state: 'waiting', warnings: [...(await findSharedTargets(task, context)), ...warnings] };
+  }
   const {
     state,
     summary = {},

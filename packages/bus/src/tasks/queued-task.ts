@@ -1,19 +1,36 @@
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
 import type { Bus } from '../connection.ts';
-import { taskSchema, type Task } from '../messages/task.ts';
-import { ANY_POOL, laneFilter, TASKS_STREAM, taskSubject, type TaskAddress } from '../names.ts';
+import { taskSchema, type Task, type TaskOf } from '../messages/task.ts';
+import { ANY_POOL, laneFilter, taskFilter, TASKS_STREAM, taskSubject, type TaskAddress } from '../names.ts';
 
 /**
  * Returns the task that occupies this task's subject in the queue, waiting or running. It may be another task of the same kind and cluster.
  */
 export async function queuedTask(bus: Bus, address: TaskAddress): Promise<Task | undefined> {
+  return await readTask(bus, taskSubject(address), address.id);
+}
+
+/** Returns up to `countMax` restores of a pool that wait or run, of any cluster. */
+export async function readQueuedRestores(bus: Bus, pool: string, countMax: number): Promise<TaskOf<'restore'>[]> {
+  const jsm = await bus.jsm();
+  const { state } = await jsm.streams
+    .info(TASKS_STREAM, { subjects_filter: taskFilter('restore', pool) })
+    .catch((error: unknown) => {
+      throw toBusError(error, 'Listing the restores in the queue');
+    });
+  const subjects = Object.keys(state.subjects ?? {}).slice(0, countMax);
+  const tasks = await Promise.all(subjects.map((subject) => readTask(bus, subject, 'a restore')));
+  return tasks.filter((task) => task?.kind === 'restore');
+}
+
+async function readTask(bus: Bus, subject: string, what: string): Promise<Task | undefined> {
   const jsm = await bus.jsm();
   try {
-    const message = await jsm.streams.getMessage(TASKS_STREAM, { last_by_subj: taskSubject(address) });
+    const message = await jsm.streams.getMessage(TASKS_STREAM, { last_by_subj: subject });
     return taskSchema.safeParse(JSON.parse(message.string())).data;
   } catch (error) {
     if (isApiError(error, API_ERROR.messageNotFound) || error instanceof SyntaxError) return undefined;
-    throw toBusError(error, `Looking for ${address.id} in the queue`);
+    throw toBusError(error, `Looking for ${what} in the queue`);
   }
 }
 
