@@ -71,5 +71,7 @@ export function failuresOfCopy(of: string, last: LastDone | undefined): Standing
   if (last === undefined) return [];
   if (last.ok) return [...leftOut(of, last), ...refusedDeletions(of, last.summary['retention'], last.finishedAt)];
   const failure = failureSchema.safeParse(last.summary['failure']);
-  return failure.success ? [{ of, ...failure.data, at: last.finishedAt }] : [];
+  return failure.success
+    ? [{ of, ...failure.data, at: last.finishedAt, ...(last.failingSince && { since: last.failingSince }) }]
+    : [];
 }

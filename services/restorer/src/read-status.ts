@@ -190,6 +190,8 @@ export function endedFailures(last: Done): StandingFailure[] {
     if (kind.startsWith('copy.')) return failuresOfCopy(kind, done);
     if (done.ok) return kind === 'gc' ? refusedDeletions(kind, done.summary, done.finishedAt) : [];
     const failure = failureSchema.safeParse(done.summary['failure']);
-    return failure.success ? [{ of: kind, ...failure.data, at: done.finishedAt }] : [];
+    return failure.success
+      ? [{ of: kind, ...failure.data, at: done.finishedAt, ...(done.failingSince && { since: done.failingSince }) }]
+      : [];
   });
 }

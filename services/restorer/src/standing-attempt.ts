@@ -6,10 +6,10 @@ const WAIT_RECORD_AGE_MS_MAX = 10 * WAIT_RECORD_MS;
 /** Returns the failure of a task that is retried, or that waits for its store. */
 export function standingAttempt(
   kind: string,
-  { failure, attempts, waitingFor, updatedAt }: Attempt,
+  { failure, failingSince: since, attempts, waitingFor, updatedAt }: Attempt,
 ): StandingFailure[] {
   const isLeftOver =
     attempts === 0 && waitingFor !== undefined && Date.now() - Date.parse(updatedAt) > WAIT_RECORD_AGE_MS_MAX;
   if (failure === undefined || isLeftOver) return [];
-  return [{ of: kind, ...failure, at: updatedAt, ...(attempts > 0 ? { attempts } : {}) }];
+  return [{ of: kind, ...failure, at: updatedAt, ...(since && { since }), ...(attempts > 0 ? { attempts } : {}) }];
 }

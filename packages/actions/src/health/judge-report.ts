@@ -137,7 +137,7 @@ function explainDelay({ store, storeOutage, capture, durable }: FleetLine): {
 export function failedTaskProblem(failure: StandingFailure): HealthProblem {
   return {
     id: BACKUP_KINDS.includes(failure.of) ? 'backup-fails' : 'task-fails',
-    since: failure.at,
+    since: failure.since ?? failure.at,
     facts: { failure },
   };
 }

@@ -12,6 +12,8 @@ export const attemptSchema = z.object({
   /** Deliveries that only waited, or that a stopping worker handed back. They do not count as attempts. */
   released: z.number().int().min(0),
   failure: failureSchema.exactOptional(),
+  /** When this kind of task first failed for the cluster after its last success. */
+  failingSince: isoTimeSchema.exactOptional(),
   waitingFor: waitingForSchema.exactOptional(),
   updatedAt: isoTimeSchema,
 });

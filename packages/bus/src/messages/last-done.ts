@@ -9,6 +9,8 @@ export const lastDoneSchema = z.object({
   tick: isoTimeSchema.exactOptional(),
   finishedAt: isoTimeSchema,
   ok: z.boolean(),
+  /** When this kind of task first failed after its last success. */
+  failingSince: isoTimeSchema.exactOptional(),
   summary: z.record(z.string(), z.unknown()),
 });
 export type LastDone = z.infer<typeof lastDoneSchema>;

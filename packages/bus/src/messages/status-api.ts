@@ -22,6 +22,8 @@ export const standingFailureSchema = failureSchema.extend({
   /** `capture`, or the kind of the task. */
   of: z.string().min(1).max(64),
   at: isoTimeSchema,
+  /** When the series of failures began, of which `at` is the latest. */
+  since: isoTimeSchema.exactOptional(),
   /** Attempts so far, if the task is retried. */
   attempts: z.number().int().min(1).exactOptional(),
 });

@@ -43,7 +43,7 @@ import { viewAnswerSchema, viewRequestSchema } from './view-api.ts';
  * the message's `version`, keep reading the old one, and document it in docs/internals/MESSAGES.md.
  */
 const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
-  attempt: { schema: attemptSchema, hash: 'df4221183cd6212b' },
+  attempt: { schema: attemptSchema, hash: '894fad1ec3d54c05' },
   'cluster-spec': { schema: clusterSpecSchema, hash: '56d248b126609edd' },
   'console-action': { schema: consoleActionSchema, hash: '71637709606c951f' },
   'console-user': { schema: consoleUserSchema, hash: 'f6583f5c320c097c' },
@@ -54,7 +54,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'diff-answer': { schema: diffAnswerSchema, hash: '492a9f75e4046986' },
   'diff-request': { schema: diffRequestSchema, hash: 'c6094bf1206ae68b' },
   'ended-session': { schema: endedSessionSchema, hash: '1894f2ead0066080' },
-  'fleet-answer': { schema: fleetAnswerSchema, hash: 'a5ca463079dce499' },
+  'fleet-answer': { schema: fleetAnswerSchema, hash: 'a4cf71b91455cba3' },
   'fleet-request': { schema: fleetRequestSchema, hash: '143bfffc43ef6a4e' },
   'get-answer': { schema: getAnswerSchema, hash: '0a7640eef3f3592b' },
   'get-request': { schema: getRequestSchema, hash: '32f42e2ff1672f94' },
@@ -63,7 +63,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   job: { schema: jobSchema, hash: '97b9414bf130584b' },
   'job-answer': { schema: jobAnswerSchema, hash: 'd426f78c8ea2908c' },
   'job-request': { schema: jobRequestSchema, hash: '6a7c60d75c9d3695' },
-  'last-done': { schema: lastDoneSchema, hash: '0a35674c2cff187d' },
+  'last-done': { schema: lastDoneSchema, hash: '7a0899ec6d34efc0' },
   'list-answer': { schema: listAnswerSchema, hash: 'feb64f2f22d55623' },
   'list-request': { schema: listRequestSchema, hash: 'ad17a222ba96a20b' },
   'live-request': { schema: liveRequestSchema, hash: '019609d317372d9f' },
@@ -84,7 +84,7 @@ const WIRE: Record<string, { schema: z.ZodType; hash: string }> = {
   'settings-request': { schema: settingsRequestSchema, hash: 'ad17a222ba96a20b' },
   'snapshot-answer': { schema: snapshotAnswerSchema, hash: '87d23fd2dad9d89b' },
   'snapshot-request': { schema: snapshotRequestSchema, hash: '356ca568ed9a92c6' },
-  'status-answer': { schema: statusAnswerSchema, hash: 'ce066e47c3babaeb' },
+  'status-answer': { schema: statusAnswerSchema, hash: '0985e5804826f56c' },
   'status-request': { schema: statusRequestSchema, hash: '480674214a9b5d6c' },
   task: { schema: taskSchema, hash: '1e228aa63573fb6c' },
   'task-result': { schema: taskResultSchema, hash: '1f0d2b0bea4afc82' },

@@ -92,6 +92,30 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     expect(await dispatchTask(bus, gcTask('a'))).toBe('accepted');
   });
 
+  test('the time of the first failure outlasts retries and tasks, until a success', async (context) => {
+    const { bus, work } = await setUp(context);
+    let nowMs = 0;
+    work({
+      attemptsMax: 2,
+      now: () => nowMs,
+      async handler({ id }) {
+        nowMs += 1_000;
+        if (id !== 'good') {
+          throw new EtcdOpsError('ETCD_UNREACHABLE', { message: 'away' });
+        }
+        return {};
+      },
+    });
+    const times = [];
+    for (const id of ['first', 'second', 'good', 'third']) {
+      await dispatchTask(bus, gcTask('a', { id }));
+      await eventually(async () => (await queued(bus)) === 0);
+      const since = (await lastDone(bus).get(lastDoneKey('gc', 'a')))?.value.failingSince;
+      times.push(since && Date.parse(since));
+    }
+    expect(times).toEqual([1_000, 1_000, undefined, 6_000]);
+  });
+
   test('of many schedulers one dispatches a tick', async (context) => {
     const { bus } = await setUp(context);
     const tick = '2026-11-20T06:00:00Z';

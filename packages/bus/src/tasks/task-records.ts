@@ -46,10 +46,28 @@ export class TaskRecords {
 
   async recordAttempt(task: TaskAddress, attempt: AttemptState, nowMs: number): Promise<void> {
     const updatedAt = new Date(nowMs).toISOString();
+    const failingSince = attempt.failure && ((await this.readFailingSince(task).catch(() => undefined)) ?? updatedAt);
     await this.#attempts.put(
       attemptKey(task),
-      attemptSchema.parse({ ...attempt, version: 1, taskId: task.id, updatedAt }),
+      attemptSchema.parse({
+        ...attempt,
+        ...(failingSince && { failingSince }),
+        version: 1,
+        taskId: task.id,
+        updatedAt,
+      }),
     );
+  }
+
+  /** Returns when this task first failed, or the first of those that were given up right before it. */
+  async readFailingSince(task: TaskAddress): Promise<string | undefined> {
+    const attempt = await this.attemptsAt(task);
+    // Each restore stands for itself.
+    if (attempt?.failingSince !== undefined || task.kind === 'restore') {
+      return attempt?.failingSince;
+    }
+    const last = (await this.lastDoneOf(task))?.value;
+    return last?.ok === false ? (last.failingSince ?? last.finishedAt) : undefined;
   }
 
   /** Counts a delivery that was not an attempt. */
@@ -86,7 +104,7 @@ export class TaskRecords {
     await this.#attempts.delete(attemptKey(task));
   }
 
-  async lastDoneOf(task: Task): Promise<Stored<LastDone> | undefined> {
+  async lastDoneOf(task: TaskAddress): Promise<Stored<LastDone> | undefined> {
     return await readable(this.#lastDone.get(lastDoneKeyOf(task)));
   }
 
@@ -149,7 +167,7 @@ export function isAlreadyDone(task: Task, last: LastDone | undefined): boolean {
   return task.tick !== undefined && last.tick !== undefined && Date.parse(task.tick) <= Date.parse(last.tick);
 }
 
-function lastDoneKeyOf(task: Task): string {
+function lastDoneKeyOf(task: TaskAddress): string {
   return lastDoneKey(task.kind, task.cluster, task.kind === 'copy' ? task.destination : undefined);
 }
 

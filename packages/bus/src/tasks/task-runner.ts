@@ -349,6 +349,7 @@ export class TaskRunner<K extends Task['kind']> {
       taskId: task.id,
       finishedAt: at,
       ok: false,
+      failingSince: (await this.#records.readFailingSince(task)) ?? at,
       summary: { failure },
     });
     await this.#bury(delivery, task, attempts, failure);
