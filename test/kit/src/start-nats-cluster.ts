@@ -130,6 +130,9 @@ function plainNode({ name, port, storeDir, routePort, routePorts, hasRoutePool }
     `server_name: ${name}`,
     `listen: "127.0.0.1:${port}"`,
     `jetstream { store_dir: ${JSON.stringify(storeDir)} }`,
+    // These are the values of `nats-config`. They decide how long requests are still routed to a frozen node.
+    'ping_interval: "10s"',
+    'ping_max: 3',
     `cluster { name: test, listen: "127.0.0.1:${routePort}", routes: ${JSON.stringify(routes)}${pool} }`,
     '',
   ].join('\n');
