@@ -5,12 +5,15 @@ import type { Keys, StoredKey } from '../../fixture/index.ts';
 const POLL_MS = 500;
 /** After a larger jump, such as a bump, only this many revisions are read. */
 const REVISIONS_MAX = 500;
+const CATCH_UP_MS_MAX = 180_000;
 
 /** Records each state of an etcd through its own API, and until when it held it. The record outlives a revert or a compaction of etcd. */
 export class EtcdStates implements Disposable {
   readonly #keys: Keys;
   readonly #heldUntilMs = new Map<string, number>();
   readonly #stop = new AbortController();
+  /** When the last complete reading began. */
+  #readMs = 0;
   #last: { revision: number; digest: string } | undefined;
 
   private constructor(keys: Keys) {
@@ -22,6 +25,14 @@ export class EtcdStates implements Disposable {
     await states.#readNewStates();
     void states.#poll();
     return states;
+  }
+
+  /** Waits until the states up to a time are recorded. A slow etcd answers a read for each revision later than it feeds a watch. */
+  async catchUp(untilMs: number): Promise<void> {
+    const endMs = untilMs + CATCH_UP_MS_MAX;
+    while (this.#readMs < untilMs && Date.now() < endMs) {
+      await delay(POLL_MS);
+    }
   }
 
   /** Returns a time shortly after etcd left this state, Infinity for the present one, and undefined for one that it never had. */
@@ -41,6 +52,7 @@ export class EtcdStates implements Disposable {
   }
 
   async #readNewStates(): Promise<void> {
+    const beganMs = Date.now();
     const head = await this.#keys.revision();
     const seenMs = Date.now();
     const known = this.#last?.revision ?? 0;
@@ -54,6 +66,7 @@ export class EtcdStates implements Disposable {
       this.#last = { revision, digest: digestState(state) };
       this.#heldUntilMs.set(this.#last.digest, Infinity);
     }
+    this.#readMs = beganMs;
   }
 }
 

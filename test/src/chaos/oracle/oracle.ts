@@ -113,6 +113,9 @@ export class Oracle implements AsyncDisposable {
       this.#lastRestore = { remains: claim, state: restoreOnNewMachine(claim) };
     }
     const state = await this.#lastRestore.state;
+    if (this.#states.heldUntilMs(state) === undefined) {
+      await this.#states.catchUp(claim.atMs);
+    }
     const heldUntilMs = this.#states.heldUntilMs(state);
     const newest = state.toSorted((left, right) => left.modRevision - right.modRevision).at(-1);
     const restored = `${state.length} keys, the newest ${newest?.key} of revision ${newest?.modRevision}`;
