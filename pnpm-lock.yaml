@@ -69,6 +69,9 @@ catalogs:
     '@noble/ciphers':
       specifier: 2.4.0
       version: 2.4.0
+    '@scure/base':
+      specifier: 2.4.0
+      version: 2.4.0
     '@smithy/core':
       specifier: 3.41.0
       version: 3.41.0
@@ -565,6 +568,9 @@ importers:
       '@azure/storage-blob':
         specifier: 'catalog:'
         version: 12.34.0
+      '@scure/base':
+        specifier: 'catalog:'
+        version: 2.4.0
       '@smithy/core':
         specifier: 'catalog:'
         version: 3.41.0

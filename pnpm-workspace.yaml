@@ -28,6 +28,7 @@ catalog:
   '@headless-tree/react': 1.7.0
   '@kubernetes/client-node': 2.0.2
   '@noble/ciphers': 2.4.0
+  '@scure/base': 2.4.0
   '@smithy/core': 3.41.0
   '@tanstack/react-query': 5.108.4
   '@tanstack/react-virtual': 3.14.28

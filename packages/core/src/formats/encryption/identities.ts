@@ -1,4 +1,5 @@
 import type { Decrypter } from 'age-encryption';
+import { hkdfSync } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { LocalizedText } from '../../base/localized-text.ts';
 import { plainValue } from '../../base/plain-value.ts';
@@ -125,6 +126,19 @@ export class Identities {
     const decrypter = new age.Decrypter();
     for (const secret of this.#secrets) decrypter.addIdentity(secret);
     return decrypter;
+  }
+
+  /**
+   * Derives another identity from the first one, which cannot be computed from the result. Both kinds of identity are 32 bytes in Bech32
+   * (https://c2sp.org/age).
+   */
+  async derive(purpose: string): Promise<Identities> {
+    const { bech32 } = await import('@scure/base');
+    const { prefix, bytes } = bech32.decodeToBytes(this.#secrets[0]!);
+    const text = bech32
+      .encodeFromBytes(prefix, new Uint8Array(hkdfSync('sha256', bytes, '', purpose, 32)))
+      .toUpperCase();
+    return await Identities.from({ texts: [{ name: purpose, text }] });
   }
 
   /** Returns the secrets in the form of `age-keygen`. The text belongs in a private file, and nowhere else. */
