@@ -414,12 +414,15 @@ export { openMoment, openPlannedMoment } from './operations/moments/open-moment.
 
 export { FullFollower, type NewestFull } from './operations/host-files/follow-fulls.ts';
 export type { HostFile } from './operations/host-files/host-file.ts';
+export { isExcluded as isExcludedHostFile } from './operations/host-files/left-out.ts';
+export { hostFilesKey } from './repository/host-files-key.ts';
 export { readHostFiles } from './operations/host-files/read-host-files.ts';
 export {
   carryHostFiles,
   chooseHostFiles,
   completeHostFiles,
   fetchHostFiles,
+  sealHostFiles,
   storeHostFiles,
 } from './operations/host-files/store-host-files.ts';
 export { writeHostFiles } from './operations/host-files/write-host-files.ts';

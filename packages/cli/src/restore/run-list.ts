@@ -293,12 +293,13 @@ function withNotes(fulls: readonly FullEntry[]): { full: FullEntry; isSuperseded
 
 /** Hosts whose files are beside the full. */
 function hostsOf({ hostFiles = [] }: FullEntry): string[] {
-  return hostFiles.length === 0
+  const hosts = [...new Set(hostFiles.map(({ host }) => host))];
+  return hosts.length === 0
     ? []
     : [
         ownText({
-          en: `files of ${hostFiles.map(({ host }) => host).join(' and ')}`,
-          zh: `含 ${hostFiles.map(({ host }) => host).join('、')} 的文件`,
+          en: `files of ${hosts.join(' and ')}`,
+          zh: `含 ${hosts.join('、')} 的文件`,
         }),
       ];
 }

@@ -11,7 +11,7 @@ export type Facts = Record<string, unknown>;
 
 export function fullFacts({ key, manifest, hostFiles }: FullEntry): Facts {
   const { version: _, kind, ...facts } = manifest;
-  const filesOf = hostFiles?.map(({ host }) => host).join(', ');
+  const filesOf = hostFiles && [...new Set(hostFiles.map(({ host }) => host))].join(', ');
   return { kind, key, ...facts, ...(filesOf === undefined ? {} : { filesOf }) };
 }
 

@@ -8,9 +8,11 @@ export interface HostFilesKeyFacts {
   revision: number;
   createdAtMs: number;
   host: string;
+  /** When these files came into use. Only those of a control plane have it, because they are stored again after each change. */
+  changedAtMs?: number | undefined;
 }
 
-const HOST_FILES = /^([^/]+)\/t(\d{8})\/full\/(\d{20})-(\d{13})\.host-([^/.]+)\.tar\.gz\.age$/;
+const HOST_FILES = /^([^/]+)\/t(\d{8})\/full\/(\d{20})-(\d{13})\.host-([^/.]+)(?:\.v(\d{13}))?\.tar\.gz\.age$/;
 
 /** The folder of a full, and the beginning of its names there. */
 export function hostFilesFolder(facts: Omit<HostFilesKeyFacts, 'host'>): { folder: string; full: string } {
@@ -20,14 +22,15 @@ export function hostFilesFolder(facts: Omit<HostFilesKeyFacts, 'host'>): { folde
   };
 }
 
-/** `<cluster>/t<timeline>/full/<S 20 digits>-<ms 13 digits>.host-<host>.tar.gz.age`: sorted beside the full. */
+/** `<cluster>/t<timeline>/full/<S 20 digits>-<ms 13 digits>.host-<host>[.v<ms>].tar.gz.age`: sorted beside the full. */
 export function hostFilesKey(facts: HostFilesKeyFacts): string {
   const { folder, full } = hostFilesFolder(facts);
-  return `${folder}${full}.host-${encodeClusterName(facts.host)}.tar.gz.age`;
+  const version = facts.changedAtMs === undefined ? '' : `.v${digits(facts.changedAtMs, TIME_DIGITS)}`;
+  return `${folder}${full}.host-${encodeClusterName(facts.host)}${version}.tar.gz.age`;
 }
 
 export function parseHostFilesKey(key: string): ({ kind: 'host-files' } & HostFilesKeyFacts) | undefined {
-  const [, name, timeline, revision, createdAtMs, encodedHost] = HOST_FILES.exec(key) ?? [];
+  const [, name, timeline, revision, createdAtMs, encodedHost, version] = HOST_FILES.exec(key) ?? [];
   const cluster = decodeClusterName(name ?? '');
   const host = decodeClusterName(encodedHost ?? '');
   if (cluster === undefined || host === undefined || Number(timeline) === 0) return undefined;
@@ -39,6 +42,7 @@ export function parseHostFilesKey(key: string): ({ kind: 'host-files' } & HostFi
     revision: Number(revision),
     createdAtMs: Number(createdAtMs),
     host,
+    ...(version !== undefined && { changedAtMs: Number(version) }),
   };
 }
 

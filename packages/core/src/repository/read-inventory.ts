@@ -301,8 +301,18 @@ function compareKeys(left: { key: string }, right: { key: string }): number {
 }
 
 function hostFilesEntry({ key, bytes, modifiedAtMs }: ObjectInfo, facts: HostFilesKeyFacts): HostFilesEntry {
-  const { cluster, timeline, revision, createdAtMs, host } = facts;
-  return { key, bytes, modifiedAtMs, cluster, timeline, revision, createdAtMs, host };
+  const { cluster, timeline, revision, createdAtMs, host, changedAtMs } = facts;
+  return {
+    key,
+    bytes,
+    modifiedAtMs,
+    cluster,
+    timeline,
+    revision,
+    createdAtMs,
+    host,
+    ...(changedAtMs !== undefined && { changedAtMs }),
+  };
 }
 
 /**

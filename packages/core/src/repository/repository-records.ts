@@ -30,6 +30,8 @@ export const clusterRecordSchema = lazily(() =>
     hostSecrets: z.string().exactOptional(),
     /** Set by `init` on a host that sends notifications, so that a further host without a key knows that it lacks them. */
     hostsNotify: z.boolean().exactOptional(),
+    /** Set by `init` on a host that backs up the files of its control plane, so that further hosts do, too. */
+    filesRecipients: z.array(z.string()).exactOptional(),
     /** Where `spec` protects less than the configuration `before`. `what` is `encryption`, `recipients` or `retention`. */
     weakened: z
       .array(

@@ -8,6 +8,8 @@ export interface NewestFull extends FullKeyFacts {
   key: string;
   /** Hosts whose files are beside it. */
   hosts: string[];
+  /** The newest `changedAtMs` of each host that has one. */
+  versions: Map<string, number>;
 }
 
 /** Finds the newest full again and again, each time with two short listings. */
@@ -34,10 +36,13 @@ export class FullFollower {
     let newest: NewestFull | undefined;
     for await (const { key } of this.#store.list(folder, this.#after === undefined ? {} : { after: this.#after })) {
       const parsed = parseObjectKey(key);
-      if (parsed?.kind === 'manifest') newest = { ...parsed, key: parsed.fullKey, hosts: [] };
+      if (parsed?.kind === 'manifest') newest = { ...parsed, key: parsed.fullKey, hosts: [], versions: new Map() };
       // Sorted behind the manifest.
       if (parsed?.kind !== 'host-files' || newest === undefined || fullId(parsed) !== fullId(newest)) continue;
       newest.hosts.push(parsed.host);
+      if (parsed.changedAtMs !== undefined) {
+        newest.versions.set(parsed.host, parsed.changedAtMs);
+      }
     }
     if (newest !== undefined) this.#after = folder + hostFilesFolder(newest).full;
     return newest;

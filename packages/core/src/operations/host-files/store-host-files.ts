@@ -14,6 +14,11 @@ import { HOST_FILES_BYTES_MAX, type HostFile } from './host-file.ts';
 /** Compression and encryption may add a little to files that do not compress. */
 const STORED_BYTES_MAX = 2 * HOST_FILES_BYTES_MAX;
 
+/** Returns the object that holds these files in a store. */
+export async function sealHostFiles(files: readonly HostFile[], recipients: Recipients): Promise<Buffer> {
+  return await encryptBuffer(await packHostFiles(files), recipients);
+}
+
 /** Stores the files of a host beside a full. Keeps a set that exists already. */
 export async function storeHostFiles(
   store: ObjectStore,
@@ -21,7 +26,7 @@ export async function storeHostFiles(
   { host, files, recipients }: { host: string; files: readonly HostFile[]; recipients: Recipients },
 ): Promise<{ key: string; bytes: number }> {
   const key = hostFilesKey({ ...full, host });
-  const body = await encryptBuffer(await packHostFiles(files), recipients);
+  const body = await sealHostFiles(files, recipients);
   await store.put(key, body, { ifAbsent: true });
   return { key, bytes: body.length };
 }
@@ -40,9 +45,9 @@ export async function fetchHostFiles(
 export async function carryHostFiles(store: ObjectStore, from: FullEntry, toKey: string): Promise<void> {
   const to = parseObjectKey(toKey);
   if (to?.kind !== 'full') return;
-  for (const { key, host } of from.hostFiles ?? []) {
+  for (const { key, host, changedAtMs } of from.hostFiles ?? []) {
     const body = await store.get(key, { bytesMax: STORED_BYTES_MAX });
-    await store.put(hostFilesKey({ ...to, host }), body, { ifAbsent: true });
+    await store.put(hostFilesKey({ ...to, host, changedAtMs }), body, { ifAbsent: true });
   }
 }
 
@@ -54,7 +59,9 @@ export async function completeHostFiles(store: ObjectStore, { timelines }: Inven
   if (newest?.manifest.cause !== 'compact') return false;
   const { hostFiles = [], manifest } = newest;
   const base = timelines.flatMap(({ fulls }) => fulls).find(({ key }) => key === manifest.proof?.['base']);
-  const missing = (base?.hostFiles ?? []).filter(({ host }) => hostFiles.every((one) => one.host !== host));
+  const missing = (base?.hostFiles ?? []).filter(({ host, changedAtMs = 0 }) =>
+    hostFiles.every((one) => one.host !== host || (one.changedAtMs ?? 0) < changedAtMs),
+  );
   if (base === undefined || missing.length === 0) return false;
   await carryHostFiles(store, { ...base, hostFiles: missing }, newest.key);
   return true;
@@ -76,7 +83,9 @@ export function chooseHostFiles(inventory: Inventory, host: string, target: Rest
     .flatMap(({ fulls }) => fulls)
     .filter(isWanted)
     .flatMap(({ hostFiles = [] }) => hostFiles);
-  const chosen = found.findLast((entry) => entry.host === host);
+  const own = found.filter((entry) => entry.host === host);
+  const chosen =
+    own.findLast(({ changedAtMs = 0 }) => target.kind !== 'time' || changedAtMs <= target.timeMs) ?? own[0];
   if (chosen !== undefined) return chosen;
   const hosts = [...new Set(found.map((entry) => entry.host))].toSorted();
   const { cluster } = inventory;
