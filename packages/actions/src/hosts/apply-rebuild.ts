@@ -13,6 +13,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { compareNewMembers } from '../recover/new-cluster.ts';
 import { buildData, copyOf } from './build-data.ts';
+import { writeFiles } from './control-plane/write-files.ts';
 import { fetchData, sendData, type BuiltData } from './copy-data.ts';
 import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
 import {
@@ -127,6 +128,9 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
       },
     },
     prepare: { each: (host) => sendData(host, built, record, progress('copy', built.bytes * plan.hosts.length)) },
+    'restore-files': {
+      each: async (host) => host.restoredFiles && (await writeFiles(host, host.restoredFiles.files, record.keptAs)),
+    },
     'stop-kubernetes': { each: stopKubernetes },
     'stop-etcd': { each: stopEtcd },
     swap: { each: (host) => host.change(SWAP, { token: record.token }) },
@@ -134,7 +138,15 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
     'await-members': { once: () => awaitMembers(run) },
     'start-kubernetes': { each: (host) => startKubernetes(host, wait) },
     compare: { once: () => compare(run) },
-    'await-backups': { once: () => awaitBackups(run) },
+    'await-backups': {
+      async once() {
+        await report(run, {
+          en: 'etcd is back, and takes writes; only its backups are awaited',
+          zh: 'etcd 已恢复并可以写入；现在只等待其备份',
+        });
+        await awaitBackups(run);
+      },
+    },
   };
 }
 

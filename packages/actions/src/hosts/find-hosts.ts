@@ -12,6 +12,7 @@ import type { HostsContext, RebuildRequest } from './hosts-request.ts';
 import type { KnownBackups } from './known-backups.ts';
 import { combineFailures, isSameMember } from './member-host.ts';
 import { probePort } from './reach/dial-from-host.ts';
+import { configuredMembers, findStandIns } from './stand-ins.ts';
 
 export interface AbsentMember {
   member: MemberSpec;
@@ -49,7 +50,11 @@ export async function findHosts(
     site.hosts
       .flatMap(({ etcd }) => etcd.flags.get('initial-cluster') ?? [])
       .flatMap((text) => parseInitialCluster(text));
-  const missing = await site.locateAll(() => [...listed(), ...(isConfigUsed ? configured() : [])]);
+  const missing = await site.locateAll(() => {
+    const { hosts, replaced } = findStandIns(site, known, request);
+    const all = [...listed(), ...(isConfigUsed ? configured() : []), ...hosts.flatMap(configuredMembers)];
+    return all.filter((one) => one.name !== '' && !replaced.some((member) => isSameMember(member, one)));
+  });
   // A named host that does not answer may be a member which no list has.
   if (site.unreached.length > missing.length) throw combineFailures(site.unreached);
   // kubeadm's first host lists only itself, however many have joined since.
@@ -101,6 +106,7 @@ async function judgeAbsence(
     why = failureTexts(visit.failure).message;
     if (visit.failure.code !== 'HOST_UNREACHABLE' && !isDeclaredStopped) return { member, why, failure: visit.failure };
   } else if ('blank' in visit) {
+    why = visit.why ?? why;
     mayReturn = (await runScript(visit.blank, `find "$root${DATA_DIR}/" -maxdepth 2 -name member || :`)) !== '';
     if (mayReturn) {
       why = {

@@ -79,6 +79,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
     const record = { action: 'quorum', members: [member], absent: [], token: 'new', previousId };
     const plan = {
       site: {},
+      standIns: { replaced: [] },
       hosts: [host],
       steps: [step],
       request: { timeoutMs: 0 },
@@ -132,7 +133,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       vi.spyOn(site, 'locate').mockImplementation(async ({ name }) =>
         name === 'm1' ? { host: site.hosts[0]! } : visits[visit]!,
       );
-      const recorded = { members: only('backups'), former: only('before a loss') };
+      const recorded = { members: [members[0], ...only('backups')], former: only('before a loss') };
       const known = { clusterIds: [], inventory, recorded } as unknown as KnownBackups;
       const absent = await orError(() => findHosts(site, known, request));
       return isEtcdOpsError(absent) ? absent.code : `without ${absent.map((one) => one.member.name).join()}`;

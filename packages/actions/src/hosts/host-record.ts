@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { computeMembership, EtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
 import { hasSwapped, STEP_NAMES } from './host-steps.ts';
@@ -70,4 +71,12 @@ export function previousClusterId({ previousId }: HostRecord): bigint | undefine
 /** The cluster whose data that recovery has left in place. */
 export function currentClusterId(record: HostRecord): bigint | undefined {
   return record.action !== 'undo' && hasSwapped(record.step) ? newClusterId(record) : previousClusterId(record);
+}
+
+/** Returns the cluster ids before and after the last recovery of this machine; undefined without a record that this user can read. */
+export async function readRecoveredIds(): Promise<{ from: bigint | undefined; to: bigint } | undefined> {
+  const record = await readFile(RECORD_FILE, 'utf8')
+    .then((text) => parseRecord(text, 'localhost'))
+    .catch(() => undefined);
+  return record && { from: previousClusterId(record), to: newClusterId(record) };
 }

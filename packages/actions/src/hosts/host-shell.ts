@@ -14,6 +14,8 @@ export interface HostShell {
   readonly sudoPassword?: string;
   /** Where the system's folders are found, if not at `/`. */
   readonly root?: string;
+  /** The texts that a recovery is going to write to a blank host, by their paths. An inspection sees them as if they were there. */
+  readonly plannedFiles?: ReadonlyMap<string, string>;
   spawn(words: readonly string[]): ChildProcessWithoutNullStreams;
 }
 

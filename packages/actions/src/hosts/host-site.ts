@@ -1,6 +1,8 @@
 import { EtcdOpsError, isEtcdOpsError, orError, type MemberSpec } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
+import type { BlankHosts } from './control-plane/blank-hosts.ts';
 import { lockHost } from './host-lock.ts';
 import { newestRecord, type HostRecord } from './host-record.ts';
 import { runScript, type HostShell } from './host-shell.ts';
@@ -13,7 +15,7 @@ import type { Port } from './reach/dial-from-host.ts';
 import { routePorts } from './reach/route-ports.ts';
 
 /** What is found at a destination. A blank host answers, and has no etcd. */
-export type HostProbe = { host: MemberHost } | { blank: HostShell } | { failure: EtcdOpsError };
+export type HostProbe = { host: MemberHost } | { blank: HostShell; why?: LocalizedText } | { failure: EtcdOpsError };
 
 /** Cloned machines share their machine id, and containers share the boot id of their kernel, so no single value identifies a host. */
 const IDENTIFY = `echo "$root"; uname -n
@@ -33,6 +35,7 @@ export class HostSite implements AsyncDisposable {
   readonly #visits = new Map<string, Promise<HostProbe>>();
   /** Several destinations may lead to one machine, which is locked and inspected once. */
   readonly #machines = new Map<string, Promise<HostProbe>>();
+  #blankHosts: BlankHosts | undefined;
   #connecting: Promise<unknown> = Promise.resolve();
 
   constructor(request: HostsRequest, context: HostsContext) {
@@ -49,7 +52,8 @@ export class HostSite implements AsyncDisposable {
    * Connects to the named hosts. An unreachable one is reported later, together with its member.
    * @throws EtcdOpsError HOST_* unless one of them has an etcd; RECOVERY_RUNNING.
    */
-  async enter(known: readonly MemberSpec[]): Promise<void> {
+  async enter(known: readonly MemberSpec[], blankHosts?: BlankHosts): Promise<void> {
+    this.#blankHosts = blankHosts;
     const visits: HostProbe[] = [];
     const failures: EtcdOpsError[] = [];
     const peerUrls = known.flatMap((member) => member.peerUrls);
@@ -63,7 +67,7 @@ export class HostSite implements AsyncDisposable {
     if (failures.length > 0) throw combineFailures([...failures, ...this.unreached]);
     if (this.hosts.length > 0) return;
     const [first] = visits as [Exclude<HostProbe, { host: unknown }>];
-    if ('blank' in first) throw unsupported(first.blank, 'none');
+    if ('blank' in first) throw unsupported(first.blank, 'none', first.why);
     if (first.failure.code !== 'HOST_UNREACHABLE') throw first.failure;
     throw new EtcdOpsError('HOST_UNREACHABLE', {
       message: failureTexts(combineFailures([first.failure, ...this.unreached])).message,
@@ -183,8 +187,11 @@ export class HostSite implements AsyncDisposable {
     const { signal, credentials } = this.#context;
     const lock = this.#request.isPreview === true ? undefined : this.#opened.use(await lockHost(shell));
     const facts = await inspectHost(shell, { peerUrls, signal });
-    if (facts.way === 'none') return { blank: shell };
-    return { host: await examineHost(shell, facts, { holder: lock?.holder, tls: credentials.tls, signal }) };
+    const examination = { holder: lock?.holder, tls: credentials.tls, signal };
+    if (facts.way === 'none') {
+      return (await this.#blankHosts?.examine(shell, facts, examination)) ?? { blank: shell };
+    }
+    return { host: await examineHost(shell, facts, examination) };
   }
 }
 

@@ -8,6 +8,10 @@ export const STEPS = {
     en: 'Copy it beside the old data of each host, and verify it.',
     zh: '将其复制到各主机的旧数据旁边，并校验。',
   },
+  'restore-files': {
+    en: 'Write the files of the blank hosts, and start their kubelets.',
+    zh: '写入空白主机的文件，并启动其 kubelet。',
+  },
   'stop-kubernetes': {
     en: 'Stop the API servers, controllers and schedulers.',
     zh: '停止 API server、控制器和调度器。',
@@ -33,7 +37,7 @@ const OBSERVE = ['compare', 'await-backups'] as const;
 
 const ORDERS = {
   /** The moment is fixed, so the slow steps come before the outage. */
-  cluster: ['build', 'prepare', ...STOP, 'swap', ...START, ...OBSERVE],
+  cluster: ['build', 'prepare', 'restore-files', ...STOP, 'swap', ...START, ...OBSERVE],
   /** Only a disk whose etcd has stopped shows its last write. */
   quorum: [...STOP, 'read-disks', 'build', 'prepare', 'swap', ...START, ...OBSERVE],
   undo: [...STOP, 'put-back', ...START],

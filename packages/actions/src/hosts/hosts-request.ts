@@ -1,3 +1,4 @@
+import type { Identities } from '@etcd-ops/core';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { z } from 'zod';
@@ -40,6 +41,8 @@ export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onPro
   confirmStopped?: ((risk: LocalizedText) => Promise<boolean>) | undefined;
   /** The user of etcd, and a certificate that replaces those of the hosts. */
   credentials: Pick<EtcdAccess, 'auth' | 'maintenanceAuth' | 'tls'>;
+  /** Is called once, if the keys of the backups do not open the files of a blank host. */
+  obtainRecoveryKey?: (opens: (key: Identities) => Promise<boolean>) => Promise<Identities | undefined>;
   onRestoreProgress?: OnRestoreProgress | undefined;
 }
 
@@ -57,9 +60,14 @@ export const hostsResultSchema = z.object({
       dataDir: z.string(),
       walDir: z.string().optional(),
       freeBytes: z.int(),
+      files: z
+        .array(z.object({ path: z.string(), state: z.enum(['new', 'same', 'replaced', 'skipped']) }))
+        .optional()
+        .describe('what a blank host gets from the backups'),
     }),
   ),
   absent: z.array(z.string()).describe('members that are left out'),
+  replaced: z.array(z.string()).describe('recorded members that hosts at new addresses stand in for'),
   revision: z.int().optional().describe('of the restored state'),
   raisedTo: z.int().optional(),
   backups: z.enum(['continue', 'unknown']).optional().describe('continue, or unknown: no daemon was known to run'),

@@ -6,6 +6,8 @@
  * 2. `plan-rebuild.ts` checks everything that can be checked, and chooses the steps from the table in `host-steps.ts`.
  * 3. `apply-rebuild.ts` gives each step its work. What a host does is in `host-functions.ts`, which the printed scripts share.
  *
+ * After the loss of all hosts, `control-plane/` gives blank ones their files back, and `stand-ins.ts` accepts hosts at new addresses.
+ *
  * `replace-member.ts` runs the plan of `recover member` instead, and starts the member with `join-host.ts`.
  *
  * This always holds:
@@ -17,6 +19,9 @@
  * - Scripts, names and keys travel through pipes. Keys of the hosts are never written to this machine.
  */
 export { applyRebuild } from './apply-rebuild.ts';
+export { findControlPlaneFiles } from './control-plane/find-files.ts';
+export { keptFilesFolder } from './control-plane/write-files.ts';
+export { readRecoveredIds } from './host-record.ts';
 export { localShell, type HostShell } from './host-shell.ts';
 export { STEPS, type HostAction } from './host-steps.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';

@@ -1,11 +1,11 @@
 import {
   EtcdOpsError,
   isEtcdOpsError,
-  isLiveWriter,
   orError,
   recordedCluster,
   type Inventory,
   type RecordedCluster,
+  type WriterEntry,
 } from '@etcd-ops/core';
 import { writersOf } from '../restore/backup-origin.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
@@ -22,18 +22,17 @@ export interface KnownBackups {
   recorded: RecordedCluster | undefined;
   /** Of all timelines, the newest last. */
   clusterIds: bigint[];
-  hasDaemon: boolean;
+  writers: WriterEntry[];
 }
 
 export async function readKnownBackups({ openBackups, signal }: HostsContext): Promise<KnownBackups> {
   const backups = await orError(openBackups);
   if (isEtcdOpsError(backups) || backups.kind === 'file') {
-    return { backups, inventory: undefined, recorded: undefined, clusterIds: [], hasDaemon: false };
+    return { backups, inventory: undefined, recorded: undefined, clusterIds: [], writers: [] };
   }
   const inventory = backups.kind === 'foreign' ? backups.repository.inventory : backups.inventory;
   const writers = await writersOf(backups.store, inventory, signal);
-  const hasDaemon = writers.some((writer) => isLiveWriter(writer, Date.now()));
-  return { backups, inventory, recorded: recordedCluster(writers), clusterIds: clusterIdsOf(inventory), hasDaemon };
+  return { backups, inventory, recorded: recordedCluster(writers), clusterIds: clusterIdsOf(inventory), writers };
 }
 
 /** An import that does not know its cluster has the id 0. */

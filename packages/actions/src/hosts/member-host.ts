@@ -4,6 +4,7 @@ import { readTlsFiles, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { z } from 'zod';
+import type { FileState, PlacedFile } from './control-plane/place-files.ts';
 import { HOST_FUNCTIONS } from './host-functions.ts';
 import { WHILE_LOCKED } from './host-lock.ts';
 import { RECORD_FILE, type HostRecord } from './host-record.ts';
@@ -27,6 +28,8 @@ export interface MemberHost extends MemberSpec {
   ports: { client: Port; peer: Port };
   /** What its etcd said during the inspection; undefined if it did not run. */
   running: RunningCluster | undefined;
+  /** Set for a blank host, which gets the files of its control plane from the backups. */
+  restoredFiles?: { files: (PlacedFile & { state: FileState })[]; skipped: string[] };
   /** Runs a step with the functions of `HOST_FUNCTIONS`, if this command still holds the host's lock. */
   change(script: string, values?: ScriptOptions['values']): Promise<string>;
 }
@@ -216,9 +219,14 @@ const OTHER_WAYS: Readonly<Record<string, LocalizedText>> = {
   none: { en: 'no static pod and no systemd unit runs etcd', zh: '没有运行 etcd 的静态 Pod 或 systemd unit' },
 };
 
-export function unsupported({ label }: HostShell, way: HostFacts['way'] | 'settings'): EtcdOpsError {
-  const { en, zh } = OTHER_WAYS[way] ?? { en: `${way} manages this etcd`, zh: `该 etcd 由 ${way} 管理` };
-  const page = `docs/operations/${way in OTHER_WAYS ? 'cluster-lost.md#by-hand' : `distributions.md#${way}`}`;
+export function unsupported(
+  { label }: HostShell,
+  way: HostFacts['way'] | 'settings',
+  why?: LocalizedText,
+): EtcdOpsError {
+  const { en, zh } = why ?? OTHER_WAYS[way] ?? { en: `${way} manages this etcd`, zh: `该 etcd 由 ${way} 管理` };
+  const part = way === 'none' ? 'all-hosts-are-lost' : 'by-hand';
+  const page = `docs/operations/${way in OTHER_WAYS ? `cluster-lost.md#${part}` : `distributions.md#${way}`}`;
   return new EtcdOpsError('HOST_UNSUPPORTED', {
     message: { en: `${label}: ${en}`, zh: `${label}：${zh}` },
     remedy: { en: `Nothing was changed. Follow ${page}.`, zh: `未改动任何内容。请按 ${page} 操作。` },

@@ -9,6 +9,8 @@ import { Refusal } from '../health/way-out.ts';
 import { readLastState } from '../recover/last-state.ts';
 import { forecastRestore } from '../restore/forecast-restore.ts';
 import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
+import { BlankHosts } from './control-plane/blank-hosts.ts';
+import { findDaemon } from './find-daemon.ts';
 import { findHosts, type AbsentMember } from './find-hosts.ts';
 import { currentClusterId, newClusterId, type HostRecord } from './host-record.ts';
 import { kubernetesOf } from './host-services.ts';
@@ -17,6 +19,7 @@ import { hasSwapped, onEach, stepsLeft, type StepName } from './host-steps.ts';
 import type { HostsContext, HostsResult, RebuildRequest } from './hosts-request.ts';
 import { clusterIdsOf, readKnownBackups, refuseOtherCluster, type KnownBackups } from './known-backups.ts';
 import { failedOn, probeLeader, isSameMember, type MemberHost } from './member-host.ts';
+import { findStandIns, isUnused, refuseRunningOriginals, type StandIns } from './stand-ins.ts';
 
 /** The hosts and the backups, as one call has found them. */
 interface ObservedState {
@@ -24,6 +27,7 @@ interface ObservedState {
   site: HostSite;
   known: KnownBackups;
   absent: AbsentMember[];
+  standIns: StandIns;
   /** Of the members that answer. */
   statuses: MemberStatus[];
 }
@@ -55,11 +59,11 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   await using opened = new AsyncDisposableStack();
   const site = opened.use(new HostSite(request, context));
   const known = await readKnownBackups(context);
-  await site.enter(known.recorded?.members ?? []);
+  await site.enter(known.recorded?.members ?? [], new BlankHosts(known, request, context));
   const absent = await findHosts(site, known, request, context.confirmStopped);
   await site.route(site.hosts.flatMap(({ running }) => running?.members ?? []));
   const statuses = await fetchStatuses(site, context.signal);
-  const observed = { request, site, known, absent, statuses };
+  const observed = { request, site, known, absent, statuses, standIns: findStandIns(site, known, request) };
   const planned =
     request.action === 'undo'
       ? planUndo(observed)
@@ -68,13 +72,14 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   const hasKubernetes = hosts.some((host) => kubernetesOf(host).length > 0);
   const steps = planned.steps
     .filter((step) => hasKubernetes || !step.endsWith('-kubernetes'))
+    .filter((step) => hosts.some(({ restoredFiles }) => restoredFiles) || step !== 'restore-files')
     .filter((step) => planned.record.hadDaemon || step !== 'await-backups');
   const liveRevision = statuses.length === 0 ? undefined : Math.max(...statuses.map(({ revision }) => revision));
   const kept = opened.move();
   return { ...observed, ...planned, hosts, steps, liveRevision, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-export function describeRebuild({ hosts, record, steps, isContinued }: RebuildPlan): HostsResult {
+export function describeRebuild({ hosts, record, steps, isContinued, standIns }: RebuildPlan): HostsResult {
   return {
     isPlan: true,
     token: record.token,
@@ -82,6 +87,7 @@ export function describeRebuild({ hosts, record, steps, isContinued }: RebuildPl
     steps,
     hosts: hosts.map(describeHost),
     absent: record.absent.map(({ name }) => name),
+    replaced: standIns.replaced.map(({ name }) => name),
     ...(record.action !== 'undo' && { revision: record.state?.revision, raisedTo: record.raisedTo }),
   };
 }
@@ -93,6 +99,7 @@ export function describeHost({
   disk,
   dataDir,
   logDir: walDir,
+  restoredFiles,
 }: MemberHost): HostsResult['hosts'][number] {
   return {
     name,
@@ -102,6 +109,12 @@ export function describeHost({
     dataDir,
     walDir,
     freeBytes: disk.freeBytes,
+    ...(restoredFiles && {
+      files: [
+        ...restoredFiles.files.map(({ path, state }) => ({ path, state })),
+        ...restoredFiles.skipped.map((path) => ({ path, state: 'skipped' as const })),
+      ],
+    }),
   };
 }
 
@@ -206,10 +219,14 @@ async function planNewRecovery(
   opened: AsyncDisposableStack,
   context: HostsContext,
 ): Promise<StepPlan> {
-  const { request, site, known } = observed;
+  const { request, site, known, standIns, statuses } = observed;
   const { action } = request;
   const { hosts, record: earlier } = site;
-  if (request.allowOtherCluster !== true) refuseOtherCluster(hosts, known.clusterIds, earlier);
+  const withData = hosts.filter((host) => !standIns.hosts.includes(host) || !isUnused(host, statuses));
+  if (request.allowOtherCluster !== true) {
+    refuseOtherCluster(withData, known.clusterIds, earlier);
+  }
+  await refuseRunningOriginals(standIns);
   const isHalted = hosts.some(({ facts }) => facts.services.some(({ isDisabled }) => isDisabled));
   if (action === 'quorum' && !isHalted && (await probeQuorum(observed))) {
     // readLastState throws if the cluster can be repaired without an outage. If the members cannot be queried, that cannot be ruled out.
@@ -230,6 +247,12 @@ async function planNewRecovery(
     [...(earlier?.absent ?? []), ...observed.absent.map(({ member }) => member)].map((one) => [one.name, one]),
   );
   const open = earlier !== undefined && earlier.action !== 'undo' && !hasServed(earlier) ? earlier : undefined;
+  const lost = [...absent.values(), ...standIns.replaced];
+  const hasDaemon = await findDaemon(
+    known.writers,
+    { hosts, lost, isAllNew: standIns.hosts.length === hosts.length },
+    context.signal,
+  );
   const record: HostRecord = {
     version: 1,
     serial: earlier?.serial ?? 0,
@@ -244,7 +267,7 @@ async function planNewRecovery(
       (one) => !hosts.some((host) => host.name === one.name || isSameMember(host, one)),
     ),
     state: action === 'cluster' ? { timeline: restore!.plan.timeline, revision: restore!.plan.revision } : undefined,
-    hadDaemon: (known.hasDaemon || open?.hadDaemon === true) && context.isStoreAsOf !== true,
+    hadDaemon: (hasDaemon || open?.hadDaemon === true) && context.isStoreAsOf !== true,
   };
   const needsUser = restore?.plan.full.manifest.authEnabled === true && Object.keys(context.credentials).length === 0;
   const notes = needsUser ? [NEEDS_USER] : [];

@@ -20,6 +20,7 @@ import { planReplacement } from './replace-member.ts';
 import { folderHost, missingHostPrograms } from './testing/folder-host.ts';
 
 const scratch = tempDir();
+const EMPTY_HOST = folderHost(scratch.file('empty-host'));
 const MEMBERS = ['m1', 'm2', 'm3'].map((name) => ({ name, peerUrls: [`http://${name}.invalid:2380`] }));
 const REQUEST = { ssh: ['m1'], timeoutMs: 1_000 };
 
@@ -59,7 +60,7 @@ class ModelHost {
     const room = { usedBytes: this.usedBytes, stagedBytes: 0, freeBytes: this.freeBytes };
     return {
       ...this.member,
-      shell: { label: this.member.name },
+      shell: { ...EMPTY_HOST, label: this.member.name },
       dataDir: '/var/lib/etcd',
       facts: { way: 'unit', services: [{ words: ['etcd'], isDisabled: this.state === 'disabled' }, ...others] },
       etcd: { flags: new Map(), service: { id: 'etcd.service' } },

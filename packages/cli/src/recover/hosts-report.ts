@@ -2,6 +2,7 @@ import { describeHost, STEPS, type HostsResult, type RebuildPlan, type ReplacePl
 import { formatBytes, formatCount, formatTime, ownText, warningTexts, type LocalizedText } from '@etcd-ops/texts';
 import { planLines } from '../members/plan-lines.ts';
 import { emitTable, emitText } from '../output/emit.ts';
+import { keptFilesLines, newHostsLines } from './new-hosts-report.ts';
 
 const COLUMNS = [
   { en: 'member', zh: '成员' },
@@ -31,6 +32,7 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
       en: `${name} is left out (${why.en}).`,
       zh: `不包含 ${name}（${why.zh}）。`,
     })),
+    ...newHostsLines(plan),
     ...stateOf(plan),
     ...(restore?.plan.warnings.map(warningTexts) ?? []),
     ...notes,
@@ -115,10 +117,18 @@ export function consequenceOf({ hosts, steps, absent, record }: RebuildPlan): Lo
   };
 }
 
+/** Whether some host has data from before this recovery, which an undo could put back. */
+export function hasOldData({ hosts, steps, record }: RebuildPlan): boolean {
+  const names = [`member.lost-${record.keptAs}`, ...(steps.includes('swap') ? ['member'] : [])];
+  return hosts.some(({ disk }) => names.some((name) => disk.entries.includes(name)));
+}
+
 export function emitOutcome(
-  { record, steps }: RebuildPlan,
+  plan: RebuildPlan,
   { revision = 0, raisedTo = 0, backups }: HostsResult,
+  init: string,
 ): void {
+  const { record, steps } = plan;
   const [state, raised] = [formatCount(revision), formatCount(raisedTo)];
   const undone = [
     { en: 'etcd runs with its old data.', zh: 'etcd 正以其旧数据运行。' },
@@ -135,13 +145,18 @@ export function emitOutcome(
     backups === 'continue'
       ? { en: 'Its backups go on.', zh: '其备份在继续。' }
       : {
-          en: 'No daemon was known to run, so check that it is backed up.',
-          zh: '未发现运行中的守护进程，请确认集群仍有备份。',
+          en: `No daemon was known to run. To continue the backups, install etcd-ops on each host, and run there:\n    ${init}`,
+          zh: `未发现运行中的守护进程。要继续备份，请在每台主机上安装 etcd-ops 并运行：\n    ${init}`,
         },
-    {
-      en: `Old data stays in member.lost-${record.keptAs} in each data directory, until you delete it.`,
-      zh: `旧数据保留在各数据目录的 member.lost-${record.keptAs} 中，直到你删除它。`,
-    },
+    ...(hasOldData(plan)
+      ? [
+          {
+            en: `Old data stays in member.lost-${record.keptAs} in each data directory, until you delete it.`,
+            zh: `旧数据保留在各数据目录的 member.lost-${record.keptAs} 中，直到你删除它。`,
+          },
+        ]
+      : []),
+    ...keptFilesLines(plan),
   ];
   const lines = record.action === 'undo' ? undone.slice(0, steps.includes('put-back') ? 2 : 1) : recovered;
   emitText(lines.map((line) => ownText(line)).join('\n'));

@@ -21,7 +21,16 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { withReachFlags } from '../output/reach-flags.ts';
 import { openBackups, wantedMomentOf } from '../restore/restore-source.ts';
-import { consequenceOf, emitHosts, emitOutcome, emitRebuildPlan, replacementLines } from './hosts-report.ts';
+import {
+  consequenceOf,
+  emitHosts,
+  emitOutcome,
+  emitRebuildPlan,
+  hasOldData,
+  replacementLines,
+} from './hosts-report.ts';
+import { initLine } from './new-hosts-report.ts';
+import { obtainRecoveryKey } from './recovery-key.ts';
 import type { RecoverOptions } from './run-recover.ts';
 import { sshConnector } from './ssh-connector.ts';
 
@@ -50,7 +59,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     if (!isJson) emitRebuildPlan(plan, { hasSteps: options.plan || !yes });
     if (options.plan) return isJson ? emitJson(describeRebuild(plan)) : undefined;
     await confirm({ what: consequenceOf(plan), yes });
-    if (action !== 'undo') {
+    if (action !== 'undo' && hasOldData(plan)) {
       const text = {
         en: 'after an interruption, the same command continues; this one puts the old data back',
         zh: '中断后重复执行同一命令即可继续；以下命令可放回旧数据',
@@ -61,7 +70,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     }
     const result = await applyRebuild(plan, context);
     if (isJson) emitJson(result);
-    else emitOutcome(plan, result);
+    else emitOutcome(plan, result, initLine(options));
   });
 }
 
@@ -102,6 +111,7 @@ async function withHosts(options: HostsOptions, work: (context: HostsContext) =>
         ...(canAsk && { confirmStopped }),
         isStoreAsOf: options.storeAsOf !== undefined,
         credentials,
+        obtainRecoveryKey: (opens) => obtainRecoveryKey(options, opens),
         signal,
         tempDir,
         onRestoreProgress,

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { posix } from 'node:path';
 import type { HostShell } from '../host-shell.ts';
-import { fetchParts } from './survey-host.ts';
+import { fetchParts, plannedFilesIn } from './survey-host.ts';
 
 /** Paths on the host. */
 export interface ClientTls {
@@ -30,7 +30,9 @@ export async function findClientTls(
   const { caFile, certFile: own } = server;
   if (own === undefined) return {};
   const values = { ca: caFile, server: own, peer: peer.certFile, folder: posix.dirname(own) };
-  const files = (await fetchParts(shell, LIST, { values, signal }))('file');
+  const found = (await fetchParts(shell, LIST, { values, signal }))('file');
+  const planned = [own, caFile ?? own].flatMap((path) => plannedFilesIn(shell, posix.dirname(path)));
+  const files = new Map([...found, ...planned]);
   if (caFile === undefined) {
     // Without a trusted CA, etcd asks no client for a certificate.
     const issuer = [...files].find(([, text]) => isIssued(files.get(own), text))?.[0];

@@ -59,6 +59,11 @@ export function findDuplicateManifests(services: readonly HostService[]): string
   return [];
 }
 
+/** Returns the containers of a manifest that is not in the kubelet's folder yet. */
+export function readManifest(id: string, text: string): HostService[] {
+  return containersOf({ kind: 'pod', id, text, isDisabled: true, isIdle: false });
+}
+
 /** Returns undefined for a text that the kubelet would skip, too. */
 export function parseManifest(text: string): unknown {
   try {

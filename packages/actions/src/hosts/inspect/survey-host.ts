@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { runScript, type HostShell, type ScriptOptions } from '../host-shell.ts';
 
 /** The manifests of stopped pods lie in a folder beside that of the kubelet, whose name has this ending. */
@@ -63,7 +64,13 @@ export async function fetchParts(shell: HostShell, script: string, options: Scri
 
 /** Collects the static pods, units and processes that may be etcd, and which of the marking paths exist. */
 export async function surveyHost(shell: HostShell, markers: readonly string[], signal?: AbortSignal): Promise<Parts> {
-  return await fetchParts(shell, SURVEY, { values: { markers: markers.join('\n') }, signal });
+  const parts = await fetchParts(shell, SURVEY, { values: { markers: markers.join('\n') }, signal });
+  const manifests = new Map([...parts('manifest'), ...plannedFilesIn(shell, parts('host').get('manifests'))]);
+  return (kind) => (kind === 'manifest' ? manifests : parts(kind));
+}
+
+export function plannedFilesIn({ plannedFiles }: HostShell, folder: string | undefined): [string, string][] {
+  return [...(plannedFiles ?? [])].filter(([path]) => posix.dirname(path) === folder);
 }
 
 /** Returns the first MiB of those text files that can be read. */
@@ -76,5 +83,6 @@ export async function readHostFiles(
   if (named.length === 0) return new Map();
   const values = Object.fromEntries(named.map((path, index) => [`file${index}`, path]));
   const script = Object.keys(values).map((name) => `text file "$${name}"`);
-  return (await fetchParts(shell, script.join('\n'), { values, signal }))('file');
+  const found = (await fetchParts(shell, script.join('\n'), { values, signal }))('file');
+  return new Map([...found, ...[...(shell.plannedFiles ?? [])].filter(([path]) => named.includes(path))]);
 }

@@ -1,0 +1,167 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
+import type { HostFile } from '@etcd-ops/core';
+import { skipFor, tempDir } from '@etcd-ops/test-kit';
+import { describe, expect, test } from 'vitest';
+import { HOST_FUNCTIONS } from '../host-functions.ts';
+import { runScript } from '../host-shell.ts';
+import { folderHost, missingHostPrograms } from '../testing/folder-host.ts';
+import { orderVersions } from './blank-hosts.ts';
+import { findControlPlaneFiles } from './find-files.ts';
+import { MANIFESTS, placeFiles } from './place-files.ts';
+import { compareFiles, keptFilesFolder, writeFiles } from './write-files.ts';
+
+const CA = '/etc/kubernetes/pki/ca.key';
+
+function manifest(command: string[], root = '/'): string {
+  const containers = [{ command, volumeMounts: [{ name: 'all', mountPath: '/' }] }];
+  return JSON.stringify({ spec: { containers, volumes: [{ name: 'all', hostPath: { path: root } }] } });
+}
+function file(path: string, text = 'stored', more: Partial<HostFile> = {}): HostFile {
+  return {
+    path: Buffer.from(path.slice(1)),
+    type: 'file',
+    mode: 0o600,
+    uid: 0,
+    gid: 0,
+    mtime: 0,
+    content: Buffer.from(text),
+    ...more,
+  };
+}
+const link = (path: string, target: string): HostFile =>
+  file(path, '', { type: 'symlink', target: Buffer.from(target) });
+const podsNaming = (path: string): HostFile[] => [
+  file(`${MANIFESTS}/etcd.yaml`, manifest(['etcd'])),
+  file(`${MANIFESTS}/kube-apiserver.yaml`, manifest(['kube-apiserver', `--encryption-provider-config=${path}`])),
+];
+
+test.for([
+  '/etc/cron.d/a.conf',
+  '/etc/sudoers',
+  '/etc/ld.so.conf',
+  '/srv/.ssh/a.key',
+  '/usr/bin/a.json',
+  '/var/lib/kubelet/pods/a',
+  '/etc/kubernetes-other/a',
+])('%s is not written, although a manifest names it', (path) => {
+  expect(placeFiles([...podsNaming(path), file(path)])).toMatchObject({ skipped: [path], lacking: [path] });
+});
+
+test.for(
+  Object.entries({
+    'a file that no manifest names': file('/opt/other.yaml'),
+    'a name with ..': file('/etc/kubernetes/../passwd'),
+    'a name with a line break': file('/etc/kubernetes/a\nb'),
+    'an absolute link to elsewhere': link('/etc/kubernetes/a', '/etc/shadow'),
+    'a relative link to elsewhere': link('/etc/kubernetes/a', '../shadow'),
+    'a link to itself': link('/etc/kubernetes/a', 'a'),
+    'a link among the manifests': link(`${MANIFESTS}/a.yaml`, CA),
+  }),
+)('%s is skipped', ([, entry]) => {
+  const { files, skipped } = placeFiles([entry, ...podsNaming(CA), file(CA)]);
+  expect(files.map(({ path }) => path)).toEqual([CA, `${MANIFESTS}/kube-apiserver.yaml`, `${MANIFESTS}/etcd.yaml`]);
+  expect(skipped).toHaveLength(1);
+});
+
+test('files belong to root, and nobody else can write them', () => {
+  expect(placeFiles([file(CA, '', { mode: 0o6777, uid: 1000, gid: 1000 })]).files).toMatchObject([
+    { mode: 0o755, uid: 0, gid: 0 },
+  ]);
+});
+
+test('an earlier state gets the files of its own time', () => {
+  const entries = [10, 20, 20, 30].map((changedAtMs) => ({ changedAtMs }));
+  const order = (cutoffMs: number) => orderVersions(entries, cutoffMs).map(({ changedAtMs }) => changedAtMs);
+  expect([order(5), order(25), order(Infinity)]).toEqual([
+    [10, 20, 30],
+    [20, 10, 30],
+    [30, 20, 10],
+  ]);
+});
+
+describe('on a host', skipFor(missingHostPrograms()), () => {
+  test('writing keeps what it replaces, follows no link, parks the control plane, and can be repeated', async () => {
+    await using root = tempDir();
+    const shell = folderHost(root.path);
+    for (const name of ['systemctl', 'sleep', 'sync']) {
+      shell.write(`bin/${name}`, '#!/bin/sh\necho MainPID=7\n');
+    }
+    const outside = "/opt/it's $HOME/keys.yaml";
+    shell.write(CA, 'of the image');
+    symlinkSync(shell.write('other', 'untouched'), root.file('etc/kubernetes/admin.conf'));
+    const { files } = placeFiles(
+      [
+        ...podsNaming(outside),
+        file(outside),
+        file(CA),
+        file('/etc/kubernetes/admin.conf'),
+        link('/etc/kubernetes/current', 'pki/ca.key'),
+      ],
+      root.path,
+    );
+    const change = (script: string, values = {}) => runScript(shell, HOST_FUNCTIONS + script, { values });
+    await writeFiles({ change }, files, 'one');
+    await writeFiles({ change }, files, 'one');
+
+    const read = (path: string): string => readFileSync(root.path + path, 'utf8');
+    expect([outside, '/etc/kubernetes/current', '/etc/kubernetes/admin.conf'].map(read)).toEqual([
+      'stored',
+      'stored',
+      'stored',
+    ]);
+    expect([keptFilesFolder('one') + CA, '/other'].map(read)).toEqual(['of the image', 'untouched']);
+    expect(statSync(root.path + CA).mode & 0o777).toBe(0o600);
+    expect(readdirSync(root.path + MANIFESTS)).toEqual([]);
+    expect(existsSync(`${root.path}${MANIFESTS}.stopped-by-etcd-ops/etcd.yaml`)).toBe(true);
+    shell.write(outside, 'of another program');
+    await expect(compareFiles(shell, files)).rejects.toThrow('outside the folders of Kubernetes');
+  });
+
+  test('a link on the way is refused', async () => {
+    await using root = tempDir();
+    mkdirSync(root.file('etc/kubernetes'), { recursive: true });
+    symlinkSync(root.path, root.file('etc/kubernetes/pki'));
+    await expect(compareFiles(folderHost(root.path), placeFiles([file(CA)]).files)).rejects.toThrow(
+      '/etc/kubernetes/pki is a link',
+    );
+  });
+
+  test('the files are derived from the manifests, without logs', async () => {
+    await using root = tempDir();
+    const shell = folderHost(root.path);
+    expect(await findControlPlaneFiles(root.path, shell)).toBeUndefined();
+    const flags = [
+      '--service-account-key-file=/a.pub',
+      '--service-account-key-file',
+      '/b.pub',
+      '--etcd-cafile=/ca.crt',
+      '--audit-log-path=/audit',
+      '--admission-control-config-file=/admission.yaml',
+      '--token-auth-file=/missing',
+    ];
+    shell.write('audit', '');
+    const expected = [
+      shell.write(`${MANIFESTS}/api.yaml`, manifest(['kube-apiserver', ...flags], root.path)),
+      shell.write('admission.yaml', 'plugins:\n- path: "/limits.yaml"\r\n'),
+      ...['a.pub', 'b.pub', 'ca.crt', 'ca.key', 'limits.yaml', 'var/lib/kubelet/config.yaml'].map((path) =>
+        shell.write(path, ''),
+      ),
+    ];
+    expect((await findControlPlaneFiles(root.path, shell))?.paths).toEqual([
+      ...expected.toSorted(),
+      root.file('missing'),
+    ]);
+  });
+
+  test.for([
+    ['etc/rancher/rke2/config.yaml', '# data-dir: /data', 'var/lib/rancher/rke2'],
+    ['etc/rancher/k3s/config.yaml', 'data-dir: "/data"', 'data'],
+    ['etc/systemd/system/k3s.service', "ExecStart=k3s server \\\n\t'--data-dir' \\\n\t'/data' \\\n", 'data'],
+  ] as const)('%s leads to the token', async ([path, text, folder]) => {
+    await using root = tempDir();
+    const shell = folderHost(root.path);
+    shell.write(`etc/rancher/${/k3s|rke2/.exec(path)![0]}/other`, '');
+    const expected = [shell.write(path, text), shell.write(`${folder}/server/token`, '')];
+    expect((await findControlPlaneFiles(root.path, shell))?.paths).toEqual(expected.toSorted());
+  });
+});

@@ -1,0 +1,105 @@
+import { existsSync, globSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { localShell, type HostShell } from '../host-shell.ts';
+import { programOf, type HostService } from '../inspect/host-service.ts';
+import { inspectHost } from '../inspect/inspect-host.ts';
+import { fetchParts, FIND_FUNCTIONS } from '../inspect/survey-host.ts';
+import { namedPaths, pathsInFlags } from './named-paths.ts';
+
+export interface ControlPlaneFiles {
+  /** The files and folders. A required file is listed even if it is missing, so that its backup fails. */
+  paths: string[];
+  /** A recovery has parked manifests, so the files are not in their usual state. */
+  isRecovering: boolean;
+}
+
+const KUBEADM_PATTERNS = [
+  '/etc/kubernetes/{pki,ssl,*.conf,*.yaml,*.env}',
+  '/var/lib/kubelet/{pki,config.yaml,instance-config.yaml,kubeadm-flags.env}',
+  '/etc/{default,sysconfig}/kubelet',
+  // The drop-in with the kubelet's flags belongs to the package of kubeadm, which a blank host may lack.
+  '/{etc,usr/lib}/systemd/system/kubelet.service.d/*.conf',
+  '/etc/cni/net.d/*.{conf,conflist}',
+];
+/** Pods mount these, but they belong to the operating system, or are written all the time. */
+const SYSTEM_FILES =
+  /^\/(?:(?:dev|proc|sys|run|var\/(?:run|log)|usr\/(?:share|s?bin|local\/s?bin))\/|etc\/(?:hosts|localtime|resolv\.conf)$)|\.log$/;
+const TEXT_BYTES_MAX = 1024 * 1024;
+const KUBELET_FILES = `${FIND_FUNCTIONS}for flag in config kubeconfig; do part path "$(kubelet_flag $flag)"; done`;
+
+/** Derives the files that a restore of this machine's Kubernetes needs besides etcd. Returns undefined if no API server is set up here. */
+export async function findControlPlaneFiles(
+  root = '',
+  shell: HostShell = { ...localShell(), root },
+): Promise<ControlPlaneFiles | undefined> {
+  const expand = (patterns: readonly string[]): string[] =>
+    globSync(
+      patterns.map((pattern) => pattern.slice(1)),
+      { cwd: root || '/' },
+    ).map((path) => `${root}/${path}`);
+  const { way, services: all } = await inspectHost(shell);
+  if (way === 'k3s' || way === 'rke2') {
+    const ofRancher = findRancherFiles(way, root, expand);
+    return ofRancher && { paths: normalize(ofRancher), isRecovering: false };
+  }
+  const services = all.filter(({ isIdle }) => !isIdle);
+  if (!services.some((service) => programOf(service) === 'kube-apiserver')) {
+    return undefined;
+  }
+  const ofKubelet = (await fetchParts(shell, KUBELET_FILES, {}))('path').keys();
+  const named = [...namedPaths(services, readText), ...ofKubelet, ...services.flatMap(definitionsOf)];
+  const paths = [
+    ...expand(KUBEADM_PATTERNS),
+    ...named.filter((path) => isFile(path) && !SYSTEM_FILES.test(path.slice(root.length))),
+  ];
+  const missing = new Set(
+    pathsInFlags(services).flatMap(({ path, isRequired }) => (isRequired && !existsSync(path) ? path : [])),
+  );
+  return { paths: [...normalize(paths), ...missing], isRecovering: services.some(({ isDisabled }) => isDisabled) };
+}
+
+/** Their CAs and keys are inside etcd, encrypted with the token. Source: https://docs.k3s.io/datastore/backup-restore */
+function findRancherFiles(
+  way: 'k3s' | 'rke2',
+  root: string,
+  expand: (patterns: string[]) => string[],
+): string[] | undefined {
+  const settings = expand([
+    `/etc/rancher/${way}/{config.yaml,config.yaml.d/*.yaml,registries.yaml}`,
+    `/etc/systemd/system/${way}{,-server}.service{,.env,.d/*.conf}`,
+    `/etc/{default,sysconfig}/${way}{,-server}`,
+  ]);
+  const configured = /^[^#\n]*data[-_]dir["'\s\\:=]+(\/[^\s"']+)/im.exec(settings.map(readText).join('\n'))?.[1];
+  const server = `${configured ?? `/var/lib/rancher/${way}`}/server`;
+  if (!existsSync(`${root}${server}/token`)) {
+    return undefined;
+  }
+  return [...settings, ...expand([`${server}/{token,cred/encryption-config.json}`, '/etc/rancher/node/password'])];
+}
+
+/** Returns a pod's manifest, or a unit's files, which `systemctl cat` names in comments, and the files that its variables name. */
+function definitionsOf({ kind, id, text, variables }: HostService): string[] {
+  const ofUnit = [...text.matchAll(/^(?:# |EnvironmentFile=-?)(\/\S+)$/gm)].map(([, path]) => path!);
+  const ofVariables = Object.entries(variables).flatMap(([name, value]) => (name.endsWith('_FILE') ? value : []));
+  return kind === 'pod' ? [id] : [...ofUnit, ...ofVariables];
+}
+
+/** An archive may have no entry inside a link, so links on the way are resolved. Paths inside a listed folder are dropped. */
+function normalize(paths: readonly string[]): string[] {
+  const resolve = (path: string): string[] => [join(realpathSync(dirname(path)), basename(path)), realpathSync(path)];
+  const resolved = [...new Set(paths.filter((path) => existsSync(path)).flatMap(resolve))];
+  return resolved.filter((path) => !resolved.some((folder) => path.startsWith(`${folder}/`))).toSorted();
+}
+
+function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
+}
+
+/** A file that cannot be read is reported when it is backed up. */
+function readText(path: string): string {
+  try {
+    return isFile(path) && statSync(path).size <= TEXT_BYTES_MAX ? readFileSync(path, 'utf8') : '';
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,56 @@
+import { flagsOfWords } from '../../start-files/member-config.ts';
+import { programOf, type HostService } from '../inspect/host-service.ts';
+
+/** These flags name files that the program writes. */
+const OUTPUT_FLAGS = /^(?:audit-log-path|log-file|log-outputs|write-config-to)$/;
+const REQUIRED_FLAGS = /(?:file|config|-key|-certificate)$/;
+/** A field of YAML or JSON that names a file, as in a kubeconfig, an admission configuration or a `hostPath`. */
+const PATH_FIELD = /(?:file|path|certificate|key|authority|kubeconfig)"?:[ \t]*["']?(\/[^\s"',}]+)/gi;
+const CONTROL_PLANE = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))$/;
+
+export function isControlPlane(service: HostService): boolean {
+  return CONTROL_PLANE.test(programOf(service));
+}
+
+/** Returns the paths on the host that the flags of these programs name. The control plane does not start without a required one. */
+export function pathsInFlags(
+  services: readonly HostService[],
+): { path: string; isRequired: boolean; service: HostService }[] {
+  return services.flatMap((service) =>
+    listFlags(service.words)
+      .filter(([flag]) => !OUTPUT_FLAGS.test(flag))
+      .flatMap(([flag, values]) => {
+        const isRequired = REQUIRED_FLAGS.test(flag) && isControlPlane(service);
+        // `--tls-sni-cert-key` takes `cert,key:names`.
+        return values
+          .split(/[,:]/)
+          .filter((value) => /^\/(?!\/)/.test(value))
+          .flatMap((value) => service.onHost(value) ?? [])
+          .map((path) => ({ path, isRequired, service }));
+      }),
+  );
+}
+
+/** Returns every path that the programs name: in their flags, in their manifests, and in the files that their flags name. */
+export function namedPaths(services: readonly HostService[], readText: (path: string) => string): string[] {
+  return [
+    ...services.flatMap(({ text }) => pathsInText(text)),
+    ...pathsInFlags(services).flatMap(({ path, service }) => [
+      path,
+      // No flag names the key of etcd's CA, but certificates cannot be renewed without it.
+      path.replace(/\.crt$/, '.key').replace(/\.pem$/, '-key.pem'),
+      ...pathsInText(readText(path)).flatMap((inner) => service.onHost(inner) ?? []),
+    ]),
+  ];
+}
+
+function pathsInText(text: string): string[] {
+  return [...text.matchAll(PATH_FIELD)].map(([, path]) => path!);
+}
+
+/** Keeps every use of a flag, because `--service-account-key-file` may be repeated. */
+function listFlags(words: readonly string[]): [string, string][] {
+  return words.flatMap((word, index) =>
+    word.startsWith('-') ? [...flagsOfWords(words.slice(index, index + (word.includes('=') ? 1 : 2)))].slice(0, 1) : [],
+  );
+}

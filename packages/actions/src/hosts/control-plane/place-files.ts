@@ -1,0 +1,117 @@
+import { posix } from 'node:path';
+import { keyText, type HostFile } from '@etcd-ops/core';
+import { programOf, type HostService } from '../inspect/host-service.ts';
+import { readManifest } from '../inspect/read-pods.ts';
+import { isControlPlane, namedPaths, pathsInFlags } from './named-paths.ts';
+
+/** A stored file that may be written to a host. */
+export interface PlacedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gid'> {
+  path: string;
+  /** The content of a file, or the target of a link. */
+  content: Buffer;
+  /** The folder of Kubernetes that it lies in. Without one, it is written only where the host has no such file. */
+  place: string | undefined;
+  /** It starts etcd or Kubernetes, which must wait for the data. */
+  isParked: boolean;
+}
+
+/** What writing a file does to a host. */
+export type FileState = 'new' | 'same' | 'replaced';
+
+export interface Placement {
+  /** In the order of writing. The manifest of etcd is last, because a host that has it no longer counts as blank. */
+  files: PlacedFile[];
+  /** The stored files that are not written. */
+  skipped: string[];
+  /** The files that the control plane needs, but that are not written. */
+  lacking: string[];
+  /** The texts of the files, also under the paths that lead to them through links. */
+  texts: Map<string, string>;
+  /** It has the manifests of etcd and of the API server. */
+  isComplete: boolean;
+}
+
+export const MANIFESTS = '/etc/kubernetes/manifests';
+/** The first group of each pattern is the folder, which the administrator may have linked to another disk. */
+const PLACES = [
+  /^(\/etc\/(?:kubernetes|cni\/net\.d|haproxy|keepalived))\/./,
+  /^(\/var\/lib\/kubelet)\/(?:pki(?:\/.+)?|[^/]+\.(?:yaml|env))$/,
+  /^(\/etc\/(?:default|sysconfig))\/kubelet$/,
+  /^(\/(?:etc|(?:usr\/)?lib)\/systemd\/system)\/kubelet\.service\.d\/[^/]+\.conf$/,
+];
+/** Elsewhere, a manifest may name keys and settings, but nothing in a hidden folder or one that the system reads by itself. */
+const DATA_FILE = /\.(?:ya?ml|json|conf|kubeconfig|csv|crt|key|pem|pub)$/;
+const SYSTEM_FOLDER =
+  /\/\.|\.d\/|^\/(?:boot|dev|proc|run|sys|usr|lib\w*|s?bin|var\/spool|etc\/(?:cron[^/]*|netplan|security|ssh|systemd))\/|^\/etc\/[^/]+\.conf$/;
+const UNSAFE_NAME = /[\p{Cc}\uFFFD]|\/\.{0,2}(?:\/|$)/u;
+const LINKS_MAX = 8;
+
+/**
+ * Decides which stored files are written to a host, and with which rights. The archive proves no origin, because recipients are public.
+ * @param root Where the host has its system folders, which manifests then name, too.
+ */
+export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
+  const all = new Map(stored.map((file) => [`/${file.path.toString()}`, file]));
+  const textOf = (path: string): string => all.get(path)?.content?.toString() ?? '';
+  const pods = [...all.keys()]
+    .filter((path) => posix.dirname(path) === MANIFESTS)
+    .flatMap((path) => readManifest(path, textOf(path)));
+  const inRoot = (path: string): string => (path.startsWith(`${root}/`) ? path.slice(root.length) : path);
+  const named = new Set(namedPaths(pods, (path) => textOf(inRoot(path))).map(inRoot));
+  const isExpected = (path: string): boolean =>
+    all.has(path) &&
+    !UNSAFE_NAME.test(path) &&
+    (placeOf(path) !== undefined ||
+      (all.get(path)!.type === 'file' && named.has(path) && DATA_FILE.test(path) && !SYSTEM_FOLDER.test(path)));
+  /** Follows the stored links, as long as each of them is written, too. */
+  const follow = (path: string, depth = 0): string | undefined => {
+    const link = [...all].find(([name, { type }]) => type === 'symlink' && `${path}/`.startsWith(`${name}/`));
+    if (link === undefined) {
+      return isExpected(path) ? path : undefined;
+    }
+    const [name, file] = link;
+    return depth < LINKS_MAX && isExpected(name)
+      ? follow(targetOf(name, file) + path.slice(name.length), depth + 1)
+      : undefined;
+  };
+  const isAllowed = (path: string, { type }: HostFile): boolean =>
+    follow(path) !== undefined && (type !== 'symlink' || !path.startsWith(MANIFESTS));
+  // On a new host, a number may belong to another user. It means the same only where the manifests run pods under numbers.
+  const keepsOwners = pods.some((pod) => isControlPlane(pod) && Number(pod.user ?? 0) > 0);
+  const runs = (path: string, is: (pod: HostService) => boolean): boolean =>
+    pods.some((pod) => pod.id === path && is(pod));
+  const files = [...all]
+    .filter(([path, file]) => isAllowed(path, file))
+    .map(([path, file]) => ({
+      path,
+      type: file.type,
+      // The absolute target is the one that was checked. In a relative one, `..` after a link would lead elsewhere.
+      content: file.type === 'symlink' ? Buffer.from(root + targetOf(path, file)) : (file.content ?? Buffer.alloc(0)),
+      mode: file.mode & (placeOf(path) === undefined ? 0o644 : 0o755),
+      uid: keepsOwners ? file.uid : 0,
+      gid: keepsOwners ? file.gid : 0,
+      place: placeOf(path),
+      isParked: runs(path, isControlPlane),
+    }));
+  const rank = ({ path, isParked }: PlacedFile): number =>
+    Number(isParked) + Number(runs(path, (pod) => programOf(pod) === 'etcd'));
+  const required = new Set(pathsInFlags(pods).flatMap(({ path, isRequired }) => (isRequired ? inRoot(path) : [])));
+  const readable = [...all.keys(), ...required].filter((path) => follow(path) !== undefined);
+  return {
+    files: files.toSorted((left, right) => rank(left) - rank(right) || (left.path < right.path ? -1 : 1)),
+    skipped: [...all].flatMap(([path, file]) =>
+      isAllowed(path, file) || file.type === 'directory' ? [] : `/${keyText(file.path)}`,
+    ),
+    lacking: [...required].filter((path) => follow(path) === undefined),
+    texts: new Map(readable.map((path) => [root + path, textOf(follow(path)!)])),
+    isComplete: ['etcd', 'kube-apiserver'].every((name) => pods.some((pod) => programOf(pod) === name)),
+  };
+}
+
+function placeOf(path: string): string | undefined {
+  return PLACES.map((pattern) => pattern.exec(path)?.[1]).find(Boolean);
+}
+
+function targetOf(path: string, { target }: HostFile): string {
+  return posix.resolve(posix.dirname(path), String(target));
+}

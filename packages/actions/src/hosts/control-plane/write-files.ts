@@ -1,0 +1,102 @@
+import { createHash } from 'node:crypto';
+import { posix } from 'node:path';
+import { RECORD_FOLDER } from '../host-record.ts';
+import { assignments, runScript, type HostShell } from '../host-shell.ts';
+import { PARKED } from '../inspect/survey-host.ts';
+import type { MemberHost } from '../member-host.ts';
+import { MANIFESTS, type FileState, type PlacedFile } from './place-files.ts';
+
+/** `compare_file` sets `state`. It fails for a link on the way, and for a file outside the folders of Kubernetes that would be replaced. */
+const COMPARE_FUNCTION = String.raw`compare_file() {
+  file=$root$1 parent=$(dirname "$1") state=replaced
+  while [ "$parent" != "$place" ] && [ "$parent" != / ]; do
+    if [ -L "$root$parent" ]; then printf '%s\n' "$parent is a link, so $1 is not written through it" >&2; exit 1; fi
+    parent=$(dirname "$parent")
+  done
+  if [ -L "$file" ]; then
+    if [ $type = symlink ] && [ "$(readlink -n "$file" | sha256sum)" = "$sum  -" ]; then state=same; fi
+  elif [ ! -e "$file" ]; then state=new
+  elif [ $type = directory ] && [ -d "$file" ]; then state=same
+  elif [ $type = file ] && [ -f "$file" ] && [ "$(sha256sum <"$file")" = "$sum  -" ]; then state=same
+  fi
+  if [ $state = replaced ] && [ -z "$place" ]; then
+    printf '%s\n' "$1 differs from the stored file, and lies outside the folders of Kubernetes; move it away" >&2; exit 1
+  fi
+}
+`;
+
+/** A file gets its name only when it is complete. The kubelet ignores names that begin with a dot. */
+const WRITE_FUNCTIONS = String.raw`${COMPARE_FUNCTION}
+keep() { (umask 077; mkdir -p "$(dirname "$root$kept$1")"); mv -T --backup=numbered "$root$1" "$root$kept$1"; }
+set_rights() { [ "$(id -u)" != 0 ] || chown -h "$ids" "$1"; [ -L "$1" ] || chmod "$mode" "$1"; }
+write_file() {
+  compare_file "$1"
+  if [ $state = same ]; then [ -z "$place" ] || set_rights "$file"; return; fi
+  folder=$(dirname "$file"); next=$folder/.etcd-ops-next
+  mkdir -p "$folder"; rm -rf "$next"
+  case $type in
+    directory) mkdir -m 700 "$next" ;;
+    symlink) ln -s "$(printf %s "$content" | base64 -d)" "$next" ;;
+    file) (umask 077; set -C; printf %s "$content" | base64 -d >"$next"); sync "$next" ;;
+  esac
+  set_rights "$next"
+  [ $state = new ] || keep "$1"
+  mv -T "$next" "$file"; sync "$folder"
+}
+park_file() {
+  compare_file "$1"
+  [ $state = new ] || keep "$1"
+  write_file "$parked"
+}
+`;
+
+const START_KUBELET = `mkdir -p "$root${MANIFESTS}"
+systemctl daemon-reload; systemctl enable --quiet kubelet; systemctl reset-failed kubelet 2>/dev/null || :; systemctl restart kubelet
+started=$(systemctl show -p MainPID kubelet); sleep 3
+[ "$started" != MainPID=0 ] && [ "$started" = "$(systemctl show -p MainPID kubelet)" ] ||
+  fail 'the kubelet does not keep running with its restored files; see journalctl -u kubelet'`;
+
+/** Returns the folder that keeps the files which a recovery has replaced, under their old paths. */
+export function keptFilesFolder(token: string): string {
+  return `${RECORD_FOLDER}/files.lost-${token}`;
+}
+
+/**
+ * Returns what writing each file would do. It changes nothing, and sends no content to the host.
+ * @throws EtcdOpsError HOST_FAILED for a file that may not be written there.
+ */
+export async function compareFiles(
+  shell: HostShell,
+  files: readonly PlacedFile[],
+  signal?: AbortSignal,
+): Promise<FileState[]> {
+  const script = files.map((file) => `${variablesOf(file)}compare_file "$path"; echo $state\n`).join('');
+  return (await runScript(shell, COMPARE_FUNCTION + script, { signal })).trim().split('\n') as FileState[];
+}
+
+/** Writes the files, and starts the kubelet. The control plane stays parked. An interrupted call can be repeated. */
+export async function writeFiles(
+  host: Pick<MemberHost, 'change'>,
+  files: readonly PlacedFile[],
+  token: string,
+): Promise<void> {
+  const write = (file: PlacedFile): string => {
+    const values = {
+      content: file.content.toString('base64'),
+      parked: `${MANIFESTS}${PARKED}/${posix.basename(file.path)}`,
+    };
+    return `${variablesOf(file)}${assignments(values)}${file.isParked ? 'park_file' : 'write_file'} "$path"`;
+  };
+  const script = [
+    WRITE_FUNCTIONS,
+    ...files.filter(({ isParked }) => !isParked).map(write),
+    START_KUBELET,
+    ...files.filter(({ isParked }) => isParked).map(write),
+  ];
+  await host.change(script.join('\n'), { kept: keptFilesFolder(token) });
+}
+
+function variablesOf({ path, type, content, mode, uid, gid, place }: PlacedFile): string {
+  const sum = createHash('sha256').update(content).digest('hex');
+  return assignments({ path, type, place, sum, mode: mode.toString(8), ids: `+${uid}:+${gid}` });
+}

@@ -1,0 +1,44 @@
+import { isLiveWriter, type MemberSpec, type WriterEntry } from '@etcd-ops/core';
+import { onEach } from './host-steps.ts';
+import { fetchParts } from './inspect/survey-host.ts';
+import type { MemberHost } from './member-host.ts';
+
+/** The start of process 1, in hundredths of a second, also dates a host that shares its kernel (proc_pid_stat(5)). */
+const INSPECT = `part daemon service; systemctl is-active etcd-ops-snapshot.service 2>/dev/null || :
+part daemon uptime; awk 'NR == 1 { up = $1 } NR == 2 { print up - $22 / 100 }' "$root/proc/uptime" "$root/proc/1/stat" 2>/dev/null || :`;
+
+/**
+ * Whether a daemon will back the recovered cluster up. A writer's record outlives its host by some minutes, and a standby has none, so the
+ * hosts are asked, too.
+ * @param lost The members that are left out or replaced.
+ */
+export async function findDaemon(
+  writers: readonly WriterEntry[],
+  {
+    hosts,
+    lost,
+    isAllNew,
+  }: { hosts: readonly Pick<MemberHost, 'shell' | 'facts'>[]; lost: readonly MemberSpec[]; isAllNew: boolean },
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (writers.length === 0 || isAllNew) {
+    return false;
+  }
+  const states = await onEach(hosts, async ({ shell, facts: { hostname } }) => {
+    const found = (await fetchParts(shell, INSPECT, { signal }))('daemon');
+    const bootedAtMs = Date.now() - 1_000 * Number(found.get('uptime') || Infinity);
+    return { hostname, bootedAtMs, hasService: found.get('service') === 'active\n' };
+  });
+  const isGone = ({ record: { host, endpoints }, modifiedAtMs }: WriterEntry): boolean => {
+    const state = states.find(({ hostname }) => hostname === host);
+    if (state !== undefined) {
+      return state.bootedAtMs > modifiedAtMs;
+    }
+    // A daemon with a loopback endpoint runs beside a member, and none of the hosts here is its own.
+    const isBesideMember = endpoints.some((url) => /\/\/(?:127\.0\.0\.1|localhost|\[::1\]):/.test(url));
+    return lost.some(({ name }) => name === host || isBesideMember);
+  };
+  return (
+    states.some(({ hasService }) => hasService) || writers.some((one) => isLiveWriter(one, Date.now()) && !isGone(one))
+  );
+}

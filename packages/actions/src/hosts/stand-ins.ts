@@ -1,0 +1,79 @@
+import { EtcdOpsError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
+import type { MemberStatus } from '@etcd-ops/etcd-client';
+import type { HostSite } from './host-site.ts';
+import { onEach } from './host-steps.ts';
+import type { RebuildRequest } from './hosts-request.ts';
+import type { KnownBackups } from './known-backups.ts';
+import { isSameMember, type MemberHost } from './member-host.ts';
+import { parseNamedHost } from './reach/destinations.ts';
+import { probePort } from './reach/dial-from-host.ts';
+
+/** Hosts with a configured etcd at new addresses, and the recorded members whose place they take. */
+export interface StandIns {
+  hosts: MemberHost[];
+  replaced: MemberSpec[];
+}
+
+/**
+ * A new host replaces the recorded member of its name, or the one that `--ssh member=host` names. New hosts whose own settings mention no
+ * recorded member replace them all.
+ */
+export function findStandIns(
+  site: Pick<HostSite, 'hosts' | 'record'>,
+  { recorded, clusterIds }: Pick<KnownBackups, 'recorded' | 'clusterIds'>,
+  { action, ssh }: Pick<RebuildRequest, 'action' | 'ssh'>,
+): StandIns {
+  const members = recorded?.members ?? [];
+  // After a loss, the backups may list only a member that has started anew, and have the others as former ones.
+  const isRecorded = (one: MemberSpec): boolean =>
+    [...members, ...(recorded?.former ?? [])].some((member) => isSameMember(member, one));
+  const hosts = site.hosts.filter(
+    (host) =>
+      !isRecorded(host) &&
+      !clusterIds.some((id) => id === host.disk.identity?.clusterId) &&
+      (action === 'cluster' || site.record?.members.some((member) => isSameMember(member, host)) === true),
+  );
+  const isAllNew = hosts.length === site.hosts.length && !hosts.flatMap(configuredMembers).some(isRecorded);
+  const names = new Set([
+    ...[...hosts, ...hosts.flatMap(configuredMembers).filter((one) => !isRecorded(one))].map(({ name }) => name),
+    ...ssh
+      .map(parseNamedHost)
+      .flatMap(({ member, destination }) => (hosts.some(({ shell }) => shell.label === destination) ? member : [])),
+  ]);
+  const replaced = members.filter(
+    (member) => (isAllNew || names.has(member.name)) && !site.hosts.some((host) => isSameMember(host, member)),
+  );
+  return { hosts: replaced.length === 0 ? [] : hosts, replaced };
+}
+
+/** Returns the members that a host's etcd lists, or would list at its first start. */
+export function configuredMembers({ running, etcd }: MemberHost): MemberSpec[] {
+  const text = etcd.flags.get('initial-cluster');
+  return running?.members ?? (text === undefined ? [] : parseInitialCluster(text));
+}
+
+/** Whether a stand-in has no data to lose: its etcd was never written to, or an interrupted call has accepted it already. */
+export function isUnused({ disk }: MemberHost, statuses: readonly MemberStatus[]): boolean {
+  const status = statuses.find(({ memberId }) => memberId === disk.identity?.memberId);
+  return status === undefined ? disk.record !== undefined && disk.record.step !== 'done' : status.revision <= 1;
+}
+
+/** @throws EtcdOpsError DATA_DIR_IN_USE, because two clusters would then serve the same data. */
+export async function refuseRunningOriginals({ hosts, replaced }: StandIns): Promise<void> {
+  const states = await onEach(replaced, ({ peerUrls }) => probePort({ shell: hosts[0]!.shell, url: peerUrls[0]! }));
+  const running = replaced
+    .filter((_, index) => states[index] === 'listens')
+    .map(({ name, peerUrls }) => `${name} (${peerUrls[0]})`);
+  if (running.length > 0) {
+    throw new EtcdOpsError('DATA_DIR_IN_USE', {
+      message: {
+        en: `New hosts would replace members that still run: ${running.join(', ')}`,
+        zh: `新主机将要替代的成员仍在运行：${running.join('、')}`,
+      },
+      remedy: {
+        en: 'Check --ssh, or stop etcd on the old hosts. Rehearse in a network that does not reach them. Nothing was changed.',
+        zh: '请检查 --ssh，或停止旧主机上的 etcd。演练请在无法访问它们的网络中进行。未改动任何内容。',
+      },
+    });
+  }
+}

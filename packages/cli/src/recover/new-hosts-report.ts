@@ -1,0 +1,72 @@
+import { keptFilesFolder, type RebuildPlan } from '@etcd-ops/actions/hosts';
+import { shellLine, type LocalizedText } from '@etcd-ops/texts';
+import { flagName } from '../options/define-command.ts';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import { bucketUrl } from '../store/bucket-url.ts';
+
+const STATES = {
+  new: { en: '', zh: '' },
+  same: { en: ' (is there already)', zh: '（已存在）' },
+  replaced: { en: ' (REPLACES another file)', zh: '（将替换现有文件）' },
+  skipped: { en: ' (NOT written: not an expected place)', zh: '（不写入：不是预期的位置）' },
+};
+
+/** Returns the lines of a plan about stand-ins and blank hosts. A file that several hosts get is listed once. */
+export function newHostsLines({ hosts, standIns }: RebuildPlan): LocalizedText[] {
+  const [taking, replaced] = [standIns.hosts, standIns.replaced].map((members) =>
+    members
+      .map(({ name, peerUrls }) => `${name} (${peerUrls[0]})`)
+      .toSorted()
+      .join(', '),
+  );
+  const ofStandIns = [
+    { en: `New members: ${taking}.`, zh: `新成员：${taking}。` },
+    {
+      en: `They replace these, which do not answer and must stay off: ${replaced}.`,
+      zh: `它们将替代以下成员；这些成员没有响应，且必须保持停机：${replaced}。`,
+    },
+  ];
+  const entries = hosts.flatMap(({ name, restoredFiles: { files = [], skipped = [] } = {} }) => [
+    ...files
+      .filter(({ type, state }) => type !== 'directory' || state === 'replaced')
+      .map(({ path, state }) => ({ name, path, state })),
+    ...skipped.map((path) => ({ name, path, state: 'skipped' as const })),
+  ]);
+  const byFile = Map.groupBy(
+    entries.toSorted((left, right) => left.path.localeCompare(right.path)),
+    ({ path, state }) => state + path,
+  );
+  const byHosts = Map.groupBy(byFile.values(), (same) => same.map(({ name }) => name).join(', '));
+  const ofFiles = [...byHosts].flatMap(([names, files]) => [
+    { en: `Files from the backups for ${names}:`, zh: `从备份写入 ${names} 的文件：` },
+    ...files.map(([file]) => ({
+      en: `  ${file!.path}${STATES[file!.state].en}`,
+      zh: `  ${file!.path}${STATES[file!.state].zh}`,
+    })),
+  ]);
+  return [...(replaced === '' ? [] : ofStandIns), ...ofFiles];
+}
+
+export function keptFilesLines({ hosts, record }: RebuildPlan): LocalizedText[] {
+  const folder = keptFilesFolder(record.keptAs);
+  const hasReplaced = hosts.some(({ restoredFiles }) => restoredFiles?.files.some(({ state }) => state === 'replaced'));
+  return hasReplaced
+    ? [{ en: `The files that were replaced stay in ${folder}.`, zh: `被替换的文件保留在 ${folder} 中。` }]
+    : [];
+}
+
+/** Returns the command with which a host continues these backups. */
+export function initLine(options: RepositoryOptions & { fromFile?: string }): string {
+  const keys = ['storeEndpoint', 'storeRegion', 'storeAccount', 'storeAddressing', 'clusterName'] as const;
+  const flags = keys.flatMap((key) =>
+    options[key] === undefined || (key === 'storeAddressing' && options[key] === 'auto')
+      ? []
+      : [`--${flagName(key)}`, options[key]],
+  );
+  return shellLine([
+    'sudo',
+    'etcd-ops',
+    'init',
+    ...(options.fromFile === undefined ? ['--bucket', bucketUrl(options), ...flags] : []),
+  ]);
+}
