@@ -6,12 +6,13 @@
  * 1. It reaches the store, and lists its clusters.
  * 2. It finds the etcd of this machine, which makes it a host. Any other machine is a workstation.
  * 3. A new cluster gets two keys. For a known one, the recovery key opens the key of the daemons and their receivers.
+ * 4. A host of Kubernetes derives the files of its control plane, which only the recovery key opens.
  * The steps of `init/apply-init.ts` write the files, and run ordinary commands with them.
  *
  * This always holds:
  * - The plan changes nothing, and each of its questions has a flag.
  * - Of hosts that start together, one claims the cluster (`init/claim-cluster.ts`). The others plan again, and join it.
- * - No key is replaced, and no setting without consent.
+ * - No private key is removed, not even by a rotation, and no setting is replaced without consent.
  * - The file has no secret, and names private files instead.
  * - No host joins without a receiver where the others have one, because it may be the only one that survives.
  * - A host that joins keeps what the other hosts keep, because its daemon may one day run the retention.
@@ -113,6 +114,7 @@ function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): Init
     config: draft.path,
     recipients: [...(draft.values.get('encryptionRecipients') ?? [])],
     recoveryKeyFile: plan.recoveryKey?.path,
+    controlPlaneFiles: plan.hostFiles ?? [],
     replaced: draft.replaced(),
     steps: dueSteps(plan),
     warnings: warnings.map(({ en }) => en),
@@ -120,7 +122,12 @@ function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): Init
 }
 
 async function requireConsent({ replaced, config, role }: InitResult, { given, ask }: InitContext): Promise<void> {
-  if (replaced.length > 0 && !given.overwrite) {
+  // These flags ask for the replacement themselves.
+  const requested = [
+    ...(given.rotateKey === undefined ? [] : ['encryption-recipients', 'files-recipients']),
+    ...(given.controlPlaneFiles === undefined ? [] : ['control-plane-files', 'sealed-files']),
+  ];
+  if (replaced.some((name) => !requested.includes(name)) && !given.overwrite) {
     const what = {
       en: `This replaces ${replaced.join(', ')} in ${config}`,
       zh: `这会替换 ${config} 中的 ${replaced.join('、')}`,

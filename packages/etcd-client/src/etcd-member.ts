@@ -138,6 +138,13 @@ export class EtcdMember implements Disposable {
     });
   }
 
+  /** Whether the key exists, as far as this member knows. */
+  async hasKey(key: Buffer, options: CallOptions = {}): Promise<boolean> {
+    const answer = await this.#call('KV', 'Range', encodeRange({ key, countOnly: true, serializable: true }), options);
+    this.#header(answer);
+    return decodeRangeCount(answer) > 0;
+  }
+
   /** Number of live keys, as far as this member knows. */
   async countKeys(options: CallOptions = {}): Promise<number> {
     const request = encodeRange({ key: LOWEST_KEY, rangeEnd: LOWEST_KEY, countOnly: true, serializable: true });

@@ -5,8 +5,8 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 
 const FOLDER = join(import.meta.dirname, '..', '..', '..', 'deploy', 'systemd');
-/** The one that renews copies of root's files has to run as root. */
-const units = readdirSync(FOLDER).filter((name) => name.endsWith('.service') && name !== 'etcd-ops-files.service');
+/** The units that read root's files have to run as root. */
+const units = readdirSync(FOLDER).filter((name) => name.endsWith('.service') && !name.endsWith('-files.service'));
 const missing = spawnSync('systemd-analyze', ['--version']).error === undefined ? undefined : 'no systemd-analyze here';
 
 test.for(units)('%s is accepted by systemd, and has a strict sandbox', async (unit, context) => {

@@ -10,9 +10,10 @@ export const initResultSchema = z.object({
   config: z.string().describe('the file of settings'),
   recipients: z.array(z.string()).describe('the public keys that this host encrypts to'),
   recoveryKeyFile: z.string().optional().describe('the key that has to be moved to a safe place'),
+  controlPlaneFiles: z.array(z.string()).describe('the files and folders of Kubernetes that this host backs up'),
   replaced: z.array(z.string()).describe('earlier settings that get another value'),
   steps: z
-    .array(z.enum(['store', 'files', 'list', 'notification', 'service', 'backup', 'secrets', 'proof']))
+    .array(z.enum(['store', 'files', 'list', 'notification', 'service', 'backup', 'host-files', 'secrets', 'proof']))
     .describe('what has succeeded, or with --plan what would be done'),
   warnings: z.array(z.string()).describe('what the set-up lacks'),
 });

@@ -137,6 +137,9 @@ export const snapshotCommand = defineCommand({
   },
   exitCodes: [8, 9, 10, 12],
   run: async (options) => {
+    if (options.sealFiles) {
+      return await (await import('../daemon/run-seal-files.ts')).runSealFiles(options);
+    }
     if (options.likeDaemon) return await (await import('../first-backup/run-extra-full.ts')).runExtraFull(options);
     const { runSnapshot } = await import('../daemon/run-snapshot.ts');
     await runSnapshot(options, options.ui ? (await import('../ui/with-console.ts')).withConsole(options) : undefined);

@@ -3,6 +3,8 @@ import { isEtcdOpsError, orError, readInventory, restorableRanges, systemClock }
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { tell } from '../output/say.ts';
+import { awaitHostFiles } from './await-host-files.ts';
+import { runSealFiles } from '../daemon/run-seal-files.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitStep } from '../commands/init-result.ts';
 import { CommandFailure, runOwnCommand } from './own-command.ts';
@@ -41,6 +43,9 @@ const STEPS: Record<InitStep, Step> = {
     run: async (plan, context) => {
       const { service, draft, storeSpec: spec } = plan;
       await writeFiles(plan, context);
+      if (draft.has('sealedFiles')) {
+        await runSealFiles(await parseSettings(draft.values));
+      }
       if (service !== undefined) {
         await configureService(service, draft.path, spec.provider === 'Local' ? spec.bucket : undefined);
       }
@@ -69,6 +74,13 @@ const STEPS: Record<InitStep, Step> = {
     zh: '正在备份',
     isDue: (plan) => isHost(plan) && plan.service?.isStarted !== true,
     run: backUpWithRetries,
+  },
+  'host-files': {
+    en: 'Waiting until the files of the control plane are stored',
+    zh: '正在等待控制平面的文件存入',
+    // Without the service, the backup above has stored them.
+    isDue: ({ draft, service }) => service?.isStarted === true && draft.has('sealedFiles'),
+    run: awaitHostFiles,
   },
   secrets: {
     en: 'Storing what further hosts need',

@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import { readRecoveredIds } from '@etcd-ops/actions/hosts';
 import { EtcdOpsError, isLiveWriter, listWriters, readClusterRecord, readInventory, readWriters } from '@etcd-ops/core';
 import type { StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import { failureLine } from '@etcd-ops/texts/failures';
@@ -63,9 +64,10 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const name = named ?? (await chooseName(context, reached, etcd)) ?? (isKubernetes ? 'kubernetes' : 'etcd');
   const stored = reached.clusters.find(({ cluster }) => cluster === name);
   // A restore may have given the cluster another id, which the user confirms.
-  if (stored !== undefined && !given.overwrite && !(await checkBackupsMatch(reached, name, etcd)))
+  if (stored !== undefined && !given.overwrite && !(await checkBackupsMatch(reached, name, etcd))) {
     throw otherCluster(name);
-  const chosen = { name, etcd, isKubernetes };
+  }
+  const chosen = { name, etcd, isKubernetes: isKubernetes || etcd.hasKubernetesKeys === true };
   if (stored === undefined) return { ...chosen, isUnclaimed: true };
   if (stored.spec === undefined || (await hasBackup(reached.store, name, context.signal))) return { ...chosen, stored };
   // This host has claimed the cluster in an earlier run, which it now continues.
@@ -95,8 +97,9 @@ async function chooseName({ ask }: InitContext, reached: ReachedStore, etcd: Run
   const names = reached.clusters.map(({ cluster }) => cluster);
   if (names.length === 0) return undefined;
   // All lone members with etcd's default settings have one id, so only a person can say which of them this is.
-  for (const name of etcd.members.length > 1 ? names : [])
+  for (const name of etcd.members.length > 1 ? names : []) {
     if (await checkBackupsMatch(reached, name, etcd)) return name;
+  }
   const known = { en: `The bucket has backups of ${names.join(', ')}`, zh: `bucket 中已有 ${names.join('、')} 的备份` };
   const name = await ask.text({
     en: `${known.en}. What is this cluster called?`,
@@ -118,9 +121,16 @@ async function checkBackupsMatch(
   const isTaken = writers.some(
     (entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()) && entry.record.host !== hostname(),
   );
-  if (isTaken && members.length === 1) return false;
   const newest = (await readInventory(store, name)).timelines.flatMap(({ fulls }) => fulls).at(-1);
   const recorded = newest?.manifest ?? (await readClusterRecord(store, name));
+  // A recovery gives the cluster a new id, and the lost daemon's record stays for some minutes.
+  const recovered = await readRecoveredIds();
+  if (recovered?.to === clusterId && recovered.from?.toString(16) === recorded?.clusterId) {
+    return true;
+  }
+  if (isTaken && members.length === 1) {
+    return false;
+  }
   return recorded === undefined || recorded.clusterId === clusterId.toString(16);
 }
 

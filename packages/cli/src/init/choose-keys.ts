@@ -16,9 +16,9 @@ import {
 } from '@etcd-ops/core';
 import { parseRecordedSpec } from '@etcd-ops/service-kit';
 import { failureLine } from '@etcd-ops/texts/failures';
-import { parsePath } from '@etcd-ops/texts/parse';
 import { identitiesOf } from '../options/packing-options.ts';
 import { say } from '../output/say.ts';
+import { readTypedKey } from '../recover/recovery-key.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
@@ -197,24 +197,19 @@ async function obtainFromUser(
   { given, ask }: InitContext,
   checkKey: (key: Identities) => Promise<EtcdOpsError | undefined>,
 ): Promise<Identities | undefined> {
-  const tried = async (sources: Parameters<typeof Identities.from>[0]): Promise<Identities> => {
-    const key = await Identities.from(sources);
+  const tried = async (key: Identities): Promise<Identities> => {
     const closed = await checkKey(key);
     if (closed !== undefined) throw closed;
     return key;
   };
-  if (given.identityFile !== undefined) return await tried({ files: given.identityFile });
+  if (given.identityFile !== undefined) return await tried(await Identities.fromFiles(given.identityFile));
   // A playbook may give all hosts the same file, whichever of them is first.
   const files = [given.recoveryKeyFile ?? []].flat().filter((path) => existsSync(path));
-  if (files.length > 0) return await tried({ files });
+  if (files.length > 0) return await tried(await Identities.fromFiles(files));
   for (;;) {
     const text = await ask.secret(WHICH_KEY, { skipsComments: true });
     if (text === undefined) return undefined;
-    // An answer that names no file is parsed as a key, so that a mistyped key never appears in an error as a path.
-    const path = parsePath(text);
-    const key = await orError(() =>
-      tried(existsSync(path) ? { files: [path] } : { texts: [{ name: '--identity-file', text }] }),
-    );
+    const key = await orError(async () => await tried(await readTypedKey(text)));
     if (!isEtcdOpsError(key)) return key;
     say(failureLine(key));
   }
@@ -248,9 +243,9 @@ function adoptExistingKey(draft: SettingsDraft): void {
 }
 
 /** Keys are only ever added, because an earlier one may be the last that opens some backup. */
-function appendKey(draft: SettingsDraft, text: string): void {
+export function appendKey(draft: SettingsDraft, text: string): void {
   const path = draft.secretPath('identityFile');
-  const earlier = existsSync(path) ? readFileSync(path, 'utf8') : '';
+  const earlier = draft.secrets.get(path) ?? (existsSync(path) ? readFileSync(path, 'utf8') : '');
   const others = draft.values.get('identityFile')?.filter((one) => one !== path) ?? [];
   draft.setSecret('identityFile', earlier.includes(text) ? earlier : `${earlier}${earlier && '\n'}${text}`);
   draft.set('identityFile', [path, ...others]);

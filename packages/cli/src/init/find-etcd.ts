@@ -7,11 +7,13 @@ import type { InitContext } from './init-context.ts';
 
 /** The timeout is short because `init` is interactive, and also runs while etcd is down. */
 const ETCD_TIMEOUT_MS = 10_000;
+const KUBERNETES_KEY = '/registry/namespaces/kube-system';
 
 export interface RunningEtcd {
   clusterId: bigint;
   members: string[];
   revision: number;
+  hasKubernetesKeys?: boolean;
 }
 
 /** Returns how etcd runs on this machine. The draft gets its endpoint and certificates, unless the user has given endpoints. */
@@ -51,7 +53,7 @@ async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
     { ...access, connectTimeoutMs: ETCD_TIMEOUT_MS, requestTimeoutMs: ETCD_TIMEOUT_MS },
     { signal },
   );
-  const { head } = await etcd.chooseForWatch({ signal });
+  const { head, member } = await etcd.chooseForWatch({ signal });
   if ((await etcd.checkRights({ signal })).length > 0) {
     throw new EtcdOpsError('ETCD_AUTH', {
       message: { en: 'etcd does not let this user take backups', zh: 'etcd 不允许该用户进行备份' },
@@ -64,6 +66,7 @@ async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
   return {
     clusterId: etcd.clusterId,
     revision: head.revision,
+    hasKubernetesKeys: await member.hasKey(Buffer.from(KUBERNETES_KEY), { signal }),
     members: (await etcd.memberList({ signal })).map(({ name }) => name),
   };
 }

@@ -1,8 +1,7 @@
 import { resolve } from 'node:path';
-import { schemeOf } from '@etcd-ops/core/providers';
 import { flagsOf } from '../options/flag-index.ts';
 import { settingFlags } from '../options/init-options.ts';
-import type { RepositoryOptions } from '../options/repository-options.ts';
+import { bucketUrl } from '../store/bucket-url.ts';
 import type { InitContext } from './init-context.ts';
 
 const BUCKET_URL_PARTS = new Set(['bucket', 'storageProvider', 'storeFolder']);
@@ -35,11 +34,4 @@ export function takeGivenSettings({ given, draft }: InitContext): void {
     draft.values.delete(key);
     if (secret !== undefined) draft.setSecret(`${key}File`, secret);
   }
-}
-
-/** Returns the one value of `--bucket` that names provider, bucket and folder. */
-export function bucketUrl(options: Pick<RepositoryOptions, 'storageProvider' | 'bucket' | 'storeFolder'>): string {
-  const { storageProvider, bucket, storeFolder } = options;
-  if (storageProvider === 'Local') return resolve(bucket);
-  return `${schemeOf(storageProvider)}${bucket}${storeFolder === undefined ? '' : `/${storeFolder}`}`;
 }

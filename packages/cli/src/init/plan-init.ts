@@ -4,6 +4,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { stateDirectory } from '@etcd-ops/daemon';
 import { notificationsFromOptions } from '../daemon/notifications-from-options.ts';
 import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
+import { chooseHostFiles, planSealedFiles } from './choose-host-files.ts';
 import { createKeys, obtainKey, type RecoveryKey } from './choose-keys.ts';
 import { chooseReceiver } from './choose-receiver.ts';
 import { takeGivenSettings } from './given-settings.ts';
@@ -11,11 +12,15 @@ import { inheritedSettings } from './inherited-settings.ts';
 import type { InitContext } from './init-context.ts';
 import { SERVICE_HTTP, type PackagedService } from './packaged-service.ts';
 import { reachStore, type ReachedStore } from './reach-store.ts';
+import { rotateKeys } from './rotate-keys.ts';
 import { planCopies, type FileCopy } from './service-files.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 export interface InitPlan extends ChosenCluster, ReachedStore {
   draft: SettingsDraft;
+  /** The files of the control plane that this host backs up. */
+  hostFiles?: string[];
+  isRotation: boolean;
   recoveryKey?: RecoveryKey | undefined;
   /** The service that is given the settings, and the files that it gets a copy of. */
   service?: (PackagedService & { isStarted: boolean; copies: FileCopy[] }) | undefined;
@@ -31,22 +36,28 @@ export async function planInit(context: InitContext, packaged: PackagedService |
   const reached = await reachStore(context);
   const chosen = await chooseCluster(context, reached);
   draft.set('clusterName', chosen.name);
-  const plan: InitPlan = { ...reached, ...chosen, draft };
-  if (chosen.stored === undefined) plan.recoveryKey = await createKeys(context, chosen.name);
+  const plan: InitPlan = { ...reached, ...chosen, draft, isRotation: given.rotateKey !== undefined };
+  if (plan.isRotation) await rotateKeys(context, reached.store, chosen);
+  else if (chosen.stored === undefined) plan.recoveryKey = await createKeys(context, chosen.name);
   else await obtainKey(context, reached.store, chosen);
   if (chosen.etcd === undefined) return plan;
 
   if (!draft.earlier.has('standby')) await chooseSchedule(context, chosen);
   await chooseReceiver(context, reached.store, chosen);
+  plan.hostFiles = await chooseHostFiles(context, reached.store, chosen);
   const options = await draft.options();
   // A wrong address of a receiver is refused before anything is written.
   await notificationsFromOptions(options);
   if (packaged === undefined) {
     const states = environment['XDG_STATE_HOME'] ?? join(homedir(), '.local', 'state');
     // The default for a remote store depends on the working directory.
-    if (options.storageProvider !== 'Local')
+    if (options.storageProvider !== 'Local') {
       draft.setDefault('stateDir', stateDirectory(options, join(states, 'etcd-ops')));
+    }
     return plan;
+  }
+  if (plan.hostFiles.length > 0) {
+    planSealedFiles(draft);
   }
   draft.setDefault('http', SERVICE_HTTP);
   const question = { en: 'Start the service now, and with each boot?', zh: '是否现在启动服务，并随系统启动？' };

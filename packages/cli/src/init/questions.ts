@@ -1,6 +1,7 @@
 import { confirm, isCancel, password, select, text } from '@clack/prompts';
 import { EtcdOpsError, plainValue } from '@etcd-ops/core';
 import { ownText, type LocalizedText } from '@etcd-ops/texts';
+import { refuseComment } from '../recover/recovery-key.ts';
 
 /** Each answer is undefined if it was left empty, or if the call is not interactive. */
 export interface Questions {
@@ -25,10 +26,7 @@ const about = (question: LocalizedText) => ({ message: ownText(question), output
 export const TERMINAL: Questions = {
   text: async (question) => typed(await text(about(question))),
   secret: async (question, options) => {
-    const validate = (line = '') =>
-      options?.skipsComments === true && line.trimStart().startsWith('#')
-        ? ownText({ en: 'That line is a comment.', zh: '这一行是注释。' })
-        : undefined;
+    const validate = options?.skipsComments === true ? refuseComment : () => undefined;
     return typed(await password({ ...about(question), validate, clearOnError: true }));
   },
   choice: async (question, choices) =>

@@ -12,7 +12,7 @@ import {
 import { readStoredSpecs, type StoredConfiguration } from '@etcd-ops/daemon/stored-specs';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
-import { bucketUrl } from './given-settings.ts';
+import { bucketUrl } from '../store/bucket-url.ts';
 import type { InitContext } from './init-context.ts';
 import { missingAnswer } from './questions.ts';
 

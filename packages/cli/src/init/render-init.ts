@@ -13,6 +13,8 @@ const EN = {
     keeps: 'keeps',
     keys: 'encrypted to',
     recovery: 'recovery key',
+    hostFiles: 'also stores',
+    filesKeys: 'only for',
     tells: 'tells',
     file: 'settings',
     copies: 'copies',
@@ -32,6 +34,9 @@ const EN = {
   connected: (name: string) => `This machine is set up for the backups of ${name}.`,
   noDaemon: 'No daemon was started. For continuous backups, run:',
   safe: 'Keep these in a safe place outside the cluster. They are all that a restore needs:',
+  safeForEtcd: 'Keep these in a safe place outside the cluster. A restore of etcd needs them:',
+  rotated:
+    'This host now encrypts to the new keys. Run the same command on every other host, and then remove the key file from them.',
   moveKey: (path: string) => `the recovery key ${path}; then remove it from this host`,
   ownKey: 'your recovery key',
   credentials: 'the credentials of the store',
@@ -51,6 +56,8 @@ const TEXTS: Record<Language, typeof EN> = {
       keeps: '保留',
       keys: '加密给',
       recovery: '恢复密钥',
+      hostFiles: '同时备份',
+      filesKeys: '仅加密给',
       tells: '通知',
       file: '设置',
       copies: '复制',
@@ -70,6 +77,8 @@ const TEXTS: Record<Language, typeof EN> = {
     connected: (name) => `本机已完成 ${name} 备份的设置。`,
     noDaemon: '尚未启动守护进程。如需持续备份，请运行：',
     safe: '请把以下内容妥善保管在集群之外。有了它们就能恢复：',
+    safeForEtcd: '请把以下内容妥善保管在集群之外。恢复 etcd 需要它们：',
+    rotated: '本机现已改用新密钥加密。请在其他每台主机上运行同一命令，然后从这些主机上删除密钥文件。',
     moveKey: (path) => `恢复密钥 ${path}；随后请将它从本机删除`,
     ownKey: '你的恢复密钥',
     credentials: '存储的凭证',
@@ -110,6 +119,8 @@ export function renderPlan({ name, draft, etcd, service }: InitPlan, result: Ini
     [labels.keeps, result.isNew && draft.earlier.size === 0 ? texts.recommended : texts.asBefore],
     ...rows(labels.keys, [...result.recipients, draft.get('encryptionRecipientsFile')], texts.plain),
     ...rows(labels.recovery, [result.recoveryKeyFile]),
+    ...rows(labels.hostFiles, result.controlPlaneFiles),
+    ...rows(labels.filesKeys, result.controlPlaneFiles.length === 0 ? [] : draft.values.get('filesRecipients')!),
     ...rows(labels.tells, [...receivers, draft.get('notifyCommand')], texts.nobody),
   ];
   return renderTable(
@@ -144,13 +155,19 @@ export function renderOutcome(
     plan.storeSpec.provider !== 'Local' && texts.credentials,
     texts.command,
   ].filter((item) => item !== false);
+  const lacksFiles = plan.isKubernetes === true && result.controlPlaneFiles.length === 0;
   const start =
     service === undefined ? line('etcd-ops', 'snapshot', ...config) : line('systemctl', 'enable', '--now', UNIT);
   return [
     result.steps.includes('proof') ? texts.proven(name) : texts.connected(name),
     result.role === 'host' &&
-      [texts.safe, ...safe.map((item) => `  - ${item}`), `      ${shellLine(['etcd-ops', 'init', ...way])}`].join('\n'),
-    plan.isKubernetes === true && texts.kubernetes,
+      [
+        lacksFiles ? texts.safeForEtcd : texts.safe,
+        ...safe.map((item) => `  - ${item}`),
+        `      ${shellLine(['etcd-ops', 'init', ...way])}`,
+      ].join('\n'),
+    lacksFiles && texts.kubernetes,
+    plan.isRotation && texts.rotated,
     result.steps.includes('backup')
       ? `${texts.noDaemon}\n    ${start}`
       : `${texts.next} ${line('etcd-ops', 'status', ...config)}`,

@@ -73,6 +73,7 @@ export async function withSharedSecrets(record: ClusterRecord, draft: SettingsDr
   return {
     ...record,
     ...(hasReceiver(draft) && { hostsNotify: true }),
+    ...(draft.get('controlPlaneFiles') === 'true' && { filesRecipients: [...draft.values.get('filesRecipients')!] }),
     ...(hasSharedKey(draft) && { hostSecrets: await sealSecrets(record, draft) }),
   };
 }

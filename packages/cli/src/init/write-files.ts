@@ -1,6 +1,8 @@
-import { chmod, chown, rm, symlink, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { chmod, chown, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { describeError, EtcdOpsError, makeDirectories, syncDirectory, writeFileAtomic } from '@etcd-ops/core';
+import { RECOVERY_KEY_LINK } from '../recover/recovery-key.ts';
 import { claimCluster } from './claim-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
@@ -19,6 +21,7 @@ export async function writeFiles(plan: InitPlan, context: InitContext): Promise<
     await writeRecoveryKey(plan, context.environment);
     if (plan.isUnclaimed) await claimCluster(plan, context);
     await writeSettings(plan);
+    await linkRecoveryKey(plan, context);
   } catch (error) {
     if (!(error instanceof Error && 'syscall' in error)) throw error;
     throw new EtcdOpsError('DISK_FAILED', {
@@ -43,6 +46,23 @@ async function writeRecoveryKey(
   await syncDirectory(dirname(recoveryKey.path));
   // The user who ran sudo must be able to copy the key. A removable disk may not support chown.
   if (SUDO_UID && SUDO_GID) await chown(recoveryKey.path, Number(SUDO_UID), Number(SUDO_GID)).catch(() => undefined);
+}
+
+/** A workstation keeps no copy of the recovery key. It links to the file, so that a recovery finds the key for as long as it lies there. */
+async function linkRecoveryKey({ draft, etcd }: InitPlan, { given }: InitContext): Promise<void> {
+  const [path] = given.identityFile ?? [];
+  if (
+    etcd !== undefined ||
+    path === undefined ||
+    !existsSync(draft.secretsFolder) ||
+    /^\/(?:dev\/(?!shm)|proc\/)/.test(path)
+  ) {
+    return;
+  }
+  const link = join(draft.secretsFolder, RECOVERY_KEY_LINK);
+  const target = await realpath(path);
+  await rm(link, { force: true });
+  await symlink(target, link);
 }
 
 async function writeSettings({ draft, service }: InitPlan): Promise<void> {
@@ -71,4 +91,7 @@ async function writeSettings({ draft, service }: InitPlan): Promise<void> {
   }
   await writeFileAtomic(draft.path, Buffer.from(await renderSettings(draft.path, draft.values)));
   await share(draft.path, 0o640);
+  if (!draft.has('sealedFiles')) {
+    await rm(draft.secretPath('sealedFiles'), { force: true });
+  }
 }

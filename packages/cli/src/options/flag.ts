@@ -210,6 +210,11 @@ export function boolean(spec: FlagSpec & { readonly default?: boolean }): Flag<b
   return flagOf<boolean>({ default: false, form: 'ascii', ...spec }, 'boolean', parseBoolean);
 }
 
+/** A switch that is undefined unless it is given, because its default depends on what the command finds. */
+export function optionalBoolean(spec: FlagSpec): Flag<boolean | undefined> {
+  return flagOf<boolean | undefined>({ form: 'ascii', ...spec }, 'boolean', parseBoolean);
+}
+
 /** A flag of another tool that has no effect here: it is accepted with its value, and `en`/`zh` explain why it is not needed. */
 export function unneeded(spec: FlagSpec): Flag<undefined> {
   return flagOf<undefined>({ value: 'value', form: 'verbatim', ...spec }, 'unneeded', () => undefined);

@@ -19,6 +19,22 @@ export const withFilesFlags = {
     en: 'back up these files and folders of this host with each full: certificates, keys, manifests',
     zh: '随每次全量备份一并备份本机的这些文件和目录：证书、密钥、清单',
   }),
+  controlPlaneFiles: boolean({
+    section: 'files',
+    en: "back up the files that the manifests and units of this host's Kubernetes name, after each change",
+    zh: '备份本机 Kubernetes 的清单与 unit 所引用的文件，每次变更后都会备份',
+  }),
+  sealedFiles: file({
+    section: 'files',
+    en: 'take those files from here, already encrypted; for a daemon that may not read them',
+    zh: '从这里取得已加密的上述文件；用于无权读取它们的守护进程',
+  }),
+  sealFiles: boolean({
+    section: 'files',
+    notInFile: true,
+    en: 'only write --sealed-files, and exit; a timer runs this as root',
+    zh: '只写入 --sealed-files 后退出；由定时器以 root 运行',
+  }),
   filesExclude: list({
     section: 'files',
     value: 'patterns',

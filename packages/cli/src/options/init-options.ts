@@ -1,8 +1,9 @@
 import { notifyFlags } from './alarm-options.ts';
 import type { OptionsOf } from './define-command.ts';
 import { etcdFlags } from './etcd-options.ts';
-import { boolean, choice, clusterName, file, place } from './flag.ts';
+import { boolean, choice, clusterName, file, optionalBoolean, place } from './flag.ts';
 import { outputFlags, yesFlags } from './general-flags.ts';
+import { withFilesFlags } from './host-files-options.ts';
 import { identityFlags, packingFlags } from './packing-options.ts';
 import { repositoryFlags } from './repository-options.ts';
 
@@ -64,8 +65,8 @@ export const initFlags = {
   }),
   overwrite: boolean({
     notInFile: true,
-    en: 'replace the settings of an earlier set-up; no key is ever replaced',
-    zh: '替换先前的设置；密钥永远不会被替换',
+    en: 'replace the settings of an earlier set-up; no private key is ever removed',
+    zh: '替换先前的设置；私钥永远不会被删除',
   }),
   ...settingFlags,
   etcdPassword,
@@ -94,6 +95,26 @@ export const initFlags = {
     ...identityFlags.identityFile,
     en: 'the recovery key, on a second host or a workstation',
     zh: '恢复密钥；用于第二台主机或工作站',
+  },
+  rotateKey: file({
+    section: 'encryption',
+    notInFile: true,
+    conflicts: ['identity-file', 'recovery-key-file'],
+    en: 'make the key in this file the recovery key, and give the daemons a new key; run it on each host',
+    zh: '把该文件中的密钥设为恢复密钥，并为守护进程换用新密钥；需在每台主机上运行',
+  }),
+  controlPlaneFiles: optionalBoolean({
+    section: 'files',
+    defaultText: { en: 'on for a new cluster', zh: '新集群默认开启' },
+    en: 'back up the certificates, keys and manifests of Kubernetes; --no-control-plane-files declines',
+    zh: '备份 Kubernetes 的证书、密钥和清单；--no-control-plane-files 表示不备份',
+  }),
+  filesRecipients: {
+    ...withFilesFlags.filesRecipients,
+    section: 'encryption',
+    defaultText: { en: 'the recovery key', zh: '恢复密钥' },
+    en: 'public keys (age1...) that the files of Kubernetes are encrypted to',
+    zh: 'Kubernetes 的文件加密给哪些公钥（age1...）',
   },
   config: file({
     section: 'general',

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { readFingerprints, type HealthFacts, type HealthProblem } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
-import { FenceFiles, readFenceProblems } from '@etcd-ops/daemon';
+import { FenceFiles, readFenceProblems, readHostFilesProblems } from '@etcd-ops/daemon';
 
 /** Returns the problems of a host whose daemon stands by or is down, given the settings of that daemon. */
 export async function findHostProblems(
@@ -16,5 +16,6 @@ export async function findHostProblems(
   const configured = await readFingerprints(own);
   const inUse = backups.recipients ?? backups.chain?.recipients.at(-1) ?? [];
   const lacksOne = configured !== undefined && inUse.some((recipient) => !configured.includes(recipient));
-  return lacksOne ? [{ id: 'recipients-differ', facts: { host: hostname() } }] : [];
+  const ofFiles = await readHostFilesProblems(stateDir);
+  return lacksOne ? [{ id: 'recipients-differ', facts: { host: hostname() } }, ...ofFiles] : ofFiles;
 }

@@ -75,6 +75,7 @@ export interface RepositoryReading {
   /** Set if it could be read. */
   place?: StoreSpec;
   isEncrypted?: boolean;
+  hasHostFiles?: boolean;
   status: RepositoryAnswer;
   backups: BackupFacts | EtcdOpsError;
   /** What the daemon that backs up has left there for other hosts. */
@@ -117,6 +118,7 @@ export async function readRepository(
     cluster,
     place,
     isEncrypted,
+    hasHostFiles: inventory.timelines.some(({ fulls }) => fulls.some(({ hostFiles }) => hostFiles !== undefined)),
     status: { repository },
     backups,
     remote: await readRemoteFacts(store, cluster, writers),

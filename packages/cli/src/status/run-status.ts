@@ -44,6 +44,7 @@ import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats
 import { findRepositories, type FoundRepositories } from './find-repositories.ts';
 import { findHostProblems } from './host-problems.ts';
 import { isBackedUp, membersFromHere, type EtcdReach } from './members-from-here.ts';
+import { missingFilesNotes } from './missing-files.ts';
 import { renderStatus, type ShownCluster } from './render-status.ts';
 import { hasBackups, type RepositoryReading } from './repository-status.ts';
 
@@ -112,6 +113,9 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     const { rows, columns } = process.stdout;
     const screen = rows > 0 && columns > 0 ? { rows, columns } : undefined;
     emitText(renderStatus(status.problems, clusters, { nowMs: Date.now(), language, verbose, named, screen }));
+    for (const note of isFleet ? [] : missingFilesNotes(found.readings, specs)) {
+      say(note);
+    }
   }
   if (asked instanceof EtcdOpsError && absence?.isFailure === true) {
     const daemon = isFleet ? undefined : await readConnectionFile(stateDir);

@@ -60,7 +60,7 @@ export class DaemonMonitor implements AsyncDisposable {
     if (cluster !== undefined) {
       const writers = new WriterPoll(cluster.name, store, systemClock);
       this.shared = { writers, fenceFiles: new FenceFiles(stateDir, cluster) };
-      this.#ofHost = new HostProblems({ cluster, ...this.shared, clock: systemClock });
+      this.#ofHost = new HostProblems({ cluster, stateDir, ...this.shared, clock: systemClock });
       this.#standby = isStandby ? new StandbyObserver(cluster, writers, systemClock) : undefined;
     }
     this.#monitor = new ProblemMonitor({

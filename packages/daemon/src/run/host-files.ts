@@ -5,21 +5,23 @@ import {
   describeError,
   EtcdOpsError,
   FullFollower,
+  hostFilesKey,
   manifestKey,
   openStore,
   parseObjectKey,
   readHostFiles,
   readRecipients,
-  storeHostFiles,
   systemClock,
-  type HostFile,
   type Identities,
+  type NewestFull,
   type ObjectStore,
   type Recipients,
 } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess, type Logger } from '@etcd-ops/service-kit';
+import { sealControlPlaneFiles } from './control-plane-files.ts';
 import type { HostFilesAlert } from './host-files-alert.ts';
+import { readSealedFiles, sealFiles, type SealedFiles } from './sealed-files.ts';
 
 const POLL_PERIOD_MS = 30_000;
 /** While there is no full yet: the first one follows soon. */
@@ -29,6 +31,8 @@ const HOST_BYTES_MAX = 64;
 
 /** Named like the flags of `snapshot`. */
 export interface HostFilesOptions {
+  controlPlaneFiles?: boolean;
+  sealedFiles?: string;
   withFiles?: string[];
   filesExclude?: string[];
   filesHost?: string;
@@ -53,20 +57,16 @@ export interface HostFilesContext {
 
 /** Backs up the files of this host beside the fulls of a cluster. Only this process reads them: services and NATS never see them. */
 export class HostFilesBackup {
-  readonly #read: () => Promise<HostFile[]>;
+  readonly #options: HostFilesOptions;
   readonly #host: string;
   readonly #recipients: Recipients;
   readonly #context: HostFilesContext;
   readonly #stopping = new AbortController();
   #store: ObjectStore | undefined;
+  #sealed: SealedFiles | undefined;
 
-  private constructor(
-    read: () => Promise<HostFile[]>,
-    host: string,
-    recipients: Recipients,
-    context: HostFilesContext,
-  ) {
-    this.#read = read;
+  private constructor(options: HostFilesOptions, host: string, recipients: Recipients, context: HostFilesContext) {
+    this.#options = options;
     this.#host = host;
     this.#recipients = recipients;
     this.#context = context;
@@ -78,7 +78,7 @@ export class HostFilesBackup {
    */
   static async open(options: HostFilesOptions, context: HostFilesContext): Promise<HostFilesBackup | undefined> {
     const { withFiles: paths = [], filesHost: host = hostname() } = options;
-    if (paths.length === 0) return undefined;
+    if (paths.length === 0 && options.controlPlaneFiles !== true) return undefined;
     if (Buffer.byteLength(host) > HOST_BYTES_MAX) {
       throw new EtcdOpsError('CONFIG_INVALID', {
         message: {
@@ -89,18 +89,37 @@ export class HostFilesBackup {
       });
     }
     const recipients = await ownRecipients(options, context);
-    return new HostFilesBackup(() => readHostFiles(paths, options.filesExclude), host, recipients, context);
+    return new HostFilesBackup(options, host, recipients, context);
   }
 
   /** Stores the files beside this full. */
   async storeBeside(fullKey: string): Promise<StoredHostFiles> {
     const full = parseObjectKey(fullKey);
     if (full?.kind !== 'full') throw new Error(`${fullKey} is no full`);
-    const files = await this.#read();
+    const { body, count, changedAtMs } = await this.#seal();
     const host = this.#host;
-    const store = await this.#openStore();
-    const stored = await storeHostFiles(store, full, { host, files, recipients: this.#recipients });
-    return { ...stored, host, count: files.filter(({ type }) => type !== 'directory').length };
+    const key = hostFilesKey({ ...full, host, ...(this.#options.controlPlaneFiles === true && { changedAtMs }) });
+    const bytes = Buffer.from(body, 'base64');
+    await (await this.#openStore()).put(key, bytes, { ifAbsent: true });
+    return { key, bytes: bytes.length, host, count };
+  }
+
+  async #seal(): Promise<SealedFiles> {
+    const { controlPlaneFiles, sealedFiles, withFiles = [], filesExclude } = this.#options;
+    if (controlPlaneFiles !== true) {
+      return await sealFiles(await readHostFiles(withFiles, filesExclude), this.#recipients, undefined);
+    }
+    this.#sealed = await (sealedFiles === undefined
+      ? sealControlPlaneFiles(this.#options, this.#recipients, this.#sealed)
+      : readSealedFiles(sealedFiles));
+    return this.#sealed;
+  }
+
+  /** Secrets that were written with a new encryption key cannot wait for the next full, so each change of a control plane is stored. */
+  #isStoredBeside({ hosts, versions }: NewestFull): boolean {
+    return this.#sealed === undefined
+      ? hosts.includes(this.#host)
+      : (versions.get(this.#host) ?? 0) >= this.#sealed.changedAtMs;
   }
 
   /** Stores the files beside each new full, whichever host takes it, until this object is disposed. */
@@ -115,11 +134,13 @@ export class HostFilesBackup {
     for (let isFirst = true; !this.#stopping.signal.aborted; isFirst = false) {
       try {
         // A wrong path, and its correction, show at once and not only at the next full.
-        if (isFirst || alert.isRaised) await this.#read();
+        if (isFirst || alert.isRaised || this.#options.controlPlaneFiles === true) {
+          await this.#seal();
+        }
         fulls ??= new FullFollower(await this.#openStore(), cluster.name);
         const full = await fulls.newest();
         pauseMs = full === undefined ? Math.min(FIRST_POLLS_MS, pollPeriodMs) : pollPeriodMs;
-        if (full !== undefined && !full.hosts.includes(this.#host) && (await this.#isOurs(full.key))) {
+        if (full !== undefined && !this.#isStoredBeside(full) && (await this.#isOurs(full.key))) {
           const { key, count, bytes } = await this.storeBeside(full.key);
           logger.info({ cluster: cluster.name, key, count, bytes }, 'Stored the files of this host');
         }
@@ -161,14 +182,15 @@ export class HostFilesBackup {
  * @throws EtcdOpsError CONFIG_INVALID
  */
 async function ownRecipients(
-  { filesRecipients, filesRecipientsFile }: HostFilesOptions,
+  { filesRecipients, filesRecipientsFile, controlPlaneFiles = false }: HostFilesOptions,
   { cluster, identities }: HostFilesContext,
 ): Promise<Recipients> {
   if (filesRecipients === undefined && filesRecipientsFile === undefined) {
+    const flag = controlPlaneFiles ? '--control-plane-files' : '--with-files';
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: {
-        en: '--with-files needs --files-recipients: certificates and keys are stored encrypted only',
-        zh: '--with-files 需要 --files-recipients：证书与密钥只能加密保存',
+        en: `${flag} needs --files-recipients: certificates and keys are stored encrypted only`,
+        zh: `${flag} 需要 --files-recipients：证书与密钥只能加密保存`,
       },
       remedy: {
         en: 'Run `age-keygen -o files-key.txt` on a machine that makes no backups, and give the public key.',
@@ -177,7 +199,11 @@ async function ownRecipients(
     });
   }
   const recipients = await readRecipients({ recipients: filesRecipients, recipientsFile: filesRecipientsFile });
-  const ofBackup = cluster.encryption === undefined ? [] : (await readRecipients(cluster.encryption)).fingerprints;
+  // The recovery key of `init` is a recipient of both, and no service holds it.
+  const ofBackup =
+    cluster.encryption === undefined || controlPlaneFiles
+      ? []
+      : (await readRecipients(cluster.encryption)).fingerprints;
   const shared = recipients.fingerprints.find((one) =>
     [...ofBackup, ...(identities?.fingerprints ?? [])].includes(one),
   );

@@ -5,6 +5,7 @@ import { readClusterRecord, type Clock } from '@etcd-ops/core';
 import { partialObservation, type Observation, type storeLedger } from '@etcd-ops/scheduler';
 import { lacksRecipient, parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { FenceFiles } from '../fence/fence-files.ts';
+import { readHostFilesFailures } from './host-files-alert.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
 type SharedLedger = ReturnType<typeof storeLedger>;
@@ -13,6 +14,7 @@ export interface HostProblemsOptions {
   cluster: ClusterSpec;
   writers: WriterPoll;
   fenceFiles: FenceFiles;
+  stateDir?: string;
   clock: Clock;
 }
 
@@ -27,6 +29,14 @@ export async function readFenceProblems(files: FenceFiles): Promise<HealthProble
   if (refusal === undefined) return [];
   const failure = { of: 'capture', ...failureOf(refusal) };
   return [{ id: 'not-captured', since: String(refusal.facts['at']), facts: { failure } }];
+}
+
+/** Returns the failure of a standby to read its files. Failures of the store and of etcd are left to the active daemon. */
+export async function readHostFilesProblems(stateDir: string | undefined): Promise<HealthProblem[]> {
+  const failures = stateDir === undefined ? [] : await readHostFilesFailures(stateDir);
+  return failures
+    .filter(({ code }) => code === 'HOST_FILES_REFUSED')
+    .map((failure) => ({ id: 'task-fails', facts: { failure } }));
 }
 
 /** The problems that only this host has. It sends them itself, even while another daemon is on duty. */
@@ -58,7 +68,9 @@ export class HostProblems {
     const { cluster, fenceFiles, clock } = this.#options;
     const problems = await readFenceProblems(fenceFiles);
     const others = problems.length > 0 ? partialObservation([]) : await observe();
-    if (isStandby && problems.length === 0) problems.push(...(await this.#compareRecipients()));
+    if (isStandby && problems.length === 0) {
+      problems.push(...(await this.#compareRecipients()), ...(await readHostFilesProblems(this.#options.stateDir)));
+    }
     for (const { id } of problems) this.#seenMs.set(id, clock.now());
     for (const [id, seenMs] of this.#seenMs) if (clock.now() - seenMs > ENDING_MS) this.#seenMs.delete(id);
     return {

@@ -1,0 +1,24 @@
+import { hostname } from 'node:os';
+import { FullFollower, systemClock } from '@etcd-ops/core';
+import { readSealedFiles } from '@etcd-ops/daemon';
+import type { InitContext } from './init-context.ts';
+import { serviceFailure } from './packaged-service.ts';
+import type { InitPlan } from './plan-init.ts';
+
+const POLL_MS = 2_000;
+/** The daemon checks for new files every 30 seconds. */
+const TIMEOUT_MS = 120_000;
+
+/** Waits until the bucket has the current files of this host. */
+export async function awaitHostFiles({ draft, store, name }: InitPlan, { signal }: InitContext): Promise<void> {
+  const host = draft.get('filesHost') ?? hostname();
+  const { changedAtMs } = await readSealedFiles(draft.get('sealedFiles')!);
+  const fulls = new FullFollower(store, name);
+  const deadline = performance.now() + TIMEOUT_MS;
+  while (((await fulls.newest())?.versions.get(host) ?? 0) < changedAtMs) {
+    if (performance.now() > deadline) {
+      throw serviceFailure({ en: 'has not stored the files of the control plane', zh: '未能存入控制平面的文件' });
+    }
+    await systemClock.sleep(POLL_MS, signal);
+  }
+}

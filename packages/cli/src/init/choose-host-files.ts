@@ -1,0 +1,103 @@
+import { existsSync } from 'node:fs';
+import { findControlPlaneFiles } from '@etcd-ops/actions/hosts';
+import { checkRecipients, EtcdOpsError, readClusterRecord, type ObjectStore } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { identitiesOf } from '../options/packing-options.ts';
+import type { ChosenCluster } from './choose-cluster.ts';
+import type { InitContext } from './init-context.ts';
+import type { SettingsDraft } from './settings-draft.ts';
+
+const LACK = {
+  en: 'This host does not back up the certificates and encryption keys of Kubernetes, which are not in etcd',
+  zh: '本机不备份 Kubernetes 的证书与加密密钥，而它们不在 etcd 中',
+};
+const REMEDIES = {
+  off: {
+    en: 'Without them, encrypted Secrets are lost with the hosts. Keep a copy, or run `sudo etcd-ops init --control-plane-files` on each host.',
+    zh: '没有它们，加密的 Secret 会随主机一起丢失。请自行保存副本，或在每台主机上运行 `sudo etcd-ops init --control-plane-files`。',
+  },
+  elsewhere: {
+    en: 'No manifest or unit of an API server was found here. Keep a copy, or run `sudo etcd-ops init --role host --control-plane-files` with --endpoints on its host.',
+    zh: '本机未找到 API server 的清单或 unit。请自行保存副本，或在它的主机上带 --endpoints 运行 `sudo etcd-ops init --role host --control-plane-files`。',
+  },
+  noKey: {
+    en: 'They need a recovery key that no daemon holds. Run init again with --control-plane-files, and its public key in --files-recipients.',
+    zh: '它们需要一把任何守护进程都不持有的恢复密钥。请带上 --control-plane-files，并用 --files-recipients 给出其公钥，再次运行 init。',
+  },
+};
+const QUESTION = {
+  en: 'Also back up the certificates, keys and manifests of Kubernetes? Only the recovery key opens them.',
+  zh: '是否同时备份 Kubernetes 的证书、密钥和清单？只有恢复密钥能打开它们。',
+};
+
+/**
+ * Decides whether this host backs up the files of its control plane, and returns their paths. That is the default for a new cluster, and
+ * for a new host among hosts that do. An existing installation needs consent.
+ * @throws EtcdOpsError USAGE if they were asked for, and cannot be backed up.
+ */
+export async function chooseHostFiles(
+  context: InitContext,
+  store: ObjectStore,
+  { name, stored, isKubernetes }: ChosenCluster,
+): Promise<string[]> {
+  const { given, draft, ask, environment, warnings } = context;
+  const { controlPlaneFiles: configured, withFiles = [] } = await draft.options();
+  const chosen = given.controlPlaneFiles ?? (draft.has('controlPlaneFiles') ? configured : undefined);
+  // A user who backs up files with --with-files has made a choice already.
+  if (chosen === undefined && (isKubernetes !== true || withFiles.length > 0)) {
+    return [];
+  }
+  const without = (remedy: LocalizedText): string[] => {
+    if (chosen === true) {
+      throw new EtcdOpsError('USAGE', { message: LACK, remedy });
+    }
+    warnings.push({ en: `${LACK.en}. ${remedy.en}`, zh: `${LACK.zh}。${remedy.zh}` });
+    return [];
+  };
+  if (chosen === false) {
+    draft.set('controlPlaneFiles', 'false');
+    draft.values.delete('sealedFiles');
+    return without(REMEDIES.off);
+  }
+  const found = await findControlPlaneFiles(environment['ETCD_OPS_SYSTEM_ROOT']);
+  if (found === undefined) {
+    return without(REMEDIES.elsewhere);
+  }
+  const recorded = (await readClusterRecord(store, name))?.filesRecipients;
+  const recipients = await chooseRecipients(context, recorded);
+  if (recipients.length === 0) {
+    return without(REMEDIES.noKey);
+  }
+  const isDefault = !draft.earlier.has('standby') && (stored === undefined || recorded !== undefined);
+  if (!(chosen ?? (given.plan ? undefined : await ask.yesOrNo(QUESTION, isDefault)) ?? isDefault)) {
+    return without(REMEDIES.off);
+  }
+  draft.set('controlPlaneFiles', 'true');
+  draft.set('filesRecipients', recipients);
+  return [...found.paths, ...withFiles];
+}
+
+/** The service may not read the files, so root encrypts them for it. The unit that does so runs only where this file exists. */
+export function planSealedFiles(draft: SettingsDraft): void {
+  const path = draft.secretPath('sealedFiles');
+  draft.set('sealedFiles', path);
+  if (!existsSync(path)) {
+    draft.secrets.set(path, '{}');
+  }
+}
+
+/** Returns the recipients of the backups whose keys no daemon holds, unless the user has given the files a key of their own. */
+async function chooseRecipients(
+  { given, draft }: InitContext,
+  recorded: readonly string[] = [],
+): Promise<readonly string[]> {
+  const earlier = draft.earlier.get('filesRecipients') ?? [];
+  const separate = earlier.filter((one) => draft.earlier.get('encryptionRecipients')?.includes(one) !== true);
+  if (given.filesRecipients !== undefined || separate.length > 0) {
+    return given.filesRecipients === undefined ? separate : (await checkRecipients(given.filesRecipients)).texts;
+  }
+  const all = draft.values.get('encryptionRecipients') ?? [];
+  const held = (await identitiesOf(await draft.options()))?.recipients;
+  // A host without a key learns from the bucket which of the recipients are recovery keys.
+  return all.filter((one) => (held === undefined ? [...recorded, ...earlier].includes(one) : !held.includes(one)));
+}

@@ -1,0 +1,51 @@
+import { checkRecipients, EtcdOpsError, Identities, isEtcdOpsError, orError, type ObjectStore } from '@etcd-ops/core';
+import type { ChosenCluster } from './choose-cluster.ts';
+import { appendKey } from './choose-keys.ts';
+import type { InitContext } from './init-context.ts';
+import { readSharedSecrets } from './shared-secrets.ts';
+
+/**
+ * Replaces all recipients of this host by a new recovery key and a new key for the daemons, because the old recovery key opens their old
+ * one. The daemons' key is derived from the recovery key, so hosts agree on it in any order, and need not trust the bucket for it.
+ * @throws EtcdOpsError USAGE, CONFIG_INVALID.
+ */
+export async function rotateKeys(
+  { given, draft }: InitContext,
+  store: ObjectStore,
+  { name, etcd }: ChosenCluster,
+): Promise<void> {
+  const path = given.rotateKey!;
+  const earlier = draft.earlier.get('encryptionRecipients');
+  if (etcd === undefined || earlier === undefined || draft.has('encryptionRecipientsFile', 'identityCommand')) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: '--rotate-key needs a host whose keys init has set up, and a running etcd',
+        zh: '--rotate-key 需要在由 init 设置了密钥的主机上运行，且 etcd 须在运行',
+      },
+      remedy: {
+        en: 'On a workstation or a new host, give the new key with --identity-file. Otherwise follow docs/operations/encryption.md#rotate-a-key.',
+        zh: '在工作站或新主机上，请用 --identity-file 给出新密钥；其他情况请按 docs/operations/encryption.md#rotate-a-key 操作。',
+      },
+    });
+  }
+  const recoveryKey = await Identities.fromFiles([path]);
+  const daemonKey = await recoveryKey.derive(`etcd-ops daemons of ${name}`);
+  const isRepeated = earlier.includes(daemonKey.recipients[0]!);
+  if (recoveryKey.recipients.length > 1 || (!isRepeated && earlier.includes(recoveryKey.recipients[0]!))) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: `${path} must hold exactly one key, which is not in use yet`,
+        zh: `${path} 必须只含一把尚未使用的密钥`,
+      },
+      remedy: { en: 'Make one with `age-keygen -o new-key.txt`.', zh: '请用 `age-keygen -o new-key.txt` 生成。' },
+    });
+  }
+  const recipients = [...daemonKey.recipients, ...recoveryKey.recipients, ...(given.encryptionRecipients ?? [])];
+  draft.set('encryptionRecipients', (await checkRecipients(recipients)).texts);
+  // A host that had no key must not drop the earlier keys that another host has shared.
+  const shared = await orError(() => readSharedSecrets(store, name, recoveryKey));
+  if (!draft.has('identityFile') && !isEtcdOpsError(shared) && shared.identity !== undefined) {
+    appendKey(draft, shared.identity);
+  }
+  appendKey(draft, daemonKey.keyFileText());
+}

@@ -1,0 +1,34 @@
+import { hostname } from 'node:os';
+import { EtcdOpsError, isExcludedHostFile, readHostFiles, type Recipients } from '@etcd-ops/core';
+import { processEnvironment } from '@etcd-ops/service-kit';
+import { sealFiles, type SealedFiles } from './sealed-files.ts';
+
+/**
+ * Reads and encrypts the files of this host's control plane. They are derived each time, because a manifest may name a new one.
+ * @throws EtcdOpsError HOST_FILES_REFUSED, also on a host that has lost its manifests, whose remains must not become the newest backup.
+ */
+export async function sealControlPlaneFiles(
+  { withFiles = [], filesExclude }: { withFiles?: string[]; filesExclude?: string[] },
+  recipients: Recipients,
+  previous: SealedFiles | undefined,
+): Promise<SealedFiles> {
+  const { findControlPlaneFiles } = await import('@etcd-ops/actions/hosts');
+  const found = await findControlPlaneFiles(processEnvironment()['ETCD_OPS_SYSTEM_ROOT']);
+  if (found?.isRecovering === true && previous !== undefined) {
+    return previous;
+  }
+  if (found === undefined || found.isRecovering) {
+    throw new EtcdOpsError('HOST_FILES_REFUSED', {
+      message: {
+        en: `No manifest or unit starts an API server on ${hostname()}`,
+        zh: `${hostname()} 上没有启动 API server 的清单或 unit`,
+      },
+      remedy: {
+        en: 'Run this as root on a control-plane host, or turn --control-plane-files off.',
+        zh: '请在控制平面主机上以 root 运行，或关闭 --control-plane-files。',
+      },
+    });
+  }
+  const paths = found.paths.filter((path) => !isExcludedHostFile(path, filesExclude ?? []));
+  return await sealFiles(await readHostFiles([...paths, ...withFiles], filesExclude), recipients, previous);
+}

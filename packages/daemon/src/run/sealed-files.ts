@@ -1,0 +1,108 @@
+import { createHash } from 'node:crypto';
+import { chmod, chown, readFile, stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { failureOf, failureSchema } from '@etcd-ops/bus';
+import {
+  EtcdOpsError,
+  renameDurably,
+  sealHostFiles,
+  writeFileAtomic,
+  type HostFile,
+  type Recipients,
+} from '@etcd-ops/core';
+import { z } from 'zod';
+
+/** etcd-ops-host-files.timer runs every five minutes. */
+const AGE_MS_MAX = 30 * 60_000;
+
+const sealedSchema = z.object({
+  /** The object for the store, in base64. */
+  body: z.string(),
+  /** The number of files and links. */
+  count: z.int(),
+  /** Covers the files and the recipients, because two encryptions of the same files differ. */
+  digest: z.string(),
+  changedAtMs: z.int(),
+  checkedAtMs: z.int(),
+});
+const handoverSchema = z.object({ sealed: sealedSchema.optional(), failure: failureSchema.optional() });
+
+/** The encrypted files of a control plane. Root hands them to the daemon in a file, so that the daemon never sees the keys of the CA. */
+export type SealedFiles = z.infer<typeof sealedSchema>;
+
+/** Encrypts the files, unless `previous` holds the same ones. */
+export async function sealFiles(
+  files: readonly HostFile[],
+  recipients: Recipients,
+  previous: SealedFiles | undefined,
+  nowMs = Date.now(),
+): Promise<SealedFiles> {
+  const hash = createHash('sha256').update(recipients.texts.join());
+  for (const { path, mode, uid, gid, target, content = target ?? Buffer.alloc(0) } of files) {
+    hash.update(path).update(`\0${mode} ${uid} ${gid} ${content.length}\0`).update(content);
+  }
+  const digest = hash.digest('hex');
+  if (previous?.digest === digest) {
+    return { ...previous, checkedAtMs: nowMs };
+  }
+  // A restore to a point in time needs the time of the change, not that of this check. Versions stay in order if the clock is set back.
+  const modifiedMs = Math.floor(Math.max(...files.map(({ mtime }) => mtime * 1_000)));
+  const isDated = previous !== undefined && modifiedMs > previous.checkedAtMs && modifiedMs < nowMs;
+  return {
+    body: (await sealHostFiles(files, recipients)).toString('base64'),
+    count: files.filter(({ type }) => type !== 'directory').length,
+    digest,
+    changedAtMs: Math.max(isDated ? modifiedMs : nowMs, (previous?.changedAtMs ?? 0) + 1),
+    checkedAtMs: nowMs,
+  };
+}
+
+/** Renews the file that the daemon reads. A failure is written there, too, so that the daemon reports it. */
+export async function renewSealedFiles(
+  path: string,
+  seal: (previous: SealedFiles | undefined) => Promise<SealedFiles>,
+): Promise<void> {
+  const write = async (handover: z.infer<typeof handoverSchema>): Promise<void> => {
+    const next = `${path}.${process.pid}`;
+    await writeFileAtomic(next, Buffer.from(JSON.stringify(handover)));
+    await chown(next, -1, (await stat(dirname(path))).gid);
+    await chmod(next, 0o640);
+    await renameDurably(next, path);
+  };
+  const { sealed } = await readHandover(path);
+  try {
+    await write({ sealed: await seal(sealed) });
+  } catch (error) {
+    await write({ sealed, failure: failureOf(error) });
+    throw error;
+  }
+}
+
+/** @throws EtcdOpsError HOST_FILES_REFUSED if the last renewal has failed, or is overdue. */
+export async function readSealedFiles(path: string, nowMs = Date.now()): Promise<SealedFiles> {
+  const { sealed, failure } = await readHandover(path);
+  const remedy = {
+    en: 'Read `journalctl -u etcd-ops-host-files` on that host, correct the cause, and run `sudo etcd-ops init` there.',
+    zh: '请在该主机上查看 `journalctl -u etcd-ops-host-files`，排除原因后在那里运行 `sudo etcd-ops init`。',
+  };
+  if (failure !== undefined) {
+    throw new EtcdOpsError('HOST_FILES_REFUSED', { message: failure.message, facts: failure.facts ?? {}, remedy });
+  }
+  if (sealed !== undefined && nowMs - sealed.checkedAtMs <= AGE_MS_MAX) {
+    return sealed;
+  }
+  const message = {
+    en: `etcd-ops-host-files.timer has not renewed ${path}`,
+    zh: `etcd-ops-host-files.timer 未更新 ${path}`,
+  };
+  throw new EtcdOpsError('HOST_FILES_REFUSED', { message, remedy });
+}
+
+/** A missing or damaged file counts as empty, because the next renewal replaces it. */
+async function readHandover(path: string): Promise<z.infer<typeof handoverSchema>> {
+  try {
+    return handoverSchema.parse(JSON.parse(await readFile(path, 'utf8')));
+  } catch {
+    return {};
+  }
+}
