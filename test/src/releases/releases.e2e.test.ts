@@ -12,8 +12,9 @@ const FIXTURES = join(import.meta.dirname, 'fixtures');
 /** Less than the 16 MB that changed. */
 const QUOTA_BYTES = 8_000_000;
 const version = etcdVersions().at(0);
+const archives = readdirSync(FIXTURES).filter((name) => name.endsWith('.tar.gz'));
 
-describe.for(readdirSync(FIXTURES))('what the release of %s left', skipFor(missingServers()), (archive) => {
+describe.for(archives)('what the release of %s left', skipFor(missingServers()), (archive) => {
   let scratch: TempDir;
   let recorded: RecordedRelease;
   let repository: string[];

@@ -1,0 +1,82 @@
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  canOpenNewest,
+  decryptBuffer,
+  fetchHostFiles,
+  Identities,
+  LocalStore,
+  readClusterRecord,
+  readInventory,
+} from '@etcd-ops/core';
+import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { Keys, runCliOk } from '../fixture/index.ts';
+
+/** `init --yes --role host` of 0.5 wrote these files into this folder, for an etcd at this endpoint. */
+const RECORDED = {
+  files: join(import.meta.dirname, 'fixtures', 'init-0.5'),
+  folder: '/var/tmp/init-0.5',
+  endpoint: 'http://127.0.0.1:23795',
+};
+
+test(
+  'the file of init 0.5 still works, stores files of the host only on request, and survives a rotation',
+  skipFor(missingServers()),
+  async () => {
+    await using scratch = tempDir();
+    await using etcd = await startEtcd();
+    await new Keys(etcd).put('/registry/namespaces/kube-system', 'a');
+    cpSync(RECORDED.files, scratch.path, { recursive: true });
+    const config = scratch.file('config.yaml');
+    const text = readFileSync(config, 'utf8')
+      .replaceAll(RECORDED.folder, scratch.path)
+      .replace(RECORDED.endpoint, etcd.endpoint);
+    writeFileSync(config, text);
+    mkdirSync(scratch.file('etc/kubernetes/manifests'), { recursive: true });
+    writeFileSync(
+      scratch.file('etc/kubernetes/manifests/api.yaml'),
+      'spec: { containers: [{ command: [kube-apiserver] }] }',
+    );
+    const init = (...flags: string[]) =>
+      runCliOk(['init', '--yes', '--config', config, ...flags], {
+        cwd: scratch.path,
+        env: { ETCD_OPS_SYSTEM_ROOT: scratch.path },
+      });
+    const store = new LocalStore(scratch.file('backups'));
+    const newestFiles = async () =>
+      (await readInventory(store, 'etcd')).timelines.at(-1)!.fulls.at(-1)!.hostFiles?.at(-1);
+    const keyIn = (name: string) => Identities.fromFiles([scratch.file(name)]);
+    const openedBy = async (key: Identities) => {
+      const secrets = Buffer.from((await readClusterRecord(store, 'etcd'))!.hostSecrets!, 'base64');
+      const [files, shared] = await Promise.allSettled([
+        fetchHostFiles(store, (await newestFiles())!, key),
+        decryptBuffer('secrets', secrets, key),
+      ]);
+      return {
+        backup: (await canOpenNewest(store, 'etcd', key)).opens,
+        secrets: shared.status === 'fulfilled',
+        files: files.status === 'fulfilled',
+      };
+    };
+
+    expect((await init()).stdout).toMatch(/--control-plane-files[^]*EQUAL/);
+    expect(readFileSync(config, 'utf8')).toBe(text);
+    expect(await newestFiles()).toBeUndefined();
+
+    expect((await init('--control-plane-files')).stdout).toContain('manifests/api.yaml');
+    const [oldRecovery, oldDaemon] = [await keyIn('etcd-recovery-key.txt'), await keyIn('config.secrets/identity')];
+    expect(await openedBy(oldRecovery)).toEqual({ backup: true, secrets: true, files: true });
+    expect(await openedBy(oldDaemon)).toEqual({ backup: true, secrets: true, files: false });
+
+    writeFileSync(scratch.file('new-key.txt'), (await Identities.generate()).keyFileText());
+    await init('--rotate-key', 'new-key.txt');
+    for (const stolen of [oldRecovery, oldDaemon]) {
+      expect(await openedBy(stolen)).toEqual({ backup: false, secrets: false, files: false });
+    }
+    expect(await openedBy(await keyIn('new-key.txt'))).toEqual({ backup: true, secrets: true, files: true });
+    const ofHost = await keyIn('config.secrets/identity');
+    expect(await openedBy(ofHost)).toEqual({ backup: true, secrets: true, files: false });
+    expect(ofHost.recipients).toContain(oldDaemon.recipients[0]);
+  },
+);
