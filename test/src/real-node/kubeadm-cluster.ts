@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
+import { dirname } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { bootBlankHost, CONTROL_PLANE_ENDPOINT, saveControlPlaneImages } from './kubeadm-host.ts';
 import { OWN_FOLDER } from './node-host.ts';
@@ -15,17 +16,27 @@ export interface KubeadmCluster extends SshCluster {
   api: <Answer>(host: SshHost, method: string, path: string, body?: object) => Promise<Answer>;
 }
 
+interface KubeadmOptions {
+  hosts?: SshHost[];
+  /** The encryption configuration of the API servers. */
+  encryption?: { path: string; text: string };
+}
+
 const PKI = '/etc/kubernetes/pki';
 const REQUEST_TIMEOUT_MS = 30_000;
 
 /** Starts a control plane with stacked etcd on three hosts, with `kubeadm init` and `kubeadm join`. It has no DNS and no Services. */
-export async function startKubeadmCluster(): Promise<KubeadmCluster> {
+export async function startKubeadmCluster({ hosts: given, encryption }: KubeadmOptions = {}): Promise<KubeadmCluster> {
   if (kubernetesVersion() === undefined) throw new Error('There is no kubeadm. It is fetched with micromamba.');
-  const hosts = await threeHosts();
+  const hosts = given ?? (await threeHosts());
   const first = hosts[0]!;
   await saveControlPlaneImages();
   await Promise.all(hosts.map((host) => bootBlankHost(host, hosts)));
-  const settings = kubeadmSettings().map((document) => JSON.stringify(document));
+  if (encryption !== undefined) {
+    const write = `umask 077; mkdir -p ${dirname(encryption.path)}; echo '${encryption.text}' >${encryption.path}`;
+    await Promise.all(hosts.map((host) => host.run(write)));
+  }
+  const settings = kubeadmSettings(encryption?.path).map((document) => JSON.stringify(document));
   const printed = await first.run(`printf '%s\\n---\\n' '${settings.join("' '")}' >/etc/kubeadm.yaml
     kubeadm init --config /etc/kubeadm.yaml --upload-certs`);
   const join = /kubeadm join [^]*?--certificate-key \w+/.exec(printed)![0];
@@ -61,7 +72,7 @@ export async function startKubeadmCluster(): Promise<KubeadmCluster> {
 }
 
 /** All hosts share a few processors and one disk, so elections and leases are slower than by default. */
-function kubeadmSettings(): object[] {
+function kubeadmSettings(encryptionFile: string | undefined): object[] {
   const flags = (values: Record<string, string>) => Object.entries(values).map(([name, value]) => ({ name, value }));
   const lease = flags({
     'leader-elect-lease-duration': '30s',
@@ -81,6 +92,13 @@ function kubeadmSettings(): object[] {
           imageTag: `${controlPlaneEtcdVersion()}-0`,
           extraArgs: flags({ 'heartbeat-interval': '300', 'election-timeout': '3000' }),
         },
+      },
+      apiServer: encryptionFile && {
+        extraArgs: flags({
+          'encryption-provider-config': encryptionFile,
+          'encryption-provider-config-automatic-reload': 'true',
+        }),
+        extraVolumes: [{ name: 'encryption', hostPath: dirname(encryptionFile), mountPath: dirname(encryptionFile) }],
       },
       controllerManager: { extraArgs: lease },
       scheduler: { extraArgs: lease },

@@ -14,10 +14,11 @@ const BUCKET = '/var/backups';
  */
 export async function startSshCluster(
   prepare: (host: SshHost) => string,
+  given?: SshHost[],
 ): Promise<SshCluster & { initialCluster: string }> {
-  const hosts = await threeHosts();
+  const hosts = given ?? (await threeHosts());
   const subjectAltName = hosts.map(({ address }) => `IP:${address}`).join(',');
-  const tls = createAuthority(OWN_FOLDER, 'hosts').issue('etcd', { subjectAltName });
+  const tls = createAuthority(OWN_FOLDER, `ca-${hosts[0]!.name}`).issue(`etcd-${hosts[0]!.name}`, { subjectAltName });
   const initialCluster = hosts.map(({ name, address }) => `${name}=https://${address}:2380`).join(',');
   const files = Object.entries({ TRUSTED_CA: tls.caFile, CERT: tls.certFile, KEY: tls.keyFile });
   for (const host of hosts) {

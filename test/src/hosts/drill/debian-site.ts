@@ -4,7 +4,7 @@ import { startSshCluster } from '../../real-node/ssh-cluster.ts';
 import type { Site } from './site.ts';
 
 /** All hosts share one disk, whose syncs can take longer than etcd's default election. */
-const PATIENT = '--heartbeat-interval 300 --election-timeout 3000';
+export const PATIENT = '--heartbeat-interval 300 --election-timeout 3000';
 
 /** Debian's etcd as a unit of systemd. One member has its log in a folder of its own. */
 export async function startDebianSite(): Promise<Site> {

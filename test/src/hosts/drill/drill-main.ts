@@ -7,6 +7,7 @@ import { DAYS, judgeRound } from './days.ts';
 import { startDebianSite } from './debian-site.ts';
 import { startKubeadmSite } from './kubeadm-site.ts';
 import { Operator } from './operator.ts';
+import { runTotalLoss } from './total-loss.ts';
 
 const { values } = parseArgs({
   options: {
@@ -14,11 +15,18 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     kubeadm: { type: 'boolean', default: false },
     days: { type: 'string' },
+    hosts: { type: 'string', default: '3' },
     verbose: { type: 'boolean', default: false },
   },
 });
 const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.seed);
 const random = new Random(seed);
+if (values.days === 'total-loss') {
+  console.log(`seed ${seed}`);
+  await runTotalLoss({ ...values, hosts: Number(values.hosts) }, random);
+  console.log(`seed ${seed}: the bucket and the recovery key were enough`);
+  process.exit(0);
+}
 const possible = Object.keys(DAYS).filter((day) => values.kubeadm || day !== 'blank');
 const days = values.days?.split(',') ?? possible;
 if (!days.every((day) => possible.includes(day))) throw new Error(`--days takes ${possible.join(', ')}.`);
