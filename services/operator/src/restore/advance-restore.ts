@@ -1,3 +1,4 @@
+import { asideName } from '@etcd-ops/actions/restore';
 import { isDeepStrictEqual } from 'node:util';
 import { checkRestoredCluster } from '@etcd-ops/actions/verify';
 import { isEtcdOpsError } from '@etcd-ops/core';
@@ -7,7 +8,6 @@ import type { RESTORE_STEPS, TaskStatus } from '../resources/etcd-task.ts';
 import { planMoment, storeWaitingChanges } from '../tasks/moments.ts';
 import { pinOnce } from '../tasks/pin-task.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
-import { asideName } from '../volume-job/volume-names.ts';
 import { MemberPods } from './member-pods.ts';
 import { planMembers } from './plan-members.ts';
 import { findStatefulSet, planRestore } from './plan-restore.ts';

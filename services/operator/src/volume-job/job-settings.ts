@@ -1,3 +1,4 @@
+import type { InPlace } from '@etcd-ops/actions/restore';
 import { integerSetting } from '@etcd-ops/service-kit';
 import { z } from 'zod';
 
@@ -26,3 +27,7 @@ export const jobSettings = z.object({
 });
 
 export type JobSettings = z.output<typeof jobSettings>;
+
+export function placeOf({ jobId, jobDataDir, jobWalDir }: JobSettings): InPlace {
+  return { id: jobId, dataDir: jobDataDir, walDir: jobWalDir };
+}

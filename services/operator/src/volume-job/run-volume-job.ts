@@ -1,9 +1,9 @@
+import { swapMember } from '@etcd-ops/actions/restore';
 import { describeError, exitProcess, isEtcdOpsError } from '@etcd-ops/core';
 import { listenForSignals, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
 import { fillVolume, probeBackups } from './fill-volume.ts';
-import { jobSettings, type JobSettings } from './job-settings.ts';
+import { jobSettings, type JobSettings, placeOf } from './job-settings.ts';
 import { openServedStore } from './served-store.ts';
-import { swapVolume } from './swap-volume.ts';
 
 /** `etcd-ops service volume-job`: one step of a restore on the volume of one member. Its last line is shown in the status of the task. */
 export async function runVolumeJob(): Promise<never> {
@@ -33,7 +33,7 @@ export async function runJob(
 async function runStep(settings: JobSettings, openStore: typeof openServedStore, signal: AbortSignal): Promise<string> {
   const { jobStep, jobSourceUrl, jobAccessDir, jobMember, jobRevision } = settings;
   if (jobStep === 'swap') {
-    await swapVolume(settings);
+    await swapMember(placeOf(settings));
     return 'The restored data is in place.';
   }
   const store = await openStore(jobSourceUrl, jobAccessDir, jobStep);

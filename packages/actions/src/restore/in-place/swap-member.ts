@@ -2,8 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { EtcdOpsError, findLockHolder, makeDirectories, renameDurably } from '@etcd-ops/core';
-import type { JobSettings } from './job-settings.ts';
-import { asideName, CONTENT, FILLED, stagedName } from './volume-names.ts';
+import { asideName, CONTENT, FILLED, type InPlace, stagedName } from './folder-names.ts';
 
 /** What etcd keeps in a data directory; `member_id` is from the scripts of Bitnami's image. */
 const OF_DATA = /^(?:member|member_id)$/;
@@ -17,8 +16,7 @@ const OF_WAL = /\.(?:wal|tmp|broken)$/;
  * all is done, it does nothing.
  * @throws EtcdOpsError DATA_DIR_IN_USE, DATA_DIR_BROKEN
  */
-export async function swapVolume(settings: Pick<JobSettings, 'jobId' | 'jobDataDir' | 'jobWalDir'>): Promise<void> {
-  const { jobId: id, jobDataDir: dataDir, jobWalDir: walDir } = settings;
+export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void> {
   const isBegun = existsSync(join(dataDir, asideName(id)));
   if (!isBegun && !existsSync(join(dataDir, stagedName(id), FILLED))) {
     throw new EtcdOpsError('DATA_DIR_BROKEN', {

@@ -1,5 +1,13 @@
 /** Folders of a restore lie inside the data directory, because that may be the root of its volume. etcd only warns of them. */
 
+/** The directories of a member, and the restore that replaces their data. */
+export interface InPlace {
+  /** Eight hexadecimal digits, which name the folders of this restore. */
+  id: string;
+  dataDir: string;
+  walDir?: string | undefined;
+}
+
 export const STAGED = /^restore-[0-9a-f]{8}$/;
 
 /** Holds the new data until it is moved into place. */

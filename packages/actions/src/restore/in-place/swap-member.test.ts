@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { swapVolume } from './swap-volume.ts';
+import { swapMember } from './swap-member.ts';
 
 const [STAGED, ASIDE] = ['restore-0123abcd', 'before-restore-0123abcd'];
 const OLD_DATA = { 'data/member/snap/db': 'old' };
@@ -23,7 +23,7 @@ async function swapped(files: Record<string, string>, { isLocked = false } = {})
   const lock = 'open(F, "<", shift); flock(F, 2); syswrite(STDOUT, 1); <STDIN>';
   using holder = isLocked ? spawn('perl', ['-e', lock, root.file('data/member/snap/db')]) : undefined;
   if (holder !== undefined) await once(holder.stdout, 'data');
-  await swapVolume({ jobId: '0123abcd', jobDataDir: root.file('data'), jobWalDir: root.file('wal') });
+  await swapMember({ id: '0123abcd', dataDir: root.file('data'), walDir: root.file('wal') });
   const paths = readdirSync(root.path, { recursive: true, withFileTypes: true }).flatMap((entry) =>
     entry.isFile() ? join(entry.parentPath, entry.name) : [],
   );

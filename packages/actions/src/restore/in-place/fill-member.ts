@@ -1,0 +1,63 @@
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, rm, stat } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { makeDirectories, writeFileAtomic } from '@etcd-ops/core';
+import { giveTo, missingParents, type Owner } from '../owner.ts';
+import { CONTENT, FILLED, type InPlace, STAGED, stagedName } from './folder-names.ts';
+
+export function isFilled({ id, dataDir }: InPlace): boolean {
+  return existsSync(join(dataDir, stagedName(id), FILLED));
+}
+
+/**
+ * Lets `write` restore one member beside its old data, which is not touched. The new files get the owner of the old ones, unless the
+ * place names another.
+ */
+export async function fillMember<Result>(
+  place: InPlace & { owner?: Owner | undefined },
+  write: (staged: { dataDir: string; walDir?: string }) => Promise<Result>,
+): Promise<Result> {
+  const { id, dataDir, walDir } = place;
+  const stagedIn = (directory: string): string => join(directory, stagedName(id));
+  const directories = walDir === undefined ? [dataDir] : [dataDir, walDir];
+  const owner = place.owner ?? (await ownerOf(dataDir));
+  const parents = missingParents(directories.map(stagedIn));
+  for (const directory of directories) await prepare(directory, stagedIn(directory));
+  try {
+    const wal = walDir === undefined ? {} : { walDir: join(stagedIn(walDir), CONTENT) };
+    const result = await write({ dataDir: join(stagedIn(dataDir), CONTENT), ...wal });
+    if (owner !== undefined) {
+      for (const directory of directories) await giveTo(owner, stagedIn(directory), parents);
+    }
+    await writeFileAtomic(join(stagedIn(dataDir), FILLED), new Uint8Array());
+    return result;
+  } catch (error) {
+    await discardFill(place);
+    throw error;
+  }
+}
+
+/** Removes the restored data before a swap, because the old etcd starts again and needs the room. */
+export async function discardFill({ id, dataDir, walDir = dataDir }: InPlace): Promise<void> {
+  for (const directory of new Set([dataDir, walDir])) {
+    await rm(join(directory, stagedName(id)), { recursive: true, force: true });
+  }
+}
+
+/** Removes what restores that were given up have staged. */
+async function prepare(directory: string, staged: string): Promise<void> {
+  await makeDirectories(directory, 0o700);
+  for (const name of await readdir(directory)) {
+    if (STAGED.test(name)) await rm(join(directory, name), { recursive: true });
+  }
+  await mkdir(staged, { mode: 0o700 });
+}
+
+/** For root: the owner of the old data, or of the nearest folder above it. Other users keep their files. */
+async function ownerOf(dataDir: string): Promise<Owner | undefined> {
+  if (process.geteuid?.() !== 0) return undefined;
+  let path = join(dataDir, 'member');
+  while (!existsSync(path)) path = dirname(path);
+  const { uid, gid } = await stat(path);
+  return { uid, gid };
+}
