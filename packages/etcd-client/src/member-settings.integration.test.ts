@@ -1,4 +1,4 @@
-import { distinctEtcdVersions, startEtcd } from '@etcd-ops/test-kit';
+import { distinctEtcdVersions, eventually, freePorts, startEtcd } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { EtcdMember, findCompactRevision, readMemberSettings } from './index.ts';
 
@@ -19,7 +19,13 @@ test.each(distinctEtcdVersions())('etcd %s reveals its settings and its compact 
   }
 
   await etcd.stop();
-  await etcd.restart(['--quota-backend-bytes=-1']);
+  // With this flag, which Debian's 3.4 lacks, the client port has no metrics, as on k3s.
+  const apart = version.startsWith('3.4')
+    ? []
+    : [`--listen-client-http-urls=http://127.0.0.1:${(await freePorts(1))[0]}`];
+  await etcd.members[0]!.spawn(['--quota-backend-bytes=-1', ...apart]);
   using again = new EtcdMember(etcd.endpoint, { endpoints: etcd.endpoints });
-  expect(await readMemberSettings(etcd.endpoint, {}, await again.status())).toMatchObject({ isQuotaOff: true });
+  expect(await readMemberSettings(etcd.endpoint, {}, await eventually(() => again.status()))).toMatchObject({
+    isQuotaOff: true,
+  });
 });

@@ -60,10 +60,10 @@ const VALUE = /^[\w.,=+-]{1,1024}$/;
 export async function readMemberQuota(
   endpoint: string,
   access: { tls?: EtcdTlsAccess | undefined },
-  status?: Pick<MemberStatus, 'quotaBytes'>,
+  status?: Pick<MemberStatus, 'quotaBytes' | 'memberId'>,
 ): Promise<Omit<MemberSettings, 'settings'>> {
   // The first releases of 3.6 report 0 for the default.
-  const quota = status?.quotaBytes || (await quotaOf(endpoint, access));
+  const quota = status?.quotaBytes || (await quotaOf(endpoint, access, status?.memberId));
   return describeQuota(quota === 0 || !Number.isSafeInteger(quota) ? undefined : quota);
 }
 
@@ -74,7 +74,7 @@ export async function readMemberQuota(
 export async function readMemberSettings(
   endpoint: string,
   access: { tls?: EtcdTlsAccess | undefined },
-  status?: Pick<MemberStatus, 'quotaBytes'>,
+  status?: Pick<MemberStatus, 'quotaBytes' | 'memberId'>,
 ): Promise<MemberSettings> {
   const [quota, words] = await Promise.all([
     readMemberQuota(endpoint, access, status),

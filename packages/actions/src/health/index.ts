@@ -43,6 +43,7 @@ export {
 } from './describe-problem.ts';
 export { judgeCluster, judgeHealth, judgeServices, liveHead } from './judge-health.ts';
 export type { HealthFacts } from './health-facts.ts';
+export { QuotaCache } from './quota-cache.ts';
 export { isProtected, isWell, observedEtcd } from './invariants.ts';
 export { compareChain } from './compare-chain.ts';
 export { findClusterRecord, readFingerprints } from './recorded-facts.ts';

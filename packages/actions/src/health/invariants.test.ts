@@ -16,6 +16,7 @@ const sized = (databaseBytes: number): EtcdFacts => ({
   members: [{ name: 'a', version: '3.5.21', databaseBytes }],
   alarms: [],
 });
+const VERDICT = { quorum: 'yes', equal: 'yes', voters: 1 } as const;
 const END = { timeline: 1, revision: 500, at: ago(3_600) };
 const CAPTURE = { ...END, at: ago(1), watching: true, etcd: { ...sized(10), quotaBytes: 100 } };
 const READING = {
@@ -100,6 +101,12 @@ test.each<Case<Partial<FleetLine>>>([
   [
     'etcd is almost full',
     { capture: { ...CAPTURE, etcd: { ...sized(92), quotaBytes: 100 } } },
+    { etcd: 'no' },
+    ['almost-full'],
+  ],
+  [
+    'a member that hides its quota almost fills that of another',
+    { capture: { ...CAPTURE, etcd: { ...sized(92), quotaBytes: 100, verdict: { ...VERDICT, room: 'unknown' } } } },
     { etcd: 'no' },
     ['almost-full'],
   ],

@@ -99,7 +99,7 @@ function judgeSpace(etcd: EtcdFacts): HealthProblem[] {
   return [{ id: 'almost-full', facts: { bytes: databaseBytes(etcd)!, quotaBytes: etcd.quotaBytes! } }];
 }
 
-/** Before 3.6 the quota is only in the metrics, which the client port lacks under `--listen-client-http-urls` (rancher/rke2, issue 7170). */
+/** Before 3.6 the quota is only in the metrics, which k3s and RKE2 serve only to their own host. */
 export function isQuotaUnknown({ quotaBytes, verdict }: EtcdFacts): boolean {
   return quotaBytes === undefined && verdict?.room !== 'yes';
 }
@@ -108,7 +108,8 @@ export function isAlmostFull(etcd: EtcdFacts | undefined): boolean {
   const bytes = databaseBytes(etcd);
   const { quotaBytes, verdict } = etcd ?? {};
   if (bytes === undefined || quotaBytes === undefined) return false;
-  return verdict === undefined ? bytes >= QUOTA_SHARE_HIGH * quotaBytes : verdict.room === 'no';
+  // Members mostly share one quota, so the known one stands in for those that only their own hosts can see.
+  return verdict?.room === 'no' || (verdict?.room !== 'yes' && bytes >= QUOTA_SHARE_HIGH * quotaBytes);
 }
 
 /** Returns the size of the largest member's database. */

@@ -36,6 +36,7 @@ import { withHashes } from './hash-members.ts';
 import type { ClusterFacts, MemberFacts, Side } from './member-facts.ts';
 import { isAmong, ownClientUrls, sharesPeerUrl, usableUrls } from './member-urls.ts';
 import { splitRefusal } from './need-facts.ts';
+import type { QuotaCache } from './quota-cache.ts';
 import { readSideWrites } from './side-writes.ts';
 import {
   besideMajority,
@@ -63,8 +64,8 @@ export interface ReaderOptions {
   isGivenOnly?: boolean;
   /** For a reader that is kept and asked every few seconds. An idle cluster then costs each member one status and one read. */
   isPolling?: boolean;
-  /** Quotas by endpoint, reused by later readings, because the metrics that contain them are large. False: no settings are read. */
-  quotas?: Map<string, number | undefined> | false;
+  /** It keeps the quotas for later readings. False: no settings are read. */
+  quotas?: QuotaCache | false;
 }
 
 export interface ObserveOptions {
@@ -267,6 +268,7 @@ export class MemberReader implements Disposable {
     return await Promise.all(
       members.map(async (member): Promise<MemberFacts> => {
         if (member.status === undefined) {
+          if (this.#options.quotas !== false) this.#options.quotas?.forget(member.id);
           if (!isExplained) return member;
           return { ...member, ...(await this.#explain(member, served.length, connected)), ...byRecord(member, ways) };
         }
@@ -347,7 +349,7 @@ export class MemberReader implements Disposable {
   /** Returns the members to which one of the quorum is connected, at best the leader; undefined when its metrics are not served. */
   async #connected(served: readonly MemberFacts[]): Promise<bigint[] | undefined> {
     const asked = served.find(({ status }) => status?.isLeader === true) ?? served[0];
-    const found = asked === undefined ? undefined : await connectionsOf(asked.endpoint!, this.#access);
+    const found = asked === undefined ? undefined : await connectionsOf(asked.endpoint!, this.#access, asked.id);
     return served.some(({ id }) => id === found?.memberId) ? found?.connected : undefined;
   }
 
@@ -396,10 +398,8 @@ export class MemberReader implements Disposable {
     const { quotas } = this.#options;
     // The first releases of 3.6 report 0 for the default.
     if (status?.quotaBytes || quotas === false) return status?.quotaBytes || undefined;
-    if (quotas?.has(endpoint) === true) return quotas.get(endpoint);
-    const quota = await quotaOf(endpoint, this.#access);
-    quotas?.set(endpoint, quota);
-    return quota;
+    const ask = (): Promise<number | undefined> => quotaOf(endpoint, this.#access, status?.memberId);
+    return await (quotas === undefined || status === undefined ? ask() : quotas.read(endpoint, status, ask));
   }
 
   #ask(client: EtcdMember, call: CallOptions): Promise<Link> {

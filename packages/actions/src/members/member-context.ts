@@ -4,6 +4,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { Assessment } from '../health/assessment.ts';
 import { soundEndpoints } from '../health/backup-members.ts';
+import { QuotaCache } from '../health/quota-cache.ts';
 import { detourFor } from '../health/reach-cluster.ts';
 import { MemberReader, type HashMode } from '../health/read-members.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
@@ -62,7 +63,7 @@ export class ClusterSession implements Disposable {
     const foreign = known?.facts.endpoints.filter(({ failure }) => failure?.code === 'ETCD_WRONG_CLUSTER') ?? [];
     const given = access.endpoints.filter((url) => !foreign.some(({ endpoint }) => endpoint === url));
     this.context = context;
-    this.reader = new MemberReader({ ...access, endpoints: [...given, ...found] }, { quotas: new Map() });
+    this.reader = new MemberReader({ ...access, endpoints: [...given, ...found] }, { quotas: new QuotaCache() });
   }
 
   [Symbol.dispose](): void {

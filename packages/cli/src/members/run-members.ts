@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { type HashMode } from '@etcd-ops/actions/health';
+import { QuotaCache, type HashMode } from '@etcd-ops/actions/health';
 import {
   adviseOnNoAnswer,
   listMembers,
@@ -31,7 +31,7 @@ export async function runMembers(options: MembersOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   await using found = await findTargets(options);
-  const quotas = new Map<string, number | undefined>();
+  const quotas = new QuotaCache();
   // Hashing every few seconds would slow the members down.
   const hash = options.watch !== undefined && options.hash === 'auto' ? 'never' : options.hash;
   const split = options.watch === undefined ? 'writes' : 'sides';

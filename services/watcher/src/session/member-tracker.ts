@@ -3,6 +3,7 @@ import {
   besideMajority,
   detourFor,
   MemberReader,
+  QuotaCache,
   surveyCluster,
   type Assessment,
   type HashMode,
@@ -57,7 +58,7 @@ export class MemberTracker implements Disposable {
     const sinceMs = context.clock.now();
     if (this.#polled?.cluster !== cluster || sinceMs - this.#polled.sinceMs >= READER_MS) {
       this[Symbol.dispose]();
-      const reader = new MemberReader(cluster, { timeoutMs: TIMEOUT_MS, isPolling: true, quotas: new Map() });
+      const reader = new MemberReader(cluster, { timeoutMs: TIMEOUT_MS, isPolling: true, quotas: new QuotaCache() });
       this.#polled = { cluster, reader, sinceMs };
     }
     const { reader } = this.#polled;

@@ -1,0 +1,43 @@
+import type { MemberStatus } from '@etcd-ops/etcd-client';
+import { QUOTA_SHARE_HIGH } from './assess-cluster.ts';
+
+/** A follower can restart unseen between two readings, so a quota that is unknown, or that raises an alarm, is read again. */
+const AGE_MS_MAX = { unknown: 300_000, almostFull: 30_000 };
+
+interface Entry {
+  memberId: bigint;
+  raftTerm: bigint;
+  atMs: number;
+  quotaBytes: number | undefined;
+}
+
+/** Keeps the quota of each member until it restarts, because the metrics that contain it are large. */
+export class QuotaCache {
+  readonly #entries = new Map<string, Entry>();
+
+  async read(
+    endpoint: string,
+    { memberId, raftTerm, dbBytes }: Pick<MemberStatus, 'memberId' | 'raftTerm' | 'dbBytes'>,
+    ask: () => Promise<number | undefined>,
+    nowMs = performance.now(),
+  ): Promise<number | undefined> {
+    const key = `${endpoint} ${memberId}`;
+    const known = this.#entries.get(key);
+    if (known?.raftTerm === raftTerm && nowMs - known.atMs < ageMsMaxOf(known, dbBytes)) return known.quotaBytes;
+    const quotaBytes = await ask();
+    this.#entries.set(key, { memberId, raftTerm, atMs: nowMs, quotaBytes });
+    return quotaBytes;
+  }
+
+  /** A member that does not answer may return with other flags. */
+  forget(memberId: bigint): void {
+    for (const [key, entry] of this.#entries) {
+      if (entry.memberId === memberId) this.#entries.delete(key);
+    }
+  }
+}
+
+function ageMsMaxOf({ quotaBytes }: Entry, dbBytes: number): number {
+  if (quotaBytes === undefined) return AGE_MS_MAX.unknown;
+  return dbBytes / quotaBytes >= QUOTA_SHARE_HIGH ? AGE_MS_MAX.almostFull : Infinity;
+}
