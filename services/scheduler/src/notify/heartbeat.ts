@@ -1,3 +1,4 @@
+import type { FleetLine } from '@etcd-ops/bus';
 import { describeError, proxiedFetch } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
@@ -6,8 +7,12 @@ import { beginningOf, readAddress } from './webhook.ts';
 
 /** A monitor that expects a call each minute gets two. */
 const INTERVAL_MS = 30_000;
+/** With these, the check may have been deleted, and then its monitor raises no alarm about the silence. */
+const REFUSALS = [401, 403, 404, 410];
+export const HEARTBEAT_CHANNEL = 'heartbeat';
 
 type Address = NonNullable<Notifications['heartbeat']>;
+type Refusals = NonNullable<FleetLine['undelivered']>;
 
 interface HeartbeatOptions {
   timeoutMs: number;
@@ -21,6 +26,7 @@ export class Heartbeat {
   readonly #options: HeartbeatOptions;
   #dueMs = -Infinity;
   #isFailing = false;
+  #refusals: Refusals = [];
 
   constructor(address: Address, options: HeartbeatOptions) {
     this.#address = address;
@@ -31,6 +37,11 @@ export class Heartbeat {
     return this.#options.clock.now() >= this.#dueMs;
   }
 
+  /** It has one entry from a refused call until the next one that succeeds. */
+  get refusals(): Refusals {
+    return this.#refusals;
+  }
+
   /** Calls the address if that is due. Of a series of failures, the first is logged. */
   async beat(signal: AbortSignal): Promise<void> {
     const { clock, logger, timeoutMs } = this.#options;
@@ -39,9 +50,14 @@ export class Heartbeat {
     try {
       await callHeartbeat(this.#address, timeoutMs, signal);
       this.#isFailing = false;
+      this.#refusals = [];
     } catch (error) {
       if (!this.#isFailing && !signal.aborted) logger.warn({ reason: describeError(error) }, 'The heartbeat failed');
       this.#isFailing = true;
+      if (error instanceof DeliveryError && !error.isPassing && this.#refusals.length === 0) {
+        const since = new Date(clock.now()).toISOString();
+        this.#refusals = [{ channel: HEARTBEAT_CHANNEL, since, reason: error.message }];
+      }
     }
   }
 }
@@ -60,7 +76,9 @@ export async function callHeartbeat(address: Address, timeoutMs: number, stop: A
   } catch (error) {
     throw new DeliveryError(`The heartbeat address does not answer: ${reasonOf(error)}`, true);
   }
-  if (!response.ok) throw new DeliveryError(`The heartbeat address answers ${response.status}`, true);
+  if (!response.ok) {
+    throw new DeliveryError(`The heartbeat address answers ${response.status}`, !REFUSALS.includes(response.status));
+  }
   // Healthchecks answers 200 also for a UUID that it does not know (healthchecks.io/docs/http_api).
   if (answer.startsWith('OK (not found)')) throw new DeliveryError('The heartbeat address names no check', false);
 }

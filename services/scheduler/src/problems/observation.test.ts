@@ -53,10 +53,13 @@ test('a failure is shared only if it is of a store that another cluster uses', (
   ]);
 });
 
-test('a channel that fails is one finding of the fleet, and stops the heartbeat', () => {
-  const undelivered = [{ channel: 'webhook', since: at, reason: 'The webhook answers 410' }];
-  const clusters = ['a', 'b'].map((cluster) => ({ report: { ...well, cluster, undelivered } }));
-  const { findings, isCurrent } = judgeClusters(clusters, undefined, Date.parse(at));
-  expect(findings.map(({ cluster, problem }) => [cluster, problem.id])).toEqual([[undefined, 'alerts-undelivered']]);
-  expect(isCurrent).toBe(false);
-});
+test.for(['webhook', 'heartbeat'])(
+  'a refused %s is one finding of the fleet, and stops no calls of its own',
+  (channel) => {
+    const undelivered = [{ channel, since: at, reason: 'It answers 410' }];
+    const clusters = ['a', 'b'].map((cluster) => ({ report: { ...well, cluster, undelivered } }));
+    const { findings, isCurrent } = judgeClusters(clusters, undefined, Date.parse(at));
+    expect(findings.map(({ cluster, problem }) => [cluster, problem.id])).toEqual([[undefined, 'alerts-undelivered']]);
+    expect(isCurrent).toBe(channel === 'heartbeat');
+  },
+);

@@ -26,6 +26,7 @@ import {
   type RunningServices,
 } from '@etcd-ops/bus';
 import type { Invariants } from '@etcd-ops/texts';
+import { HEARTBEAT_CHANNEL } from '../notify/heartbeat.ts';
 
 /** `cluster` is absent for a problem of a whole daemon or fleet. */
 export interface Finding {
@@ -130,7 +131,11 @@ export function judgeClusters(
     }
     known.set(cluster, knownOf(facts, problems, nowMs));
   }
-  const isCurrent = known.size > 0 && services?.['uploader'] !== false && [...invariants.values()].every(isProtected);
+  // Only a further call can show that a refused heartbeat is taken again.
+  const areOthersDelivered = clusters[0]?.report.undelivered?.every(({ channel }) => channel === HEARTBEAT_CHANNEL);
+  const allowsCall = (own: Invariants): boolean =>
+    isProtected(areOthersDelivered === true ? { ...own, alerts: 'yes' } : own);
+  const isCurrent = known.size > 0 && services?.['uploader'] !== false && [...invariants.values()].every(allowsCall);
   return {
     findings,
     wouldShow: showing(known, areServicesKnown),

@@ -11,12 +11,14 @@ import { Ledger } from './ledger.ts';
 import { partialObservation } from './observation.ts';
 import { ProblemMonitor } from './problem-monitor.ts';
 
-test('each heartbeat follows a listing of its own, so none is called while an object is gone', async () => {
+test('each heartbeat follows a listing of its own, and a refusal stands until a call succeeds', async () => {
   let nowMs = 0;
   const [beats, listings]: [number[], number[]] = [[], []];
+  const refused: number[] = [];
   await using server = createServer((_, response) => {
     beats.push(nowMs);
-    response.writeHead(200, { connection: 'close' }).end();
+    refused.push(monitor.heartbeatRefusals.length);
+    response.writeHead([503, 404][beats.length - 1] ?? 200, { connection: 'close' }).end();
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -27,7 +29,7 @@ test('each heartbeat follows a listing of its own, so none is called while an ob
     nowMs += ms;
     if (nowMs > 200_000) stop.abort();
   };
-  await new ProblemMonitor({
+  const monitor = new ProblemMonitor({
     settings: notificationsSchema.parse({ heartbeat: { url } }),
     // Only a listing shows the loss.
     observe: async (confirm) => {
@@ -39,8 +41,9 @@ test('each heartbeat follows a listing of its own, so none is called while an ob
     reach: { flags: () => [] },
     logger: createLogger({ level: 'error', name: 'test' }),
     clock: { now: () => nowMs, sleep },
-  }).run(stop.signal);
-  expect(beats).toHaveLength(4);
+  });
+  await monitor.run(stop.signal);
+  expect(refused).toEqual([0, 0, 1, 0]);
   expect(beats).toEqual(listings.filter((atMs) => !isGone(atMs)).map((atMs) => atMs + 1_000));
 });
 

@@ -82,6 +82,10 @@ export class ProblemMonitor {
     return this.#options.term() !== undefined;
   }
 
+  get heartbeatRefusals(): Heartbeat['refusals'] {
+    return this.#heartbeat?.refusals ?? [];
+  }
+
   get sendsProblems(): boolean {
     const { settings } = this.#options;
     return settings !== undefined && hasReceiver(settings) && eventsWanted(settings).includes('problem');

@@ -10,7 +10,7 @@ const TRANSIENT_MS = 90_000;
 /** Records in NATS which channels fail, so that every report has it. It writes only after a change, or when NATS may have lost the entry. */
 export async function publishDelivery(
   { bus, clock }: { bus: Bus; clock: Clock },
-  monitor: Pick<ProblemMonitor, 'sender' | 'isOnDuty' | 'sendsProblems'>,
+  monitor: Pick<ProblemMonitor, 'sender' | 'isOnDuty' | 'sendsProblems' | 'heartbeatRefusals'>,
   signal: AbortSignal,
 ): Promise<void> {
   // The alert about a channel is what tries it again. Without that, a short outage would stand until the next event.
@@ -19,7 +19,8 @@ export async function publishDelivery(
   while (!signal.aborted) {
     const failures = (monitor.sender?.deliveryFailures ?? [])
       .filter(({ since, isPermanent }) => isPermanent || clock.now() - Date.parse(since) >= transientMs)
-      .map(({ channel, since, reason }) => ({ channel, since, reason: reason.slice(0, MESSAGE_LENGTH_MAX) }));
+      .map(({ channel, since, reason }) => ({ channel, since, reason: reason.slice(0, MESSAGE_LENGTH_MAX) }))
+      .concat(monitor.heartbeatRefusals);
     const state = JSON.stringify([bus.disconnects, failures]);
     if (monitor.sender !== undefined && !monitor.isOnDuty) published = undefined;
     else if (state !== published && bus.connected) {
