@@ -15,6 +15,7 @@ import { assessCluster } from './assess-cluster.ts';
 import type { Assessment } from './assessment.ts';
 import type { MemberFacts } from './member-facts.ts';
 import { isAmong } from './member-urls.ts';
+import type { QuotaCache } from './quota-cache.ts';
 import { MemberReader, type HashMode } from './read-members.ts';
 
 /** A store that is away must not hold up a question to etcd for long. */
@@ -40,14 +41,16 @@ export async function accessWithRecord(
 
 /**
  * Assesses a cluster just enough to choose members. Failures of etcd are among the facts.
+ * @param quotas With it, the room of the members is judged, too.
  * @throws EtcdOpsError as `MemberReader.observe`.
  */
 export async function surveyCluster(
   access: EtcdAccess,
   signal?: AbortSignal,
   hash: HashMode = 'never',
+  quotas: QuotaCache | false = false,
 ): Promise<Assessment> {
-  using reader = new MemberReader(access, { timeoutMs: MEMBER_MS, electionMs: 0, quotas: false });
+  using reader = new MemberReader(access, { timeoutMs: MEMBER_MS, electionMs: 0, quotas });
   return assessCluster(await reader.observe({ signal, hash, split: 'sides', isMajorityEnough: true }));
 }
 

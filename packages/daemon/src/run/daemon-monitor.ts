@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Assessment } from '@etcd-ops/actions/health';
+import { QuotaCache, type Assessment } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, openStore, systemClock, type ObjectStore } from '@etcd-ops/core';
 import {
@@ -18,6 +18,7 @@ import { FenceFiles } from '../fence/fence-files.ts';
 import { HostProblems } from './host-problems.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
 import { startLastingDaemon } from './lasting-daemon.ts';
+import { readStandbyFacts, StandbyHealth } from './standby-health.ts';
 import { assess, StandbyObserver } from './standby-observer.ts';
 import type { Daemon, DaemonOptions } from './start-daemon.ts';
 import { WriterPoll } from './writer-poll.ts';
@@ -48,6 +49,7 @@ export class DaemonMonitor implements AsyncDisposable {
   readonly #stop = new AbortController();
   readonly #running: Promise<void> | undefined;
   readonly #asked = new Map<string, { dueMs: number; members?: Assessment | undefined }>();
+  readonly #quotas = new QuotaCache();
   #store: Promise<ObjectStore> | undefined;
   #daemon: Daemon | undefined;
   #failure: unknown;
@@ -82,9 +84,14 @@ export class DaemonMonitor implements AsyncDisposable {
     this.#running = nats === undefined ? this.#monitor.run(this.#stop.signal) : undefined;
   }
 
-  /** Serves the metric of problems while no scheduler does. */
+  /** Serves the metrics of problems and invariants while no scheduler does. */
   addTo(metrics: Metrics): void {
-    this.#monitor.addTo(metrics);
+    const [{ cluster }, writers] = [this.#options, this.shared?.writers];
+    const health = cluster && writers && new StandbyHealth(() => readStandbyFacts(cluster, writers), systemClock);
+    this.#monitor.addTo(metrics, async () => {
+      const invariants = await health?.read();
+      return new Map(cluster && invariants && [[cluster.name, invariants]]);
+    });
   }
 
   /** Starts a daemon as `startLastingDaemon` does, and observes it until it ends. */
@@ -147,7 +154,7 @@ export class DaemonMonitor implements AsyncDisposable {
     this.#asked.set(spec.name, asked);
     if (Date.now() >= asked.dueMs) {
       asked.dueMs = Date.now() + pauseMs;
-      void assess(spec).then((members) => (asked.members = members));
+      void assess(spec, this.#quotas).then((members) => (asked.members = members));
     }
     return asked.members;
   }

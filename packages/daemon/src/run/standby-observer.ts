@@ -5,6 +5,7 @@ import {
   urlsFromHere,
   type Assessment,
   type HealthProblem,
+  type QuotaCache,
 } from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { renewalDueMs, type Clock } from '@etcd-ops/core';
@@ -108,9 +109,9 @@ export class StandbyObserver {
 }
 
 /** Asks all members. Unlike `askMembers`, it also assesses a cluster of which none answers. */
-export async function assess(spec: ClusterSpec): Promise<Assessment | undefined> {
+export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<Assessment | undefined> {
   const access = await accessWithRecord(spec);
-  const cluster = await surveyCluster(access).catch(() => undefined);
+  const cluster = await surveyCluster(access, undefined, 'never', quotas).catch(() => undefined);
   if (cluster?.facts.failure === undefined || cluster.facts.elsewhere !== undefined) return cluster;
   // The record leads only to a majority, but a lone survivor also shows that etcd is not dead.
   const endpoints = urlsFromHere(

@@ -21,7 +21,7 @@
 import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/actions/health';
 import { describeError } from '@etcd-ops/core';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
-import { INVARIANT_IDS } from '@etcd-ops/texts';
+import { INVARIANT_IDS, type Invariants } from '@etcd-ops/texts';
 import { createSchedulerMetrics } from '../metrics.ts';
 import { Heartbeat } from '../notify/heartbeat.ts';
 import { eventsWanted, hasReceiver, type Notifications } from '../notify/notification-settings.ts';
@@ -91,27 +91,36 @@ export class ProblemMonitor {
     return settings !== undefined && hasReceiver(settings) && eventsWanted(settings).includes('problem');
   }
 
-  /** Serves the metric of problems, and counts notifications. Returns a function that stops the former. */
-  addTo(metrics: Metrics): () => void {
+  /**
+   * Serves the metrics of problems and invariants, and counts notifications. Returns a function that stops the former.
+   * @param readInvariants A standby gives it, because its observations have only findings.
+   */
+  addTo(metrics: Metrics, readInvariants?: () => Promise<ReadonlyMap<string, Invariants>>): () => void {
     const { problem: gauge, invariant, notifications } = createSchedulerMetrics(metrics);
     this.sender?.countIn(notifications);
     return metrics.onScrape(async () => {
       const { clock } = this.#options;
-      if (clock.now() >= this.#dueMs) {
-        const waited = new AbortController();
-        await Promise.race([this.#observe(), clock.sleep(SCRAPE_WAIT_MS, waited.signal)]);
-        waited.abort();
-      }
+      let ofStandby: ReadonlyMap<string, Invariants> | undefined;
+      const waited = new AbortController();
+      await Promise.race([
+        Promise.all([
+          clock.now() >= this.#dueMs ? this.#observe() : undefined,
+          readInvariants?.().then((read) => (ofStandby = read)),
+        ]),
+        clock.sleep(SCRAPE_WAIT_MS, waited.signal),
+      ]);
+      waited.abort();
       invariant.reset();
-      for (const [cluster, all] of this.#latest.invariants ?? []) {
+      const { invariants, findings } = this.#latest;
+      // The reading of a standby may be minutes old, so it is no evidence beside a newer finding.
+      for (const [cluster, all] of invariants ?? (findings.length === 0 ? ofStandby : undefined) ?? []) {
         for (const id of INVARIANT_IDS) {
           if (all[id] !== 'unknown') invariant.set({ cluster, id }, Number(all[id] === 'yes'));
         }
       }
       gauge.reset();
-      for (const { cluster = '', problem } of this.#latest.findings) {
+      for (const { cluster = '', problem } of findings) {
         gauge.set({ cluster, id: problem.id, severity: kindOf(problem.id).severity }, 1);
-        // A standby has only findings.
         const { breaks } = ruleOf(problem);
         if (breaks !== undefined && cluster !== '') invariant.set({ cluster, id: breaks }, 0);
       }

@@ -1,0 +1,63 @@
+import {
+  compareChain,
+  judgeCluster,
+  QuotaCache,
+  readBackupFacts,
+  readRemoteFacts,
+  type HealthFacts,
+} from '@etcd-ops/actions/health';
+import type { ClusterSpec } from '@etcd-ops/bus';
+import { readInventory, readProofs, type Clock } from '@etcd-ops/core';
+import type { Invariants } from '@etcd-ops/texts';
+import { assess } from './standby-observer.ts';
+import type { WriterPoll } from './writer-poll.ts';
+
+/** A reading lists the store, so a standby makes no more of them than the daemon that backs up does. */
+const PAUSE_MS = { well: 600_000, otherwise: 60_000 };
+const TIMEOUT_MS = 30_000;
+
+/** Judges the invariants for the metrics of a standby, as `status` does on its host. Nothing is read unless they are scraped. */
+export class StandbyHealth {
+  readonly #readFacts: () => Promise<HealthFacts>;
+  readonly #clock: Clock;
+  #last: Promise<Invariants | undefined> = Promise.resolve(undefined);
+  #dueMs = -Infinity;
+
+  constructor(readFacts: () => Promise<HealthFacts>, clock: Clock) {
+    this.#readFacts = readFacts;
+    this.#clock = clock;
+  }
+
+  /** Returns undefined while the store cannot be read. */
+  read(): Promise<Invariants | undefined> {
+    if (this.#clock.now() >= this.#dueMs) {
+      this.#dueMs = Infinity;
+      this.#last = this.#judge();
+    }
+    return this.#last;
+  }
+
+  async #judge(): Promise<Invariants | undefined> {
+    const facts = await this.#readFacts().catch(() => undefined);
+    const nowMs = this.#clock.now();
+    const invariants = facts && judgeCluster(facts, { nowMs }).invariants;
+    const isWell = invariants !== undefined && !Object.values(invariants).includes('no');
+    this.#dueMs = nowMs + PAUSE_MS[isWell ? 'well' : 'otherwise'];
+    return invariants;
+  }
+}
+
+/** @throws EtcdOpsError STORE_..., CANCELLED. */
+export async function readStandbyFacts(spec: ClusterSpec, writers: WriterPoll): Promise<HealthFacts> {
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const store = await writers.openStore();
+  const [inventory, proofs, entries, members] = await Promise.all([
+    readInventory(store, spec.name, { signal }),
+    readProofs(store, spec.name, { signal }),
+    writers.read({ signal }),
+    assess(spec, new QuotaCache()),
+  ]);
+  const backups = await readBackupFacts(store, { inventory, proofs, nowMs: Date.now(), signal });
+  const compared = await compareChain(spec, members, backups);
+  return { backups, members, compared, ...(await readRemoteFacts(store, spec.name, entries)) };
+}
