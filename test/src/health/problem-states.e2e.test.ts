@@ -1,7 +1,8 @@
 import { rename, rm } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { eventually, skipFor } from '@etcd-ops/test-kit';
-import { describe, test } from 'vitest';
+import { afterEach, describe, test } from 'vitest';
 import { describeVerdict, Oracle } from '../chaos/oracle/oracle.ts';
 import { AGE_KEY, beforeSuite, missingProduction, printedCommands } from '../fixture/index.ts';
 import { startDaemons, startFleet, WAIT, type Installation } from './states/installations.ts';
@@ -10,7 +11,9 @@ import { expectEverywhere, expectMetric, heartbeatsOf, messagesOf } from './stat
 
 /** Most problems must last for a while before they are sent, so `bin/chaos problems` sets this for the whole table. */
 const IS_LONG = process.env['ETCD_OPS_TEST_ALL_STATES'] === '1';
-const LONG = { timeout: 900_000 };
+/** The states mostly wait, so each kind has several installations that share them. */
+const SHARDS = IS_LONG ? Math.min(availableParallelism(), 4) : 1;
+const LONG = { timeout: 900_000, concurrent: false };
 /** A repeated message of an outage, or a heartbeat, would come within this time. */
 const QUIET_MS = 45_000;
 /** The values of `what` that the first release has documented. */
@@ -20,7 +23,18 @@ function startOracle({ production: { hosts, s3, webhook } }: Installation): Prom
   return Oracle.start({ keys: hosts[0].keys, s3, webhook, deltaPeriodMs: 1_000, recoveryKey: () => AGE_KEY.identity });
 }
 
-for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': startFleet })) {
+const SUITES = Object.entries({ daemons: startDaemons, 'a fleet': startFleet }).flatMap(([kind, start]) => {
+  const all = STATES.filter(({ only = kind, isShort }) => only === kind && (IS_LONG || isShort));
+  return Array.from({ length: SHARDS }, (_, shard) => ({
+    kind,
+    start,
+    states: all.filter((_state, index) => index % SHARDS === shard),
+    flaps: shard === 0,
+    restores: shard === SHARDS - 1,
+  }));
+});
+
+for (const { kind, start, states, flaps, restores } of SUITES) {
   describe.concurrent(
     `status, check, the console, the metric and the webhook of ${kind} agree`,
     skipFor(missingProduction()),
@@ -38,8 +52,22 @@ for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': s
         await eventually(() => heartbeatsOf(installation, 0) > 0, WAIT);
       });
 
-      for (const state of STATES.filter(({ only = kind, isShort }) => only === kind && (IS_LONG || isShort))) {
-        test(`on ${state.name}`, { ...LONG, concurrent: false }, async ({ expect }) => {
+      // The runner reports a file only at its end.
+      afterEach(({ task: { name, result } }) => {
+        const faults = result?.errors?.map(({ message, diff = '' }) => `FAILED ${message}\n${diff}`) ?? ['passed'];
+        if (IS_LONG) process.stdout.write(`${kind}, ${name}: ${faults.join('\n')}\n`);
+      });
+
+      test.for(kind === 'daemons' ? ['a standby'] : [])('with the metric of %s', LONG, async (_, { expect }) => {
+        await eventually(async () => {
+          const text = await (await fetch(`${installation.production.host('standby').httpUrl}/metrics`)).text();
+          const ids = [...text.matchAll(/^etcdops_invariant\{.*\bid="(\w+)".* 1$/gm)].map(([, id]) => id);
+          expect(ids).toEqual(['chain', 'history', 'keys', 'records', 'etcd']);
+        });
+      });
+
+      for (const state of states) {
+        test(`on ${state.name}`, LONG, async ({ expect }) => {
           const { id } = state;
           const startMs = Date.now();
           await state.cause(installation);
@@ -68,7 +96,7 @@ for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': s
       }
 
       if (!IS_LONG) return;
-      test('on a flapping quorum', { ...LONG, concurrent: false }, async ({ expect }) => {
+      test.for(flaps ? ['a flapping quorum'] : [])('on %s', LONG, async (_, { expect }) => {
         const startMs = Date.now();
         await flapQuorum(installation);
         const [message] = messagesOf(installation, startMs);
@@ -78,7 +106,7 @@ for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': s
         expect(sent(startMs)).toEqual(['open', 'ended'].map((state) => `${message!.problem!.id} ${state}`));
       });
 
-      test('that restarts and a restore are no problem', { ...LONG, concurrent: false }, async ({ expect }) => {
+      test.for(restores ? ['restarts and a restore'] : [])('that %s are no problem', LONG, async (_, { expect }) => {
         const { hosts, plans, initialCluster, stored, seat } = installation.production;
         const write = async (): Promise<void> =>
           await stored(await eventually(() => hosts[0].keys.put('/healthy', String(Date.now())), WAIT));
@@ -127,7 +155,7 @@ for (const [kind, start] of Object.entries({ daemons: startDaemons, 'a fleet': s
         await expectEverywhere(installation, undefined);
       });
 
-      test('with the oracle', { ...LONG, concurrent: false }, async ({ expect }) => {
+      test('with the oracle', LONG, async ({ expect }) => {
         const verdict = await oracle.verdict();
         process.stdout.write(`${kind}: ${describeVerdict(verdict)}\n`);
         expect(verdict.findings).toEqual([]);

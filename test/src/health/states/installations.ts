@@ -7,7 +7,7 @@ import { Seat } from '../../fixture/seat.ts';
 import { startService, type ServiceProcess } from '../../fleet/run-services.ts';
 
 const SERVICES = ['scheduler', 'scheduler-2', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer'];
-export const WAIT = { timeoutMs: 420_000 };
+export const WAIT = { timeoutMs: 420_000, intervalMs: 500 };
 
 /** What backs up the cluster of the production fixture. */
 export interface Installation {
