@@ -25,6 +25,7 @@ import { keepSpec, orCancelled, type Clock, type Logger } from '@etcd-ops/servic
 import { findAnchor, type HistoryAnchor } from './anchor.ts';
 import { checkFull, checkFullAgain, forked, type CheckedFull } from './check-full.ts';
 import type { DeletionReview } from './deletions/deletion-review.ts';
+import { findEmptiedStore } from './emptied-store.ts';
 import { manifestOf } from './manifest-of-full.ts';
 import type { UploaderMetrics } from './metrics.ts';
 import { originsOfFull } from './origins-of-full.ts';
@@ -139,6 +140,7 @@ async function takeFull(
   const anchored = { ...against, anchor: forkedFrom === undefined ? now : undefined };
   if (!stale) await guardFull(anchored, { ...options, clusterId, signal });
   const before = await readFullBefore(store, cluster, { lastDone: options.context.lastDone, signal });
+  const emptied = await findEmptiedStore(store, cluster, options.context);
   const tracing = { store, cluster, logger, scratchDir: dirname(spooled.path), signal };
   const { origins, restored } = await originsOfFull({ path: spooled.path, timeline }, before, tracing);
   const made = { task, spec, source, spooled, checked, stored, timeline, origins, packing, finishedMs: clock.now() };
@@ -180,6 +182,7 @@ async function takeFull(
       encryptionDigest: encryptionDigest(spec),
       compared: checked.compared,
       ...loss,
+      ...emptied,
       ...(edge === undefined ? {} : { edge }),
       ...(caughtUp === undefined ? {} : { caughtUpFrom: task.after, deltas: caughtUp.keys.length }),
     },

@@ -83,5 +83,15 @@ test(
     const lastRevisionDigest = full.manifest.lastRevisionDigest!.replace(/.{8}$/, '00000000');
     await store.put(`${full.key}.json`, encodeManifest({ ...full.manifest, lastRevisionDigest }));
     expect(await history()).toBe('no');
+
+    // Here the new full comes before any reading, so no restorer sees the empty bucket.
+    await daemon.stop();
+    await store.delete([...s3.bucket.keys()]);
+    await runCliOk(['snapshot', '--once', ...repository, ...flags]);
+    await using restarted = await startDaemon([...repository, ...flags], { stateDir });
+    await eventually(async () => {
+      await askFleetPage(restarted.tasks.bus, { after: undefined, confirm: true });
+      expect((await record()).losses).toMatchObject([{ what: 'fulls' }]);
+    }, WAIT);
   },
 );

@@ -9,6 +9,7 @@ import {
   positions,
   type ClusterSpec,
   type FleetLine,
+  type LastDone,
 } from '@etcd-ops/bus';
 import {
   clusterRecordKey,
@@ -72,7 +73,7 @@ export class RepositoryRepair {
     const ofChain = isSettled ? await this.#orderFull(observed) : undefined;
     const ofTimelines = await this.#restoreTimelines(observed);
     const ofRecord = this.#lossOfRecord(observed);
-    const loss = ofChain ?? ofRecord ?? ofTimelines;
+    const loss = ofChain ?? lossBeforeFull(observed, last) ?? ofRecord ?? ofTimelines;
     if (loss !== undefined) await this.#recordLoss(hasFull ? loss : 'fulls', observed);
     else if (typeof backups.record === 'object') this.#record = backups.record;
     return loss !== undefined;
@@ -163,6 +164,16 @@ export class RepositoryRepair {
     await store.put(clusterRecordKey(cluster), encodeClusterRecord(record), { signal });
     this.#record = record;
   }
+}
+
+/** The bucket may have been emptied while no daemon ran, and then only the uploader of the next full has seen it so. */
+function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: LastDone | undefined): Loss | undefined {
+  const { emptiedAfter, store: emptied } = last?.summary ?? {};
+  if (typeof emptiedAfter !== 'string' || emptied !== store.description || spec.store.provider === 'Local') {
+    return undefined;
+  }
+  const isNew = typeof record === 'object' && !record.losses?.some(({ at }) => at > emptiedAfter);
+  return isNew ? 'fulls' : undefined;
 }
 
 /** The mount point of a lost disk takes every write. The disk may go during a reading, so an object of that reading must still be there. */
