@@ -311,6 +311,18 @@ describe.each(oldestAndNewestNats())('nats-server %s', (version) => {
     expect(count('done')).toBe(1);
   });
 
+  test('a task that is cancelled because its process stops has not failed', async (context) => {
+    const { bus, work } = await setUp(context);
+    const error = new EtcdOpsError('CANCELLED', { message: 'The daemon stops', facts: { stopping: 'process' } });
+    const stopping = work({ attemptsMax: 1, handler: () => Promise.reject(error) });
+    await dispatchTask(bus, gcTask('a'));
+    await eventually(() => stopping.count('started') === 1);
+    await stopping.end();
+    expect([stopping.count('started'), stopping.count('failed')]).toEqual([1, 0]);
+    const { count } = work({ attemptsMax: 1, handler: () => Promise.resolve({}) });
+    await eventually(() => count('done') === 1);
+  });
+
   test('a task is not left for ever to a worker that cannot report', async (context) => {
     const { bus, work } = await setUp(context);
     const seen: TaskEvent['type'][] = [];

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { toBusError } from '../bus-error.ts';
@@ -244,12 +245,15 @@ export class TaskRunner<K extends Task['kind']> {
     { error, outage }: { error: unknown; outage: Failure | undefined },
   ): Promise<void> {
     const { delivery, task, cancel } = received;
-    const { abortSignal, needs, onEvent } = this.#options;
+    const { abortSignal, stopSignal, needs, onEvent } = this.#options;
+    // Services stop in turn. A task that was handed back before this one's turn would be started again at once.
+    const isStopping = isEtcdOpsError(error, 'CANCELLED') && error.facts['stopping'] === 'process';
+    if (isStopping && !stopSignal.aborted) await once(stopSignal, 'abort');
     // Other workers may have returned the task in the meantime because this one was running it.
     const latest = (await this.#records.attemptsAt(task).catch(() => undefined)) ?? earlier;
     // Another worker may have received the task before this one left a trace, and finished first. The next delivery will show that.
     const isOthers = async () => (await this.#findUnreported(task, attempt)) !== undefined;
-    if (abortSignal.aborted || (await isOthers())) await this.release(delivery, task, latest);
+    if (isStopping || abortSignal.aborted || (await isOthers())) await this.release(delivery, task, latest);
     else if (cancel.signal.aborted) await this.#endCancelled(received, attempt);
     else if (outage !== undefined || (await needs.confirmOutage?.(task, error)) === true) {
       onEvent({

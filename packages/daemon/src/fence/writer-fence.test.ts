@@ -121,7 +121,7 @@ test('a reverted host restarts before it writes, and waits only once', async () 
   await copyDisk();
   await origin.renew();
   const reverted = boot('copy');
-  await expect(reverted.write()).rejects.toThrow('older than the repository');
+  await expect(reverted.write()).rejects.toMatchObject({ code: 'CANCELLED', facts: { stopping: 'process' } });
   expect(reverted.seen.isOutdated).toBe(true);
   const restarted = boot('copy');
   await restarted.write();

@@ -125,7 +125,7 @@ export class WriterFence {
     this.#count = Math.max(this.#count, count, saved?.count ?? 0);
     if (!isOutdated || onOutdated === undefined) return;
     await files.saveState({ writer, count, outlived: stored.digest, isOutdated });
-    this.#outdated = new EtcdOpsError('CANCELLED', { message: 'The state directory is older than the repository' });
+    this.#outdated = stopping('The state directory is older than the repository');
     onOutdated();
     throw this.#outdated;
   }
@@ -143,11 +143,17 @@ export class WriterFence {
     const entry = { ...info, modifiedAtMs: Math.min(info.modifiedAtMs, nowMs), writer, record };
     const isSameHost = record.host === hostname();
     if (isNewcomer && isOutdated && !isSameHost && nowMs - entry.modifiedAtMs < REBOOT_MS_MAX) return true;
-    if (!isLiveWriter(entry, nowMs)) return false;
-    let leftMs = Math.min(renewalDueMs(entry) - nowMs, isSameHost ? SAME_HOST_WAIT_MS_MAX : Infinity);
+    const renewalMs = isLiveWriter(entry, nowMs) ? renewalDueMs(entry) - nowMs : 0;
+    // A person waits for a single backup.
+    const mayBeClone = isNewcomer && onOutdated !== undefined && isPossibleOrigin(record);
+    let leftMs = isSameHost
+      ? Math.min(renewalMs, SAME_HOST_WAIT_MS_MAX)
+      : Math.max(renewalMs, mayBeClone ? ORIGIN_BOOT_MS : 0);
     if (leftMs > 0) onWaiting(record.host);
     for (; leftMs > 0; leftMs -= WATCH_PERIOD_MS) {
-      await clock.sleep(Math.min(leftMs, WATCH_PERIOD_MS), signal);
+      await clock.sleep(Math.min(leftMs, WATCH_PERIOD_MS), signal).catch(() => {
+        throw stopping('The daemon stopped while it waited for the previous writer');
+      });
       const later = (await this.#read())?.digest ?? digest;
       if (later !== digest) return !this.#written.includes(later);
     }
@@ -163,6 +169,11 @@ export class WriterFence {
       throw error;
     }
   }
+}
+
+/** A task that ends with this error is handed back to its queue, so it raises no problem after the next start. */
+function stopping(message: string): EtcdOpsError {
+  return new EtcdOpsError('CANCELLED', { message, facts: { stopping: 'process' } });
 }
 
 function digestOf(bytes: Uint8Array): string {
