@@ -56,7 +56,7 @@ export { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
 export { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
 export { SERVICE_PROBLEMS } from './problems/service-problems.ts';
 export { soundMembersForBackup } from './backup-members.ts';
-export { urlsFromHere } from './member-urls.ts';
+export { isLoopback, urlsFromHere } from './member-urls.ts';
 export {
   accessWithRecord,
   detourFor,

@@ -103,6 +103,26 @@ test('a clone that starts while its origin reboots is fenced', async () => {
   expect(await boot('origin').write()).toBe('created');
 });
 
+test('a clone that boots before its stopped origin waits for it, and is fenced', async () => {
+  const { store, boot, copyDisk } = await createSite();
+  const stopped = boot('origin', { place: 'origin' });
+  await stopped.renew({ host: 'elsewhere', state: 'ended', endpoints: ['https://127.0.0.1:2379'] });
+  await copyDisk();
+  await expect(boot('copy', { duringWait: stopped.renew }).write()).rejects.toMatchObject(IN_USE);
+  expect(await store.stat('prod/of-copy')).toBeUndefined();
+});
+
+test.for([
+  ['localhost:2379', 120_000],
+  ['etcd:2379', 0],
+] as const)('a renamed host that backs up %s writes again after %i ms', async ([endpoint, waitedMs]) => {
+  const { boot } = await createSite();
+  await boot('origin').renew({ host: 'former', state: 'ended', endpoints: [endpoint] });
+  const renamed = boot('origin');
+  await renamed.write();
+  expect(renamed.seen).toEqual({ waitedMs, isOutdated: false });
+});
+
 test('of two copies of a running process, the one that renews first goes on', async () => {
   const { boot, copyDisk } = await createSite();
   const first = boot('origin', { place: 'one boot' });

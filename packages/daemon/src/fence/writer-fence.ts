@@ -6,6 +6,7 @@
  *
  * 1. A record that this process wrote admits the write.
  * 2. Any other record that is alive is watched until its renewal is overdue. If it changes, this daemon is *fenced*, also after a restart.
+ *    A host under a new name also watches a record that has ended, because its origin may have been shut down for the copy.
  * 3. A count above the saved one shows an *outdated* state directory. Its events are dropped, and capture resumes from the repository.
  *
  * Writers with different ids are kept apart by `RepositoryClaim`, and standbys by `DivergenceCheck`.
@@ -26,6 +27,7 @@ import {
   type WriterRecord,
 } from '@etcd-ops/core';
 import type { FenceFiles } from './fence-files.ts';
+import { isPossibleOrigin, ORIGIN_BOOT_MS } from './possible-origin.ts';
 
 export interface WriterFenceOptions {
   store: ObjectStore;
@@ -134,7 +136,7 @@ export class WriterFence {
     { record, digest }: StoredRecord,
     { isOutdated, isNewcomer }: Record<'isOutdated' | 'isNewcomer', boolean>,
   ): Promise<boolean> {
-    const { store, writer, process, clock, signal, onWaiting } = this.#options;
+    const { store, writer, process, clock, signal, onWaiting, onOutdated } = this.#options;
     // This process has restarted its services.
     if (isNewcomer && !isOutdated && process !== undefined && isDeepStrictEqual(record.process, process)) return false;
     const info = await store.stat(this.key);

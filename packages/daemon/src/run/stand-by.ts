@@ -64,6 +64,7 @@ async function waitForTurn(options: StandbyOptions, divergence: DivergenceCheck)
     ...options,
     divergence,
     own: await recallWriterId(options),
+    clock: systemClock,
     signal: cancel.signal,
   });
   let reported = '';

@@ -1,11 +1,12 @@
 import { hostname } from 'node:os';
 import { accessWithRecord, reachableEndpoints } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import { orError, repositoryInUse, type WriterEntry } from '@etcd-ops/core';
+import { EtcdOpsError, orError, repositoryInUse, type Clock, type WriterEntry } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { compareStoredEnd, type DivergenceCheck } from '../fence/divergence-check.ts';
 import type { FenceFiles } from '../fence/fence-files.ts';
+import { isPossibleOrigin, ORIGIN_BOOT_MS } from '../fence/possible-origin.ts';
 import { POLL_TIMEOUT_MS_MAX } from './check-etcd.ts';
 import { activeWriter, type WriterPoll } from './writer-poll.ts';
 
@@ -16,6 +17,7 @@ export interface TakeoverOptions {
   /** The writer id of the daemon that ran here last. */
   own: string;
   divergence: DivergenceCheck;
+  clock: Clock;
   signal: AbortSignal;
 }
 
@@ -26,10 +28,13 @@ export class TakeoverCheck {
   #wasFenced = false;
   /** The given endpoints may not lead to the recorded members. */
   #isInDoubt = false;
+  /** Until then, a host that this one may be a clone of goes first. */
+  #yieldsUntilMs: number;
 
   constructor(options: TakeoverOptions) {
     this.#options = options;
     this.#divergence = options.divergence;
+    this.#yieldsUntilMs = options.clock.now() + ORIGIN_BOOT_MS;
   }
 
   /**
@@ -61,7 +66,27 @@ export class TakeoverCheck {
       const facts = { cluster: cluster.name, host: hostname(), clusterId, endpoints: cluster.endpoints };
       throw repositoryInUse(await writers.openStore(), facts, [active]);
     }
+    if (active === undefined && last?.record.clusterId === clusterId) this.#yieldToOrigin(last, entries);
     return active?.record.host;
+  }
+
+  /** A clone and its origin often boot together, and then no rows tell which of them has the real cluster. */
+  #yieldToOrigin({ record, modifiedAtMs }: WriterEntry, entries: readonly WriterEntry[]): void {
+    const { own, clock } = this.#options;
+    const hasWrittenSince = entries.some((entry) => entry.writer === own && entry.modifiedAtMs >= modifiedAtMs);
+    if (hasWrittenSince || clock.now() >= this.#yieldsUntilMs || !isPossibleOrigin(record)) return;
+    const [{ host, cluster }, seconds] = [record, ORIGIN_BOOT_MS / 1_000];
+    throw new EtcdOpsError('REPOSITORY_IN_USE', {
+      message: {
+        en: `This host may be a clone of ${host}, which wrote to the repository ${cluster} last`,
+        zh: `本机可能是 ${host} 的克隆，仓库 ${cluster} 最后由该主机写入`,
+      },
+      remedy: {
+        en: `Unless ${host} returns, this daemon takes over ${seconds} s after its start. On a clone, stop it.`,
+        zh: `若 ${host} 没有恢复运行，本守护进程将在启动 ${seconds} 秒后接管。若本机是克隆，请停止它。`,
+      },
+      facts: { cluster, host },
+    });
   }
 
   /** A daemon can back the cluster up while its own member is lost, or has left the cluster. */
@@ -96,8 +121,10 @@ export class TakeoverCheck {
     const end = await compareStoredEnd(await writers.openStore(), cluster.name, { member, signal });
     this.#isInDoubt ||= end?.rows === 'other';
     const history = this.#divergence.judge(record, end);
-    if (history === 'same') await fenceFiles.release();
-    else if (history === 'other' && !this.#wasFenced) {
+    if (history === 'same') {
+      this.#yieldsUntilMs = -Infinity;
+      await fenceFiles.release();
+    } else if (history === 'other' && !this.#wasFenced) {
       await fenceFiles.fence({ reason: 'diverged', host: record.host, at: new Date().toISOString() });
     }
   }

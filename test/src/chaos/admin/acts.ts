@@ -14,6 +14,7 @@ type Act = (site: Site, random: Random) => Promise<string | void>;
 
 /** A standby takes over within this time. */
 const SLOW_REBOOT_MS = 170_000;
+const HEAD_START_MS = 60_000;
 /** These give a clone its own host name, and hide the processes of production from it. */
 const NAMESPACES = ['--map-root-user', '--uts', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const RENAME = ['sh', '-c', 'hostname clone && exec "$@"', 'sh'];
@@ -39,6 +40,7 @@ export const ACTS = {
   'empty-bucket': deleteObjects((keys) => keys),
   'reinstall-without-key': (site) => reinstall(site, { hasKey: false }),
   'reboot-slowly': ({ host }) => host.whileDown(() => delay(SLOW_REBOOT_MS)),
+  'clone-first': (site, random) => startClone(site, { hasState: random.pick([true, false]), isFirst: true }),
 } satisfies Record<string, Act>;
 
 export type ActName = keyof typeof ACTS;
@@ -54,11 +56,17 @@ function deleteObjects(choose: (keys: readonly string[], random: Random) => read
 }
 
 /** The clone has the cluster id, the keys and the heartbeat of production, and writes other keys. */
-async function startClone({ host, clones, scratch, s3, owned }: Site, { hasState }: { hasState: boolean }) {
+async function startClone(
+  { host, clones, scratch, s3, owned }: Site,
+  { hasState, isFirst = false }: { hasState: boolean; isFirst?: boolean },
+) {
   const name = `clone-${clones.length + 1}`;
   const disk = scratch.file(name);
-  await host.whileDown(() => copyFolder(host.disk, disk));
   const isApart = spawnSync('unshare', [...NAMESPACES, ...RENAME, 'true']).status === 0;
+  // A clone that is first under the name of its origin cannot be told from it.
+  const hasHeadStart = isFirst && isApart;
+  if (hasHeadStart) await host.stopDaemon();
+  await host.whileDown(() => copyFolder(host.disk, disk));
   const through = isApart ? ['unshare', ...NAMESPACES, ...RENAME] : [];
   const clone = owned.use(await Host.boot({ name, disk, variables: s3.variables, through }));
   clones.push(clone);
@@ -67,7 +75,11 @@ async function startClone({ host, clones, scratch, s3, owned }: Site, { hasState
   );
   if (!hasState) await rm(join(clone.home, '.local', 'state'), { recursive: true, force: true });
   clone.startDaemon();
-  return isApart ? 'under another host name' : 'under the same host name';
+  if (hasHeadStart) {
+    await delay(HEAD_START_MS);
+    host.startDaemon();
+  }
+  return `${hasState ? 'with' : 'without'} its state, under ${isApart ? 'another' : 'the same'} host name`;
 }
 
 async function revert({ host, image, safe }: Site, folder: '.' | 'home' | 'etcd'): Promise<void> {

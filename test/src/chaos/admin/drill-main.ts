@@ -6,7 +6,8 @@
  * to an older disk, the recovery key is changed, or `init` runs again. Then it only watches, for five minutes.
  *
  * The product may repair the damage or raise an alarm. A round fails when the oracle refutes a heartbeat or a `status`
- * (../oracle/oracle.ts), or when the heartbeat has stopped although `status` is well. Rounds mostly wait, so several fit on one core.
+ * (../oracle/oracle.ts), when the heartbeat has stopped although `status` is well, or when a clone has displaced production. Rounds mostly
+ * wait, so about five fit on one core.
  */
 import { parseArgs } from 'node:util';
 import { Random } from '@etcd-ops/test-kit';

@@ -32,6 +32,10 @@ export async function runRound(acts: readonly ActName[], random: Random): Promis
     if (isWell && !hasHeartbeat(site, Date.now() - SILENCE_MS)) {
       findings.push('status is well, but the heartbeat has stopped');
     }
+    // Another alarm may keep the heartbeat of a clone back, and then the oracle has no claim to refute.
+    if (/writes nothing to the repository|written by +the host clone/.test(transcript.at(-1)!)) {
+      findings.push('a clone has displaced production');
+    }
   } catch (error) {
     findings.push(`the round broke off: ${String(error)}`);
   }

@@ -1,0 +1,47 @@
+import { clusterSpecSchema } from '@etcd-ops/bus';
+import { encodeWriter, LocalStore, systemClock, writerKey } from '@etcd-ops/core';
+import { EtcdMember } from '@etcd-ops/etcd-client';
+import { ManualClock, missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
+import { expect, test } from 'vitest';
+import { DivergenceCheck } from '../fence/divergence-check.ts';
+import { FenceFiles } from '../fence/fence-files.ts';
+import { ORIGIN_BOOT_MS } from '../fence/possible-origin.ts';
+import { TakeoverCheck } from './takeover-check.ts';
+import { WriterPoll } from './writer-poll.ts';
+
+test(
+  'a new standby of a lone etcd lets the host that wrote last boot first',
+  skipFor(missingServers()),
+  async ({ signal }) => {
+    await using dir = tempDir();
+    await using etcd = await startEtcd();
+    const { endpoints } = etcd;
+    using member = new EtcdMember(etcd.endpoint, { endpoints });
+    const [store, clock, at] = [new LocalStore(dir.path), new ManualClock(), new Date().toISOString()];
+    const cluster = clusterSpecSchema.parse({
+      version: 1,
+      name: 'prod',
+      endpoints,
+      store: { provider: 'Local', bucket: dir.path },
+    });
+    const origin = { cluster: 'prod', writer: '1'.repeat(16), host: 'elsewhere', endpoints, timeline: 1 };
+    const clusterId = (await member.linearizableRead()).clusterId.toString(16);
+    const times = { since: at, seenAt: at, ttlMs: 180_000 };
+    await store.put(
+      writerKey(origin),
+      encodeWriter({ version: 1, kind: 'writer', state: 'ended', clusterId, ...origin, ...times }),
+    );
+    const check = new TakeoverCheck({
+      cluster,
+      writers: new WriterPoll('prod', () => Promise.resolve(store), systemClock),
+      fenceFiles: new FenceFiles(dir.path, cluster),
+      divergence: new DivergenceCheck(),
+      own: '',
+      clock,
+      signal,
+    });
+    await expect(check.findActiveHost()).rejects.toThrow('may be a clone of elsewhere');
+    clock.step(ORIGIN_BOOT_MS);
+    expect(await check.findActiveHost()).toBeUndefined();
+  },
+);
