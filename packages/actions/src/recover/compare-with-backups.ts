@@ -23,12 +23,12 @@ export interface BackupsContext {
  * @param hashAt Returns the HashKV of the store at a revision.
  */
 export async function compareWithBackups(
-  backups: RestoreBackups,
+  backups: RestoreBackups | undefined,
   hashAt: (revision: number) => Promise<HashKVResult>,
   { signal, tempDir }: Omit<BackupsContext, 'openBackups'>,
 ): Promise<Omit<Fact, 'atMs'>> {
-  const end = backups.kind === 'repository' ? restorableRanges(backups.inventory).at(-1)?.to : undefined;
-  if (backups.kind !== 'repository' || end === undefined) {
+  const end = backups?.kind === 'repository' ? restorableRanges(backups.inventory).at(-1)?.to : undefined;
+  if (backups?.kind !== 'repository' || end === undefined) {
     return { value: 'unknown', reason: { en: 'there is no backup', zh: '没有备份' } };
   }
   const { store, inventory, identities } = backups;

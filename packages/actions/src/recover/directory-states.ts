@@ -52,15 +52,15 @@ const FULLS_MAX = 3;
 
 /** Reads the states of data directories, and checks them against the backups. Disposing of it removes the salvaged files. */
 export class DirectoryStates implements AsyncDisposable {
-  readonly #backups: RestoreBackups;
+  readonly #backups: RestoreBackups | undefined;
   readonly #context: Omit<BackupsContext, 'openBackups'>;
   readonly #scratch = new AsyncDisposableStack();
   readonly #comparisons = new Map<DirectoryState, Comparison>();
 
   /** @param timeline The one that the directories continue. Later ones, as of an etcd that came back empty, say nothing about them. */
-  constructor(backups: RestoreBackups, context: Omit<BackupsContext, 'openBackups'>, timeline = Infinity) {
+  constructor(backups: RestoreBackups | undefined, context: Omit<BackupsContext, 'openBackups'>, timeline = Infinity) {
     this.#backups =
-      backups.kind === 'repository' ? { ...backups, inventory: upTo(timeline, backups.inventory) } : backups;
+      backups?.kind === 'repository' ? { ...backups, inventory: upTo(timeline, backups.inventory) } : backups;
     this.#context = context;
   }
 
@@ -139,7 +139,7 @@ export class DirectoryStates implements AsyncDisposable {
   async *#fulls(clusterId: bigint | undefined, scratchDir: string): AsyncGenerator<{ key: string; path: string }> {
     const backups = this.#backups;
     const { signal, tempDir } = this.#context;
-    if (backups.kind === 'file') return;
+    if (backups === undefined || backups.kind === 'file') return;
     await using adopted =
       backups.kind === 'foreign'
         ? await adoptRepository(backups.store, backups.repository, { scope: { kind: 'latest' }, tempDir, signal })

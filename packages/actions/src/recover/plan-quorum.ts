@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { callApi, planAnswerSchema, poolsWithoutRestorer, type Bus, type PlanAnswer } from '@etcd-ops/bus';
 import {
@@ -10,7 +9,6 @@ import {
   recordedCluster,
   requireIdentity,
   type RecordedMember,
-  type Inventory,
   type MemberSpec,
 } from '@etcd-ops/core';
 import { memberWords } from '@etcd-ops/etcd-client';
@@ -28,18 +26,17 @@ import { FILE_CLUSTER } from '../restore/snapshot-file.ts';
 import { planClusterRestore, type PlannedRestore } from '../restore/plan-restore.ts';
 import type { OnRestoreProgress, RestoreBackups } from '../restore/restore-request.ts';
 import { checkPlaces, checkRebuild, newestOf } from './check-rebuild.ts';
+import { chooseNewestState, inventoryOf } from './choose-state.ts';
 import type { BackupsContext } from './compare-with-backups.ts';
-import { DirectoryStates } from './directory-states.ts';
 import { DIRECTORY_TEXTS } from './directory-texts.ts';
 import { placeOf } from './host-commands.ts';
 import { readLastState, withoutDamaged, type LastState } from './last-state.ts';
 import { findNewCluster, newClusterOf } from './new-cluster.ts';
-import { newestDataDir } from './newest-data-dir.ts';
 import { askOldAddresses, initialClusterOf, obstacleOf, type OldCluster } from './old-members.ts';
 import { keptClientUrls } from './plan-member.ts';
 import { membersWithoutData, readRecord, type QuorumRecord } from './quorum-record.ts';
 import { quorumRequestSchema, type QuorumRequest, type SettledQuorumRequest } from './recover-request.ts';
-import { planDirectoryRestore } from './restore-directory.ts';
+import { newRecoveryToken, shouldResume } from './resume-rules.ts';
 
 export interface QuorumContext extends MemberContext, BackupsContext {
   clusterName: string;
@@ -107,12 +104,14 @@ async function nextStep(
   context: QuorumContext,
 ): Promise<QuorumStep & { newMembers?: NewMembers }> {
   const { access, signal, stateDir } = context;
-  let earlier = request.isPreview ? undefined : await readRecord(stateDir);
-  if (earlier?.startRevision !== undefined) {
-    const found = await findNewCluster(newClusterOf(earlier), access, signal);
-    if (found === 'running' || found === 'starting') return { kind: 'compare', record: earlier };
-    // It took writes that the directories do not have: a new recovery begins.
-    if (found === 'over') earlier = undefined;
+  const record = request.isPreview ? undefined : await readRecord(stateDir);
+  const found =
+    record?.startRevision === undefined ? undefined : await findNewCluster(newClusterOf(record), access, signal);
+  // A cluster that is over has taken writes which the directories do not have. One that runs is what this recovery waits for.
+  const kind = record === undefined || found === 'over' ? 'none' : 'interrupted';
+  const earlier = !request.isPreview && shouldResume({ kind }, request) ? record : undefined;
+  if (earlier !== undefined && (found === 'running' || found === 'starting')) {
+    return { kind: 'compare', record: earlier };
   }
   const last = await readLastState(access, signal);
   if (context.isStoreAsOf === true && !('en' in last.backup)) last.backup = NOT_INTO_THE_PAST;
@@ -149,14 +148,6 @@ async function nextStep(
     }
   }
   return { ...(await planNewCluster({ request, old, clusterId, earlier, notes }, backups, context)), newMembers };
-}
-
-function inventoryOf(backups: RestoreBackups | undefined): Inventory | undefined {
-  return backups?.kind === 'repository'
-    ? backups.inventory
-    : backups?.kind === 'foreign'
-      ? backups.repository.inventory
-      : undefined;
 }
 
 async function inspectOldCluster(
@@ -318,29 +309,25 @@ async function planNewest(
   const isEarlier = (request.timeline ?? Infinity) < (inventory.timelines.at(-1)?.timeline ?? 0);
   const placesOf = (path: string): string[] =>
     [...old.members, ...old.oldMembers].map(({ name }) => placeOf(path, name));
-  const { found, notes: more } = await newestDataDir(
+  const { restore, notes: more } = await chooseNewestState(
     {
       named: request.fromDataDirs.flatMap(placesOf),
       // The directories in the usual place continue the newest timeline, whose revisions say nothing about an earlier one.
       usual: isEarlier ? [] : placesOf(request.startDataDir ?? DATA_DIR),
-      states: opened.use(new DirectoryStates(backups, context, request.timeline)),
+      backups,
+      timeline: request.timeline,
+      ofBackups,
+      wanted,
       newest: end && { revision: end.revision, users: full?.manifest ?? {}, clusterId },
     },
-    signal,
+    opened,
+    context,
   );
-  if (found === undefined && isEtcdOpsError(planned)) throw planned;
+  if (restore === undefined && isEtcdOpsError(planned)) throw planned;
   notes.push(...more);
-  if (found === undefined && ofBackups !== undefined && backups.kind === 'repository') {
+  if (restore === ofBackups && ofBackups !== undefined && backups.kind === 'repository') {
     await requireIdentity(backups.store, ofBackups.plan, { identities: backups.identities, signal });
   }
-  const settings = found && (await ofBackups?.readSettings?.());
-  const restore = found
-    ? await planDirectoryRestore(
-        found,
-        { ...wanted, to: { kind: 'latest' } },
-        { inventory, settings, signal, onProgress },
-      )
-    : ofBackups;
   if (restore === undefined) return undefined;
   const kept = opened.move();
   return { ...restore, [Symbol.asyncDispose]: () => kept.disposeAsync() };
@@ -421,6 +408,6 @@ function recordFor(
       return { record: earlier, isContinued: true };
     }
   }
-  const token = `recovered-${randomBytes(4).toString('hex')}`;
+  const token = newRecoveryToken();
   return { record: { version: 1, token, initialCluster, ...wanted, dataDir: dataDirFor(token) }, isContinued: false };
 }

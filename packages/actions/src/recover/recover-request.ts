@@ -37,6 +37,8 @@ export const quorumRequestSchema = z.object({
   pools: z.array(z.string()).default([]).describe('member=pool of the restorer on its host'),
   owner: joinShape.owner,
   history: restoreChangesSchema.pick({ keepHistory: true, quotaBackendBytes: true }).default({}),
+  resume: z.boolean().optional().describe('only continue an unfinished recovery'),
+  restart: z.boolean().optional().describe('begin a new recovery in place of an unfinished one'),
   isDataOnly: z.boolean().default(false).describe('the caller starts the members itself; a later call compares them'),
   isPreview: z.boolean().default(false).describe('the plan is only shown, also while old members run'),
 });

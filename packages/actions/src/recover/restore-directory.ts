@@ -7,7 +7,7 @@ import { DIRECTORY_TEXTS } from './directory-texts.ts';
 
 export interface DirectoryRestoreContext extends Pick<RestoreContext, 'signal' | 'onProgress'> {
   /** The backups show how far a safe bump must go. */
-  inventory: Inventory;
+  inventory: Inventory | undefined;
   /** A data directory does not record the settings of its etcd, such as the quota. */
   settings?: MemberSettings | undefined;
 }
@@ -18,10 +18,11 @@ export async function planDirectoryRestore(
   { safeBump, ...wanted }: WantedRestore,
   { inventory, settings, ...context }: DirectoryRestoreContext,
 ): Promise<PlannedRestore> {
-  const bump = safeBump === true && {
-    bumpRevision: planSafeBump(inventory, { revision, nowMs: Date.now() }).by,
-    markCompacted: true,
-  };
+  const bump = safeBump === true &&
+    inventory !== undefined && {
+      bumpRevision: planSafeBump(inventory, { revision, nowMs: Date.now() }).by,
+      markCompacted: true,
+    };
   return await planClusterRestore(
     { ...wanted, ...bump, skipHashCheck: salvage === undefined },
     { ...context, backups: { kind: 'file', path: database, name: salvage && dataDir, settings } },

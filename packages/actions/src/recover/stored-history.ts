@@ -7,11 +7,11 @@ const UNUSABLE: readonly number[] = [ERROR_CODES.OBJECT_DAMAGED.exit, ERROR_CODE
 
 /** Offers the newest timeline to the salvage of a data directory, unless it is of another cluster. */
 export function storedHistory(
-  backups: RestoreBackups,
+  backups: RestoreBackups | undefined,
   clusterId: bigint | undefined,
   signal: AbortSignal,
 ): StoredHistory | undefined {
-  if (backups.kind !== 'repository') return undefined;
+  if (backups?.kind !== 'repository') return undefined;
   const newest = restorableRanges(backups.inventory).at(-1);
   const { fulls = [] } = backups.inventory.timelines.find(({ timeline }) => timeline === newest?.timeline) ?? {};
   if (newest === undefined || !fulls.some((full) => isOfCluster(full, clusterId))) return undefined;

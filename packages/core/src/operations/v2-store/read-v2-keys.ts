@@ -24,7 +24,9 @@ const REMOVE_NODE = 1;
  * @throws EtcdOpsError USAGE when it is no data directory; RAFT_SNAPSHOT_DAMAGED, WAL_DAMAGED, LIMIT_EXCEEDED, CANCELLED.
  */
 export async function readV2Keys({ dataDir, walDir, signal }: ReadV2Options): Promise<V2Key[]> {
-  const member = join(resolve(dataDir), 'member');
+  // A recovery keeps the old folder `member` under another name, so that folder itself may be named.
+  const isMember = existsSync(join(dataDir, 'snap')) && !existsSync(join(dataDir, 'member'));
+  const member = resolve(dataDir, isMember ? '.' : 'member');
   const log = walDir === undefined ? join(member, 'wal') : resolve(walDir);
   if (!existsSync(join(member, 'snap')) || !existsSync(log)) {
     throw new EtcdOpsError('USAGE', {

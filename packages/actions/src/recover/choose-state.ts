@@ -1,0 +1,47 @@
+import type { Inventory } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import type { PlannedRestore } from '../restore/plan-restore.ts';
+import type { OnRestoreProgress, RestoreBackups, WantedRestore } from '../restore/restore-request.ts';
+import type { BackupsContext } from './compare-with-backups.ts';
+import { DirectoryStates } from './directory-states.ts';
+import { newestDataDir, type DataDirSearch } from './newest-data-dir.ts';
+import { planDirectoryRestore } from './restore-directory.ts';
+
+/** The data directories and the backups, of which a new cluster gets the newest state. */
+export interface StateSources extends Omit<DataDirSearch, 'states'> {
+  /** Undefined if the directories are not to be compared with any. */
+  backups: RestoreBackups | undefined;
+  /** The timeline that the directories continue. */
+  timeline: number | undefined;
+  /** The planned restore of the backups, if they have a state. */
+  ofBackups: PlannedRestore | undefined;
+  wanted: WantedRestore;
+}
+
+/**
+ * Plans the restore of the newest data directory, or returns that of the backups if no directory has more.
+ * @param opened Takes the temporary files that the plan needs.
+ * @throws EtcdOpsError of `newestDataDir`.
+ */
+export async function chooseNewestState(
+  { backups, timeline, ofBackups, wanted, ...search }: StateSources,
+  opened: AsyncDisposableStack,
+  context: Omit<BackupsContext, 'openBackups'> & { onRestoreProgress?: OnRestoreProgress | undefined },
+): Promise<{ restore: PlannedRestore | undefined; notes: LocalizedText[] }> {
+  const { signal, onRestoreProgress: onProgress } = context;
+  const states = opened.use(new DirectoryStates(backups, context, timeline));
+  const { found, notes } = await newestDataDir({ ...search, states }, signal);
+  if (found === undefined) return { restore: ofBackups, notes };
+  const settings = await ofBackups?.readSettings?.();
+  const restore = await planDirectoryRestore(
+    found,
+    { ...wanted, to: { kind: 'latest' }, clearAlarms: true },
+    { inventory: inventoryOf(backups), settings, signal, onProgress },
+  );
+  return { restore: opened.use(restore), notes };
+}
+
+export function inventoryOf(backups: RestoreBackups | undefined): Inventory | undefined {
+  if (backups === undefined || backups.kind === 'file') return undefined;
+  return backups.kind === 'foreign' ? backups.repository.inventory : backups.inventory;
+}
