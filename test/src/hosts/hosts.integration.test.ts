@@ -1,6 +1,6 @@
-import { cpSync, globSync } from 'node:fs';
+import { cpSync, globSync, readFileSync } from 'node:fs';
 import { missingHostPrograms } from '@etcd-ops/actions/hosts/testing';
-import { missingServers, skipFor } from '@etcd-ops/test-kit';
+import { eventually, missingServers, skipFor } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { askMember, untilServing } from '../fixture/index.ts';
 import { startFolderCluster } from './folder-cluster.ts';
@@ -57,6 +57,23 @@ describe(
       await first.loseDisk();
       await cluster.recover('quorum');
       expect(await cluster.values()).toEqual(['last', 'last']);
+    });
+
+    test('lets the user choose once the cluster has run on, and raises the revision when it undoes Kubernetes', async () => {
+      await using cluster = await startFolderCluster(1);
+      const { keys } = cluster.hosts[0]!;
+      await expect(cluster.recover('cluster', { cutAt: 'compare' })).rejects.toThrow('interrupted');
+      await keys.put('k', 'later');
+      await expect(cluster.recover('cluster')).rejects.toMatchObject({ code: 'RECOVERY_RUNNING' });
+      await cluster.recover('cluster', { restart: true });
+      expect(await cluster.values()).toEqual(['stored']);
+
+      const revision = await keys.put('/custom/masterleases/192.0.2.7', '');
+      await eventually(() => readFileSync(`${cluster.hosts[0]!.dataDir}/member/snap/db`).includes('masterleases'));
+      expect(await cluster.recover('undo')).toMatchObject({ otherApiServers: ['192.0.2.7'] });
+      expect(await cluster.values()).toEqual(['later']);
+      expect(await keys.put('k', 'next')).toBeGreaterThan(revision);
+      await expect(cluster.recover('undo')).rejects.toMatchObject({ code: 'NOTHING_TO_DO' });
     });
 
     test('does not take a cluster that refuses the user for one without a quorum, and undoes without a user', async () => {

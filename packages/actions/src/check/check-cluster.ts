@@ -25,6 +25,7 @@ import { mostUrgentFirst, type HealthProblem } from '../health/problems/problem.
 import { skip, type CheckFinding } from './check-finding.ts';
 import { recordIn } from '../health/reach-cluster.ts';
 import { readRemoteFacts } from '../health/remote-facts.ts';
+import { readHostRecovery } from '../health/unfinished-recovery.ts';
 import { readEtcdFacts } from './etcd-facts.ts';
 import { judgeBackups, judgeDeletions, unknownBackups } from './judge-backups.ts';
 import { judgeEtcd } from './judge-etcd.ts';
@@ -99,6 +100,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
     backups,
     compared,
     writerHead,
+    recovery: isPresent ? await readHostRecovery(cluster, Date.now()) : undefined,
     found: [...found, ...ofHost],
   };
   const { problems, invariants } = judgeCluster(facts, { nowMs: Date.now(), limits });

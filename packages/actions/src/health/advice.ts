@@ -48,9 +48,15 @@ export const GIVE_ENDPOINTS = manual('give-endpoints', {
   zh: '请用 --endpoints 给出每个成员的地址，或在能访问其客户端 URL 的主机上执行。',
 });
 
+/** Without settings for SSH, a repair only prints the steps for the hosts. */
+export const WITH_SSH = {
+  en: '(add --ssh user@host unless init has saved the hosts)',
+  zh: '（若 init 未保存主机，请加上 --ssh user@host）',
+};
+
 const REBUILD = runCommand(['recover', 'quorum'], {
-  en: 'If a majority is lost for good, rebuild the cluster',
-  zh: '若多数成员已无法恢复，请重建集群',
+  en: `If a majority is lost for good, rebuild the cluster ${WITH_SSH.en}`,
+  zh: `若多数成员已无法恢复，请重建集群${WITH_SSH.zh}`,
 });
 
 /** For a cluster of which no endpoint answers. */

@@ -4,6 +4,7 @@ import type { Assessment } from './assessment.ts';
 import type { BackupFacts } from './backup-facts.ts';
 import type { ChainComparison } from './compare-chain.ts';
 import type { HealthProblem } from './problems/problem.ts';
+import type { RecoveryFacts } from './problems/recovery-problems.ts';
 
 /** What is known of one cluster. Each caller gives the sources that it reaches, and an absent source causes no problem. */
 export interface HealthFacts {
@@ -16,6 +17,7 @@ export interface HealthFacts {
   compared?: ChainComparison | undefined;
   /** The head of etcd, as the host that backs up has recorded it in the repository. */
   writerHead?: { revision: number; at: string } | undefined;
+  recovery?: RecoveryFacts | undefined;
   /** The problems that the caller has found by itself, such as those of its host. */
   found?: readonly HealthProblem[] | undefined;
 }

@@ -78,3 +78,5 @@ export {
 export { newestSeen } from './newest-seen.ts';
 export { expiresSoon, isMirrorSilent } from './judge-upkeep.ts';
 export { listeningAddresses } from './ask-peers.ts';
+export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
+export { readHostRecovery, recoveryFactsOf, withRecovery } from './unfinished-recovery.ts';

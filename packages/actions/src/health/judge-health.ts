@@ -15,6 +15,7 @@ import { accessFailureOf } from './need-facts.ts';
 import { failureClassOf, ruleOf } from './problems/problem-rules.ts';
 import { mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
 import { outlineOf } from './split-advice.ts';
+import { withRecovery } from './unfinished-recovery.ts';
 
 export interface Health {
   invariants: Invariants;
@@ -36,7 +37,7 @@ export function judgeCluster(facts: HealthFacts, options: JudgeOptions): Health 
   const reported =
     report === undefined ? [] : [...judgeReport(report, options.nowMs), ...judgeUpkeep(report, options.nowMs)];
   const running = withoutConsequences([...judgeEtcd(facts, reported, options.nowMs), ...reported]);
-  const known = [...withBackups(running, facts, options), ...(facts.found ?? [])];
+  const known = withRecovery([...withBackups(running, facts, options), ...(facts.found ?? [])], facts.recovery);
   const invariants = judgeInvariants(facts, known, options.nowMs);
   return { invariants, problems: mostUrgentFirst([...known, ...unexplained(invariants, known)]) };
 }

@@ -14,7 +14,8 @@ import { failureTexts } from '@etcd-ops/texts/failures';
 import { compareNewMembers } from '../recover/new-cluster.ts';
 import { buildData, copyOf } from './build-data.ts';
 import { writeFiles } from './control-plane/write-files.ts';
-import { fetchData, sendData, type BuiltData } from './copy-data.ts';
+import { fetchData, keptFolders, sendData, type BuiltData, type Copying } from './copy-data.ts';
+import { inspectKubernetes } from './find-api-servers.ts';
 import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
 import {
   awaitEtcd,
@@ -45,7 +46,13 @@ const SWAP = 'swap "$data/$token" "$token"';
 export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Promise<HostsResult> {
   await using scratch = await makeScratch(context.tempDir ?? tmpdir());
   const { hosts, steps, request } = plan;
-  const record = { ...plan.record };
+  const record = { ...plan.record, ssh: [...request.ssh] };
+  const recordAt = (step: StepName | 'done'): HostRecord => ({
+    ...record,
+    step,
+    serial: record.serial + 1 + [...steps, 'done'].indexOf(step),
+    updatedAt: new Date().toISOString(),
+  });
   const run = {
     plan,
     record,
@@ -57,15 +64,20 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
   await runSteps(steps, {
     hosts,
     work: record.action === 'undo' ? workOfUndo(run) : workOfRecovery(run),
-    record: (host, step) =>
-      writeRecord(host, { ...record, step, serial: record.serial + 1 + [...steps, 'done'].indexOf(step) }),
+    record: (host, step) => writeRecord(host, recordAt(step)),
     async onStep(step) {
+      await context.onRecord?.(recordAt(step));
       const count = `[${steps.indexOf(step) + 1}/${steps.length}]`;
       await report(run, { en: `${count} ${STEPS[step].en}`, zh: `${count} ${STEPS[step].zh}` });
     },
   });
-  const result = { ...describeRebuild({ ...plan, record }), isPlan: false };
-  return record.action === 'undo' ? result : { ...result, backups: record.hadDaemon ? 'continue' : 'unknown' };
+  await context.onRecord?.(recordAt('done'));
+  // The old disks may have been empty, so that only the restored data shows Kubernetes.
+  const hadData = hosts.some(({ disk }) => plan.known.clusterIds.includes(disk.identity?.clusterId ?? 0n));
+  const { otherApiServers } =
+    plan.isKubernetes || hadData ? plan : await inspectKubernetes(hosts, record.absent, context.signal);
+  const result = { ...describeRebuild({ ...plan, record, otherApiServers }), isPlan: false };
+  return request.action === 'undo' ? result : { ...result, backups: record.hadDaemon ? 'continue' : 'unknown' };
 }
 
 interface Run {
@@ -100,26 +112,28 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
   });
   let built: BuiltData;
   return {
-    'read-disks': {
-      async each(host) {
-        const { identity, entries } = await readDisk(host.shell, host.etcd, signal);
-        const clusterId = identity?.clusterId;
-        if (clusterId !== undefined && clusterId !== (previousClusterId(record) ?? clusterId)) {
-          return await report(run, {
-            en: `the disk of ${host.name} is not used: it holds the cluster ${clusterId.toString(16)}`,
-            zh: `不使用 ${host.name} 的磁盘：它属于集群 ${clusterId.toString(16)}`,
-          });
-        }
-        if (entries.includes('member') && mayBeLater(identity, plan.restore?.plan.timeline, plan.known)) {
-          return await report(run, {
-            en: `the disk of ${host.name} is not used: it may continue a later timeline`,
-            zh: `不使用 ${host.name} 的磁盘：它可能属于更晚的时间线`,
-          });
-        }
-        const failures = await fetchData(host, copyOf(host, plan, scratch), progress('fetch', 0));
-        for (const failure of failures) await report(run, failureTexts(failure).message);
-      },
-    },
+    'read-disks': record.undoes
+      ? { once: () => fetchKeptData(run, progress('fetch', 0)) }
+      : {
+          async each(host) {
+            const { identity, entries } = await readDisk(host.shell, host.etcd, signal);
+            const clusterId = identity?.clusterId;
+            if (clusterId !== undefined && clusterId !== (previousClusterId(record) ?? clusterId)) {
+              return await report(run, {
+                en: `the disk of ${host.name} is not used: it holds the cluster ${clusterId.toString(16)}`,
+                zh: `不使用 ${host.name} 的磁盘：它属于集群 ${clusterId.toString(16)}`,
+              });
+            }
+            if (entries.includes('member') && mayBeLater(identity, plan.restore?.plan.timeline, plan.known)) {
+              return await report(run, {
+                en: `the disk of ${host.name} is not used: it may continue a later timeline`,
+                zh: `不使用 ${host.name} 的磁盘：它可能属于更晚的时间线`,
+              });
+            }
+            const failures = await fetchData(host, copyOf(host, plan, scratch), progress('fetch', 0));
+            for (const failure of failures) await report(run, failureTexts(failure).message);
+          },
+        },
     build: {
       async once() {
         const { state, raisedTo, ...data } = await buildData(plan, scratch, context);
@@ -148,6 +162,22 @@ function workOfRecovery(run: Run): Record<Exclude<StepName, 'put-back'>, StepWor
       },
     },
   };
+}
+
+/** Copies the data from before the recovery that is undone. A host that had started another cluster by then is skipped. */
+async function fetchKeptData(run: Run, copying: Copying): Promise<void> {
+  const { plan, record, scratch } = run;
+  const { keptAs, previousId } = record.undoes!;
+  const kept = await onEach(plan.hosts, async (host) => {
+    const folders = keptFolders(host, keptAs);
+    const { identity } = await readDisk(host.shell, { ...host.etcd, walDir: folders.wal }, copying.signal);
+    return { host, folders, clusterId: identity?.clusterId.toString(16) };
+  });
+  const matching = kept.filter(({ clusterId }) => clusterId !== undefined && clusterId === previousId);
+  await onEach(matching.length > 0 ? matching : kept, async ({ host, folders }) => {
+    const failures = await fetchData(host, copyOf(host, plan, scratch), copying, folders);
+    for (const failure of failures) await report(run, failureTexts(failure).message);
+  });
 }
 
 /** A host that had no data stays stopped, because its etcd would begin an empty cluster. */
@@ -243,8 +273,8 @@ function uncompared({ en, zh }: LocalizedText, code: ErrorCode = 'ETCD_UNREACHAB
       zh: `新成员已启动，但无法比较：${zh}`,
     },
     remedy: {
-      en: 'Run the same command again, with --user if etcd has authentication. It restores nothing a second time.',
-      zh: '请重新执行同一命令；若 etcd 启用了认证，请加上 --user。它不会再次恢复数据。',
+      en: 'Run the same command again, with --user if etcd has authentication, and with --resume. It restores nothing a second time.',
+      zh: '请加上 --resume 重新执行同一命令；若 etcd 启用了认证，请加上 --user。它不会再次恢复数据。',
     },
   });
 }

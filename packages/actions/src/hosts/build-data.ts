@@ -4,9 +4,7 @@ import { join } from 'node:path';
 import { isEtcdOpsError, orError, planSafeBump, RECEIPT_NAME, targetOfVersion } from '@etcd-ops/core';
 import { warningTexts, type LocalizedText } from '@etcd-ops/texts';
 import { Refusal } from '../health/way-out.ts';
-import { DirectoryStates } from '../recover/directory-states.ts';
-import { newestDataDir } from '../recover/newest-data-dir.ts';
-import { planDirectoryRestore } from '../recover/restore-directory.ts';
+import { chooseNewestState } from '../recover/choose-state.ts';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';
 import type { PlannedRestore } from '../restore/plan-restore.ts';
@@ -32,7 +30,7 @@ export async function buildData(
   context: HostsContext,
 ): Promise<BuiltData & { state: { timeline: number; revision: number }; raisedTo: number }> {
   const {
-    record: { members, token, action },
+    record: { members, token, action, undoes },
     hosts,
     known: { inventory },
     site,
@@ -41,7 +39,8 @@ export async function buildData(
   const { signal, onRestoreProgress: onProgress } = context;
   await using opened = new AsyncDisposableStack();
   const restore =
-    (action === 'quorum' ? await planNewestDisk(plan, scratch, opened, context) : undefined) ?? plan.restore!;
+    (action === 'quorum' || undoes !== undefined ? await planNewestDisk(plan, scratch, opened, context) : undefined) ??
+    plan.restore!;
   const { timeline, revision } = restore.plan;
   const seen = Math.max(revision, liveRevision, site.record?.raisedTo ?? 0);
   const raisedTo = inventory
@@ -84,7 +83,7 @@ export async function buildData(
   };
 }
 
-/** Returns undefined if the backups have the newest state. */
+/** Returns undefined if no disk can be used. */
 async function planNewestDisk(
   plan: RebuildPlan,
   scratch: string,
@@ -92,7 +91,6 @@ async function planNewestDisk(
   context: HostsContext,
 ): Promise<PlannedRestore | undefined> {
   const { request, hosts, known, restore, record } = plan;
-  const { signal, onRestoreProgress: onProgress } = context;
   const { fromDataDirs = [] } = request;
   const copies = hosts.map((host) => copyOf(host, plan, scratch)).filter((path) => existsSync(path));
   if (restore !== undefined && copies.length + fromDataDirs.length === 0) return undefined;
@@ -101,7 +99,11 @@ async function planNewestDisk(
     ...(fromDataDirs.length === 0 || restore === undefined
       ? { named: [...copies, ...fromDataDirs], usual: [] }
       : { named: fromDataDirs, usual: copies }),
-    states: opened.use(new DirectoryStates(known.backups as RestoreBackups, context, restore?.plan.timeline)),
+    // The backups continue the recovery that is undone, so they would contradict the older disks.
+    backups: record.undoes === undefined ? (known.backups as RestoreBackups) : undefined,
+    timeline: restore?.plan.timeline,
+    ofBackups: restore,
+    wanted: request.wanted,
     newest: restore && {
       revision: restore.plan.revision,
       users: restore.plan.full.manifest,
@@ -114,7 +116,7 @@ async function planNewestDisk(
       text,
     );
   const named = ({ en, zh }: LocalizedText): LocalizedText => ({ en: onHosts(en), zh: onHosts(zh) });
-  const choice = await orError(() => newestDataDir(search, signal));
+  const choice = await orError(() => chooseNewestState(search, opened, context));
   if (isEtcdOpsError(choice)) {
     if (!(choice instanceof Refusal)) throw choice;
     const message = named(choice.details.message);
@@ -125,10 +127,5 @@ async function planNewestDisk(
     return undefined;
   }
   for (const note of choice.notes) await context.onProgress({ kind: 'note', text: named(note) });
-  if (choice.found === undefined) return undefined;
-  const wanted = { ...request.wanted, to: { kind: 'latest' as const }, clearAlarms: true };
-  const settings = await restore?.readSettings?.();
-  return opened.use(
-    await planDirectoryRestore(choice.found, wanted, { inventory: known.inventory!, settings, signal, onProgress }),
-  );
+  return choice.restore;
 }

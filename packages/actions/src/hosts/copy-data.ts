@@ -26,7 +26,7 @@ export interface BuiltData {
   target: EtcdTarget;
 }
 
-interface Copying {
+export interface Copying {
   signal: AbortSignal;
   onBytes: (bytes: number) => void;
 }
@@ -85,15 +85,36 @@ export async function sendData(
   });
 }
 
-const LIST = String.raw`for file in "$data/member/snap/db" "$data"/member/snap/*.snap "$data"/member/snap/*.snap.db "$wal"/*.wal; do
+const LIST = String.raw`for file in "$member/snap/db" "$member"/snap/*.snap "$member"/snap/*.snap.db "$wal"/*.wal; do
   [ ! -f "$file" ] || printf '%s\0' "$file"
 done`;
 
+interface MemberFolders {
+  member: string;
+  wal: string;
+}
+
+export function currentFolders({ dataDir, logDir }: MemberHost): MemberFolders {
+  return { member: `${dataDir}/member`, wal: logDir ?? `${dataDir}/member/wal` };
+}
+
+/** Where the recovery with that token has put the old data. */
+export function keptFolders({ dataDir, logDir }: MemberHost, token: string): MemberFolders {
+  const member = `${dataDir}/member.lost-${token}`;
+  return { member, wal: logDir === undefined ? `${member}/wal` : `${logDir}.lost-${token}` };
+}
+
 /** Copies the data and the log of a stopped member into one data directory here. Returns the failures of files that its disk cannot read. */
-export async function fetchData(host: MemberHost, to: string, { signal, onBytes }: Copying): Promise<EtcdOpsError[]> {
-  const listed = await runScript(host.shell, LIST, { values: { data: host.dataDir, wal: host.etcd.walDir }, signal });
+export async function fetchData(
+  host: MemberHost,
+  to: string,
+  { signal, onBytes }: Copying,
+  { member, wal, isLogOnly }: MemberFolders & { isLogOnly?: boolean } = currentFolders(host),
+): Promise<EtcdOpsError[]> {
+  const listed = await runScript(host.shell, LIST, { values: { member, wal }, signal });
   const failures: EtcdOpsError[] = [];
   for (const file of listed.split('\0').slice(0, -1)) {
+    if (isLogOnly === true && file.endsWith('db')) continue;
     const folder = join(to, 'member', file.endsWith('.wal') ? 'wal' : 'snap');
     await makeDirectories(folder, 0o700);
     const output = createWriteStream(join(folder, posix.basename(file)), { highWaterMark: CHUNK_BYTES });

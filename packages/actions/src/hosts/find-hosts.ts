@@ -56,7 +56,15 @@ export async function findHosts(
     return all.filter((one) => one.name !== '' && !replaced.some((member) => isSameMember(member, one)));
   });
   // A named host that does not answer may be a member which no list has.
-  if (site.unreached.length > missing.length) throw combineFailures(site.unreached);
+  if (site.unreached.length > missing.length) {
+    throw new EtcdOpsError('HOST_UNREACHABLE', {
+      message: failureTexts(combineFailures(site.unreached)).message,
+      remedy: {
+        en: 'If a named host no longer belongs to the cluster, give --ssh without it.',
+        zh: '若某台指定的主机已不属于该集群，请给出不含它的 --ssh。',
+      },
+    });
+  }
   // kubeadm's first host lists only itself, however many have joined since.
   if (listed().length === 0 && missing.length === 0 && site.hosts.length === 1 && site.hosts[0]!.facts.way === 'pod') {
     const own = `${site.hosts[0]!.name}=${site.hosts[0]!.peerUrls[0]}`;
@@ -150,13 +158,15 @@ function describeRisk(absent: readonly AbsentMember[]): LocalizedText {
 
 function withoutConsent(
   open: readonly AbsentMember[],
-  { action, targetFlags, ssh, stopped = [] }: RebuildRequest,
+  { action, targetFlags, ssh, stopped = [], resume, restart }: RebuildRequest,
 ): EtcdOpsError {
   const names = open.map(({ member }) => member.name);
   const words = [
     'recover',
     action,
     ...targetFlags,
+    ...(resume === true ? ['--resume'] : []),
+    ...(restart === true ? ['--restart'] : []),
     '--ssh',
     ssh.join(','),
     '--stopped',

@@ -1,15 +1,16 @@
 import { readFile } from 'node:fs/promises';
 import { computeMembership, EtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
-import { hasSwapped, STEP_NAMES } from './host-steps.ts';
+import { hasSwapped, STEP_NAMES, type HostAction } from './host-steps.ts';
 
-/** The record lies on the hosts, so that any workstation can continue. Only root may write there, unlike in the daemon's folder. */
+/** The record lies on the hosts, so that any workstation can continue. Only root may write there, and the daemon may read it. */
 export const RECORD_FOLDER = '/var/lib/etcd-ops-recover';
 export const RECORD_FILE = `${RECORD_FOLDER}/record.json`;
 /** The snapshot that `recover member` keeps until its end. */
 export const SNAPSHOT_FILE = `${RECORD_FOLDER}/before-member.db`;
 
 const token = z.string().regex(/^recovered-[\da-f]+$/);
+const clusterId = z.string().regex(/^[\da-f]+$/);
 const members = z.array(z.object({ name: z.string(), peerUrls: z.array(z.string()) }));
 
 const recordSchema = z.object({
@@ -25,10 +26,7 @@ const recordSchema = z.object({
   /** The token in the name of the old data. A recovery that replaces an unfinished one inherits it. */
   keptAs: token,
   /** The id of the cluster that is replaced, in hex. */
-  previousId: z
-    .string()
-    .regex(/^[\da-f]+$/)
-    .optional(),
+  previousId: clusterId.optional(),
   members,
   /** The members that were left out. */
   absent: members,
@@ -36,6 +34,18 @@ const recordSchema = z.object({
   state: z.object({ timeline: z.int(), revision: z.int() }).optional(),
   raisedTo: z.int().optional(),
   hadDaemon: z.boolean(),
+  // Version 0.5 writes none of the following fields, and ignores them.
+  /** When the step began, by the clock of the machine that ran the command. */
+  updatedAt: z.iso.datetime().optional(),
+  /** The revision of the old cluster when the recovery was planned. */
+  liveRevision: z.int().optional(),
+  /** The name of the cluster in its backups. */
+  cluster: z.string().optional(),
+  ssh: z.array(z.string()).optional(),
+  /** The files of this host that exist while a recovery keeps a service stopped. */
+  stopFiles: z.object({ etcd: z.string(), kubernetes: z.array(z.string()) }).optional(),
+  /** Set for an undo that raises the revision. It has the action `cluster`, and restores the data that this earlier recovery kept. */
+  undoes: z.object({ keptAs: token, previousId: clusterId.optional() }).optional(),
 });
 
 /** The last recovery that a host took part in. */
@@ -64,7 +74,7 @@ export function newClusterId(record: HostRecord): bigint {
   return computeMembership(record.members, record.token).clusterId;
 }
 
-export function previousClusterId({ previousId }: HostRecord): bigint | undefined {
+export function previousClusterId({ previousId }: Pick<HostRecord, 'previousId'>): bigint | undefined {
   return previousId === undefined ? undefined : BigInt(`0x${previousId}`);
 }
 
@@ -79,4 +89,19 @@ export async function readRecoveredIds(): Promise<{ from: bigint | undefined; to
     .then((text) => parseRecord(text, 'localhost'))
     .catch(() => undefined);
   return record && { from: previousClusterId(record), to: newClusterId(record) };
+}
+
+/** The action as the user has typed it. */
+export function typedAction({ action, undoes }: HostRecord): HostAction {
+  return undoes === undefined ? action : 'undo';
+}
+
+/** Whether all members of that recovery have been seen to run. */
+export function hasServed({ step }: HostRecord): boolean {
+  return ['start-kubernetes', 'compare', 'await-backups', 'done'].includes(step);
+}
+
+/** An hour is also how long a rollback continues by itself. */
+export function isRecent({ updatedAt = '' }: HostRecord, nowMs: number): boolean {
+  return Math.abs(nowMs - Date.parse(updatedAt)) < 3_600_000;
 }

@@ -24,6 +24,10 @@ export function kubernetesOf({ facts }: MemberHost): HostService[] {
   return KUBERNETES.flatMap((name) => facts.services.filter((one) => programOf(one) === name && !one.isIdle));
 }
 
+export function apiServersOf(host: MemberHost): HostService[] {
+  return kubernetesOf(host).filter((service) => programOf(service) === API_SERVER);
+}
+
 /** Stops the control plane of a host, and waits until its processes are gone. All other pods run on. */
 export async function stopKubernetes(host: MemberHost): Promise<void> {
   const services = kubernetesOf(host).toReversed();

@@ -2,7 +2,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 
 /** The steps of a recovery of all members. */
 export const STEPS = {
-  'read-disks': { en: 'Copy the data of each stopped member here.', zh: '把每个已停止成员的数据复制到本机。' },
+  'read-disks': { en: 'Copy the old data of each member here.', zh: '把每个成员的旧数据复制到本机。' },
   build: { en: 'Restore the state here, with a raised revision.', zh: '在本机恢复该状态，并提升 revision。' },
   prepare: {
     en: 'Copy it beside the old data of each host, and verify it.',

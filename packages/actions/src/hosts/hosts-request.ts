@@ -4,7 +4,9 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { z } from 'zod';
 import type { MemberContext } from '../members/member-context.ts';
 import type { BackupsContext } from '../recover/compare-with-backups.ts';
+import type { ResumeChoice } from '../recover/resume-rules.ts';
 import type { OnRestoreProgress, WantedRestore } from '../restore/restore-request.ts';
+import type { HostRecord } from './host-record.ts';
 import { STEP_NAMES, type HostAction } from './host-steps.ts';
 import type { Connect } from './reach/connect-host.ts';
 
@@ -20,7 +22,7 @@ export interface HostsRequest {
   isPreview?: boolean | undefined;
 }
 
-export interface RebuildRequest extends HostsRequest {
+export interface RebuildRequest extends HostsRequest, ResumeChoice {
   action: HostAction;
   wanted: WantedRestore;
   /** The flags that chose the state, as they were typed. A call with the same ones continues an interrupted one. */
@@ -43,6 +45,8 @@ export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onPro
   credentials: Pick<EtcdAccess, 'auth' | 'maintenanceAuth' | 'tls'>;
   /** Is called once, if the keys of the backups do not open the files of a blank host. */
   obtainRecoveryKey?: (opens: (key: Identities) => Promise<boolean>) => Promise<Identities | undefined>;
+  /** Is called when all hosts have recorded a step, or the end. */
+  onRecord?: ((record: HostRecord) => Promise<void>) | undefined;
   onRestoreProgress?: OnRestoreProgress | undefined;
 }
 
@@ -70,6 +74,11 @@ export const hostsResultSchema = z.object({
   replaced: z.array(z.string()).describe('recorded members that hosts at new addresses stand in for'),
   revision: z.int().optional().describe('of the restored state'),
   raisedTo: z.int().optional(),
+  otherApiServers: z
+    .array(z.string())
+    .optional()
+    .describe('addresses of API servers that are not stopped; empty: none is known'),
+  v2Keys: z.array(z.string()).optional().describe('the first names of the v2 API, which the new cluster lacks'),
   backups: z.enum(['continue', 'unknown']).optional().describe('continue, or unknown: no daemon was known to run'),
 });
 export type HostsResult = z.infer<typeof hostsResultSchema>;

@@ -4,6 +4,7 @@
  * 1. `host-site.ts` connects to each host, locks it, and inspects how etcd runs there (`inspect/`). `reach/` then routes the etcd clients of this
  *    process through the hosts, with the hosts' certificates.
  * 2. `plan-rebuild.ts` checks everything that can be checked, and chooses the steps from the table in `host-steps.ts`.
+ *    `plan-resume.ts` judges an unfinished recovery, and `plan-undo.ts` plans the way back.
  * 3. `apply-rebuild.ts` gives each step its work. What a host does is in `host-functions.ts`, which the printed scripts share.
  *
  * After the loss of all hosts, `control-plane/` gives blank ones their files back, and `stand-ins.ts` accepts hosts at new addresses.
@@ -13,6 +14,7 @@
  * This always holds:
  * - A step begins only when the one before it is complete on all hosts, and each host has stored the *record* that says so.
  * - A stopped service is *disabled*, so it stays stopped when its host boots. A manifest is parked, and a unit gets a drop-in.
+ * - An unfinished recovery continues by default only while the cluster is as it was left.
  * - No data is moved while an etcd uses it, and old data is never deleted.
  * - Each recovery has a new *token*, which names its folders and gives the cluster a new id. Data of two attempts therefore never mixes.
  * - A member whose host does not answer is *absent*. It is left out only with consent, and gets no vote in the new cluster.
@@ -21,7 +23,8 @@
 export { applyRebuild } from './apply-rebuild.ts';
 export { findControlPlaneFiles } from './control-plane/find-files.ts';
 export { keptFilesFolder } from './control-plane/write-files.ts';
-export { readRecoveredIds } from './host-record.ts';
+export { keptFolders } from './copy-data.ts';
+export { isRecent, parseRecord, readRecoveredIds, type HostRecord } from './host-record.ts';
 export { localShell, type HostShell } from './host-shell.ts';
 export { STEPS, type HostAction } from './host-steps.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';

@@ -70,7 +70,10 @@ export function refuseOtherCluster(
   record: HostRecord | undefined,
 ): void {
   if (ids.length === 0) return;
-  const ofRecord = record === undefined ? [] : [previousClusterId(record), newClusterId(record)];
+  const ofRecord =
+    record === undefined
+      ? []
+      : [previousClusterId(record), previousClusterId(record.undoes ?? {}), newClusterId(record)];
   const isRelated = record?.step !== 'done' || ofRecord.some((id) => id !== undefined && ids.includes(id));
   for (const { disk, shell, dataDir } of hosts) {
     const id = disk.identity?.clusterId;

@@ -1,4 +1,4 @@
-import { renameSync } from 'node:fs';
+import { copyFileSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspectDataDir, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
@@ -65,14 +65,14 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
     using etcd = Object.assign(new ModelEtcd([{}]), { revision: LIVE_REVISION });
     host.runPods(etcd);
     await using planned = await plan(action);
-    etcd.clusterId = action === 'undo' ? CLUSTER_ID : newClusterId(planned.record);
+    etcd.clusterId = newClusterId(planned.record);
     const seen: string[] = [];
     const observe = (step: string): number => seen.push(`${step}: ${historyOf(host.dataDir)} ${host.pods()}`.trim());
     const onProgress: HostsContext['onProgress'] = (event) => {
       if ('text' in event && event.text.en.startsWith('[')) observe(planned.steps[seen.length]!);
     };
     const { raisedTo } = await applyRebuild(planned, { ...context, onProgress });
-    if (action !== 'undo') expect(raisedTo).toBeGreaterThan(LIVE_REVISION);
+    expect(raisedTo).toBeGreaterThan(LIVE_REVISION);
     observe('end');
     expect(await inspectDataDir(host)).toMatchObject({ facts: { clusterId: etcd.clusterId } });
     return seen;
@@ -92,15 +92,27 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
       `end: abcd ${ALL}`,
     ]);
     expect(await recover('undo')).toEqual([
+      `read-disks: abcd ${ALL}`,
+      `build: abcd ${ALL}`,
+      `prepare: abcd ${ALL}`,
       `stop-kubernetes: abcd ${ALL}`,
       'stop-etcd: abcd etcd',
-      'put-back: abcd',
+      'swap: abcd',
       'start-etcd: abcdef',
       'await-members: abcdef etcd',
       'start-kubernetes: abcdef etcd',
+      `compare: abcdef ${ALL}`,
       `end: abcdef ${ALL}`,
     ]);
     expect(host.askedWith).toEqual(Array.from({ length: 4 }, () => 'etcd api'));
+  });
+
+  test('a copy of a manifest is refused in the plan', async () => {
+    const copy = `${host.manifest}.bak`;
+    copyFileSync(host.manifest, copy);
+    await expect(plan('cluster', true).finally(() => rmSync(copy))).rejects.toThrow(
+      'etcd.yaml.bak define the same pod',
+    );
   });
 
   test('etcd does not count as stopped while its database is locked', async () => {

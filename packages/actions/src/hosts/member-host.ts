@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { EtcdOpsError, type MemberSpec } from '@etcd-ops/core';
 import { readTlsFiles, type EtcdTlsAccess } from '@etcd-ops/etcd-client';
@@ -7,13 +8,15 @@ import { z } from 'zod';
 import type { FileState, PlacedFile } from './control-plane/place-files.ts';
 import { HOST_FUNCTIONS } from './host-functions.ts';
 import { WHILE_LOCKED } from './host-lock.ts';
-import { RECORD_FILE, type HostRecord } from './host-record.ts';
+import { RECORD_FILE, RECORD_FOLDER, type HostRecord } from './host-record.ts';
 import { runScript, type HostShell, type ScriptOptions } from './host-shell.ts';
 import { certificatesOf, type ClientTls } from './inspect/client-certificate.ts';
+import { programOf, type HostService } from './inspect/host-service.ts';
 import type { HostEtcd, HostFacts } from './inspect/inspect-host.ts';
 import { readDisk, type HostDisk } from './inspect/read-disk.ts';
 import { findDuplicateManifests } from './inspect/read-pods.ts';
-import { readHostFiles } from './inspect/survey-host.ts';
+import { DISABLE_FILE } from './inspect/read-units.ts';
+import { PARKED, readHostFiles } from './inspect/survey-host.ts';
 import { getFromPort, type Port } from './reach/dial-from-host.ts';
 
 /** A host whose etcd can be stopped, given other data, and started. */
@@ -146,7 +149,16 @@ export async function probeLeader({ ports }: Pick<MemberHost, 'ports'>): Promise
 }
 
 export async function writeRecord(host: MemberHost, record: HostRecord): Promise<void> {
-  await host.change(`printf %s "$record" | put "$root${RECORD_FILE}"`, { record: JSON.stringify(record) });
+  const stopFile = ({ kind, id }: HostService): string =>
+    kind === 'pod'
+      ? `${posix.dirname(id)}${PARKED}/${posix.basename(id)}`
+      : `${host.shell.root ?? ''}/etc/systemd/system/${id}.d/${DISABLE_FILE}`;
+  const kubernetes = host.facts.services.filter((one) => programOf(one).startsWith('kube-')).map(stopFile);
+  const text = JSON.stringify({ ...record, stopFiles: { etcd: stopFile(host.etcd.service), kubernetes } });
+  await host.change(
+    `printf %s "$text" | put "$root${RECORD_FILE}"; chmod a+rX "$root${RECORD_FOLDER}" "$root${RECORD_FILE}"`,
+    { text },
+  );
 }
 
 export function isSameMember(left: Pick<MemberSpec, 'peerUrls'>, right: Pick<MemberSpec, 'peerUrls'>): boolean {

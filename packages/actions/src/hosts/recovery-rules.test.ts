@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
@@ -63,7 +64,7 @@ class ModelHost {
       shell: { ...EMPTY_HOST, label: this.member.name },
       dataDir: '/var/lib/etcd',
       facts: { way: 'unit', services: [{ words: ['etcd'], isDisabled: this.state === 'disabled' }, ...others] },
-      etcd: { flags: new Map(), service: { id: 'etcd.service' } },
+      etcd: { flags: new Map(), service: { id: 'etcd.service', isDisabled: this.state === 'disabled' } },
       disk: {
         ...room,
         identity: clusterId && { clusterId, memberId: 7n },
@@ -150,7 +151,12 @@ async function run(planned: RebuildPlan, cut: Call['cut']): Promise<void> {
   // Up to its first step, it clears up after an earlier call.
   await expect(applyRebuild(planned, context)).rejects.toMatchObject({ code: 'CANCELLED' });
   for (const [at, step] of [...planned.steps, 'done' as const].entries()) {
-    const record = { ...planned.record, step, serial: planned.record.serial + 1 + at };
+    const record = {
+      ...planned.record,
+      updatedAt: new Date().toISOString(),
+      step,
+      serial: planned.record.serial + 1 + at,
+    };
     for (const host of hosts) host.record = record;
     if (step === 'done') return;
     for (const host of hosts.slice(0, step === cut?.[0] ? cut[1] : undefined)) host.take(step, record);
@@ -189,10 +195,15 @@ test('after any interrupted calls, no newer data is made again, no cluster split
       const last = hosts[0]!.record;
       const isOpen = last !== undefined && last.step !== 'done' && (last.action === 'undo' || reached('swap', last));
       const isSame = isOpen && last.action === call.action && last.wish.join() === call.targetFlags.join();
-      const planned = await plan(call);
+      const first = await plan(call);
+      const isStarted = isOpen && reached('start-etcd', last) && hosts[1]!.state !== 'disabled';
+      const planned =
+        isSame && isStarted && isEtcdOpsError(first, 'RECOVERY_RUNNING')
+          ? await plan({ ...call, resume: true })
+          : first;
       if (isEtcdOpsError(planned)) {
         const hasNoRecovery = last === undefined || (last.action === 'undo' && last.step === 'done');
-        const isDue = call.action === 'undo' ? hasNoRecovery : isOpen && !isSame && !reached('await-members', last);
+        const isDue = call.action === 'undo' ? hasNoRecovery : isOpen && !isSame && !isStarted;
         expect([planned.code, isDue]).toEqual([call.action === 'undo' ? 'NOTHING_TO_DO' : 'RECOVERY_RUNNING', true]);
         continue;
       }
@@ -201,7 +212,7 @@ test('after any interrupted calls, no newer data is made again, no cluster split
         const isLostAgain = isSame && call.action === 'quorum' && reached('compare', last) && before === 'a crash';
         const isContinued = isSame && !isLostAgain && before !== 'a lost disk';
         expect(planned.steps.includes('build')).toBe(!isContinued);
-        expect(isOpen && !isSame && !reached('await-members', last)).toBe(false);
+        expect(isOpen && !isSame && !isStarted).toBe(false);
         const newest = isOpen && last.action !== 'undo' ? newClusterId(last) : hosts[0]!.data;
         if (!isContinued) expect(previousClusterId(planned.record)).toBe(newest);
         if (!isContinued && last !== undefined && reached('compare', last)) wayBack = hosts.map(({ data }) => data);
@@ -377,10 +388,28 @@ test('a repeated call with a relative time restores the moment of the first one'
   const call: Call = { action: 'cluster', targetFlags: ['--time', '10m'], cut: ['prepare', 1] };
   await runCall({ ...call, wanted: { to: { kind: 'revision', revision: 2 } } });
   const later = { ...call, wanted: { to: { kind: 'time', timeMs: Date.now() } } } as const;
-  expect((await runCall(later)).record.state?.revision).toBe(2);
+  expect(await outcomeOf(later), 'the cluster has run on').toBe('RECOVERY_RUNNING');
+  expect((await runCall({ ...later, resume: true })).record.state?.revision).toBe(2);
   expect((await runCall(call)).record.state?.revision, 'the newest state is not fixed').toBe(3);
   await runCall({ ...call, wanted: { to: { kind: 'revision', revision: 2 } } });
   expect((await runCall({ ...later, targetFlags: ['--time', '5m'] })).record.state?.revision).toBe(3);
+});
+
+test('the record of 0.5 is continued while etcd is stopped, and later only by choice', async () => {
+  const path = new URL('../../../../test/src/releases/fixtures/0.5-host-record.json', import.meta.url);
+  const recorded = parseRecord(readFileSync(path, 'utf8'), 'm1');
+  const host = new ModelHost(recorded.members[0]!, previousClusterId(recorded)!);
+  hosts = [Object.assign(host, { record: recorded, state: 'disabled' })];
+  host.folders.set(recorded.token, newClusterId(recorded));
+  const call: Call = { action: 'cluster', targetFlags: recorded.wish };
+  expect(await outcomeOf({ ...call, restart: true })).toBe('RECOVERY_RUNNING');
+  expect((await runCall({ ...call, cut: ['compare', 0] })).steps[0]).toBe('swap');
+  host.record = { ...recorded, step: 'compare' };
+  expect(await outcomeOf(call)).toBe('RECOVERY_RUNNING');
+  expect((await runCall({ ...call, resume: true })).steps).not.toContain('swap');
+  expect(await outcomeOf({ ...call, resume: true })).toBe('NOTHING_TO_DO');
+  await runCall({ action: 'undo', targetFlags: [] });
+  expect(host.data).toBe(previousClusterId(recorded));
 });
 
 test('a swap that cannot be continued is finished before the disks are read, because its data may be the newest', async () => {

@@ -132,13 +132,16 @@ export async function applyReplacement(plan: ReplacePlan, context: HostsContext)
   const result = isEtcdOpsError(changes)
     ? plan.result
     : await applyMemberRecovery(changes, memberContext(plan, context));
-  await onEach(hosts, (host) => startKubernetes(host, wait));
+  // The alert for the other absent members depends on the learner, so it must not wait for an API server.
+  await onEach(
+    [addPlaceholderLearner(site, sound, absent, request, context), ...hosts.map((host) => startKubernetes(host, wait))],
+    (work) => work,
+  );
   const { record } = site;
   await onEach([...sound, ...hosts], async (host) => {
     await host.change(`rm -f "$root${SNAPSHOT_FILE}"`);
     if (record !== undefined) await writeRecord(host, { ...record, absent, serial: record.serial + 1 });
   });
-  await addPlaceholderLearner(site, sound, absent, request, context);
   return { ...result, isPlan: false };
 }
 

@@ -94,6 +94,17 @@ export const recoverCommand = defineCommand({
       en: 'with --ssh: replace the data of hosts although the backups do not know their cluster',
       zh: '配合 --ssh：即使备份不认识主机上的集群，也更换其数据',
     }),
+    resume: boolean({
+      lineOnly: true,
+      conflicts: ['restart'],
+      en: 'quorum, cluster: only continue an unfinished recovery, also if the cluster has changed since',
+      zh: 'quorum、cluster：只继续未完成的恢复，即使集群此后已有变化',
+    }),
+    restart: boolean({
+      lineOnly: true,
+      en: 'quorum, cluster: begin a new recovery in place of an unfinished one',
+      zh: 'quorum、cluster：放弃未完成的恢复，重新开始',
+    }),
     ...clusterFlags,
     allowOlder: {
       ...momentFlags.allowOlder,

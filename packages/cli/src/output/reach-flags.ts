@@ -49,7 +49,7 @@ export const WITH_KEY_PREFIX = ['deleted', 'diff', 'get', 'history', 'mirror', '
 const OF_ANY_HOST = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
 /** The commands that a sentence may name, and that need no further word. */
 const NAMED_IN_TEXT =
-  /`etcd-ops (check|deleted(?: --since \w+)?|gc plan|info|list|members(?: --hash)?|recover (?:quorum|space)|restore|snapshot --once --like-daemon|status|undelete --deletion [\w-]+|unpin [\w-]+|usage|verify(?: --[a-z]+)*)`/g;
+  /`etcd-ops (check|deleted(?: --since \w+)?|gc plan|info|list|members(?: --hash)?|recover (?:quorum|space|undo(?: --ssh [\w@=,.:/-]+)?)|restore|snapshot --once --like-daemon|status|undelete --deletion [\w-]+|unpin [\w-]+|usage|verify(?: --[a-z]+)*)`/g;
 const START = {
   startFiles: VALUE,
   startDataDir: VALUE,

@@ -3,6 +3,7 @@ import { formatBytes, formatCount, formatTime, ownText, warningTexts, type Local
 import { planLines } from '../members/plan-lines.ts';
 import { emitTable, emitText } from '../output/emit.ts';
 import { keptFilesLines, newHostsLines } from './new-hosts-report.ts';
+import { warningsAfter, warningsBefore } from './plan-warnings.ts';
 
 const COLUMNS = [
   { en: 'member', zh: '成员' },
@@ -24,7 +25,7 @@ export function emitHosts(hosts: HostsResult['hosts']): void {
 }
 
 export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boolean }): void {
-  const { hosts, absent, steps, restore, isContinued, notes = [] } = plan;
+  const { hosts, absent, steps, restore, isContinued } = plan;
   emitHosts(hosts.map(describeHost));
   const sentences = [
     ...(isContinued ? [{ en: 'This continues an interrupted call.', zh: '继续上次中断的执行。' }] : []),
@@ -35,7 +36,7 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
     ...newHostsLines(plan),
     ...stateOf(plan),
     ...(restore?.plan.warnings.map(warningTexts) ?? []),
-    ...notes,
+    ...warningsBefore(plan),
   ];
   const numbered = hasSteps
     ? steps.map((step, index) => `${String(index + 1).padStart(3)}. ${ownText(STEPS[step])}`)
@@ -43,8 +44,16 @@ export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boo
   emitText(['', ...sentences.map((one) => ownText(one)), ...numbered].join('\n'));
 }
 
-function stateOf({ record: { action }, restore, steps, liveRevision }: RebuildPlan): LocalizedText[] {
+function stateOf({ record: { action, undoes }, restore, steps, liveRevision }: RebuildPlan): LocalizedText[] {
   if (!steps.includes('build')) return [];
+  if (undoes !== undefined) {
+    return [
+      {
+        en: `The cluster returns to the data in member.lost-${undoes.keptAs}. Its revision is raised, so that Kubernetes reloads its caches.`,
+        zh: `集群将回到 member.lost-${undoes.keptAs} 中的数据，并提升 revision，使 Kubernetes 重新加载缓存。`,
+      },
+    ];
+  }
   if (restore === undefined) {
     return [{ en: 'There is no backup, so the newest disk is used.', zh: '没有备份，因此使用最新的磁盘。' }];
   }
@@ -123,12 +132,9 @@ export function hasOldData({ hosts, steps, record }: RebuildPlan): boolean {
   return hosts.some(({ disk }) => names.some((name) => disk.entries.includes(name)));
 }
 
-export function emitOutcome(
-  plan: RebuildPlan,
-  { revision = 0, raisedTo = 0, backups }: HostsResult,
-  init: string,
-): void {
-  const { record, steps } = plan;
+export function emitOutcome(plan: RebuildPlan, result: HostsResult, init: string): void {
+  const { record, steps, liveRevision = 0 } = plan;
+  const { revision = 0, raisedTo = 0, backups } = result;
   const [state, raised] = [formatCount(revision), formatCount(raisedTo)];
   const undone = [
     { en: 'etcd runs with its old data.', zh: 'etcd 正以其旧数据运行。' },
@@ -138,16 +144,22 @@ export function emitOutcome(
     },
   ];
   const recovered = [
-    {
-      en: `The cluster is back with the state of revision ${state}, raised to ${raised}, and takes writes.`,
-      zh: `集群已恢复到 revision ${state} 的状态（提升至 ${raised}），可以写入。`,
-    },
-    backups === 'continue'
-      ? { en: 'Its backups go on.', zh: '其备份在继续。' }
+    !steps.includes('swap') && liveRevision > raisedTo
+      ? {
+          en: `The earlier recovery to revision ${state} is now finished. This call has restored nothing, and all writes since then stay.`,
+          zh: `先前到 revision ${state} 的恢复现已完成。本次没有恢复任何数据，此后的写入全部保留。`,
+        }
       : {
-          en: `No daemon was known to run. To continue the backups, install etcd-ops on each host, and run there:\n    ${init}`,
-          zh: `未发现运行中的守护进程。要继续备份，请在每台主机上安装 etcd-ops 并运行：\n    ${init}`,
+          en: `The cluster is back with the state of revision ${state}, raised to ${raised}, and takes writes.`,
+          zh: `集群已恢复到 revision ${state} 的状态（提升至 ${raised}），可以写入。`,
         },
+    record.undoes === undefined &&
+      (backups === 'continue'
+        ? { en: 'Its backups go on.', zh: '其备份在继续。' }
+        : {
+            en: `No daemon was known to run. To continue the backups, install etcd-ops on each host, and run there:\n    ${init}`,
+            zh: `未发现运行中的守护进程。要继续备份，请在每台主机上安装 etcd-ops 并运行：\n    ${init}`,
+          }),
     ...(hasOldData(plan)
       ? [
           {
@@ -157,7 +169,7 @@ export function emitOutcome(
         ]
       : []),
     ...keptFilesLines(plan),
-  ];
+  ].filter((line) => line !== false);
   const lines = record.action === 'undo' ? undone.slice(0, steps.includes('put-back') ? 2 : 1) : recovered;
-  emitText(lines.map((line) => ownText(line)).join('\n'));
+  emitText([...lines, ...warningsAfter(plan, result)].map((line) => ownText(line)).join('\n'));
 }

@@ -6,8 +6,10 @@ import {
   planRebuild,
   planReplacement,
   type HostAction,
+  type HostRecord,
   type HostsContext,
 } from '@etcd-ops/actions/hosts';
+import { isEtcdOpsError } from '@etcd-ops/core';
 import { ownText, type LocalizedText } from '@etcd-ops/texts';
 import { showEvent } from '../members/member-events.ts';
 import { flagName } from '../options/define-command.ts';
@@ -21,6 +23,7 @@ import { emitJson, emitText } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { withReachFlags } from '../output/reach-flags.ts';
 import { openBackups, wantedMomentOf } from '../restore/restore-source.ts';
+import { saveRecoveryNote } from '../store/recovery-note.ts';
 import {
   consequenceOf,
   emitHosts,
@@ -31,12 +34,19 @@ import {
 } from './hosts-report.ts';
 import { initLine } from './new-hosts-report.ts';
 import { obtainRecoveryKey } from './recovery-key.ts';
+import { reportInterruption } from './report-interruption.ts';
 import type { RecoverOptions } from './run-recover.ts';
 import { sshConnector } from './ssh-connector.ts';
 
 export type HostsOptions = RecoverOptions &
   SshOptions &
-  MomentOptions & { ssh: string[]; fromFile?: string; skipHashCheck: boolean; allowOtherCluster: boolean };
+  MomentOptions & {
+    ssh: string[];
+    fromFile?: string;
+    skipHashCheck: boolean;
+    allowOtherCluster: boolean;
+    resume: boolean;
+  };
 
 /** `recover cluster`, `quorum` and `undo` with --ssh. */
 export async function runRebuild(action: HostAction, options: HostsOptions): Promise<void> {
@@ -55,20 +65,30 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     isPreview: options.plan,
   };
   await withHosts(options, async (context) => {
-    await using plan = await planRebuild(request, context);
+    await using plan = await planRebuild(request, context).catch(async (error: unknown) => {
+      // Another machine may have finished what this one began.
+      if (isEtcdOpsError(error, 'NOTHING_TO_DO') && options.resume) await saveRecoveryNote(options, undefined);
+      throw error;
+    });
     if (!isJson) emitRebuildPlan(plan, { hasSteps: options.plan || !yes });
     if (options.plan) return isJson ? emitJson(describeRebuild(plan)) : undefined;
     await confirm({ what: consequenceOf(plan), yes });
     if (action !== 'undo' && hasOldData(plan)) {
       const text = {
-        en: 'after an interruption, the same command continues; this one puts the old data back',
-        zh: '中断后重复执行同一命令即可继续；以下命令可放回旧数据',
+        en: 'after an interruption, the same command with --resume continues; this one puts the old data back',
+        zh: '中断后加上 --resume 重复执行同一命令即可继续；以下命令可放回旧数据',
       };
       const off = plan.absent.map(({ member }) => member.name).join(',');
       const words = ['recover', 'undo', '--ssh', ssh.join(','), ...(off === '' ? [] : ['--stopped', off])];
       await context.onProgress({ kind: 'command', text, words });
     }
-    const result = await applyRebuild(plan, context);
+    let reached: HostRecord | undefined;
+    const onRecord = (record: HostRecord): Promise<void> => saveRecoveryNote(options, (reached = record));
+    const result = await applyRebuild(plan, { ...context, onRecord }).catch(async (error: unknown) => {
+      throw reached === undefined || reached.step === 'done'
+        ? error
+        : await reportInterruption(error, reached, context);
+    });
     if (isJson) emitJson(result);
     else emitOutcome(plan, result, initLine(options));
   });

@@ -1,5 +1,5 @@
 /**
- * `etcd-ops status` joins three sources, of which each seat has only some:
+ * `etcd-ops status` joins three sources, of which each machine has only some:
  *
  * - The repository says what can be restored, and which host backs up. It has the last word on both (`find-repositories.ts`).
  * - The daemon of this host, or a fleet, reports the capture, the tasks and the open alarms (`ask-services.ts`).
@@ -14,6 +14,7 @@ import {
   groupOf,
   judgeCluster,
   judgeServices,
+  readHostRecovery,
   withStoredEnd,
   type HealthFacts,
   type HealthProblem,
@@ -38,6 +39,7 @@ import { describeProblems } from '../output/render-problems.ts';
 import { say } from '../output/say.ts';
 import { specsOfStateDir } from '../store/daemon-specs.ts';
 import { describeStore } from '../store/places.ts';
+import { findRecovery } from '../store/recovery-note.ts';
 import { askServices, reportOf, type ServicesAnswer } from './ask-services.ts';
 import { describeCluster, withPinsLeft, type Status } from './cluster-status.ts';
 import { emptyNatsProblems, isNatsEmpty, rememberedClusters } from './empty-nats.ts';
@@ -56,7 +58,7 @@ export interface StatusOptions
 }
 
 /** What this host and its user can reach. */
-interface Seat extends FoundRepositories {
+interface StatusContext extends FoundRepositories {
   options: StatusOptions;
   language: Language;
   stateDir: string;
@@ -88,16 +90,16 @@ export async function runStatus(options: StatusOptions): Promise<void> {
     findRepositories(options, { specs: [...specs, ...remembered], reported }),
     askMembers(answer?.specs ?? []),
   ]);
-  const seat: Seat = { ...found, options, language, stateDir, isFleet, isEmpty, specs };
+  const context: StatusContext = { ...found, options, language, stateDir, isFleet, isEmpty, specs };
   if (found.others !== undefined) say(found.others);
   // A cluster without backups or a report is shown only where it is all that could be meant.
   const isAllThereIs = answer === undefined && !isFleet && (found.others === undefined || options.output === 'json');
   const stored = found.readings.filter((one) => !reported.includes(one.cluster) && (isAllThereIs || hasBackups(one)));
   const clusters = await Promise.all([
-    ...(answer?.status.clusters ?? []).map((one) => reportedCluster(one, answer!, members.get(one.cluster), seat)),
-    ...stored.map((one) => storedCluster(one, seat)),
+    ...(answer?.status.clusters ?? []).map((one) => reportedCluster(one, answer!, members.get(one.cluster), context)),
+    ...stored.map((one) => storedCluster(one, context)),
   ]);
-  const absence = answer === undefined ? await judgeAbsence(seat) : undefined;
+  const absence = answer === undefined ? await judgeAbsence(context) : undefined;
   const problems = isEmpty ? emptyNatsProblems(remembered) : (absence?.problems ?? judgeServices(services ?? {}));
   const status: Status = {
     daemon: { running: answer !== undefined, ...(isFleet ? {} : { stateDir }) },
@@ -133,7 +135,7 @@ async function judgeAbsence({
   readings,
   stateDir,
   isFleet,
-}: Seat): Promise<{ problems: HealthProblem[]; isFailure: boolean }> {
+}: StatusContext): Promise<{ problems: HealthProblem[]; isFailure: boolean }> {
   // A question about the past of a bucket is answered without a daemon, which is usually stopped by then.
   if (options.storeAsOf !== undefined && readings.some(hasBackups)) return { problems: [], isFailure: false };
   // The record of a daemon that hangs stays valid for some minutes.
@@ -168,20 +170,22 @@ function noDaemon(clusters: readonly string[]): EtcdOpsError {
   });
 }
 
-async function storedCluster(reading: RepositoryReading, seat: Seat): Promise<ShownCluster> {
-  const { options, language, specs, readings } = seat;
+async function storedCluster(reading: RepositoryReading, context: StatusContext): Promise<ShownCluster> {
+  const { options, language, specs, readings } = context;
   const { cluster: name, backups } = reading;
   const own = specs.find((spec) => spec.name === name);
   const isPresent = options.storeAsOf === undefined;
-  const { members, compared } = isPresent && !seat.isFleet ? await membersFromHere(reading, own, options) : {};
-  const found = [...(reading.remote?.found ?? []), ...(await findHostProblems(own, backups, seat.stateDir))];
-  const facts = { ...reading.remote, backups, members, compared, found };
+  const { members, compared } = isPresent && !context.isFleet ? await membersFromHere(reading, own, options) : {};
+  const found = [...(reading.remote?.found ?? []), ...(await findHostProblems(own, backups, context.stateDir))];
+  const seenAt = reading.status.repository?.writer?.seenAt;
+  const recovery = isPresent ? await findRecovery({ ...options, clusterName: name }, seenAt) : undefined;
+  const facts = { ...reading.remote, recovery, backups, members, compared, found };
   const { invariants, problems: ofCluster } = judgeCluster(facts, { nowMs: Date.now() });
   // Where no cluster is backed up, that is one problem of the whole.
   const isLeftOut = isPresent && !isBackedUp(reading) && readings.some(isBackedUp);
   const judged = [...(isLeftOut ? judgeServices(undefined) : []), ...ofCluster];
   const isGuess = name === DEFAULT_CLUSTER && own === undefined && !hasBackups(reading);
-  const problems = describeProblems(judged, isGuess ? undefined : name, language, keyOf(reading, seat));
+  const problems = describeProblems(judged, isGuess ? undefined : name, language, keyOf(reading, context));
   const etcd = members === undefined || members.facts.failure !== undefined ? {} : { etcd: describeMembers(members) };
   const status = { cluster: name, problems, invariants, last: {}, failures: [], ...reading.status, ...etcd };
   const groups = judged.map((problem) => groupOf(problem));
@@ -192,37 +196,44 @@ async function reportedCluster(
   given: StatusAnswer['clusters'][number],
   answer: ServicesAnswer,
   members: HealthFacts['members'],
-  seat: Seat,
+  context: StatusContext,
 ): Promise<ShownCluster> {
   const { cluster: name, deletions } = given;
   const { store: _, ...own } = given;
-  const found = seat.readings.find(({ cluster }) => cluster === name);
+  const found = context.readings.find(({ cluster }) => cluster === name);
   // The credentials or the folder of a store that was not named may be the services' alone. Their own reading then counts.
-  const isUsable = found && (!seat.isImplied || (seat.isFleet ? hasBackups(found) : found.place !== undefined));
+  const isUsable = found && (!context.isImplied || (context.isFleet ? hasBackups(found) : found.place !== undefined));
   const reading = isUsable === true ? found : undefined;
-  const isOfHost = name === seat.options.clusterName || answer.status.clusters.length === 1;
-  const hostFailures = isOfHost ? await readHostFilesFailures(seat.stateDir) : [];
+  const isOfHost = name === context.options.clusterName || answer.status.clusters.length === 1;
+  const hostFailures = isOfHost ? await readHostFilesFailures(context.stateDir) : [];
   const reported = { ...own, failures: [...hostFailures, ...(given.failures ?? [])] };
   const { backups: read, pins, status: stored } = reading ?? {};
   // A copy and the past of a bucket are behind by their nature.
-  const isWritten = stored?.repository?.writer !== undefined && seat.options.storeAsOf === undefined;
+  const isWritten = stored?.repository?.writer !== undefined && context.options.storeAsOf === undefined;
   const backups = isWritten && read && !(read instanceof EtcdOpsError) ? withStoredEnd(read, given.durable) : read;
   const spec = answer.specs.find((one) => one.name === name);
   const compared = spec && isWritten ? await compareChain(spec, members, backups) : undefined;
   const nowMs = Date.now();
-  const facts = { report: seat.isEmpty ? undefined : reportOf(reported, answer, pins), members, backups, compared };
+  const recovery = context.isFleet ? undefined : await readHostRecovery(name, nowMs);
+  const facts = {
+    recovery,
+    report: context.isEmpty ? undefined : reportOf(reported, answer, pins),
+    members,
+    backups,
+    compared,
+  };
   const { problems: judged, invariants } = judgeCluster(facts, { nowMs });
   const status = {
     ...describeCluster(reported, nowMs, reading?.status ?? {}),
     ...(deletions === undefined ? {} : { deletions: withPinsLeft(deletions, pins, nowMs) }),
     ...(members === undefined ? {} : { etcd: describeMembers(members) }),
-    problems: describeProblems(judged, name, seat.language, keyOf(reading, seat)),
+    problems: describeProblems(judged, name, context.language, keyOf(reading, context)),
     invariants,
   };
   return { status, facts, groups: judged.map((problem) => groupOf(problem, facts.report)) };
 }
 
-function keyOf(reading: RepositoryReading | undefined, { options, stateDir }: Seat): { lacksKey: boolean } {
+function keyOf(reading: RepositoryReading | undefined, { options, stateDir }: StatusContext): { lacksKey: boolean } {
   const key = options.identityFile ?? options.identityCommand ?? readDaemonRecord(stateDir)?.identityFiles;
   return { lacksKey: reading?.isEncrypted === true && key === undefined };
 }

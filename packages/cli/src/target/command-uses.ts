@@ -112,7 +112,13 @@ function get(options: Options): Uses {
 
 function recover(options: Options, [action]: readonly string[]): Uses {
   const idle = idleIf(action !== 'quorum' && action !== 'cluster', {
-    options: ['keepHistory', 'quotaBackendBytes', 'storeAsOf', 'timeline'],
+    options: [
+      'keepHistory',
+      'quotaBackendBytes',
+      'storeAsOf',
+      'timeline',
+      ...(action === 'undo' ? [] : ['resume', 'restart']),
+    ],
     because: {
       en: 'only recover quorum and cluster restore a database',
       zh: '只有 recover quorum 和 cluster 才会恢复数据库',

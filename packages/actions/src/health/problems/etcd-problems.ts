@@ -1,7 +1,8 @@
-import { diagnoseAddress, diagnoseJoin, type AddressFacts, type JoinFacts } from '../advice.ts';
+import { diagnoseAddress, diagnoseJoin, WITH_SSH, type AddressFacts, type JoinFacts } from '../advice.ts';
 import { describeSide, type SideOutline } from '../split-advice.ts';
 import { formatCount, type LocalizedText } from '@etcd-ops/texts';
-import { problemKind, type ProblemTexts } from './problem-kind.ts';
+import { problemKind, type ProblemKind, type ProblemTexts } from './problem-kind.ts';
+import { describeRecovery, type RecoveryFacts } from './recovery-problems.ts';
 
 interface Voters {
   voters: number;
@@ -30,6 +31,11 @@ function asProblem({ message, command: { lead, words } }: ReturnType<typeof diag
   return { message, advice: { en: `${lead.en}:`, zh: `${lead.zh}：` }, command: words };
 }
 
+/** An outage that a recovery has caused needs no second one, so it gets the words of that recovery. */
+function outageKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts & { recovery?: RecoveryFacts }> {
+  return { ...kind, describe: (facts) => (facts.recovery ? describeRecovery(facts.recovery) : kind.describe(facts)) };
+}
+
 /** The problems of the running cluster, in the order in which they can be solved. */
 export const ETCD_PROBLEMS = {
   /** Each side has the names of its members. */
@@ -54,7 +60,7 @@ export const ETCD_PROBLEMS = {
     },
   }),
 
-  'no-quorum': problemKind<Voters>({
+  'no-quorum': outageKind<Voters>({
     severity: 'critical',
     state: 'no-quorum',
     page: QUORUM_PAGE,
@@ -70,15 +76,15 @@ export const ETCD_PROBLEMS = {
           zh: `etcd 不足法定人数，无法写入：${answers(facts).zh}。`,
         },
         advice: {
-          en: `${first.en} If a majority is lost for good, rebuild the cluster from the newest data of the survivors and the backups:`,
-          zh: `${first.zh}若多数成员已无法恢复，请用幸存成员与备份中最新的数据重建集群：`,
+          en: `${first.en} If a majority is lost for good, rebuild the cluster from the newest data of the survivors and the backups ${WITH_SSH.en}:`,
+          zh: `${first.zh}若多数成员已无法恢复，请用幸存成员与备份中最新的数据重建集群${WITH_SSH.zh}：`,
         },
         command: ['recover', 'quorum'],
       };
     },
   }),
 
-  'etcd-unreachable': problemKind({
+  'etcd-unreachable': outageKind({
     severity: 'critical',
     state: 'not-captured',
     page: QUORUM_PAGE,
@@ -88,8 +94,8 @@ export const ETCD_PROBLEMS = {
         zh: 'etcd 没有任何成员响应，因此无法备份变更。',
       },
       advice: {
-        en: 'Check the endpoints, the network and whether etcd runs. If the members are lost for good, rebuild the cluster:',
-        zh: '请检查 endpoint、网络以及 etcd 是否在运行。若成员已无法恢复，请重建集群：',
+        en: `Check the endpoints, the network and whether etcd runs. If the members are lost for good, rebuild the cluster ${WITH_SSH.en}:`,
+        zh: `请检查 endpoint、网络以及 etcd 是否在运行。若成员已无法恢复，请重建集群${WITH_SSH.zh}：`,
       },
       command: ['recover', 'quorum'],
     }),
@@ -112,20 +118,20 @@ export const ETCD_PROBLEMS = {
     }),
   }),
 
-  'quorum-unknown': problemKind<Voters>({
+  'quorum-unknown': outageKind<Voters>({
     severity: 'warning',
     state: 'quorum-unknown',
-    page: MEMBERS_PAGE,
+    page: QUORUM_PAGE,
     describe: (facts) => ({
       message: {
         en: `It is unknown whether etcd has a quorum: ${answers(facts).en}.`,
         zh: `无法确定 etcd 是否达到法定人数：${answers(facts).zh}。`,
       },
       advice: {
-        en: 'Ask each member, from a host that reaches all of them:',
-        zh: '请在能访问所有成员的主机上逐个查询：',
+        en: `Check the hosts that do not answer. If a majority is lost for good, this rebuilds the cluster; it refuses while there is a quorum ${WITH_SSH.en}:`,
+        zh: `请检查没有响应的主机。若多数成员已无法恢复，以下命令可重建集群；仍有法定人数时它会拒绝执行${WITH_SSH.zh}：`,
       },
-      command: ['members'],
+      command: ['recover', 'quorum'],
     }),
   }),
 
@@ -179,7 +185,7 @@ export const ETCD_PROBLEMS = {
         en: `etcd runs again on ${listed(members).en}, outside of this cluster, so clients can read old data there and lose their writes.`,
         zh: `${listed(members).zh} 上的 etcd 又在本集群之外运行，客户端可能从那里读到旧数据，写入也可能丢失。`,
       },
-      advice: { en: 'Let it join this cluster at once:', zh: '请立即让其加入本集群：' },
+      advice: { en: `Let it join this cluster at once ${WITH_SSH.en}:`, zh: `请立即让其加入本集群${WITH_SSH.zh}：` },
       command: ['recover', 'member', ...members],
     }),
   }),
@@ -211,8 +217,8 @@ export const ETCD_PROBLEMS = {
       }
       if (foreign.length > 0) {
         const advice = {
-          en: `The etcd on the host of ${listed(foreign).en} runs as another cluster, and gives its clients other data. Replace the member:`,
-          zh: `${listed(foreign).zh} 主机上的 etcd 属于另一个集群，其客户端读到的是不同的数据。请更换该成员：`,
+          en: `The etcd on the host of ${listed(foreign).en} runs as another cluster, and gives its clients other data. Replace the member ${WITH_SSH.en}:`,
+          zh: `${listed(foreign).zh} 主机上的 etcd 属于另一个集群，其客户端读到的是不同的数据。请更换该成员${WITH_SSH.zh}：`,
         };
         return { message, advice, command: ['recover', 'member', ...stopped] };
       }
@@ -224,8 +230,8 @@ export const ETCD_PROBLEMS = {
         return { message, advice, command: ['members'] };
       }
       const advice = {
-        en: `Start etcd on the host of ${who.en}. If the data there is gone, replace the member:`,
-        zh: `请在 ${who.zh} 的主机上启动 etcd。若其数据已丢失，请更换该成员：`,
+        en: `Start etcd on the host of ${who.en}. If the data there is gone, replace the member ${WITH_SSH.en}:`,
+        zh: `请在 ${who.zh} 的主机上启动 etcd。若其数据已丢失，请更换该成员${WITH_SSH.zh}：`,
       };
       return { message, advice, command: ['recover', 'member', ...stopped] };
     },

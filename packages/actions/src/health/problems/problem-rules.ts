@@ -57,6 +57,8 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'near-default-quota': { obscures: ['etcd'], delayMs: MINUTE },
   'member-removed': { delayMs: MINUTE },
   'member-behind': { delayMs: REBOOT },
+  // A recovery that runs as planned is over by then.
+  'recovery-unfinished': { delayMs: 10 * MINUTE },
 
   // Until somebody accepts such a loss, a restore refuses to take the end of the chain for the cluster's state.
   'keys-lost': { obscures: ['history'], delayMs: AFTER_EVENT },

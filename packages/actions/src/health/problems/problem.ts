@@ -2,6 +2,7 @@ import { DATA_PROBLEMS } from './data-problems.ts';
 import { ETCD_PROBLEMS } from './etcd-problems.ts';
 import { INVARIANT_PROBLEMS } from './invariant-problems.ts';
 import { SEVERITIES, type ProblemKind } from './problem-kind.ts';
+import { RECOVERY_PROBLEMS } from './recovery-problems.ts';
 import { REPOSITORY_PROBLEMS } from './repository-problems.ts';
 import { SERVICE_PROBLEMS } from './service-problems.ts';
 import { UPKEEP_PROBLEMS } from './upkeep-problems.ts';
@@ -9,6 +10,7 @@ import { UPKEEP_PROBLEMS } from './upkeep-problems.ts';
 /** Among problems of one severity, the earlier kind is the more urgent one. */
 const KINDS = {
   ...ETCD_PROBLEMS,
+  ...RECOVERY_PROBLEMS,
   ...DATA_PROBLEMS,
   ...SERVICE_PROBLEMS,
   ...REPOSITORY_PROBLEMS,

@@ -59,6 +59,7 @@ const FACTS: { [Id in ProblemId]: Extract<HealthProblem, { id: Id }>['facts'] } 
   'record-missing': {},
   'alerts-undelivered': { channel: 'webhook', reason: 'The webhook answers 410' },
   'settings-weakened': { what: 'encryption', host: 'cp2' },
+  'recovery-unfinished': { action: 'cluster', targetFlags: [], hostFlags: [], step: 'compare', stopped: 'nothing' },
   'recipients-differ': { host: 'cp2' },
   'store-is-local': { folder: '/srv/etcd-backups', mistakenFor: 's3://etcd-backups' },
   'certificate-expires': { kind: 'server', endpoint: '10.0.0.1:2379', endsAt: '2027-01-12T08:00:00.000Z' },

@@ -1,0 +1,49 @@
+import { shellLine, type LocalizedText } from '@etcd-ops/texts';
+import { problemKind, type ProblemTexts } from './problem-kind.ts';
+
+/** A recovery over SSH that runs, or was interrupted. */
+export interface RecoveryFacts {
+  action: string;
+  targetFlags: string[];
+  /** The flags that lead to the hosts. */
+  hostFlags: string[];
+  step: string;
+  /** What it keeps stopped. `starting`: it has started etcd, and has not seen it run yet. */
+  stopped: 'etcd' | 'kubernetes' | 'starting' | 'nothing';
+}
+
+const STOPPED: Readonly<Record<RecoveryFacts['stopped'], LocalizedText>> = {
+  etcd: { en: 'keeps etcd stopped, also after a reboot', zh: 'etcd 保持停止，重启主机后也是如此' },
+  kubernetes: {
+    en: 'keeps the control plane of Kubernetes stopped, but not etcd',
+    zh: 'Kubernetes 控制平面保持停止，etcd 未被停止',
+  },
+  starting: { en: 'has started etcd again', zh: '已重新启动 etcd' },
+  nothing: { en: 'does not keep etcd stopped', zh: 'etcd 未被它停止' },
+};
+
+export function describeRecovery(facts: RecoveryFacts): ProblemTexts {
+  const { action, targetFlags, hostFlags, step, stopped } = facts;
+  const undo = `\`${shellLine(['etcd-ops', 'recover', 'undo', ...hostFlags])}\``;
+  const back =
+    action === 'undo' ? { en: '', zh: '' } : { en: `${undo} returns to the old data. `, zh: `${undo} 可回到旧数据。` };
+  return {
+    message: {
+      en: `recover ${action} has not finished its step ${step}, and ${STOPPED[stopped].en}.`,
+      zh: `recover ${action} 尚未完成步骤 ${step}，${STOPPED[stopped].zh}。`,
+    },
+    advice: {
+      en: `If that command still runs, wait for it. ${back.en}To continue after an interruption:`,
+      zh: `若该命令仍在运行，请等待。${back.zh}若要在中断后继续：`,
+    },
+    command: ['recover', action, ...targetFlags, ...hostFlags, '--resume'],
+  };
+}
+
+export const RECOVERY_PROBLEMS = {
+  'recovery-unfinished': problemKind<RecoveryFacts>({
+    severity: 'warning',
+    page: 'cluster-lost.md#after-an-interruption',
+    describe: describeRecovery,
+  }),
+};

@@ -1,0 +1,64 @@
+import { statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { processEnvironment } from '@etcd-ops/service-kit';
+import { isRecent, parseRecord, RECORD_FILE, typedAction, type HostRecord } from '../hosts/host-record.ts';
+import { OUTAGE_IDS } from './problems/problem-rules.ts';
+import type { HealthProblem } from './problems/problem.ts';
+import type { RecoveryFacts } from './problems/recovery-problems.ts';
+
+/** Describes a recovery by its recorded step alone. */
+export function recoveryFactsOf(record: HostRecord): RecoveryFacts {
+  const { step, wish: targetFlags, ssh = [] } = record;
+  const hostFlags = ssh.length === 0 ? [] : ['--ssh', ssh.join(',')];
+  return { action: typedAction(record), targetFlags, hostFlags, step, stopped: stoppedAt(record) };
+}
+
+function stoppedAt({ action, step }: HostRecord): RecoveryFacts['stopped'] {
+  if (['stop-etcd', 'swap', 'put-back', 'start-etcd'].includes(step)) return 'etcd';
+  if (['read-disks', 'build', 'prepare'].includes(step)) return action === 'quorum' ? 'etcd' : 'nothing';
+  if (step === 'await-members') return 'starting';
+  return step.endsWith('-kubernetes') ? 'kubernetes' : 'nothing';
+}
+
+/**
+ * Returns the unfinished recovery that this host takes part in. One that keeps nothing stopped counts only for an hour, so that it cannot
+ * hide a later outage.
+ */
+export async function readHostRecovery(
+  cluster: string,
+  nowMs: number,
+  root = processEnvironment()['ETCD_OPS_SYSTEM_ROOT'] ?? '',
+): Promise<RecoveryFacts | undefined> {
+  // A damaged record is reported by `recover`, which depends on it.
+  const record = await readFile(root + RECORD_FILE, 'utf8')
+    .then((text) => parseRecord(text, ''))
+    .catch(() => undefined);
+  if (record === undefined || record.step === 'done' || (record.cluster ?? cluster) !== cluster) return undefined;
+  const facts = recoveryFactsOf(record);
+  const stopped = observeStopped(record) ?? facts.stopped;
+  if (stopped === 'etcd' || stopped === 'kubernetes') return { ...facts, stopped };
+  if (!isRecent(record, nowMs)) return undefined;
+  return { ...facts, stopped: ['start-etcd', 'await-members'].includes(record.step) ? 'starting' : 'nothing' };
+}
+
+/** Returns undefined for a record of 0.5, or if this user may not see the files. */
+function observeStopped({ stopFiles }: HostRecord): RecoveryFacts['stopped'] | undefined {
+  if (stopFiles === undefined) return undefined;
+  const exists = (path: string): boolean => statSync(path, { throwIfNoEntry: false }) !== undefined;
+  try {
+    if (exists(stopFiles.etcd)) return 'etcd';
+    return stopFiles.kubernetes.some(exists) ? 'kubernetes' : 'nothing';
+  } catch {
+    return undefined;
+  }
+}
+
+/** Lets a recovery explain the outage that it causes. Otherwise it is appended as a problem of its own. */
+export function withRecovery(problems: readonly HealthProblem[], recovery: RecoveryFacts | undefined): HealthProblem[] {
+  if (recovery === undefined) return [...problems];
+  const isCaused = ({ id }: HealthProblem): boolean => recovery.stopped !== 'nothing' && OUTAGE_IDS.includes(id);
+  if (!problems.some(isCaused)) return [...problems, { id: 'recovery-unfinished', facts: recovery }];
+  return problems.map((one) =>
+    isCaused(one) ? ({ ...one, facts: { ...one.facts, recovery } } as HealthProblem) : one,
+  );
+}

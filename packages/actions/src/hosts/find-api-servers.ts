@@ -1,0 +1,44 @@
+import { isIP } from 'node:net';
+import type { MemberSpec } from '@etcd-ops/core';
+import { flagsOfWords } from '../start-files/member-config.ts';
+import { apiServersOf } from './host-services.ts';
+import { runScript } from './host-shell.ts';
+import { onEach } from './host-steps.ts';
+import type { MemberHost } from './member-host.ts';
+import { hostOfUrl } from './reach/destinations.ts';
+
+export interface KubernetesFacts {
+  isKubernetes: boolean;
+  /** The addresses of API servers that a recovery cannot stop. Empty if none was found at all; undefined if nothing is missing. */
+  otherApiServers: string[] | undefined;
+}
+
+/**
+ * Each API server keeps the key `<prefix>/masterleases/<its address>`. Searching the file needs no quorum, no user and no knowledge of the
+ * prefix. In a stored KeyValue, the byte 0x10 follows the key: it is the tag of `create_revision`.
+ */
+const FIND_KEYS = String.raw`timeout 60 grep -saozE "/(masterleases/[0-9a-f.:]+|namespaces/kube-system)$(printf '\020')" "$data/member/snap/db" |
+  tr '\0\020' '\n\n' | sort -u | head -n 100`;
+const LIST_ADDRESSES = 'ip -o address 2>/dev/null || hostname -I 2>/dev/null || :';
+
+/** Recognises Kubernetes by the keys in the largest database, and compares the API servers there with those on the hosts. */
+export async function inspectKubernetes(
+  hosts: readonly MemberHost[],
+  absent: readonly MemberSpec[],
+  signal: AbortSignal,
+): Promise<KubernetesFacts> {
+  const { shell, dataDir: data } = hosts.toSorted((left, right) => right.disk.usedBytes - left.disk.usedBytes)[0]!;
+  const keys = (await runScript(shell, FIND_KEYS, { values: { data }, signal })).split('\n').filter(Boolean);
+  const controlPlane = hosts.filter((host) => apiServersOf(host).length > 0);
+  if (keys.length === 0) return { isKubernetes: controlPlane.length > 0, otherApiServers: undefined };
+  const interfaces = await onEach(controlPlane, (host) => runScript(host.shell, LIST_ADDRESSES, { signal }));
+  const known = new Set([
+    ...interfaces.flatMap((text) => text.split(/[\s/]+/)),
+    ...controlPlane.flatMap(apiServersOf).map(({ words }) => flagsOfWords(words).get('advertise-address')),
+    ...absent.flatMap(({ peerUrls }) => peerUrls.map(hostOfUrl)),
+  ]);
+  const others = keys
+    .map((key) => key.split('/').at(-1)!)
+    .filter((address) => isIP(address) !== 0 && !known.has(address));
+  return { isKubernetes: true, otherApiServers: others.length > 0 || controlPlane.length === 0 ? others : undefined };
+}

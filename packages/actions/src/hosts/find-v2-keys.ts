@@ -1,0 +1,34 @@
+import { tmpdir } from 'node:os';
+import { isEtcdOpsError, makeScratch, orError, readV2Keys } from '@etcd-ops/core';
+import { fetchV2Names, V2_NAMES_MAX } from '../recover/v2-keys.ts';
+import { currentFolders, fetchData } from './copy-data.ts';
+import type { HostSite } from './host-site.ts';
+import type { HostsContext } from './hosts-request.ts';
+import type { MemberHost } from './member-host.ts';
+
+export interface V2Finding {
+  host: MemberHost;
+  /** The first top-level names. Empty if the v2 API is on, but its keys could not be read. */
+  names: string[];
+}
+
+/** Asks the members that serve the v2 API for its keys, and reads the raft log of those that do not answer. */
+export async function findV2Keys(site: HostSite, context: HostsContext): Promise<V2Finding | undefined> {
+  let unknown: V2Finding | undefined;
+  for (const host of site.hosts) {
+    if (!/^[1t]/i.test(host.etcd.flags.get('enable-v2') ?? '') || !host.disk.entries.includes('member')) continue;
+    const served = host.running && (await fetchV2Names(site.accessTo([host]).endpoints[0]!));
+    const names = served ?? (await orError(() => readFromDisk(host, context)));
+    if (isEtcdOpsError(names, 'CANCELLED')) throw names;
+    if (!Array.isArray(names)) unknown = { host, names: [] };
+    else if (names.length > 0) return { host, names };
+  }
+  return unknown;
+}
+
+async function readFromDisk(host: MemberHost, { signal, tempDir = tmpdir() }: HostsContext): Promise<string[]> {
+  await using scratch = await makeScratch(tempDir);
+  await fetchData(host, scratch.path, { signal, onBytes() {} }, { ...currentFolders(host), isLogOnly: true });
+  const keys = await readV2Keys({ dataDir: scratch.path, signal });
+  return [...new Set(keys.map(({ key }) => key.split('/', 2).join('/')))].slice(0, V2_NAMES_MAX);
+}

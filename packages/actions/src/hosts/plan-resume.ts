@@ -1,0 +1,82 @@
+import { formatTime } from '@etcd-ops/texts';
+import { runCommand } from '../health/advice.ts';
+import { Refusal } from '../health/way-out.ts';
+import type { UnfinishedState } from '../recover/resume-rules.ts';
+import { hasServed, isRecent, newClusterId, typedAction, type HostRecord } from './host-record.ts';
+import { apiServersOf } from './host-services.ts';
+import { hasSwapped, stepsLeft } from './host-steps.ts';
+import { isSameMember, type MemberHost } from './member-host.ts';
+import type { ObservedState, StepPlan } from './observed-state.ts';
+
+/**
+ * Compares the cluster with the unfinished recovery that its hosts have recorded.
+ * @throws EtcdOpsError RECOVERY_RUNNING if that one has to be finished first, because the hosts may have data of two clusters.
+ */
+export function judgeUnfinished(observed: ObservedState, nowMs: number): UnfinishedState {
+  const { request, site } = observed;
+  const { record } = site;
+  if (record === undefined || record.step === 'done') return { kind: 'none' };
+  const action = typedAction(record);
+  const command = ['recover', action, ...record.wish, '--ssh', request.ssh.join(',')];
+  if (request.stopped?.length) command.push('--stopped', request.stopped.join(','));
+  const time = record.updatedAt === undefined ? '' : ` (${formatTime(record.updatedAt)})`;
+  const en = `recover ${action} was interrupted in its step ${record.step}${time}`;
+  const zh = `recover ${action} 在步骤 ${record.step}${time} 被中断`;
+  const isSwapped = hasSwapped(record.step);
+  const isRepeated = action === request.action && record.wish.join('\0') === request.targetFlags.join('\0');
+  const isUnchanged = isHalted(observed) || (isRecent(record, nowMs) && !mayHaveWritten(observed, record));
+  if (!isRepeated || request.restart === true) {
+    const hasStarted =
+      hasServed(record) || record.step === 'await-members' || (record.step === 'start-etcd' && !isHalted(observed));
+    const isMixed = (isSwapped || record.action === 'undo') && !hasStarted;
+    if (!isMixed && request.resume !== true) return { kind: 'none' };
+    throw new Refusal('RECOVERY_RUNNING', {
+      message: { en, zh },
+      wayOut: { command: runCommand([...command, '--resume'], { en: 'Finish it first', zh: '请先完成它' }) },
+    });
+  }
+  if (isUnchanged) return { kind: 'interrupted' };
+  // Before the swap, all steps are repeated, and only the moment of --time is carried over.
+  if (!isSwapped && request.wanted.to.kind !== 'time') return { kind: 'interrupted' };
+  if (isSwapped && planResume(observed) === undefined) return { kind: 'none' };
+  const message = { en: `${en}, and the cluster may have changed since`, zh: `${zh}，此后集群可能已有变化` };
+  return { kind: 'diverged', message, command };
+}
+
+/** Returns the rest of a recovery that was interrupted in or after its swap; undefined if the data has to be built again. */
+export function planResume({ site: { record, hosts } }: ObservedState): StepPlan | undefined {
+  if (record === undefined || record.step === 'done' || !hasSwapped(record.step)) return undefined;
+  const hasNewData = ({ disk }: MemberHost): boolean =>
+    disk.identity?.clusterId === newClusterId(record) || disk.entries.includes(record.token);
+  const isWhole = record.members.every((member) =>
+    hosts.some((host) => isSameMember(host, member) && hasNewData(host)),
+  );
+  const own = hosts.filter((host) => hasNewData(host) && host.running !== undefined);
+  const isLostAgain = record.action === 'quorum' && hasServed(record) && 2 * own.length <= record.members.length;
+  return isWhole && !isLostAgain
+    ? { record, steps: stepsLeft(record.action, record.step), isContinued: true }
+    : undefined;
+}
+
+/** Whether clients may have used the cluster of that recovery, also if its command did not live to see that. */
+export function wasInUse(observed: ObservedState, record: HostRecord): boolean {
+  const hasWritten = (observed.liveRevision ?? 0) > (record.raisedTo ?? Infinity);
+  return hasServed(record) || (hasSwapped(record.step) && hasWritten && !isHalted(observed));
+}
+
+/** Whether a recovery still keeps the quorum of etcd stopped, or all API servers. */
+function isHalted({ site: { hosts } }: ObservedState): boolean {
+  const apiServers = hosts.flatMap(apiServersOf);
+  return (
+    2 * hosts.filter(({ etcd }) => etcd.service.isDisabled).length >= hosts.length ||
+    (apiServers.length > 0 && apiServers.every(({ isDisabled }) => isDisabled))
+  );
+}
+
+/** Without a revision to compare, only a cluster whose start has failed counts as unchanged. */
+function mayHaveWritten({ liveRevision, site: { hosts } }: ObservedState, record: HostRecord): boolean {
+  if (liveRevision !== undefined) {
+    return liveRevision !== (hasSwapped(record.step) ? record.raisedTo : record.liveRevision);
+  }
+  return hasServed(record) || 2 * hosts.filter(({ running }) => running !== undefined).length > hosts.length;
+}

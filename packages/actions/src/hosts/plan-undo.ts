@@ -1,0 +1,80 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import { newRecoveryToken, shouldResume } from '../recover/resume-rules.ts';
+import { currentClusterId, newClusterId, typedAction, type HostRecord } from './host-record.ts';
+import { hasSwapped, stepsLeft, type StepName } from './host-steps.ts';
+import { isSameMember, type MemberHost } from './member-host.ts';
+import type { ObservedState, StepPlan } from './observed-state.ts';
+import { planResume, wasInUse } from './plan-resume.ts';
+
+/**
+ * Plans the return to the data from before the last recovery.
+ * @throws EtcdOpsError NOTHING_TO_DO; USAGE if that data is gone, or the members have changed.
+ */
+export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernetes: boolean }): StepPlan {
+  const { record, hosts } = observed.site;
+  if (record === undefined || (typedAction(record) === 'undo' && record.step === 'done')) {
+    throw new EtcdOpsError('NOTHING_TO_DO', {
+      message: { en: 'These hosts have no recovery that could be undone', zh: '这些主机上没有可以撤销的恢复' },
+    });
+  }
+  if (record.action === 'undo') return { record, steps: stepsLeft('undo', record.step as StepName), isContinued: true };
+  const { undoes } = record;
+  const rest = shouldResume({ kind: undoes ? 'interrupted' : 'none' }, observed.request)
+    ? planResume(observed)
+    : undefined;
+  if (rest !== undefined) return rest;
+  const undo = { ...record, action: 'undo' as const, wish: [] };
+  if (undoes === undefined && !hasSwapped(record.step) && record.keptAs === record.token) {
+    return { record: undo, steps: stepsLeft('undo', 'start-etcd'), isContinued: false };
+  }
+  const isOwn = (host: MemberHost): boolean => record.members.some((member) => isSameMember(host, member));
+  const joined = hosts.find(
+    (host) =>
+      !isOwn(host) && host.disk.identity?.clusterId === (undoes ? currentClusterId(record) : newClusterId(record)),
+  );
+  const kept = `member.lost-${(undoes ?? record).keptAs}`;
+  const isKept = record.step === 'swap' || hosts.some(({ disk }) => disk.entries.includes(kept));
+  if (joined === undefined && isKept) {
+    if (undoes !== undefined) return planRaisingUndo(record, undoes);
+    // Members that were left out can only rejoin the old cluster if it keeps its id, which a restore would change.
+    return isKubernetes && wasInUse(observed, record) && record.absent.length === 0
+      ? planRaisingUndo(record, { keptAs: record.keptAs, previousId: record.previousId })
+      : { record: undo, steps: stepsLeft('undo'), isContinued: false };
+  }
+  throw new EtcdOpsError('USAGE', {
+    message: joined
+      ? {
+          en: `${joined.name} has joined since, so the recovery cannot be undone`,
+          zh: `${joined.name} 已在此后加入，因此无法撤销该恢复`,
+        }
+      : { en: `No host has the old data (${kept})`, zh: `没有任何主机保留旧数据（${kept}）` },
+    remedy: {
+      en: '`etcd-ops recover cluster --time` returns to an earlier state of the backups.',
+      zh: '`etcd-ops recover cluster --time` 可以回到备份中较早的状态。',
+    },
+  });
+}
+
+/**
+ * The caches of Kubernetes ignore changes below the highest revision that they have seen. So the kept data is not put back as it is, but
+ * restored into a new cluster with a raised revision.
+ */
+function planRaisingUndo(earlier: HostRecord, undoes: NonNullable<HostRecord['undoes']>): StepPlan {
+  const token = newRecoveryToken();
+  const previousId = currentClusterId(earlier)?.toString(16);
+  return {
+    record: {
+      ...earlier,
+      action: 'cluster',
+      wish: [],
+      undoes,
+      token,
+      keptAs: token,
+      previousId,
+      state: undefined,
+      hadDaemon: false,
+    },
+    steps: ['read-disks', ...stepsLeft('cluster')],
+    isContinued: earlier.undoes !== undefined,
+  };
+}

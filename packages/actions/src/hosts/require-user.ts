@@ -1,0 +1,47 @@
+import { isEtcdOpsError, orError } from '@etcd-ops/core';
+import { EtcdMember } from '@etcd-ops/etcd-client';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { runCommand } from '../health/advice.ts';
+import { Refusal } from '../health/way-out.ts';
+import type { HostsContext } from './hosts-request.ts';
+import type { ObservedState } from './observed-state.ts';
+
+const MAY_NEED_USER = {
+  en: 'etcd has authentication. Unless a certificate of the hosts has the role root, the final comparison needs --user.',
+  zh: 'etcd 启用了认证。除非主机上的某个证书具有 root 角色，否则最后的比较需要 --user。',
+};
+
+/**
+ * Checks that a restored cluster with authentication could be verified, and returns the notes for the plan.
+ * @throws EtcdOpsError ETCD_AUTH if it certainly could not, unless the plan is only shown.
+ */
+export async function requireUser(
+  observed: ObservedState,
+  { credentials, signal }: HostsContext,
+): Promise<LocalizedText[]> {
+  const { isPreview, action, targetFlags, ssh, restart } = observed.request;
+  if (Object.keys(credentials).length > 0) return [];
+  if (isPreview === true || !(await probeRejection(observed, signal))) return [MAY_NEED_USER];
+  const absent = observed.absent.map(({ member }) => member.name).join(',');
+  const choices = [...(absent === '' ? [] : ['--stopped', absent]), ...(restart === true ? ['--restart'] : [])];
+  const words = ['recover', action, ...targetFlags, '--ssh', ssh.join(','), ...choices, '--user', 'root'];
+  throw new Refusal('ETCD_AUTH', {
+    message: {
+      en: 'etcd has authentication, so the new members could not be compared without a user',
+      zh: 'etcd 启用了认证，没有用户就无法比较新成员',
+    },
+    wayOut: {
+      command: runCommand(words, { en: 'Nothing was changed. Name a user', zh: '未改动任何内容。请指定用户' }),
+    },
+  });
+}
+
+/** Whether etcd will not take the host's certificate for a user with the role root. It reads one only with --client-cert-auth. */
+async function probeRejection({ site }: ObservedState, signal: AbortSignal): Promise<boolean> {
+  const host = site.hosts.find(({ running }) => running !== undefined) ?? site.hosts[0]!;
+  if (!/^[1t]/i.test(host.etcd.flags.get('client-cert-auth') ?? '')) return true;
+  if (host.running === undefined) return false;
+  const access = site.accessTo([host]);
+  using member = new EtcdMember(access.endpoints[0]!, access);
+  return isEtcdOpsError(await orError(() => member.hashKV(1, { signal })), 'ETCD_AUTH');
+}

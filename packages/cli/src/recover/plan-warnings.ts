@@ -1,0 +1,39 @@
+import { keptFolders, type HostsResult, type RebuildPlan } from '@etcd-ops/actions/hosts';
+import { describeV2Keys } from '@etcd-ops/actions/recover';
+import type { LocalizedText } from '@etcd-ops/texts';
+
+/** Returns what a recovery leaves to the user. */
+export function warningsBefore({ notes = [], otherApiServers, v2 }: RebuildPlan): LocalizedText[] {
+  const stop = {
+    en: 'Stop them before the recovery, and start them afterwards.',
+    zh: '请在恢复之前停止它们，恢复之后再启动。',
+  };
+  return [
+    ...notes,
+    ...describeApiServers(otherApiServers, stop),
+    ...(v2 ? [describeV2Keys(v2.names, { ...v2.host, host: v2.host.shell.label })] : []),
+  ];
+}
+
+export function warningsAfter({ v2, record }: RebuildPlan, { otherApiServers }: HostsResult): LocalizedText[] {
+  const restart = {
+    en: 'Restart them now, with their controllers and schedulers.',
+    zh: '请立即重启它们及其控制器和调度器。',
+  };
+  const warnings = describeApiServers(otherApiServers, restart);
+  if (v2 === undefined) return warnings;
+  const { host, names } = v2;
+  const { member, wal } = keptFolders(host, record.token);
+  return [...warnings, describeV2Keys(names, { host: host.shell.label, dataDir: member, logDir: host.logDir && wal })];
+}
+
+function describeApiServers(addresses: readonly string[] | undefined, advice: LocalizedText): LocalizedText[] {
+  if (addresses === undefined) return [];
+  const at = addresses.length === 0 ? '' : ` (${addresses.join(', ')})`;
+  return [
+    {
+      en: `This is the data of Kubernetes, and it has API servers that were not found on these hosts${at}. ${advice.en}`,
+      zh: `这是 Kubernetes 的数据，但有 API server 不在这些主机上${at}。${advice.zh}`,
+    },
+  ];
+}

@@ -1,0 +1,25 @@
+import { describeRecovery, recoveryFactsOf } from '@etcd-ops/actions/health';
+import type { HostRecord, HostsContext } from '@etcd-ops/actions/hosts';
+import { EtcdOpsError } from '@etcd-ops/core';
+
+/** Says in which state a failure or Ctrl-C leaves the hosts, and how to go on. Returns the error with which the command ends. */
+export async function reportInterruption(
+  error: unknown,
+  record: HostRecord,
+  { onProgress, signal }: HostsContext,
+): Promise<unknown> {
+  const facts = recoveryFactsOf(record);
+  const { message, command } = describeRecovery(facts);
+  await onProgress({ kind: 'note', text: message });
+  await onProgress({ kind: 'command', text: { en: 'to continue', zh: '若要继续' }, words: [...command] });
+  if (facts.action !== 'undo') {
+    const text = { en: 'to return to the old data', zh: '若要回到旧数据' };
+    await onProgress({ kind: 'command', text, words: ['recover', 'undo', ...facts.hostFlags] });
+  }
+  // Ctrl-C also ends ssh, which may be noticed first.
+  if (!signal.aborted) return error;
+  return new EtcdOpsError('CANCELLED', {
+    message: { en: 'The recovery was cancelled before its end', zh: '恢复在完成之前被取消' },
+    remedy: { en: 'Go on with a command above.', zh: '请用上面的命令继续。' },
+  });
+}

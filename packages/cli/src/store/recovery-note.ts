@@ -1,0 +1,49 @@
+import { createHash } from 'node:crypto';
+import { readFile, rm } from 'node:fs/promises';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { readHostRecovery, recoveryFactsOf, type RecoveryFacts } from '@etcd-ops/actions/health';
+import { isRecent, parseRecord, type HostRecord } from '@etcd-ops/actions/hosts';
+import { makeDirectories, writeFileAtomic } from '@etcd-ops/core';
+import { processEnvironment } from '@etcd-ops/service-kit';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import { describeStore } from './places.ts';
+
+/** etcd may still answer for this long after its stop was recorded. */
+const STOPPING_MS = 30_000;
+
+/** Keeps a copy of the hosts' record on this machine, because `status` does not log in on them. No recovery depends on the copy. */
+export async function saveRecoveryNote(place: RepositoryOptions, record: HostRecord | undefined): Promise<void> {
+  const path = notePath(place);
+  try {
+    if (record === undefined || record.step === 'done') return await rm(path, { force: true });
+    await makeDirectories(dirname(path), 0o700);
+    await writeFileAtomic(path, Buffer.from(JSON.stringify(record)));
+  } catch {
+    // A home that cannot be written must not stop a recovery.
+  }
+}
+
+/**
+ * Returns the unfinished recovery of a cluster that this machine takes part in, or has begun.
+ * @param seenAt When etcd is known to have answered last. It shows that another machine has continued the recovery.
+ */
+export async function findRecovery(place: RepositoryOptions, seenAt = ''): Promise<RecoveryFacts | undefined> {
+  const ofHost = await readHostRecovery(place.clusterName, Date.now());
+  const record = await readFile(notePath(place), 'utf8')
+    .then((text) => parseRecord(text, ''))
+    .catch(() => undefined);
+  if (ofHost !== undefined || record === undefined) return ofHost;
+  const facts = recoveryFactsOf(record);
+  const hasAnswered = Date.parse(seenAt) > Date.parse(record.updatedAt!) + STOPPING_MS;
+  return (facts.stopped === 'etcd' ? !hasAnswered : isRecent(record, Date.now())) ? facts : undefined;
+}
+
+function notePath(place: RepositoryOptions): string {
+  const states = processEnvironment()['XDG_STATE_HOME'] || join(homedir(), '.local', 'state');
+  const store = createHash('sha256')
+    .update(describeStore({ ...place }))
+    .digest('hex')
+    .slice(0, 16);
+  return join(states, 'etcd-ops', 'recoveries', `${place.clusterName}-${store}.json`);
+}
