@@ -16,11 +16,17 @@ const KUBELET_UNIT = `[Unit]
 After=containerd.service
 StartLimitIntervalSec=0
 [Service]
-EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
-ExecStart=/usr/local/bin/kubelet --config=/var/lib/kubelet/config.yaml --kubeconfig=/etc/kubernetes/kubelet.conf \\
-  --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf $KUBELET_KUBEADM_ARGS
+ExecStart=/usr/local/bin/kubelet
 Restart=always
 RestartSec=10
+`;
+/** The flags come with the package of kubeadm, not with that of the kubelet. */
+export const KUBEADM_DROP_IN = '/usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf';
+const KUBELET_FLAGS = `[Service]
+EnvironmentFile=-/var/lib/kubelet/kubeadm-flags.env
+ExecStart=
+ExecStart=/usr/local/bin/kubelet --config=/var/lib/kubelet/config.yaml --kubeconfig=/etc/kubernetes/kubelet.conf \\
+  --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf $KUBELET_KUBEADM_ARGS
 `;
 
 export async function saveControlPlaneImages(): Promise<void> {
@@ -39,6 +45,7 @@ export async function bootBlankHost(host: SshHost, all: readonly SshHost[]): Pro
   }
   host.link('/etc/systemd/system/etcd.service', '/dev/null');
   host.write('/etc/systemd/system/kubelet.service', KUBELET_UNIT);
+  host.write(KUBEADM_DROP_IN, KUBELET_FLAGS);
   host.write('/etc/containerd/config.toml', containerdSettings('/usr/lib/cni', '/etc/cni/net.d'));
   host.write('/etc/cni/net.d/pods.conflist', JSON.stringify(POD_NETWORK_SETTINGS));
   host.write('/etc/haproxy/haproxy.cfg', balancerSettings(all));

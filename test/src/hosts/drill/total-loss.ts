@@ -3,7 +3,7 @@ import { renameSync } from 'node:fs';
 import { ERROR_CODES, Identities, openStore, readInventory, restorableRanges } from '@etcd-ops/core';
 import { eventually, type Random } from '@etcd-ops/test-kit';
 import { startKubeadmCluster, type KubeadmCluster } from '../../real-node/kubeadm-cluster.ts';
-import { bootBlankHost } from '../../real-node/kubeadm-host.ts';
+import { bootBlankHost, KUBEADM_DROP_IN } from '../../real-node/kubeadm-host.ts';
 import { PAUSE_IMAGE } from '../../real-node/node-images.ts';
 import { startSshCluster, threeHosts } from '../../real-node/ssh-cluster.ts';
 import { SshHost } from '../../real-node/ssh-host.ts';
@@ -73,7 +73,9 @@ async function loseControlPlane(hosts: SshHost[], survivors: Survivors, random: 
   await Promise.all(hosts.map((host) => host.cutPower()));
   await Promise.all(hosts.map((host) => bootBlankHost(host, hosts)));
   for (const host of hosts) {
-    await host.run('rm -r /usr/local/bin/kubeadm /usr/local/bin/kubectl /etc/cni/net.d/*');
+    await host.run(
+      `systemctl stop kubelet; rm ${KUBEADM_DROP_IN} /usr/local/bin/kubeadm /usr/local/bin/kubectl /etc/cni/net.d/*`,
+    );
   }
   await entry.run('mkdir -p /etc/kubernetes; echo of the image >/etc/kubernetes/admin.conf');
   const run = await survivors.newWorkstation();
