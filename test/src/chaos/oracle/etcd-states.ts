@@ -56,14 +56,20 @@ export class EtcdStates implements Disposable {
     const head = await this.#keys.revision();
     const seenMs = Date.now();
     const known = this.#last?.revision ?? 0;
-    for (let revision = head < known ? head : Math.max(known + 1, head - REVISIONS_MAX); revision <= head; revision++) {
+    const first = head < known ? head : Math.max(known + 1, head - REVISIONS_MAX);
+    const found: { revision: number; digest: string }[] = [];
+    // The newest comes first, so that the compacted revisions below a bump take one request.
+    for (let revision = head; revision >= first; revision--) {
       const state = await this.#keys.list('', { revision }).catch((error: unknown) => {
         if (String(error).includes('compacted')) return undefined;
         throw error;
       });
-      if (state === undefined) continue;
+      if (state === undefined) break;
+      found.unshift({ revision, digest: digestState(state) });
+    }
+    for (const next of found) {
       if (this.#last !== undefined) this.#heldUntilMs.set(this.#last.digest, seenMs);
-      this.#last = { revision, digest: digestState(state) };
+      this.#last = next;
       this.#heldUntilMs.set(this.#last.digest, Infinity);
     }
     this.#readMs = beganMs;
