@@ -14,7 +14,8 @@ type Act = (site: Site, random: Random) => Promise<string | void>;
 
 /** A standby takes over within this time. */
 const SLOW_REBOOT_MS = 170_000;
-const HEAD_START_MS = 60_000;
+/** A clone waits two minutes for its origin, and most of them must remain for a start on a busy machine. */
+const HEAD_START_MS = 20_000;
 /** These give a clone its own host name, and hide the processes of production from it. */
 const NAMESPACES = ['--map-root-user', '--uts', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const RENAME = ['sh', '-c', 'hostname clone && exec "$@"', 'sh'];
