@@ -4,6 +4,9 @@ import { expect } from 'vitest';
 import { startUi } from '../../console/start-ui.ts';
 import { WAIT, type Installation } from './installations.ts';
 
+/** The daemons here have no key, which they rightly report once a drill has run for a while. */
+const STANDING_ID = 'nothing-proven';
+
 interface Listed {
   problems?: { id: string }[];
   clusters?: Listed[];
@@ -15,7 +18,8 @@ export function messagesOf({ production }: Installation, sinceMs = 0): (Notified
     .filter(({ path, atMs }) => path === '/notify' && atMs >= sinceMs)
     .flatMap(({ body, atMs }) =>
       notificationSchema.parse(JSON.parse(body)).happenings.map((event) => ({ ...event, atMs })),
-    );
+    )
+    .filter(({ problem }) => problem?.id !== STANDING_ID);
 }
 
 export function heartbeatsOf({ production }: Installation, sinceMs: number): number {
@@ -28,7 +32,7 @@ export async function expectMetric(installation: Installation, id: string | unde
     async () => {
       const text = await (await fetch(await installation.metricsUrl())).text();
       const ids = [...text.matchAll(/^etcdops_problem\{.*id="([^"]+)".* 1$/gm)].map(([, found]) => found!);
-      expect(ids).toEqual(expected(id));
+      expect(ids.filter((found) => found !== STANDING_ID)).toEqual(expected(id));
     },
     { ...WAIT, intervalMs: 1_000 },
   );
@@ -53,5 +57,5 @@ function expected(id: string | undefined): unknown {
 }
 
 function idsOf({ problems = [], clusters = [] }: Listed): string[] {
-  return [...problems.map(({ id }) => id), ...clusters.flatMap(idsOf)];
+  return [...problems.map(({ id }) => id), ...clusters.flatMap(idsOf)].filter((id) => id !== STANDING_ID);
 }
