@@ -2,7 +2,7 @@ import { clusterSpecSchema } from '@etcd-ops/bus';
 import { openStore, systemClock } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { QUIET_SCHEDULE, eventually, freePorts, missingServers, startEtcd, tempDir } from '@etcd-ops/test-kit';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { FenceFiles } from '../fence/fence-files.ts';
 import { runWhenElected } from './stand-by.ts';
 import { startDaemon, type Daemon } from './start-daemon.ts';
@@ -25,6 +25,25 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
     proof: { schedule: QUIET_SCHEDULE },
   });
   const logger = createLogger({ level: 'silent', name: 'test' });
+  // A daemon that gets a signal just as it announces its takeover must not start.
+  const stop = new AbortController();
+  const signalled = createLogger({ level: 'silent', name: 'signalled' });
+  vi.spyOn(signalled, 'info').mockImplementation((...line) => {
+    if (JSON.stringify(line).includes('taking over')) stop.abort();
+  });
+  await runWhenElected({
+    cluster,
+    stateDir: scratch.file('signalled'),
+    writers: new WriterPoll(cluster.name, () => openStore(cluster.store), systemClock),
+    fenceFiles: new FenceFiles(scratch.file('signalled'), cluster),
+    http: { host: '127.0.0.1', port: 0 },
+    logger: signalled,
+    cancelOnSignal: () => ({ signal: stop.signal, [Symbol.dispose]: () => undefined }),
+    pollPeriodMs: POLL_PERIOD_MS,
+    start: () => Promise.reject(new Error('The daemon was started after its signal')),
+    run: () => Promise.resolve(),
+  });
+
   const atWork = new Map<number, Daemon>();
   const ends: Promise<void>[] = [];
   const ports = await freePorts(2);

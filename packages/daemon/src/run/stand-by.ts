@@ -53,8 +53,14 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
 
 /** Returns false when a signal arrived. */
 async function waitForTurn(options: StandbyOptions, divergence: DivergenceCheck): Promise<boolean> {
-  const { cluster, http, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
   using cancel = options.cancelOnSignal();
+  await pollUntilFree(options, divergence, cancel.signal);
+  // The signal may also arrive during the last poll, or while the health server closes.
+  return !cancel.signal.aborted;
+}
+
+async function pollUntilFree(options: StandbyOptions, divergence: DivergenceCheck, signal: AbortSignal): Promise<void> {
+  const { cluster, http, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
   let health: ServiceHealth = { live: true, ready: true, detail: 'looking for another daemon' };
   const service = { name: 'standby', run: () => Promise.resolve(), health: () => health };
   const metrics = createMetrics('etcd-ops');
@@ -65,7 +71,7 @@ async function waitForTurn(options: StandbyOptions, divergence: DivergenceCheck)
     divergence,
     own: await recallWriterId(options),
     clock: systemClock,
-    signal: cancel.signal,
+    signal,
   });
   let reported = '';
   let freePolls = 0;
@@ -76,7 +82,7 @@ async function waitForTurn(options: StandbyOptions, divergence: DivergenceCheck)
       // The second check comes after a random pause, so that of several daemons started together one is first.
       if (freePolls > 1) {
         logger.info({ cluster: cluster.name }, 'No other daemon backs up this cluster; taking over');
-        return true;
+        return;
       }
       health = { live: true, ready: true, detail: host === undefined ? 'taking over' : `${host} backs up the cluster` };
       if (host !== undefined && host !== reported) {
@@ -84,7 +90,7 @@ async function waitForTurn(options: StandbyOptions, divergence: DivergenceCheck)
       }
       reported = host ?? '';
     } catch (error) {
-      if (cancel.signal.aborted) return false;
+      if (signal.aborted) return;
       freePolls = 0;
       const reason = describeError(error);
       health = { live: true, ready: false, detail: reason };
@@ -94,8 +100,8 @@ async function waitForTurn(options: StandbyOptions, divergence: DivergenceCheck)
       reported = reason;
     }
     const pauseMs = freePolls > 0 ? Math.random() * pollPeriodMs : pollPeriodMs;
-    await systemClock.sleep(pauseMs, cancel.signal).catch(() => undefined);
-    if (cancel.signal.aborted) return false;
+    await systemClock.sleep(pauseMs, signal).catch(() => undefined);
+    if (signal.aborted) return;
   }
 }
 
