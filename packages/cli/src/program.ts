@@ -84,7 +84,11 @@ async function readCall(command: Command, args: readonly string[], host: TargetH
   const line = await readCommandLine(command, args, host.environment);
   if (line.kind === 'help' || command.task === 'shell') return line;
   const { withDefaultConfig } = await import('./target/default-config.ts');
-  const completed = await withDefaultConfig(command, args, line, host);
+  let completed = await withDefaultConfig(command, args, line, host);
+  if (completed.used.has('ssh') && (command.name === 'recover' || completed.options['recovery'] === true)) {
+    const { withoutForeignHosts } = await import('./target/saved-hosts.ts');
+    completed = await withoutForeignHosts(completed, host);
+  }
   if (completed.isOfWorkstation !== true) return completed;
   const { withoutPlainText } = await import('./target/workstation-file.ts');
   return { ...completed, options: await withoutPlainText(command, completed.options) };

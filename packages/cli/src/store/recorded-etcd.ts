@@ -62,7 +62,7 @@ export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options)
   return { ...(cacert && { cacert }), ...(cert && { cert, key }), endpoints: remote.length > 0 ? remote : allowed };
 }
 
-function isLoopback(endpoint: string): boolean {
+export function isLoopback(endpoint: string): boolean {
   return /^(?:127\.|\[::1\])/.test(addressOf(endpoint));
 }
 

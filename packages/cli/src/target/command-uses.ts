@@ -209,11 +209,18 @@ function restore(options: Options): Uses {
 function check(options: Options): Uses {
   const because = { en: '--no-etcd leaves the running cluster out', zh: '--no-etcd 不检查运行中的集群' };
   const isWithEtcd = isOn(options, 'etcd');
+  const isRehearsed = isOn(options, 'recovery');
   return {
     repository: 'finds',
-    etcd: when(isWithEtcd, 'of-backups'),
+    etcd: isRehearsed ? 'if-named' : when(isWithEtcd, 'of-backups'),
     takesNats: true,
-    idle: idleIf(!isWithEtcd, { sections: ['etcd'], because }),
+    idle: [
+      ...idleIf(!isWithEtcd && !isRehearsed, { sections: ['etcd'], because }),
+      ...idleIf(!isRehearsed, {
+        options: ['ssh', 'sudoPasswordFile'],
+        because: { en: 'only --recovery logs in on the hosts', zh: '只有 --recovery 才会登录主机' },
+      }),
+    ],
   };
 }
 

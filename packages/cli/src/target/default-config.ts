@@ -1,15 +1,14 @@
-import { accessSync, constants } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { UsageError } from '@etcd-ops/texts';
 import { readCommandLine, type CommandLine } from '../command-line/command-line.ts';
 import type { Command } from '../options/define-command.ts';
-import { addressOf } from '../options/etcd-spec.ts';
 import { readsConfigFile } from '../options/flag-index.ts';
 import type { FileValue } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
 import { COMMAND_USES, type Options } from './command-uses.ts';
+import { isSameStore, ownsEndpoints } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
-import { describeStore } from '../store/places.ts';
+import { isReadable } from './service-folders.ts';
 
 type Line = Extract<CommandLine, { kind: 'run' }>;
 
@@ -55,8 +54,7 @@ export async function withDefaultConfig(
   const saved = ((await readCommandLine(snapshotCommand, [], {}, file.values)) as Line).options;
   const endpoints =
     (options['endpoints'] as string[] | undefined) ?? (host.environment['ETCDCTL_ENDPOINTS'] || undefined)?.split(',');
-  const addresses = new Set((saved['endpoints'] as string[] | undefined)?.map(addressOf));
-  const isOtherEtcd = uses.etcd !== undefined && endpoints?.some((one) => !addresses.has(addressOf(one))) === true;
+  const isOtherEtcd = uses.etcd !== undefined && endpoints !== undefined && !ownsEndpoints({ etcd: saved }, endpoints);
   if (namesOtherBackups(line, saved)) return line;
   if (!used.has('clusterName')) {
     // Only a command that compares etcd with its backups notices when the endpoints belong to another cluster.
@@ -81,8 +79,7 @@ function namesOtherBackups({ options, used }: Line, saved: Options): boolean {
   const differs = (key: string): boolean => used.has(key) && options[key] !== saved[key];
   return (
     ['clusterName', 'storageProvider', 'storeEndpoint', 'storeFolder'].some(differs) ||
-    (used.has('bucket') &&
-      describeStore({ ...options, storeEndpoint: saved['storeEndpoint'] }) !== describeStore(saved))
+    (used.has('bucket') && !isSameStore(saved, { ...options, storeEndpoint: saved['storeEndpoint'] }))
   );
 }
 
@@ -92,13 +89,4 @@ function isOverruled({ key, name = '' }: FileValue, { flags }: Command, { used }
   return [...used.values()].some(
     ({ named }) => named.flag.conflicts?.includes(name) || flags[key]?.conflicts?.includes(named.name),
   );
-}
-
-function isReadable(path: string | undefined): boolean {
-  try {
-    accessSync(path ?? '', constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }

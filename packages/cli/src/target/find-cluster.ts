@@ -8,7 +8,7 @@ import type { RemoteOptions } from '../moments/remote-reads.ts';
 import { severalStored, storedClusters } from '../store/stored-clusters.ts';
 import { inOneLine, listOf, NAME_BUCKET, NAME_OR_ENDPOINTS, notKnown, several } from './choice-texts.ts';
 import type { Options, Uses } from './command-uses.ts';
-import type { KnownCluster } from './known-cluster.ts';
+import { isSameStore, type KnownCluster } from './known-cluster.ts';
 import { askFleet, fleetOfEnvironment, listKnown, listStopped, type Host, type KnownClusters } from './list-known.ts';
 import { describeStore, holdsRepository } from '../store/places.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
@@ -153,12 +153,6 @@ async function amongKnown(call: Call, { wanted, hasStore, hasStored }: Wanted, h
   if (needsStore || needsName || (needsEtcd && uses.writes === 'etcd')) throw new UsageError([choice]);
   if (needsEtcd) host.tell(inOneLine(choice));
   return {};
-}
-
-/** Two services may have buckets of one name, and the credentials of one must not go to the other. */
-function isSameStore(known: Options, given: Options): boolean {
-  const isOpenOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
-  return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isOpenOrSame);
 }
 
 /** Given endpoints name a cluster, too. The backups of a known one are not paired with another etcd. */

@@ -1,7 +1,8 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import type { LocalizedText } from '@etcd-ops/texts';
-import { optionsOfEtcd } from '../options/etcd-spec.ts';
+import { addressOf, optionsOfEtcd } from '../options/etcd-spec.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
+import { describeStore } from '../store/places.ts';
 import type { Options } from './command-uses.ts';
 
 /** A cluster that a daemon, the installed service or a fleet backs up, as the options that lead to it. */
@@ -24,4 +25,16 @@ export interface KnownCluster {
 
 export function knownBySpec(spec: ClusterSpec, about: Omit<KnownCluster, 'name' | 'store' | 'etcd'>): KnownCluster {
   return { ...about, name: spec.name, store: optionsOfStore(spec.store), etcd: optionsOfEtcd(spec) };
+}
+
+/** Two services may have buckets of one name, and the credentials of one must not go to the other. */
+export function isSameStore(known: Options, given: Options): boolean {
+  const isOpenOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
+  return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isOpenOrSame);
+}
+
+/** Whether all these endpoints are the cluster's own, so that they may get its credentials. */
+export function ownsEndpoints({ etcd }: Pick<KnownCluster, 'etcd'>, endpoints: readonly string[]): boolean {
+  const addresses = new Set((etcd['endpoints'] as string[] | undefined)?.map(addressOf));
+  return endpoints.every((endpoint) => addresses.has(addressOf(endpoint)));
 }

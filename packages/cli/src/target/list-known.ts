@@ -16,6 +16,7 @@ import type { FleetPlace } from './ask-fleet.ts';
 import type { StoreHost } from '../store/stored-clusters.ts';
 import type { ServiceFolders } from './installed-service.ts';
 import type { KnownCluster } from './known-cluster.ts';
+import { isReadable } from './service-folders.ts';
 import { describeStore } from '../store/places.ts';
 
 export interface Host extends StoreHost {
@@ -79,7 +80,9 @@ function installedServices(folders: ServiceFolders): Source[] {
   };
   const [snapshot, up] = [join(folders.settings, 'snapshot.env'), join(folders.settings, 'clusters.yaml')];
   const sources: Source[] = [];
-  if (existsSync(snapshot) || existsSync(join(folders.state, 'backups'))) {
+  // The package installs that file on workstations, too. A service without a state directory has never run.
+  const isUnused = !existsSync(folders.state) && !isReadable(snapshot);
+  if (!isUnused && (existsSync(snapshot) || existsSync(join(folders.state, 'backups')))) {
     sources.push({ name: snapshot, read: async () => await (await load()).clusterOfSnapshotService(folders) });
   }
   if (existsSync(up)) sources.push({ name: up, read: async () => await (await load()).clustersOfUpService(folders) });

@@ -1,7 +1,7 @@
 /**
  * Decides which cluster a command means, before the command runs. `command-uses.ts` says what each one needs.
  *
- * 1. Flags, variables and the file always win.
+ * 1. Flags, variables and the file always win. The file of `init` counts only for its own cluster (`default-config.ts`).
  * 2. A bucket without a name is listed (`store/stored-clusters.ts`). Its only cluster is the one that is meant.
  * 3. A known cluster fills in the rest (`list-known.ts`): that of a daemon, of the installed service or of a fleet. A daemon that cannot be
  *    asked is known by the record in its state directory. One that has stopped comes last.
@@ -18,7 +18,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LocalizedText, shellLine, UsageError } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
-import { addressOf } from '../options/etcd-spec.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import type { UsedFlag } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
@@ -26,7 +25,7 @@ import { fromStore } from '../store/stored-clusters.ts';
 import { COMMAND_USES, type Options, type Uses } from './command-uses.ts';
 import { describeTarget, preamble } from './describe-target.ts';
 import { findByEtcd, findCluster, isLeftToFleet, needsEndpoints, type Call, type Found } from './find-cluster.ts';
-import type { KnownCluster } from './known-cluster.ts';
+import { ownsEndpoints, type KnownCluster } from './known-cluster.ts';
 import type { Host } from './list-known.ts';
 import { hasStoreKeys, offerStoreVariables } from './store-env.ts';
 import { systemPath } from './service-folders.ts';
@@ -224,9 +223,8 @@ async function withVariables(
 function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses, isSet }: Call): Options {
   if (known === undefined || (uses.etcd === 'if-named' && options['endpoints'] === undefined)) return options;
   const { etcd } = known;
-  const addresses = new Set((etcd['endpoints'] as string[]).map(addressOf));
   const endpoints = (options['endpoints'] ?? etcd['endpoints']) as string[];
-  if (!endpoints.every((endpoint) => addresses.has(addressOf(endpoint)))) return options;
+  if (!ownsEndpoints(known, endpoints)) return options;
   const isOpen = (key: string): boolean => !isSet(key) && (options[key] === undefined || options[key] === false);
   const isLost = (key: string): boolean => key.endsWith('File') && !existsSync(String(etcd[key]));
   const keys = ETCD_GROUPS.filter((group) => group.every(isOpen))

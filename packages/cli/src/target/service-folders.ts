@@ -1,3 +1,4 @@
+import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -13,4 +14,13 @@ export function systemPath(path: string, environment: Environment): string {
 export function serviceFolders(environment: Environment): typeof SERVICE_FOLDERS {
   const { settings, state } = SERVICE_FOLDERS;
   return { settings: systemPath(settings, environment), state: systemPath(state, environment) };
+}
+
+export function isReadable(path: string | undefined): boolean {
+  try {
+    accessSync(path ?? '', constants.R_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }

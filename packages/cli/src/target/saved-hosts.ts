@@ -1,0 +1,28 @@
+import type { CommandLine } from '../command-line/command-line.ts';
+import { isLoopback, readRecordedEtcd } from '../store/recorded-etcd.ts';
+import { fromStore } from '../store/stored-clusters.ts';
+import { ownsEndpoints } from './known-cluster.ts';
+import type { Host } from './list-known.ts';
+
+type Line = Extract<CommandLine, { kind: 'run' }>;
+
+/** Drops the `ssh` of a file from a call whose own endpoints are not known to be members of the file's cluster. */
+export async function withoutForeignHosts(line: Line, host: Host): Promise<Line> {
+  const { options, used } = line;
+  const isGiven = (key: string): boolean => /^(?:-|[A-Z_]+$)/.test(used.get(key)?.origin ?? '');
+  if (isGiven('ssh') || !isGiven('endpoints')) return line;
+  const recorded = await fromStore(options, host, (store) => readRecordedEtcd(store, String(options['clusterName'])));
+  const endpoints = options['endpoints'] as string[];
+  // On this machine, a loopback address may be a tunnel to any cluster.
+  const members = recorded?.endpoints.filter((endpoint) => !isLoopback(endpoint));
+  if (ownsEndpoints({ etcd: { endpoints: members } }, endpoints)) {
+    return line;
+  }
+  const { origin } = used.get('ssh')!;
+  host.tell({
+    en: `Not used: ${origin}, because the given endpoints may belong to another cluster. --ssh names hosts.`,
+    zh: `未使用 ${origin}：给出的 endpoint 可能属于另一个集群。可用 --ssh 指定主机。`,
+  });
+  const { ssh: _, ...others } = options;
+  return { ...line, options: others, used: new Map([...used].filter(([key]) => key !== 'ssh')) };
+}
