@@ -304,8 +304,8 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
             zh: `请在 ${who.zh} 的主机上确认 etcd 是已停止、已卡住，还是网络中断。`,
           }),
       command: runCommand(['recover', 'member', ...who.words], {
-        en: 'If the data there is gone',
-        zh: '若其数据已丢失',
+        en: `If the data there is gone ${WITH_SSH.en}`,
+        zh: `若其数据已丢失${WITH_SSH.zh}`,
       }),
     })),
     about('member-cut-off', inState('cut-off'), (who) => ({

@@ -17,6 +17,8 @@ export interface HealthFacts {
   compared?: ChainComparison | undefined;
   /** The head of etcd, as the host that backs up has recorded it in the repository. */
   writerHead?: { revision: number; at: string } | undefined;
+  /** An outage that a daemon has announced, and not yet its end. It counts where the members cannot be asked. */
+  alertedOutage?: { since: string; isOfRecovery: boolean } | undefined;
   recovery?: RecoveryFacts | undefined;
   /** The problems that the caller has found by itself, such as those of its host. */
   found?: readonly HealthProblem[] | undefined;

@@ -64,7 +64,11 @@ export function liveHead({ facts }: Assessment): LiveHead | undefined {
   return { headRevision: Math.max(...heads), clusterId: facts.clusterId.toString(16) };
 }
 
-function judgeEtcd({ report, members }: HealthFacts, reported: HealthProblem[], nowMs: number): HealthProblem[] {
+function judgeEtcd(
+  { report, members, alertedOutage }: HealthFacts,
+  reported: HealthProblem[],
+  nowMs: number,
+): HealthProblem[] {
   const watched = currentEtcd(report?.capture, nowMs);
   // A refused certificate or login says nothing about the cluster.
   const asked = members !== undefined && accessFailureOf(members) === undefined ? members : undefined;
@@ -84,6 +88,10 @@ function judgeEtcd({ report, members }: HealthFacts, reported: HealthProblem[], 
   const isSilent =
     endpoints.length > 0 && endpoints.every(({ failure }) => SILENCE_CODES.includes(failure?.code ?? ''));
   const isLost = watched?.members.every(({ version }) => version === undefined) !== false && lostCapture !== undefined;
+  if (alertedOutage !== undefined && report === undefined && (alertedOutage.isOfRecovery || !isSilent)) {
+    const { since, ...alerted } = alertedOutage;
+    return [{ id: 'quorum-unknown', since, facts: { voters: 0, answering: 0, members: [], alerted } }];
+  }
   if (problems.some(({ id }) => id === 'no-quorum') || !(isSilent || isLost)) return problems;
   return [{ id: 'etcd-unreachable', since: lostCapture?.since, facts: {} }];
 }

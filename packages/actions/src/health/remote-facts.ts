@@ -1,6 +1,7 @@
-import { noticesSchema } from '@etcd-ops/bus';
+import { noticesSchema, type Notices } from '@etcd-ops/bus';
 import { isLiveWriter, noticesPrefix, type ObjectStore, type WriterEntry } from '@etcd-ops/core';
 import type { HealthFacts } from './health-facts.ts';
+import { OUTAGE_IDS } from './problems/problem-rules.ts';
 
 const NOTICES_BYTES_MAX = 1024 * 1024;
 
@@ -9,31 +10,32 @@ export async function readRemoteFacts(
   store: ObjectStore,
   cluster: string,
   writers: readonly WriterEntry[],
-): Promise<Pick<HealthFacts, 'writerHead' | 'found'>> {
+): Promise<Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>> {
   const writer = writers.find((entry) => entry.record.state === 'writes' && isLiveWriter(entry, Date.now()));
-  if (writer === undefined) return {};
+  const firing = writers.length === 0 ? [] : await readFiringAlerts(store, cluster);
+  const outage = firing.find(({ id }) => OUTAGE_IDS.includes(id));
+  const alertedOutage = outage && { since: outage.beganAt, isOfRecovery: outage.command.includes('--resume') };
+  if (writer === undefined) return { alertedOutage };
   const { headRevision: revision, seenAt: at } = writer.record;
-  const since = await readUndeliveredSince(store, cluster);
+  const since = firing.find(({ id }) => id === 'alerts-undelivered')?.beganAt;
   return {
+    alertedOutage,
     writerHead: revision === undefined ? undefined : { revision, at },
     found: since === undefined ? [] : [{ id: 'alerts-undelivered', since, facts: {} }],
   };
 }
 
-/**
- * Returns since when the daemon that backs up cannot deliver notifications. It records each alert in the repository before it sends it, so
- * other hosts see this one. Undefined is no evidence of a delivery.
- */
-async function readUndeliveredSince(store: ObjectStore, cluster: string): Promise<string | undefined> {
+/** A daemon records each alert in the repository before it sends it. An empty list is no evidence of health, or of a delivery. */
+async function readFiringAlerts(store: ObjectStore, cluster: string): Promise<Notices['notices']> {
   try {
     let newest: string | undefined;
     for await (const { key } of store.list(noticesPrefix(cluster))) newest = key;
-    if (newest === undefined) return undefined;
+    if (newest === undefined) return [];
     const { notices } = noticesSchema.parse(
       JSON.parse(String(await store.get(newest, { bytesMax: NOTICES_BYTES_MAX }))),
     );
-    return notices.find(({ id, endedAt }) => id === 'alerts-undelivered' && endedAt === undefined)?.beganAt;
+    return notices.filter(({ endedAt }) => endedAt === undefined);
   } catch {
-    return undefined;
+    return [];
   }
 }

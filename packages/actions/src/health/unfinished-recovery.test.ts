@@ -3,6 +3,7 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { RECORD_FILE, RECORD_FOLDER, type HostRecord } from '../hosts/host-record.ts';
 import { problemInOneLine } from './describe-problem.ts';
+import { judgeHealth } from './judge-health.ts';
 import { readHostRecovery, withRecovery } from './unfinished-recovery.ts';
 
 const DAY_MS = 86_400_000;
@@ -40,4 +41,12 @@ test('an outage names the recovery that keeps etcd stopped, but not one that was
   rmSync(root.file('drop-in'));
   expect(await alertAt(0)).toContain('has started etcd again');
   expect(await alertAt(DAY_MS)).toMatch(/recover quorum$/);
+});
+
+test.each([
+  [false, 'recover quorum'],
+  [true, 'recover cluster --resume --plan'],
+])("a machine that cannot ask the members repeats a daemon's alert (of a recovery: %s)", (isOfRecovery, command) => {
+  const [problem] = judgeHealth({ alertedOutage: { since: new Date(0).toISOString(), isOfRecovery } }, { nowMs: 0 });
+  expect(problemInOneLine(problem!, { language: 'en' })).toContain(`etcd-ops ${command}`);
 });

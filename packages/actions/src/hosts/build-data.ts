@@ -126,6 +126,8 @@ async function planNewestDisk(
     await context.onProgress({ kind: 'note', text: message });
     return undefined;
   }
-  for (const note of choice.notes) await context.onProgress({ kind: 'note', text: named(note) });
+  // The last note compares the chosen disk with the backups, which an undo does not use.
+  for (const note of choice.notes.slice(0, record.undoes && -1))
+    await context.onProgress({ kind: 'note', text: named(note) });
   return choice.restore;
 }

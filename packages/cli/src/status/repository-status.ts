@@ -79,7 +79,7 @@ export interface RepositoryReading {
   status: RepositoryAnswer;
   backups: BackupFacts | EtcdOpsError;
   /** What the daemon that backs up has left there for other hosts. */
-  remote?: Pick<HealthFacts, 'writerHead' | 'found'>;
+  remote?: Pick<HealthFacts, 'writerHead' | 'found' | 'alertedOutage'>;
   /** The ids of its pins, if it holds backups. */
   pins?: string[] | undefined;
 }

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import type { HealthProblem } from '@etcd-ops/actions/health';
+import { readHostRecovery, withRecovery, type HealthProblem } from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { readClusterRecord, type Clock } from '@etcd-ops/core';
 import { partialObservation, type Observation, type storeLedger } from '@etcd-ops/scheduler';
@@ -73,9 +73,17 @@ export class HostProblems {
     }
     for (const { id } of problems) this.#seenMs.set(id, clock.now());
     for (const [id, seenMs] of this.#seenMs) if (clock.now() - seenMs > ENDING_MS) this.#seenMs.delete(id);
+    const recovery = await readHostRecovery(cluster.name, clock.now());
+    const explained = withRecovery(
+      others.findings.map(({ problem }) => problem),
+      recovery,
+    )
+      .map((problem, index) => ({ ...(others.findings[index] ?? { cluster: cluster.name }), problem }))
+      // All hosts have the record, so a recovery without an outage is left to the active daemon.
+      .filter(({ problem }) => !isStandby || problem.id !== 'recovery-unfinished');
     return {
       ...others,
-      findings: [...others.findings, ...problems.map((problem) => ({ cluster: cluster.name, problem }))],
+      findings: [...explained, ...problems.map((problem) => ({ cluster: cluster.name, problem }))],
       wouldShow: (notice) => (isStandby && this.#seenMs.has(notice.id)) || others.wouldShow(notice),
     };
   }

@@ -31,6 +31,19 @@ function asProblem({ message, command: { lead, words } }: ReturnType<typeof diag
   return { message, advice: { en: `${lead.en}:`, zh: `${lead.zh}：` }, command: words };
 }
 
+const ALERTED = {
+  en: 'A daemon has announced an outage of etcd, and the members cannot be asked from here.',
+  zh: '守护进程已通告 etcd 中断，而本机无法查询各成员。',
+};
+const ALERTED_RECOVERY: ProblemTexts = {
+  message: {
+    en: 'A daemon has announced that an unfinished recovery has stopped etcd.',
+    zh: '守护进程已通告：一次未完成的恢复停止了 etcd。',
+  },
+  advice: { en: `See how it continues ${WITH_SSH.en}:`, zh: `查看如何继续${WITH_SSH.zh}：` },
+  command: ['recover', 'cluster', '--resume', '--plan'],
+};
+
 /** An outage that a recovery has caused needs no second one, so it gets the words of that recovery. */
 function outageKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts & { recovery?: RecoveryFacts }> {
   return { ...kind, describe: (facts) => (facts.recovery ? describeRecovery(facts.recovery) : kind.describe(facts)) };
@@ -118,21 +131,27 @@ export const ETCD_PROBLEMS = {
     }),
   }),
 
-  'quorum-unknown': outageKind<Voters>({
+  /** With `alerted`, only the alert of a daemon is known, and no member was asked. */
+  'quorum-unknown': outageKind<Voters & { alerted?: { isOfRecovery: boolean } }>({
     severity: 'warning',
     state: 'quorum-unknown',
     page: QUORUM_PAGE,
-    describe: (facts) => ({
-      message: {
-        en: `It is unknown whether etcd has a quorum: ${answers(facts).en}.`,
-        zh: `无法确定 etcd 是否达到法定人数：${answers(facts).zh}。`,
-      },
-      advice: {
-        en: `Check the hosts that do not answer. If a majority is lost for good, this rebuilds the cluster; it refuses while there is a quorum ${WITH_SSH.en}:`,
-        zh: `请检查没有响应的主机。若多数成员已无法恢复，以下命令可重建集群；仍有法定人数时它会拒绝执行${WITH_SSH.zh}：`,
-      },
-      command: ['recover', 'quorum'],
-    }),
+    describe: (facts) =>
+      facts.alerted?.isOfRecovery === true
+        ? ALERTED_RECOVERY
+        : {
+            message: facts.alerted
+              ? ALERTED
+              : {
+                  en: `It is unknown whether etcd has a quorum: ${answers(facts).en}.`,
+                  zh: `无法确定 etcd 是否达到法定人数：${answers(facts).zh}。`,
+                },
+            advice: {
+              en: `Check the hosts that do not answer. If a majority is lost for good, this rebuilds the cluster; it refuses while there is a quorum ${WITH_SSH.en}:`,
+              zh: `请检查没有响应的主机。若多数成员已无法恢复，以下命令可重建集群；仍有法定人数时它会拒绝执行${WITH_SSH.zh}：`,
+            },
+            command: ['recover', 'quorum'],
+          },
   }),
 
   /** `members` are those that differ from a majority, and it is empty while that is unknown. */

@@ -18,10 +18,10 @@ function probeKind(severity: 'critical' | 'warning') {
   return problemKind<Probe>({
     severity,
     page: CHECK_PAGE,
-    describe: ({ message, remedy }) => ({
+    describe: ({ check, message, remedy }) => ({
       message,
       advice: { en: `${remedy.en} Then check again:`, zh: `${remedy.zh}然后重新检查：` },
-      command: ['check'],
+      command: check.startsWith('recovery.') ? ['check', '--recovery'] : ['check'],
     }),
   });
 }

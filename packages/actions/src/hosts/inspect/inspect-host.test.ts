@@ -76,6 +76,17 @@ test.each(['pods', 'pods.stopped-by-etcd-ops'])('a manifest in %s gives the path
   expect(client?.tls?.keyFile).toBe(`${host.root}/pki/healthcheck-client.key`);
 });
 
+test('a member with plain HTTP on loopback is reached with the certificates that the others need', async () => {
+  const host = newHost();
+  const tls = createAuthority(host.root, 'own').issue('etcd');
+  const files = `--trusted-ca-file ${tls.caFile} --cert-file ${tls.certFile} --key-file ${tls.keyFile}`;
+  const url = 'https://10.0.0.1:1';
+  host.install(
+    `ExecStart=/bin/etcd ${files} --listen-client-urls ${url},http://127.0.0.1:1 --advertise-client-urls ${url}`,
+  );
+  expect((await inspectHost(host)).client).toEqual({ endpoints: [url], tls });
+});
+
 const PROCESS = { 'proc/7/comm': 'etcd\n', 'proc/7/cmdline': 'etcd\0--name\0m1\0' };
 
 test.each([
