@@ -7,7 +7,7 @@
  * 2. It finds the etcd of this machine, which makes it a host. Any other machine is a workstation.
  * 3. A new cluster gets two keys. For a known one, the recovery key opens the key of the daemons and their receivers.
  * 4. A host of Kubernetes derives the files of its control plane, which only the recovery key opens.
- * The steps of `init/apply-init.ts` write the files, and run ordinary commands with them.
+ * The steps of `init/apply-init.ts` write the files, and run ordinary commands with them. A workstation then rehearses a recovery.
  *
  * This always holds:
  * - The plan changes nothing, and each of its questions has a flag.
@@ -37,6 +37,7 @@ import { CommandFailure } from './init/own-command.ts';
 import { findPackagedService } from './init/packaged-service.ts';
 import { planInit, type InitPlan } from './init/plan-init.ts';
 import { declined, missingAnswer, NON_INTERACTIVE, TERMINAL } from './init/questions.ts';
+import { rehearseSsh } from './init/rehearse-ssh.ts';
 import { renderOutcome, renderPlan, renderWarning } from './init/render-init.ts';
 import { SettingsDraft } from './init/settings-draft.ts';
 import { readSettings } from './init/settings-file.ts';
@@ -85,12 +86,12 @@ async function planAndApply(given: InitOptions): Promise<number | void> {
     if (!given.plan) {
       await requireConsent(result, context);
       await applyInit(plan, context);
-      for (const warning of context.warnings.slice(result.warnings.length)) warn(warning);
-      show(
-        `\n${renderOutcome(plan, result, { language, config: path === user || path === system ? [] : ['--config', path] })}`,
-      );
     }
-    if (given.output === 'json') emitJson({ ...result, warnings: context.warnings.map(({ en }) => en) });
+    const config = path === user || path === system ? [] : ['--config', path];
+    const ssh = await rehearseSsh(plan, context, config);
+    for (const warning of context.warnings.slice(result.warnings.length)) warn(warning);
+    if (!given.plan) show(`\n${renderOutcome(plan, result, { language, config })}`);
+    if (given.output === 'json') emitJson({ ...result, ssh, warnings: context.warnings.map(({ en }) => en) });
   } catch (error) {
     if (!(error instanceof CommandFailure)) throw error;
     writeStderr(error.message);

@@ -62,6 +62,8 @@ export interface CheckRequest {
   /** Returns the problems of this host, where no services report. */
   findHostProblems?: (backups: BackupFacts | EtcdOpsError) => Promise<HealthProblem[]>;
   signal: AbortSignal;
+  /** The results of the caller's own checks. */
+  moreFindings?: readonly CheckFinding[] | undefined;
 }
 
 export interface CheckResult {
@@ -84,7 +86,11 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const recorded = request.etcd && (await recordIn(request.store, request.cluster));
   const etcd = request.etcd && (await readEtcdFacts(request.etcd, recorded, signal));
   const stored = await checkStore(request, etcd && liveHead(etcd.cluster));
-  const findings = [...(etcd === undefined ? [skip(NOT_ASKED)] : judgeEtcd(etcd)), ...stored.findings];
+  const findings = [
+    ...(etcd === undefined ? [skip(NOT_ASKED)] : judgeEtcd(etcd)),
+    ...stored.findings,
+    ...(request.moreFindings ?? []),
+  ];
   const { backups } = stored;
   const pins = backups instanceof EtcdOpsError ? undefined : backups.alarmPins.map(({ pin }) => pin);
   const services = await request.askReport(pins);

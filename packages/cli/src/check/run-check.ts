@@ -18,6 +18,7 @@ import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf } from '../options/etcd-spec.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
+import type { SshOptions } from '../options/ssh-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { invariantRows } from '../output/invariant-rows.ts';
@@ -28,7 +29,8 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 
 export interface CheckOptions
-  extends RepositoryOptions, EtcdOptions, IdentityOptions, AsOfOptions, NatsOptions, OpsOptions {
+  extends RepositoryOptions, EtcdOptions, IdentityOptions, AsOfOptions, NatsOptions, OpsOptions, SshOptions {
+  recovery?: boolean;
   stateDir?: string;
   etcd: boolean;
   probe: boolean;
@@ -82,7 +84,10 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
     });
   }
   const spec = storeSpec(options);
-  const etcd = options.etcd ? etcdSpec(options) : undefined;
+  const isRehearsed = options.recovery === true;
+  const ofRecovery = isRehearsed ? await (await import('./check-recovery.ts')).checkRecovery(options, signal) : [];
+  // A workstation reaches etcd only through the hosts.
+  const etcd = options.etcd && (!isRehearsed || options.endpoints !== undefined) ? etcdSpec(options) : undefined;
   const identities = await identitiesOf(options);
   const store = await openGivenStore(spec, options);
   // Nothing can be written to the past of a bucket, and the changes since then are the reason for reading it.
@@ -94,6 +99,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
       store,
       storeSpec: spec,
       identities,
+      moreFindings: ofRecovery,
       probe: options.probe && isPresent,
       fullProbe: options.fullProbe,
       changes: options.versions && isPresent ? { sinceMs: options.changesSince } : undefined,

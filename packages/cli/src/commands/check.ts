@@ -6,6 +6,7 @@ import { outputFlags } from '../options/general-flags.ts';
 import { identityFlags } from '../options/packing-options.ts';
 import { findingFlags, natsOpsFlags } from '../options/nats-options.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { sshFlags } from '../options/ssh-options.ts';
 
 /** `etcd-ops check`: checks that everything is in place, and that the backups are recent enough. */
 export const checkCommand = defineCommand({
@@ -55,6 +56,17 @@ export const checkCommand = defineCommand({
       en: 'fail while an alarm for a deletion has its pin',
       zh: '存在删除告警所建的固定点时失败',
     }),
+    recovery: boolean({
+      lineOnly: true,
+      en: 'log in on the hosts and plan `recover cluster`, without changing anything',
+      zh: '登录各主机并生成 `recover cluster` 的计划，不做任何改动',
+    }),
+    ...sshFlags,
+    ssh: {
+      ...sshFlags.ssh,
+      en: 'with --recovery: the hosts, unless init has saved them',
+      zh: '配合 --recovery：各主机；init 已保存时无需给出',
+    },
     strict: boolean({ en: 'treat warnings as failures', zh: '警告也视为失败' }),
     failOnCritical: boolean({
       en: 'also fail on each critical problem, such as a stopped service',
@@ -73,7 +85,7 @@ export const checkCommand = defineCommand({
       en: 'Checks etcd, the store and the backups, and prints one line for each check, with cause and remedy. The exit code is 0 unless a check fails. Needs no daemon.',
       zh: '检查 etcd、存储与备份，每项一行，并给出原因和处理办法。没有失败项时退出码为 0。无需守护进程。',
     },
-    flags: ['maxAge', 'maxDeltaAge', 'maxProofAge', 'etcd', 'fullProbe', 'strict', 'failOnCritical'],
+    flags: ['maxAge', 'maxDeltaAge', 'maxProofAge', 'etcd', 'fullProbe', 'recovery', 'strict', 'failOnCritical'],
     instead: [
       { command: 'status', en: 'for a short answer that people read', zh: '想得到供人阅读的简短结论' },
       { command: 'verify', en: 'to read every backup and test a restore', zh: '要读取全部备份并试做恢复' },

@@ -13,8 +13,22 @@ export const initResultSchema = z.object({
   controlPlaneFiles: z.array(z.string()).describe('the files and folders of Kubernetes that this host backs up'),
   replaced: z.array(z.string()).describe('earlier settings that get another value'),
   steps: z
-    .array(z.enum(['store', 'files', 'list', 'notification', 'service', 'backup', 'host-files', 'secrets', 'proof']))
+    .array(
+      z.enum([
+        'store',
+        'units',
+        'files',
+        'list',
+        'notification',
+        'service',
+        'backup',
+        'host-files',
+        'secrets',
+        'proof',
+      ]),
+    )
     .describe('what has succeeded, or with --plan what would be done'),
+  ssh: z.array(z.string()).optional().describe('the hosts on which a recovery was rehearsed'),
   warnings: z.array(z.string()).describe('what the set-up lacks'),
 });
 

@@ -14,7 +14,7 @@ export const initCommand: Omit<CommandSpec<typeof initFlags>, 'run'> = {
     zh: '在 etcd 主机上配置加密备份与通知，并通过一次恢复验证首个备份；在其他机器上则只记住备份的位置。此后其他命令无需再给出存储或密钥的参数。',
   },
   flags: initFlags,
-  help: { flags: ['bucket', 'storeEndpoint', 'clusterName', 'notifyUrl', 'identityFile', 'plan', 'yes'] },
+  help: { flags: ['bucket', 'storeEndpoint', 'clusterName', 'notifyUrl', 'identityFile', 'ssh', 'plan', 'yes'] },
   examples: [
     {
       command: 'etcd-ops init --bucket s3://backups',

@@ -7,6 +7,7 @@ import { awaitHostFiles } from './await-host-files.ts';
 import { runSealFiles } from '../daemon/run-seal-files.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitStep } from '../commands/init-result.ts';
+import { installService } from './install-service.ts';
 import { CommandFailure, runOwnCommand } from './own-command.ts';
 import { configureService, serviceFailure, startService } from './packaged-service.ts';
 import type { InitPlan } from './plan-init.ts';
@@ -35,6 +36,12 @@ const STEPS: Record<InitStep, Step> = {
     // A local folder is not tested here: it is created later, for the user of the service.
     isDue: (plan) => isHost(plan) && plan.storeSpec.provider !== 'Local',
     run: ({ store, storeSpec: spec, name }, { signal }) => requireWritableStore(store, { cluster: name, spec, signal }),
+  },
+  units: {
+    en: 'Installing the systemd units',
+    zh: '正在安装 systemd 单元',
+    isDue: ({ service }) => service?.unitSource !== undefined,
+    run: async ({ service }) => void Object.assign(service!, await installService(service!.unitSource!)),
   },
   files: {
     en: 'Writing the settings',

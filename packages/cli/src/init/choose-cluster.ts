@@ -32,7 +32,7 @@ const NON_KUBERNETES_RUNTIMES = new Set(['unit', 'process', 'container', 'none']
  */
 export async function chooseCluster(context: InitContext, reached: ReachedStore): Promise<ChosenCluster> {
   const { given, draft, ask, warnings } = context;
-  const role = given.role ?? (draft.earlier.has('standby') ? 'host' : undefined);
+  const role = given.role ?? (draft.earlier.has('standby') || given.installService ? 'host' : undefined);
   const named = draft.get('clusterName');
   const hasBackups = reached.clusters.some(({ cluster }) => named === undefined || cluster === named);
   if (role === 'workstation') return await chooseStoredCluster(context, reached);

@@ -1,13 +1,20 @@
 import { localShell, inspectHost, type HostFacts } from '@etcd-ops/actions/hosts';
+import { describeV2Keys, fetchV2Names } from '@etcd-ops/actions/recover';
 import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
+import { failureTexts } from '@etcd-ops/texts/failures';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
+import { sharesAddress } from '../store/recorded-etcd.ts';
 import type { InitContext } from './init-context.ts';
 
 /** The timeout is short because `init` is interactive, and also runs while etcd is down. */
 const ETCD_TIMEOUT_MS = 10_000;
 const KUBERNETES_KEY = '/registry/namespaces/kube-system';
+const NAME_USER = {
+  en: 'Name a user with the role root by --etcd-username and --etcd-password-file.',
+  zh: '请用 --etcd-username 与 --etcd-password-file 指定拥有 root 角色的用户。',
+};
 
 export interface RunningEtcd {
   clusterId: bigint;
@@ -44,7 +51,9 @@ export async function tryEtcd(context: InitContext): Promise<RunningEtcd | EtcdO
     'etcdUsername',
     await ask.text({ en: 'Which user of etcd has the role root?', zh: 'etcd 的哪个用户拥有 root 角色？' }),
   );
-  return draft.has('etcdUsername') ? await tryEtcd(context) : found;
+  return draft.has('etcdUsername')
+    ? await tryEtcd(context)
+    : new EtcdOpsError('ETCD_AUTH', { message: failureTexts(found).message, remedy: NAME_USER });
 }
 
 async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
@@ -57,10 +66,7 @@ async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
   if ((await etcd.checkRights({ signal })).length > 0) {
     throw new EtcdOpsError('ETCD_AUTH', {
       message: { en: 'etcd does not let this user take backups', zh: 'etcd 不允许该用户进行备份' },
-      remedy: {
-        en: 'Name a user with the role root by --etcd-username and --etcd-password-file.',
-        zh: '请用 --etcd-username 与 --etcd-password-file 指定拥有 root 角色的用户。',
-      },
+      remedy: NAME_USER,
     });
   }
   return {
@@ -69,4 +75,18 @@ async function readEtcd({ draft, signal }: InitContext): Promise<RunningEtcd> {
     hasKubernetesKeys: await member.hasKey(Buffer.from(KUBERNETES_KEY), { signal }),
     members: (await etcd.memberList({ signal })).map(({ name }) => name),
   };
+}
+
+/** No backup has the keys of the v2 API, so the plan names them. */
+export async function warnOfV2Keys({ draft, warnings, signal }: InitContext): Promise<void> {
+  const { endpoints, tls } = etcdAccess(clusterFromOptions(await draft.options()));
+  const answers = await Promise.all(endpoints.map((endpoint) => fetchV2Names(endpoint, tls)));
+  const at = answers.findIndex((names = []) => names.length > 0);
+  if (at < 0) return;
+  const { etcd, hostname } = await inspectHost(localShell(), { signal });
+  const place =
+    etcd?.dataDir !== undefined && sharesAddress([...etcd.listenClientUrls, ...etcd.clientUrls], endpoints)
+      ? { host: hostname, dataDir: etcd.dataDir, logDir: etcd.flags.has('wal-dir') ? etcd.walDir : undefined }
+      : { host: endpoints[at]!, dataDir: 'DATA_DIR' };
+  warnings.push(describeV2Keys(answers[at]!, place));
 }

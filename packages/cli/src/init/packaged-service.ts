@@ -17,20 +17,22 @@ const VARIABLES_FILE = join(SERVICE_FOLDERS.settings, 'snapshot.env');
 const pointerTo = (config: string): string =>
   `\n# The settings are in this file, which \`etcd-ops init\` wrote.\nETCD_OPS_CONFIG=${config}\nETCD_OPS_BUCKET=\n`;
 
-/** The unit of the Debian package. */
+/** The unit of the Debian package, or its copy that `init` installs. */
 export interface PackagedService {
   uid: number;
   gid: number;
   variables: Record<string, string>;
   /** What the user has set in its variables. These move into the file. */
   settings: Settings;
+  /** The folder from which the units are still to be installed. */
+  unitSource?: string;
 }
 
 /** Returns undefined unless systemd runs here and has the unit. */
 export function findPackagedService(): PackagedService | undefined {
   if (!existsSync('/run/systemd/system') || readUnitProperty('LoadState') !== 'loaded') return undefined;
   const user = readUnitProperty('User') || 'root';
-  const [uid, gid] = ['-u', '-g'].map((flag) => Number(run('id', flag, user))) as [number, number];
+  const [uid, gid] = ['-u', '-g'].map((flag) => Number(runProgram('id', flag, user))) as [number, number];
   const variables = readVariables(VARIABLES_FILE);
   const settings: Settings = new Map();
   const oldBucket = join(SERVICE_FOLDERS.state, 'backups');
@@ -76,9 +78,9 @@ export async function configureService(
 
 /** Starts the service with its new settings. Returns a function that throws once that process has ended. */
 export function startService(): () => void {
-  run('systemctl', 'daemon-reload');
-  run('systemctl', 'enable', UNIT);
-  run('systemctl', 'restart', UNIT);
+  runProgram('systemctl', 'daemon-reload');
+  runProgram('systemctl', 'enable', UNIT);
+  runProgram('systemctl', 'restart', UNIT);
   const pid = readUnitProperty('MainPID');
   return () => {
     if (pid === '0' || readUnitProperty('MainPID') !== pid) throw serviceFailure({ en: 'has ended', zh: '已退出' });
@@ -100,10 +102,10 @@ export function serviceFailure(what: { en: string; zh: string }): EtcdOpsError {
 }
 
 function readUnitProperty(name: string): string {
-  return run('systemctl', 'show', '--value', '--property', name, UNIT);
+  return runProgram('systemctl', 'show', '--value', '--property', name, UNIT);
 }
 
-function run(program: string, ...words: string[]): string {
+export function runProgram(program: string, ...words: string[]): string {
   const { status, stdout, stderr, error } = spawnSync(program, words, { encoding: 'utf8' });
   if (status === 0) return stdout.trim();
   const said = `${[program, ...words].join(' ')}: ${error?.message ?? stderr.trim()}`;

@@ -7,9 +7,11 @@ import { chooseCluster, type ChosenCluster } from './choose-cluster.ts';
 import { chooseHostFiles, planSealedFiles } from './choose-host-files.ts';
 import { createKeys, obtainKey, type RecoveryKey } from './choose-keys.ts';
 import { chooseReceiver } from './choose-receiver.ts';
+import { warnOfV2Keys } from './find-etcd.ts';
 import { takeGivenSettings } from './given-settings.ts';
 import { inheritedSettings } from './inherited-settings.ts';
 import type { InitContext } from './init-context.ts';
+import { planService } from './install-service.ts';
 import { SERVICE_HTTP, type PackagedService } from './packaged-service.ts';
 import { reachStore, type ReachedStore } from './reach-store.ts';
 import { rotateKeys } from './rotate-keys.ts';
@@ -30,7 +32,7 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
  * Finds out and asks all that the set-up needs. It only reads.
  * @throws UsageError; EtcdOpsError of the store, of etcd and of the keys.
  */
-export async function planInit(context: InitContext, packaged: PackagedService | undefined): Promise<InitPlan> {
+export async function planInit(context: InitContext, installed: PackagedService | undefined): Promise<InitPlan> {
   const { given, draft, ask, environment } = context;
   takeGivenSettings(context);
   const reached = await reachStore(context);
@@ -43,11 +45,13 @@ export async function planInit(context: InitContext, packaged: PackagedService |
   if (chosen.etcd === undefined) return plan;
 
   if (!draft.earlier.has('standby')) await chooseSchedule(context, chosen);
+  await warnOfV2Keys(context);
   await chooseReceiver(context, reached.store, chosen);
   plan.hostFiles = await chooseHostFiles(context, reached.store, chosen);
   const options = await draft.options();
   // A wrong address of a receiver is refused before anything is written.
   await notificationsFromOptions(options);
+  const packaged = await planService(context, installed);
   if (packaged === undefined) {
     const states = environment['XDG_STATE_HOME'] ?? join(homedir(), '.local', 'state');
     // The default for a remote store depends on the working directory.

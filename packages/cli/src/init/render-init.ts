@@ -33,6 +33,8 @@ const EN = {
   proven: (name: string) => `A backup of ${name} was restored, and is EQUAL to etcd.`,
   connected: (name: string) => `This machine is set up for the backups of ${name}.`,
   noDaemon: 'No daemon was started. For continuous backups, run:',
+  orInstall: 'On a host with systemd, `sudo etcd-ops init --install-service` installs it as a service.',
+  installs: 'is installed first, with the user etcd-ops',
   safe: 'Keep these in a safe place outside the cluster. They are all that a restore needs:',
   safeForEtcd: 'Keep these in a safe place outside the cluster. A restore of etcd needs them:',
   rotated:
@@ -76,6 +78,8 @@ const TEXTS: Record<Language, typeof EN> = {
     proven: (name) => `已恢复 ${name} 的一份备份，与 etcd 完全一致（EQUAL）。`,
     connected: (name) => `本机已完成 ${name} 备份的设置。`,
     noDaemon: '尚未启动守护进程。如需持续备份，请运行：',
+    orInstall: '在使用 systemd 的主机上，可用 `sudo etcd-ops init --install-service` 将其安装为服务。',
+    installs: '会先安装该服务及用户 etcd-ops',
     safe: '请把以下内容妥善保管在集群之外。有了它们就能恢复：',
     safeForEtcd: '请把以下内容妥善保管在集群之外。恢复 etcd 需要它们：',
     rotated: '本机现已改用新密钥加密。请在其他每台主机上运行同一命令，然后从这些主机上删除密钥文件。',
@@ -133,7 +137,10 @@ export function renderPlan({ name, draft, etcd, service }: InitPlan, result: Ini
       ...(hostRows ?? []),
       [labels.file, draft.path],
       ...rows(labels.copies, service?.copies.map(({ original }) => original) ?? []),
-      ...rows(labels.service, [service && `${UNIT} ${texts.starts(service.isStarted)}`]),
+      ...rows(labels.service, [
+        service && `${UNIT} ${texts.starts(service.isStarted)}`,
+        service?.unitSource && texts.installs,
+      ]),
       ...rows(labels.replaces, result.replaced),
     ],
   );
@@ -171,6 +178,7 @@ export function renderOutcome(
     result.steps.includes('backup')
       ? `${texts.noDaemon}\n    ${start}`
       : `${texts.next} ${line('etcd-ops', 'status', ...config)}`,
+    result.role === 'host' && service === undefined && config.length === 0 && texts.orInstall,
   ]
     .filter((paragraph) => paragraph !== false)
     .join('\n\n');

@@ -6,7 +6,7 @@ import { snapshotCommand } from '../commands/snapshot.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
 /** `ProtectHome` and `PrivateTmp` hide these from the service. Others than root may write there, so their files are copied only once. */
-const HIDDEN = /^\/(?:home|root|tmp|var\/tmp|run\/user|dev)\//;
+export const HIDDEN = /^\/(?:home|root|tmp|var\/tmp|run\/user|dev)\//;
 
 /** A copy that etcd-ops-files.timer renews, so that a new certificate reaches the service. */
 export interface FileCopy {

@@ -6,6 +6,7 @@ import { outputFlags, yesFlags } from './general-flags.ts';
 import { withFilesFlags } from './host-files-options.ts';
 import { identityFlags, packingFlags } from './packing-options.ts';
 import { repositoryFlags } from './repository-options.ts';
+import { sshFlags } from './ssh-options.ts';
 
 const { endpoints, cacert, cert, key, etcdUsername, etcdPassword, etcdPasswordFile } = etcdFlags;
 const { notifyUrl, notifyUrlFile, notifyFormat, notifySecretFile, notifyHeadersFile, notifyLanguage } = notifyFlags;
@@ -60,9 +61,21 @@ export const initFlags = {
   startService: boolean({
     default: true,
     notInFile: true,
-    en: 'start the service of the Debian package',
-    zh: '启动 Debian 软件包的服务',
+    en: 'start the systemd service',
+    zh: '启动 systemd 服务',
   }),
+  installService: boolean({
+    notInFile: true,
+    en: 'install the systemd units and their user, on a host without the Debian package',
+    zh: '在没有 Debian 软件包的主机上安装 systemd 单元及其用户',
+  }),
+  ...sshFlags,
+  ssh: {
+    ...sshFlags.ssh,
+    lineOnly: true,
+    en: 'a host of etcd: rehearse a recovery without changing anything, and save all hosts for `recover`',
+    zh: '一台 etcd 主机：演练恢复（不做任何改动），并保存全部主机供 `recover` 使用',
+  },
   overwrite: boolean({
     notInFile: true,
     en: 'replace the settings of an earlier set-up; no private key is ever removed',

@@ -10,6 +10,7 @@ import { findingFlags, natsFlags, natsOpsFlags } from '../options/nats-options.t
 import { identityFlags } from '../options/packing-options.ts';
 import { beforeDashes } from '../options/read-arguments.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
+import { sshFlags } from '../options/ssh-options.ts';
 
 /** Stands for a flag with a value, of which only the name matters here. */
 const VALUE = directory({ en: '', zh: '' });
@@ -25,7 +26,7 @@ const VIEW = { ...asOfFlags, ...destinationFlags };
 const UNDO = { ...DATA, ...VIEW, encryptionConfig: VALUE, registryPrefix: VALUE, ...natsOpsFlags, ...clientFlags };
 /** The flags that each advised command takes over. One that is not listed takes none. */
 export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
-  check: { ...DATA, ...natsOpsFlags, ...etcdFlags },
+  check: { ...DATA, ...natsOpsFlags, ...etcdFlags, ...sshFlags },
   copy: BACKUPS,
   deleted: { ...DATA, ...VIEW, ...natsOpsFlags },
   fleet: { ...storeFlags, ...natsFlags, ...natsOpsFlags },
@@ -33,7 +34,7 @@ export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
   info: DATA,
   list: { ...BACKUPS, ...VIEW },
   members: REACH,
-  recover: { ...REACH, ssh: VALUE, sudoPasswordFile: VALUE },
+  recover: { ...REACH, ...sshFlags },
   restore: { ...DATA, ...VIEW },
   rollback: UNDO,
   snapshot: { ...DATA, ...etcdFlags },

@@ -5,14 +5,14 @@ import { EtcdOpsError } from '@etcd-ops/core';
 /** Says in which state a failure or Ctrl-C leaves the hosts, and how to go on. Returns the error with which the command ends. */
 export async function reportInterruption(
   error: unknown,
-  record: HostRecord,
+  { record, canUndo }: { record: HostRecord; canUndo: boolean },
   { onProgress, signal }: HostsContext,
 ): Promise<unknown> {
   const facts = recoveryFactsOf(record);
   const { message, command } = describeRecovery(facts);
   await onProgress({ kind: 'note', text: message });
   await onProgress({ kind: 'command', text: { en: 'to continue', zh: '若要继续' }, words: [...command] });
-  if (facts.action !== 'undo') {
+  if (canUndo) {
     const text = { en: 'to return to the old data', zh: '若要回到旧数据' };
     await onProgress({ kind: 'command', text, words: ['recover', 'undo', ...facts.hostFlags] });
   }

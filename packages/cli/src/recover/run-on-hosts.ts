@@ -87,7 +87,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     const result = await applyRebuild(plan, { ...context, onRecord }).catch(async (error: unknown) => {
       throw reached === undefined || reached.step === 'done'
         ? error
-        : await reportInterruption(error, reached, context);
+        : await reportInterruption(error, { record: reached, canUndo: action !== 'undo' && hasOldData(plan) }, context);
     });
     if (isJson) emitJson(result);
     else emitOutcome(plan, result, initLine(options));

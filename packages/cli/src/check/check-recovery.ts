@@ -1,0 +1,39 @@
+import type { CheckFinding } from '@etcd-ops/actions/check';
+import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
+import { failureLine, failureTexts } from '@etcd-ops/texts/failures';
+import type { SshOptions } from '../options/ssh-options.ts';
+import { rehearseOnHosts } from '../recover/rehearse-on-hosts.ts';
+
+const PLAN = { id: 'recovery.plan', what: { en: 'recovery over ssh', zh: '通过 ssh 恢复' } };
+
+/** @throws EtcdOpsError USAGE without hosts; CANCELLED. */
+export async function checkRecovery(
+  options: Omit<Parameters<typeof rehearseOnHosts>[0], 'ssh'> & SshOptions,
+  signal: AbortSignal,
+): Promise<CheckFinding[]> {
+  const { ssh } = options;
+  if (ssh === undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: { en: '--recovery needs a host of the cluster', zh: '--recovery 需要集群的一台主机' },
+      remedy: { en: 'Add --ssh user@host.', zh: '请加上 --ssh user@host。' },
+    });
+  }
+  const rehearsal = await orError(() => rehearseOnHosts({ ...options, ssh }, signal));
+  if (isEtcdOpsError(rehearsal)) {
+    const { code } = rehearsal;
+    if (code === 'CANCELLED') throw rehearsal;
+    return [{ ...PLAN, level: 'fail', code, why: failureLine(rehearsal), remedy: failureTexts(rehearsal).remedy }];
+  }
+  const hosts = rehearsal.hosts.map(({ host }) => host).join(', ');
+  return [
+    { ...PLAN, level: 'ok', why: { en: `its plan succeeds on ${hosts}`, zh: `已在 ${hosts} 上成功生成计划` } },
+    ...rehearsal.warnings.map((remedy): CheckFinding => ({
+      ...PLAN,
+      id: 'recovery.manual-step',
+      level: 'warn',
+      code: 'HOST_FAILED',
+      why: { en: 'it would leave a step to you', zh: '有步骤需要你自己完成' },
+      remedy,
+    })),
+  ];
+}

@@ -1,0 +1,100 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { chmod } from 'node:fs/promises';
+import { join } from 'node:path';
+import { EtcdOpsError, writeFileAtomic } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import { defaultConfigPaths } from '../target/default-config.ts';
+import { SERVICE_FOLDERS } from '../target/service-folders.ts';
+import type { InitContext } from './init-context.ts';
+import { findPackagedService, runProgram, serviceFailure, UNIT, type PackagedService } from './packaged-service.ts';
+import { HIDDEN } from './service-files.ts';
+
+const UNIT_FOLDER = '/etc/systemd/system';
+const UNIT_NAMES = /^etcd-ops-(?:snapshot|.*files)\.(?:service|timer)$/;
+const HEADING =
+  '# `etcd-ops init --install-service` wrote this file, and replaces it. Make changes with `systemctl edit`.\n';
+/** Where systemd finds a command without a path: systemd.service(5), "Command lines". */
+const SEARCH_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin'];
+const USER = 'etcd-ops';
+/** The service's user does not exist during the plan. It will be able to read what the user nobody can. */
+const NOBODY = { uid: 65_534, gid: 65_534 };
+
+/**
+ * Returns the service of a host, with `unitSource` if its units are to be installed. That needs the flag, or consent in a terminal.
+ * @throws EtcdOpsError HOST_FAILED if --install-service cannot be done.
+ */
+export async function planService(
+  { given, draft, ask }: InitContext,
+  installed: PackagedService | undefined,
+): Promise<PackagedService | undefined> {
+  const unit = join(UNIT_FOLDER, UNIT);
+  const isRenewed = given.installService && existsSync(unit) && readFileSync(unit, 'utf8').startsWith(HEADING);
+  if (installed !== undefined && !isRenewed) return installed;
+  const unitSource = findUnits(draft.path);
+  if (typeof unitSource !== 'string') {
+    if (!given.installService) return undefined;
+    throw new EtcdOpsError('HOST_FAILED', {
+      message: { en: `The service cannot be installed: ${unitSource.en}`, zh: `无法安装服务：${unitSource.zh}` },
+      remedy: {
+        en: 'See docs/operations/service.md#without-the-package for what it needs. Nothing was changed.',
+        zh: '所需条件见 docs/zh/operations/service.md#without-the-package。未改动任何内容。',
+      },
+    });
+  }
+  const question = {
+    en: `Install the systemd units of etcd-ops, and their user ${USER}?`,
+    zh: `是否安装 etcd-ops 的 systemd 单元及其用户 ${USER}？`,
+  };
+  const isOffered = given.startService && !given.plan && !draft.earlier.has('standby');
+  if (!given.installService && !(isOffered && (await ask.yesOrNo(question, true)) === true)) return undefined;
+  // A set-up without the service has put the state into root's home, which the unit hides.
+  if (HIDDEN.test(draft.get('stateDir') ?? '')) {
+    draft.earlier.delete('stateDir');
+    draft.values.delete('stateDir');
+  }
+  return { ...NOBODY, variables: {}, settings: new Map(), ...installed, unitSource };
+}
+
+/** Returns the folder of the units that came with the installed program, or why systemd could not run that program. */
+function findUnits(config: string): string | LocalizedText {
+  const { system } = defaultConfigPaths({ environment: {}, service: SERVICE_FOLDERS });
+  if (process.getuid?.() !== 0 || config !== system || !existsSync('/run/systemd/system')) {
+    return {
+      en: `it needs root, systemd, and the settings in ${system}`,
+      zh: `需要 root、systemd，且设置须位于 ${system}`,
+    };
+  }
+  const launcher = SEARCH_PATH.map((folder) => join(folder, 'etcd-ops')).find((path) => existsSync(path));
+  const source = launcher && join(realpathSync(launcher), '..', '..', 'deploy', 'systemd');
+  if (source === undefined || !existsSync(join(source, UNIT))) {
+    return {
+      en: 'etcd-ops is not installed in /usr/local/bin or /usr/bin',
+      zh: 'etcd-ops 未安装在 /usr/local/bin 或 /usr/bin',
+    };
+  }
+  const options = { ...NOBODY, cwd: '/', env: { PATH: [...SEARCH_PATH, '/bin'].join(':') } };
+  const closed = [process.execPath, launcher!].find(
+    (program) => HIDDEN.test(realpathSync(program)) || spawnSync(program, ['--version'], options).status !== 0,
+  );
+  return closed === undefined ? source : { en: `its user could not run ${closed}`, zh: `其用户无法运行 ${closed}` };
+}
+
+/** Creates the user and the units as the Debian package does, and returns the ids of that user. */
+export async function installService(unitSource: string): Promise<Pick<PackagedService, 'uid' | 'gid'>> {
+  if (spawnSync('id', [USER]).status !== 0) {
+    const home = ['--no-create-home', '--home-dir', SERVICE_FOLDERS.state];
+    runProgram('useradd', '--system', '--user-group', ...home, '--shell', '/usr/sbin/nologin', USER);
+  }
+  // The main unit sorts last, so the service counts as installed only when all units are there.
+  for (const name of readdirSync(unitSource)
+    .filter((one) => UNIT_NAMES.test(one))
+    .toSorted()) {
+    await writeFileAtomic(join(UNIT_FOLDER, name), Buffer.from(HEADING + readFileSync(join(unitSource, name), 'utf8')));
+    await chmod(join(UNIT_FOLDER, name), 0o644);
+  }
+  runProgram('systemctl', 'daemon-reload');
+  const service = findPackagedService();
+  if (service === undefined) throw serviceFailure({ en: 'cannot be loaded', zh: '无法加载' });
+  return { uid: service.uid, gid: service.gid };
+}

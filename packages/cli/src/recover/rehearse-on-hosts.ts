@@ -1,0 +1,63 @@
+import { describeHost, planRebuild, type HostsResult } from '@etcd-ops/actions/hosts';
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { LocalizedText } from '@etcd-ops/texts';
+import type { EtcdOptions } from '../options/etcd-options.ts';
+import { etcdSpecOf } from '../options/etcd-spec.ts';
+import type { IdentityOptions } from '../options/packing-options.ts';
+import type { RepositoryOptions } from '../options/repository-options.ts';
+import type { SshOptions } from '../options/ssh-options.ts';
+import { openBackups } from '../restore/restore-source.ts';
+import { warningsBefore } from './plan-warnings.ts';
+import { sshConnector } from './ssh-connector.ts';
+
+export interface Rehearsal {
+  hosts: HostsResult['hosts'];
+  /** What a recovery would leave to the user. */
+  warnings: LocalizedText[];
+}
+
+/**
+ * Plans `recover cluster`, which tries the logins, sudo, the hosts' settings, their free space and the key of the backups. Changes nothing.
+ * @throws EtcdOpsError of that plan.
+ */
+export async function rehearseOnHosts(
+  options: RepositoryOptions & IdentityOptions & Partial<EtcdOptions> & SshOptions & { ssh: string[] },
+  signal: AbortSignal,
+): Promise<Rehearsal> {
+  const { endpoints: _, ...credentials } = etcdSpecOf(options);
+  await using plan = await planRebuild(
+    {
+      action: 'cluster',
+      wanted: { to: { kind: 'latest' } },
+      targetFlags: [],
+      ssh: options.ssh,
+      timeoutMs: 0,
+      isPreview: true,
+      restart: true,
+    },
+    {
+      ...sshConnector(options),
+      credentials,
+      signal,
+      // A refusal would advise a real recovery without those hosts.
+      confirmStopped: ({ en, zh }) => Promise.reject(unreachable(en, zh)),
+      onProgress() {},
+      openBackups: () => openBackups({ ...options, layout: 'auto' }, signal),
+    },
+  );
+  const absent = plan.absent.map(({ member: { name }, why }) => ({
+    en: `A recovery would leave ${name} out (${why.en}).`,
+    zh: `恢复时将不包含 ${name}（${why.zh}）。`,
+  }));
+  return { hosts: plan.hosts.map(describeHost), warnings: [...absent, ...warningsBefore(plan)] };
+}
+
+function unreachable(en: string, zh: string): EtcdOpsError {
+  return new EtcdOpsError('HOST_UNREACHABLE', {
+    message: { en: `A recovery would stop at this point: ${en}`, zh: `恢复会在此处停下：${zh}` },
+    remedy: {
+      en: 'Bring each host back, or name it with --ssh member=user@host.',
+      zh: '请恢复这些主机，或用 --ssh 成员=user@host 指定。',
+    },
+  });
+}
