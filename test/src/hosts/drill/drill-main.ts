@@ -5,6 +5,7 @@ import { chaosSeed } from '../../chaos/world/chaos-env.ts';
 import { startDaemon } from '../../fixture/index.ts';
 import { DAYS, judgeRound } from './days.ts';
 import { startDebianSite } from './debian-site.ts';
+import { runFirstDay } from './first-day.ts';
 import { startKubeadmSite } from './kubeadm-site.ts';
 import { Operator } from './operator.ts';
 import { runTotalLoss } from './total-loss.ts';
@@ -15,12 +16,18 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     kubeadm: { type: 'boolean', default: false },
     days: { type: 'string' },
+    layouts: { type: 'string' },
     hosts: { type: 'string', default: '3' },
     verbose: { type: 'boolean', default: false },
   },
 });
 const seed = values.seed === undefined ? chaosSeed() % 100_000 : Number(values.seed);
 const random = new Random(seed);
+if (values.days === 'first-day') {
+  await runFirstDay(values.layouts?.split(','), values.verbose);
+  console.log('the printed commands were enough');
+  process.exit(0);
+}
 if (values.days === 'total-loss') {
   console.log(`seed ${seed}`);
   await runTotalLoss({ ...values, hosts: Number(values.hosts) }, random);

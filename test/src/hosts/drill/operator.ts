@@ -68,7 +68,9 @@ export class Operator {
     if (victim === undefined || victim === runner) await first.stop('SIGKILL');
     await victim?.boot();
     if ((await first.result).exitCode === 0) return;
-    assertSuccess(await this.start(words, entry, runner).result);
+    const second = await this.start(words, entry, runner).result;
+    const isChoice = second.stderr.includes('may have changed since');
+    assertSuccess(isChoice ? await this.start([...words, '--resume'], entry, runner).result : second);
   }
 }
 

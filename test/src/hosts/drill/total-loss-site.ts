@@ -45,12 +45,13 @@ export async function startSurvivors(isVerbose: boolean) {
     );
 
   return {
+    flags,
     keyFile,
     keepKey,
     onHost,
     /** Installs the program and its units as the package does, and runs `init`, whose first run makes the recovery key. */
     async setUp(host: SshHost, init = `etcd-ops init ${flags.join(' ')}`): Promise<string> {
-      await host.run(`ln -s ${PROGRAM_FOLDER}/bin/* /usr/local/bin; cp ${PROGRAM_FOLDER}/units/etcd-ops-* /etc/systemd/system
+      await host.run(`ln -s ${PROGRAM_FOLDER}/bin/* /usr/local/bin; cp ${PROGRAM_FOLDER}/deploy/systemd/etcd-ops-* /etc/systemd/system
         mkdir -p /etc/systemd/system/timer.d; printf '[Unit]\\nDefaultDependencies=no\\n' >/etc/systemd/system/timer.d/host.conf
         useradd --system --user-group --home-dir /var/lib/etcd-ops etcd-ops; systemctl daemon-reload`);
       if (recoveryKey !== '') {
@@ -81,13 +82,13 @@ export async function startSurvivors(isVerbose: boolean) {
   };
 }
 
+/** Lays the program out as its packages do. */
 async function copyProgram(): Promise<void> {
   mkdirSync(`${PROGRAM_FOLDER}/bin`, { recursive: true });
-  cpSync(dirname(dirname(realpathSync(programMain()))), `${PROGRAM_FOLDER}/bundle`, { recursive: true });
-  cpSync(`${ROOT}/deploy/systemd`, `${PROGRAM_FOLDER}/units`, { recursive: true });
+  cpSync(dirname(dirname(realpathSync(programMain()))), `${PROGRAM_FOLDER}/dist/program/bundle`, { recursive: true });
+  for (const path of ['bin/etcd-ops', 'deploy/systemd', 'tools/launch', 'package.json']) {
+    cpSync(`${ROOT}/${path}`, `${PROGRAM_FOLDER}/${path}`, { recursive: true });
+  }
   cpSync(process.execPath, `${PROGRAM_FOLDER}/bin/node`);
   cpSync(realpathSync(await findNatsServer()), `${PROGRAM_FOLDER}/bin/nats-server`);
-  writeFileSync(`${PROGRAM_FOLDER}/bin/etcd-ops`, `#!/bin/sh\nexec node ${PROGRAM_FOLDER}/bundle/lib/main.js "$@"\n`, {
-    mode: 0o755,
-  });
 }
