@@ -82,7 +82,7 @@ describe('what has to be seen before a host is changed', skipFor(missingHostProg
       standIns: { replaced: [] },
       hosts: [host],
       steps: [step],
-      request: { timeoutMs: 0 },
+      request: { ssh: [], timeoutMs: 0 },
       record,
       known,
       restore: { plan: { timeline: 1 } },

@@ -55,7 +55,7 @@ export const initFlags = {
   role: choice(['host', 'workstation'], {
     notInFile: true,
     defaultText: { en: 'host where etcd runs', zh: '运行着 etcd 的机器为 host' },
-    en: 'a host backs the cluster up; a workstation only remembers the way to its backups',
+    en: 'a host backs the cluster up; a workstation only reads its backups',
     zh: 'host 负责备份集群；workstation 只记住备份的位置',
   }),
   startService: boolean({

@@ -40,7 +40,7 @@ export async function rehearseOnHosts(
       credentials,
       signal,
       // A refusal would advise a real recovery without those hosts.
-      confirmStopped: ({ en, zh }) => Promise.reject(unreachable(en, zh)),
+      confirmStopped: (risk) => Promise.reject(unreachable(risk)),
       onProgress() {},
       openBackups: () => openBackups({ ...options, layout: 'auto' }, signal),
     },
@@ -52,7 +52,7 @@ export async function rehearseOnHosts(
   return { hosts: plan.hosts.map(describeHost), warnings: [...absent, ...warningsBefore(plan)] };
 }
 
-function unreachable(en: string, zh: string): EtcdOpsError {
+function unreachable({ en, zh }: LocalizedText): EtcdOpsError {
   return new EtcdOpsError('HOST_UNREACHABLE', {
     message: { en: `A recovery would stop at this point: ${en}`, zh: `恢复会在此处停下：${zh}` },
     remedy: {
