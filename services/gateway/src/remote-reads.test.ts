@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import type { Bus } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { FleetLines } from './fleet/fleet-lines.ts';
-import type { Refusal } from './http/refusal.ts';
+import type { HttpProblem } from './http/refusal.ts';
 import { RemoteReads } from './remote-reads.ts';
 
 const JSON_PARTS = gzipSync('{"timelines":[]}').toString('base64');
@@ -56,6 +56,6 @@ test('names what to use for snapshot files', async () => {
   for (const refused of [reads.planSnapshot(...wanted), reads.snapshot(...wanted), reads.openSnapshot(...wanted)]) {
     const refusal: unknown = await refused.catch((error: unknown) => error);
     expect(refusal).toMatchObject({ code: 'FILE_OF_RESTORER', facts: { status: 404 } });
-    expect((refusal as Refusal).facts.remedy.en).toMatch(/restore page .*`etcd-ops restore --to-file`/);
+    expect((refusal as HttpProblem).facts.remedy.en).toMatch(/restore page .*`etcd-ops restore --to-file`/);
   }
 });

@@ -30,7 +30,7 @@ import type { MomentPlace, Reads, PageBackups, RunningKeys, SnapshotChoice } fro
 import { receiveKeys, type SentKeys } from '@etcd-ops/actions/undelete';
 import type { NearbyClusters } from './fleet/nearby-clusters.ts';
 import { commandReach } from './http/fleet-routes.ts';
-import { Refusal } from './http/refusal.ts';
+import { HttpProblem } from './http/refusal.ts';
 import type { FleetLines } from './fleet/fleet-lines.ts';
 import { packedAnswer, unpack } from './fleet/packed-answer.ts';
 
@@ -156,7 +156,7 @@ export class RemoteReads implements Reads {
 
   /** Restorers write the files of a fleet, below their own directories. */
   #snapshots(): NearbyClusters['snapshots'] {
-    if (this.#options.nearby === undefined) throw new Refusal('FILE_OF_RESTORER');
+    if (this.#options.nearby === undefined) throw new HttpProblem('FILE_OF_RESTORER');
     return this.#options.nearby.snapshots;
   }
 

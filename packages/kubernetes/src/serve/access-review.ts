@@ -2,7 +2,7 @@ import { ProtoScanner } from '@etcd-ops/core';
 import { readEnvelope } from '../objects/envelope.ts';
 import { parseJson } from '../objects/json-text.ts';
 import { Fields } from '../tables/fields.ts';
-import { Refusal } from './refusals.ts';
+import { StatusError } from './refusals.ts';
 
 const READ_VERBS = ['get', 'list', 'watch'];
 
@@ -12,7 +12,7 @@ export const LIVE_SUBRESOURCES: ReadonlySet<string> = new Set(['log', 'exec', 'a
 /**
  * Answers what `kubectl auth` and k9s post to learn their rights. Returns undefined for other paths.
  * @param reason Why a write is denied.
- * @throws Refusal
+ * @throws StatusError
  */
 export async function answerReview(
   path: string,
@@ -54,7 +54,7 @@ function readAttributes(body: Buffer): { verb: string; subresource: string } {
     const textAt = (...numbers: number[]): string => Buffer.from(numbers.reduce(fieldOf, message)).toString();
     return { verb: textAt(2, 1, 2) || textAt(2, 2, 2), subresource: textAt(2, 1, 6) };
   } catch {
-    throw new Refusal('BadRequest', 'the body of the request is no SelfSubjectAccessReview');
+    throw new StatusError('BadRequest', 'the body of the request is no SelfSubjectAccessReview');
   }
 }
 

@@ -5,7 +5,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { describeError, type LocalizedText } from '@etcd-ops/core';
 import { MomentApi, type ApiAnswer, type ServedMoment } from './moment-api.ts';
-import { NO_RIGHTS, Refusal } from './refusals.ts';
+import { NO_RIGHTS, StatusError } from './refusals.ts';
 
 /** Only reviews of access have a body, of a few hundred bytes. */
 const BODY_BYTES_MAX = 64 * 1024;
@@ -40,14 +40,14 @@ export async function serveMoment(moment: ServedMoment | LocalizedText, options:
     const { method = '', headers } = request;
     const given = Buffer.from(headers.authorization ?? '');
     if (given.length !== authorization.length || !timingSafeEqual(given, authorization)) {
-      throw new Refusal('Unauthorized', 'Unauthorized');
+      throw new StatusError('Unauthorized', 'Unauthorized');
     }
     if (!(api instanceof MomentApi)) {
       return send(response, { status: 403, body: api[language], contentType: 'text/plain' }, language);
     }
     const url = new URL(`https://127.0.0.1${request.url}`);
     const isImpersonated = headers['impersonate-user'] !== undefined;
-    if (isImpersonated && url.pathname.endsWith('reviews')) throw new Refusal('BadRequest', NO_RIGHTS);
+    if (isImpersonated && url.pathname.endsWith('reviews')) throw new StatusError('BadRequest', NO_RIGHTS);
     const answer = await api.answer({ method, url, accept: headers.accept ?? '', readBody: () => readBody(request) });
     if (isImpersonated) answer.warnings = [NO_RIGHTS, ...(answer.warnings ?? [])];
     send(response, answer, language);
@@ -101,7 +101,7 @@ function warningHeader(text: string): string {
 
 function statusOf(error: unknown, language: keyof LocalizedText): ApiAnswer {
   const { code, reason, text, details } =
-    error instanceof Refusal ? error : new Refusal('InternalError', describeError(error));
+    error instanceof StatusError ? error : new StatusError('InternalError', describeError(error));
   const message = text[language];
   const status = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message, reason, details, code };
   return { status: code, body: JSON.stringify(status) };
@@ -113,6 +113,6 @@ async function readBody(request: IncomingMessage): Promise<Buffer> {
   for await (const chunk of request as AsyncIterable<Buffer>) {
     if ((bytes += chunk.length) <= BODY_BYTES_MAX) chunks.push(chunk);
   }
-  if (bytes > BODY_BYTES_MAX) throw new Refusal('BadRequest', `the body has more than ${BODY_BYTES_MAX} bytes`);
+  if (bytes > BODY_BYTES_MAX) throw new StatusError('BadRequest', `the body has more than ${BODY_BYTES_MAX} bytes`);
   return Buffer.concat(chunks);
 }

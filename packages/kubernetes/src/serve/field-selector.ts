@@ -1,5 +1,5 @@
 import type { Fields } from '../tables/fields.ts';
-import { Refusal } from './refusals.ts';
+import { StatusError } from './refusals.ts';
 
 export type SelectableFields = ReadonlyMap<string, (object: Fields) => string>;
 
@@ -64,26 +64,26 @@ export function customFields(version: Fields): SelectableFields {
 
 /**
  * Parses `status.phase!=Running,spec.nodeName=a`. A backslash escapes a comma, an equals sign or itself in a value.
- * @throws Refusal
+ * @throws StatusError
  */
 export function parseFieldSelector(selector: string): FieldRequirement[] {
   return (selector.match(/(?:\\.|[^,])+/gs) ?? []).map((term) => {
     const [, name, operator, value] = /^(.*?)(!=|==?)((?:\\[\\,=]|[^\\=])*)$/s.exec(term) ?? [];
     if (name === undefined || value === undefined) {
-      throw new Refusal('BadRequest', `invalid selector: '${selector}'; can't understand '${term}'`);
+      throw new StatusError('BadRequest', `invalid selector: '${selector}'; can't understand '${term}'`);
     }
     return { field: name.trim(), value: value.replaceAll(/\\(.)/gs, '$1').trim(), isEqual: operator !== '!=' };
   });
 }
 
-/** @throws Refusal for a field that the kind does not offer, because it would match all objects or none. */
+/** @throws StatusError for a field that the kind does not offer, because it would match all objects or none. */
 export function fieldMatcher(
   requirements: readonly FieldRequirement[],
   fields: SelectableFields,
 ): (object: Fields) => boolean {
   const tests = requirements.map(({ field: name, value, isEqual }) => {
     const read = fields.get(name) ?? OF_ALL_KINDS.get(name);
-    if (read === undefined) throw new Refusal('BadRequest', `field label not supported: ${name}`);
+    if (read === undefined) throw new StatusError('BadRequest', `field label not supported: ${name}`);
     return (object: Fields) => (read(object) === value) === isEqual;
   });
   return (object) => tests.every((test) => test(object));

@@ -5,7 +5,7 @@ import { readVersion } from './cluster-facts.ts';
 import { AGGREGATED_TYPE, aggregatedDiscovery, describeGroup, describeVersion, groupsOf } from './discovery.ts';
 import { chooseForm, type ObjectForm } from './object-forms.ts';
 import { Omissions } from './omissions.ts';
-import { neverStored, noSchema, readOnly, Refusal, unknownPath } from './refusals.ts';
+import { neverStored, noSchema, readOnly, StatusError, unknownPath } from './refusals.ts';
 import { ResourceCatalog } from './resource-catalog.ts';
 import { continueToken, selectEntries, type Collection } from './select-entries.ts';
 import type { StoredObjects } from './stored-objects.ts';
@@ -52,7 +52,7 @@ export class MomentApi {
     this.#catalog = new ResourceCatalog(moment.objects);
   }
 
-  /** @throws Refusal; EtcdOpsError of the backups. */
+  /** @throws StatusError; EtcdOpsError of the backups. */
   async answer(request: ApiRequest): Promise<ApiAnswer> {
     const [root = '', ...rest] = segmentsOf(request.url);
     const isApi = root === 'api' || root === 'apis';
@@ -80,7 +80,7 @@ export class MomentApi {
     const refusal = readOnly(this.#moment.name);
     const reason = refusal[this.#language];
     const review = method === 'POST' ? await answerReview(url.pathname, { readBody, reason }) : undefined;
-    if (review === undefined) throw new Refusal('Forbidden', refusal);
+    if (review === undefined) throw new StatusError('Forbidden', refusal);
     return { ...json(review), status: 201 };
   }
 
@@ -129,10 +129,10 @@ export class MomentApi {
     const entry = await this.#moment.objects.get(`${path}/${isNamespaced ? `${namespace}/` : ''}${name}`);
     if (entry === undefined) {
       const message = `${group === '' ? plural : `${plural}.${group}`} ${JSON.stringify(name)} not found`;
-      throw new Refusal('NotFound', message, { name, group, kind: plural });
+      throw new StatusError('NotFound', message, { name, group, kind: plural });
     }
     if ('problem' in entry) {
-      throw new Refusal('InternalError', {
+      throw new StatusError('InternalError', {
         en: `${entry.path} ${entry.problem.en}`,
         zh: `${entry.path} ${entry.problem.zh}`,
       });
@@ -144,7 +144,7 @@ export class MomentApi {
     const { query } = collection;
     const resourceVersion = String(this.#moment.revision);
     if (query.get('resourceVersionMatch') === 'Exact' && query.get('resourceVersion') !== resourceVersion) {
-      throw new Refusal('Expired', `only the resource version ${resourceVersion} is served`);
+      throw new StatusError('Expired', `only the resource version ${resourceVersion} is served`);
     }
     const limit = Number(query.get('limit'));
     const items: string[] = [];

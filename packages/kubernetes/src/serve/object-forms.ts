@@ -3,7 +3,7 @@ import { objectIn, textIn } from '../objects/object-facts.ts';
 import type { JsonObject } from '../objects/stored-object.ts';
 import type { Omissions } from './omissions.ts';
 import { fillDefaults } from './read-defaults.ts';
-import { Refusal } from './refusals.ts';
+import { StatusError } from './refusals.ts';
 import type { ServedResource } from './served-resource.ts';
 
 const META = 'meta.k8s.io/v1';
@@ -24,7 +24,7 @@ export interface FormRequest {
 
 /**
  * Chooses between whole objects, their metadata and a table.
- * @throws Refusal if the client accepts no JSON.
+ * @throws StatusError if the client accepts no JSON.
  */
 export function chooseForm(resource: ServedResource, request: FormRequest): ObjectForm {
   const { accept, includeObject, nowMs, omissions } = request;
@@ -71,7 +71,7 @@ function acceptedForm(accept: string): string {
     if (form === undefined) return '';
     if (parameters.includes('v=v1') && /^(?:Table|PartialObjectMetadata(?:List)?)$/.test(form)) return form;
   }
-  throw new Refusal('NotAcceptable', 'only the following media types are accepted: application/json');
+  throw new StatusError('NotAcceptable', 'only the following media types are accepted: application/json');
 }
 
 function partial(metadata: JsonObject): JsonObject {

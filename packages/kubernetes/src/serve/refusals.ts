@@ -11,13 +11,13 @@ const CODES = {
 };
 
 /** A failure that the client gets as a `Status`. Clients decide by its reason. Messages that imitate Kubernetes have only English. */
-export class Refusal extends Error {
+export class StatusError extends Error {
   readonly reason: keyof typeof CODES;
   readonly code: number;
   readonly text: LocalizedText;
   readonly details: Readonly<Record<string, string>>;
 
-  constructor(reason: keyof typeof CODES, message: string | LocalizedText, details: Refusal['details'] = {}) {
+  constructor(reason: keyof typeof CODES, message: string | LocalizedText, details: StatusError['details'] = {}) {
     const text = typeof message === 'string' ? { en: message, zh: message } : message;
     super(text.en);
     this.reason = reason;
@@ -34,8 +34,8 @@ export function readOnly(moment: string): LocalizedText {
   };
 }
 
-export function neverStored(what: string): Refusal {
-  return new Refusal('BadRequest', {
+export function neverStored(what: string): StatusError {
+  return new StatusError('BadRequest', {
     en: `${what} is not available for the past: etcd never had logs, metrics or running containers, so its backups have none`,
     zh: `过去的时刻不提供 ${what}：etcd 从不保存日志、指标或运行中的容器，因此备份中也没有`,
   });
@@ -47,8 +47,8 @@ export function noSchema(moment: string): LocalizedText {
   return { en: `backups have no OpenAPI schema, and ${en}`, zh: `备份中没有 OpenAPI schema；${zh}` };
 }
 
-export function unknownPath(): Refusal {
-  return new Refusal('NotFound', 'the server could not find the requested resource');
+export function unknownPath(): StatusError {
+  return new StatusError('NotFound', 'the server could not find the requested resource');
 }
 
 export const NO_RIGHTS: LocalizedText = {

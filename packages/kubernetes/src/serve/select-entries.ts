@@ -4,7 +4,7 @@ import type { JsonObject } from '../objects/stored-object.ts';
 import { Fields } from '../tables/fields.ts';
 import { fieldMatcher, parseFieldSelector } from './field-selector.ts';
 import type { Omissions } from './omissions.ts';
-import { Refusal } from './refusals.ts';
+import { StatusError } from './refusals.ts';
 import type { ServedResource } from './served-resource.ts';
 import type { StoredObjects } from './stored-objects.ts';
 
@@ -21,7 +21,7 @@ export function continueToken(path: string): string {
 
 /**
  * Yields the objects that a list or a watch selects.
- * @throws Refusal for a selector or a token that is not valid.
+ * @throws StatusError for a selector or a token that is not valid.
  */
 export async function* selectEntries(
   objects: StoredObjects,
@@ -32,7 +32,7 @@ export async function* selectEntries(
   const matchesFields = fieldMatcher(requirements, resource.fields);
   const labelSelector = query.get('labelSelector')?.trim() ?? '';
   const matchesLabels = labelSelector === '' ? () => true : parseLabelSelector(labelSelector);
-  if (matchesLabels === undefined) throw new Refusal('BadRequest', `unable to parse requirement: ${labelSelector}`);
+  if (matchesLabels === undefined) throw new StatusError('BadRequest', `unable to parse requirement: ${labelSelector}`);
 
   // A name or a namespace in the selector narrows the keys that are read.
   const required = (field: string): string | undefined =>
@@ -42,7 +42,7 @@ export async function* selectEntries(
   const folder = `${resource.path}/${scope === undefined ? '' : `${scope}/`}`;
   const prefix = resource.isNamespaced && scope === undefined ? folder : `${folder}${name ?? ''}`;
   const after = Buffer.from(query.get('continue') ?? '', 'base64url').toString() || undefined;
-  if (after?.startsWith(prefix) === false) throw new Refusal('BadRequest', 'invalid continue token');
+  if (after?.startsWith(prefix) === false) throw new StatusError('BadRequest', 'invalid continue token');
 
   for await (const entry of objects.list(prefix, after)) {
     if (name !== undefined && !entry.path.endsWith(`/${name}`)) continue;

@@ -18,7 +18,7 @@ import {
 } from '../undelete/compare-live.ts';
 import { adopterOf } from '../undelete/generated-objects.ts';
 import { openValue, plainValue, type SavedObject } from '../undelete/decode-key.ts';
-import type { LiveKey, Refusal, UndeleteOptions } from '../undelete/undelete-types.ts';
+import type { LiveKey, LeftOutCause, UndeleteOptions } from '../undelete/undelete-types.ts';
 import { hasSameContent, isPlainData, ownerNamesOf } from './object-content.ts';
 
 /** Fields that an update may set once, and never clear. Source: Validate...Update in kubernetes/pkg/apis/core/validation/validation.go. */
@@ -82,7 +82,7 @@ export function takesOldOwners(
 function refusalOf(
   kind: string,
   { old, now, isRecreated }: { old: JsonObject; now: JsonObject; isRecreated: boolean },
-): Refusal | undefined {
+): LeftOutCause | undefined {
   const differs = (path: string): boolean =>
     !isDeepStrictEqual(fieldAt(old, ...path.split('.')), fieldAt(now, ...path.split('.')));
   // Labels and annotations may go back: every upgrade of a chart changes them.

@@ -19,7 +19,7 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 import { adopterOf } from './generated-objects.ts';
 import { openValue, plainValue, type SavedObject } from './decode-key.ts';
-import type { LiveKey, Refusal, UndeleteOptions } from './undelete-types.ts';
+import type { LiveKey, LeftOutCause, UndeleteOptions } from './undelete-types.ts';
 
 /** Their binding and size describe a disk, which no write to etcd changes. */
 export const VOLUME_KINDS = new Set(['PersistentVolume', 'PersistentVolumeClaim']);
@@ -36,7 +36,7 @@ const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
 };
 
 /** `present`: nothing is to do. Otherwise the plain bytes that revert the object, or why it stays. */
-export type Comparison = 'present' | Refusal | { plain: Buffer };
+export type Comparison = 'present' | LeftOutCause | { plain: Buffer };
 
 /** Compares an object with the existing one of the same name, whose bytes differ. */
 export function compareWithLive(saved: SavedObject, today: LiveKey, options: UndeleteOptions): Comparison {
@@ -71,14 +71,14 @@ export function compareWithLive(saved: SavedObject, today: LiveKey, options: Und
 }
 
 /** A release whose record was marked instead of deleted is not back, although the record exists. */
-function changeOf({ location }: SavedObject, live: StoredObject): Refusal['reason'] {
+function changeOf({ location }: SavedObject, live: StoredObject): LeftOutCause['reason'] {
   if (releaseRecordOf(location) === undefined) return 'changed';
   if (live.form === 'encrypted') return 'release-unknown';
   return isUninstalling(live) || isUninstalled(live) ? 'uninstalled' : 'changed';
 }
 
 /** A Service that was created anew has other addresses, even with the same manifest, and clients outside the cluster may know the old ones. */
-export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): Refusal | undefined {
+export function movedAddresses(kind: string, old: JsonObject, now: JsonObject): LeftOutCause | undefined {
   if (kind !== 'Service') return undefined;
   const [before, after] = [old, now].map((service) => Object.values(addressesOf(service)).flat().join(' ') || 'none');
   return before === after ? undefined : { reason: 'identity', detail: `${before} -> ${after}` };

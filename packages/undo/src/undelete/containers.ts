@@ -9,7 +9,7 @@ import {
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import { openValue, type SavedObject } from './decode-key.ts';
 import { namespaceOf } from './held-namespace.ts';
-import { nameOfKey, type LiveKey, type Refusal, type UndeleteOptions } from './undelete-types.ts';
+import { nameOfKey, type LiveKey, type LeftOutCause, type UndeleteOptions } from './undelete-types.ts';
 
 /** True for namespaces and definitions: other objects cannot exist without them. */
 export function isContainer({ location: { kind } }: { location: ObjectLocation }): boolean {
@@ -62,7 +62,7 @@ export class Containers {
     if (location.kind === 'CustomResourceDefinition') this.#definitions.set(nameOfKey(key), placeIn(stored, true));
   }
 
-  placeOf({ location }: SavedObject, { extensionGroups }: ClusterEvidence): Place | Refusal {
+  placeOf({ location }: SavedObject, { extensionGroups }: ClusterEvidence): Place | LeftOutCause {
     const { namespace, plural, group } = location;
     if (this.#skipsTerminating && location.kind === 'Namespace' && this.#terminating.has(location.name)) {
       return { reason: 'terminating' };

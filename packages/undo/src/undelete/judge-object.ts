@@ -1,7 +1,7 @@
 import { addressesOf, splitApiVersion } from '@etcd-ops/kubernetes/objects';
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import type { SavedObject } from './decode-key.ts';
-import type { AcceptedRisk, Refusal } from './undelete-types.ts';
+import type { AcceptedRisk, LeftOutCause } from './undelete-types.ts';
 
 /** API servers store their own two JSON kinds in these versions, which none has served since 1.22. */
 const ALWAYS_DECODED = new Set(['apiextensions.k8s.io/v1beta1', 'apiregistration.k8s.io/v1beta1']);
@@ -15,7 +15,7 @@ interface Circumstances {
 }
 
 /** Returns the risk of an object that the user has not accepted: a version that cannot be decoded, or an address in use. */
-export function firstRisk(saved: SavedObject, circumstances: Circumstances): Refusal | undefined {
+export function firstRisk(saved: SavedObject, circumstances: Circumstances): LeftOutCause | undefined {
   const { accept } = circumstances;
   const { stored } = saved;
   if (stored.form !== 'encrypted' && !accept.includes('api-version')) {
@@ -51,7 +51,7 @@ function rankOf(version: string): number | undefined {
   return Number(major) * 1_000 + (stage === undefined ? 999 : Number(minor));
 }
 
-function addressRisk({ location, stored }: SavedObject, { evidence }: Circumstances): Refusal | undefined {
+function addressRisk({ location, stored }: SavedObject, { evidence }: Circumstances): LeftOutCause | undefined {
   if (evidence.hasHiddenAddresses) return { reason: 'address-unknown' };
   if (!('object' in stored)) return undefined;
   const { clusterIps, nodePorts } = addressesOf(stored.object);

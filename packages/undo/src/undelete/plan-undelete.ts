@@ -17,7 +17,7 @@ import {
   type ClaimVolume,
   type LiveKey,
   type SavedKey,
-  type Refusal,
+  type LeftOutCause,
   type UndeleteOptions,
   type UndeletePlan,
   type UndeleteStep,
@@ -114,7 +114,7 @@ class Planner {
     else this.#plan.steps.push(stepOf(saved, today));
   }
 
-  #leaveOut({ key, location }: DecodedKey, refusal: Refusal): void {
+  #leaveOut({ key, location }: DecodedKey, refusal: LeftOutCause): void {
     this.#plan.leftOut.push({ key, object: location, ...refusal });
   }
 
@@ -142,7 +142,7 @@ class Planner {
     return undefined;
   }
 
-  #judge(saved: SavedObject, today: LiveKey | undefined): Wanted | Refusal | 'present' {
+  #judge(saved: SavedObject, today: LiveKey | undefined): Wanted | LeftOutCause | 'present' {
     const { evidence, options, compare = compareWithLive } = this.#input;
     if (today?.value.equals(saved.value) === true && !isBeingDeleted(saved.stored)) return 'present';
     const unwanted = this.#unwanted(saved, today);
@@ -180,7 +180,7 @@ class Planner {
     return { saved, today, sealing, isGenerated, location, plain, stored, earliest };
   }
 
-  #unwanted(saved: SavedObject, today: LiveKey | undefined): Refusal['reason'] | undefined {
+  #unwanted(saved: SavedObject, today: LiveKey | undefined): LeftOutCause['reason'] | undefined {
     const { location } = saved;
     const internal = internalReason(location);
     if (internal !== undefined || this.#isAsked(saved)) return internal;

@@ -7,7 +7,7 @@ import {
   type StoredObject,
 } from '@etcd-ops/kubernetes/objects';
 import type { ClusterEvidence } from './cluster-evidence.ts';
-import type { Refusal } from './undelete-types.ts';
+import type { LeftOutCause } from './undelete-types.ts';
 
 /** An object that returns unless its owners are gone. */
 export interface Candidate {
@@ -30,7 +30,7 @@ export interface Returning<One extends Candidate> {
 
 export interface ResolvedOwners<One extends Candidate> {
   returning: Returning<One>[];
-  leftOut: (Refusal & { candidate: One })[];
+  leftOut: (LeftOutCause & { candidate: One })[];
 }
 
 interface Member<One extends Candidate> {

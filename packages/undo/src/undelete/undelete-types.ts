@@ -102,7 +102,7 @@ export interface LeftOutKey {
   object: ObjectLocation | undefined;
 }
 
-export type Refusal = Pick<LeftOutKey, 'reason' | 'detail'>;
+export type LeftOutCause = Pick<LeftOutKey, 'reason' | 'detail'>;
 
 /**
  * What became of the data of a PersistentVolumeClaim, as far as its PersistentVolume tells.

@@ -3,7 +3,7 @@ import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import type { LiveMembers } from '@etcd-ops/actions/live/schemas';
 import type { RunningKeys } from '@etcd-ops/actions/browse';
 import type { EventStreamStart } from '../http/event-stream.ts';
-import { isRefusalCode, Refusal } from '../http/refusal.ts';
+import { isRefusalCode, HttpProblem } from '../http/refusal.ts';
 import type { ChangesEvent, Live, WatchedChanges, UndoAccess } from '@etcd-ops/actions/live';
 import { packedAnswer, unpack } from './packed-answer.ts';
 
@@ -116,9 +116,9 @@ export class RemoteLive implements Live {
       const outcome = liveOutcomeSchema.parse(await unpack(await packedAnswer(writer, { endpoint: 'live', request })));
       answered.add(writer);
       if (!('refused' in outcome)) return outcome.answer as Answer;
-      throw new Refusal(isRefusalCode(outcome.refused) ? outcome.refused : 'FAULT');
+      throw new HttpProblem(isRefusalCode(outcome.refused) ? outcome.refused : 'FAULT');
     } catch (error) {
-      throw isNotServed(error) && !answered.has(writer) ? new Refusal('NO_CREDENTIAL') : error;
+      throw isNotServed(error) && !answered.has(writer) ? new HttpProblem('NO_CREDENTIAL') : error;
     }
   }
 }

@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { Problem } from '@etcd-ops/http-api';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Session } from '../access/session.ts';
-import { Refusal } from './refusal.ts';
+import { HttpProblem } from './refusal.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -43,7 +43,7 @@ const openStreams = new WeakMap<Session, number>();
 /**
  * Answers with server-sent events. The next event is only taken from `read` when the browser has received the last one, so a slow reader
  * slows down the source: give `read` a source that waits or has a limit. A failure of the source becomes the event `problem`, the last one.
- * @throws Refusal TOO_MANY_STREAMS
+ * @throws HttpProblem TOO_MANY_STREAMS
  */
 export function sendEvents(
   request: FastifyRequest,
@@ -55,7 +55,7 @@ export function sendEvents(
   if (reply.raw.destroyed) return reply.hijack();
   const { session, headers } = request;
   const open = openStreams.get(session) ?? 0;
-  if (open >= STREAMS_MAX) throw new Refusal('TOO_MANY_STREAMS');
+  if (open >= STREAMS_MAX) throw new HttpProblem('TOO_MANY_STREAMS');
   openStreams.set(session, open + 1);
   const closed = new AbortController();
   const signal = AbortSignal.any([closed.signal, session.ended, AbortSignal.timeout(LIFETIME_MS)]);

@@ -22,7 +22,7 @@ import { liveAdminRoutes } from './live-admin-routes.ts';
 import { liveRoutes, type LiveClusters } from './live-routes.ts';
 import { translateWarnings } from './local-warnings.ts';
 import { languageOf, problemOf, problemPage, type DescribeFailure } from './problems.ts';
-import { Refusal } from './refusal.ts';
+import { HttpProblem } from './refusal.ts';
 import type { RouteRight } from './rights.ts';
 import { taskRoutes } from './task-routes.ts';
 import { rollbackRoutes } from './rollback-routes.ts';
@@ -103,7 +103,7 @@ export async function createGateway(options: GatewayOptions): Promise<Gateway> {
     return reply.code(problem.status).type('application/problem+json').serializer(JSON.stringify).send(problem);
   });
   app.setNotFoundHandler(() => {
-    throw new Refusal('NOT_FOUND');
+    throw new HttpProblem('NOT_FOUND');
   });
   translateWarnings(app);
   const recent = new RecentActions();

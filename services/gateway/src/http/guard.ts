@@ -3,7 +3,7 @@ import helmet from '@fastify/helmet';
 import type { SessionFacts } from '@etcd-ops/http-api';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { ANONYMOUS, type Session } from '../access/session.ts';
-import { Refusal, type RefusalCode } from './refusal.ts';
+import { HttpProblem, type RefusalCode } from './refusal.ts';
 import { checkRight, requireRights, type RouteRight } from './rights.ts';
 
 const SELF = ["'self'"];
@@ -12,11 +12,11 @@ const SELF = ["'self'"];
 export interface Access extends Disposable {
   /** Signs cookies, if any are signed. */
   secret?: string;
-  /** Refusal for requests without a session. */
+  /** HttpProblem for requests without a session. */
   refusal: RefusalCode;
   /** Says whether a request that needs no right also needs no session, as the pages do on which one signs in. */
   isPublic(request: FastifyRequest): boolean;
-  /** @throws Refusal for requests from pages of other sites. */
+  /** @throws HttpProblem for requests from pages of other sites. */
   checkOrigin(request: FastifyRequest): void;
   find(request: FastifyRequest, reply: FastifyReply): Promise<Session | undefined>;
   ways: Pick<SessionFacts, 'ways' | 'provider'>;
@@ -59,7 +59,7 @@ export async function guard(app: FastifyInstance, access: Access): Promise<reado
     if (session !== undefined) request.session = session;
     const { needs } = request.routeOptions.config;
     const isOpen = needs === 'nothing' || (needs === undefined && access.isPublic(request));
-    if (session === undefined && !isOpen) throw new Refusal(access.refusal);
+    if (session === undefined && !isOpen) throw new HttpProblem(access.refusal);
     checkRight(request);
   });
   return requireRights(app);

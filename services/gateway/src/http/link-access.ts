@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Session } from '../access/session.ts';
 import type { Access } from './guard.ts';
-import { Refusal } from './refusal.ts';
+import { HttpProblem } from './refusal.ts';
 
 const LINK_PATH = '/open';
 const LOOPBACK = new Set(['127.0.0.1', 'localhost', '[::1]']);
@@ -34,7 +34,7 @@ export class LinkAccess implements Access {
     const name = (headers.host ?? '').replace(/:\d+$/, '').toLowerCase();
     const site = headers['sec-fetch-site'] ?? 'none';
     if (LOOPBACK.has(name) && (site === 'none' || site === 'same-origin')) return;
-    throw new Refusal('OTHER_PAGE');
+    throw new HttpProblem('OTHER_PAGE');
   }
 
   async find(request: FastifyRequest): Promise<Session | undefined> {
@@ -60,7 +60,7 @@ export class LinkAccess implements Access {
       this.#sessions.set(secret, request.session);
       void reply.setCookie(cookieName(request), secret, { path: '/', httpOnly: true, sameSite: 'strict' });
     } else if (!this.#sessions.has(request.cookies[cookieName(request)] ?? '')) {
-      throw new Refusal('LINK_NEEDED');
+      throw new HttpProblem('LINK_NEEDED');
     }
     return reply.redirect('/', 303);
   }

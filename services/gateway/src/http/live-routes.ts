@@ -20,7 +20,7 @@ import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { clusterAnswer } from './answers.ts';
 import type { Session } from '../access/session.ts';
 import type { Live } from '@etcd-ops/actions/live';
-import { Refusal, type RefusalCode } from './refusal.ts';
+import { HttpProblem, type RefusalCode } from './refusal.ts';
 
 /** etcd takes 1.5 MiB by default, which base64 and JSON lengthen. */
 const WRITE_BYTES_MAX = 4 * 1024 * 1024;
@@ -38,11 +38,11 @@ export interface LiveClusters {
 
 /**
  * Returns the running cluster of a route.
- * @throws Refusal with the code of `absence`
+ * @throws HttpProblem with the code of `absence`
  */
 export function liveIn(clusters: LiveClusters, { cluster }: { cluster: string }): Live {
   const live = clusters.get(cluster);
-  if (live === undefined) throw new Refusal(clusters.absence);
+  if (live === undefined) throw new HttpProblem(clusters.absence);
   return live;
 }
 
@@ -136,9 +136,9 @@ async function stateIn(
   try {
     const state = await liveIn(clusters, request.params).keys.state();
     if (state.canWrite) return state;
-    return { ...state, hindrance: request.problemOf(new Refusal('WRITES_OFF')) };
+    return { ...state, hindrance: request.problemOf(new HttpProblem('WRITES_OFF')) };
   } catch (error) {
-    if (error instanceof Refusal) return { state: 'none', hindrance: request.problemOf(error) };
+    if (error instanceof HttpProblem) return { state: 'none', hindrance: request.problemOf(error) };
     throw error;
   }
 }

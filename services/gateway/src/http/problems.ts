@@ -4,7 +4,7 @@ import { failureInLanguage, type FailureDescription } from '@etcd-ops/texts/fail
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
 import type { Problem } from '@etcd-ops/http-api';
 import type { FastifyError } from 'fastify';
-import { Refusal } from './refusal.ts';
+import { HttpProblem } from './refusal.ts';
 
 export type DescribeFailure = (language: Language, error: EtcdOpsError) => FailureDescription;
 
@@ -25,14 +25,14 @@ export function problemOf(error: unknown, language: Language, describe: Describe
     const status = error.code === 'ETCD_AUTH' ? 403 : (STATUS_OF_EXIT[error.exitCode] ?? 500);
     return problem(error.code, status, describe(language, error));
   }
-  if (error instanceof LiveRefusal) return problemOf(new Refusal(error.code), language, describe);
+  if (error instanceof LiveRefusal) return problemOf(new HttpProblem(error.code), language, describe);
   const { statusCode = 500, message } = error as FastifyError;
-  if (!(error instanceof Refusal) && statusCode >= 400 && statusCode < 500) {
+  if (!(error instanceof HttpProblem) && statusCode >= 400 && statusCode < 500) {
     const remedy = { en: '/api/v1/openapi.json describes all requests.', zh: '各请求的格式见 /api/v1/openapi.json。' };
     const title = { en: 'The request does not fit the API', zh: '请求不符合 API 定义' };
     return problem('USAGE', statusCode, { message: title[language], why: message, remedy: remedy[language] });
   }
-  const refusal = error instanceof Refusal ? error : new Refusal('FAULT');
+  const refusal = error instanceof HttpProblem ? error : new HttpProblem('FAULT');
   const described = problem(refusal.code, refusal.facts.status, failureInLanguage(refusal.facts, language));
   return refusal.needs === undefined ? described : { ...described, needs: refusal.needs };
 }

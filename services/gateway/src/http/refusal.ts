@@ -180,7 +180,7 @@ export function isRefusalCode(word: string): word is RefusalCode {
   return Object.hasOwn(REFUSALS, word);
 }
 
-export class Refusal extends Error {
+export class HttpProblem extends Error {
   readonly code: RefusalCode;
   /** The right that the session lacks. */
   readonly needs: Right | undefined;
@@ -199,6 +199,6 @@ export class Refusal extends Error {
 /** For `catch`: replaces errors with this code, whose general description is about commands, by a refusal. */
 export function refuseFor(errorCode: ErrorCode, code: RefusalCode): (error: unknown) => never {
   return (error) => {
-    throw isEtcdOpsError(error, errorCode) ? new Refusal(code) : error;
+    throw isEtcdOpsError(error, errorCode) ? new HttpProblem(code) : error;
   };
 }

@@ -1,7 +1,7 @@
 import type { Right } from '@etcd-ops/http-api';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Session } from '../access/session.ts';
-import { Refusal } from './refusal.ts';
+import { HttpProblem } from './refusal.ts';
 
 declare module 'fastify' {
   interface FastifyContextConfig {
@@ -39,10 +39,10 @@ export function requireRights(app: FastifyInstance): readonly RouteRight[] {
   return rights;
 }
 
-/** @throws Refusal NOT_ALLOWED if the session lacks the right that the route needs. */
+/** @throws HttpProblem NOT_ALLOWED if the session lacks the right that the route needs. */
 export function checkRight({ routeOptions, params, session }: FastifyRequest): void {
   const { needs } = routeOptions.config;
   const { cluster } = (params ?? {}) as { cluster?: string };
   if (needs === undefined || needs === 'nothing' || session.can(needs, cluster)) return;
-  throw new Refusal(needs === 'read' ? 'VALUES_HIDDEN' : 'NOT_ALLOWED', needs);
+  throw new HttpProblem(needs === 'read' ? 'VALUES_HIDDEN' : 'NOT_ALLOWED', needs);
 }

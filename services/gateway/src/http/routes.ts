@@ -30,11 +30,11 @@ import { isSecretKey, type Reads, withoutContent } from '@etcd-ops/actions/brows
 import type { Session } from '../access/session.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { answer } from './answers.ts';
-import { Refusal } from './refusal.ts';
+import { HttpProblem } from './refusal.ts';
 
-/** @throws Refusal SECRET_HIDDEN for a Secret without the right to its value. */
+/** @throws HttpProblem SECRET_HIDDEN for a Secret without the right to its value. */
 function checkSecret(session: Session, cluster: string, isSecret: boolean): void {
-  if (isSecret && !session.can('read-secrets', cluster)) throw new Refusal('SECRET_HIDDEN', 'read-secrets');
+  if (isSecret && !session.can('read-secrets', cluster)) throw new HttpProblem('SECRET_HIDDEN', 'read-secrets');
 }
 
 function hiddenHistory({ versions, older }: History): History {

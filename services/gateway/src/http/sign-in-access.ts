@@ -14,7 +14,7 @@ import type { Users } from '../access/users.ts';
 import { basePathOf } from './base-path.ts';
 import type { Access } from './guard.ts';
 import { cookieName } from './link-access.ts';
-import { Refusal } from './refusal.ts';
+import { HttpProblem } from './refusal.ts';
 import { answer } from './answers.ts';
 import { describeSession } from './session-routes.ts';
 
@@ -97,7 +97,7 @@ export class SignInAccess implements Access {
     const site = headers['sec-fetch-site'];
     if (site === 'same-origin' || site === 'none') return;
     if (site === undefined && (headers.origin === undefined || hostOf(headers.origin) === host.toLowerCase())) return;
-    throw new Refusal('CROSS_SITE');
+    throw new HttpProblem('CROSS_SITE');
   }
 
   async find(request: FastifyRequest, reply: FastifyReply): Promise<Session | undefined> {
@@ -145,13 +145,13 @@ export class SignInAccess implements Access {
           checkEncrypted(request);
           for (const limit of limits) await keepLimit(limit, request, reply);
           const { user, password } = request.body;
-          if (this.#passwords === undefined) throw new Refusal('SIGN_IN_REFUSED');
+          if (this.#passwords === undefined) throw new HttpProblem('SIGN_IN_REFUSED');
           const checked = await this.#passwords.check(user, password);
-          if (checked === undefined) throw new Refusal('TOO_MANY_SIGN_INS');
+          if (checked === undefined) throw new HttpProblem('TOO_MANY_SIGN_INS');
           const { isRight, name } = checked;
           // A name that is no user's may be a password in the wrong field.
           if (name !== undefined) request.auditFacts = { user: name };
-          if (!isRight || name === undefined) throw new Refusal('SIGN_IN_REFUSED');
+          if (!isRight || name === undefined) throw new HttpProblem('SIGN_IN_REFUSED');
           await this.#begin(request, reply, { way: 'password', user: name, groups: [] });
           return describeSession(request.session, this.ways);
         },
@@ -195,7 +195,7 @@ export class SignInAccess implements Access {
       const { name, options } = cookieOf(request);
       const secrets = secretsOf(request, name);
       void reply.clearCookie(name, options);
-      if (secrets === undefined) throw new Refusal('PROVIDER_FAILED');
+      if (secrets === undefined) throw new HttpProblem('PROVIDER_FAILED');
       await keepLimit(limit, request, reply);
       const [, query = ''] = request.url.split('?');
       const { hasTooManyGroups, ...identity } = await orRefusal(request, provider.finish(query, secrets));
@@ -203,7 +203,7 @@ export class SignInAccess implements Access {
       if (hasTooManyGroups) {
         request.auditFacts = { user: identity.user, reason: 'the provider left out the groups: there are too many' };
       } else if (!hasRole) request.auditFacts = { reason: 'no grant applies to the groups that the provider sent' };
-      if (hasTooManyGroups && !hasRole) throw new Refusal('TOO_MANY_GROUPS');
+      if (hasTooManyGroups && !hasRole) throw new HttpProblem('TOO_MANY_GROUPS');
       await this.#begin(request, reply, identity);
       return reply.redirect(`${this.#base}/`, 303);
     });
@@ -235,7 +235,7 @@ export class SignInAccess implements Access {
   }
 }
 
-/** @throws Refusal TOO_MANY_SIGN_INS */
+/** @throws HttpProblem TOO_MANY_SIGN_INS */
 async function keepLimit(
   limit: ReturnType<FastifyInstance['createRateLimit']>,
   request: FastifyRequest,
@@ -244,7 +244,7 @@ async function keepLimit(
   const state = await limit(request);
   if (state.isAllowed || !state.isExceeded) return;
   void reply.header('retry-after', state.ttlInSeconds);
-  throw new Refusal('TOO_MANY_SIGN_INS');
+  throw new HttpProblem('TOO_MANY_SIGN_INS');
 }
 
 function readSigned(request: FastifyRequest, name: string): string | undefined {
@@ -261,7 +261,7 @@ function secretsOf(request: FastifyRequest, name: string): SignInSecrets | undef
 
 /** Plain HTTP is for this machine only, whose own traffic no network carries. */
 function checkEncrypted({ protocol, host }: FastifyRequest): void {
-  if (protocol !== 'https' && !LOOPBACK.test(host)) throw new Refusal('TLS_NEEDED');
+  if (protocol !== 'https' && !LOOPBACK.test(host)) throw new HttpProblem('TLS_NEEDED');
 }
 
 async function orRefusal<Result>(request: FastifyRequest, step: Promise<Result>): Promise<Result> {
@@ -270,7 +270,7 @@ async function orRefusal<Result>(request: FastifyRequest, step: Promise<Result>)
   } catch (error) {
     const code = providerErrorOf(error);
     request.auditFacts = { reason: reasonOf(error), ...(code === undefined ? {} : { providerError: code }) };
-    throw new Refusal('PROVIDER_FAILED');
+    throw new HttpProblem('PROVIDER_FAILED');
   }
 }
 

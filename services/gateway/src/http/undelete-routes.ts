@@ -29,7 +29,7 @@ import { progressLines, summarizeOutcome } from '../undo/summarize-outcome.ts';
 import { answer } from './answers.ts';
 import { liveIn, type LiveClusters } from './live-routes.ts';
 import { answerWithProgress, PROGRESS } from './progress-lines.ts';
-import { Refusal, refuseFor } from './refusal.ts';
+import { HttpProblem, refuseFor } from './refusal.ts';
 import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
 
 export interface UndeleteServices {
@@ -166,7 +166,7 @@ async function withContext<Result>(
     });
   const kubeTarget = chosenKubeTarget(services, body);
   if (kubeTarget !== undefined) {
-    if (writer !== undefined && !kubeTarget.mayWrite(place.cluster)) throw new Refusal('WRITES_OFF');
+    if (writer !== undefined && !kubeTarget.mayWrite(place.cluster)) throw new HttpProblem('WRITES_OFF');
     return await here({ kind: 'api-server', api: kubeTarget.api }, kubeTarget.flags);
   }
   const access = await liveIn(services.clusters, place).undoAccess(opened, writer);

@@ -3,20 +3,20 @@ import { ONLY_VOLUMES } from '@etcd-ops/bus';
 import type { Session } from '../access/session.ts';
 import type { PlanSeal } from '../undo/plan-seal.ts';
 import type { AuditFacts } from './audit.ts';
-import { Refusal } from './refusal.ts';
+import { HttpProblem } from './refusal.ts';
 
 /**
  * Labels are a part of values, and a plan would confirm guesses of them.
- * @throws Refusal VALUES_HIDDEN for a label selector of a session that may only see the names of keys.
+ * @throws HttpProblem VALUES_HIDDEN for a label selector of a session that may only see the names of keys.
  */
 export function checkSelector({ selector }: { selector?: string }, session: Session, cluster: string): void {
-  if (selector !== undefined && !session.can('read', cluster)) throw new Refusal('VALUES_HIDDEN', 'read');
+  if (selector !== undefined && !session.can('read', cluster)) throw new HttpProblem('VALUES_HIDDEN', 'read');
 }
 
-/** @throws Refusal PLAN_OUTDATED for a plan that this console has not sealed, for example before its restart. */
+/** @throws HttpProblem PLAN_OUTDATED for a plan that this console has not sealed, for example before its restart. */
 export function openConfirmation(seal: PlanSeal, plan: string): string {
   const confirmation = seal.open(plan);
-  if (confirmation === undefined) throw new Refusal('PLAN_OUTDATED');
+  if (confirmation === undefined) throw new HttpProblem('PLAN_OUTDATED');
   return confirmation;
 }
 

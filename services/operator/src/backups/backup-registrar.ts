@@ -11,7 +11,7 @@ import { NEW_STORE, type EtcdBackup } from '../resources/etcd-backup.ts';
 import { keyOf } from '../resources/fields.ts';
 import { clusterOf, STORE_LABEL } from './cluster-of.ts';
 import { checkEndpoints } from './endpoints-of.ts';
-import { Refusal } from './refusal.ts';
+import { ConditionError } from './refusal.ts';
 import type { SecretGrants } from './secret-grants.ts';
 import { allows, placeOf, storeNameOf } from './store-of.ts';
 
@@ -109,7 +109,7 @@ export class BackupRegistrar {
       );
       return againMs;
     } catch (error) {
-      if (!(error instanceof Refusal)) {
+      if (!(error instanceof ConditionError)) {
         // A passing failure does not put a registered spec in doubt.
         if (this.acceptanceOf(backup)?.status !== 'True') {
           this.#note(backup, { status: 'Unknown', reason: 'Retrying', message: describeThrown(error) });
@@ -138,7 +138,7 @@ export class BackupRegistrar {
     return store !== undefined && allows(store, backup.metadata.namespace) ? store : undefined;
   }
 
-  /** @throws Refusal */
+  /** @throws ConditionError */
   async #declared(backup: EtcdBackup): Promise<ClusterSpec> {
     const { api, settings } = this.#operator;
     const { namespace } = backup.metadata;
@@ -146,7 +146,7 @@ export class BackupRegistrar {
     if (store === undefined) {
       // One answer for both, so that nobody can find out which stores others have.
       const name = keyOf(storeNameOf(backup, settings.operatorNamespace));
-      throw new Refusal(
+      throw new ConditionError(
         'StoreUnavailable',
         `The EtcdStore ${name} does not exist, or does not allow the namespace ${namespace}.`,
       );
@@ -168,14 +168,14 @@ export class BackupRegistrar {
     return { ...settings, hasNamespace };
   }
 
-  /** Returns whether the spec was written. @throws Refusal */
+  /** Returns whether the spec was written. @throws ConditionError */
   async #register(spec: ClusterSpec): Promise<boolean> {
     const { bus } = this.#operator.context;
     const { name, eventBytesMax: bytesMax } = spec;
     const [specs, key] = [clusterSpecs(bus), clusterKey(name)];
     const stored = await specs.get(key);
     if (stored !== undefined && backupOfCluster(stored.value) === undefined) {
-      throw new Refusal(
+      throw new ConditionError(
         'NameTaken',
         `The fleet has a cluster ${name} that no EtcdBackup declares. Choose another name.`,
       );
@@ -204,7 +204,7 @@ export class BackupRegistrar {
    * A typing error stops no backup, but the last spec may only go on in a store that still allows it, and with endpoints that are still
    * allowed. Returns whether it does.
    */
-  async #keepOrUnregister(backup: EtcdBackup, { reason }: Refusal): Promise<boolean> {
+  async #keepOrUnregister(backup: EtcdBackup, { reason }: ConditionError): Promise<boolean> {
     const { context, stores } = this.#operator;
     const { namespace } = backup.metadata;
     const name = clusterOfBackup(backup.metadata);
@@ -217,7 +217,7 @@ export class BackupRegistrar {
         await checkEndpoints(registered.endpoints, namespace, this.#rules);
         return true;
       } catch (error) {
-        if (!(error instanceof Refusal)) throw error;
+        if (!(error instanceof ConditionError)) throw error;
       }
     }
     await this.#unregister(name);
@@ -235,7 +235,7 @@ export class BackupRegistrar {
   }
 }
 
-/** In another place, the backups so far would be out of reach for tasks and for retention. @throws Refusal */
+/** In another place, the backups so far would be out of reach for tasks and for retention. @throws ConditionError */
 function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, place: string): void {
   const { store: before = place } = status ?? {};
   if (before === place || annotations?.[NEW_STORE]?.trim() === place) return;
@@ -249,7 +249,7 @@ function checkStore({ metadata: { namespace, name, annotations }, status }: Etcd
     name,
     `${NEW_STORE}=${place}`,
   ]);
-  throw new Refusal(
+  throw new ConditionError(
     'StoreChanged',
     `The backups are in ${before}, and the store now means ${place}. Undo the change, or run \`${consent}\` to go on there and leave them behind.`,
   );

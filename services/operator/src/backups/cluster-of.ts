@@ -8,7 +8,7 @@ import type { EtcdStore } from '../resources/etcd-store.ts';
 import { GROUP, type SecretValue } from '../resources/fields.ts';
 import type { OperatorSettings } from '../settings.ts';
 import { endpointsOf, type EndpointRules } from './endpoints-of.ts';
-import { Refusal } from './refusal.ts';
+import { ConditionError } from './refusal.ts';
 import { storeSpecOf } from './store-of.ts';
 
 /** The label of a cluster that has the uid of its EtcdStore. */
@@ -32,7 +32,7 @@ export interface Declaration {
   keysOf: (secretName: string) => Promise<readonly string[] | undefined>;
 }
 
-/** Returns the cluster that a backup declares. It has references to Secrets, and none of their values. @throws Refusal */
+/** Returns the cluster that a backup declares. It has references to Secrets, and none of their values. @throws ConditionError */
 export async function clusterOf(declaration: Declaration): Promise<ClusterSpec> {
   const { backup, store, settings } = declaration;
   const { etcd, schedule, deltaPeriod, compression, timezone, retention, maintenance, proof, encryption } = backup.spec;
@@ -92,7 +92,10 @@ async function tlsOf(declaration: Declaration): Promise<object | undefined> {
   // Half a pair is a mistake, and is reported as the missing key.
   const hasPair = keys.includes('tls.crt') || keys.includes('tls.key');
   if (secretName !== undefined && !hasPair && !keys.includes('ca.crt')) {
-    throw new Refusal('SecretMissing', `The Secret ${secretName} has none of the keys ca.crt, tls.crt and tls.key.`);
+    throw new ConditionError(
+      'SecretMissing',
+      `The Secret ${secretName} has none of the keys ca.crt, tls.crt and tls.key.`,
+    );
   }
   const { ca = usual('ca.crt'), cert = usual('tls.crt', hasPair), key = usual('tls.key', hasPair) } = tls;
   return {
@@ -104,14 +107,15 @@ async function tlsOf(declaration: Declaration): Promise<object | undefined> {
 
 async function secretFile({ secretName: name, key }: SecretValue, declaration: Declaration): Promise<string> {
   if (!(await keysIn(name, declaration)).includes(key)) {
-    throw new Refusal('SecretMissing', `The Secret ${name} has no value for the key ${key}.`);
+    throw new ConditionError('SecretMissing', `The Secret ${name} has no value for the key ${key}.`);
   }
   return secretPath({ namespace: declaration.backup.metadata.namespace, name, key });
 }
 
 async function keysIn(secretName: string, { keysOf }: Declaration): Promise<readonly string[]> {
   const keys = await keysOf(secretName);
-  if (keys === undefined) throw new Refusal('SecretMissing', `There is no Secret ${secretName} in this namespace.`);
+  if (keys === undefined)
+    throw new ConditionError('SecretMissing', `There is no Secret ${secretName} in this namespace.`);
   return keys;
 }
 
@@ -119,11 +123,11 @@ function msOf(duration: string | undefined): number | undefined {
   return duration === undefined ? undefined : Math.round(parseDuration(duration));
 }
 
-function invalid(problems: readonly { path: readonly PropertyKey[]; message: string }[]): Refusal {
+function invalid(problems: readonly { path: readonly PropertyKey[]; message: string }[]): ConditionError {
   const lines = problems.map(({ path, message }) => {
     const field = path.filter((part) => typeof part === 'string').join('.');
     const unit = field.endsWith('Ms') ? ' (in milliseconds)' : '';
     return `${FIELD_NAMES[field] ?? field.replace(/Ms$/, '')}: ${message}${unit}`;
   });
-  return new Refusal('InvalidSpec', lines.join('; '));
+  return new ConditionError('InvalidSpec', lines.join('; '));
 }

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { OperatorSettings } from '../settings.ts';
-import { Refusal } from './refusal.ts';
+import { ConditionError } from './refusal.ts';
 
 export interface EndpointRules extends Pick<OperatorSettings, 'operatorNamespace' | 'operatorOutsideEndpoints'> {
   hasNamespace: (name: string) => Promise<boolean>;
@@ -15,7 +15,7 @@ const COMPLETED_LABELS_MAX = 4;
 
 /**
  * Returns the endpoints as the services reach them. Those run in another namespace, and may reach more than the author of the resource.
- * @throws Refusal
+ * @throws ConditionError
  */
 export async function endpointsOf(
   { metadata: { namespace }, spec: { etcd } }: EtcdBackup,
@@ -27,9 +27,9 @@ export async function endpointsOf(
   const urls = endpoints.map((endpoint) => {
     const written = endpoint.includes('://') ? endpoint : `${scheme}://${endpoint}`;
     const url = URL.parse(written);
-    if (url === null) throw new Refusal('InvalidSpec', `etcd.endpoints: ${endpoint} is not host:port`);
+    if (url === null) throw new ConditionError('InvalidSpec', `etcd.endpoints: ${endpoint} is not host:port`);
     if (tls !== undefined && url.protocol === 'http:') {
-      throw new Refusal('InvalidSpec', `etcd.endpoints: ${endpoint} would not use the certificates of etcd.tls`);
+      throw new ConditionError('InvalidSpec', `etcd.endpoints: ${endpoint} would not use the certificates of etcd.tls`);
     }
     return written;
   });
@@ -37,7 +37,7 @@ export async function endpointsOf(
   return urls;
 }
 
-/** Refuses URLs that a backup of this namespace may not name. @throws Refusal */
+/** Refuses URLs that a backup of this namespace may not name. @throws ConditionError */
 export async function checkEndpoints(urls: readonly string[], namespace: string, rules: EndpointRules): Promise<void> {
   if (namespace === rules.operatorNamespace) return;
   for (const url of urls) await checkHost(new URL(url).hostname, namespace, rules);
@@ -45,7 +45,7 @@ export async function checkEndpoints(urls: readonly string[], namespace: string,
 
 /** The resolver of a pod first completes a name by `<own namespace>.svc` and by `svc`, unless it ends with a dot. */
 async function checkHost(host: string, namespace: string, rules: EndpointRules): Promise<void> {
-  const refuse = (why: string) => new Refusal('EndpointNotAllowed', `etcd.endpoints: ${host} ${why}`);
+  const refuse = (why: string) => new ConditionError('EndpointNotAllowed', `etcd.endpoints: ${host} ${why}`);
   const namespaces = [...host.matchAll(IN_CLUSTER)].map(([, name]) => name);
   if (namespaces.some((name) => name !== namespace)) throw refuse('is in another namespace.');
   const isService = namespaces.length > 0 && SERVICE.test(host);

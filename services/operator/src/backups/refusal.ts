@@ -1,6 +1,6 @@
 /** Why a resource cannot be put into force. `reason` is that of its condition. */
-export class Refusal extends Error {
-  override readonly name = 'Refusal';
+export class ConditionError extends Error {
+  override readonly name = 'ConditionError';
   readonly reason: string;
 
   constructor(reason: string, message: string) {

@@ -6,7 +6,7 @@ import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
 import { STORES, type EtcdStore } from '../resources/etcd-store.ts';
 import { keyOf } from '../resources/fields.ts';
-import { Refusal } from './refusal.ts';
+import { ConditionError } from './refusal.ts';
 import { storeSpecOf } from './store-of.ts';
 
 const CONCURRENCY_MAX = 4;
@@ -57,7 +57,7 @@ async function check(resource: EtcdStore, { settings, context, signal }: Operato
     const { encryption } = resource.spec;
     if (encryption !== undefined) {
       await readRecipients(encryption).catch((cause: unknown) => {
-        throw new Refusal('InvalidSpec', `encryption.recipients: ${describeError(cause)}`);
+        throw new ConditionError('InvalidSpec', `encryption.recipients: ${describeError(cause)}`);
       });
     }
     const spec = await withLocalCredentials(declared, context.secrets, { isFresh: true });
@@ -71,7 +71,7 @@ async function check(resource: EtcdStore, { settings, context, signal }: Operato
     return { status: 'True', reason: 'Reachable', message: 'The bucket can be listed.' };
   } catch (error) {
     signal.throwIfAborted();
-    if (error instanceof Refusal) return { status: 'False', reason: error.reason, message: error.message };
+    if (error instanceof ConditionError) return { status: 'False', reason: error.reason, message: error.message };
     if (isEtcdOpsError(error, 'CANCELLED')) {
       const { endpoint = "the provider's own endpoint" } = resource.spec;
       const message = `The store does not answer at ${endpoint}. Check the field endpoint. A port other than 443 may need a rule in fleet.networkPolicies.egress of the chart.`;

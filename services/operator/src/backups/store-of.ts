@@ -4,7 +4,7 @@ import { secretPath } from '@etcd-ops/service-kit';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdStore } from '../resources/etcd-store.ts';
 import type { Metadata } from '../resources/fields.ts';
-import { Refusal } from './refusal.ts';
+import { ConditionError } from './refusal.ts';
 
 export function storeNameOf(
   { metadata, spec: { store } }: EtcdBackup,
@@ -18,12 +18,12 @@ export function allows({ metadata, spec: { allowedNamespaces = [] } }: EtcdStore
   return [metadata.namespace, ...allowedNamespaces].some((allowed) => allowed === namespace || allowed === '*');
 }
 
-/** Returns the store as the services open it. @throws Refusal */
+/** Returns the store as the services open it. @throws ConditionError */
 export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNamespace: string): ClusterSpec['store'] {
   const { credentials, encryption: _encryption, allowedNamespaces: _allowed, ...place } = spec;
   const { secretName: name } = credentials;
   if (name === undefined && namespace !== ownNamespace) {
-    throw new Refusal(
+    throw new ConditionError(
       'IdentityNotAllowed',
       `Only stores in the namespace ${ownNamespace} may use the identity of the pods, because it opens the backups of others. Name a Secret.`,
     );
@@ -31,7 +31,7 @@ export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNam
   const signIn = name === undefined ? {} : { credentials: { directory: secretPath({ namespace, name }) } };
   const parsed = storeSpecSchema().safeParse({ ...place, ...signIn });
   if (parsed.success) return parsed.data;
-  throw new Refusal(
+  throw new ConditionError(
     'InvalidSpec',
     parsed.error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '),
   );

@@ -9,7 +9,7 @@ const BACKLOG_MAX = 1_000;
 const ALL_WATCHES = -1;
 
 /** A failure of gRPC: its status and text. */
-export class Refusal extends Error {
+export class GrpcError extends Error {
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -75,7 +75,7 @@ export class StandInCluster {
       case 'Maintenance/Alarm':
         return this.header();
       default:
-        throw new Refusal(UNIMPLEMENTED, `unknown method ${method}`);
+        throw new GrpcError(UNIMPLEMENTED, `unknown method ${method}`);
     }
   }
 
@@ -129,7 +129,7 @@ export class StandInCluster {
 
   #range(request: Buffer): Buffer {
     const revision = Number(parseFields(request).numbers.get(4) ?? 0n);
-    if (revision > this.revision) throw new Refusal(OUT_OF_RANGE, FUTURE);
+    if (revision > this.revision) throw new GrpcError(OUT_OF_RANGE, FUTURE);
     return this.header();
   }
 
@@ -150,7 +150,7 @@ export class StandInCluster {
 
   async #hashKv(request: Buffer): Promise<Buffer> {
     const revision = Number(parseFields(request).numbers.get(1) ?? 0n) || this.revision;
-    if (revision > this.revision) throw new Refusal(OUT_OF_RANGE, FUTURE);
+    if (revision > this.revision) throw new GrpcError(OUT_OF_RANGE, FUTURE);
     const { hash } = await this.#rows.file(revision);
     return Buffer.concat([this.header(), numberField(2, hash), numberField(3, -1)]);
   }

@@ -8,7 +8,7 @@ import {
   type ServerHttp2Stream,
 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { Refusal, StandInCluster } from './cluster.ts';
+import { GrpcError, StandInCluster } from './cluster.ts';
 import { frame, Unframer } from './proto.ts';
 import { StandInRows } from './rows.ts';
 
@@ -132,7 +132,7 @@ function begin(stream: ServerHttp2Stream): void {
 
 function refuse(stream: ServerHttp2Stream, error: unknown): void {
   if (stream.destroyed) return;
-  if (stream.headersSent || !(error instanceof Refusal)) {
+  if (stream.headersSent || !(error instanceof GrpcError)) {
     stream.destroy();
     return;
   }

@@ -16,7 +16,7 @@ import {
   type Dialect,
   type HttpAnswer,
   type HttpCall,
-  type Refusal,
+  type ServiceRejection,
 } from '../remote/http-connection.ts';
 import type { AzureIdentity, AzureSettings, AzureSettingsSource } from './azure-settings.ts';
 
@@ -83,7 +83,7 @@ export class AzureConnection implements Dialect {
     return await this.http.call(request, { ...call, read });
   }
 
-  refusalOf({ headers, body }: HttpAnswer): Refusal | undefined {
+  refusalOf({ headers, body }: HttpAnswer): ServiceRejection | undefined {
     const text = body.toString();
     const requestId = headers['x-ms-request-id']?.toString();
     const code = headers['x-ms-error-code']?.toString() ?? (requestId && element(text, 'Code'));

@@ -4,7 +4,7 @@ import { describeError, isEtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import { describeAnswer, WrongAnswer } from '../common/wrong-answer.ts';
 import { deleteEach, deletionsAtOnce } from '../remote/delete-each.ts';
-import { headerOf, type HttpAnswer, type Refusal } from '../remote/http-connection.ts';
+import { headerOf, type HttpAnswer, type ServiceRejection } from '../remote/http-connection.ts';
 import {
   downloadOf,
   emptyRead,
@@ -89,7 +89,7 @@ export class GcsBucket implements RemoteBucket {
     const boundary = randomUUID();
     const metadata = JSON.stringify({ name: key, crc32c: checksumBytes(crc32c(content)).toString('base64') });
     const head = `--${boundary}\r\nContent-Type: ${JSON_TYPE}\r\n\r\n${metadata}\r\n--${boundary}\r\nContent-Type: ${CONTENT_TYPE}\r\n\r\n`;
-    const outcome = await this.#connection.call<'created' | 'no bucket' | Refusal>(
+    const outcome = await this.#connection.call<'created' | 'no bucket' | ServiceRejection>(
       {
         method: 'POST',
         path: `/upload${this.#path}/o`,

@@ -5,7 +5,7 @@ import {
   type Dialect,
   type HttpAnswer,
   type HttpCall,
-  type Refusal,
+  type ServiceRejection,
 } from '../remote/http-connection.ts';
 import { jsonOf } from './gcs-resources.ts';
 import type { GcsIdentity, GcsSettings, GcsSettingsSource } from './gcs-settings.ts';
@@ -49,7 +49,7 @@ export class GcsConnection implements Dialect {
   }
 
   /** Source: "HTTP status and error codes for JSON". */
-  refusalOf(answer: HttpAnswer): Refusal | undefined {
+  refusalOf(answer: HttpAnswer): ServiceRejection | undefined {
     const { status, headers, body } = answer;
     const error = jsonOf(answer)?.['error'] as
       | { code?: number; message?: string; errors?: { reason?: string }[] }

@@ -16,7 +16,7 @@ interface Where {
 }
 
 /** A refusal by OSS. */
-interface Refusal {
+interface OssRejection {
   code: string;
   message: string;
   requestId: string | undefined;
@@ -81,7 +81,7 @@ export function ossFailure(
 
 /** OSS has no specific error for a bucket in another region: it denies access, or reports an invalid argument. */
 function wrongPlace(
-  { code, message: words, requestId, endpoint: right }: Refusal,
+  { code, message: words, requestId, endpoint: right }: OssRejection,
   { bucket, endpoint, action }: { bucket: string; endpoint: OssEndpoint; action: string },
 ): EtcdOpsError | undefined {
   const cause = new Error(`${code}, request ${requestId ?? 'unknown'}`);
@@ -108,7 +108,7 @@ function wrongPlace(
   return undefined;
 }
 
-function refusalOf(answer: NonNullable<OssExchange['answer']>): Refusal {
+function refusalOf(answer: NonNullable<OssExchange['answer']>): OssRejection {
   const { status, headers, body } = answer;
   const encoded = headers['x-oss-err'];
   const xml = typeof encoded === 'string' ? Buffer.from(encoded, 'base64').toString() : (body ?? '').toString();

@@ -22,7 +22,7 @@ export interface HttpAnswer {
 }
 
 /** A refusal in the words of the service. */
-export type Refusal = Pick<RequestFailure, 'reason' | 'detail' | 'requestId'>;
+export type ServiceRejection = Pick<RequestFailure, 'reason' | 'detail' | 'requestId'>;
 
 /** What differs between services in the reading of an answer. */
 export interface Dialect {
@@ -30,7 +30,7 @@ export interface Dialect {
   /** Texts that no message may contain. */
   readonly secrets: readonly string[];
   /** Returns undefined if the answer is no refusal as this service writes them. */
-  refusalOf(answer: HttpAnswer): Refusal | undefined;
+  refusalOf(answer: HttpAnswer): ServiceRejection | undefined;
 }
 
 export interface HttpCall<Result> extends RequestOptions {
