@@ -73,9 +73,11 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
   });
   await context.onRecord?.(recordAt('done'));
   // The old disks may have been empty, so that only the restored data shows Kubernetes.
-  const hadData = hosts.some(({ disk }) => plan.known.clusterIds.includes(disk.identity?.clusterId ?? 0n));
-  const { otherApiServers } =
-    plan.isKubernetes || hadData ? plan : await inspectKubernetes(hosts, record.absent, context.signal);
+  const isUnseen =
+    steps.includes('swap') &&
+    !plan.isKubernetes &&
+    !hosts.some(({ disk }) => plan.known.clusterIds.includes(disk.identity?.clusterId ?? 0n));
+  const { otherApiServers } = isUnseen ? await inspectKubernetes(hosts, record.absent, context.signal) : plan;
   const result = { ...describeRebuild({ ...plan, record, otherApiServers }), isPlan: false };
   return request.action === 'undo' ? result : { ...result, backups: record.hadDaemon ? 'continue' : 'unknown' };
 }
