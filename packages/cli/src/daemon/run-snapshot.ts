@@ -124,11 +124,14 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
       http,
       nats,
     });
-  const run = (daemon: Daemon): Promise<void> =>
+  const run = (daemon: Daemon): Promise<boolean> =>
     beside(daemon, { stateDir, nats, identityFiles: options.identityFile }, () =>
       runUntilSignal(daemon, { logger, announce: { cluster: cluster.name, endpoints: cluster.endpoints } }),
     );
-  if (!isStandby) return await run(await start());
+  if (!isStandby) {
+    await run(await start());
+    return;
+  }
   const addToStandby = (metrics: Metrics): void => {
     addMetrics?.(metrics);
     monitor.addTo(metrics);

@@ -13,12 +13,9 @@ export function withConsole(options: ConsoleOptions): Beside {
     const ended = new AbortController();
     const served = serveConsoleOf(daemon, options, { ...place, signal: ended.signal });
     served.catch(() => void daemon.stop());
-    try {
-      await run();
-    } finally {
-      ended.abort();
-    }
+    const result = await run().finally(() => ended.abort());
     await served;
+    return result;
   };
 }
 

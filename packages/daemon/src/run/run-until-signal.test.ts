@@ -20,7 +20,7 @@ test('the daemon can be stopped as soon as it logs that it is backing up', async
     },
   });
   const logger = createLogger({ level: 'info', name: 'test', stream });
-  await runUntilSignal({ ended, stop, httpPort: 1 }, { logger, announce: {} });
+  expect(await runUntilSignal({ ended, stop, httpPort: 1 }, { logger, announce: {} })).toBe(true);
   expect(lines).toEqual(['backing-up', 'draining-last-delta']);
   expect(process.listenerCount('SIGTERM')).toBe(listeners);
 });

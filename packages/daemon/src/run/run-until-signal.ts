@@ -4,11 +4,11 @@ import type { Daemon } from './start-daemon.ts';
 import type { RegisteredDaemon } from './daemon-register.ts';
 
 /** Runs something else, such as the console, for as long as `run` lasts. */
-export type Beside = (
+export type Beside = <Result>(
   daemon: Daemon,
   place: Pick<RegisteredDaemon, 'stateDir' | 'nats' | 'identityFiles'>,
-  run: () => Promise<void>,
-) => Promise<void>;
+  run: () => Promise<Result>,
+) => Promise<Result>;
 
 export const ALONE: Beside = async (_daemon, _place, run) => await run();
 
@@ -18,13 +18,15 @@ export interface RunOptions {
   announce: object;
 }
 
-/** Runs until a signal arrives; a second one forces the exit. */
+/** Runs until a signal arrives; a second one forces the exit. Returns whether a signal arrived. */
 export async function runUntilSignal(
   daemon: Pick<Daemon, 'ended' | 'httpPort' | 'stop'>,
   { logger, announce }: RunOptions,
-): Promise<void> {
+): Promise<boolean> {
+  let isSignalled = false;
   const stopListening = listenForSignals({
     onDrain: (signal) => {
+      isSignalled = true;
       logger.info({ signal }, 'Draining; storing the last delta');
       void daemon.stop();
     },
@@ -38,4 +40,5 @@ export async function runUntilSignal(
     await daemon.stop();
     stopListening();
   }
+  return isSignalled;
 }

@@ -41,7 +41,7 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
     cancelOnSignal: () => ({ signal: stop.signal, [Symbol.dispose]: () => undefined }),
     pollPeriodMs: POLL_PERIOD_MS,
     start: () => Promise.reject(new Error('The daemon was started after its signal')),
-    run: () => Promise.resolve(),
+    run: () => Promise.resolve(false),
   });
 
   const atWork = new Map<number, Daemon>();
@@ -66,6 +66,7 @@ test('of two daemons one backs the cluster up, and the other takes over when it 
           await daemon.ended;
           await daemon.stop();
           atWork.delete(port);
+          return false;
         },
       }),
     );

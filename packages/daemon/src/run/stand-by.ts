@@ -18,8 +18,8 @@ export interface StandbyOptions {
   logger: Logger;
   addMetrics?: DaemonOptions['addMetrics'];
   start: () => Promise<Daemon>;
-  /** Runs a started daemon until it ends or is stopped. */
-  run: (daemon: Daemon) => Promise<void>;
+  /** Runs a started daemon until it ends or is stopped. Returns whether a signal arrived. */
+  run: (daemon: Daemon) => Promise<boolean>;
   /** Called for each wait, which its signal ends. */
   cancelOnSignal: () => { signal: AbortSignal } & Disposable;
   /** Default: 10 s. */
@@ -44,8 +44,8 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
     divergence.noteTakeover();
     const daemon = await options.start();
     using duty = watchDuty(daemon, options);
-    await options.run(daemon);
-    if (!duty.isOver) return;
+    const isSignalled = await options.run(daemon);
+    if (isSignalled || !duty.isOver) return;
     // A running machine may have been cloned with its memory, and rows from before that must not lift its fence.
     if ((await options.fenceFiles.readRefusal()) !== undefined) divergence.note(undefined);
   }
