@@ -75,7 +75,8 @@ async function writeSettings({ draft, service }: InitPlan): Promise<void> {
   for (const [path, text] of draft.secrets) {
     await makeDirectories(dirname(path), 0o700);
     await rm(linkOf(path), { force: true });
-    await writeFileAtomic(path, Buffer.from(text));
+    // A running daemon may read the file at any moment.
+    await writeFileAtomic(path, Buffer.from(text), { readerGid: service?.gid });
   }
   for (const { original, copy } of service?.copies ?? []) {
     await makeDirectories(dirname(linkOf(copy)), 0o700);

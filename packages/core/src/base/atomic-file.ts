@@ -4,14 +4,22 @@ import { dirname } from 'node:path';
 
 /**
  * Writes a small file atomically: after a crash, either the whole old or the whole new content is there. Steps: temporary file in the same
- * directory, fsync, rename, fsync of the directory. The mode is 0600. Errors are those of node:fs.
+ * directory, fsync, rename, fsync of the directory. The mode is 0600, or 0640 with a `readerGid`. Errors are those of node:fs.
  */
-export async function writeFileAtomic(path: string, bytes: Uint8Array): Promise<void> {
+export async function writeFileAtomic(
+  path: string,
+  bytes: Uint8Array,
+  { readerGid }: { readerGid?: number | undefined } = {},
+): Promise<void> {
   // A random name, because in containers that share a volume several processes may have the same id.
   const temporary = `${path}.${randomUUID()}.tmp`;
   try {
     const file = await open(temporary, 'wx', 0o600);
     try {
+      if (readerGid !== undefined) {
+        await file.chown(-1, readerGid);
+        await file.chmod(0o640);
+      }
       await file.writeFile(bytes);
       await file.sync();
     } finally {

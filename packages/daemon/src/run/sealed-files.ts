@@ -1,15 +1,9 @@
 import { createHash } from 'node:crypto';
-import { chmod, chown, readFile, stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { dirname } from 'node:path';
 import { failureOf, failureSchema } from '@etcd-ops/bus';
-import {
-  EtcdOpsError,
-  renameDurably,
-  sealHostFiles,
-  writeFileAtomic,
-  type HostFile,
-  type Recipients,
-} from '@etcd-ops/core';
+import { EtcdOpsError, sealHostFiles, writeFileAtomic, type HostFile, type Recipients } from '@etcd-ops/core';
 import { z } from 'zod';
 
 /** etcd-ops-host-files.timer runs every five minutes. */
@@ -63,11 +57,7 @@ export async function renewSealedFiles(
   seal: (previous: SealedFiles | undefined) => Promise<SealedFiles>,
 ): Promise<void> {
   const write = async (handover: z.infer<typeof handoverSchema>): Promise<void> => {
-    const next = `${path}.${process.pid}`;
-    await writeFileAtomic(next, Buffer.from(JSON.stringify(handover)));
-    await chown(next, -1, (await stat(dirname(path))).gid);
-    await chmod(next, 0o640);
-    await renameDurably(next, path);
+    await writeFileAtomic(path, Buffer.from(JSON.stringify(handover)), { readerGid: (await stat(dirname(path))).gid });
   };
   const { sealed } = await readHandover(path);
   try {
@@ -82,8 +72,8 @@ export async function renewSealedFiles(
 export async function readSealedFiles(path: string, nowMs = Date.now()): Promise<SealedFiles> {
   const { sealed, failure } = await readHandover(path);
   const remedy = {
-    en: 'Read `journalctl -u etcd-ops-host-files` on that host, correct the cause, and run `sudo etcd-ops init` there.',
-    zh: '请在该主机上查看 `journalctl -u etcd-ops-host-files`，排除原因后在那里运行 `sudo etcd-ops init`。',
+    en: `Read \`journalctl -u etcd-ops-host-files\` on ${hostname()}, correct the cause, and run \`sudo etcd-ops init\` there.`,
+    zh: `请在 ${hostname()} 上查看 \`journalctl -u etcd-ops-host-files\`，排除原因后在那里运行 \`sudo etcd-ops init\`。`,
   };
   if (failure !== undefined) {
     throw new EtcdOpsError('HOST_FILES_REFUSED', { message: failure.message, facts: failure.facts ?? {}, remedy });
