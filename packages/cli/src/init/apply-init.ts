@@ -51,7 +51,8 @@ const STEPS: Record<InitStep, Step> = {
       const { service, draft, storeSpec: spec } = plan;
       await writeFiles(plan, context);
       if (draft.has('sealedFiles')) {
-        await runSealFiles(await parseSettings(draft.values));
+        // A file must not keep the backups of etcd from starting. The step that stores the files reports this failure.
+        await orError(async () => await runSealFiles(await parseSettings(draft.values)));
       }
       if (service !== undefined) {
         await configureService(service, draft.path, spec.provider === 'Local' ? spec.bucket : undefined);
@@ -82,18 +83,18 @@ const STEPS: Record<InitStep, Step> = {
     isDue: (plan) => isHost(plan) && plan.service?.isStarted !== true,
     run: backUpWithRetries,
   },
+  secrets: {
+    en: 'Storing what further hosts need',
+    zh: '正在保存其他主机所需的信息',
+    isDue: (plan) => isHost(plan) && (hasSharedKey(plan.draft) || hasReceiver(plan.draft)),
+    run: shareOrWarn,
+  },
   'host-files': {
     en: 'Waiting until the files of the control plane are stored',
     zh: '正在等待控制平面的文件存入',
     // Without the service, the backup above has stored them.
     isDue: ({ draft, service }) => service?.isStarted === true && draft.has('sealedFiles'),
     run: awaitHostFiles,
-  },
-  secrets: {
-    en: 'Storing what further hosts need',
-    zh: '正在保存其他主机所需的信息',
-    isDue: (plan) => isHost(plan) && (hasSharedKey(plan.draft) || hasReceiver(plan.draft)),
-    run: shareOrWarn,
   },
   proof: {
     en: 'Restoring the backup, and comparing it with etcd',

@@ -124,7 +124,7 @@ export const initFlags = {
   }),
   filesRecipients: {
     ...withFilesFlags.filesRecipients,
-    section: 'encryption',
+    section: 'encryption' as const,
     defaultText: { en: 'the recovery key', zh: '恢复密钥' },
     en: 'public keys (age1...) that the files of Kubernetes are encrypted to',
     zh: 'Kubernetes 的文件加密给哪些公钥（age1...）',
