@@ -134,10 +134,13 @@ async function rotateRecoveryKey(hosts: readonly SshHost[], survivors: Survivors
   for (const host of hosts) {
     await survivors.onHost(host, 'etcd-ops init --rotate-key /run/key.txt --yes');
   }
-  await eventually(() => survivors.onHost(hosts[0]!, 'etcd-ops verify --prove --newest --identity-file /run/key.txt'), {
-    ...PATIENCE,
-    intervalMs: 15_000,
-  });
+  await eventually(
+    () => survivors.onHost(hosts[0]!, 'etcd-ops restore --to-file test.db --identity-file /run/key.txt'),
+    {
+      ...PATIENCE,
+      intervalMs: 15_000,
+    },
+  );
 }
 
 async function awaitStored(
