@@ -62,7 +62,12 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   using _ = printNotices();
   await using target = await targetOf(command, line, host);
   try {
-    return await command.run(target.options, line.argument, line.more);
+    const { options, idleFlags } = target;
+    const exitCode = await command.run(idleFlags?.watch(options) ?? options, line.argument, line.more);
+    if (!exitCode) {
+      idleFlags?.reportUnread();
+    }
+    return exitCode;
   } catch (error) {
     const { explainFailure } = await import('./failure/explain-failure.ts');
     const { withBucket } = await import('./failure/with-bucket.ts');

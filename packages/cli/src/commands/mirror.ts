@@ -56,8 +56,8 @@ export const mirrorCommand = defineCommand({
     }),
     wait: duration({
       default: '5m',
-      en: 'promote: how long to wait for the mirror to arrive',
-      zh: 'promote：等待镜像到达的最长时间',
+      en: 'promote, compare: how long to wait for the mirror to arrive',
+      zh: 'promote、compare：等待镜像到达的最长时间',
     }),
     revision: count({
       section: 'point',

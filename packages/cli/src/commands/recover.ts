@@ -97,13 +97,13 @@ export const recoverCommand = defineCommand({
     resume: boolean({
       lineOnly: true,
       conflicts: ['restart'],
-      en: 'quorum, cluster: only continue an unfinished recovery, also if the cluster has changed since',
-      zh: 'quorum、cluster：只继续未完成的恢复，即使集群此后已有变化',
+      en: 'quorum, cluster, undo: only continue an unfinished recovery, also if the cluster has changed since',
+      zh: 'quorum、cluster、undo：只继续未完成的恢复，即使集群此后已有变化',
     }),
     restart: boolean({
       lineOnly: true,
-      en: 'quorum, cluster: begin a new recovery in place of an unfinished one',
-      zh: 'quorum、cluster：放弃未完成的恢复，重新开始',
+      en: 'quorum, cluster, undo: begin a new recovery in place of an unfinished one',
+      zh: 'quorum、cluster、undo：放弃未完成的恢复，重新开始',
     }),
     ...clusterFlags,
     allowOlder: {
@@ -140,8 +140,8 @@ export const recoverCommand = defineCommand({
       section: 'member',
       value: 'members',
       defaultText: { en: 'as a live member reports them', zh: '存活成员给出的成员列表' },
-      en: 'quorum: all members of the new cluster: name=peer-url,...; with --ssh, further members to find',
-      zh: 'quorum：新集群的全部成员：name=peer-url,...；配合 --ssh 时为还需查找的成员',
+      en: 'quorum: all members of the new cluster: name=peer-url,...; also cluster, undo: with --ssh, further members to find',
+      zh: 'quorum：新集群的全部成员：name=peer-url,...；配合 --ssh 时（含 cluster、undo）为还需查找的成员',
     }),
     timeline: count({
       section: 'member',

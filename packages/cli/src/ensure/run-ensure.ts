@@ -1,5 +1,6 @@
 import { applyEnsure, planEnsure, type EnsureContext, type EnsureRequest } from '@etcd-ops/actions/ensure';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { type IdleFlags, noteIdleFlags } from '../options/idle-flags.ts';
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import type { ChangeOptions } from '../options/moment-options.ts';
 import { identitiesOf, type IdentityOptions } from '../options/packing-options.ts';
@@ -18,6 +19,15 @@ export interface EnsureOptions
   output: 'table' | 'json';
   progress?: ProgressMode;
 }
+
+const RESTORE_FLAGS: IdleFlags = {
+  sections: ['point', 'change'],
+  options: ['owner'],
+  because: {
+    en: 'this directory needs no restore. `etcd-ops restore --replace` takes intact data back',
+    zh: '该目录无需恢复。要让完好的数据回到过去，请使用 `etcd-ops restore --replace`',
+  },
+};
 
 /**
  * Prepares a data directory before etcd starts: leaves an intact one unchanged, restores a missing or broken one, and refuses that of
@@ -50,6 +60,8 @@ export async function runEnsure(options: EnsureOptions): Promise<void> {
       zh: `${dataDir}：${zh}。将把它移开并恢复。`,
     };
     if (moveAside) await confirm({ what, yes: options.yes });
+  } else {
+    noteIdleFlags(options, RESTORE_FLAGS);
   }
   const ensured = await withProgress(options.progress, (onProgress) => applyEnsure(plan, { ...context, onProgress }));
   emitEnsured(ensured, options.output);

@@ -1,4 +1,4 @@
-import type { LocalizedText } from '@etcd-ops/texts';
+import type { IdleFlags } from '../options/idle-flags.ts';
 import { namesMomentOfFile } from '../options/keys-options.ts';
 import type { SectionName } from '../options/sections.ts';
 import type { Options } from '../store/places.ts';
@@ -40,14 +40,12 @@ export interface Uses {
   idle?: readonly IdleFlags[];
 }
 
-/** Flags that have no effect in this call. */
-export interface IdleFlags {
-  sections?: readonly SectionName[];
-  options?: readonly string[];
-  because: LocalizedText;
-}
-
-const STORE: readonly SectionName[] = ['repository', 'store'];
+const STORE_BESIDE_FILE: IdleFlags = {
+  // The section of the repository also has --temp-dir, in which a packed file is opened.
+  options: ['storageProvider', 'bucket', 'clusterName', 'destination', 'layout', 'storeAsOf'],
+  sections: ['store'],
+  because: { en: 'a file is read, not a repository', zh: '读取的是文件，而不是仓库' },
+};
 const CACHE = ['cacheDir', 'cacheSize', 'cacheAge'];
 
 const isOn = (options: Options, ...keys: string[]): boolean =>
@@ -69,10 +67,7 @@ function readsMoments(options: Options, uses: Uses = {}): Uses {
   const isRemote = isOn(options, 'nats');
   const idle = [
     ...(uses.idle ?? []),
-    ...idleIf(isFile, {
-      sections: STORE,
-      because: { en: 'a file is read, not a repository', zh: '读取的是文件，而不是仓库' },
-    }),
+    ...idleIf(isFile, STORE_BESIDE_FILE),
     ...idleIf(isRemote, {
       sections: ['store', 'etcd', 'write', 'encryption'],
       options: ['bucket', 'storageProvider', ...CACHE],
@@ -202,7 +197,38 @@ function restore(options: Options): Uses {
   return {
     repository: when(!isOn(options, 'fromFile'), 'finds'),
     writes: when(!isOn(options, 'plan'), isAll ? { options: [], otherwise: '{name}.etcd' } : places),
-    idle: idleHistory(options),
+    idle: [
+      ...idleIf(isOn(options, 'filesTo'), {
+        sections: ['member', 'change'],
+        options: [
+          'fromFile',
+          'beforeDelete',
+          'beforeDeleteNamespace',
+          'allowOlder',
+          'verify',
+          'skipHashCheck',
+          'maxFetchers',
+        ],
+        because: { en: '--files-to restores no data of etcd', zh: '--files-to 不恢复 etcd 的数据' },
+      }),
+      ...idleIf(isOn(options, 'toFile'), {
+        options: ['name', 'initialClusterToken', 'initialAdvertisePeerUrls', 'memberConfig'],
+        because: { en: 'a snapshot file has no members', zh: '快照文件中没有成员信息' },
+      }),
+      ...idleIf(isOn(options, 'allMembers'), {
+        options: ['name'],
+        because: { en: '--all-members restores every member', zh: '--all-members 会恢复每个成员' },
+      }),
+      ...idleIf(isOn(options, 'replace'), {
+        options: ['safeBump', 'markCompacted', 'clearAlarms'].filter((key) => !isOn(options, key)),
+        because: {
+          en: '--replace always raises the revision and clears the alarms',
+          zh: '--replace 总会提高 revision 并清除告警',
+        },
+      }),
+      ...idleIf(isOn(options, 'fromFile') && !isOn(options, 'filesTo'), STORE_BESIDE_FILE),
+      ...idleHistory(options),
+    ],
   };
 }
 
@@ -306,6 +332,11 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
     etcd: 'of-backups',
     writes: 'repository',
     logs: true,
+    idle: idleIf(isOn(options, 'once'), {
+      sections: ['notify'],
+      options: ['http', 'metricsCompat', 'restoreRoot', 'proofEtcd', 'proofCommand'],
+      because: { en: '--once starts no daemon', zh: '--once 不启动守护进程' },
+    }),
   }),
   status: (options) => ({ repository: 'finds', fleet: 'all-clusters', takesNats: !isOn(options, 'storeAsOf') }),
   // The console fails on a state directory whose daemon is stopped, where it could show the backups.

@@ -18,6 +18,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LocalizedText, shellLine, UsageError } from '@etcd-ops/texts';
 import type { Command } from '../options/define-command.ts';
+import { IdleFlagReporter } from '../options/idle-flags.ts';
 import { DEFAULT_CLUSTER } from '../options/repository-options.ts';
 import type { UsedFlag } from '../options/resolve-options.ts';
 import { isForPrograms } from '../options/understood-time.ts';
@@ -26,6 +27,7 @@ import { COMMAND_USES, type Options, type Uses } from './command-uses.ts';
 import { describeTarget, preamble } from './describe-target.ts';
 import { findByEtcd, findCluster, isLeftToFleet, needsEndpoints, type Call, type Found } from './find-cluster.ts';
 import { ownsEndpoints, type KnownCluster } from './known-cluster.ts';
+import { flagsOutOfScope } from './flag-scopes.ts';
 import type { Host } from './list-known.ts';
 import { hasStoreKeys, offerStoreVariables } from './store-env.ts';
 import { systemPath } from './service-folders.ts';
@@ -43,6 +45,7 @@ export interface TargetHost extends Host {
 /** The options of a call. Its password file may be temporary, so they end with the scope. */
 export interface Target extends AsyncDisposable {
   readonly options: Options;
+  readonly idleFlags?: IdleFlagReporter;
 }
 
 const STORE_CREDENTIALS = ['storeCredentialsDir', 'storeCredentialsFile', 'storeProfile'];
@@ -63,7 +66,10 @@ const ETCD_GROUPS = [
 export async function resolveTarget(command: Command, given: GivenCall, host: TargetHost): Promise<Target> {
   const uses = COMMAND_USES[command.name]?.(given.options, given.words) ?? {};
   refusePastOfFleet(uses, given);
-  tellIdleFlags(uses, given, host);
+  const idleFlags = new IdleFlagReporter(given.used, host.tell);
+  for (const idle of [...(uses.idle ?? []), ...flagsOutOfScope(command, given.options, given.words)]) {
+    idleFlags.report(idle);
+  }
   const call = { options: given.options, uses, isSet: (key: string) => given.used.has(key) };
   const isNamedByEtcdctl = uses.repository === undefined && !call.isSet('clusterName') && namesEndpoints(host);
   let found = uses.etcd === 'alone' && isNamedByEtcdctl ? {} : await findCluster(call, host);
@@ -99,7 +105,7 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   const target = isTargetShown ? describeTarget(options, uses) : undefined;
   for (const line of preamble({ variables, found: hasGained ? found : {}, target }, { options, uses })) host.tell(line);
   const kept = opened.move();
-  return { options, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  return { options, idleFlags, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
 /** On a machine without an etcd, the default address leads nowhere, whereas the repository knows the members. */
@@ -136,21 +142,6 @@ function refusePastOfFleet({ fleet }: Uses, { options }: GivenCall): void {
     zh: '请给出存储的参数，而不是 --nats 或 --state-dir。',
   };
   throw new UsageError([{ message, remedy }]);
-}
-
-function tellIdleFlags({ idle = [] }: Uses, { used }: GivenCall, { tell }: Host): void {
-  // Variables and files serve many commands, so only what was typed for this one is expected to count.
-  const typed = [...used.values()].filter(({ origin }) => origin.startsWith('-'));
-  for (const { sections = [], options = [], because } of idle) {
-    const flags = typed
-      .filter(({ named: { key, flag } }) => options.includes(key) || sections.includes(flag.section ?? 'own'))
-      .map(({ origin }) => origin);
-    if (flags.length === 0) continue;
-    tell({
-      en: `${flags.join(', ')} ${flags.length === 1 ? 'has' : 'have'} no effect: ${because.en}.`,
-      zh: `${flags.join('、')} 不起作用：${because.zh}。`,
-    });
-  }
 }
 
 function namesEndpoints({ environment }: Host): boolean {

@@ -1,0 +1,95 @@
+/**
+ * A typed flag that has no effect is named once on standard error. The exit code does not change. There are three ways to know of one:
+ *
+ * 1. Before the command runs, from its action and its other flags (`target/flag-scopes.ts` and `target/command-uses.ts`).
+ * 2. From what the command finds, such as an intact directory (`noteIdleFlags`).
+ * 3. After it has succeeded, because it never read the option. This needs no rule, but a copy of the options counts as reading them all.
+ *
+ * Variables and files serve many commands, so only what was typed for this one is expected to count.
+ */
+import type { LocalizedText } from '@etcd-ops/texts';
+import type { UsedFlag } from './resolve-options.ts';
+import type { SectionName } from './sections.ts';
+
+/** Flags that have no effect in this call. */
+export interface IdleFlags {
+  sections?: readonly SectionName[];
+  options?: readonly string[];
+  because: LocalizedText;
+}
+
+type Options = Readonly<Record<string, unknown>>;
+
+/** These choose the cluster or shape the output before the command runs, so it need not read them. */
+const READ_EARLIER = {
+  sections: ['general', 'repository', 'store', 'finding', 'etcd'],
+  options: /^(?:nats|stateDir$|clusterName$|likeDaemon$)/,
+};
+const UNREAD = { en: 'this call did not need the setting', zh: '本次执行没有用到该设置' };
+
+const reporters = new WeakMap<object, IdleFlagReporter>();
+
+export class IdleFlagReporter {
+  readonly #unreported: Set<UsedFlag>;
+  readonly #unread = new Set<string>();
+  readonly #tell: (note: LocalizedText) => void;
+
+  constructor(used: ReadonlyMap<string, UsedFlag>, tell: (note: LocalizedText) => void) {
+    // The parser has already named the flags that are accepted only for other tools.
+    const typed = [...used.values()].filter(
+      ({ origin, named }) => origin.startsWith('-') && named.flag.kind !== 'unneeded',
+    );
+    this.#unreported = new Set(typed);
+    this.#tell = tell;
+  }
+
+  report({ sections = [], options = [], because }: IdleFlags): void {
+    const idle = [...this.#unreported].filter(
+      ({ named: { key, flag } }) => options.includes(key) || sections.includes(flag.section ?? 'own'),
+    );
+    if (idle.length === 0) {
+      return;
+    }
+    for (const flag of idle) this.#unreported.delete(flag);
+    const names = idle.map(({ origin }) => origin);
+    this.#tell({
+      en: `${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} no effect: ${because.en}.`,
+      zh: `${names.join('、')} 不起作用：${because.zh}。`,
+    });
+  }
+
+  /** Returns the options for the command, which record whether it reads the typed ones. */
+  watch(options: Options): Options {
+    const watched = { ...options };
+    reporters.set(watched, this);
+    // A preview is typed with the flags of the real call.
+    if (['plan', 'dryRun', 'check'].some((key) => options[key] === true)) {
+      return watched;
+    }
+    for (const { named } of this.#unreported) {
+      const { key, flag } = named;
+      const isReadEarlier = READ_EARLIER.sections.includes(flag.section ?? 'own') || READ_EARLIER.options.test(key);
+      const setsOthers = (flag.implies ?? flag.textOption) !== undefined;
+      if (isReadEarlier || setsOthers || !(key in options)) {
+        continue;
+      }
+      this.#unread.add(key);
+      Object.defineProperty(watched, key, {
+        get: () => {
+          this.#unread.delete(key);
+          return options[key];
+        },
+      });
+    }
+    return watched;
+  }
+
+  reportUnread(): void {
+    this.report({ options: [...this.#unread], because: UNREAD });
+  }
+}
+
+/** @param options As the command received them, and not a copy. */
+export function noteIdleFlags(options: object, idle: IdleFlags): void {
+  reporters.get(options)?.report(idle);
+}
