@@ -48,9 +48,9 @@ ENV NODE_ENV=production \
 RUN apt-get update && apt-get install --yes --no-install-recommends openssh-client && rm -rf /var/lib/apt/lists/*
 # New volumes take the owner of the directory that they are mounted on.
 RUN groupadd --gid 1000 node && useradd --uid 1000 --gid node --create-home node \
- && mkdir -p /state /spool /backups /restored /data /nats /users \
+ && mkdir -p /state /spool /backups /restored /data /keys /nats /users \
  && cd /users && mkdir scheduler watcher uploader garbage-collector gateway maintainer restorer restorer-ops operator operator-ops observer observer-ops reader-ops mirror gateway-writer \
- && chown -R node:node /state /spool /backups /restored /data /nats /users
+ && chown -R node:node /state /spool /backups /restored /data /keys /nats /users
 COPY --from=program /usr/local/bin/node /usr/local/bin/node
 COPY --from=nats /usr/local/bin/nats-server /usr/local/bin/nats-server
 # Outside of PATH, because a restorer that finds an etcd starts it in each proof, for which its memory limit may be too low.

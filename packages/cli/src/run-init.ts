@@ -110,6 +110,7 @@ function resultOf(plan: InitPlan, { given, draft, warnings }: InitContext): Init
     applied: !given.plan,
     role: plan.etcd === undefined ? 'workstation' : 'host',
     cluster: plan.name,
+    container: plan.container,
     isNew: plan.stored === undefined,
     bucket: draft.get('bucket')!,
     config: draft.path,

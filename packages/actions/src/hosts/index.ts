@@ -28,6 +28,7 @@ export { isRecent, parseRecord, readRecoveredIds, type HostRecord } from './host
 export { localShell, type HostShell } from './host-shell.ts';
 export { STEPS, type HostAction } from './host-steps.ts';
 export { hostsResultSchema, type HostsContext, type HostsResult } from './hosts-request.ts';
+export { type EtcdContainer, inspectContainers } from './inspect/inspect-containers.ts';
 export { inspectHost, type HostFacts } from './inspect/inspect-host.ts';
 export { describeHost, describeRebuild, planRebuild, type RebuildPlan } from './plan-rebuild.ts';
 export { createConnector } from './reach/connect-host.ts';

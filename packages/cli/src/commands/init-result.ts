@@ -5,6 +5,7 @@ export const initResultSchema = z.object({
   applied: z.boolean().describe('false with --plan'),
   role: z.enum(['host', 'workstation']),
   cluster: z.string(),
+  container: z.string().optional().describe('the container in which etcd runs'),
   isNew: z.boolean().describe('whether the bucket had no backups of the cluster'),
   bucket: z.string(),
   config: z.string().describe('the file of settings'),

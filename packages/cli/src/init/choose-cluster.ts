@@ -15,6 +15,8 @@ export interface ChosenCluster {
   etcd?: RunningEtcd;
   /** Absent for a cluster that the bucket does not have yet. */
   stored?: StoredConfiguration | undefined;
+  /** The name of the container in which that etcd runs. */
+  container?: string | undefined;
   isKubernetes?: boolean;
   /** The bucket has no record of the cluster. */
   isUnclaimed?: boolean;
@@ -36,7 +38,8 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const named = draft.get('clusterName');
   const hasBackups = reached.clusters.some(({ cluster }) => named === undefined || cluster === named);
   if (role === 'workstation') return await chooseStoredCluster(context, reached);
-  const way = role === 'host' && draft.has('endpoints') ? 'none' : (await findEtcd(context)).way;
+  const found = role === 'host' && draft.has('endpoints') ? undefined : await findEtcd(context);
+  const way = found?.way ?? 'none';
   const mayBeNew = reached.clusters.length === 0 || (draft.has('endpoints') && !hasBackups);
   if (role === undefined && way === 'none' && !mayBeNew) return await chooseStoredCluster(context, reached);
 
@@ -67,7 +70,12 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   if (stored !== undefined && !given.overwrite && !(await checkBackupsMatch(reached, name, etcd))) {
     throw otherCluster(name);
   }
-  const chosen = { name, etcd, isKubernetes: isKubernetes || etcd.hasKubernetesKeys === true };
+  const chosen = {
+    name,
+    etcd,
+    container: found?.container,
+    isKubernetes: isKubernetes || etcd.hasKubernetesKeys === true,
+  };
   if (stored === undefined) return { ...chosen, isUnclaimed: true };
   if (stored.spec === undefined || (await hasBackup(reached.store, name, context.signal))) return { ...chosen, stored };
   // This host has claimed the cluster in an earlier run, which it now continues.

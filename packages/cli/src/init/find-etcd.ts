@@ -1,11 +1,12 @@
-import { localShell, inspectHost, type HostFacts } from '@etcd-ops/actions/hosts';
 import { describeV2Keys, fetchV2Names } from '@etcd-ops/actions/recover';
+import { localShell, inspectContainers, inspectHost, type HostFacts } from '@etcd-ops/actions/hosts';
 import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdCluster } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { clusterFromOptions } from '../daemon/cluster-from-options.ts';
 import { sharesAddress } from '../store/recorded-etcd.ts';
+import { chooseContainer } from './choose-container.ts';
 import type { InitContext } from './init-context.ts';
 
 /** The timeout is short because `init` is interactive, and also runs while etcd is down. */
@@ -23,9 +24,16 @@ export interface RunningEtcd {
   hasKubernetesKeys?: boolean;
 }
 
+interface FoundEtcd {
+  way: HostFacts['way'];
+  client?: HostFacts['client'];
+  container?: string;
+}
+
 /** Returns how etcd runs on this machine. The draft gets its endpoint and certificates, unless the user has given endpoints. */
-export async function findEtcd({ draft, signal }: InitContext): Promise<HostFacts> {
-  const facts = await inspectHost(localShell(), { signal });
+export async function findEtcd(context: InitContext): Promise<FoundEtcd> {
+  const { draft } = context;
+  const facts = await inspectMachine(context);
   if (facts.client === undefined || draft.has('endpoints')) return facts;
   const { endpoints, tls } = facts.client;
   draft.set('endpoints', endpoints.slice(0, 1));
@@ -35,6 +43,17 @@ export async function findEtcd({ draft, signal }: InitContext): Promise<HostFact
     draft.setDefault('key', tls?.keyFile);
   }
   return facts;
+}
+
+async function inspectMachine(context: InitContext): Promise<FoundEtcd> {
+  const { signal } = context;
+  const host = await inspectHost(localShell(), { signal });
+  // A distribution has its own etcd, whatever else runs beside it.
+  if (host.etcd === undefined && host.way !== 'container') {
+    return host;
+  }
+  const container = await chooseContainer(context, host, await inspectContainers(localShell(), signal));
+  return container === undefined ? host : { way: 'container', client: container.client, container: container.name };
 }
 
 /** Connects as the daemon will, and asks for a user if etcd wants one. Returns the failure of an etcd that cannot be backed up. */

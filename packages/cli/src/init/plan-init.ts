@@ -8,6 +8,7 @@ import { chooseHostFiles, planSealedFiles } from './choose-host-files.ts';
 import { createKeys, obtainKey, type RecoveryKey } from './choose-keys.ts';
 import { chooseReceiver } from './choose-receiver.ts';
 import { warnOfV2Keys } from './find-etcd.ts';
+import { refuseEphemeralPaths } from './ephemeral-paths.ts';
 import { takeGivenSettings } from './given-settings.ts';
 import { inheritedSettings } from './inherited-settings.ts';
 import type { InitContext } from './init-context.ts';
@@ -44,6 +45,10 @@ export async function planInit(context: InitContext, installed: PackagedService 
   else await obtainKey(context, reached.store, chosen);
   if (chosen.etcd === undefined) return plan;
 
+  refuseEphemeralPaths(context, {
+    newRecoveryKey: plan.recoveryKey?.text === undefined ? undefined : plan.recoveryKey.path,
+    localBucket: reached.storeSpec.provider === 'Local' ? draft.get('bucket') : undefined,
+  });
   if (!draft.earlier.has('standby')) await chooseSchedule(context, chosen);
   await warnOfV2Keys(context);
   await chooseReceiver(context, reached.store, chosen);

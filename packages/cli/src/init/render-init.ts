@@ -9,6 +9,7 @@ const EN = {
   labels: {
     cluster: 'cluster',
     etcd: 'etcd',
+    container: 'container',
     backups: 'backups',
     keeps: 'keeps',
     keys: 'encrypted to',
@@ -54,6 +55,7 @@ const TEXTS: Record<Language, typeof EN> = {
     labels: {
       cluster: '集群',
       etcd: 'etcd',
+      container: '容器',
       backups: '备份',
       keeps: '保留',
       keys: '加密给',
@@ -105,7 +107,11 @@ const LOCATION_SETTINGS = [
   'clusterName',
 ] as const;
 
-export function renderPlan({ name, draft, etcd, service }: InitPlan, result: InitResult, language: Language): string {
+export function renderPlan(
+  { name, draft, etcd, container, service }: InitPlan,
+  result: InitResult,
+  language: Language,
+): string {
   const { labels, ...texts } = TEXTS[language];
   const rows = (label: string, values: readonly (string | undefined)[], otherwise?: string): string[][] => {
     const known = values.filter((value) => value !== undefined);
@@ -120,6 +126,7 @@ export function renderPlan({ name, draft, etcd, service }: InitPlan, result: Ini
   );
   const hostRows = etcd && [
     [labels.etcd, texts.members(draft.values.get('endpoints')!.join(','), etcd.members.toSorted())],
+    ...rows(labels.container, [container]),
     [labels.keeps, result.isNew && draft.earlier.size === 0 ? texts.recommended : texts.asBefore],
     ...rows(labels.keys, [...result.recipients, draft.get('encryptionRecipientsFile')], texts.plain),
     ...rows(labels.recovery, [result.recoveryKeyFile]),

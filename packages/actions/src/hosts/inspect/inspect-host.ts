@@ -79,7 +79,7 @@ export async function inspectHost(
 }
 
 /** kubeasz serves plain HTTP on loopback, and advertises TLS. A client that follows the member list then needs the certificates, too. */
-async function findClientAccess(
+export async function findClientAccess(
   shell: HostShell,
   { listenClientUrls, clientUrls, tls: files }: HostEtcd,
   signal?: AbortSignal,
@@ -93,10 +93,10 @@ async function findClientAccess(
   return isFirst || isUsable ? { endpoints: secure, tls } : { endpoints: plain };
 }
 
-/** A running process says more than a unit that is not in use, and `etcd` comes before `etcd-events`. */
-function rankOf({ kind, id, isIdle }: HostService): number {
-  if (isIdle) return 3;
-  return kind === 'process' ? 2 : Number(posix.parse(id).name !== 'etcd');
+/** A running process says more than a unit that is not in use, one of the host comes before one in a container, and `etcd` before `etcd-events`. */
+function rankOf({ kind, id, text, isIdle }: HostService): number {
+  if (isIdle) return 4;
+  return kind === 'process' ? 2 + Number(CONTAINERS.test(text)) : Number(posix.parse(id).name !== 'etcd');
 }
 
 function hiddenWay(parts: Parts, services: readonly HostService[]): HostFacts['way'] {
@@ -110,7 +110,7 @@ function hiddenWay(parts: Parts, services: readonly HostService[]): HostFacts['w
   return wrapper.kind === 'pod' || CONTAINERS.test(wrapper.text) ? 'container' : 'process';
 }
 
-function readProcesses(parts: Parts): HostService[] {
+export function readProcesses(parts: Parts): HostService[] {
   return [...parts('process')].map(([id, command]) => {
     const [variables = '', folder = '', text = ''] = ['variables', 'folder', 'cgroup'].map((kind) =>
       parts(kind).get(id),
@@ -128,7 +128,11 @@ function readProcesses(parts: Parts): HostService[] {
   });
 }
 
-async function readEtcd(shell: HostShell, service: HostService, signal?: AbortSignal): Promise<HostEtcd | undefined> {
+export async function readEtcd(
+  shell: HostShell,
+  service: HostService,
+  signal?: AbortSignal,
+): Promise<HostEtcd | undefined> {
   const ofVariables = Object.entries(service.variables)
     .filter(([name, value]) => name.startsWith('ETCD_') && value !== '')
     .map(([name, value]) => [name.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'), value] as const);

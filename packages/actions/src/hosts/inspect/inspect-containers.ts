@@ -1,0 +1,124 @@
+import { posix } from 'node:path';
+import { z } from 'zod';
+import type { HostShell } from '../host-shell.ts';
+import type { HostService } from './host-service.ts';
+import { findClientAccess, type HostFacts, readEtcd, readProcesses } from './inspect-host.ts';
+import { fetchParts, surveyHost } from './survey-host.ts';
+
+/** A running etcd in a container of Docker, Podman or nerdctl. */
+export interface EtcdContainer {
+  /** The start of its id where the engine cannot be asked. */
+  name: string;
+  /** Its folder in /proc. */
+  process: string;
+  initialCluster: string | undefined;
+  /** `private`: the address changes when the container is recreated. `guessed`: the engine could not be asked for the ports. */
+  address: 'published' | 'private' | 'guessed';
+  /** How the host reaches it. Absent if it listens only inside its container. */
+  client: HostFacts['client'];
+}
+
+const CONTAINER_ID = /[0-9a-f]{64}/g;
+
+/** The template leaves out the variables of a container, which may hold secrets. */
+const INSPECT = String.raw`part own cgroup; cat "$root/proc/self/cgroup" 2>/dev/null || :
+format='[{{json .Name}},{{json .NetworkSettings}},{{json .Mounts}}]'
+for id in $ids; do
+  for engine in docker podman nerdctl; do
+    shown=$(timeout 20 $engine container inspect --format "$format" "$id" 2>/dev/null) || continue
+    part container "$id"; printf %s "$shown"; break
+  done
+done`;
+
+const bindings = z.array(z.object({ HostIp: z.string(), HostPort: z.string() })).nullable();
+const inspectedSchema = z.tuple([
+  z.string(),
+  z.object({
+    Ports: z.record(z.string(), bindings).nullish(),
+    Networks: z.record(z.string(), z.object({ IPAddress: z.string() })).nullish(),
+  }),
+  z.array(z.object({ Source: z.string(), Destination: z.string() })).nullable(),
+]);
+type Inspected = z.infer<typeof inspectedSchema>;
+
+/**
+ * Finds the etcds that run in containers of this host, apart from pods and from the container of the shell itself. Only reads.
+ * @throws EtcdOpsError HOST_FAILED, CANCELLED.
+ */
+export async function inspectContainers(shell: HostShell, signal?: AbortSignal): Promise<EtcdContainer[]> {
+  const running = readProcesses(await surveyHost(shell, [], signal)).flatMap((service) => {
+    const id = service.text.match(CONTAINER_ID)?.at(-1);
+    return id === undefined || service.text.includes('kubepods') ? [] : { id, service };
+  });
+  if (running.length === 0) {
+    return [];
+  }
+  const parts = await fetchParts(shell, INSPECT, { values: { ids: running.map(({ id }) => id).join(' ') }, signal });
+  const containers: EtcdContainer[] = [];
+  for (const { id, service } of running) {
+    if (parts('own').get('cgroup')?.includes(id) === true) {
+      continue;
+    }
+    const [name = id.slice(0, 12), network, mounts] = parseInspected(parts('container').get(id)) ?? [];
+    const etcd = await readEtcd(shell, { ...service, onHost: throughMounts(mounts ?? []) }, signal);
+    const inside = etcd && (await findClientAccess(shell, etcd, signal));
+    const listening = etcd?.flags.get('listen-client-urls');
+    // A configuration file in the image cannot be read, so etcd's usual port is tried.
+    const urls = inside?.endpoints ?? ['http://127.0.0.1:2379'];
+    const isLocalOnly = etcd !== undefined && (listening ?? '//localhost:').split(',').every(isLoopback);
+    const { address, endpoints } = fromOutside(urls, network, isLocalOnly);
+    containers.push({
+      name: name.replace(/^\//, ''),
+      process: service.id,
+      initialCluster: etcd?.flags.get('initial-cluster'),
+      address,
+      client: endpoints.length === 0 ? undefined : { ...inside, endpoints },
+    });
+  }
+  return containers.toSorted((left, right) => left.name.localeCompare(right.name));
+}
+
+function parseInspected(text = ''): Inspected | undefined {
+  try {
+    return inspectedSchema.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}
+
+function throughMounts(mounts: NonNullable<Inspected[2]>): HostService['onHost'] {
+  const deepestFirst = mounts.toSorted((left, right) => right.Destination.length - left.Destination.length);
+  return (path) => {
+    const mount = deepestFirst.find(({ Destination }) => `${path}/`.startsWith(posix.join(Destination, '/')));
+    return mount && posix.join(mount.Source, path.slice(mount.Destination.length));
+  };
+}
+
+function isLoopback(url: string): boolean {
+  return /\/\/(?:127\.|localhost:|\[::1\])/.test(url);
+}
+
+function fromOutside(
+  urls: string[],
+  network: Inspected[1] | undefined,
+  isLocalOnly: boolean,
+): Pick<EtcdContainer, 'address'> & { endpoints: string[] } {
+  if (network === undefined || network.Networks?.['host'] !== undefined) {
+    return { address: network === undefined ? 'guessed' : 'published', endpoints: urls };
+  }
+  const listeners = isLocalOnly ? [] : urls.flatMap((url) => URL.parse(url) ?? []);
+  const published = listeners.flatMap(({ protocol, port }) =>
+    (network.Ports?.[`${port}/tcp`] ?? []).map(({ HostIp, HostPort }) => `${protocol}//${hostOf(HostIp)}:${HostPort}`),
+  );
+  if (published.length > 0) {
+    return { address: 'published', endpoints: published };
+  }
+  const ips = Object.values(network.Networks ?? {}).flatMap(({ IPAddress }) => IPAddress || []);
+  const endpoints = listeners.flatMap(({ protocol, port }) => ips.map((ip) => `${protocol}//${ip}:${port}`));
+  return { address: 'private', endpoints };
+}
+
+function hostOf(boundIp: string): string {
+  const ip = { '': '127.0.0.1', '0.0.0.0': '127.0.0.1', '::': '::1' }[boundIp] ?? boundIp;
+  return ip.includes(':') ? `[${ip}]` : ip;
+}

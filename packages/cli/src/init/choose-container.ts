@@ -1,0 +1,99 @@
+import type { EtcdContainer, HostFacts } from '@etcd-ops/actions/hosts';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { ownText } from '@etcd-ops/texts';
+import type { InitContext } from './init-context.ts';
+
+const PAGE = { en: 'docs/operations/compose.md', zh: 'docs/zh/operations/compose.md' };
+
+/**
+ * Returns the container whose etcd is backed up, or undefined for an etcd outside of them.
+ * @throws EtcdOpsError USAGE if there are several and none is chosen, or if the host cannot reach the chosen one.
+ */
+export async function chooseContainer(
+  { draft, ask, warnings }: Pick<InitContext, 'draft' | 'ask' | 'warnings'>,
+  host: Pick<HostFacts, 'etcd' | 'client'>,
+  containers: readonly EtcdContainer[],
+): Promise<EtcdContainer | undefined> {
+  const given = draft.values.get('endpoints')?.flatMap((text) => text.split(',').map(addressOf));
+  const chosen =
+    given === undefined
+      ? await askWhich(ask, host, containers)
+      : containers.find(
+          ({ address, client }) =>
+            address !== 'guessed' && client?.endpoints.some((url) => given.includes(addressOf(url))),
+        );
+  if (chosen === undefined) {
+    return undefined;
+  }
+  const { name, address, client } = chosen;
+  // With several containers, a guessed port may be that of another one.
+  if (client === undefined || (address === 'guessed' && containers.length > 1 && !isOneCluster(containers))) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: `No address was found at which this host reaches the etcd of the container ${name}`,
+        zh: `未找到本机可以访问容器 ${name} 中 etcd 的地址`,
+      },
+      remedy: {
+        en: `Publish its client port and give --endpoints, or back it up from a container: ${PAGE.en}`,
+        zh: `请发布其客户端端口并给出 --endpoints，或改从容器中备份：${PAGE.zh}`,
+      },
+    });
+  }
+  if (address === 'private') {
+    warnings.push({
+      en: `The container ${name} publishes no port, and its address can change when it restarts. Publish the port, or back it up from a container: ${PAGE.en}`,
+      zh: `容器 ${name} 没有发布端口，其地址在重启后可能改变。请发布该端口，或改从容器中备份：${PAGE.zh}`,
+    });
+  } else if (address === 'guessed') {
+    warnings.push({
+      en: `The engine of the container ${name} could not be asked for its ports. Check that ${client.endpoints[0]} leads to it.`,
+      zh: `无法向容器引擎查询 ${name} 的端口。请确认 ${client.endpoints[0]} 指向该容器。`,
+    });
+  }
+  return chosen;
+}
+
+async function askWhich(
+  ask: InitContext['ask'],
+  { etcd, client }: Pick<HostFacts, 'etcd' | 'client'>,
+  containers: readonly EtcdContainer[],
+): Promise<EtcdContainer | undefined> {
+  const isOutside = etcd?.service.isIdle === false && !containers.some(({ process }) => process === etcd.service.id);
+  if (containers.length === 0 || (!isOutside && (containers.length === 1 || isOneCluster(containers)))) {
+    return containers.find(({ address }) => address === 'published') ?? containers[0];
+  }
+  const labels = containers.map(labelOf);
+  const outside = `${ownText({ en: 'this host', zh: '本机' })} (${client?.endpoints[0] ?? etcd?.name})`;
+  const answer = await ask.choice(
+    { en: 'Several etcds run here. Which one is to be backed up?', zh: '本机运行着多个 etcd。要备份哪一个？' },
+    isOutside ? [outside, ...labels] : labels,
+  );
+  // Without a question, the etcd of the host itself is meant.
+  if (answer !== undefined || isOutside) {
+    return containers.find((container) => labelOf(container) === answer);
+  }
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `Several containers run etcd here: ${labels.join(', ')}`,
+      zh: `本机有多个容器在运行 etcd：${labels.join('、')}`,
+    },
+    remedy: {
+      en: 'Choose one with --endpoints. To only read existing backups, give --role workstation.',
+      zh: '请用 --endpoints 选择其中一个。若只需读取已有的备份，请给出 --role workstation。',
+    },
+  });
+}
+
+function isOneCluster(containers: readonly EtcdContainer[]): boolean {
+  const members = containers[0]?.initialCluster ?? '';
+  // Two copies of one Compose project have the same list, but more containers than it names.
+  return members.split(',').length >= containers.length && containers.every((one) => one.initialCluster === members);
+}
+
+function labelOf({ name, address, client }: EtcdContainer): string {
+  return address === 'guessed' || client === undefined ? name : `${name} (${client.endpoints[0]})`;
+}
+
+function addressOf(endpoint: string): string {
+  return endpoint.replace(/^\w+:\/\//, '').replace(/^localhost:/, '127.0.0.1:');
+}

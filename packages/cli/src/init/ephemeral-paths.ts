@@ -1,0 +1,68 @@
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { EtcdOpsError } from '@etcd-ops/core';
+import { systemPath } from '../target/service-folders.ts';
+import type { InitContext } from './init-context.ts';
+
+/** Only our image has this file. Other containers may be lasting machines, such as the nodes of kind, so they get only a warning. */
+const IMAGE_MARKER = '/usr/local/bin/etcd-ops-ready';
+const CONTAINER_MARKERS = [IMAGE_MARKER, '/.dockerenv', '/run/.containerenv'];
+/** `docker run --rm` removes a volume without a name, and an emptyDir ends with its pod. */
+const EPHEMERAL_VOLUME = /\/[0-9a-f]{64}\/_data(?:\/|$)|\/kubernetes\.io~empty-dir\//;
+
+const FLAGS = '--config /keys/config.yaml --recovery-key-file /keys/recovery-key.txt';
+
+/**
+ * Keeps new keys, and the backups for them, out of places that end with the container. A copy of a key that the user has may go there.
+ * @throws EtcdOpsError USAGE
+ */
+export function refuseEphemeralPaths(
+  { draft, environment, warnings }: Pick<InitContext, 'draft' | 'environment' | 'warnings'>,
+  { newRecoveryKey, localBucket }: { newRecoveryKey: string | undefined; localBucket: string | undefined },
+): void {
+  const marker = CONTAINER_MARKERS.find((path) => existsSync(systemPath(path, environment)));
+  const mountList = systemPath('/proc/self/mountinfo', environment);
+  if (marker === undefined || !existsSync(mountList)) {
+    return;
+  }
+  const mounts = parseMounts(readFileSync(mountList, 'utf8'), marker === IMAGE_MARKER);
+  const daemonKey = draft.secretPath('identityFile');
+  const lost = [newRecoveryKey, draft.secrets.has(daemonKey) ? daemonKey : undefined, localBucket]
+    .filter((path) => path !== undefined)
+    .filter((path) => mounts.findLast(({ point }) => existingPart(path).startsWith(point))?.isEphemeral === true);
+  if (lost.length === 0) {
+    return;
+  }
+  const message = {
+    en: `${lost.join(' and ')} would be lost with this container`,
+    zh: `${lost.join(' 与 ')} 会随本容器一起丢失`,
+  };
+  const remedy = {
+    en: `Keep keys and backups in folders of the host or in named volumes. For the keys, mount one at /keys and add ${FLAGS}`,
+    zh: `请把密钥和备份放在主机目录或具名卷中。对于密钥，可挂载到 /keys 并加上 ${FLAGS}`,
+  };
+  if (marker === IMAGE_MARKER && newRecoveryKey !== undefined) {
+    throw new EtcdOpsError('USAGE', { message, remedy });
+  }
+  warnings.push({ en: `${message.en}. ${remedy.en}`, zh: `${message.zh}。${remedy.zh}` });
+}
+
+/** Returns the mounts with the deepest last. A line is `id parent device root point options... - type ...`, with blanks in octal. */
+function parseMounts(text: string, isImage: boolean): { point: string; isEphemeral: boolean }[] {
+  const mounts = [...text.matchAll(/^\S+ \S+ \S+ (\S+) (\S+) .*? - (\S+)/gm)].map(([, root, point, type]) => ({
+    point: join(point!, '/').replaceAll(/\\([0-7]{3})/g, (_, code: string) =>
+      String.fromCodePoint(Number.parseInt(code, 8)),
+    ),
+    // A folder of the host's own tmpfs has another root, and outlasts the container.
+    isEphemeral:
+      point === '/'
+        ? isImage || type === 'overlay'
+        : (type === 'tmpfs' && root === '/') || EPHEMERAL_VOLUME.test(root!),
+  }));
+  return mounts.toSorted((left, right) => left.point.length - right.point.length);
+}
+
+/** Returns the part of a path that exists, without links and with a closing slash. */
+function existingPart(path: string): string {
+  return existsSync(path) ? join(realpathSync(path), '/') : existingPart(dirname(resolve(path)));
+}
