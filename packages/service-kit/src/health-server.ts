@@ -1,7 +1,9 @@
+import { writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { processEnvironment } from './config/process-environment.ts';
 import type { Logger } from './logger.ts';
 import type { Metrics } from './metrics.ts';
 import type { Service, ServiceHealth } from './service.ts';
@@ -60,6 +62,7 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
   });
   const { port } = server.address() as AddressInfo;
   logger.info({ host, port }, 'Health and metrics are served');
+  await recordAddress(host, port, logger);
   const close = (): Promise<void> =>
     new Promise((resolve) => {
       server.close(() => resolve());
@@ -67,6 +70,17 @@ export async function startHealthServer(options: HealthServerOptions): Promise<H
     });
   const shownHost = host.includes(':') ? `[${host}]` : host;
   return { host, port, url: `http://${shownHost}:${port}`, close, [Symbol.asyncDispose]: close };
+}
+
+/** Leaves the address for the health check of the image, whose entry point names the file (deploy/etcd-ops.sh). */
+async function recordAddress(host: string, port: number, logger: HealthServerOptions['logger']): Promise<void> {
+  const path = processEnvironment()['HEALTH_ADDRESS_FILE'];
+  if (path === undefined) {
+    return;
+  }
+  await writeFile(path, `${host} ${port}\n`).catch((error: unknown) => {
+    logger.warn({ error }, 'Could not record the address for the health check');
+  });
 }
 
 async function answer(request: IncomingMessage, response: ServerResponse, options: HealthServerOptions): Promise<void> {

@@ -55,6 +55,11 @@ export const PROCESS_EVENTS = {
     'A probe or a scrape got no answer.',
     'ports-and-processes',
   ],
+  'health-address-not-recorded': [
+    'warn',
+    'Could not record the address for the health check',
+    'The container may be shown as unhealthy. Make /dev/shm writable.',
+  ],
   'nats-awaited': ['warn', 'Waiting for NATS', 'Retried until it succeeds.'],
   'clusters-awaited': ['warn', 'Waiting for the cluster specs', 'The buckets do not exist yet, or have no leader.'],
   'secret-changed': ['info', 'A Secret has changed'],
