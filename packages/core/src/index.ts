@@ -25,7 +25,7 @@ export { Yielder } from './base/yielding.ts';
 export { readPem, UnusablePemError, type PemUse } from './base/pem.ts';
 export { plainValue, readValue, type ValueForm } from './base/plain-value.ts';
 export { renameDurably, syncDirectory, writeFileAtomic } from './base/atomic-file.ts';
-export { findLockHolder } from './operations/ensure/file-locks.ts';
+export { findLockHolder, holdLock } from './operations/ensure/file-locks.ts';
 export { decodeLines, decodePassword, NotTextError, readBounded, TEXT_REMEDY } from './base/text-file.ts';
 export { BoltFile } from './formats/bolt/bolt-file.ts';
 export { BoltWriter } from './formats/bolt/bolt-writer.ts';
@@ -64,11 +64,12 @@ export {
 } from './formats/encryption/recipients.ts';
 export { digestFits, plainDigest, SEALED_DIGEST, sealDigest } from './formats/encryption/sealed-digest.ts';
 export { checkMemberSpecs, parseInitialCluster, type MemberSpec } from './formats/datadir/initial-cluster.ts';
-export { computeMembership } from './formats/datadir/membership.ts';
+export { computeMembership, type Membership } from './formats/datadir/membership.ts';
 export { RECEIPT_NAME } from './formats/datadir/receipt.ts';
 export { readRaftSnapshot } from './formats/datadir/raft-snapshot-reader.ts';
 export { ETCD_TARGETS, targetOfVersion, type EtcdTarget } from './formats/datadir/store-buckets.ts';
 export { encodeRaftFiles } from './formats/datadir/raft-files.ts';
+export { occupies } from './formats/datadir/broken-name.ts';
 export { identityOfWal } from './formats/datadir/wal-identity.ts';
 export { FIRST_WAL_NAME } from './formats/datadir/wal-format.ts';
 export { type Codec } from './formats/codec/codec.ts';
@@ -105,7 +106,7 @@ export {
   type InspectedRaftSnapshot,
   type InspectedWal,
 } from './operations/inspect/inspect-raft.ts';
-export { inspectStore, type InspectedStore } from './operations/inspect/inspect-store.ts';
+export { inspectStore, type InspectedStore, readStoredMembers } from './operations/inspect/inspect-store.ts';
 export { transferDamage } from './formats/bolt/transfer-damage.ts';
 export { recogniseFile, type RecognisedFile } from './operations/inspect/recognise-file.ts';
 export { listWalSegments } from './formats/datadir/wal-segments.ts';

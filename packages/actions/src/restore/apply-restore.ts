@@ -14,7 +14,7 @@ import { giveMembersTo, missingParents, type Owner } from './owner.ts';
 /** The data directories to write, and the options that depend on where they are written. The plan is the same for all of them. */
 export type RestorePlace = Pick<
   RunOptions,
-  'dataDirs' | 'initialCluster' | 'token' | 'receipt' | 'lastKeys' | 'sha256' | 'isDurable'
+  'dataDirs' | 'initialCluster' | 'token' | 'membership' | 'receipt' | 'lastKeys' | 'sha256' | 'isDurable'
 > & {
   /** Gets the directories, and the parents that are created for them. */
   owner?: Owner | undefined;

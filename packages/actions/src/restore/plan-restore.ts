@@ -66,7 +66,7 @@ interface Found extends AsyncDisposable {
 }
 
 /** A restore that is ready to be applied. Disposing of it removes converted backups. */
-export interface PlannedRestore extends Omit<Found, 'captured'> {
+export interface PlannedRestore extends Found {
   wanted: WantedRestore;
   changes: StateChanges;
   /** The bump that would be chosen now. */
@@ -81,11 +81,12 @@ export interface PlannedRestore extends Omit<Found, 'captured'> {
 export async function planClusterRestore(wanted: WantedRestore, context: RestoreContext): Promise<PlannedRestore> {
   const changes = settleChanges(wanted);
   const { backups, nowMs = Date.now() } = context;
-  const { captured, ...found } = await (backups.kind === 'repository'
+  const found = await (backups.kind === 'repository'
     ? inRepository(wanted, backups, context)
     : backups.kind === 'foreign'
       ? inForeign(wanted, backups, context)
       : inFile(wanted, backups, context));
+  const { captured } = found;
   const { revision } = found.plan;
   const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;
   const by = safeBump?.by ?? changes.bumpRevision;

@@ -52,6 +52,10 @@ const stateShape = {
       authEnabled: z.boolean().optional().describe('absent: not recorded'),
     })
     .optional(),
+  staleWatches: z
+    .string()
+    .optional()
+    .describe('says that the revision goes back for watching clients, with the flags against it'),
   warnings: z.array(z.string()),
 };
 
@@ -95,6 +99,7 @@ export const restoreResultSchema = z.object({
     .object({ path: z.string(), bytes: z.int(), sha256: z.string() })
     .optional()
     .describe('with --to-file, in place of members and clusterId'),
+  movedTo: z.array(z.string()).optional().describe('with --replace: the folders that keep the old data'),
   startFiles: z.array(z.object({ name: z.string(), directory: z.string(), files: z.array(z.string()) })).optional(),
 });
 export type RestoreResultDocument = z.infer<typeof restoreResultSchema>;

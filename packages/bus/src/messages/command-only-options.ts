@@ -9,6 +9,7 @@ export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
   ...because('a request cannot make a restorer read files of its host', 'fromFile fromVersion memberConfig'),
   ...because('a request cannot choose who owns files on the host of a restorer', 'owner'),
   ...because('the certificates and keys of a host are restored on that host', 'filesTo filesHost filesOverwrite'),
+  ...because('a request cannot make a restorer replace the data of an etcd', 'replace'),
   ...because('a restorer does not write the checkpoint of a mirror', 'forMirror'),
   ...because('a restorer has its own keys and scratch space', 'identityFile identityCommand tempDir'),
   ...because(

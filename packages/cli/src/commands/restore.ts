@@ -100,6 +100,14 @@ export const restoreCommand = defineCommand({
       zh: '改为写出快照文件，格式与 `etcdctl snapshot save` 相同：供 `etcdctl snapshot restore`、k3s、RKE2、Talos 与 OpenShift 使用',
     }),
     ...memberFlags,
+    replace: boolean({
+      section: 'member',
+      // In variables and files, this name is the flag of `mirror`.
+      lineOnly: true,
+      conflicts: ['to-file', 'files-to', 'all-members', 'start-files', 'member-config', 'for-mirror'],
+      en: 'replace the data of a stopped single etcd in --data-dir: keeps its owner, membership and old data, and raises the revision',
+      zh: '就地替换 --data-dir 中已停止的单成员 etcd 的数据：保留属主、成员信息和旧数据，并提高 revision',
+    }),
     allMembers: boolean({
       section: 'member',
       en: 'create the directories of all members (1 to 7): {name} in --data-dir, else <data-dir>-<name>',
@@ -171,6 +179,11 @@ export const restoreCommand = defineCommand({
       zh: '一次恢复三个成员，并生成启动文件',
     },
     {
+      command: 'etcd-ops restore --cluster-name prod --data-dir /var/lib/etcd --replace --time 14:00',
+      en: 'take a stopped single etcd back in place',
+      zh: '让已停止的单成员 etcd 就地回到过去',
+    },
+    {
       command: 'etcd-ops restore --cluster-name prod --data-dir standby.etcd --for-mirror prod',
       en: 'a second cluster, which `etcd-ops mirror` then keeps equal',
       zh: '恢复出第二个集群，随后由 `etcd-ops mirror` 保持一致',
@@ -193,6 +206,10 @@ export const restoreCommand = defineCommand({
   ],
   exitCodes: [4, 5, 6, 7, 9, 12, 13],
   run: async (options) => {
+    if (options.replace) {
+      const { runInPlace } = await import('../restore/run-in-place.ts');
+      return await runInPlace(options);
+    }
     const { runRestore } = await import('../restore/run-restore.ts');
     if (options.filesTo === undefined) return await runRestore(options);
     const { runRestoreFiles } = await import('../restore/restore-files.ts');

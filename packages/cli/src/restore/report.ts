@@ -15,6 +15,7 @@ import {
   type RestoredUsers,
   type SafeBump,
   usersOf,
+  type Warning,
   writtenLeases,
   type WrittenSnapshot,
 } from '@etcd-ops/core';
@@ -37,16 +38,24 @@ import { describeBeforeDelete } from './before-delete.ts';
 
 type Output = 'table' | 'json';
 
+/** Programs may take any entry of `warnings` for a failure, so in JSON this warning has a field of its own. */
+interface WatchNote {
+  staleWatches?: Warning | undefined;
+}
+
+const watchField = ({ staleWatches }: WatchNote) => ({ staleWatches: staleWatches?.text });
+const watchRows = ({ staleWatches }: WatchNote) => noteRows(staleWatches === undefined ? [] : [staleWatches]);
+
 const DATABASE = { en: 'database', zh: '数据库' };
 const REVISION = 'revision';
 const FOR_ETCD = { en: 'for etcd', zh: '适用 etcd' };
 
 export function emitPlan(
-  planned: ForecastRestore,
+  planned: ForecastRestore & WatchNote,
   { members }: MemberPlan,
   { output, verbose }: { output: Output; verbose?: boolean | undefined },
 ): void {
-  if (output === 'json') return emitJson(describeRestorePlan(planned, members));
+  if (output === 'json') return emitJson({ ...describeRestorePlan(planned, members), ...watchField(planned) });
   const { plan } = planned;
   const cut = plan.cutFull
     ? ownText({ en: ' (without its rows above the revision)', zh: '（不含高于该 revision 的行）' })
@@ -65,20 +74,27 @@ export function emitPlan(
     ...unpackedRows(planned.database?.unpackedBytes),
     ...members.map(({ member, dataDir }) => [member, dataDir]),
     ...noteRows(plan.warnings),
+    ...watchRows(planned),
   ]);
 }
 
 export function emitReport(
   report: RestoreAroundReport,
-  planned: PlannedRestore,
+  planned: PlannedRestore & WatchNote,
   {
     startFiles,
+    movedTo,
     output,
     verbose = false,
-  }: { startFiles: readonly StartFiles[]; output: Output; verbose?: boolean | undefined },
+  }: { startFiles: readonly StartFiles[]; movedTo?: readonly string[]; output: Output; verbose?: boolean | undefined },
 ): void {
   if (output === 'json') {
-    return emitJson({ ...describeRestore(report, planned), ...(startFiles.length === 0 ? {} : { startFiles }) });
+    return emitJson({
+      ...describeRestore(report, planned),
+      ...watchField(planned),
+      movedTo,
+      ...(startFiles.length === 0 ? {} : { startFiles }),
+    });
   }
   const tookMs = Object.values(report.phaseMs).reduce((sum, ms) => sum + ms, 0);
   const { kept, fromDeltas, unknown, dropped } = writtenLeases(report.leases, planned.changes.leases);
@@ -106,20 +122,22 @@ export function emitReport(
     [FOR_ETCD, report.target],
     ...(verbose ? details : []),
     ...memberRows(report.members, startFiles),
+    ...(movedTo ?? []).map((path) => [{ en: 'old data', zh: '旧数据' }, path]),
     ...noteRows(report.warnings),
+    ...watchRows(planned),
   ]);
 }
 
 /** Reports `restore --to-file`. */
 export function emitFile(
   { file, report }: { file: WrittenSnapshot; report: RestoreAroundReport },
-  planned: PlannedRestore,
+  planned: PlannedRestore & WatchNote,
   output: Output,
 ): void {
   if (output === 'json') {
     // Members and ids are set when the file is restored.
     const { members: _, clusterId: __, ...rest } = describeRestore(report, planned);
-    return emitJson({ ...rest, file });
+    return emitJson({ ...rest, ...watchField(planned), file });
   }
   emitFacts({ en: 'written', zh: '写入结果' }, [
     ...stateRows(report),
@@ -131,6 +149,7 @@ export function emitFile(
     ['sha-256', file.sha256],
     [FOR_ETCD, report.target],
     ...noteRows(report.warnings),
+    ...watchRows(planned),
   ]);
 }
 

@@ -13,6 +13,7 @@ export interface RestoreOptions
   initialCluster: string;
   initialClusterToken: string;
   initialAdvertisePeerUrls?: string[];
+  replace?: boolean;
   allMembers?: boolean;
   owner?: string;
   fromFile?: string;

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
+import { forkedBackups } from '../command-line/testing/forked-backups.ts';
 import { typeCommand } from '../command-line/testing/type-command.ts';
 import { importCommand } from '../commands/import.ts';
 import { restoreCommand } from '../commands/restore.ts';
@@ -36,4 +37,16 @@ test('the flags named for the other members have every change to the state', asy
   const words = [...place, ...cluster, ...changes.split(' '), '--plan', '-o', 'json'];
   const { revision, warnings } = JSON.parse(await typeCommand(restoreCommand, ...words)) as Plan;
   expect(warnings).toContainEqual(expect.stringContaining(`--revision ${revision} --timeline 1 ${changes},`));
+});
+
+test('only a restore into the past without a bump warns of watching clients', async () => {
+  await using backups = await forkedBackups();
+  const restore = (...flags: string[]) => typeCommand(restoreCommand, ...backups.flags, ...flags);
+  const warning = /still watch the old etcd.*--safe-bump/s;
+  const past = ['--revision', '24@2'];
+  expect(await restore(...past, '--data-dir', backups.scratch.file('data'), '-o', 'table')).toMatch(warning);
+  expect(await restore(...past, '--to-file', backups.scratch.file('file.db'))).toMatch(warning);
+  expect(await restore('--timeline', '1', '--plan')).toMatch(warning);
+  expect(await restore('--timeline', '2', '--plan')).not.toMatch(warning);
+  expect(await restore(...past, '--safe-bump', '--plan')).not.toMatch(warning);
 });

@@ -11,6 +11,7 @@ import {
   planMemberDirectories,
   type PlannedRestore,
   sameRevisionWarnings,
+  staleWatchesWarning,
 } from '@etcd-ops/actions/restore';
 import { isEtcdOpsError, type RestoreOptions as CoreRestoreOptions, type RestorePlan, Warning } from '@etcd-ops/core';
 import { ownText, restoreFlagWords, shellLine } from '@etcd-ops/texts';
@@ -33,11 +34,13 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   await using source = await planSource(options, cancel.signal);
   const { signal } = cancel;
   const { toFile, output } = options;
+  // The target of a mirror is a second cluster, which has no clients yet.
+  const staleWatches = options.forMirror === undefined ? staleWatchesWarning(source, asFlags) : undefined;
   if (toFile !== undefined) {
     const written = await withProgress(options.progress, (onProgress) =>
       applyRestoreToFile(source, toFile, { signal, onProgress }),
     );
-    return emitFile(written, source, output);
+    return emitFile(written, { ...source, staleWatches }, output);
   }
   const plan = withWordForOthers(source, members, options);
   const others = otherMembersWarnings(source, members, options, asFlags);
@@ -56,11 +59,13 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   const starts = (await files?.startsOf(members, restoring, options)) ?? [];
   if (options.plan === true) {
     const checked = await withRefusal(restoring, members);
-    return emitPlan(
-      await forecastRestore(checked, { isExact: true, tempDir: options.tempDir, members: members.members, signal }),
-      members,
-      options,
-    );
+    const forecast = await forecastRestore(checked, {
+      isExact: true,
+      tempDir: options.tempDir,
+      members: members.members,
+      signal,
+    });
+    return emitPlan({ ...forecast, staleWatches }, members, options);
   }
 
   const place = {
@@ -75,7 +80,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     applyClusterRestore(restoring, place, { signal, onProgress }),
   );
   const startFiles = (await files?.writeFiles(starts, options)) ?? [];
-  emitReport(report, restoring, { startFiles, output, verbose: options.verbose });
+  emitReport(report, { ...restoring, staleWatches }, { startFiles, output, verbose: options.verbose });
   if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0))}`);
 }
 
@@ -119,6 +124,10 @@ async function withRefusal(planned: PlannedRestore, members: MemberPlan): Promis
   const refusal = await checkRestore(planned, members, { directories: true, identity: false, bump: false }).catch(
     (error: unknown) => error,
   );
+  return await withRefusalWarning(planned, refusal);
+}
+
+export async function withRefusalWarning(planned: PlannedRestore, refusal: unknown): Promise<PlannedRestore> {
   if (!isEtcdOpsError(refusal)) return planned;
   const { failureTexts } = await import('@etcd-ops/texts/failures');
   const warning = new Warning('wouldBeRefused', {

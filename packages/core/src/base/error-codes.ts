@@ -122,7 +122,7 @@ export const ERROR_CODES = {
   },
   DATA_DIR_IN_USE: {
     exit: 7,
-    cause: 'An etcd runs on the data directory.',
+    cause: 'An etcd or another restore is using the data directory.',
     remedy: 'Stop that etcd first; nothing was touched.',
     retriable: true,
   },

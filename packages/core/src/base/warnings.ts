@@ -107,6 +107,14 @@ const TEXTS = {
   raftSnapshotDamaged: ({ path, rule }: { path: string; rule: string }) =>
     `${path} is damaged (${rule}); etcd takes the one before`,
   hashNotChecked: (_facts: Record<string, never>) => 'No hash was checked, only the structure of the file.',
+  staleWatches: ({ flags }: { flags: string }) =>
+    `The revision goes back, so clients that still watch the old etcd keep their state and miss new writes. Restart them all, or restore with ${flags}.`,
+  nothingReplaced: ({ path }: { path: string }) =>
+    `${path} held no data. Check that it is the data directory of your etcd.`,
+  replacesOtherCluster: ({ own, backedUp }: { own: string; backedUp: string }) =>
+    `The old data is of cluster ${own}, but the backups are of cluster ${backedUp}. Check --cluster-name before you start etcd.`,
+  replacesNewerData: ({ revision }: { revision: number }) =>
+    `The old data reaches revision ${revision.toLocaleString('en-US')}, which the backups do not have. If a running daemon has yet to store writes that you need, restore again after its next delta.`,
   sameFileForOthers: ({ hasLog, ask }: { hasLog: boolean; ask: string }) =>
     `Every other member must be restored from the same ${hasLog ? 'file and log' : 'file'}, to the same revision: ${ask}`,
   logMissing: (_facts: Record<string, never>) => `No log was found beside the file: ${WITHOUT_LOG}`,

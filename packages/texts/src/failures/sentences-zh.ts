@@ -186,7 +186,7 @@ const TARGET = {
   },
   DATA_DIR_IN_USE: {
     what: ({ path }) => `数据目录正在被 etcd 使用${at(path)}`,
-    why: '有 etcd 正在该数据目录上运行。',
+    why: '有 etcd 或另一个恢复正在使用该数据目录。',
     remedy: '请先停止该 etcd；未改动任何内容。',
   },
   DATA_DIR_BROKEN: {

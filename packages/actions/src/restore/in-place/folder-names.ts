@@ -8,7 +8,8 @@ export interface InPlace {
   walDir?: string | undefined;
 }
 
-export const STAGED = /^restore-[0-9a-f]{8}$/;
+export const STAGED = /^restore-([0-9a-f]{8})$/;
+export const ASIDE = /^before-restore-[0-9a-f]{8}(?:\.part)?$/;
 
 /** Holds the new data until it is moved into place. */
 export function stagedName(id: string): string {

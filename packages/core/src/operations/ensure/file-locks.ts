@@ -15,6 +15,17 @@ const PROBES: Readonly<Record<string, (path: string) => string[]>> = {
   ],
 };
 
+/** These print a line once they have the lock, and keep it until their input ends. */
+const HOLDERS: typeof PROBES = {
+  flock: (path) => ['--nonblock', '--conflict-exit-code', String(CONFLICT), path, 'sh', '-c', 'echo; read _'],
+  perl: (path) => [
+    '-e',
+    `open(F, '<', shift) or exit 1; flock(F, 6) or exit($!{EWOULDBLOCK} ? ${CONFLICT} : 1); syswrite(STDOUT, $/); <STDIN>`,
+    '--',
+    path,
+  ],
+};
+
 export interface LockHolder {
   path: string;
   /** Undefined where the kernel does not report it: a process in another container, or an open file description lock. */
@@ -41,6 +52,40 @@ export async function findLockHolder(
   const isHeld = await isLocked(path);
   if (isHeld === undefined && locks === undefined) throw useUnknown(path);
   return isHeld === true ? { path, pid: undefined } : undefined;
+}
+
+/**
+ * Holds flock(2) on a file or directory until the scope or this process ends. Unlike a file with a pid, that works across containers.
+ * Returns undefined if another process has the lock.
+ * @throws EtcdOpsError DISK_FAILED if no program could try.
+ */
+export async function holdLock(path: string): Promise<AsyncDisposable | undefined> {
+  const { spawn } = await import('node:child_process');
+  for (const [program, argsFor] of Object.entries(HOLDERS)) {
+    // In a process group of its own, the holder outlasts Ctrl-C, after which the caller still cleans up.
+    const child = spawn(program, argsFor(path), { stdio: ['pipe', 'pipe', 'ignore'], detached: true });
+    const ended = new Promise((resolve) => child.once('exit', resolve).once('error', resolve));
+    const held = new Promise((resolve) => child.stdout.once('data', () => resolve('held')));
+    const outcome = await Promise.race([held, ended]);
+    if (outcome === CONFLICT) {
+      return undefined;
+    }
+    if (outcome === 'held') {
+      return {
+        async [Symbol.asyncDispose]() {
+          child.stdin.destroy();
+          await ended;
+        },
+      };
+    }
+  }
+  throw new EtcdOpsError('DISK_FAILED', {
+    message: { en: `${path} cannot be locked`, zh: `无法锁定 ${path}` },
+    remedy: {
+      en: 'Check that this user may read it, and that flock or perl is installed.',
+      zh: '请确认当前用户可以读取它，且已安装 flock 或 perl。',
+    },
+  });
 }
 
 /** `/proc/locks`: `1: FLOCK  ADVISORY  WRITE 1234 08:01:5678 0 EOF`, device numbers in hex. */

@@ -65,7 +65,16 @@ export async function inspectStore(path: string, options: InspectStoreOptions = 
     const rows = await countRows(file, options);
     onProgress?.('hash', 0, 0);
     const hash = await hashKV(file, { signal });
-    const facts = { info, databaseBytes: fileBytes, pageSize, pages, rows, leases, members: membersOf(file), hash };
+    const facts = {
+      info,
+      databaseBytes: fileBytes,
+      pageSize,
+      pages,
+      rows,
+      leases,
+      members: readStoredMembers(file),
+      hash,
+    };
     return { ...facts, trailingHash: hashing === undefined ? 'absent' : 'right' };
   } catch (error) {
     throw namingFile(path, error);
@@ -102,7 +111,7 @@ function countRow(leaf: LeafView, entry: number, counts: RowCounts): void {
 }
 
 /** Source: etcd server/storage/schema/membership.go: the id in hex -> JSON. */
-function membersOf(file: BoltFile): StoredMember[] {
+export function readStoredMembers(file: BoltFile): StoredMember[] {
   const members: StoredMember[] = [];
   const cursor = file.bucket('members')?.cursor();
   if (cursor === undefined) return members;

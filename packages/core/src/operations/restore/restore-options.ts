@@ -55,6 +55,8 @@ export interface RestoreOptions {
   /** All members of the new cluster: the same for every host. */
   initialCluster: readonly MemberSpec[];
   token: string;
+  /** The ids of a cluster that is replaced in place, whose token is not known. By default they follow from the members and the token. */
+  membership?: Membership | undefined;
   /** The etcd version that will start from the directories; default: the one that made the full. */
   target?: EtcdTarget | undefined;
   /** TTL of a lease that a key needs and whose TTL is unknown; default: 60. */
@@ -161,7 +163,7 @@ export function directoriesOf(members: readonly { dataDir: string; walDir?: stri
 
 /** @throws EtcdOpsError USAGE naming what is wrong. Resolves links, and changes no file. */
 export function settleOptions(options: RestoreOptions): RestoreSettings {
-  const membership = computeMembership(options.initialCluster, options.token);
+  const membership = options.membership ?? computeMembership(options.initialCluster, options.token);
   if (options.dataDirs.length === 0) throw usage({ en: 'No data directory is named', zh: '没有指定数据目录' });
   const members = options.dataDirs.map((wanted) => settleMember(wanted, membership));
   checkPlaces(directoriesOf(members), options);

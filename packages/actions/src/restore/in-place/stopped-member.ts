@@ -1,0 +1,170 @@
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  BoltFile,
+  ERROR_CODES,
+  EtcdOpsError,
+  findLockHolder,
+  holdLock,
+  identityOfWal,
+  isEtcdOpsError,
+  listWalSegments,
+  type Membership,
+  occupies,
+  readStoredMembers,
+  readStoreInfo,
+} from '@etcd-ops/core';
+import type { Owner } from '../owner.ts';
+import { ASIDE, asideName, type InPlace, STAGED } from './folder-names.ts';
+
+type Directories = Omit<InPlace, 'id'>;
+
+/** The data that a restore is going to replace. Each fact is absent where the data is missing or damaged. */
+export interface StoppedMember extends Directories {
+  hasData: boolean;
+  /** Absent unless this process is root, whose files would otherwise be closed to etcd. */
+  owner: Owner | undefined;
+  members?: Membership['members'] | undefined;
+  clusterId?: bigint | undefined;
+  revision?: number | undefined;
+  /** Only a preview goes on beside a running etcd. */
+  inUse?: EtcdOpsError | undefined;
+}
+
+/**
+ * Reads the data of a stopped member. Unless it is a preview, other restores are kept out of the directory until the scope ends.
+ * @throws EtcdOpsError DATA_DIR_FOREIGN, DATA_DIR_IN_USE, USAGE, DISK_FAILED.
+ */
+export async function openStoppedMember(
+  given: Directories,
+  { isPreview }: { isPreview: boolean },
+): Promise<StoppedMember & AsyncDisposable> {
+  const { dataDir } = given;
+  const walDir = given.walDir === join(dataDir, 'member', 'wal') ? undefined : given.walDir;
+  requireDataDirectory(dataDir);
+  await using held = new AsyncDisposableStack();
+  if (!isPreview && held.use(await holdLock(dataDir)) === undefined) {
+    throw new EtcdOpsError('DATA_DIR_IN_USE', {
+      message: {
+        en: `Another restore is replacing the data in ${dataDir}`,
+        zh: `另一个恢复正在替换 ${dataDir} 中的数据`,
+      },
+      remedy: { en: 'Wait for its end.', zh: '请等待它结束。' },
+    });
+  }
+  const folder = findMemberFolder(dataDir);
+  const owner = ownerToKeep(folder ?? dataDir);
+  const isRunning = (await findLockHolder([join(dataDir, 'member', 'snap', 'db')])) !== undefined;
+  const inUse = isRunning
+    ? new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd is running on ${dataDir}`, facts: { path: dataDir } })
+    : undefined;
+  if (inUse !== undefined && !isPreview) {
+    throw inUse;
+  }
+  const facts = folder === undefined ? {} : await readMember(folder, walDir);
+  const kept = held.move();
+  const hasData = folder !== undefined;
+  return { dataDir, walDir, hasData, owner, inUse, ...facts, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+}
+
+/** A restore into a mistyped path would succeed, and etcd would then start with its old data. */
+function requireDataDirectory(dataDir: string): void {
+  const names = statSync(dataDir, { throwIfNoEntry: false })?.isDirectory()
+    ? readdirSync(dataDir).filter((name) => occupies(name) && !STAGED.test(name) && !ASIDE.test(name))
+    : undefined;
+  if (names !== undefined && (names.includes('member') || names.every((name) => name === 'member_id'))) {
+    return;
+  }
+  const below = names?.map((name) => join(dataDir, name)).find((path) => existsSync(join(path, 'member')));
+  throw new EtcdOpsError('DATA_DIR_FOREIGN', {
+    message: { en: `${dataDir} is no data directory of etcd`, zh: `${dataDir} 不是 etcd 的数据目录` },
+    remedy:
+      below === undefined
+        ? {
+            en: 'Give the --data-dir of your etcd. It must exist, and be empty or hold the folder "member".',
+            zh: '请给出 etcd 的 --data-dir。该目录必须存在，且为空或含有 "member" 目录。',
+          }
+        : { en: `There is one below it: --data-dir ${below}`, zh: `其下有一个数据目录：--data-dir ${below}` },
+    facts: { path: dataDir },
+  });
+}
+
+/** A restore that was killed during its swap has already moved the folder aside. */
+function findMemberFolder(dataDir: string): string | undefined {
+  const asides = readdirSync(dataDir)
+    .flatMap((name) => STAGED.exec(name)?.[1] ?? [])
+    .flatMap((id) => [asideName(id), `${asideName(id)}.part`]);
+  return ['.', ...asides].map((name) => join(dataDir, name, 'member')).find((path) => existsSync(path));
+}
+
+function ownerToKeep(path: string): Owner | undefined {
+  const { uid, gid } = statSync(path);
+  const user = process.geteuid?.();
+  if (user === 0) {
+    return { uid, gid };
+  }
+  // Root can read the files of any user.
+  if (user === uid || uid === 0) {
+    return undefined;
+  }
+  throw new EtcdOpsError('USAGE', {
+    message: {
+      en: `${path} belongs to user ${uid}, who could not open the files of user ${user}`,
+      zh: `${path} 属于用户 ${uid}，该用户将无法打开用户 ${user} 的文件`,
+    },
+    remedy: { en: `Run this as root, or as user ${uid}.`, zh: `请以 root 或用户 ${uid} 的身份运行。` },
+  });
+}
+
+async function readMember(
+  folder: string,
+  walDir: string | undefined,
+): Promise<Pick<StoppedMember, 'members' | 'clusterId' | 'revision'>> {
+  const [database, ownLog] = [join(folder, 'snap', 'db'), join(folder, 'wal')];
+  // etcd would apply an old log that stays in its place to the restored database.
+  if (existsSync(database) && (existsSync(ownLog) ? walDir !== undefined : !existsSync(walDir ?? ownLog))) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: `The write-ahead log of this member is not in ${walDir ?? ownLog}`,
+        zh: `该成员的 WAL 不在 ${walDir ?? ownLog} 中`,
+      },
+      remedy: {
+        en: 'Give --wal-dir exactly as etcd has it. If the log is lost, create its empty folder.',
+        zh: '请让 --wal-dir 与 etcd 的设置完全一致。若 WAL 已丢失，请为它创建空目录。',
+      },
+    });
+  }
+  const fromDatabase = <Fact>(read: (file: BoltFile) => Fact): Promise<Fact | undefined> =>
+    unlessDamaged(database, () => {
+      using file = BoltFile.open(database);
+      return read(file);
+    });
+  const members = await fromDatabase(readStoredMembers);
+  return {
+    members: members?.length ? members.map((member) => ({ ...member, id: BigInt(`0x${member.id}`) })) : undefined,
+    clusterId: await unlessDamaged(walDir ?? ownLog, () => readClusterId(walDir ?? ownLog)),
+    revision: (await fromDatabase(readStoreInfo))?.revision,
+  };
+}
+
+async function readClusterId(walDir: string): Promise<bigint | undefined> {
+  const [first] = listWalSegments(walDir);
+  if (first === undefined) {
+    return undefined;
+  }
+  await using file = await open(first.path);
+  const { buffer, bytesRead } = await file.read();
+  return identityOfWal(buffer.subarray(0, bytesRead))?.clusterId;
+}
+
+async function unlessDamaged<Fact>(path: string, read: () => Fact | Promise<Fact>): Promise<Fact | undefined> {
+  try {
+    return existsSync(path) ? await read() : undefined;
+  } catch (error) {
+    if (isEtcdOpsError(error) && error.exitCode === ERROR_CODES.DATA_DIR_BROKEN.exit) {
+      return undefined;
+    }
+    throw error;
+  }
+}

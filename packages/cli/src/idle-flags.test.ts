@@ -1,0 +1,69 @@
+import { expect, test, vi } from 'vitest';
+import { forkedBackups } from './command-line/testing/forked-backups.ts';
+import { COMMANDS } from './commands/command-list.ts';
+import type { Command } from './options/define-command.ts';
+import { runProgram } from './program.ts';
+import { COMMAND_USES } from './target/command-uses.ts';
+import { flagsOutOfScope } from './target/flag-scopes.ts';
+
+/** The command refuses these flags where they do not belong, and `init` may ask for the missing --ssh. */
+const WITHOUT_SCOPE =
+  /^(?:init sudoPasswordFile|mirror (?:deletionsBelow|repair)|recover (?:time|revision|snapshot|beforeDelete\w*|fromFile|skipHashCheck)|verify (?:againstCluster|record))$/;
+
+function isNamed(command: Command, key: string, action = ''): boolean {
+  const rules = [...(COMMAND_USES[command.name]?.({}, [action]).idle ?? []), ...flagsOutOfScope(command, {}, [action])];
+  const { section = 'own' } = command.flags[key]!;
+  return rules.some(({ options = [], sections = [] }) => options.includes(key) || sections.includes(section));
+}
+
+test('every flag whose help limits it to some actions, or to another flag, is named or refused elsewhere', () => {
+  const calls = COMMANDS.flatMap((command) =>
+    Object.entries(command.flags).flatMap(([key, { en }]) => {
+      const actions = command.argument?.choices ?? [];
+      const named = [...en.matchAll(/(?:^|; )([\w, -]+): /g)].flatMap(([, list]) => list!.split(/,? /));
+      const isForActions = actions.some((action) => en.startsWith(action) && named.includes(action));
+      const without = /^with --[\w-]+: /.test(en) ? [actions[0]] : [];
+      const others = isForActions ? actions.filter((action) => !named.includes(action)) : without;
+      return others.map((action) => ({ command, key, action, label: `${command.name} ${key}` }));
+    }),
+  );
+  expect(calls.length).toBeGreaterThan(100);
+  const silent = calls.filter(
+    ({ command, key, action, label }) => !WITHOUT_SCOPE.test(label) && !isNamed(command, key, action),
+  );
+  expect(silent.map(({ label, action }) => `${label} in ${action}`)).toEqual([]);
+});
+
+test('every scope names flags that its command has', () => {
+  for (const command of COMMANDS) {
+    const keys = flagsOutOfScope(command, {}, ['none']).flatMap(({ options = [] }) => options);
+    expect(keys.filter((key) => !(key in command.flags))).toEqual([]);
+  }
+});
+
+test('a call names the flags that it ignores, and still succeeds', async () => {
+  await using backups = await forkedBackups();
+  using _ = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const notesOf = async (line: string): Promise<string[]> => {
+    const written: string[] = [];
+    const output = { write: (text: string) => written.push(text) };
+    const words = line.replace('DIR', backups.scratch.file('data')).split(' ');
+    const environment = {
+      HOME: backups.scratch.path,
+      ETCD_OPS_SYSTEM_ROOT: backups.scratch.path,
+      ETCD_OPS_PROGRESS: 'none',
+    };
+    const exitCode = await runProgram([...words, ...backups.flags], { environment, stdout: output, stderr: output });
+    expect(exitCode, written.join('')).toBe(0);
+    return written.flatMap((text) => /^etcd-ops: (.*) ha(?:s|ve) no effect/.exec(text)?.[1] ?? []);
+  };
+  const ensure = 'ensure --data-dir DIR --revision 26 --timeline 2 --yes';
+  expect(await notesOf(ensure)).toEqual([]);
+  expect(await notesOf(ensure)).toEqual(['--revision, --timeline']);
+  expect(await notesOf('restore --replace --data-dir DIR --timeline 2 --name x --cert c')).toEqual([
+    '--cert',
+    '--name',
+  ]);
+  // No rule names this flag, but the command never reads it.
+  expect(await notesOf('restore --to-file DIR.db --timeline 2 --verify sha256')).toEqual(['--verify']);
+});

@@ -1,0 +1,66 @@
+import {
+  applyInPlace,
+  forecastRestore,
+  openStoppedMember,
+  parseOwner,
+  planMemberDirectories,
+  planInPlace,
+} from '@etcd-ops/actions/restore';
+import { ownText } from '@etcd-ops/texts';
+import { noteIdleFlags } from '../options/idle-flags.ts';
+import { memberFlags } from '../options/member-options.ts';
+import { cancelOnSignal } from '../output/cancel-on-signal.ts';
+import { emitText } from '../output/emit.ts';
+import { withProgress } from '../output/progress-line.ts';
+import { emitPlan, emitReport } from './report.ts';
+import type { RestoreOptions } from './restore-options.ts';
+import { planSource } from './restore-source.ts';
+import { withRefusalWarning } from './run-restore.ts';
+
+const MEMBERSHIP_FLAGS = {
+  options: ['name', 'initialCluster', 'initialClusterToken', 'initialAdvertisePeerUrls'],
+  because: { en: '--replace keeps the membership', zh: '--replace 会保留原有的成员信息' },
+};
+
+const NEXT = {
+  en: 'Next: start etcd as before. Delete the old data once you no longer need it.',
+  zh: '下一步：照常启动 etcd。旧数据不再需要时即可删除。',
+};
+
+/** `restore --replace`. It asks no question, because the flag is the request and the old data is kept. */
+export async function runInPlace(options: RestoreOptions): Promise<void> {
+  const { output, verbose, tempDir, plan: isPreview = false } = options;
+  const owner = options.owner === undefined ? undefined : parseOwner(options.owner);
+  const given = planMemberDirectories({ ...options, initialCluster: initialClusterOf(options) });
+  using cancel = cancelOnSignal();
+  const { signal } = cancel;
+  await using old = await openStoppedMember(given.members[0]!, { isPreview });
+  // `planInPlace` chooses the safe bump, for which it needs all backups, also in a preview.
+  const bump = { safeBump: false, markCompacted: Boolean(options.bumpRevision), plan: false };
+  await using source = await planSource({ ...options, ...bump }, signal);
+  const inPlace = planInPlace(source, old, given);
+  const { restore, directories } = inPlace;
+  if (inPlace.membership !== undefined) {
+    noteIdleFlags(options, MEMBERSHIP_FLAGS);
+  }
+  if (isPreview) {
+    const checked = await withRefusalWarning(restore, old.inUse);
+    const forecast = await forecastRestore(checked, { isExact: true, tempDir, members: directories.members, signal });
+    return emitPlan(forecast, directories, options);
+  }
+  const { report, movedTo } = await withProgress(options.progress, (onProgress) =>
+    applyInPlace(inPlace, { owner, sha256: options.verify === 'sha256' }, { signal, onProgress }),
+  );
+  emitReport(report, restore, { startFiles: [], movedTo, output, verbose });
+  if (output === 'table') {
+    emitText(`\n${ownText(NEXT)}`);
+  }
+}
+
+/** As for etcd, --name alone is enough for a single member. */
+function initialClusterOf({ name, initialCluster, initialAdvertisePeerUrls }: RestoreOptions): string {
+  if (initialCluster !== memberFlags.initialCluster.defaultValue) {
+    return initialCluster;
+  }
+  return (initialAdvertisePeerUrls ?? ['http://localhost:2380']).map((url) => `${name}=${url}`).join(',');
+}
