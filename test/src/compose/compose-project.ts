@@ -5,7 +5,7 @@ import { findVersitygw, missingBinary, tempDir } from '@etcd-ops/test-kit';
 import { findNatsCli, runNats } from '../fleet/nats-cli.ts';
 import { docker } from './docker.ts';
 
-const IMAGE = 'etcd-ops:test';
+export const IMAGE = 'etcd-ops:test';
 const S3_IMAGE = 'etcd-ops-s3:test';
 const BUILD_TIMEOUT_MS = 180_000;
 const LOG_CHARACTERS_MAX = 40_000;
