@@ -185,7 +185,7 @@ export {
   type NotifiedEventKind,
   type Notification,
 } from './messages/notification.ts';
-export { noticeSchema, noticesSchema, type Notice, type ProblemGroup } from './messages/notice.ts';
+export { noticeSchema, noticesSchema, type LoggedAlert, type ProblemGroup } from './messages/notice.ts';
 export { type CaptureFacts, type EtcdFacts, type Owner } from './messages/owner.ts';
 export { planAnswerSchema, planRequestSchema, type PlanAnswer, type PlanRequest } from './messages/plan-api.ts';
 export {

@@ -2,9 +2,9 @@ import type { TaskResult } from '@etcd-ops/bus';
 import { chainIsTooLong, type ChainGrowth } from './decisions.ts';
 import { numberOf, recordOf } from './result-facts.ts';
 
-/** Begins the id of a task for an interim full. A result does not repeat its task, so only this shows what was asked for. */
+/** The prefix of the id of a task for an interim full. Results do not include their task, so only the id marks them as interim. */
 export const INTERIM_TASK_NAME = 'interim';
-/** Deltas that are remembered, because those stored while a base was being made belong to its chain. */
+/** How many recent deltas are kept. Deltas that are stored while a merge builds a new base belong to the chain of that base. */
 const RECENT_MAX = 32;
 
 interface StoredDeltas {
@@ -17,15 +17,15 @@ interface StoredDeltas {
 export interface Growth {
   /** Id of the task of the newest full, interim or not. */
   base: string;
-  /** Of the deltas since that full. */
+  /** The number of deltas since that full. */
   deltas: number;
   storedBytes: number;
   baseRevision: number;
   /** Revision of the newest delta, or of the full when there is none. */
   revision: number;
-  /** Before compression, since that full: the work of a restore. */
+  /** The sizes before compression since that full. They determine how long a restore takes. */
   plain: ChainGrowth;
-  /** In the store, since the newest full that is not interim. */
+  /** The stored sizes since the newest full that is not interim. */
   stored: ChainGrowth;
   /** A restorer was asked for an interim full of this chain, and made none. */
   isMergeRefused: boolean;
@@ -69,7 +69,7 @@ export class ChainGrowths {
     } else if (kind === 'merge' && taskId.startsWith(`${INTERIM_TASK_NAME}-`)) {
       const base = recordOf(summary['base']);
       if (base['key'] === undefined) growth.isMergeRefused = true;
-      // Otherwise a newer full was stored meanwhile.
+      // The merged base is ignored if a newer full was stored meanwhile.
       else if (revisionIn(base) >= growth.baseRevision) this.#begin(result, base, true);
     }
   }
@@ -102,7 +102,7 @@ export class ChainGrowths {
       isMergeRefused: false,
       recent: [],
     };
-    // Not after a full of the cluster: it may begin a timeline, and then higher revisions are those of the old one.
+    // A full from etcd inherits no deltas, because it may begin a timeline. Higher revisions then belong to the old one.
     const later = kind === 'merge' ? before?.recent.filter((deltas) => deltas.revision > revision) : [];
     for (const deltas of later ?? []) addDeltas(growth, deltas);
     this.#growths.set(cluster, growth);

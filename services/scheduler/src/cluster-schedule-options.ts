@@ -11,7 +11,7 @@ export interface ClusterScheduleOptions {
   settings: SchedulerSettings;
   port: SchedulerPort;
   dispatcher: TickDispatcher;
-  /** Shows the next ticks. */
+  /** The metric that exposes the next tick of each kind. */
   gauges: Pick<SchedulerMetrics, 'nextTick'>;
   recipients: Pick<RecipientChanges, 'isOutdated'>;
   clock: Clock;
@@ -19,8 +19,8 @@ export interface ClusterScheduleOptions {
   signal: AbortSignal;
   /** Clusters in the fleet now. */
   fleetSize: () => number;
-  /** Grows with each lost connection to NATS, each task of this cluster that is given up, and each change of its recipients. */
-  setbacks: () => number;
+  /** Counts lost connections to NATS, failed tasks of this cluster, and changes of its recipients. An increase triggers a catch-up. */
+  disruptions: () => number;
   /** Until when this schedule covered all ticks under an earlier spec; undefined at first. */
   managedUntilMs: number | undefined;
 }

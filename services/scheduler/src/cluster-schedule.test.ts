@@ -46,7 +46,7 @@ class FakePort implements SchedulerPort {
   /** Number of reads of the recorded position. */
   positionsRead = 0;
   broken = false;
-  setbacks = 0;
+  disruptions = 0;
   readonly #ids = new Set<string>();
 
   dispatch(task: TaskInput, messageId: string): Promise<DispatchOutcome> {
@@ -78,7 +78,7 @@ class FakePort implements SchedulerPort {
       ok: false,
       summary: { failure: { code } },
     });
-    this.setbacks++;
+    this.disruptions++;
   }
 
   streamState(): Promise<StreamState> {
@@ -120,7 +120,12 @@ function start({
   const settings = schedulerSettings.parse({});
   const recipients = new RecipientChanges();
   const options = { spec, recipients, settings, port, dispatcher, gauges, clock, logger, signal: stop.signal };
-  const ended = runClusterSchedule({ ...options, fleetSize: fleet, setbacks: () => port.setbacks, managedUntilMs });
+  const ended = runClusterSchedule({
+    ...options,
+    fleetSize: fleet,
+    disruptions: () => port.disruptions,
+    managedUntilMs,
+  });
   return {
     port,
     clock,
@@ -163,7 +168,7 @@ describe('fulls', () => {
     await end();
   });
 
-  it('makes up for missed ticks once, with the newest', async () => {
+  it('catches up on missed ticks once, with the newest', async () => {
     const port = new FakePort();
     port.finish('full', '2026-11-20T05:10:00.000Z');
     const { clock, end } = start({ port });
@@ -398,7 +403,7 @@ describe('proofs, merges and witnesses', () => {
     const fleet = Array.from({ length: 40 }, (_, index) =>
       start({ port, clock, spec: { ...makeSpec({ proof }), name: `cluster-${index}` }, fleet: () => 40 }),
     );
-    const witnesses = (): number => port.accepted.filter((said) => said === 'witness schedule 09:10:00').length;
+    const witnesses = (): number => port.accepted.filter((reported) => reported === 'witness schedule 09:10:00').length;
     await clock.advance(8 * 60_000);
     const inFirstMinute = witnesses();
     expect(inFirstMinute).toBeGreaterThan(0);
@@ -416,7 +421,7 @@ describe('proofs, merges and witnesses', () => {
     await end();
   });
 
-  it('makes up once for a missed proof; the very first one waits for its schedule', async () => {
+  it('catches up once on a missed proof; the very first one waits for its schedule', async () => {
     const port = new FakePort();
     port.finish('verify', '2026-11-19T03:01:00.000Z', { tick: '2026-11-19T03:00:00.000Z' });
     const late = start({ port, spec: makeSpec({ proof: daily }) });
@@ -439,7 +444,7 @@ describe('copies', () => {
   it('run separately for each destination when there are new objects: one that waits or failed delays no other', async () => {
     const port = new FakePort();
     const { clock, end } = start({ port, spec: makeSpec({ destinations, snapshots: { schedule: '0 0 1 1 *' } }) });
-    const copies = (): string[] => port.accepted.splice(0).filter((said) => said.startsWith('copy'));
+    const copies = (): string[] => port.accepted.splice(0).filter((reported) => reported.startsWith('copy'));
     await clock.advance(8 * 60_000);
     expect(copies()).toEqual([]);
 
@@ -462,7 +467,7 @@ describe('copies', () => {
   });
 });
 
-describe('after a setback', () => {
+describe('after a disruption', () => {
   const spec = makeSpec({
     snapshots: { schedule: '0 9 * * *' },
     proof: { schedule: '0 3 * * *', witnesses: 'off' },

@@ -3,10 +3,10 @@ import { dueTick, parseSchedule, partOfPeriod, periodSchedule } from '@etcd-ops/
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import { dueDelta } from './decisions.ts';
 import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
-import { DUTIES, type Duty } from './duties.ts';
+import { JOB_FACTORIES, type RecurringJob } from './recurring-jobs.ts';
 import { jitterMs } from './jitter.ts';
 import { DISPATCH_DEADLINE_MS_MAX, dispatchTick, kindTicks } from './kind-ticks.ts';
-import { MakeUps } from './make-up.ts';
+import { CatchUpLoop } from './catch-up.ts';
 import { ticks } from './ticks.ts';
 
 /** Interval between checks of streams over the whole fleet; shorter if the delta periods require it. */
@@ -21,12 +21,12 @@ export async function runClusterSchedule(options: ClusterScheduleOptions): Promi
   // Removes the ticks that an earlier spec had scheduled.
   for (const kind of DISPATCHED_KINDS) options.gauges.nextTick.set({ cluster: options.spec.name, kind }, 0);
   const own = { ...options, signal: stop.signal };
-  const makeUps = new MakeUps(own);
+  const catchUps = new CatchUpLoop(own);
   const loops = [
-    ...DUTIES.map((dutiesOf) => () => Promise.all(dutiesOf(own).map((duty) => followDuty(duty, makeUps, own)))),
-    () => deltas(makeUps, own),
-    () => defragmentations(own),
-    () => makeUps.run(),
+    ...JOB_FACTORIES.map((createJobs) => () => Promise.all(createJobs(own).map((job) => runJob(job, catchUps, own)))),
+    () => scheduleDeltas(catchUps, own),
+    () => scheduleDefragmentations(own),
+    () => catchUps.run(),
   ].map(async (loop) => {
     try {
       await loop();
@@ -48,33 +48,33 @@ export async function runClusterSchedule(options: ClusterScheduleOptions): Promi
   }
 }
 
-async function followDuty(duty: Duty, makeUps: MakeUps, options: ClusterScheduleOptions): Promise<void> {
-  const makeUp = makeUps.add(duty);
+async function runJob(job: RecurringJob, catchUps: CatchUpLoop, options: ClusterScheduleOptions): Promise<void> {
+  const catchUp = catchUps.add(job);
   const afterMs = options.managedUntilMs ?? options.clock.now();
-  for await (const tickMs of kindTicks(duty.kind, duty.schedule, afterMs, options)) {
-    if (!(await serveTick(duty, tickMs, options))) makeUp.noteSetback();
+  for await (const tickMs of kindTicks(job.kind, job.schedule, afterMs, options)) {
+    if (!(await serveTick(job, tickMs, options))) catchUp.noteDisruption();
   }
 }
 
 /** Returns false when the tick may still need a task. */
-async function serveTick(duty: Duty, tickMs: number, options: ClusterScheduleOptions): Promise<boolean> {
+async function serveTick(job: RecurringJob, tickMs: number, options: ClusterScheduleOptions): Promise<boolean> {
   try {
-    if ((await duty.hasWork?.()) === false) return true;
+    if ((await job.hasWork?.()) === false) return true;
   } catch (error) {
-    duty.onUnknown?.(error);
+    job.onReadError?.(error);
     return false;
   }
-  const outcome = await dispatchTick(duty, tickMs, options);
+  const outcome = await dispatchTick(job, tickMs, options);
   return outcome === 'accepted' || outcome === 'duplicate';
 }
 
-async function deltas(makeUps: MakeUps, options: ClusterScheduleOptions): Promise<void> {
+async function scheduleDeltas(catchUps: CatchUpLoop, options: ClusterScheduleOptions): Promise<void> {
   const { spec, settings, port, dispatcher, gauges, clock, signal, logger } = options;
   const { deltaPeriodMs, deltaBytesMax } = spec.snapshots;
   if (deltaPeriodMs === 0) return;
   const period = periodSchedule(deltaPeriodMs);
-  // A delta may fail after its rows are stored. In a quiet cluster, no further one would end that failure.
-  makeUps.add({ kind: 'delta', schedule: period });
+  // A delta task may fail after it has stored its rows. An idle cluster gets no further delta, so only a retry clears the failure.
+  catchUps.add({ kind: 'delta', schedule: period });
   // Computed for each check, because a fleet is registered cluster by cluster.
   const pollMs = (): number =>
     partOfPeriod(deltaPeriodMs, Math.max(settings.schedulerBytesCheckMs, options.fleetSize() * POLL_SPACING_MS));
@@ -83,7 +83,7 @@ async function deltas(makeUps: MakeUps, options: ClusterScheduleOptions): Promis
   let afterMs = clock.now();
   let failing = false;
   /** Stream sequence up to which a delta was requested. */
-  let askedTo: number | undefined;
+  let requestedSequence: number | undefined;
   for await (const pollAtMs of ticks(periodSchedule(pollMs), { clock, signal, afterMs, delayMs: jitter })) {
     const tickMs = dueTick(period, afterMs, pollAtMs);
     gauges.nextTick.set({ cluster: spec.name, kind: 'delta' }, (period.next(pollAtMs) ?? 0) / 1_000);
@@ -92,13 +92,13 @@ async function deltas(makeUps: MakeUps, options: ClusterScheduleOptions): Promis
       const cause = dueDelta(state, { periodIsOver: tickMs !== undefined, bytesMax: deltaBytesMax });
       const { headSequence: cutSequence } = state;
       // Messages after the last request are new. Only if the head has not moved must the record be read.
-      const hasMoved = askedTo !== undefined && cutSequence > askedTo;
+      const hasMoved = requestedSequence !== undefined && cutSequence > requestedSequence;
       const isIdle = cause === undefined || (!hasMoved && (await port.isRecorded(spec.name, state)));
       if (failing) logger.info('The state of the event stream is readable again');
       failing = false;
       if (tickMs !== undefined) afterMs = tickMs;
       if (isIdle) continue;
-      askedTo = cutSequence;
+      requestedSequence = cutSequence;
       const order = {
         kind: 'delta' as const,
         cluster: spec.name,
@@ -119,14 +119,14 @@ async function deltas(makeUps: MakeUps, options: ClusterScheduleOptions): Promis
   }
 }
 
-async function defragmentations(options: ClusterScheduleOptions): Promise<void> {
+async function scheduleDefragmentations(options: ClusterScheduleOptions): Promise<void> {
   const { spec, settings, clock } = options;
   if (!spec.defrag.enabled) return;
   const schedule = parseSchedule(spec.defrag.schedule, spec.timezone);
   const afterMs = options.managedUntilMs ?? clock.now();
   const lateMsMax = (spec.defrag.windowMs ?? DISPATCH_DEADLINE_MS_MAX) + settings.schedulerJitterMsMax;
   for await (const tickMs of kindTicks('defrag', schedule, afterMs, options)) {
-    // A process that was suspended meets its tick late.
+    // A suspended process wakes up after the tick, when the maintenance window may be over.
     if (clock.now() - tickMs <= lateMsMax) await dispatchTick({ kind: 'defrag', schedule }, tickMs, options);
   }
 }

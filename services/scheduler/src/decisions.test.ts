@@ -1,15 +1,7 @@
 import type { LastDone } from '@etcd-ops/bus';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-  chainIsTooLong,
-  copyIsDue,
-  dueDelta,
-  gcIsDue,
-  leavesWork,
-  mergeIsDue,
-  wantsThirdWitness,
-} from './decisions.ts';
+import { chainIsTooLong, copyIsDue, dueDelta, gcIsDue, leavesWork, mergeIsDue, needsTiebreaker } from './decisions.ts';
 import { jitterMs } from './jitter.ts';
 
 const sequence = fc.integer({ min: 0, max: 1_000 });
@@ -33,7 +25,7 @@ describe('dueDelta', () => {
 
 describe('gcIsDue', () => {
   it('runs after a new full, and checks for leftovers now and then', () => {
-    const options = { nowMs: 1_000, restsEveryMs: 600, leftAgainMs: 300 };
+    const options = { nowMs: 1_000, sweepEveryMs: 600, retryAfterMs: 300 };
     expect(gcIsDue({ lastFullMs: undefined, lastGcMs: undefined }, options)).toBe(false);
     expect(gcIsDue({ lastFullMs: 10, lastGcMs: undefined }, options)).toBe(true);
     expect(gcIsDue({ lastFullMs: 900, lastGcMs: 800 }, options)).toBe(true);
@@ -42,7 +34,7 @@ describe('gcIsDue', () => {
   });
 
   it('runs again for what it had to leave, even without a new full', () => {
-    const options = { nowMs: 1_000, restsEveryMs: 600, leftAgainMs: 300 };
+    const options = { nowMs: 1_000, sweepEveryMs: 600, retryAfterMs: 300 };
     expect(gcIsDue({ lastFullMs: 100, lastGcMs: 700 }, options)).toBe(false);
     expect(gcIsDue({ lastFullMs: 100, lastGcMs: 700, leftWork: true }, options)).toBe(true);
     expect(gcIsDue({ lastFullMs: 100, lastGcMs: 701, leftWork: true }, options)).toBe(false);
@@ -88,7 +80,7 @@ describe('jitterMs', () => {
   });
 });
 
-describe('wantsThirdWitness', () => {
+describe('needsTiebreaker', () => {
   const full = (verdict: string | undefined, changes: object = {}) => ({
     version: 1 as const,
     taskId: 't',
@@ -105,10 +97,10 @@ describe('wantsThirdWitness', () => {
   });
 
   it('requests one after a failed edge, but not for the full that was requested because of it', () => {
-    expect(wantsThirdWitness(full('failed'))).toBe(true);
-    expect(wantsThirdWitness(full('failed', { cause: 'proof' }))).toBe(false);
-    expect(wantsThirdWitness(full('failed', { kind: 'delta' }))).toBe(false);
-    for (const verdict of ['ok', 'open', undefined]) expect(wantsThirdWitness(full(verdict))).toBe(false);
+    expect(needsTiebreaker(full('failed'))).toBe(true);
+    expect(needsTiebreaker(full('failed', { cause: 'proof' }))).toBe(false);
+    expect(needsTiebreaker(full('failed', { kind: 'delta' }))).toBe(false);
+    for (const verdict of ['ok', 'open', undefined]) expect(needsTiebreaker(full(verdict))).toBe(false);
   });
 });
 
@@ -128,7 +120,7 @@ describe('copyIsDue', () => {
   const due = (state: object, nowMinute: number): boolean =>
     copyIsDue(
       { ...none, ...state },
-      { nowMs: nowMinute * MINUTE, restsEveryMs: 360 * MINUTE, leftAgainMs: 15 * MINUTE },
+      { nowMs: nowMinute * MINUTE, sweepEveryMs: 360 * MINUTE, retryAfterMs: 15 * MINUTE },
     );
 
   it('waits for a first full, and then copies at once', () => {
@@ -159,7 +151,7 @@ describe('copyIsDue', () => {
 
 describe('mergeIsDue', () => {
   const at = (time: string): number => Date.parse(`2026-11-20T${time}Z`);
-  const windows = { windowsMs: [300_000, 3_600_000], settleMs: 600_000, restsEveryMs: 6 * 3_600_000 };
+  const windows = { windowsMs: [300_000, 3_600_000], settleMs: 600_000, sweepEveryMs: 6 * 3_600_000 };
   const merged = (time: string, more: Partial<LastDone> = {}): LastDone => ({
     version: 1,
     taskId: 'merge',

@@ -44,11 +44,8 @@ export function chainIsTooLong(growth: ChainGrowth, limits: { deltaBytesMin: num
   return growth.deltaBytes >= Math.max(limits.deltaBytesMin, growth.fullBytes * limits.deltaRatio);
 }
 
-/**
- * The edge proof of this full failed: two sides differ, and a third full decides. Requested once for each full, and not for the third
- * itself.
- */
-export function wantsThirdWitness({ kind, ok, cause, summary }: TaskResult): boolean {
+/** Returns whether a full differs from the previous full plus its deltas. One further full then shows which of the two is wrong. */
+export function needsTiebreaker({ kind, ok, cause, summary }: TaskResult): boolean {
   if (kind !== 'full' || !ok || cause === 'proof') return false;
   const { edge } = summary;
   return typeof edge === 'object' && edge !== null && 'verdict' in edge && edge.verdict === 'failed';
@@ -57,7 +54,7 @@ export function wantsThirdWitness({ kind, ok, cause, summary }: TaskResult): boo
 const FIRST_PAUSE_MS = 30_000;
 const OUTAGE_PAUSE_MS_MAX = 60_000;
 const PAUSE_MS_MAX = 3_600_000;
-/** While one of these lasts, a task fails at its first request. Any other failure may come after a whole snapshot was transferred. */
+/** These errors fail a task at its first request, so a retry is cheap. Others may come after a whole snapshot was transferred. */
 const OUTAGES: ReadonlySet<unknown> = new Set<ErrorCode>([
   'ETCD_UNREACHABLE',
   'ETCD_TIMEOUT',
@@ -87,11 +84,11 @@ export interface GcState {
  */
 export function gcIsDue(
   state: GcState,
-  options: { nowMs: number; restsEveryMs: number; leftAgainMs: number },
+  options: { nowMs: number; sweepEveryMs: number; retryAfterMs: number },
 ): boolean {
   if (state.lastGcMs === undefined) return state.lastFullMs !== undefined;
   if (state.lastFullMs !== undefined && state.lastFullMs > state.lastGcMs) return true;
-  const againMs = state.leftWork === true ? Math.min(options.leftAgainMs, options.restsEveryMs) : options.restsEveryMs;
+  const againMs = state.leftWork === true ? Math.min(options.retryAfterMs, options.sweepEveryMs) : options.sweepEveryMs;
   return options.nowMs - state.lastGcMs >= againMs;
 }
 
@@ -104,7 +101,7 @@ export interface CopyState {
 }
 
 /** Maximum difference between the clocks of hosts: an object stored this shortly before a copy may have missed its listing. */
-const CLOCKS_APART_MS = 30_000;
+const CLOCK_SKEW_MS = 30_000;
 
 /**
  * A destination is due when the cluster's store has changed since the last successful copy, and again after each failure, so that a
@@ -112,15 +109,15 @@ const CLOCKS_APART_MS = 30_000;
  */
 export function copyIsDue(
   { lastFullMs, lastDeltaMs = 0, lastMergeMs = 0, lastCopy }: CopyState,
-  options: { nowMs: number; restsEveryMs: number; leftAgainMs: number },
+  options: { nowMs: number; sweepEveryMs: number; retryAfterMs: number },
 ): boolean {
   if (lastFullMs === undefined) return false;
   if (lastCopy?.tick === undefined || !lastCopy.ok) return true;
-  const seenMs = Date.parse(lastCopy.tick) - CLOCKS_APART_MS;
+  const seenMs = Date.parse(lastCopy.tick) - CLOCK_SKEW_MS;
   if (Math.max(lastFullMs, lastDeltaMs, lastMergeMs) > seenMs) return true;
   const { retention } = lastCopy.summary;
   const leftWork = typeof retention === 'object' && leavesWork({ summary: { ...retention } });
-  const againMs = leftWork ? Math.min(options.leftAgainMs, options.restsEveryMs) : options.restsEveryMs;
+  const againMs = leftWork ? Math.min(options.retryAfterMs, options.sweepEveryMs) : options.sweepEveryMs;
   return options.nowMs - Date.parse(lastCopy.finishedAt) >= againMs;
 }
 
@@ -136,11 +133,11 @@ export interface MergeState {
  */
 export function mergeIsDue(
   { lastStoredMs, lastMerge }: MergeState,
-  options: { nowMs: number; windowsMs: readonly number[]; settleMs: number; restsEveryMs: number },
+  options: { nowMs: number; windowsMs: readonly number[]; settleMs: number; sweepEveryMs: number },
 ): boolean {
-  const { nowMs, windowsMs, settleMs, restsEveryMs } = options;
+  const { nowMs, windowsMs, settleMs, sweepEveryMs } = options;
   if (lastMerge === undefined || !lastMerge.ok || lastMerge.summary['skipped'] !== undefined) return true;
-  if (nowMs - Date.parse(lastMerge.finishedAt) >= restsEveryMs) return true;
+  if (nowMs - Date.parse(lastMerge.finishedAt) >= sweepEveryMs) return true;
   if (lastStoredMs === undefined) return false;
   const plannedMs = Date.parse(lastMerge.tick ?? lastMerge.finishedAt);
   return windowsMs.some((windowMs) => {

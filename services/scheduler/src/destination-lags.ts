@@ -1,6 +1,6 @@
 import type { TaskResult } from '@etcd-ops/bus';
 
-interface Known {
+interface CopyProgress {
   /** Times of the oldest and newest object known to be stored, in milliseconds. */
   oldestMs: number;
   newestMs: number;
@@ -10,7 +10,7 @@ interface Known {
 
 /** How far destinations are behind. Computed from the history, which outlives every process. */
 export class DestinationLags {
-  readonly #clusters = new Map<string, Known>();
+  readonly #clusters = new Map<string, CopyProgress>();
 
   clear(): void {
     this.#clusters.clear();
@@ -18,24 +18,24 @@ export class DestinationLags {
 
   note({ kind, cluster, ok, tick, finishedAt, summary }: TaskResult): void {
     if (!ok) return;
-    const known = this.#clusters.get(cluster);
+    const progress = this.#clusters.get(cluster);
     if (kind === 'full' || kind === 'delta') {
       const ms = Date.parse(finishedAt);
-      if (known === undefined) this.#clusters.set(cluster, { oldestMs: ms, newestMs: ms, copiedMs: new Map() });
-      else known.newestMs = Math.max(known.newestMs, ms);
+      if (progress === undefined) this.#clusters.set(cluster, { oldestMs: ms, newestMs: ms, copiedMs: new Map() });
+      else progress.newestMs = Math.max(progress.newestMs, ms);
       return;
     }
     const { destination } = summary;
     if (kind !== 'copy' || typeof destination !== 'string' || tick === undefined) return;
-    const { copiedMs } = known ?? { copiedMs: new Map<string, number>() };
+    const { copiedMs } = progress ?? { copiedMs: new Map<string, number>() };
     copiedMs.set(destination, Math.max(copiedMs.get(destination) ?? 0, Date.parse(tick)));
-    if (known === undefined) this.#clusters.set(cluster, { oldestMs: Infinity, newestMs: 0, copiedMs });
+    if (progress === undefined) this.#clusters.set(cluster, { oldestMs: Infinity, newestMs: 0, copiedMs });
   }
 
   /** Seconds between the newest stored object and the newest copied one; 0 when all is copied. */
   seconds(cluster: string, destination: string): number {
-    const known = this.#clusters.get(cluster);
-    if (known === undefined) return 0;
-    return Math.max(0, known.newestMs - (known.copiedMs.get(destination) ?? known.oldestMs)) / 1_000;
+    const progress = this.#clusters.get(cluster);
+    if (progress === undefined) return 0;
+    return Math.max(0, progress.newestMs - (progress.copiedMs.get(destination) ?? progress.oldestMs)) / 1_000;
   }
 }

@@ -19,8 +19,8 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
     if (bytes !== undefined) metrics.bytes.set({ cluster, kind: stored }, bytes);
     if (revision !== undefined) metrics.revision.set({ cluster, kind: stored }, revision);
   }
-  for (const { cause: said } of startsOf(result)) {
-    const cause = START_CAUSES.find((one) => one === said);
+  for (const { cause: reported } of startsOf(result)) {
+    const cause = START_CAUSES.find((one) => one === reported);
     if (cause !== undefined) metrics.started.set({ cluster, cause }, atSeconds);
   }
   for (const { what } of alarmsOf(result)) metrics.deletion.set({ cluster, what }, atSeconds);
@@ -33,8 +33,8 @@ export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void 
   if (kind !== 'verify') return;
   const verified = VERIFY_VERDICTS.find((one) => one === summary['verdict']);
   if (verified !== undefined) metrics.verify.set({ cluster, verdict: verified }, atSeconds);
-  for (const { verdict: said } of chainProofs(result)) {
-    const verdict = PROOF_VERDICTS.find((one) => one === said);
+  for (const { verdict: reported } of chainProofs(result)) {
+    const verdict = PROOF_VERDICTS.find((one) => one === reported);
     if (verdict !== undefined) metrics.proof.set({ cluster, verdict }, atSeconds);
   }
 }

@@ -1,18 +1,18 @@
 /**
  * The scheduler orders tasks, and does none itself. It reaches only NATS: neither etcd nor a store.
  *
- * Each cluster has one duty for each kind of task, and one for each destination (`duties.ts`). A duty is served in two ways:
+ * Each cluster has one recurring job for each kind of task, and one for each destination (`recurring-jobs.ts`). A job runs in two ways:
  *
  * 1. At each tick of its schedule, a task is ordered if there is work (`cluster-schedule.ts`, `decisions.ts`).
- * 2. After a setback, the record of its last task is compared with the schedule until the two agree (`make-up.ts`). A setback is a start, a
+ * 2. After a disruption, the record of its last task is compared with the schedule until the two agree (`catch-up.ts`). A disruption is a start, a
  *    lost connection, a task that was given up, or a tick that could not be ordered. Without one, this costs no request.
  *
- * Beside the duties, the history of finished tasks gives the metrics, the notifications, and the fulls that end a long chain.
+ * Beside the jobs, the history of finished tasks gives the metrics, the notifications, and the fulls that end a long chain.
  *
  * What always holds:
  *
  * - A task is named by its tick, which every scheduler computes alike. So any number of schedulers order it once.
- * - At most one scheduled task of a duty waits or runs. Of several missed ticks, only the newest is made up.
+ * - At most one scheduled task of a job waits or runs. Of several missed ticks, only the newest is caught up.
  * - New recipients get a full, so that the new key alone restores the newest state (`recipient-changes.ts`).
  * - A defragmentation blocks members, so it is neither repeated nor ordered late.
  * - A missing record does not mean missing backups. The full of the last tick is ordered then, and the uploader answers from the repository
@@ -25,9 +25,9 @@ export { sendTestNotification } from './notify/test-notification.ts';
 export { readAddress, readWebhook } from './notify/webhook.ts';
 export { createSchedulerMetrics } from './metrics.ts';
 export { ChainGrowths, dueBase } from './chain-growth.ts';
-export type { Reach } from './notify/wording.ts';
-export { Ledger } from './problems/ledger.ts';
-export { observeServices, partialObservation, silenceOf, type Observation } from './problems/observation.ts';
+export type { CommandContext } from './notify/wording.ts';
+export { NotificationLog } from './problems/notification-log.ts';
+export { observeServices, partialObservation, noDaemonObservation, type Observation } from './problems/observation.ts';
 export { ProblemMonitor } from './problems/problem-monitor.ts';
 export type { Monitoring } from './problems/run-monitoring.ts';
-export { storeLedger } from './problems/store-ledger.ts';
+export { repositoryLog } from './problems/repository-log.ts';

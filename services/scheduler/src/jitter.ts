@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 
-/** Offsets of clusters by name, cached because each check of each clock reads them. */
-const places = new Map<string, number>();
-const PLACES_MAX = 10_000;
+/** Caches the offset of each cluster, because every timer reads it whenever it wakes up. */
+const offsets = new Map<string, number>();
+const OFFSETS_MAX = 10_000;
 
 /** Maximum delay as a share of the period: a tick must be over before the next one. */
 const PERIOD_SHARE_MAX = 0.5;
@@ -17,15 +17,15 @@ export function jitterMs(
 ): number {
   if (options.clusters <= 1) return 0;
   const rangeMs = Math.min(options.jitterMsMax, options.periodMs * PERIOD_SHARE_MAX);
-  return Math.floor(placeOf(cluster) * rangeMs);
+  return Math.floor(offsetFraction(cluster) * rangeMs);
 }
 
-/** Between 0 and 1. */
-function placeOf(cluster: string): number {
-  const known = places.get(cluster);
+/** Hashes the name of a cluster to a number between 0 and 1. */
+function offsetFraction(cluster: string): number {
+  const known = offsets.get(cluster);
   if (known !== undefined) return known;
-  const place = createHash('sha256').update(cluster).digest().readUInt32BE(0) / 2 ** 32;
-  if (places.size >= PLACES_MAX) places.clear();
-  places.set(cluster, place);
-  return place;
+  const offset = createHash('sha256').update(cluster).digest().readUInt32BE(0) / 2 ** 32;
+  if (offsets.size >= OFFSETS_MAX) offsets.clear();
+  offsets.set(cluster, offset);
+  return offset;
 }

@@ -1,7 +1,7 @@
 import type { DispatchOutcome } from '@etcd-ops/bus';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import type { DispatchedKind } from './dispatched-kinds.ts';
-import type { Duty } from './duties.ts';
+import type { RecurringJob } from './recurring-jobs.ts';
 import { jitterMs } from './jitter.ts';
 import type { Schedule } from '@etcd-ops/service-kit/schedules';
 import { ticks } from './ticks.ts';
@@ -23,7 +23,7 @@ export function kindTicks(
 }
 
 export async function dispatchTick(
-  { kind, schedule, destination }: Duty,
+  { kind, schedule, destination }: RecurringJob,
   tickMs: number,
   { spec, dispatcher, clock, signal }: ClusterScheduleOptions,
 ): Promise<DispatchOutcome | 'failed'> {

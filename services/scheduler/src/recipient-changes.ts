@@ -53,7 +53,7 @@ export class RecipientChanges {
     if (digest !== undefined && digest !== encryptionDigest(spec)) return true;
     const observed = this.#of(spec.name);
     if (Date.parse(finishedAt) >= observed.changedAtMs) return false;
-    // One full answers a change, also if the clock of its uploader is behind.
+    // A change causes only one full, even if the uploader's clock is behind and that full seems older than the change.
     if (observed.outdated?.changedAtMs !== observed.changedAtMs) {
       observed.outdated = { changedAtMs: observed.changedAtMs, finishedAt };
     }

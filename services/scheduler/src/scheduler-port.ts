@@ -30,8 +30,8 @@ export interface SchedulerPort {
 export function busPort(bus: Bus): SchedulerPort {
   const done = lastDone(bus);
   const recorded = positions(bus);
-  /** When head and record were last equal, and the record's revision then. */
-  const calmAt = new Map<string, { sequence: number; storedAt: string; revision: number }>();
+  /** Caches, by cluster, the last head of the stream that was found recorded, and the revision of that record. */
+  const recordedHeads = new Map<string, { sequence: number; storedAt: string; revision: number }>();
   return {
     dispatch: (task, messageId) => dispatchTask(bus, task, { messageId }),
     lastDone: async (kind, cluster, destination) => (await done.get(lastDoneKey(kind, cluster, destination)))?.value,
@@ -44,16 +44,16 @@ export function busPort(bus: Bus): SchedulerPort {
       return { headSequence, bytes, messages, bytesMax, storedAt };
     },
     async isRecorded(cluster, { headSequence, storedAt = '' }) {
-      const calm = calmAt.get(cluster);
-      // Most clusters are calm: an unchanged head needs no read.
-      if (calm?.sequence === headSequence && calm.storedAt === storedAt) return true;
+      const cached = recordedHeads.get(cluster);
+      // Most clusters are idle, and an unchanged head needs no read.
+      if (cached?.sequence === headSequence && cached.storedAt === storedAt) return true;
       const stored = await recorded.get(positionKey(cluster));
       // The recorded sequence belongs to another message: the stream's end was lost and rewritten, and nothing was recorded since.
-      if (calm?.sequence === headSequence && calm.revision === stored?.revision) return false;
+      if (cached?.sequence === headSequence && cached.revision === stored?.revision) return false;
       // A server that lost the newest messages assigns their sequences again: its head may be below the recorded one.
       const isRecorded = stored?.value.sequence === headSequence;
-      if (isRecorded) calmAt.set(cluster, { sequence: headSequence, storedAt, revision: stored.revision });
-      else calmAt.delete(cluster);
+      if (isRecorded) recordedHeads.set(cluster, { sequence: headSequence, storedAt, revision: stored.revision });
+      else recordedHeads.delete(cluster);
       return isRecorded;
     },
   };

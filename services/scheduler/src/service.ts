@@ -4,7 +4,7 @@ import { retry, runClusterJobs, type Service, type ServiceContext, type ServiceH
 import { ChainGrowths, dueBase } from './chain-growth.ts';
 import { runClusterSchedule } from './cluster-schedule.ts';
 import { DestinationLags } from './destination-lags.ts';
-import { wantsThirdWitness } from './decisions.ts';
+import { needsTiebreaker } from './decisions.ts';
 import { followHistory } from './history-follower.ts';
 import { noteResult } from './history-metrics.ts';
 import { createSchedulerMetrics } from './metrics.ts';
@@ -31,7 +31,7 @@ class SchedulerService implements Service {
   readonly #context: ServiceContext;
   readonly #settings: SchedulerSettings;
   /** Number of tasks that were given up and of changes of recipients, by cluster. */
-  readonly #setbacks = new Map<string, number>();
+  readonly #disruptions = new Map<string, number>();
   readonly #recipients = new RecipientChanges();
   readonly #monitoring: Monitoring;
   #state: 'not started' | 'running' | 'stopped' = 'not started';
@@ -80,7 +80,7 @@ class SchedulerService implements Service {
           await runClusterSchedule({
             ...options,
             fleetSize: () => clusters.size,
-            setbacks: () => bus.disconnects + (this.#setbacks.get(spec.name) ?? 0),
+            disruptions: () => bus.disconnects + (this.#disruptions.get(spec.name) ?? 0),
             managedUntilMs: managedUntilMs.get(spec.name),
           });
         } finally {
@@ -113,9 +113,9 @@ class SchedulerService implements Service {
   }
 
   /** A full that does not match the deltas before it leads to another full, which decides. */
-  #judgeEdge(result: TaskResult, dispatcher: TickDispatcher, signal: AbortSignal): void {
+  #requestTiebreaker(result: TaskResult, dispatcher: TickDispatcher, signal: AbortSignal): void {
     const { cluster, taskId } = result;
-    if (!wantsThirdWitness(result) || this.#context.clusters.get(cluster) === undefined) return;
+    if (!needsTiebreaker(result) || this.#context.clusters.get(cluster) === undefined) return;
     const occasion = `proof-of-${taskId}`;
     const order = {
       kind: 'full' as const,
@@ -141,7 +141,7 @@ class SchedulerService implements Service {
       deltaBytesMin: this.#settings.schedulerChainBytesMin,
       deltaRatio: this.#settings.schedulerChainPercent / 100,
     };
-    const judge = (cluster: string): void => {
+    const checkChain = (cluster: string): void => {
       const growth = growths.of(cluster);
       const spec = clusters.get(cluster);
       if (growth === undefined || spec === undefined) return;
@@ -174,17 +174,17 @@ class SchedulerService implements Service {
       lags.clear();
       isCaughtUp = false;
     };
-    // Lines that are read again are not judged: an old long chain has had its full.
+    // Replayed results trigger no task, because the long chains of the past have already been ended.
     const onResult = (result: TaskResult, isNewest: boolean): void => {
       growths.note(result);
       lags.note(result);
       if (this.#recipients.noteResult(result) || !result.ok) {
-        this.#setbacks.set(result.cluster, (this.#setbacks.get(result.cluster) ?? 0) + 1);
+        this.#disruptions.set(result.cluster, (this.#disruptions.get(result.cluster) ?? 0) + 1);
       }
       if (clusters.get(result.cluster) !== undefined) noteResult(gauges, result);
-      if (isCaughtUp || isNewest) this.#judgeEdge(result, dispatcher, signal);
-      if (isCaughtUp) judge(result.cluster);
-      else if (isNewest) growths.clusters().forEach(judge);
+      if (isCaughtUp || isNewest) this.#requestTiebreaker(result, dispatcher, signal);
+      if (isCaughtUp) checkChain(result.cluster);
+      else if (isNewest) growths.clusters().forEach(checkChain);
       isCaughtUp ||= isNewest;
     };
     const attempt = async (): Promise<void> => {

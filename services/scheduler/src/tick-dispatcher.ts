@@ -29,7 +29,7 @@ export interface TaskOrder<K extends DispatchedKind> {
   deadlineMs: number;
 }
 
-/** What a restore of the newest state needs, and the chain before it, which the newest full proves. */
+/** A scheduled proof covers the newest chain, and the previous chain, which it compares with the newest full. */
 const SCHEDULED_PROOF = { depth: 'prove', scope: { kind: 'newest' } };
 
 /** Queues tasks, each request once, however many schedulers make it. */

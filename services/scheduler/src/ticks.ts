@@ -2,7 +2,7 @@ import type { Clock } from '@etcd-ops/service-kit';
 import { dueTick, type Schedule } from '@etcd-ops/service-kit/schedules';
 
 /** Sleeps are split into pieces of this length, so that a changed clock is noticed. */
-const NAP_MS_MAX = 20_000;
+const SLEEP_MS_MAX = 20_000;
 /** A clock that goes back further than this was set; its old ticks no longer delay new ones. */
 const CLOCK_STEP_MS = 120_000;
 
@@ -37,9 +37,9 @@ export async function* ticks(schedule: Schedule, options: TicksOptions): AsyncGe
     const next = schedule.next(afterMs);
     if (next === undefined) return;
     try {
-      // A search in a cron schedule is too costly for each nap of each cluster.
+      // This loop avoids a costly search of the cron schedule after each sleep.
       for (let atMs = nowMs; ;) {
-        await clock.sleep(Math.min(Math.max(next + delayMs() - atMs, 1), NAP_MS_MAX), signal);
+        await clock.sleep(Math.min(Math.max(next + delayMs() - atMs, 1), SLEEP_MS_MAX), signal);
         atMs = clock.now();
         if (atMs < nowMs || atMs >= next + delayMs()) break;
       }

@@ -1,4 +1,4 @@
-import { noticesSchema, type Notice } from '@etcd-ops/bus';
+import { noticesSchema, type LoggedAlert } from '@etcd-ops/bus';
 import { isLiveWriter, noticesPrefix, type ObjectStore, type WriterEntry } from '@etcd-ops/core';
 import type { HealthFacts } from './health-facts.ts';
 import { OUTAGE_IDS } from './problems/problem-rules.ts';
@@ -26,7 +26,7 @@ export async function readRemoteFacts(
 }
 
 /** A daemon records each alert in the repository before it sends it. An empty list is no evidence of health, or of a delivery. */
-async function readFiringAlerts(store: ObjectStore, cluster: string): Promise<Notice[]> {
+async function readFiringAlerts(store: ObjectStore, cluster: string): Promise<LoggedAlert[]> {
   try {
     let newest: string | undefined;
     for await (const { key } of store.list(noticesPrefix(cluster))) newest = key;

@@ -33,7 +33,7 @@ export const noticeSchema = z.object({
   /** The process that is sending it. */
   claim: z.object({ by: z.string(), untilMs: z.number() }).exactOptional(),
 });
-export type Notice = z.infer<typeof noticeSchema>;
+export type LoggedAlert = z.infer<typeof noticeSchema>;
 
 export const noticesSchema = z.object({ version: z.literal(1), notices: z.array(noticeSchema) });
 export type Notices = z.infer<typeof noticesSchema>;

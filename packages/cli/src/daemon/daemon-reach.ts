@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
-import type { Reach } from '@etcd-ops/scheduler';
+import type { CommandContext } from '@etcd-ops/scheduler';
 import { reachFlags, withReachInText } from '../output/reach-flags.ts';
 
 /** Returns how the commands in the messages of `snapshot` find its cluster. They are pasted in another folder, or on another host. */
-export function daemonReach({ name, store, encryption }: ClusterSpec, hasKey: boolean): Reach {
+export function daemonReach({ name, store, encryption }: ClusterSpec, hasKey: boolean): CommandContext {
   // The words of a problem name the cluster themselves.
   const flags = (command: readonly string[]): string[] =>
     reachFlags([...command, '--cluster-name']).map((word, index, words) =>

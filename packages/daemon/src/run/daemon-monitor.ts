@@ -3,15 +3,15 @@ import { QuotaCache, type Assessment } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { isEtcdOpsError, openStore, systemClock, type ObjectStore } from '@etcd-ops/core';
 import {
-  Ledger,
+  NotificationLog,
   observeServices,
   partialObservation,
   ProblemMonitor,
-  silenceOf,
-  storeLedger,
+  noDaemonObservation,
+  repositoryLog,
   type Monitoring,
   type Observation,
-  type Reach,
+  type CommandContext,
 } from '@etcd-ops/scheduler';
 import type { Metrics } from '@etcd-ops/service-kit';
 import { FenceFiles } from '../fence/fence-files.ts';
@@ -27,7 +27,7 @@ export interface DaemonMonitorOptions extends Pick<DaemonOptions, 'stateDir' | '
   /** The only cluster of `snapshot`, whose repository other daemons may share. */
   cluster?: ClusterSpec;
   isStandby?: boolean;
-  reach: Reach;
+  reach: CommandContext;
 }
 
 /** A daemon that has failed exits at most this much later for its last message. */
@@ -72,9 +72,9 @@ export class DaemonMonitor implements AsyncDisposable {
         this.#observe(confirm),
       term: () =>
         this.#daemon ??
-        (this.#standby?.isOnDuty === true || this.#ofHost?.isReporting === true ? 'standby' : undefined),
-      ledger: new Ledger({
-        shared: isShared ? this.#ofHost?.unlessReporting(storeLedger(cluster, store)) : undefined,
+        (this.#standby?.isActiveSender === true || this.#ofHost?.isReporting === true ? 'standby' : undefined),
+      notificationLog: new NotificationLog({
+        shared: isShared ? this.#ofHost?.unlessReporting(repositoryLog(cluster, store)) : undefined,
         file: join(stateDir, 'notices.json'),
       }),
       reach,
@@ -116,7 +116,7 @@ export class DaemonMonitor implements AsyncDisposable {
     this.#stop.abort();
     await this.#running;
     if (this.#failure !== undefined && this.#running !== undefined) {
-      await this.#monitor.sendLast(silenceOf(this.#failure), AbortSignal.timeout(LAST_MESSAGE_MS));
+      await this.#monitor.sendLast(noDaemonObservation(this.#failure), AbortSignal.timeout(LAST_MESSAGE_MS));
     }
     await this.#store?.then((store) => store.close?.()).catch(() => undefined);
   }

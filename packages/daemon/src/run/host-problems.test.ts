@@ -1,6 +1,6 @@
 import { clusterSpecSchema } from '@etcd-ops/bus';
 import { clusterRecordKey, encodeClusterRecord, Identities, LocalStore } from '@etcd-ops/core';
-import { partialObservation, storeLedger } from '@etcd-ops/scheduler';
+import { partialObservation, repositoryLog } from '@etcd-ops/scheduler';
 import { ManualClock, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { FenceFiles } from '../fence/fence-files.ts';
@@ -33,7 +33,7 @@ test('a host reports its fence and a missing recipient by itself, and calls no h
     isCurrent: false,
     findings: [{ problem: { id: 'not-captured', since: AT } }],
   });
-  const shared = storeLedger(cluster, async () => store);
+  const shared = repositoryLog(cluster, async () => store);
   await problems.unlessReporting(shared).write([]);
   expect(await shared.read()).toBeUndefined();
 

@@ -2,13 +2,13 @@ import { hostname } from 'node:os';
 import { readHostRecovery, withRecovery, type HealthProblem } from '@etcd-ops/actions/health';
 import { failureOf, type ClusterSpec } from '@etcd-ops/bus';
 import { readClusterRecord, type Clock } from '@etcd-ops/core';
-import { partialObservation, type Observation, type storeLedger } from '@etcd-ops/scheduler';
+import { partialObservation, type Observation, type repositoryLog } from '@etcd-ops/scheduler';
 import { lacksRecipient, parseRecordedSpec } from '@etcd-ops/service-kit';
 import type { FenceFiles } from '../fence/fence-files.ts';
 import { readHostFilesFailures } from './host-files-alert.ts';
 import type { WriterPoll } from './writer-poll.ts';
 
-type SharedLedger = ReturnType<typeof storeLedger>;
+type SharedLog = ReturnType<typeof repositoryLog>;
 
 export interface HostProblemsOptions {
   cluster: ClusterSpec;
@@ -39,7 +39,7 @@ export async function readHostFilesProblems(stateDir: string | undefined): Promi
     .map((failure) => ({ id: 'task-fails', facts: { failure } }));
 }
 
-/** The problems that only this host has. It sends them itself, even while another daemon is on duty. */
+/** The problems that only this host has. It sends them itself, even while another daemon is the active sender. */
 export class HostProblems {
   readonly #options: HostProblemsOptions;
   /** When each problem was last seen, by its id. */
@@ -56,10 +56,10 @@ export class HostProblems {
   }
 
   /** Keeps the notices of this host out of the repository. The active daemon does not see their problems, and would announce their end. */
-  unlessReporting(shared: SharedLedger): SharedLedger {
+  unlessReporting(shared: SharedLog): SharedLog {
     return {
       read: async () => (this.isReporting ? undefined : await shared.read()),
-      write: async (notices) => this.isReporting || (await shared.write(notices)),
+      write: async (alerts) => this.isReporting || (await shared.write(alerts)),
     };
   }
 
@@ -84,7 +84,7 @@ export class HostProblems {
     return {
       ...others,
       findings: [...explained, ...problems.map((problem) => ({ cluster: cluster.name, problem }))],
-      wouldShow: (notice) => (isStandby && this.#seenMs.has(notice.id)) || others.wouldShow(notice),
+      wouldShow: (alert) => (isStandby && this.#seenMs.has(alert.id)) || others.wouldShow(alert),
     };
   }
 

@@ -42,7 +42,7 @@ export class StandbyObserver {
     this.#unattendedSinceMs = clock.now();
   }
 
-  get isOnDuty(): boolean {
+  get isActiveSender(): boolean {
     return this.#unattendedSinceMs !== undefined || this.#hasNoQuorum;
   }
 

@@ -12,7 +12,7 @@ export const EVENTS_MAX = 100;
 export const QUEUED_EVENTS_MAX = 500;
 const LIMITED_MS_FIRST = 10_000;
 const LIMITED_MS_MAX = 400_000;
-/** A receiver that returns has the open problems within this time. */
+/** The longest backoff, so that a receiver that recovers gets the firing alerts within this time. */
 const OFFER_PAUSE_MS_MAX = 30_000;
 
 export interface QueueOptions {
@@ -35,7 +35,7 @@ export interface DeliveryFailure {
 interface Batch {
   events: NotifiedEvent[];
   signal: AbortSignal;
-  isTaken: Promise<boolean>;
+  isDelivered: Promise<boolean>;
 }
 
 /** Makes the calls of one channel in their order, at most one per interval. */
@@ -67,7 +67,7 @@ export class ChannelQueue {
     return this.#options.clock.now() >= this.#pausedUntilMs;
   }
 
-  /** Sends up to `EVENTS_MAX` events, and drops them after the last attempt. Returns whether they were taken. */
+  /** Sends up to `EVENTS_MAX` events, and drops them after the last attempt. Returns whether the receiver accepted them. */
   deliver(events: readonly NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
     if (this.#queuedEvents + events.length > QUEUED_EVENTS_MAX) {
       this.#logLoss(events, { attempt: 0, reason: `More than ${QUEUED_EVENTS_MAX} events wait for this channel` });
@@ -78,7 +78,7 @@ export class ChannelQueue {
     }
     this.#queuedEvents += events.length;
     this.#openBatch.events.push(...events);
-    return this.#openBatch.isTaken;
+    return this.#openBatch.isDelivered;
   }
 
   /**
@@ -94,7 +94,7 @@ export class ChannelQueue {
       } catch (error) {
         if (signal.aborted) return [];
         const attempt = ++this.#failedOffers;
-        const pauseMs = limitPause(error, attempt) ?? Math.min(1_000 * 2 ** attempt, OFFER_PAUSE_MS_MAX);
+        const pauseMs = rateLimitPauseMs(error, attempt) ?? Math.min(1_000 * 2 ** attempt, OFFER_PAUSE_MS_MAX);
         this.#pausedUntilMs = this.#options.clock.now() + pauseMs;
         // The attempts have no end, so ever fewer of them are logged.
         if (Number.isInteger(Math.log2(attempt))) this.#logRetry(events, { attempt, reason: describeError(error) });
@@ -105,11 +105,11 @@ export class ChannelQueue {
 
   #enqueueBatch(signal: AbortSignal): Batch {
     const events: NotifiedEvent[] = [];
-    const isTaken = this.#enqueue(signal, async () => {
+    const isDelivered = this.#enqueue(signal, async () => {
       if (this.#openBatch?.events === events) this.#openBatch = undefined;
       return await this.#callWithRetries(events, signal).finally(() => (this.#queuedEvents -= events.length));
     });
-    return { events, signal, isTaken };
+    return { events, signal, isDelivered };
   }
 
   #enqueue<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T> {
@@ -137,7 +137,7 @@ export class ChannelQueue {
           break;
         }
         this.#logRetry(events, facts);
-        const pauseMs = limitPause(error, attempt) ?? retryDelayMs(attempt);
+        const pauseMs = rateLimitPauseMs(error, attempt) ?? retryDelayMs(attempt);
         this.#pausedUntilMs = clock.now() + pauseMs;
         await clock.sleep(pauseMs, signal).catch(() => undefined);
       }
@@ -179,11 +179,11 @@ export class ChannelQueue {
 }
 
 function isPermanent(error: unknown): boolean {
-  return error instanceof DeliveryError && !error.isPassing;
+  return error instanceof DeliveryError && !error.isTransient;
 }
 
 /** Four pauses after a rate limit outlast the ten minutes for which DingTalk blocks a robot. */
-function limitPause(error: unknown, attempt: number): number | undefined {
+function rateLimitPauseMs(error: unknown, attempt: number): number | undefined {
   const limitedMs = error instanceof DeliveryError ? error.limitedMs : undefined;
   return limitedMs === undefined
     ? undefined

@@ -3,10 +3,10 @@ import { createHmac } from 'node:crypto';
 export const CHAT_FORMATS = ['slack', 'dingtalk', 'feishu', 'wecom'] as const;
 export type ChatFormatName = (typeof CHAT_FORMATS)[number];
 
-/** What the robots of a chat service take and answer. */
+/** The request and response format of the bots of a chat service. */
 export interface ChatFormat {
   title: string;
-  /** Where its robots are. */
+  /** Matches the host names of its webhooks. */
   hosts: RegExp;
   /** Minimum interval between two messages, from the service's rate limit. */
   paceMs: number;
@@ -14,7 +14,7 @@ export interface ChatFormat {
   /** Keeps the names of keys from becoming mentions or links. */
   escape: (text: string) => string;
   request: (text: string, call: { url: URL; secret: string | undefined; nowMs: number }) => { url: URL; body: object };
-  /** The fields in which an answer with status 200 says 0, or why it refuses. Empty: the status says all. */
+  /** The fields of a response with status 200 that hold 0 or an error code. The list is empty if the HTTP status is enough. */
   codeFields: readonly string[];
   /** Codes that mean too many messages. */
   rateCodes: readonly number[];

@@ -4,7 +4,7 @@ import type { ChatFormat } from './chat-formats.ts';
 
 /** A chat is read by people: beyond this many messages, events are only counted. */
 const MESSAGES_MAX = 5;
-/** Robots can be set to take only messages with a keyword, and this one is in all. */
+/** Every message has this prefix, because a bot can be configured to accept only messages with a keyword. */
 const PREFIX = '[etcd-ops] ';
 /** Room for the line that counts the rest. */
 const REST_BYTES = 120;

@@ -2,13 +2,13 @@
 export class DeliveryError extends Error {
   override readonly name = 'DeliveryError';
   /** Whether the same call may succeed later. */
-  readonly isPassing: boolean;
+  readonly isTransient: boolean;
   /** Set when the receiver refuses because of its rate limit: how long it asks to wait, 0 if it does not say. */
   readonly limitedMs: number | undefined;
 
-  constructor(message: string, isPassing: boolean, limitedMs?: number) {
+  constructor(message: string, isTransient: boolean, limitedMs?: number) {
     super(message);
-    this.isPassing = isPassing;
+    this.isTransient = isTransient;
     this.limitedMs = limitedMs;
   }
 }

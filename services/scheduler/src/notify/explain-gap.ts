@@ -2,7 +2,7 @@ import { lastDone, lastDoneKey, type Bus } from '@etcd-ops/bus';
 import { originSchema, type Origin } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
 import { numberOf } from '../result-facts.ts';
-import type { Described } from './notified-events.ts';
+import type { LocalizedEvent } from './notified-events.ts';
 
 /** Without a full snapshot in this time, the jump is reported as a gap. */
 const FULL_WAIT_MS = 600_000;
@@ -13,9 +13,9 @@ const POLL_MS = 1_000;
  * apart, so this waits for it, and returns the event of the gap or that of the restore.
  */
 export async function explainGap(
-  event: Described,
+  event: LocalizedEvent,
   { bus, clock, signal }: { bus: Bus; clock: Clock; signal: AbortSignal },
-): Promise<Described> {
+): Promise<LocalizedEvent> {
   const { problem, cluster = '', at } = event;
   if (problem?.id !== 'gap') return event;
   const { after, before = after } = problem.facts;
@@ -37,7 +37,7 @@ export async function explainGap(
   return event;
 }
 
-function eventOfRestore(gap: Described, origin: Origin): Described {
+function eventOfRestore(gap: LocalizedEvent, origin: Origin): LocalizedEvent {
   const { startsAt, source } = origin;
   const { revision, isLowerBound } = source ?? origin;
   const { problem: _, ...event } = gap;

@@ -3,16 +3,16 @@ import { describeError, proxiedFetch } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
-import { beginningOf, readAddress } from './webhook.ts';
+import { readBodyStart, readAddress } from './webhook.ts';
 
 /** A monitor that expects a call each minute gets two. */
 const INTERVAL_MS = 30_000;
-/** With these, the check may have been deleted, and then its monitor raises no alarm about the silence. */
-const REFUSALS = [401, 403, 404, 410];
+/** These statuses suggest that the check was deleted. Its monitor would then raise no alarm when the calls stop. */
+const PERMANENT_STATUSES = [401, 403, 404, 410];
 export const HEARTBEAT_CHANNEL = 'heartbeat';
 
 type Address = NonNullable<Notifications['heartbeat']>;
-type Refusals = NonNullable<FleetLine['undelivered']>;
+type RejectedCalls = NonNullable<FleetLine['undelivered']>;
 
 interface HeartbeatOptions {
   timeoutMs: number;
@@ -26,7 +26,7 @@ export class Heartbeat {
   readonly #options: HeartbeatOptions;
   #dueMs = -Infinity;
   #isFailing = false;
-  #refusals: Refusals = [];
+  #refusals: RejectedCalls = [];
 
   constructor(address: Address, options: HeartbeatOptions) {
     this.#address = address;
@@ -38,7 +38,7 @@ export class Heartbeat {
   }
 
   /** It has one entry from a refused call until the next one that succeeds. */
-  get refusals(): Refusals {
+  get refusals(): RejectedCalls {
     return this.#refusals;
   }
 
@@ -54,7 +54,7 @@ export class Heartbeat {
     } catch (error) {
       if (!this.#isFailing && !signal.aborted) logger.warn({ reason: describeError(error) }, 'The heartbeat failed');
       this.#isFailing = true;
-      if (error instanceof DeliveryError && !error.isPassing && this.#refusals.length === 0) {
+      if (error instanceof DeliveryError && !error.isTransient && this.#refusals.length === 0) {
         const since = new Date(clock.now()).toISOString();
         this.#refusals = [{ channel: HEARTBEAT_CHANNEL, since, reason: error.message }];
       }
@@ -72,12 +72,15 @@ export async function callHeartbeat(address: Address, timeoutMs: number, stop: A
   let answer: string;
   try {
     response = await proxiedFetch(url, { signal: AbortSignal.any([stop, AbortSignal.timeout(timeoutMs)]) });
-    answer = await beginningOf(response);
+    answer = await readBodyStart(response);
   } catch (error) {
     throw new DeliveryError(`The heartbeat address does not answer: ${reasonOf(error)}`, true);
   }
   if (!response.ok) {
-    throw new DeliveryError(`The heartbeat address answers ${response.status}`, !REFUSALS.includes(response.status));
+    throw new DeliveryError(
+      `The heartbeat address answers ${response.status}`,
+      !PERMANENT_STATUSES.includes(response.status),
+    );
   }
   // Healthchecks answers 200 also for a UUID that it does not know (healthchecks.io/docs/http_api).
   if (answer.startsWith('OK (not found)')) throw new DeliveryError('The heartbeat address names no check', false);

@@ -20,19 +20,19 @@ import {
   type LossFacts,
   type StartFact,
 } from '../result-facts.ts';
-import { causeOf } from '../problems/causes.ts';
-import { TEXT_LENGTH_MAX, wordsOfProblem, type Wording } from './wording.ts';
+import { alertKey } from '../problems/causes.ts';
+import { TEXT_LENGTH_MAX, renderProblem, type Wording } from './wording.ts';
 
 /** `text` says what has happened. Where that causes a problem, the words of the problem follow it. */
-export type Described = Omit<NotifiedEvent, 'text' | 'problem'> & { text: LocalizedText; problem?: HealthProblem };
+export type LocalizedEvent = Omit<NotifiedEvent, 'text' | 'problem'> & { text: LocalizedText; problem?: HealthProblem };
 
 /** The notifications that a line of the history causes. Their ids follow from the line alone, so a repeated line causes the same ones. */
-export function eventsOfResult(text: string): Described[] {
+export function eventsOfResult(text: string): LocalizedEvent[] {
   const result = taskResultSchema.safeParse(parse(text)).data;
   return result === undefined || isCancelledJob(result) ? [] : describeResult(result);
 }
 
-function describeResult(result: TaskResult): Described[] {
+function describeResult(result: TaskResult): LocalizedEvent[] {
   const { taskId, kind: taskKind, cluster, finishedAt: at, failure, attempt } = result;
   const base = { at, cluster, taskId, taskKind };
   if (!result.ok) {
@@ -49,7 +49,7 @@ function describeResult(result: TaskResult): Described[] {
   return [
     ...alarmsOf(result).map((alarm) => eventOfAlarm(alarm, base)),
     ...startsOf(result).flatMap((start) => eventOfStart(start, base)),
-    ...proofsThatFailed(result).map((reason, index): Described => ({
+    ...proofsThatFailed(result).map((reason, index): LocalizedEvent => ({
       ...base,
       id: `proof/${cluster}/${taskId}/${index}`,
       what: 'proof',
@@ -61,11 +61,14 @@ function describeResult(result: TaskResult): Described[] {
 }
 
 /** Tasks that were given up appear in the history; only unreadable ones are reported here. */
-export function eventsOfDead(text: string, { subject, sequence }: { subject: string; sequence: number }): Described[] {
+export function eventsOfDead(
+  text: string,
+  { subject, sequence }: { subject: string; sequence: number },
+): LocalizedEvent[] {
   const letter = deadLetterSchema.safeParse(parse(text)).data;
   if (letter === undefined || taskSchema.safeParse(letter.task).success) return [];
   const cluster = clusterOfTask(subject);
-  const event: Described = {
+  const event: LocalizedEvent = {
     id: `dead-letter/${sequence}/${letter.deadAt}`,
     what: 'dead-letter',
     at: letter.deadAt,
@@ -85,7 +88,7 @@ function heading(cluster: string, at: string): LocalizedText {
   return { en: `${cluster}, ${formatTime(at)}:`, zh: `${cluster}，${formatTime(at)}：` };
 }
 
-function eventOfAlarm(deletion: DeletionAlarm, base: Base): Described {
+function eventOfAlarm(deletion: DeletionAlarm, base: Base): LocalizedEvent {
   const { cluster } = base;
   const { id, at, timeline, isLastOfHour = false } = deletion;
   const { en, zh } = heading(cluster, at);
@@ -103,9 +106,9 @@ function eventOfAlarm(deletion: DeletionAlarm, base: Base): Described {
   };
 }
 
-function eventsOfLoss({ keys, cluster: ids }: LossFacts, base: Base): Described[] {
+function eventsOfLoss({ keys, cluster: ids }: LossFacts, base: Base): LocalizedEvent[] {
   const { cluster, taskId, at } = base;
-  const event = (id: string, problem: HealthProblem): Described => {
+  const event = (id: string, problem: HealthProblem): LocalizedEvent => {
     return { ...base, id: `loss/${id}/${cluster}/${taskId}`, what: 'fork', text: heading(cluster, at), problem };
   };
   return [
@@ -114,7 +117,7 @@ function eventsOfLoss({ keys, cluster: ids }: LossFacts, base: Base): Described[
   ].filter((one) => one !== undefined);
 }
 
-function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact, base: Base): Described[] {
+function eventOfStart({ cause, timeline, revision, after, compacted }: StartFact, base: Base): LocalizedEvent[] {
   const { cluster, at } = base;
   const id = `${cause}/${cluster}/${timeline}/${revision}`;
   if (cause === 'gap') {
@@ -156,18 +159,18 @@ function proofsThatFailed(result: TaskResult): LocalizedText[] {
   return [{ en: `the verification ended with the verdict ${verdict}`, zh: `校验结果为 ${verdict}` }];
 }
 
-export function inWords({ text, problem, ...event }: Described, wording: Wording): NotifiedEvent {
+export function renderEvent({ text, problem, ...event }: LocalizedEvent, wording: Wording): NotifiedEvent {
   const { cluster } = event;
   const head = text[wording.language];
   if (problem === undefined) return { ...event, text: head.slice(0, TEXT_LENGTH_MAX) };
   const { id, command, manual, severity, message } = describeProblem(problem, { ...wording, cluster });
-  const whole = `${head} ${wordsOfProblem(problem, cluster, wording)}`.slice(0, TEXT_LENGTH_MAX);
-  const opened = isOfRequest(event) ? {} : ({ key: causeOf({ cluster, problem }), state: 'open' } as const);
+  const whole = `${head} ${renderProblem(problem, cluster, wording)}`.slice(0, TEXT_LENGTH_MAX);
+  const opened = isUserRequest(event) ? {} : ({ key: alertKey({ cluster, problem }), state: 'open' } as const);
   return { ...event, text: whole, problem: { id, command, manual, severity, message, ...opened } };
 }
 
-/** The failure of such a request leaves no problem that could end, so only its event reports it. */
-export function isOfRequest({ taskKind = '' }: Pick<NotifiedEvent, 'taskKind'>): boolean {
+/** Returns whether a user requested the task. Its failure leaves no lasting problem, so it is sent as an event and never resolved. */
+export function isUserRequest({ taskKind = '' }: Pick<NotifiedEvent, 'taskKind'>): boolean {
   return ['restore', 'undelete', 'rollback'].includes(taskKind);
 }
 

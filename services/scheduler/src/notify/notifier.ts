@@ -12,13 +12,13 @@ import { retry, type Clock, type Logger } from '@etcd-ops/service-kit';
 import type { ProblemMonitor } from '../problems/problem-monitor.ts';
 import { EVENTS_MAX } from './channel-queue.ts';
 import { explainGap } from './explain-gap.ts';
-import { eventsOfDead, eventsOfResult, inWords, isOfRequest, type Described } from './notified-events.ts';
+import { eventsOfDead, eventsOfResult, renderEvent, isUserRequest, type LocalizedEvent } from './notified-events.ts';
 import { eventsWanted, type Notifications } from './notification-settings.ts';
 import type { Sender } from './sender.ts';
 
 const LINES_MAX = 100;
 const WAIT_MS = 5_000;
-const DUTY_POLL_MS = 500;
+const STANDBY_POLL_MS = 500;
 /** It covers the default attempts of an event, and those of the call before it. Beyond it, an event may be sent twice. */
 const ACK_WAIT_MS = 30 * 60_000;
 /** Older events are not sent when notifications are switched on again. */
@@ -28,41 +28,41 @@ export interface NotifierOptions {
   bus: Bus;
   settings: Notifications;
   sender: Sender;
-  monitor: Pick<ProblemMonitor, 'isOnDuty' | 'wording' | 'covers' | 'noteEvent'>;
+  monitor: Pick<ProblemMonitor, 'isActiveSender' | 'wording' | 'covers' | 'noteEvent'>;
   logger: Logger;
   clock: Clock;
   signal: AbortSignal;
 }
 
-type Reading = {
+type EventSource = {
   stream: string;
   filter: string;
-  read: (text: string, at: Line) => Described[];
+  read: (text: string, at: Line) => LocalizedEvent[];
 };
 type Line = { subject: string; sequence: number };
 
-const READINGS: readonly Reading[] = [
+const EVENT_SOURCES: readonly EventSource[] = [
   { stream: HISTORY_STREAM, filter: DONE_SUBJECTS, read: eventsOfResult },
   { stream: DEAD_STREAM, filter: DEAD_SUBJECTS, read: eventsOfDead },
 ];
 
 /**
- * Sends notifications about the history and dead letters until the signal is aborted. Each event is sent at least once,
- * by the scheduler on duty, also after a crash, and always with the same id.
+ * Sends notifications about the history and dead letters until the signal is aborted. The active sender delivers each event at
+ * least once, also after a crash, and always with the same id.
  */
 export async function runNotifier(options: NotifierOptions): Promise<void> {
-  await Promise.all(READINGS.map(async (reading) => await follow(reading, options)));
+  await Promise.all(EVENT_SOURCES.map(async (source) => await follow(source, options)));
 }
 
-async function follow(reading: Reading, options: NotifierOptions): Promise<void> {
+async function follow(source: EventSource, options: NotifierOptions): Promise<void> {
   const { bus, signal, clock, logger, monitor } = options;
-  const reader = { stream: reading.stream, filter: reading.filter, durable: NOTIFY_DURABLE, ackWaitMs: ACK_WAIT_MS };
+  const reader = { stream: source.stream, filter: source.filter, durable: NOTIFY_DURABLE, ackWaitMs: ACK_WAIT_MS };
   const waiting = new Set<Promise<unknown>>();
   const attempt = async (): Promise<void> => {
     await ensureReader(bus, reader);
     while (!signal.aborted) {
-      if (!monitor.isOnDuty) {
-        await clock.sleep(DUTY_POLL_MS, signal);
+      if (!monitor.isActiveSender) {
+        await clock.sleep(STANDBY_POLL_MS, signal);
         continue;
       }
       const batch = await readBatch(bus, { ...reader, linesMax: LINES_MAX, waitMs: WAIT_MS, signal });
@@ -70,7 +70,7 @@ async function follow(reading: Reading, options: NotifierOptions): Promise<void>
       const byLine = new Map(
         batch.lines.map(({ text, ...line }) => [
           line.sequence,
-          reading.read(text, line).filter(({ at }) => Date.parse(at) >= oldestMs),
+          source.read(text, line).filter(({ at }) => Date.parse(at) >= oldestMs),
         ]),
       );
       const hasEvents = (sequence: number): boolean => byLine.get(sequence)!.length > 0;
@@ -104,13 +104,13 @@ async function follow(reading: Reading, options: NotifierOptions): Promise<void>
 
 /** Waits for the fastest channel, and returns the deliveries of all. */
 async function send(
-  all: readonly Described[],
+  all: readonly LocalizedEvent[],
   { settings, sender, monitor, signal }: NotifierOptions,
 ): Promise<Promise<void>[]> {
   const wanted = new Set<string>(eventsWanted(settings));
-  const findingsOf = (event: Described) =>
-    event.problem === undefined || isOfRequest(event) ? [] : [{ cluster: event.cluster, problem: event.problem }];
-  const isCovered = (event: Described): boolean =>
+  const findingsOf = (event: LocalizedEvent) =>
+    event.problem === undefined || isUserRequest(event) ? [] : [{ cluster: event.cluster, problem: event.problem }];
+  const isCovered = (event: LocalizedEvent): boolean =>
     event.what === 'failure' && findingsOf(event).some((one) => monitor.covers(one));
   const events = all.filter((event) => wanted.has(event.what) && !isCovered(event));
   const deliveries: Promise<void>[] = [];
@@ -118,7 +118,7 @@ async function send(
   for (let from = 0; from < events.length && !signal.aborted; from += EVENTS_MAX) {
     const part = events.slice(from, from + EVENTS_MAX);
     const begun = sender.deliver(
-      part.map((event) => inWords(event, monitor.wording)),
+      part.map((event) => renderEvent(event, monitor.wording)),
       (channel) => part.flatMap(findingsOf).forEach((finding) => monitor.noteEvent(finding, [channel])),
       signal,
     );

@@ -4,7 +4,7 @@ import { createLogger } from '@etcd-ops/service-kit';
 import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { Announcer } from '../problems/announcer.ts';
-import { Ledger } from '../problems/ledger.ts';
+import { NotificationLog } from '../problems/notification-log.ts';
 import { EVENTS_MAX, QUEUED_EVENTS_MAX } from './channel-queue.ts';
 import { DeliveryError } from './delivery-error.ts';
 import { notificationsSchema } from './notification-settings.ts';
@@ -34,7 +34,7 @@ function startSender() {
     })),
   );
   const announcer = new Announcer({
-    ledger: new Ledger({}),
+    notificationLog: new NotificationLog({}),
     sender,
     what: 'failure',
     wording: { language: 'en' },
@@ -47,7 +47,7 @@ function startSender() {
   const show = async (seconds: number, problem: HealthProblem): Promise<void> => {
     for (let passed = 0; passed < seconds; passed += 5) {
       announcer.note({ findings: [{ problem }], wouldShow: () => true, isCurrent: false, clusters: 1 });
-      await announcer.step('duty', signal);
+      await announcer.step('term', signal);
       await clock.advance(5_000);
     }
   };

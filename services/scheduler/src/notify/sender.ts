@@ -38,12 +38,12 @@ export class Sender {
   }
 
   /** Queues events in every channel. Each promise resolves when its channel has taken or dropped them. */
-  deliver(events: NotifiedEvent[], onTaken: (channel: string) => void, signal: AbortSignal): Promise<void>[] {
+  deliver(events: NotifiedEvent[], onDelivered: (channel: string) => void, signal: AbortSignal): Promise<void>[] {
     const results: boolean[] = [];
     return [...this.#queues].map(async ([channel, queue]) => {
-      const isTaken = await queue.deliver(events, signal);
-      if (isTaken) onTaken(channel);
-      results.push(isTaken);
+      const isDelivered = await queue.deliver(events, signal);
+      if (isDelivered) onDelivered(channel);
+      results.push(isDelivered);
       if (results.length < this.#queues.size || signal.aborted) return;
       this.#counter?.add({ result: results.includes(false) ? 'dropped' : 'told' }, events.length);
     });
@@ -56,7 +56,7 @@ export class Sender {
   /** Makes one attempt with the events that `compose` returns at their turn. Returns whether any were taken. */
   async offer(channel: string, compose: () => NotifiedEvent[], signal: AbortSignal): Promise<boolean> {
     const taken = await this.#queues.get(channel)!.offer(compose, signal);
-    // A message to several channels counts once. The command is last, and gets an event for each cluster.
+    // The metric counts a message once, in the last working channel. That is the command if there is one, whose events are not grouped.
     const counted = this.channels.findLast((one) => this.#queues.get(one)!.failure === undefined);
     if (channel === counted) this.#counter?.add({ result: 'told' }, taken.length);
     return taken.length > 0;

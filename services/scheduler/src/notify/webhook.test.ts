@@ -83,12 +83,12 @@ test('Slack gets escaped text', async () => {
 });
 
 test.each([
-  ['dingtalk', '{"errcode":310000,"errmsg":"t0ken"}', { isPassing: false, limitedMs: undefined }],
-  ['dingtalk', '{"errcode":130101}', { isPassing: true, limitedMs: 0 }],
-  ['feishu', '{"code":19021}', { isPassing: false }],
-  ['feishu', '{"code":11232}', { isPassing: true, limitedMs: 0 }],
-  ['wecom', '{"errcode":93000}', { isPassing: false }],
-  ['wecom', '<html>Sign in to the proxy</html>', { isPassing: true, limitedMs: undefined }],
+  ['dingtalk', '{"errcode":310000,"errmsg":"t0ken"}', { isTransient: false, limitedMs: undefined }],
+  ['dingtalk', '{"errcode":130101}', { isTransient: true, limitedMs: 0 }],
+  ['feishu', '{"code":19021}', { isTransient: false }],
+  ['feishu', '{"code":11232}', { isTransient: true, limitedMs: 0 }],
+  ['wecom', '{"errcode":93000}', { isTransient: false }],
+  ['wecom', '<html>Sign in to the proxy</html>', { isTransient: true, limitedMs: undefined }],
 ])('%s with status 200 and %s has not taken the message', async (format, answer, expected) => {
   await using chat = await robot(format, [answer]);
   const error = await chat.send('hello').catch((refusal: unknown) => refusal);

@@ -41,7 +41,7 @@ export class Webhook {
       const answer = await this.#post(request, { headers, signal, chat }).finally(
         () => (this.#lastMs = this.#clock.now()),
       );
-      requireTaken(answer, chat);
+      requireAccepted(answer, chat);
       this.#progress.messages++;
     }
   }
@@ -61,19 +61,19 @@ export class Webhook {
         signal: AbortSignal.any([signal, AbortSignal.timeout(this.#settings.timeoutMs)]),
       });
       if (chat === undefined) await response.body?.cancel();
-      else answer = await beginningOf(response);
+      else answer = await readBodyStart(response);
     } catch (error) {
       throw new DeliveryError(`The webhook does not answer: ${reasonOf(error)}`, true);
     }
     const { status } = response;
     if (response.ok) return answer;
     const askedMs = Math.max(0, Number(response.headers.get('retry-after')) * 1_000 || 0);
-    const isPassing = status >= 500 || status === 408 || status === 429;
-    throw new DeliveryError(`The webhook answers ${status}`, isPassing, chat && status === 429 ? askedMs : undefined);
+    const isTransient = status >= 500 || status === 408 || status === 429;
+    throw new DeliveryError(`The webhook answers ${status}`, isTransient, chat && status === 429 ? askedMs : undefined);
   }
 }
 
-export async function beginningOf({ body }: Response): Promise<string> {
+export async function readBodyStart({ body }: Response): Promise<string> {
   const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
@@ -84,7 +84,7 @@ export async function beginningOf({ body }: Response): Promise<string> {
 }
 
 /** Most chat services refuse with status 200. Only their code 0 means that the message was taken. */
-function requireTaken(answer: string, { title, codeFields, rateCodes, causes }: ChatFormat): void {
+function requireAccepted(answer: string, { title, codeFields, rateCodes, causes }: ChatFormat): void {
   if (codeFields.length === 0) return;
   const fields = fieldsOf(answer);
   const code = Number.parseInt(String(codeFields.map((name) => fields[name]).find((one) => one !== undefined)), 10);

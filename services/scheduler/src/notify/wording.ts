@@ -4,7 +4,7 @@ import { shellLine, type Language } from '@etcd-ops/texts';
 export const TEXT_LENGTH_MAX = 4_096;
 
 /** How the command of a message finds its cluster. */
-export interface Reach {
+export interface CommandContext {
   /** Returns the flags for the command with these words. */
   flags?: (command: readonly string[]) => readonly string[];
   /** Adds them to the commands that a sentence names. */
@@ -13,12 +13,12 @@ export interface Reach {
   lacksKey?: boolean | undefined;
 }
 
-export interface Wording extends Reach {
+export interface Wording extends CommandContext {
   language: Language;
 }
 
 /** Returns the sentence, the advice, the command and the runbook. The command has a line of its own, so that it can be copied. */
-export function wordsOfProblem(problem: HealthProblem, cluster: string | undefined, wording: Wording): string {
+export function renderProblem(problem: HealthProblem, cluster: string | undefined, wording: Wording): string {
   const { message, advice: bare, command, manual } = describeProblem(problem, { ...wording, cluster });
   const advice = wording.inText?.(bare) ?? bare;
   return {

@@ -2,7 +2,7 @@ import { groupOf, type HealthProblem } from '@etcd-ops/actions/health';
 import type { NotifiedEvent } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { Announcer } from './announcer.ts';
-import { Ledger } from './ledger.ts';
+import { NotificationLog } from './notification-log.ts';
 import type { Finding } from './observation.ts';
 
 const STEP_MS = 5_000;
@@ -31,19 +31,19 @@ function startScheduler() {
       return Promise.resolve(true);
     },
   };
-  const ledger = new Ledger({});
+  const notificationLog = new NotificationLog({});
   const clock = { now: () => nowMs, sleep: () => Promise.resolve() };
-  const start = () => new Announcer({ ledger, sender, what: 'failure', wording: { language: 'en' }, clock });
+  const start = () => new Announcer({ notificationLog, sender, what: 'failure', wording: { language: 'en' }, clock });
   let announcer = start();
   return {
-    ledger,
+    notificationLog,
     program: received['program']!,
     chat: () => received['chat']!.map(({ text }) => text.split(/ \(|,/)[0]),
     restart: () => void (announcer = start()),
     show: async (seconds: number, findings: Finding[]): Promise<void> => {
       for (const endMs = nowMs + seconds * 1_000; nowMs < endMs; nowMs += STEP_MS) {
         announcer.note({ findings, wouldShow: () => true, isCurrent: false, clusters: 1_000 });
-        await announcer.step('duty', new AbortController().signal);
+        await announcer.step('term', new AbortController().signal);
         await announcer.flush();
       }
     },
@@ -53,7 +53,7 @@ function startScheduler() {
 test.each([30, 250])(
   'a store of %i clusters is one alert in a chat, and a program gets each cluster',
   async (count) => {
-    const { show, restart, chat, program, ledger } = startScheduler();
+    const { show, restart, chat, program, notificationLog } = startScheduler();
     for (const share of [0.1, 0.5]) await show(25, region(count * share));
     await show(100, region(count));
     restart();
@@ -65,7 +65,7 @@ test.each([30, 250])(
         .toSorted(),
     );
     expect(new Set(program.map(({ problem }) => problem!.group))).toEqual(new Set(['store/s3://eu']));
-    expect(ledger.notices.size).toBe(0);
+    expect(notificationLog.alerts.size).toBe(0);
   },
 );
 

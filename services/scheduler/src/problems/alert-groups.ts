@@ -1,42 +1,42 @@
-import type { Notice } from '@etcd-ops/bus';
+import type { LoggedAlert } from '@etcd-ops/bus';
 
 /**
- * How long a chat waits for further clusters of a group. The first is the default `group_interval` of Alertmanager. Problems that only read
- * alike may be separate emergencies, so they wait less.
+ * How long a chat waits for further clusters of a group. `oneCause` is the default `group_interval` of Alertmanager. Problems
+ * that merely have the same text may be separate emergencies, so they wait less.
  */
 const GROUP_INTERVAL_MS = { oneCause: 300_000, alike: 60_000 };
 
 /**
- * Returns the notices that are due in a chat, with one list for each message. The first alert of a group is never held back. Clusters that
- * join it are collected, unless they make it more severe, and ends wait for the rest of their group.
- * @param unsent The notices that the channel lacks.
+ * Returns the alerts that are due in a chat, with one list for each message. The first alert of a group is sent at once. Later
+ * ones are batched unless they raise the severity, and resolved ones wait for the rest of their group.
+ * @param unsent The alerts that the channel has not received.
  */
 export function groupForChat(
-  unsent: readonly Notice[],
-  all: readonly Notice[],
+  unsent: readonly LoggedAlert[],
+  all: readonly LoggedAlert[],
   { channel, nowMs }: { channel: string; nowMs: number },
-): Notice[][] {
+): LoggedAlert[][] {
   const firing = Map.groupBy(
     all.filter(({ endedAt }) => endedAt === undefined),
     groupKey,
   );
-  const messages = Map.groupBy(unsent, (notice) => `${groupKey(notice)}/${notice.endedAt === undefined}`);
-  return [...messages.values()].filter((notices) => {
-    const first = notices[0]!;
+  const messages = Map.groupBy(unsent, (alert) => `${groupKey(alert)}/${alert.endedAt === undefined}`);
+  return [...messages.values()].filter((alerts) => {
+    const first = alerts[0]!;
     const intervalMs = GROUP_INTERVAL_MS[first.group?.isOneCause === true ? 'oneCause' : 'alike'];
-    const isRecent = ({ beganAt, endedAt = beganAt }: Notice): boolean => nowMs - Date.parse(endedAt) < intervalMs;
+    const isRecent = ({ beganAt, endedAt = beganAt }: LoggedAlert): boolean => nowMs - Date.parse(endedAt) < intervalMs;
     const others = firing.get(groupKey(first)) ?? [];
-    if (first.endedAt !== undefined) return others.length === 0 || !notices.every(isRecent);
+    if (first.endedAt !== undefined) return others.length === 0 || !alerts.every(isRecent);
     const sent = others.filter(({ sentTo }) => sentTo.includes(channel));
-    return !sent.some(isRecent) || (notices.some(isCritical) && !sent.some(isCritical));
+    return !sent.some(isRecent) || (alerts.some(isCritical) && !sent.some(isCritical));
   });
 }
 
-/** The notices of schedulers up to 0.5 have no group. */
-function groupKey({ group, key }: Notice): string {
+/** The alerts of schedulers up to 0.5 have no group. */
+function groupKey({ group, key }: LoggedAlert): string {
   return group?.key ?? key;
 }
 
-function isCritical({ severity }: Notice): boolean {
+function isCritical({ severity }: LoggedAlert): boolean {
   return severity === 'critical';
 }

@@ -7,8 +7,8 @@ import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { EVENTS_MAX } from '../notify/channel-queue.ts';
 import { Announcer } from './announcer.ts';
-import { Ledger } from './ledger.ts';
-import { storeLedger } from './store-ledger.ts';
+import { NotificationLog } from './notification-log.ts';
+import { repositoryLog } from './repository-log.ts';
 
 const STEP_MS = 5_000;
 const NO_QUORUM: HealthProblem = { id: 'no-quorum', facts: { voters: 3, answering: 1, members: ['m2', 'm3'] } };
@@ -60,10 +60,13 @@ function startWorld() {
       received[channel].map(({ problem }) => `${problem!.id} ${problem!.state}`),
     async start(host: string, changes: object = {}): Promise<Announcer> {
       const open = () => (away.has('store') ? Promise.reject(new Error('away')) : Promise.resolve(store));
-      const ledger = new Ledger({ shared: storeLedger({ ...spec, ...changes }, open), file: scratch.file(host) });
-      await ledger.load();
+      const notificationLog = new NotificationLog({
+        shared: repositoryLog({ ...spec, ...changes }, open),
+        file: scratch.file(host),
+      });
+      await notificationLog.load();
       const clock = { now: () => nowMs, sleep: () => Promise.resolve() };
-      return new Announcer({ ledger, sender, what: 'failure', wording: { language: 'en' }, clock });
+      return new Announcer({ notificationLog, sender, what: 'failure', wording: { language: 'en' }, clock });
     },
     async show(daemons: Announcer[], seconds: number, problems: HealthProblem[] | 'unknown'): Promise<void> {
       const findings = problems === 'unknown' ? [] : problems.map((problem) => ({ cluster: 'prod', problem }));
@@ -71,7 +74,7 @@ function startWorld() {
         for (const one of daemons) {
           one.note({ findings, wouldShow: () => problems !== 'unknown', isCurrent: false, clusters: 1 });
         }
-        await Promise.all(daemons.map((one) => one.step('duty', new AbortController().signal)));
+        await Promise.all(daemons.map((one) => one.step('term', new AbortController().signal)));
         await Promise.all(daemons.map((one) => one.flush()));
       }
     },

@@ -3,12 +3,12 @@ import type { Finding } from './observation.ts';
 
 export { OUTAGE_IDS };
 
-export function isOfOutage(problem: HealthProblem): boolean {
+export function isOutage(problem: HealthProblem): boolean {
   return failureClassOf(problem) === 'outage';
 }
 
-/** Returns how long a problem must last before it is sent. */
-export function holdMs(problem: HealthProblem): number {
+/** Returns how long an alert is pending before it fires, like `for` in a rule of Prometheus. */
+export function pendingMs(problem: HealthProblem): number {
   return ruleOf(problem).delayMs;
 }
 
@@ -17,7 +17,7 @@ export function causeKey(cluster: string | undefined, cause: string): string {
 }
 
 /** Returns the key that the problems of one cause share. It stays the same while their sentences change. */
-export function causeOf({ cluster, problem }: Finding): string {
+export function alertKey({ cluster, problem }: Finding): string {
   const { group = problem.id, per } = ruleOf(problem);
   const facts = problem.facts as Record<string, string | undefined> & { failure?: { of?: string } };
   const subject = per === 'task' ? facts.failure?.of : per && facts[per];
@@ -32,8 +32,8 @@ export function extentOf(problem: HealthProblem): string[] {
   return [facts[extent] ?? []].flat().map(String);
 }
 
-/** Returns the keys of the causes that explain a problem. It is not sent while one of them stands. */
-export function explanationsOf({ cluster, problem, isOfStandby }: Finding): string[] {
+/** Returns the keys of the alerts that inhibit this problem, because it is only their consequence. */
+export function inhibitingKeys({ cluster, problem, isOfStandby }: Finding): string[] {
   // Standbys reach different members, so each may give one outage another name.
   const isOutageOfStandby = isOfStandby === true && OUTAGE_IDS.includes(problem.id);
   const causes = isOutageOfStandby ? OUTAGE_IDS.filter((id) => id !== problem.id) : (ruleOf(problem).causes ?? []);

@@ -1,4 +1,4 @@
-import { causeKey, causeOf, holdMs, OUTAGE_IDS } from './causes.ts';
+import { causeKey, alertKey, pendingMs, OUTAGE_IDS } from './causes.ts';
 import { problemScope } from './impact.ts';
 import type { Finding } from './observation.ts';
 
@@ -29,7 +29,7 @@ export class FlapDetector {
     const previousMs = this.#nowMs ?? nowMs;
     this.#nowMs = nowMs;
     for (const finding of findings) {
-      const [name, key] = [seriesName(finding), causeOf(finding)];
+      const [name, key] = [seriesName(finding), alertKey(finding)];
       const episodes = this.#series.get(name) ?? [];
       const last = episodes.at(-1);
       if (last?.toMs === previousMs && last.key === key) last.toMs = nowMs;
@@ -52,11 +52,11 @@ export class FlapDetector {
     if (episodes.length < EPISODES_MIN) return undefined;
     if (episodes.some(({ key }) => key !== episodes.at(-1)!.key && firing.has(key))) return undefined;
     const totalMs = episodes.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
-    return totalMs >= Math.max(TOTAL_MS_MIN, 2 * holdMs(finding.problem)) ? episodes[0]!.fromMs : undefined;
+    return totalMs >= Math.max(TOTAL_MS_MIN, 2 * pendingMs(finding.problem)) ? episodes[0]!.fromMs : undefined;
   }
 
-  /** Returns the keys whose problems have returned so often and so lately that their absence ends no alert. */
-  unsettledKeys(): Set<string> {
+  /** Returns the keys of the alerts that keep firing while their problem is absent, because it has returned often and recently. */
+  flappingKeys(): Set<string> {
     const unsettled = [...this.#series.values()].filter((episodes) => {
       const separate = episodes.filter(({ fromMs }, index) => fromMs !== episodes[index - 1]?.toMs);
       return separate.length >= EPISODES_MIN && this.#nowMs! - episodes.at(-1)!.toMs < KEEP_FIRING_MS;
@@ -76,5 +76,5 @@ export class FlapDetector {
 function seriesName(finding: Finding): string {
   const { cluster, problem } = finding;
   if (OUTAGE_IDS.includes(problem.id)) return causeKey(cluster, 'outage');
-  return JSON.stringify([causeOf(finding), problemScope(problem)]);
+  return JSON.stringify([alertKey(finding), problemScope(problem)]);
 }

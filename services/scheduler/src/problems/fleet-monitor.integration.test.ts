@@ -1,7 +1,7 @@
-import { connectBus, ensureTopology, type Bus, type Notice } from '@etcd-ops/bus';
+import { connectBus, ensureTopology, type Bus, type LoggedAlert } from '@etcd-ops/bus';
 import { eventually, missingServers, PATIENT, skipFor, startNats } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
-import { busLedger } from './bus-ledger.ts';
+import { natsLog } from './nats-log.ts';
 import { observeServices } from './observation.ts';
 import { SenderLease } from './sender-lease.ts';
 
@@ -28,16 +28,16 @@ describe('the schedulers of a fleet', skipFor(missingServers()), () => {
     expect(await holdersAfter(10, first, second)).toEqual([true, false]);
   });
 
-  test('tell a NATS that has lost its data from missing services, and from an empty ledger', async () => {
+  test('tell a NATS that has lost its data from missing services, and from an empty notification log', async () => {
     await using nats = await startNats();
     await using bus = await connectBus({ url: nats.url, name: 'test', ...PATIENT });
     expect(await observed(bus)).toMatchObject([{ id: 'nats-empty' }]);
     await ensureTopology(bus);
     expect(await observed(bus)).toContainEqual({ id: 'service-missing', facts: { service: 'restorer' } });
 
-    const ledger = busLedger(bus);
+    const notificationLog = natsLog(bus);
     const words = { id: 'split', severity: 'critical', message: '', manual: '' } as const;
-    const notice: Notice = {
+    const alert: LoggedAlert = {
       ...words,
       key: 'a.b/split',
       cluster: 'a.b',
@@ -46,11 +46,11 @@ describe('the schedulers of a fleet', skipFor(missingServers()), () => {
       sentTo: [],
       beganAt: '2026-11-20T06:00:00Z',
     };
-    expect(await ledger.read()).toBeUndefined();
-    await ledger.write([notice]);
-    expect(await ledger.read()).toEqual([notice]);
-    await ledger.write([]);
-    expect(await ledger.read()).toEqual([]);
+    expect(await notificationLog.read()).toBeUndefined();
+    await notificationLog.write([alert]);
+    expect(await notificationLog.read()).toEqual([alert]);
+    await notificationLog.write([]);
+    expect(await notificationLog.read()).toEqual([]);
   });
 
   test('all send events, and invent no problem, with the rights of an earlier version', async () => {

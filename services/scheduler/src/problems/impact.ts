@@ -1,5 +1,5 @@
 import type { HealthProblem } from '@etcd-ops/actions/health';
-import type { Notice } from '@etcd-ops/bus';
+import type { LoggedAlert } from '@etcd-ops/bus';
 import { extentOf } from './causes.ts';
 
 /** How bad a problem is, and what it affects. Only the scopes of one cause can be compared. */
@@ -21,8 +21,8 @@ export function problemScope(problem: HealthProblem): Scope {
   return { impact: IMPACTS[storesNothing ? 'not-stored' : problem.id] ?? 0, extent: extentOf(problem) };
 }
 
-/** The notices of schedulers up to 0.5 have no impact. */
-export function noticeScope({ id, impact = IMPACTS[id] ?? 0, extent }: Notice): Scope {
+/** The alerts of schedulers up to 0.5 have no impact. */
+export function alertScope({ id, impact = IMPACTS[id] ?? 0, extent }: LoggedAlert): Scope {
   return { impact, extent };
 }
 

@@ -21,7 +21,7 @@ import {
   runningServices,
   type Bus,
   type FleetLine,
-  type Notice,
+  type LoggedAlert,
   type ProblemGroup,
   type RunningServices,
 } from '@etcd-ops/bus';
@@ -40,11 +40,11 @@ export interface Finding {
   isOfStandby?: boolean;
 }
 
-/** The judgement at one moment. */
+/** The observed state of all clusters at one moment. */
 export interface Observation {
   findings: Finding[];
   /** Returns whether such a problem would be among the findings if it existed. An unknown state ends no problem. */
-  wouldShow: (notice: Pick<Notice, 'cluster' | 'id'>) => boolean;
+  wouldShow: (alert: Pick<LoggedAlert, 'cluster' | 'id'>) => boolean;
   /** The invariants of each cluster. */
   invariants?: ReadonlyMap<string, Invariants>;
   /** The invariants of every cluster allow a heartbeat. */
@@ -90,21 +90,21 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
       return partialObservation([{ problem: { id: 'nats-empty', facts: { storeFlags: [] } } }]);
     }
     const running = isAlone || !isNotServed(error) ? undefined : await runningServices(bus).catch(() => undefined);
-    if (running?.['restorer'] !== false) return silenceOf(error);
+    if (running?.['restorer'] !== false) return noDaemonObservation(error);
     return partialObservation(judgeServices(running).map((problem) => ({ problem })));
   }
-  // A restorer names the services only if it was asked shortly before.
+  // A restorer's reply lists the running services only if it has cached them for a recent request.
   if (!isAlone) services ??= await runningServices(bus).catch(() => ({}));
   const judged = judgeClusters(await Promise.all(lines.map(factsOf)), isAlone ? undefined : services, nowMs);
   return { ...judged, isCurrent: judged.isCurrent && isConfirmed };
 }
 
-/** Returns an observation that can begin problems, and ends none. */
+/** Returns an incomplete observation, which can fire alerts but resolves none. */
 export function partialObservation(findings: Finding[]): Observation {
   return { findings, wouldShow: () => false, isCurrent: false, clusters: 0 };
 }
 
-export function silenceOf(error: unknown): Observation {
+export function noDaemonObservation(error: unknown): Observation {
   return partialObservation([{ problem: { id: 'no-daemon', facts: { failure: failureOf(error) } } }]);
 }
 
@@ -115,7 +115,7 @@ export function judgeClusters(
 ): Observation {
   const findings: Finding[] = services === undefined ? [] : judgeServices(services).map((problem) => ({ problem }));
   const areServicesKnown = !findings.some(({ problem }) => problem.id === 'services-unknown');
-  const known = new Map<string, Known>();
+  const known = new Map<string, KnownSources>();
   const invariants = new Map<string, Invariants>();
   for (const facts of clusters) {
     const { cluster, repository } = facts.report;
@@ -129,24 +129,24 @@ export function judgeClusters(
       const group = clusters.length > 1 ? groupOf(problem, facts.report) : undefined;
       findings.push({ cluster, problem, group, lacksKey: repository?.lacksKey });
     }
-    known.set(cluster, knownOf(facts, problems, nowMs));
+    known.set(cluster, knownSources(facts, problems, nowMs));
   }
-  // Only a further call can show that a refused heartbeat is taken again.
+  // A rejected heartbeat must not stop the heartbeats, because only a further call can show that they work again.
   const areOthersDelivered = clusters[0]?.report.undelivered?.every(({ channel }) => channel === HEARTBEAT_CHANNEL);
   const allowsCall = (own: Invariants): boolean =>
     isProtected(areOthersDelivered === true ? { ...own, alerts: 'yes' } : own);
   const isCurrent = known.size > 0 && services?.['uploader'] !== false && [...invariants.values()].every(allowsCall);
   return {
     findings,
-    wouldShow: showing(known, areServicesKnown),
+    wouldShow: visibilityCheck(known, areServicesKnown),
     invariants,
     isCurrent,
     clusters: known.size,
-    isShared: sharing(clusters),
+    isShared: sharedCauseCheck(clusters),
   };
 }
 
-function sharing(clusters: readonly ClusterFacts[]): (finding: Finding) => boolean {
+function sharedCauseCheck(clusters: readonly ClusterFacts[]): (finding: Finding) => boolean {
   return ({ cluster, problem }) => {
     const own = groupOf(problem, clusters.find(({ report }) => report.cluster === cluster)?.report);
     return (
@@ -156,22 +156,30 @@ function sharing(clusters: readonly ClusterFacts[]): (finding: Finding) => boole
   };
 }
 
-type Known = Record<'members' | 'tasks' | 'repository', boolean>;
+/** Says which sources of problems could be read for a cluster. */
+type KnownSources = Record<'members' | 'tasks' | 'repository', boolean>;
 
-function knownOf({ report, members }: ClusterFacts, problems: readonly HealthProblem[], nowMs: number): Known {
+function knownSources(
+  { report, members }: ClusterFacts,
+  problems: readonly HealthProblem[],
+  nowMs: number,
+): KnownSources {
   const has = (...ids: HealthProblem['id'][]): boolean => problems.some(({ id }) => ids.includes(id));
   const isCaptured = report.schedules.deltaPeriodMs > 0;
   const etcd = members === undefined ? currentEtcd(report.capture, nowMs) : describeEtcd(members);
   // These hide the other problems of the members, and the failures that follow from them.
-  const isOut = has('etcd-unreachable', 'no-quorum', 'quorum-unknown', 'split');
+  const hasOutage = has('etcd-unreachable', 'no-quorum', 'quorum-unknown', 'split');
   return {
-    members: !isOut && (etcd !== undefined || !isCaptured),
-    tasks: !isOut && !has('first-backup') && (!isCaptured || report.capture?.watching === true),
+    members: !hasOutage && (etcd !== undefined || !isCaptured),
+    tasks: !hasOutage && !has('first-backup') && (!isCaptured || report.capture?.watching === true),
     repository: report.repository !== undefined && !has('store-unreadable', 'repository-gone'),
   };
 }
 
-function showing(known: ReadonlyMap<string, Known>, areServicesKnown: boolean): Observation['wouldShow'] {
+function visibilityCheck(
+  known: ReadonlyMap<string, KnownSources>,
+  areServicesKnown: boolean,
+): Observation['wouldShow'] {
   return ({ cluster, id }) => {
     if (cluster === undefined) return id === 'no-daemon' || areServicesKnown;
     const sources = known.get(cluster);

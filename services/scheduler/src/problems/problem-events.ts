@@ -1,9 +1,9 @@
 import { describeClusters, describeProblem } from '@etcd-ops/actions/health';
-import type { Notice, NotifiedEvent } from '@etcd-ops/bus';
+import type { LoggedAlert, NotifiedEvent } from '@etcd-ops/bus';
 import { formatTime, type Language } from '@etcd-ops/texts';
-import { TEXT_LENGTH_MAX, wordsOfProblem, type Wording } from '../notify/wording.ts';
+import { TEXT_LENGTH_MAX, renderProblem, type Wording } from '../notify/wording.ts';
 import { OUTAGE_IDS } from './causes.ts';
-import type { Sighting } from './sightings.ts';
+import type { ActiveAlert } from './alert-tracker.ts';
 
 type Kind = NotifiedEvent['what'];
 
@@ -16,8 +16,8 @@ const FLAPPING = {
   zh: '此问题反复出现，因此 `status` 可能看不到它。',
 };
 
-export function noticeOf(sighting: Sighting, wording: Wording): Notice {
-  const { key, cluster, group, problem, scope, firstMs, flappingSinceMs } = sighting;
+export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAlert {
+  const { key, cluster, group, problem, scope, firstMs, flappingSinceMs } = active;
   const { id, severity, message, command, manual } = describeProblem(problem, { ...wording, cluster });
   return {
     key,
@@ -35,52 +35,55 @@ export function noticeOf(sighting: Sighting, wording: Wording): Notice {
   };
 }
 
-/** Returns one message for the notices of a group. `sighting` is that of the first, which stands for all. */
-export function eventOfBegin(
-  notices: readonly Notice[],
-  sighting: Sighting,
+/** Returns one message for the alerts of a group. `active` is that of the first, which stands for all. */
+export function firingEvent(
+  alerts: readonly LoggedAlert[],
+  active: ActiveAlert,
   what: Kind,
   wording: Wording,
 ): NotifiedEvent {
-  const { problem, lacksKey = wording.lacksKey } = sighting;
+  const { problem, lacksKey = wording.lacksKey } = active;
   const { language } = wording;
-  const { cluster, severity } = notices[0]!;
-  const { name, example, beganAt } = summarize(notices, language);
+  const { cluster, severity } = alerts[0]!;
+  const { name, example, beganAt } = summarize(alerts, language);
   const since = formatTime(beganAt);
   const { en, zh } = SEVERITIES[severity];
   const head = { en: `${en} ${name}, since ${since}: `, zh: `【${zh}】${name}，始于 ${since}：` }[language];
-  const flapping = sighting.flappingSinceMs === undefined ? '' : FLAPPING[language];
-  const text = head + flapping + example + wordsOfProblem(problem, cluster, { ...wording, lacksKey });
-  return eventOf(notices[0]!, { what, at: beganAt, text }, 'open');
+  const flapping = active.flappingSinceMs === undefined ? '' : FLAPPING[language];
+  const text = head + flapping + example + renderProblem(problem, cluster, { ...wording, lacksKey });
+  return eventOf(alerts[0]!, { what, at: beganAt, text }, 'open');
 }
 
-export function eventOfEnd(notices: readonly Notice[], what: Kind, { language }: Wording): NotifiedEvent {
-  const notice = notices[0]!;
-  const { name, beganAt } = summarize(notices, language);
-  const at = notices
+export function resolvedEvent(alerts: readonly LoggedAlert[], what: Kind, { language }: Wording): NotifiedEvent {
+  const alert = alerts[0]!;
+  const { name, beganAt } = summarize(alerts, language);
+  const at = alerts
     .map(({ endedAt = beganAt }) => endedAt)
     .toSorted()
     .at(-1)!;
   const [from, to] = [formatTime(beganAt), formatTime(at)];
-  const message = notice.message || { en: 'Keys were deleted.', zh: '有 key 被删除。' }[language];
+  const message = alert.message || { en: 'Keys were deleted.', zh: '有 key 被删除。' }[language];
   const text = {
     en: `ENDED ${name}, ${to}: The problem of ${from} no longer stands. It was: ${message}`,
     zh: `【已结束】${name}，${to}：始于 ${from} 的问题已不存在。该问题是：${message}`,
   }[language];
-  return eventOf({ ...notice, message }, { what, at, text }, 'ended');
+  return eventOf({ ...alert, message }, { what, at, text }, 'ended');
 }
 
-function summarize(notices: readonly Notice[], language: Language): { name: string; example: string; beganAt: string } {
-  const { cluster = 'etcd-ops', group } = notices[0]!;
-  const beganAt = notices.map((notice) => notice.beganAt).toSorted()[0]!;
-  const clusters = notices.flatMap((notice) => notice.cluster ?? []);
+function summarize(
+  alerts: readonly LoggedAlert[],
+  language: Language,
+): { name: string; example: string; beganAt: string } {
+  const { cluster = 'etcd-ops', group } = alerts[0]!;
+  const beganAt = alerts.map((alert) => alert.beganAt).toSorted()[0]!;
+  const clusters = alerts.flatMap((alert) => alert.cluster ?? []);
   if (new Set(clusters).size <= 1) return { name: cluster, example: '', beganAt };
   const name = describeClusters(clusters, { store: group?.store, language, lengthMax: NAMES_LENGTH_MAX });
   return { name, example: { en: `For example, in ${cluster}: `, zh: `以 ${cluster} 为例：` }[language], beganAt };
 }
 
 function eventOf(
-  { key, cluster, group, id, severity, message, command, manual, beganAt }: Notice,
+  { key, cluster, group, id, severity, message, command, manual, beganAt }: LoggedAlert,
   { what, at, text }: Pick<NotifiedEvent, 'what' | 'at' | 'text'>,
   state: 'open' | 'ended',
 ): NotifiedEvent {

@@ -7,7 +7,7 @@ import { createLogger } from '@etcd-ops/service-kit';
 import { ManualClock, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { notificationsSchema } from '../notify/notification-settings.ts';
-import { Ledger } from './ledger.ts';
+import { NotificationLog } from './notification-log.ts';
 import { partialObservation } from './observation.ts';
 import { ProblemMonitor } from './problem-monitor.ts';
 
@@ -37,7 +37,7 @@ test('each heartbeat follows a listing of its own, and a refusal stands until a 
       return { ...partialObservation([]), isCurrent: !(confirm && isGone(nowMs)) };
     },
     term: () => 1,
-    ledger: new Ledger({}),
+    notificationLog: new NotificationLog({}),
     reach: { flags: () => [] },
     logger: createLogger({ level: 'error', name: 'test' }),
     clock: { now: () => nowMs, sleep },
@@ -58,7 +58,7 @@ test('a receiver that wants only failed tasks hears of an unreachable store, and
     settings: notificationsSchema.parse({ command: ['sh', '-c', 'cat >"$0"', scratch.file('sent')], on: ['failure'] }),
     observe: async () => observation,
     term: () => 1,
-    ledger: new Ledger({}),
+    notificationLog: new NotificationLog({}),
     reach: { flags: () => [] },
     logger: createLogger({ level: 'error', name: 'test' }),
     clock: new ManualClock(Date.UTC(2027, 0)),

@@ -1,22 +1,23 @@
 /**
- * Tells people of the problems that `status` shows: through notifications, a heartbeat and a metric.
+ * Reports the problems that `status` shows through notifications, a heartbeat and a metric. The terms are those of Prometheus.
  *
- * 1. An *observation* is the result of `judgeCluster` for all clusters (observation.ts). The metrics show it as it is, and the heartbeat is
- *    called only right after one that has listed the stores and found the invariants true.
- * 2. Problems are grouped by their *cause*, and each must last for its *hold*, so that restarts send nothing (causes.ts, sightings.ts).
- * 3. A cause that has lasted gets a *notice* in the *ledger*. The announcer claims the notice, sends it, and records each channel that took
- *    it. The end goes the same way, and then the notice is removed.
- * 4. The notices of several clusters may form a *group*, as those of one store do. They begin together. A program gets an event for each,
- *    and a chat gets one message (alert-groups.ts).
+ * 1. An *observation* is the result of `judgeCluster` for all clusters (observation.ts). The metrics show it as it is. The
+ *    heartbeat is called only right after an observation that has listed the stores and found the invariants true.
+ * 2. Problems with one cause are one alert. It is *pending* at first, so that restarts send nothing (causes.ts,
+ *    alert-tracker.ts).
+ * 3. An alert that lasts is *firing*, and gets an entry in the *notification log*. The announcer claims the entry, sends it, and
+ *    records each channel that accepted it. A *resolved* alert is sent in the same way, and then removed.
+ * 4. The alerts of several clusters may form a *group*, as those of one store do. They fire together. A program gets an event for
+ *    each, and a chat gets one message (alert-groups.ts).
  *
- * Only a process that is *on duty* sends. In a fleet that is the scheduler with the lease, and the ledger is in NATS. Among daemons it is
- * the one that backs up, or else every standby, and the ledger is in the repository (daemon-monitor.ts in the package daemon).
+ * Only the *active sender* sends. In a fleet that is the scheduler with the lease, and the log is in NATS. Among daemons it is
+ * the one that backs up, or else every standby, and the log is in the repository (daemon-monitor.ts in the package daemon).
  *
  * What always holds:
- * - A problem ends only when its source was read and does not show it. An unknown state ends nothing.
- * - Sending needs neither NATS, nor the store, nor a disk. Without the ledger, a message is rather repeated than lost.
- * - A notice is recorded before it is sent, so after a crash it is repeated with the same id.
- * - Without a receiver, a heartbeat or a scrape, nothing is judged.
+ * - An alert is resolved only when its source was read and does not show the problem. An unknown state resolves nothing.
+ * - Sending needs neither NATS, nor the store, nor a disk. Without the log, a message may be repeated, but is not lost.
+ * - An alert is recorded before it is sent, so after a crash it is repeated with the same id.
+ * - Without a receiver, a heartbeat or a scrape, nothing is evaluated.
  */
 import { isStoreOutage, kindOf, ruleOf } from '@etcd-ops/actions/health';
 import { describeError } from '@etcd-ops/core';
@@ -26,9 +27,9 @@ import { createSchedulerMetrics } from '../metrics.ts';
 import { Heartbeat } from '../notify/heartbeat.ts';
 import { eventsWanted, hasReceiver, type Notifications } from '../notify/notification-settings.ts';
 import { Sender } from '../notify/sender.ts';
-import type { Reach, Wording } from '../notify/wording.ts';
+import type { CommandContext, Wording } from '../notify/wording.ts';
 import { Announcer } from './announcer.ts';
-import type { Ledger } from './ledger.ts';
+import type { NotificationLog } from './notification-log.ts';
 import { partialObservation, type Finding, type Observation } from './observation.ts';
 
 /** The pause between two observations grows with the fleet, because each one reads the state of every cluster. */
@@ -43,10 +44,10 @@ export interface MonitorOptions {
   settings: Notifications | undefined;
   /** With `confirm`, the stores are listed first. */
   observe: (confirm?: true) => Promise<Observation>;
-  /** Returns a value that changes with each new time of duty, and undefined while another process sends. */
+  /** Returns a value that changes each time this process becomes the active sender, and undefined while another one is. */
   term: () => unknown;
-  ledger: Ledger;
-  reach: Reach;
+  notificationLog: NotificationLog;
+  reach: CommandContext;
   logger: Logger;
   clock: Clock;
 }
@@ -60,13 +61,13 @@ export class ProblemMonitor {
   #latest = partialObservation([]);
   #observedMs = -Infinity;
   #observing: Promise<void> | undefined;
-  #isBlind = false;
+  #cannotObserve = false;
   #heartbeat: Heartbeat | undefined;
   /** When an observation last allowed a heartbeat. */
   #confirmedMs = -Infinity;
 
   constructor(options: MonitorOptions) {
-    const { settings, reach, ledger, clock, logger } = options;
+    const { settings, reach, notificationLog, clock, logger } = options;
     this.#options = options;
     this.wording = { ...reach, language: settings?.language ?? 'en' };
     if (settings === undefined || !hasReceiver(settings)) return;
@@ -74,11 +75,18 @@ export class ProblemMonitor {
     if (!this.sendsProblems && !eventsWanted(settings).includes('failure')) return;
     // A receiver that has not asked for `problem` may refuse a `what` that its version of the schema lacks.
     const what = settings.on?.includes('problem') === true ? 'problem' : 'failure';
-    const onError = (error: unknown): void => this.#noteBlind(error);
-    this.#announcer = new Announcer({ ledger, sender: this.sender, what, wording: this.wording, clock, onError });
+    const onError = (error: unknown): void => this.#noteFailure(error);
+    this.#announcer = new Announcer({
+      notificationLog,
+      sender: this.sender,
+      what,
+      wording: this.wording,
+      clock,
+      onError,
+    });
   }
 
-  get isOnDuty(): boolean {
+  get isActiveSender(): boolean {
     return this.#options.term() !== undefined;
   }
 
@@ -129,7 +137,7 @@ export class ProblemMonitor {
 
   /** Returns whether the event of a failed task is left out. A list `on` that names `failure` gets them all. */
   covers(finding: Finding): boolean {
-    if (this.#options.settings?.on !== undefined || this.#isBlind || this.#announcer === undefined) return false;
+    if (this.#options.settings?.on !== undefined || this.#cannotObserve || this.#announcer === undefined) return false;
     // The failure stands until the task succeeds, so it is sent with its group.
     return this.#announcer.covers(finding) || this.#latest.isShared?.(finding) === true;
   }
@@ -140,20 +148,20 @@ export class ProblemMonitor {
 
   /** Never rejects, because a fault here must not stop the backups. */
   async run(signal: AbortSignal): Promise<void> {
-    const { settings, ledger, term, clock, logger } = this.#options;
+    const { settings, notificationLog, term, clock, logger } = this.#options;
     const announcer = this.#announcer;
     const heartbeat = settings?.heartbeat && new Heartbeat(settings.heartbeat, { ...settings, clock, logger });
     if (announcer === undefined && heartbeat === undefined) return;
     this.#heartbeat = heartbeat;
-    await ledger.load();
+    await notificationLog.load();
     const repeat = async (work: () => Promise<void>): Promise<void> => {
       for (;;) {
         await clock.sleep(STEP_MS, signal).catch(() => undefined);
         if (signal.aborted) return;
-        await work().catch((error: unknown) => this.#noteBlind(error));
+        await work().catch((error: unknown) => this.#noteFailure(error));
       }
     };
-    // The loops are apart, so that a slow receiver delays no judgement, and a silent NATS delays no stop.
+    // The loops are separate, so that a slow receiver delays no observation. Observations are not awaited, because NATS may hang.
     await Promise.all([
       repeat(async () => {
         if (clock.now() - this.#confirmedMs < PAUSE_MS.min) await heartbeat?.beat(signal);
@@ -179,9 +187,9 @@ export class ProblemMonitor {
 
   get #dueMs(): number {
     const isUrgent =
-      this.#options.settings?.heartbeat !== undefined || (this.#announcer !== undefined && this.isOnDuty);
+      this.#options.settings?.heartbeat !== undefined || (this.#announcer !== undefined && this.isActiveSender);
     const { min, each, max } = isUrgent ? PAUSE_MS : RELAXED_PAUSE_MS;
-    return this.#observedMs + (this.#isBlind ? max : Math.min(Math.max(min, this.#latest.clusters * each), max));
+    return this.#observedMs + (this.#cannotObserve ? max : Math.min(Math.max(min, this.#latest.clusters * each), max));
   }
 
   #observe(): Promise<void> {
@@ -194,10 +202,10 @@ export class ProblemMonitor {
     try {
       this.#latest = await observe(confirm);
       if (confirm && this.#latest.isCurrent) this.#confirmedMs = clock.now();
-      this.#isBlind = false;
+      this.#cannotObserve = false;
     } catch (error) {
       this.#latest = partialObservation([]);
-      this.#noteBlind(error);
+      this.#noteFailure(error);
     }
     this.#announce(this.#latest);
     this.#observedMs = clock.now();
@@ -212,10 +220,10 @@ export class ProblemMonitor {
     this.#announcer?.note({ ...observation, findings });
   }
 
-  #noteBlind(error: unknown): void {
-    if (!this.#isBlind) {
+  #noteFailure(error: unknown): void {
+    if (!this.#cannotObserve) {
       this.#options.logger.warn({ reason: describeError(error) }, 'Problems cannot be judged, so none is sent');
     }
-    this.#isBlind = true;
+    this.#cannotObserve = true;
   }
 }

@@ -1,9 +1,9 @@
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { Notifications } from '../notify/notification-settings.ts';
 import { runNotifier } from '../notify/notifier.ts';
-import type { Reach } from '../notify/wording.ts';
-import { busLedger } from './bus-ledger.ts';
-import { Ledger } from './ledger.ts';
+import type { CommandContext } from '../notify/wording.ts';
+import { natsLog } from './nats-log.ts';
+import { NotificationLog } from './notification-log.ts';
 import { observeServices } from './observation.ts';
 import { ProblemMonitor } from './problem-monitor.ts';
 import { publishDelivery } from './publish-delivery.ts';
@@ -13,7 +13,7 @@ import { SenderLease } from './sender-lease.ts';
 export interface Monitoring {
   /** A monitor that outlives the scheduler and its private NATS. The daemon runs it. */
   monitor?: ProblemMonitor | undefined;
-  reach?: Reach | undefined;
+  reach?: CommandContext | undefined;
 }
 
 /** Sends the events of the history and the problems, and serves their metric, until the signal is aborted. */
@@ -29,7 +29,7 @@ export async function runMonitoring(
       settings,
       observe: (confirm) => observeServices(bus, { nowMs: clock.now(), confirm }),
       term: () => lease.term,
-      ledger: new Ledger({ shared: busLedger(bus) }),
+      notificationLog: new NotificationLog({ shared: natsLog(bus) }),
       reach: reach ?? { flags: ([command]) => (command === 'service' ? [] : ['--nats', bus.address]) },
       logger,
       clock,

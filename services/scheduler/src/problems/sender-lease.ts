@@ -32,7 +32,7 @@ export class SenderLease {
   }
 
   async contend(): Promise<void> {
-    const isHeld = await this.#tryToHold().catch((error: unknown) => {
+    const isHeld = await this.#tryAcquire().catch((error: unknown) => {
       this.#missed = 0;
       // With the rights of 0.4 there is no lease, and the schedulers share the events through their consumer.
       return this.#isHeld || isNotPermitted(error) || this.#revision === undefined;
@@ -50,7 +50,7 @@ export class SenderLease {
       .catch(() => undefined);
   }
 
-  async #tryToHold(): Promise<boolean> {
+  async #tryAcquire(): Promise<boolean> {
     if (!this.#bus.connected) throw new Error('NATS is away');
     const leases = senderLeases(this.#bus);
     const found = await leases.get(SENDER_KEY);

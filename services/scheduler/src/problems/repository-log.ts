@@ -1,6 +1,6 @@
-import { noticesSchema, type ClusterSpec, type Notice } from '@etcd-ops/bus';
+import { noticesSchema, type ClusterSpec, type LoggedAlert } from '@etcd-ops/bus';
 import { noticesKey, noticesNumber, noticesPrefix, type ObjectStore } from '@etcd-ops/core';
-import type { SharedLedger } from './ledger.ts';
+import type { SharedLog } from './notification-log.ts';
 
 /** A store that hangs delays a message by no more than this. */
 const TIMEOUT_MS = 5_000;
@@ -9,7 +9,7 @@ const BYTES_MAX = 1024 * 1024;
 const RECORDS_KEPT = 4;
 
 /** Daemons with private NATS servers share only the repository. A conditional put of the next number decides between them. */
-export function storeLedger(spec: ClusterSpec, openStore: () => Promise<ObjectStore>): SharedLedger {
+export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<ObjectStore>): SharedLog {
   let keys: string[] = [];
   return {
     async read() {
@@ -25,13 +25,13 @@ export function storeLedger(spec: ClusterSpec, openStore: () => Promise<ObjectSt
         return undefined;
       }
     },
-    async write(notices) {
-      if (notices.some(({ id, endedAt }) => id === 'repository-gone' && endedAt === undefined)) {
+    async write(alerts) {
+      if (alerts.some(({ id, endedAt }) => id === 'repository-gone' && endedAt === undefined)) {
         throw new Error('Nothing is written to the mount point of a lost disk');
       }
       const [store, signal] = [await openStore(), AbortSignal.timeout(TIMEOUT_MS)];
       const key = noticesKey(spec.name, (noticesNumber(keys.at(-1) ?? '') ?? 0) + 1);
-      const record = { version: 1, notices: spec.encryption === undefined ? notices : notices.map(withoutKeyNames) };
+      const record = { version: 1, notices: spec.encryption === undefined ? alerts : alerts.map(withoutKeyNames) };
       if ((await store.put(key, Buffer.from(JSON.stringify(record)), { ifAbsent: true, signal })) === 'exists') {
         return false;
       }
@@ -42,7 +42,7 @@ export function storeLedger(spec: ClusterSpec, openStore: () => Promise<ObjectSt
   };
 }
 
-/** The record is not encrypted, and the words of a deletion name keys. */
-function withoutKeyNames(notice: Notice): Notice {
-  return notice.id === 'deletion' ? { ...notice, message: '', command: [] } : notice;
+/** The record is not encrypted, and the message about a deletion contains names of keys. */
+function withoutKeyNames(alert: LoggedAlert): LoggedAlert {
+  return alert.id === 'deletion' ? { ...alert, message: '', command: [] } : alert;
 }

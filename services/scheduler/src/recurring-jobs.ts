@@ -5,21 +5,21 @@ import { copyIsDue, gcIsDue, leavesWork, mergeIsDue } from './decisions.ts';
 import type { DispatchedKind } from './dispatched-kinds.ts';
 
 /** One kind of recurring task of a cluster. */
-export interface Duty {
+export interface RecurringJob {
   kind: DispatchedKind;
   destination?: string;
   schedule: Schedule;
   /** Whether a task would find work now. Default: always. */
   hasWork?: () => Promise<boolean>;
   /**
-   * Returns the time up to which the ticks need no task, given the last task if there is a record of one; undefined while that is unknown.
-   * Absent: a missed tick is left to the next one.
+   * Returns the time up to which all ticks are covered, or undefined while that is unknown. A job without this function does not
+   * catch up on missed ticks.
    */
-  settledMs?: (last: LastDone | undefined) => Promise<number | undefined>;
+  coveredUntilMs?: (last: LastDone | undefined) => Promise<number | undefined>;
   /** Whether a task that succeeded has to be done again, whatever the schedule. */
   isOutdated?: (last: LastDone) => boolean;
   /** Logs that NATS did not answer. */
-  onUnknown?: (error: unknown) => void;
+  onReadError?: (error: unknown) => void;
 }
 
 /** Minimum delay before a garbage collection retries what it had to leave, if the grace period is shorter. */
@@ -27,24 +27,24 @@ const GC_AGAIN_MS_MIN = 60_000;
 /** Time that a watcher gets to request the first full of a new cluster. */
 const FIRST_FULL_MS = 20_000;
 
-/** Each returns the duties of one kind that a cluster has, and throws CONFIG_INVALID for an invalid schedule. */
-export const DUTIES = [fulls, garbageCollections, proofs, merges, witnesses, copies];
+/** Each factory returns a cluster's jobs of one kind, and throws CONFIG_INVALID for an invalid schedule. */
+export const JOB_FACTORIES = [fulls, garbageCollections, proofs, merges, witnesses, copies];
 
-function fulls(options: ClusterScheduleOptions): Duty[] {
+function fulls(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, port, clock, logger } = options;
   const startMs = clock.now();
-  /** Whether backups go on although no full is on record: NATS is younger than the repository. */
-  const isForgotten = async (): Promise<boolean> =>
+  /** Returns whether backups are running although NATS has no record of a full, as after NATS has lost its data. */
+  const isRecordLost = async (): Promise<boolean> =>
     clock.now() - startMs >= FIRST_FULL_MS &&
     (spec.snapshots.deltaPeriodMs === 0 || (await port.lastDone('delta', spec.name))?.ok === true);
-  const duty: Duty = {
+  const job: RecurringJob = {
     kind: 'full',
     schedule: parseSchedule(spec.snapshots.schedule, spec.timezone),
-    settledMs: async (last) => doneUntilMs(last) ?? ((await isForgotten()) ? 0 : undefined),
+    coveredUntilMs: async (last) => doneUntilMs(last) ?? ((await isRecordLost()) ? 0 : undefined),
     isOutdated: (last) => options.recipients.isOutdated(spec, last),
-    onUnknown: (error) => logger.warn({ error }, 'Waiting for the record of the last full snapshot'),
+    onReadError: (error) => logger.warn({ error }, 'Waiting for the record of the last full snapshot'),
   };
-  return [duty];
+  return [job];
 }
 
 /** Returns the end of the last success, or the newest tick that was done if that is later or a failure has followed. */
@@ -54,13 +54,13 @@ function doneUntilMs(last: LastDone | undefined): number | undefined {
 }
 
 /** For tasks that work on backups: before the first such task, only the ticks after a full count as missed. */
-function sinceLastOrFull({ spec, port }: ClusterScheduleOptions): NonNullable<Duty['settledMs']> {
+function sinceLastOrFull({ spec, port }: ClusterScheduleOptions): NonNullable<RecurringJob['coveredUntilMs']> {
   return async (last) => doneUntilMs(last ?? (await port.lastDone('full', spec.name)));
 }
 
-function garbageCollections(options: ClusterScheduleOptions): Duty[] {
+function garbageCollections(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, settings, port, clock, logger } = options;
-  const duty: Duty = {
+  const job: RecurringJob = {
     kind: 'gc',
     schedule: periodSchedule(spec.retention.gcPeriodMs),
     async hasWork() {
@@ -68,24 +68,24 @@ function garbageCollections(options: ClusterScheduleOptions): Duty[] {
       const lastFullMs = full?.ok === true ? Date.parse(full.finishedAt) : undefined;
       const lastGcMs = gc === undefined ? undefined : Date.parse(gc.finishedAt);
       const leftWork = gc !== undefined && leavesWork(gc);
-      const leftAgainMs = Math.max(GC_AGAIN_MS_MIN, spec.retention.graceMs);
-      const periods = { restsEveryMs: settings.schedulerGcRestsEveryMs, leftAgainMs };
+      const retryAfterMs = Math.max(GC_AGAIN_MS_MIN, spec.retention.graceMs);
+      const periods = { sweepEveryMs: settings.schedulerGcRestsEveryMs, retryAfterMs };
       return gcIsDue({ lastFullMs, lastGcMs, leftWork }, { nowMs: clock.now(), ...periods });
     },
-    settledMs: sinceLastOrFull(options),
-    onUnknown: (error) => logger.warn({ error }, 'Could not determine whether garbage collection is due'),
+    coveredUntilMs: sinceLastOrFull(options),
+    onReadError: (error) => logger.warn({ error }, 'Could not determine whether garbage collection is due'),
   };
-  return [duty];
+  return [job];
 }
 
-function proofs(options: ClusterScheduleOptions): Duty[] {
+function proofs(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, port, clock, logger } = options;
   if (!spec.proof.enabled) return [];
   const startMs = clock.now();
-  const duty: Duty = {
+  const job: RecurringJob = {
     kind: 'verify',
     schedule: parseSchedule(spec.proof.schedule, spec.timezone),
-    async settledMs(last) {
+    async coveredUntilMs(last) {
       if (last?.tick !== undefined) {
         // A scheduled proof covers the ticks that passed while it ran. A requested one may have been shallow.
         const isScheduled = last.taskId === `verify-${last.tick}` || isRepeatedTask(last.taskId);
@@ -98,16 +98,16 @@ function proofs(options: ClusterScheduleOptions): Duty[] {
         ? Date.parse(unprovenSince)
         : Math.min(startMs, Date.parse(full.finishedAt));
     },
-    onUnknown: (error) => logger.warn({ error }, 'Waiting for the record of the last proof'),
+    onReadError: (error) => logger.warn({ error }, 'Waiting for the record of the last proof'),
   };
-  return [duty];
+  return [job];
 }
 
-function merges(options: ClusterScheduleOptions): Duty[] {
+function merges(options: ClusterScheduleOptions): RecurringJob[] {
   const { spec, settings, port, clock, logger } = options;
   const { enabled, periodMs, windowsMs, settleMs } = spec.merging;
   if (!enabled || spec.snapshots.deltaPeriodMs === 0) return [];
-  const duty: Duty = {
+  const job: RecurringJob = {
     kind: 'merge',
     schedule: periodSchedule(periodMs),
     async hasWork() {
@@ -116,28 +116,31 @@ function merges(options: ClusterScheduleOptions): Duty[] {
       );
       const stored = [full, delta].flatMap((done) => (done === undefined ? [] : [Date.parse(done.finishedAt)]));
       const lastStoredMs = stored.length === 0 ? undefined : Math.max(...stored);
-      const windows = { windowsMs, settleMs, restsEveryMs: settings.schedulerGcRestsEveryMs };
+      const windows = { windowsMs, settleMs, sweepEveryMs: settings.schedulerGcRestsEveryMs };
       return mergeIsDue({ lastStoredMs, lastMerge }, { nowMs: clock.now(), ...windows });
     },
-    onUnknown: (error) => logger.warn({ error }, 'Could not determine whether a merge is due'),
+    onReadError: (error) => logger.warn({ error }, 'Could not determine whether a merge is due'),
   };
-  return [duty];
+  return [job];
 }
 
 /** Each of these tasks also compacts the history that the cluster does not keep. */
-function witnesses(options: ClusterScheduleOptions): Duty[] {
+function witnesses(options: ClusterScheduleOptions): RecurringJob[] {
   const { proof, compaction } = options.spec;
   if (proof.witnesses === 'off' && compaction === undefined) return [];
   return [{ kind: 'witness', schedule: periodSchedule(proof.witnessPeriodMs) }];
 }
 
-/** Each destination separately: one that is down does not delay the others. */
-function copies(options: ClusterScheduleOptions): Duty[] {
+/** Each destination has its own job, so that one that is down does not delay the others. */
+function copies(options: ClusterScheduleOptions): RecurringJob[] {
   const { destinations = [] } = options.spec;
-  return destinations.map((destination) => copyDuty(destination, options));
+  return destinations.map((destination) => copyJob(destination, options));
 }
 
-function copyDuty({ name: destination, periodMs, retention }: DestinationSpec, options: ClusterScheduleOptions): Duty {
+function copyJob(
+  { name: destination, periodMs, retention }: DestinationSpec,
+  options: ClusterScheduleOptions,
+): RecurringJob {
   const { spec, settings, port, clock, logger } = options;
   return {
     kind: 'copy',
@@ -148,16 +151,21 @@ function copyDuty({ name: destination, periodMs, retention }: DestinationSpec, o
         ...(['full', 'delta', 'merge'] as const).map((kind) => port.lastDone(kind, spec.name)),
         port.lastDone('copy', spec.name, destination),
       ]);
-      const state = { lastFullMs: doneUntilMs(full), lastDeltaMs: endOf(delta), lastMergeMs: endOf(merge), lastCopy };
-      const leftAgainMs = Math.max(GC_AGAIN_MS_MIN, retention.graceMs);
-      return copyIsDue(state, { nowMs: clock.now(), restsEveryMs: settings.schedulerGcRestsEveryMs, leftAgainMs });
+      const state = {
+        lastFullMs: doneUntilMs(full),
+        lastDeltaMs: lastChangeMs(delta),
+        lastMergeMs: lastChangeMs(merge),
+        lastCopy,
+      };
+      const retryAfterMs = Math.max(GC_AGAIN_MS_MIN, retention.graceMs);
+      return copyIsDue(state, { nowMs: clock.now(), sweepEveryMs: settings.schedulerGcRestsEveryMs, retryAfterMs });
     },
-    settledMs: sinceLastOrFull(options),
-    onUnknown: (error) => logger.warn({ error, destination }, 'Could not determine whether a copy is due'),
+    coveredUntilMs: sinceLastOrFull(options),
+    onReadError: (error) => logger.warn({ error, destination }, 'Could not determine whether a copy is due'),
   };
 }
 
 /** When a task last succeeded and changed something. */
-function endOf(done: LastDone | undefined): number | undefined {
+function lastChangeMs(done: LastDone | undefined): number | undefined {
   return done?.ok === true && done.summary['merged'] !== 0 ? Date.parse(done.finishedAt) : undefined;
 }

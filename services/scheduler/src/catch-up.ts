@@ -1,0 +1,118 @@
+import type { LastDone } from '@etcd-ops/bus';
+import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
+import { pauseAfterFailure } from './decisions.ts';
+import type { RecurringJob } from './recurring-jobs.ts';
+import { jitterOf } from './kind-ticks.ts';
+
+/** The interval of reconciling a job that is behind. It grows with the fleet, because an outage affects all clusters at once. */
+const RECONCILE_MS = { min: 5_000, perCluster: 30, max: 30_000 };
+
+/** Catches up on the missed and failed tasks of one cluster. Its jobs share one timer, because a fleet has thousands of jobs. */
+export class CatchUpLoop {
+  readonly #options: ClusterScheduleOptions;
+  readonly #all: CatchUp[] = [];
+
+  constructor(options: ClusterScheduleOptions) {
+    this.#options = options;
+  }
+
+  add(job: RecurringJob): Pick<CatchUp, 'noteDisruption'> {
+    const catchUp = new CatchUp(job, this.#options);
+    this.#all.push(catchUp);
+    return catchUp;
+  }
+
+  /** @throws EtcdOpsError CANCELLED when the signal is aborted, which is the only end. */
+  async run(): Promise<never> {
+    const { clock, signal, fleetSize } = this.#options;
+    for (;;) {
+      for (const catchUp of this.#all) if (!signal.aborted) await catchUp.reconcile();
+      await clock.sleep(
+        Math.min(Math.max(RECONCILE_MS.min, fleetSize() * RECONCILE_MS.perCluster), RECONCILE_MS.max),
+        signal,
+      );
+    }
+  }
+}
+
+/** Compares the last task of a job with its schedule after each disruption, and dispatches what is missing. */
+class CatchUp {
+  readonly #job: RecurringJob;
+  readonly #options: ClusterScheduleOptions;
+  readonly #startMs: number;
+  #ownDisruptions = 0;
+  /** The count of disruptions when the job was last found up to date. */
+  #reconciledAt: number | undefined;
+  /** The consecutive failures, for the backoff. A restart or a changed spec resets them, because either may have fixed the cause. */
+  #failures: { count: number; lastId: string } | undefined;
+
+  constructor(job: RecurringJob, options: ClusterScheduleOptions) {
+    this.#job = job;
+    this.#options = options;
+    this.#startMs = options.clock.now();
+  }
+
+  noteDisruption(): void {
+    this.#ownDisruptions++;
+  }
+
+  async reconcile(): Promise<void> {
+    const { signal, disruptions } = this.#options;
+    const count = disruptions() + this.#ownDisruptions;
+    try {
+      if (count !== this.#reconciledAt && (await this.#dispatchMissing()) === 'up-to-date') this.#reconciledAt = count;
+    } catch (error) {
+      if (!signal.aborted) this.#job.onReadError?.(error);
+    }
+  }
+
+  async #dispatchMissing(): Promise<'up-to-date' | 'behind'> {
+    const { kind, destination, schedule, coveredUntilMs, hasWork, isOutdated } = this.#job;
+    const { spec, port, clock, managedUntilMs = 0 } = this.#options;
+    // A task leaves the queue only after its record is written, and may still fail until then.
+    if (await port.isQueued(kind, spec.name, destination)) return 'behind';
+    const last = await port.lastDone(kind, spec.name, destination);
+    if (last?.ok === false) {
+      await this.#retry(last);
+      return 'behind';
+    }
+    this.#failures = undefined;
+    if (last !== undefined && isOutdated?.(last) === true) {
+      await this.#dispatch({ tickMs: tickAfter(last) });
+      return 'behind';
+    }
+    if (coveredUntilMs === undefined) return 'up-to-date';
+    const untilMs = await coveredUntilMs(last);
+    if (untilMs === undefined) return 'behind';
+    const tickMs = schedule.last(Math.max(this.#startMs, clock.now() - jitterOf(kind, schedule, this.#options)()));
+    // The past ticks of a changed schedule were never due.
+    const isMissed = tickMs !== undefined && tickMs > Math.max(untilMs, last === undefined ? 0 : managedUntilMs);
+    if (!isMissed || (await hasWork?.()) === false) return 'up-to-date';
+    await this.#dispatch({ tickMs });
+    return 'behind';
+  }
+
+  async #retry(failed: LastDone): Promise<void> {
+    if (this.#failures?.lastId !== failed.taskId) {
+      this.#failures = { count: (this.#failures?.count ?? 0) + 1, lastId: failed.taskId };
+    }
+    const failedMs = Date.parse(failed.finishedAt);
+    if (this.#options.clock.now() < failedMs + pauseAfterFailure(failed, this.#failures.count)) return;
+    await this.#dispatch({ tickMs: tickAfter(failed), isRepeated: true });
+  }
+
+  async #dispatch(occasion: { tickMs: number; isRepeated?: boolean }): Promise<void> {
+    const { kind, destination } = this.#job;
+    const { spec, port, dispatcher, signal } = this.#options;
+    const own =
+      kind === 'delta'
+        ? { cause: 'period' as const, cutSequence: Math.max(1, (await port.streamState(spec.name)).headSequence) }
+        : { cause: 'schedule' as const };
+    await dispatcher.dispatch({ kind, cluster: spec.name, destination, deadlineMs: 0, ...own, ...occasion }, signal);
+  }
+}
+
+/** Returns a tick that all schedulers compute alike. It is later than the last finished one, because workers skip older ticks. */
+function tickAfter({ finishedAt, tick }: LastDone): number {
+  return Math.max(Date.parse(finishedAt), tick === undefined ? 0 : Date.parse(tick) + 1);
+}

@@ -1,0 +1,102 @@
+import type { LoggedAlert } from '@etcd-ops/bus';
+import { alertKey, inhibitingKeys, pendingMs, OUTAGE_IDS } from './causes.ts';
+import { FlapDetector } from './flapping.ts';
+import { exceeds, alertScope, problemScope, type Scope } from './impact.ts';
+import type { Finding, Observation } from './observation.ts';
+
+/** An alert is resolved once its problem has been absent for this long. If the problem returns sooner, the alert keeps firing. */
+const CLEAR_MS = 15_000;
+/** A problem that has stayed smaller for this long is sent again when it grows. `not-stored` appears within this time. */
+const REDUCED_MS = 300_000;
+
+/** A pending or firing alert, with the times at which its problem was first and last observed. */
+export interface ActiveAlert extends Finding {
+  key: string;
+  firstMs: number;
+  lastMs: number;
+  scope: Scope;
+  /** When the first episode began. It is set if the alert is due only because its short episodes add up. */
+  flappingSinceMs?: number | undefined;
+}
+
+/** Tracks how long each problem has been present or absent, which decides when its alert fires and is resolved. */
+export class AlertTracker {
+  readonly #seen = new Map<string, ActiveAlert>();
+  readonly #flaps = new FlapDetector();
+  #firing = new Map<string, LoggedAlert>();
+  #flappingKeys = new Set<string>();
+  #absentSinceMs = new Map<string, number>();
+  #lastMs = 0;
+
+  note(observation: Observation, open: readonly LoggedAlert[], nowMs: number): void {
+    this.#lastMs = nowMs;
+    const firing = new Map(open.map((alert) => [alert.key, alert]));
+    this.#flaps.forget(new Set([...this.#firing.keys()].filter((key) => !firing.has(key))));
+    this.#firing = firing;
+    const present = Map.groupBy(observation.findings, alertKey);
+    for (const [key, findings] of present) this.#notePresent(key, findings);
+    for (const [key, { problem, lastMs }] of this.#seen) {
+      // A pending outage is dropped at once, as it may have been an election. Other alerts survive short gaps, as in a crash loop.
+      if (!present.has(key) && (OUTAGE_IDS.includes(problem.id) || nowMs - lastMs >= CLEAR_MS)) this.#seen.delete(key);
+    }
+    const absent = open.filter((alert) => !present.has(alert.key) && observation.wouldShow(alert));
+    this.#absentSinceMs = new Map(absent.map(({ key }) => [key, this.#absentSinceMs.get(key) ?? nowMs]));
+    const isInhibited = (one: Finding): boolean =>
+      inhibitingKeys(one).some((key) => present.has(key) || firing.has(key));
+    // The pending time of an inhibited alert begins when its cause is resolved.
+    for (const active of this.#seen.values()) if (isInhibited(active)) active.firstMs = nowMs;
+    this.#noteFlapping(this.present().filter((one) => !isInhibited(one)));
+  }
+
+  #notePresent(key: string, findings: readonly Finding[]): void {
+    const nowMs = this.#lastMs;
+    const worst = findings
+      .map((finding) => ({ ...finding, scope: problemScope(finding.problem) }))
+      .reduce((one, other) => (other.scope.impact > one.scope.impact ? other : one));
+    const { problem, scope } = worst;
+    const [before, alert] = [this.#seen.get(key), this.#firing.get(key)];
+    // If the impact changes against the firing alert, the pending time begins again.
+    const trend = ({ impact }: Scope): number => (alert ? Math.sign(impact - alertScope(alert).impact) : 0);
+    // It also begins again for another extent, because a rolling restart takes one member down after the other.
+    const isSame = before?.scope.extent.join() === scope.extent.join() && trend(before.scope) === trend(scope);
+    // An outage counts from the time that the watcher reports, because a large fleet is observed seldom.
+    const sinceMs = (OUTAGE_IDS.includes(problem.id) && Date.parse(problem.since ?? '')) || nowMs;
+    this.#seen.set(key, { ...worst, key, firstMs: isSame ? before.firstMs : Math.min(sinceMs, nowMs), lastMs: nowMs });
+  }
+
+  #noteFlapping(alerts: readonly ActiveAlert[]): void {
+    this.#flaps.note(alerts, this.#lastMs);
+    const firing = new Set(this.#firing.keys());
+    for (const one of alerts) if (!isDueToFire(one)) one.flappingSinceMs = this.#flaps.flappingSinceMs(one, firing);
+    this.#flappingKeys = this.#flaps.flappingKeys();
+  }
+
+  /** Returns the causes of the last observation, each with its worst problem. */
+  present(): ActiveAlert[] {
+    return [...this.#seen.values()].filter(({ lastMs }) => lastMs === this.#lastMs);
+  }
+
+  has(key: string): boolean {
+    return this.#seen.has(key);
+  }
+
+  /** Returns when a problem was first seen to be gone, once that has lasted. */
+  endedMs(key: string): number | undefined {
+    const sinceMs = this.#flappingKeys.has(key) ? undefined : this.#absentSinceMs.get(key);
+    return sinceMs !== undefined && this.#lastMs - sinceMs >= CLEAR_MS ? sinceMs : undefined;
+  }
+
+  /** Returns the scope to which an open problem has shrunk, once that has lasted. */
+  reducedScope(alert: LoggedAlert): Scope | undefined {
+    const seen = this.#seen.get(alert.key);
+    if (seen === undefined || this.#flappingKeys.has(alert.key) || seen.lastMs - seen.firstMs < REDUCED_MS) {
+      return undefined;
+    }
+    const sent = alertScope(alert);
+    return exceeds(sent, seen.scope) && !exceeds(seen.scope, sent) ? seen.scope : undefined;
+  }
+}
+
+export function isDueToFire({ problem, firstMs, lastMs, flappingSinceMs }: ActiveAlert): boolean {
+  return flappingSinceMs !== undefined || lastMs - firstMs >= pendingMs(problem);
+}

@@ -1,0 +1,26 @@
+import { isDeepStrictEqual } from 'node:util';
+import { noticeRecords, noticesKey, NOTICES_PREFIX, type Bus, type LoggedAlert } from '@etcd-ops/bus';
+import type { SharedLog } from './notification-log.ts';
+
+/** Keeps one entry for each cluster, because the alerts of a thousand clusters exceed a message. Only the holder of the lease writes. */
+export function natsLog(bus: Bus): SharedLog {
+  const records = noticeRecords(bus);
+  let stored = new Map<string, LoggedAlert[]>();
+  return {
+    async read() {
+      if (!bus.connected) throw new Error('NATS is away');
+      stored = new Map((await records.all(NOTICES_PREFIX)).map(({ key, value }) => [key, value.notices]));
+      return stored.size === 0 ? undefined : [...stored.values()].flat();
+    },
+    async write(all) {
+      const wanted = Map.groupBy(all, ({ cluster }) => noticesKey(cluster));
+      // The entry of the fleet always exists, which tells an empty notification log from a lost one.
+      for (const key of new Set([noticesKey(undefined), ...wanted.keys(), ...stored.keys()])) {
+        const alerts = wanted.get(key) ?? [];
+        if (alerts.length === 0 && key !== noticesKey(undefined)) await records.delete(key);
+        else if (!isDeepStrictEqual(alerts, stored.get(key))) await records.put(key, { version: 1, notices: alerts });
+      }
+      return true;
+    },
+  };
+}

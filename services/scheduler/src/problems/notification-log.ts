@@ -1,0 +1,117 @@
+import { readFile, rename, writeFile } from 'node:fs/promises';
+import { noticeSchema, type LoggedAlert } from '@etcd-ops/bus';
+import { z } from 'zod';
+
+/** The storage of the log that all senders of an installation share. Both methods throw while it is unreachable. */
+export interface SharedLog {
+  /** Returns undefined if there is no readable record, as after the loss of a disk. */
+  read(): Promise<LoggedAlert[] | undefined>;
+  /** Returns false when another sender has written since the last `read`. */
+  write(alerts: readonly LoggedAlert[]): Promise<boolean>;
+}
+
+/** `undefined` removes the alert of a key. */
+export type Changes = Map<string, LoggedAlert | undefined>;
+
+const fileSchema = z.object({ notices: z.array(noticeSchema), unshared: z.array(z.string()) });
+
+/**
+ * Records which alerts were sent to which channels. The shared storage may be what is broken, so a change takes effect locally
+ * and is shared later. A local file keeps such changes across a restart.
+ */
+export class NotificationLog {
+  readonly #shared: SharedLog | undefined;
+  readonly #file: string | undefined;
+  #alerts = new Map<string, LoggedAlert>();
+  #unshared = new Set<string>();
+
+  constructor({ shared, file }: { shared?: SharedLog | undefined; file?: string | undefined }) {
+    this.#shared = shared;
+    this.#file = file;
+  }
+
+  get alerts(): ReadonlyMap<string, LoggedAlert> {
+    return this.#alerts;
+  }
+
+  get isShared(): boolean {
+    return this.#unshared.size === 0;
+  }
+
+  async load(): Promise<void> {
+    if (this.#file === undefined) return;
+    try {
+      const { notices: alerts, unshared } = fileSchema.parse(JSON.parse(await readFile(this.#file, 'utf8')));
+      this.#alerts = byKey(alerts);
+      this.#unshared = new Set(unshared);
+    } catch {
+      // Without the file, the worst outcome is that an open problem is sent again.
+    }
+  }
+
+  /** Records completed deliveries. Unlike `change`, this also takes effect if another sender has written meanwhile. */
+  async record(changes: Changes): Promise<void> {
+    this.#alerts = changed(this.#alerts, changes);
+    for (const key of changes.keys()) this.#unshared.add(key);
+    await this.#save();
+    await this.change(() => new Map());
+  }
+
+  /** Applies what `decide` returns for the newest alerts. Returns false, and changes nothing, when another sender was faster. */
+  async change(decide: (alerts: ReadonlyMap<string, LoggedAlert>) => Changes): Promise<boolean> {
+    const before = this.#text();
+    let isReached = await this.#read();
+    const changes = decide(this.#alerts);
+    const next = changed(this.#alerts, changes);
+    if (isReached && changes.size + this.#unshared.size > 0) {
+      try {
+        if ((await this.#shared?.write([...next.values()])) === false) return false;
+      } catch {
+        isReached = false;
+      }
+    }
+    this.#alerts = next;
+    this.#unshared = new Set(isReached ? [] : [...this.#unshared, ...changes.keys()]);
+    if (this.#text() !== before) await this.#save();
+    return true;
+  }
+
+  async #read(): Promise<boolean> {
+    try {
+      const found = await this.#shared?.read();
+      const own: Changes = new Map([...this.#unshared].map((key) => [key, this.#alerts.get(key)]));
+      if (found === undefined) for (const key of this.#alerts.keys()) this.#unshared.add(key);
+      else this.#alerts = changed(byKey(found), own);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  #text(): string {
+    return JSON.stringify({ notices: [...this.#alerts.values()], unshared: [...this.#unshared] });
+  }
+
+  async #save(): Promise<void> {
+    if (this.#file === undefined) return;
+    try {
+      await writeFile(`${this.#file}.new`, this.#text(), { mode: 0o600 });
+      await rename(`${this.#file}.new`, this.#file);
+    } catch {
+      // A full or lost disk must not keep its own problem from being sent.
+    }
+  }
+}
+
+function byKey(alerts: readonly LoggedAlert[]): Map<string, LoggedAlert> {
+  return new Map(alerts.map((alert) => [alert.key, alert]));
+}
+
+function changed(alerts: ReadonlyMap<string, LoggedAlert>, changes: Changes): Map<string, LoggedAlert> {
+  const next = new Map(alerts);
+  for (const [key, alert] of changes) {
+    if (alert === undefined) next.delete(key);
+    else next.set(key, alert);
+  }
+  return next;
+}
