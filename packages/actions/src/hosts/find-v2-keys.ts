@@ -1,5 +1,5 @@
 import { tmpdir } from 'node:os';
-import { isEtcdOpsError, makeScratch, orError, readV2Keys } from '@etcd-ops/core';
+import { isEtcdOpsError, makeDirectories, makeScratch, orError, readV2Keys } from '@etcd-ops/core';
 import { fetchV2Names, V2_NAMES_MAX } from '../recover/v2-keys.ts';
 import { currentFolders, fetchData } from './copy-data.ts';
 import type { HostSite } from './host-site.ts';
@@ -28,6 +28,8 @@ export async function findV2Keys(site: HostSite, context: HostsContext): Promise
 
 async function readFromDisk(host: MemberHost, { signal, tempDir = tmpdir() }: HostsContext): Promise<string[]> {
   await using scratch = await makeScratch(tempDir);
+  // A young member has no raft snapshot, so nothing else would create this folder.
+  await makeDirectories(`${scratch.path}/member/snap`, 0o700);
   await fetchData(host, scratch.path, { signal, onBytes() {} }, { ...currentFolders(host), isLogOnly: true });
   const keys = await readV2Keys({ dataDir: scratch.path, signal });
   return [...new Set(keys.map(({ key }) => key.split('/', 2).join('/')))].slice(0, V2_NAMES_MAX);

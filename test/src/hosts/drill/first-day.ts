@@ -158,7 +158,10 @@ async function loseQuorum({ layout, hosts, survivor, type, etcdctl, awaitAlert }
   if (layout.hasV2) await survivor.run('systemctl stop etcd');
   const output = await type(commandIn(alert, 'recover quorum'));
   assert.match(output, /Its backups go on/);
-  if (layout.hasV2) assert.match(await survivor.run(commandIn(output, 'v2 export')), /\/old/);
+  if (layout.hasV2) {
+    assert.ok(output.includes('v2 API (/old)'), output);
+    assert.match(await survivor.run(`${commandIn(output, 'v2 export')}; cat v2-keys.json`), /\/old/);
+  }
   for (const host of lost) await host.boot();
   for (const line of output.match(/etcd-ops recover member [^`]*/g)!) await type(line);
   for (const host of hosts) assert.equal(await etcdctl('get k', host), 'k\nlast\n');
