@@ -21,6 +21,8 @@ function listed(members: readonly string[]): LocalizedText {
 }
 
 function answers({ answering, voters }: Voters): LocalizedText {
+  // With authentication, etcd lists its members only after a login, which needs a quorum.
+  if (voters === 0) return { en: 'its members cannot be listed', zh: '无法获取其成员列表' };
   return {
     en: `${answering} of ${voters} ${voters === 1 ? 'member' : 'members'} ${answering === 1 ? 'answers' : 'answer'}`,
     zh: `${voters} 个成员中有 ${answering} 个响应`,
