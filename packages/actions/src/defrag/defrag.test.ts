@@ -1,7 +1,7 @@
 import { EtcdOpsError, systemClock } from '@etcd-ops/core';
 import { createLogger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
-import { before, MIB, ModelEtcd, outcomeOf, type Course } from '../members/testing/model-etcd.ts';
+import { before, MIB, ModelEtcd, outcomeOf, type Scenario } from '../members/testing/model-etcd.ts';
 import { defragCluster, type DefragOptions } from './defrag.ts';
 
 const loose = { dbBytes: 50 * MIB };
@@ -16,7 +16,7 @@ function defragment(etcd: ModelEtcd, options: Partial<DefragOptions> = {}) {
   return defragCluster(access, { limits, ...timeouts, clock: systemClock, logger, signal, ...options });
 }
 
-const COURSES: Record<string, Course> = {
+const SCENARIOS: Record<string, Scenario> = {
   'one member pauses at a time, and no leader': [THREE, IN_TURN, 'done'],
   'a member without free pages is left alone': [[{}, loose, {}], 'defragment m2', 'done'],
   'none pauses while another is away': [[loose, loose, { state: 'hidden' }], '', 'DEFRAG_REFUSED'],
@@ -45,7 +45,7 @@ const COURSES: Record<string, Course> = {
   ],
 };
 
-test.for(Object.entries(COURSES))('%s', async ([, [members, calls, outcome, event]]) => {
+test.for(Object.entries(SCENARIOS))('%s', async ([, [members, calls, outcome, event]]) => {
   using etcd = new ModelEtcd(members);
   event?.(etcd);
   const found = await outcomeOf(() => defragment(etcd));

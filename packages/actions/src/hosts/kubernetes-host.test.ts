@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { inspectDataDir, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { ModelEtcd, outcomeOf, peerUrlOf, type Course } from '../members/testing/model-etcd.ts';
+import { ModelEtcd, outcomeOf, peerUrlOf, type Scenario } from '../members/testing/model-etcd.ts';
 import {
   CLUSTER_ID,
   filesOf,
@@ -221,7 +221,7 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
     });
 
     const placeholder = { name: '', host: 4, isLearner: true, state: 'lost' } as const;
-    const SCENARIOS: Record<string, Course> = {
+    const SCENARIOS: Record<string, Scenario> = {
       'equal members take a write, and one that was left out gets a placeholder': [[{}, {}], 'write, add m4', 'done'],
       'the placeholder of an earlier call is made anew': [[{}, {}, placeholder], 'remove m4, write, add m4', 'done'],
       'members that differ are a failure': [[{}, { data: 2 }], '', 'PROOF_FAILED'],

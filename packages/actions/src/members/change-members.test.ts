@@ -2,7 +2,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { applyMemberChange, planMemberChange } from './change-members.ts';
 import type { MemberChangeRequest } from './members-request.ts';
-import { before, MIB, ModelEtcd, outcomeOf, peerUrlOf, type Course } from './testing/model-etcd.ts';
+import { before, MIB, ModelEtcd, outcomeOf, peerUrlOf, type Scenario } from './testing/model-etcd.ts';
 
 const REFUSED = 'MEMBER_CHANGE_REFUSED';
 const THREE = [{}, {}, {}];
@@ -15,7 +15,7 @@ const refuse = (message: string) => () => {
   throw new EtcdOpsError(REFUSED, { message });
 };
 
-const COURSES: Record<string, [MemberChangeRequest, ...Course]> = {
+const SCENARIOS: Record<string, [MemberChangeRequest, ...Scenario]> = {
   'a voter is removed after a backup': [remove('m2'), THREE, 'backup, remove m2', 'done'],
   'a leader hands over first': [remove('m1'), THREE, 'backup, lead m2, remove m1', 'done'],
   'a damaged member neither leads nor gives the backup': [
@@ -135,7 +135,7 @@ const COURSES: Record<string, [MemberChangeRequest, ...Course]> = {
   ],
 };
 
-test.for(Object.entries(COURSES))('%s', async ([, [request, members, calls, outcome, event]]) => {
+test.for(Object.entries(SCENARIOS))('%s', async ([, [request, members, calls, outcome, event]]) => {
   using etcd = new ModelEtcd(members);
   event?.(etcd);
   const { context } = etcd;

@@ -2,7 +2,7 @@ import { BoltFile, EtcdOpsError, hashKV } from '@etcd-ops/core';
 import { tempDir } from '@etcd-ops/test-kit';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { before, ModelEtcd, outcomeOf, SOUND, type Course, type ModelMember } from '../members/testing/model-etcd.ts';
+import { before, ModelEtcd, outcomeOf, SOUND, type Scenario, type ModelMember } from '../members/testing/model-etcd.ts';
 import { BACKED_UP, databaseOf, sampleBackups, sampleDataDir } from '../restore/testing/sample-backups.ts';
 import { applyMemberRecovery, planMemberRecovery, type MemberRecoveryContext } from './recover-member.ts';
 
@@ -17,7 +17,7 @@ function recover(etcd: ModelEtcd, members: string[], more: Partial<MemberRecover
   );
 }
 
-const COURSES: Record<string, [names: string, ...Course]> = {
+const SCENARIOS: Record<string, [names: string, ...Scenario]> = {
   'a lost member is replaced': ['m3', [{}, {}, lost], `backup, remove m3, ${anew('m3')}`, 'done'],
   'a damaged leader hands over, and the alarm ends last': [
     'm1',
@@ -83,7 +83,7 @@ const COURSES: Record<string, [names: string, ...Course]> = {
   'the alarm of a lone member stays without a backup': ['m1', [{}], '', 'PROOF_FAILED', corrupt],
 };
 
-test.for(Object.entries(COURSES))('%s', async ([, [names, members, calls, outcome, event]]) => {
+test.for(Object.entries(SCENARIOS))('%s', async ([, [names, members, calls, outcome, event]]) => {
   using etcd = new ModelEtcd(members);
   event?.(etcd);
   const found = await recover(etcd, names.split(' '));

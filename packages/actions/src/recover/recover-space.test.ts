@@ -1,13 +1,13 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { before, MIB, ModelEtcd, outcomeOf, type Course } from '../members/testing/model-etcd.ts';
+import { before, MIB, ModelEtcd, outcomeOf, type Scenario } from '../members/testing/model-etcd.ts';
 import { applySpaceRecovery, planSpaceRecovery } from './recover-space.ts';
 
 const full = { dbBytes: 100 * MIB, dbInUseBytes: 50 * MIB };
 const FULL = [full, full, full];
 const IN_TURN = 'defragment m2, defragment m3, lead m2, defragment m1';
 
-const COURSES: Record<string, Course> = {
+const SCENARIOS: Record<string, Scenario> = {
   'history goes after its backup, and the leader pauses last': [
     FULL,
     `backup, compact 100, ${IN_TURN}, disarm NOSPACE, write`,
@@ -51,7 +51,7 @@ const COURSES: Record<string, Course> = {
   ],
 };
 
-test.for(Object.entries(COURSES))('%s', async ([, [members, calls, outcome, event]]) => {
+test.for(Object.entries(SCENARIOS))('%s', async ([, [members, calls, outcome, event]]) => {
   using etcd = new ModelEtcd(members);
   etcd.alarms.push({ memberId: 1n, kind: 'NOSPACE' });
   event?.(etcd);

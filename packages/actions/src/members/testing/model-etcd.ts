@@ -274,7 +274,7 @@ export function before(words: string, happen: (etcd: ModelEtcd) => unknown): (et
 }
 
 /** The members, the calls that they must get, the outcome, and what else happens to them. */
-export type Course = [
+export type Scenario = [
   members: Partial<ModelMember>[],
   calls: string,
   outcome: string,
