@@ -18,6 +18,7 @@ import { clusterIdsOf } from './known-backups.ts';
 import type { MemberHost, RunningCluster } from './member-host.ts';
 import { planRebuild, type RebuildPlan } from './plan-rebuild.ts';
 import { planReplacement } from './replace-member.ts';
+import { requireUser } from './require-user.ts';
 import { folderHost, missingHostPrograms } from './testing/folder-host.ts';
 
 const scratch = tempDir();
@@ -410,6 +411,16 @@ test('the record of 0.5 is continued while etcd is stopped, and later only by ch
   expect(await outcomeOf({ ...call, resume: true })).toBe('NOTHING_TO_DO');
   await runCall({ action: 'undo', targetFlags: [] });
   expect(host.data).toBe(previousClusterId(recorded));
+});
+
+test('a missing user of etcd stops a recovery before its first step, but not its preview', async () => {
+  startHosts();
+  await using planned = (await plan({ action: 'cluster', targetFlags: [] })) as RebuildPlan;
+  await expect(requireUser(planned, context)).rejects.toMatchObject({
+    code: 'ETCD_AUTH',
+    remedy: expect.stringContaining('recover cluster --ssh m1 --user root'),
+  });
+  expect(await requireUser({ ...planned, request: { ...planned.request, isPreview: true } }, context)).toHaveLength(1);
 });
 
 test('a swap that cannot be continued is finished before the disks are read, because its data may be the newest', async () => {
