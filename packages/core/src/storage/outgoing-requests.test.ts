@@ -21,6 +21,7 @@ beforeEach(async () => {
   stack = new AsyncDisposableStack();
   const proxy = createServer((request, response) => {
     asked.push(`${request.method} ${request.url}`);
+    response.setHeader('x-login', request.headers.authorization ?? '');
     response.writeHead(request.url!.endsWith('/moved') ? 307 : 200, {
       'content-type': 'application/json',
       location: '/',
@@ -49,6 +50,12 @@ test('a redirection is not followed, because it could take secrets to another ho
   const answer = await proxiedFetch('http://chat.invalid/moved', { method: 'POST', body: 'x' });
   expect([answer.status, await answer.json()]).toEqual([307, { access_token: 'token' }]);
   expect(asked).toEqual(['POST http://chat.invalid/moved']);
+});
+
+test('a login in the address becomes basic authentication', async () => {
+  const answer = await proxiedFetch('http://ops:p%40ss%@chat.invalid/');
+  expect(answer.headers.get('x-login')).toBe(`Basic ${btoa('ops:p@ss%')}`);
+  expect(asked).toEqual(['GET http://chat.invalid/']);
 });
 
 test('a request can be aborted while the proxy does not answer', async () => {

@@ -1,8 +1,10 @@
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { request as httpsRequest } from 'node:https';
+import { unescape } from 'node:querystring';
 import { Readable } from 'node:stream';
 import { setVariables } from './machine-env.ts';
 import { namedProxy, proxyEnvironment } from './proxy-environment.ts';
+import { TrustingAgent } from './trusting-agent.ts';
 
 const STATUSES_WITHOUT_BODY = [204, 205, 304];
 /** An abort does not close a connection that waits for the proxy's tunnel, so this limit of silence does. */
@@ -10,10 +12,12 @@ const SILENCE_MS_MAX = 120_000;
 
 /**
  * Works like `fetch`, by the proxy rules of the stores: Node's own `fetch` ignores the variables. It follows no redirection, and keeps no
- * connection.
+ * connection. It trusts the system's certificate authorities, and sends `user:password@` as basic authentication.
  */
 export async function proxiedFetch(input: string | URL, init: RequestInit = {}): Promise<Response> {
-  const asked = new Request(input, init);
+  const address = new URL(input);
+  const login = unescape(`${address.username}:${address.password}`);
+  const asked = new Request(Object.assign(address, { username: '', password: '' }), init);
   const { url, method } = asked;
   const signal = init.signal ?? asked.signal;
   const body = asked.body === null ? undefined : Buffer.from(await asked.arrayBuffer());
@@ -21,10 +25,11 @@ export async function proxiedFetch(input: string | URL, init: RequestInit = {}):
   const headers = {
     accept: '*/*',
     'user-agent': 'etcd-ops',
+    ...(login !== ':' && { authorization: `Basic ${Buffer.from(login).toString('base64')}` }),
     ...Object.fromEntries(asked.headers),
     'accept-encoding': 'identity',
   };
-  const [send, Agent] = url.startsWith('https:') ? [httpsRequest, HttpsAgent] : [httpRequest, HttpAgent];
+  const [send, Agent] = url.startsWith('https:') ? [httpsRequest, TrustingAgent] : [httpRequest, HttpAgent];
   const agent = new Agent({ proxyEnv: proxyEnvironment(url, setVariables()), timeout: SILENCE_MS_MAX });
   const answer = await new Promise<IncomingMessage>((resolve, reject) => {
     const abort = (): void => reject(signal.reason as Error);

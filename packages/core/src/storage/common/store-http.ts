@@ -1,10 +1,10 @@
 import { request as httpRequest, Agent as HttpAgent, type ClientRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest, Agent as HttpsAgent } from 'node:https';
-import { createSecureContext } from 'node:tls';
+import { request as httpsRequest } from 'node:https';
 import { ResponseTimer } from '../../base/response-timer.ts';
+import { TrustingAgent } from './trusting-agent.ts';
 
 export interface StoreHttpOptions {
-  /** CA certificates (PEM) to trust instead of the system's. */
+  /** CA certificates (PEM) to trust besides the system's. */
   ca?: string[];
   insecureSkipVerify?: boolean;
   /** Maximum time without any transferred byte during a request. */
@@ -75,12 +75,7 @@ export class StoreHttp {
     const common = { keepAlive: true, maxSockets, proxyEnv: proxyEnvOf(origin) };
     const agent =
       protocol === 'https:'
-        ? new HttpsAgent({
-            ...common,
-            rejectUnauthorized: !insecureSkipVerify,
-            // Created once, because parsing some 150 CA certificates for each connection takes longer than the handshake.
-            ...(ca.length === 0 ? {} : { secureContext: createSecureContext({ ca }) }),
-          })
+        ? new TrustingAgent({ ...common, rejectUnauthorized: !insecureSkipVerify }, ca)
         : new HttpAgent(common);
     this.#agents.set(origin, agent);
     return agent;

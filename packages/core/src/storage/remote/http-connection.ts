@@ -1,5 +1,4 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { getCACertificates } from 'node:tls';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { proxyEnvironment, type Environment } from '../common/proxy-environment.ts';
 import { readStoreCertificates } from '../common/store-certificates.ts';
@@ -49,7 +48,7 @@ export interface HttpCall<Result> extends RequestOptions {
 /** @throws EtcdOpsError CONFIG_INVALID when the CA certificates cannot be read. */
 export async function httpOptionsOf(spec: RemoteStoreSpec, environment: Environment): Promise<StoreHttpOptions> {
   return {
-    ca: spec.caFile === undefined ? [] : [...getCACertificates('default'), await readStoreCertificates(spec.caFile)],
+    ca: spec.caFile === undefined ? [] : [await readStoreCertificates(spec.caFile)],
     insecureSkipVerify: spec.insecureSkipVerify ?? false,
     idleTimeoutMs: spec.requestTimeoutMs ?? IDLE_TIMEOUT_MS,
     socketsMax: SOCKETS_MAX,

@@ -1,4 +1,3 @@
-import { createSecureContext, getCACertificates, type SecureContext } from 'node:tls';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
 import { fromTokenFile } from '@aws-sdk/credential-provider-web-identity';
 import { useChecksums, type UploadChecksums } from './s3-checksums.ts';
@@ -8,6 +7,7 @@ import { leaveLargeBodiesUnsigned } from './s3-unsigned-payload.ts';
 import type { S3Identity, S3Settings, S3CustomerKey } from './s3-settings.ts';
 import { proxyEnvironment, type Environment } from '../common/proxy-environment.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
+import { TrustingAgent } from '../common/trusting-agent.ts';
 
 /** Requests for the data or metadata of an object. S3 refuses each of them without the key with which the object was written. */
 const COMMANDS = [
@@ -53,12 +53,13 @@ export interface S3ClientOptions {
 export function createS3Client({ spec, settings, place, environment, identity, onServer }: S3ClientOptions): S3Client {
   const checksums = uploadChecksums(spec, place);
   const { endpoint, proxyEnv } = place;
-  const tls = tlsOf(settings);
+  const tls = settings.insecureSkipVerify ? { rejectUnauthorized: false } : {};
+  const ca = settings.ca === undefined ? [] : [settings.ca];
   const handlerOf = (through: S3Place['proxyEnv']) => ({
     connectionTimeout: CONNECT_TIMEOUT_MS,
     socketTimeout: spec.requestTimeoutMs ?? REQUEST_TIMEOUT_MS_DEFAULT,
     httpAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through },
-    httpsAgent: { keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through, ...tls },
+    httpsAgent: new TrustingAgent({ keepAlive: true, maxSockets: SOCKETS_MAX, proxyEnv: through, ...tls }, ca),
   });
   const tokenClient = { requestHandler: handlerOf(tokenProxyOf(settings, place, environment)) };
   const config: S3ClientConfig = {
@@ -92,17 +93,6 @@ export function createS3Client({ spec, settings, place, environment, identity, o
 /** Amazon stores a CRC of its own. Other servers differ in what they support, but all check the signed SHA-256 of the payload. */
 function uploadChecksums(spec: S3StoreSpec, { endpoint }: S3Place): UploadChecksums {
   return spec.checksums ?? (isAmazon(endpoint) ? 'crc32' : 'md5-of-small');
-}
-
-function tlsOf({ ca, insecureSkipVerify }: S3Settings): {
-  secureContext?: SecureContext;
-  rejectUnauthorized?: boolean;
-} {
-  return {
-    // Created once, because parsing some 150 CA certificates for each connection takes longer than the handshake.
-    ...(ca === undefined ? {} : { secureContext: createSecureContext({ ca: [...getCACertificates('default'), ca] }) }),
-    ...(insecureSkipVerify ? { rejectUnauthorized: false } : {}),
-  };
 }
 
 /**

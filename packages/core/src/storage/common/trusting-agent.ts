@@ -1,0 +1,34 @@
+import { Agent, type AgentOptions } from 'node:https';
+import { createSecureContext, getCACertificates, type SecureContext } from 'node:tls';
+
+let sharedContext: SecureContext | undefined;
+
+/**
+ * An agent that trusts Node's certificate authorities, those of the system, and further ones. Node alone ignores the system's, where a
+ * company installs its own. The defaults of the process stay as they are, so that etcd, NATS and Kubernetes gain no trust.
+ */
+export class TrustingAgent extends Agent {
+  readonly #further: readonly string[];
+  #context: SecureContext | undefined;
+
+  constructor(options: AgentOptions, further: readonly string[] = []) {
+    super(options);
+    this.#further = further;
+  }
+
+  /** The context is created at the first connection and then kept, because parsing the certificates takes longer than a handshake. */
+  override createConnection(
+    ...[options, done]: Parameters<Agent['createConnection']>
+  ): ReturnType<Agent['createConnection']> {
+    this.#context ??= this.#further.length === 0 ? (sharedContext ??= createContext([])) : createContext(this.#further);
+    const trusting = { ...options, secureContext: this.#context };
+    return super.createConnection(trusting, done);
+  }
+}
+
+function createContext(further: readonly string[]): SecureContext {
+  const all = [...getCACertificates('default'), ...getCACertificates('system'), ...further];
+  // Most certificates are in both lists, with lines of different lengths.
+  const distinct = new Map(all.map((pem) => [pem.replaceAll(/\s/g, ''), pem]));
+  return createSecureContext({ ca: [...distinct.values()] });
+}
