@@ -3,6 +3,7 @@ import { hkdfSync } from 'node:crypto';
 import { inspect } from 'node:util';
 import type { LocalizedText } from '../../base/localized-text.ts';
 import { plainValue } from '../../base/plain-value.ts';
+import { findIdentities } from './find-identities.ts';
 import { identitiesOfCommand, type KeyText } from './identity-command.ts';
 import { invalidKeys, readKeyFile } from './key-file.ts';
 import { fingerprintOf, isHybrid } from './recipients.ts';
@@ -38,7 +39,7 @@ export class Identities {
   }
 
   /**
-   * Reads identity files as written by `age-keygen`: one identity per line, with comments and empty lines.
+   * Reads identity files of `age-keygen`, or any other text that contains their keys.
    * @throws EtcdOpsError CONFIG_INVALID naming file and line. The message never quotes a secret.
    */
   static async fromFiles(paths: readonly string[]): Promise<Identities> {
@@ -66,18 +67,14 @@ export class Identities {
     if (command !== undefined) sources.push(await identitiesOfCommand(command));
     const secrets: string[] = [];
     const recipients: string[] = [];
-    for (const { name, text: whole } of sources) {
-      const before = secrets.length;
-      for (const [index, line] of whole.split('\n').entries()) {
-        const text = plainValue(line);
-        if (text === '' || text.startsWith('#')) continue;
-        recipients.push(
-          await recipientOfSecret(text, { en: `${name}, line ${index + 1}`, zh: `${name} 第 ${index + 1} 行` }),
-        );
-        secrets.push(text);
+    for (const { name, text } of sources) {
+      const found = findIdentities(text);
+      if (found.length === 0) {
+        refuseKeyless(name, text);
       }
-      if (secrets.length === before) {
-        throw invalidKeys({ en: `${name} holds no identity`, zh: `${name} 中没有密钥（identity）` });
+      for (const { secret, line } of found) {
+        recipients.push(await recipientOfSecret(secret, placeOf(name, line)));
+        secrets.push(secret);
       }
     }
     if (secrets.length > IDENTITIES_MAX) {
@@ -155,7 +152,18 @@ export class Identities {
   }
 }
 
-async function recipientOfSecret(text: string, where: LocalizedText): Promise<string> {
+function placeOf(name: string, line: number): LocalizedText {
+  return { en: `${name}, line ${line}`, zh: `${name} 第 ${line} 行` };
+}
+
+/** Says what a text without a key holds instead, by its first line that is no comment. */
+function refuseKeyless(name: string, whole: string): never {
+  const lines = whole.split('\n').map(plainValue);
+  const index = lines.findIndex((line) => line !== '' && !line.startsWith('#'));
+  if (index < 0) {
+    throw invalidKeys({ en: `${name} holds no identity`, zh: `${name} 中没有密钥（identity）` });
+  }
+  const [text, where] = [lines[index]!, placeOf(name, index + 1)];
   if (text.startsWith('-----BEGIN AGE ENCRYPTED FILE') || text.startsWith('age-encryption.org/')) {
     throw invalidKeys(
       { en: `${where.en}: the identity file is itself encrypted`, zh: `${where.zh}：密钥文件本身已加密` },
@@ -180,6 +188,13 @@ async function recipientOfSecret(text: string, where: LocalizedText): Promise<st
       zh: `${where.zh}需要 age 插件，而 etcd-ops 不运行插件`,
     });
   }
+  throw invalidKeys(
+    { en: `${where.en} is not an age identity`, zh: `${where.zh}不是 age 密钥` },
+    { en: 'A line of a key file looks like AGE-SECRET-KEY-1...', zh: '密钥文件中的一行形如 AGE-SECRET-KEY-1...' },
+  );
+}
+
+async function recipientOfSecret(text: string, where: LocalizedText): Promise<string> {
   const { Decrypter, identityToRecipient } = await import('age-encryption');
   try {
     new Decrypter().addIdentity(text);
@@ -187,8 +202,14 @@ async function recipientOfSecret(text: string, where: LocalizedText): Promise<st
   } catch {
     // The library's message might quote its input.
     throw invalidKeys(
-      { en: `${where.en} is not an age identity`, zh: `${where.zh}不是 age 密钥` },
-      { en: 'A line of a key file looks like AGE-SECRET-KEY-1...', zh: '密钥文件中的一行形如 AGE-SECRET-KEY-1...' },
+      {
+        en: `${where.en} is not an age identity: its checksum does not match`,
+        zh: `${where.zh}不是 age 密钥：校验和不匹配`,
+      },
+      {
+        en: 'A character is wrong or missing. Compare the 58 characters behind the prefix with the original.',
+        zh: '有字符错误或缺失。请将前缀之后的 58 个字符与原件核对。',
+      },
     );
   }
 }

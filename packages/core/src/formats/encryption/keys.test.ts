@@ -86,6 +86,25 @@ describe('identities', () => {
     expect(fingerprints).toEqual([a.recipient.slice(0, 20), b.recipient.slice(0, 20)]);
   });
 
+  const { identity: key, recipient } = SAMPLE_KEYS[0];
+  test.each([
+    ['joined to its comment', `# public key: ${recipient}${key}`],
+    ['in JSON', JSON.stringify({ notes: `# public key: ${recipient}\n${key}\n` })],
+    ['in a note', `Paste AGE-SECRET-KEY-1... when asked.\n\`\`\`\n${key}\n\`\`\`\nKeep it safe`],
+    ['wrapped in a quoted mail', `> ${key.slice(0, 11)}\n> ${key.slice(11, 60)}\n> ${key.slice(60)}\nRegards`],
+    ['typed from paper', key.toLowerCase().replaceAll('0', 'o').replaceAll('-', '–').replaceAll(/.{6}/g, '$& ')],
+    ['below one that is commented out', `# ${SAMPLE_KEYS[1].identity}\n${key}`],
+  ])('a key is found %s', async (_, text) => {
+    expect((await identitiesOf(text)).keyFileText()).toBe(`# public key: ${recipient}\n${key}\n`);
+  });
+
+  test('a post-quantum key and another are found on one line', async () => {
+    const hybrid = await Identities.generate({ beside: ['age1pq1'] });
+    expect(hybrid.keyFileText()).toContain('-PQ-');
+    const { recipients } = await identitiesOf(hybrid.keyFileText().replaceAll('\n', '') + key);
+    expect(recipients).toEqual([...hybrid.recipients, recipient]);
+  });
+
   test('are never printed', async () => {
     const identities = await sampleIdentities(0);
     const shown = `${inspect(identities, { depth: 9, showHidden: true })} ${JSON.stringify(identities)}`;
@@ -98,6 +117,7 @@ describe('identities', () => {
     ['an armored one', '-----BEGIN AGE ENCRYPTED FILE-----\nYWdl\n', /itself encrypted/],
     ['a plugin', 'AGE-PLUGIN-YUBIKEY-1QYQSZQGPQYQSZ', /plugin/],
     ['a typing error', `${SAMPLE_KEYS[0].identity.slice(0, -1)}Q`, /line 1 is not an age identity/],
+    ['a cut key beside a whole one', `\n${key.slice(0, 50)}\n${key}`, /line 2 .*checksum/],
     ['nothing', '# empty\n', /no identity/],
   ])('%s is refused', async (_, text, rule) => {
     const failure: unknown = await identitiesOf(text).catch((error: unknown) => error);

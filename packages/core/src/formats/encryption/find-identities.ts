@@ -1,0 +1,35 @@
+import { ordinaryWidth } from '../../base/plain-value.ts';
+
+export interface FoundIdentity {
+  /** The key in the form of `age-keygen`. Its checksum has not been checked. */
+  secret: string;
+  line: number;
+}
+
+/** Password managers, mail and paper put these between the characters of a key. */
+const FILLER = /\\+[nrt]|<br ?\/?>|&nbsp;|[\s\p{Cf}>"'`\\|-]/gu;
+/** Both kinds are 32 bytes in Bech32, which makes 52 characters and a checksum of 6 (https://c2sp.org/age). */
+const IDENTITY = /AGESECRETKEY(PQ)?1((?:(?!AGESECRETKEY)[A-Z\d]){1,58})/g;
+/** Bech32 lacks these characters, so in a key that was typed from paper they stand for their look-alikes. */
+const LOOK_ALIKES: Readonly<Record<string, string>> = { O: '0', I: 'L', 1: 'L', B: '8' };
+
+/**
+ * Finds the private keys in any text. Comments count only where there is no other key: a key may have been commented out on purpose, but a
+ * file that has lost its line ends is one comment.
+ */
+export function findIdentities(text: string): FoundIdentity[] {
+  const lines = text.split('\n').map((line) => ordinaryWidth(line).replaceAll(FILLER, '').toUpperCase());
+  const found = search(lines.map((line) => (line.startsWith('#') ? '' : line)));
+  return found.length > 0 ? found : search(lines);
+}
+
+function search(lines: readonly string[]): FoundIdentity[] {
+  let [line, end] = [0, 0];
+  return Array.from(lines.join('').matchAll(IDENTITY), ({ index, 1: hybrid, 2: data }) => {
+    while (end <= index) {
+      end += lines[line++]!.length;
+    }
+    const characters = data!.replaceAll(/[OI1B]/g, (typed) => LOOK_ALIKES[typed]!);
+    return { secret: `AGE-SECRET-KEY-${hybrid === undefined ? '' : 'PQ-'}1${characters}`, line };
+  });
+}
