@@ -54,6 +54,7 @@ export type { BucketFacts, LifecycleRule, ObjectInfo, ObjectStore } from './stor
 export { decryptBuffer, encryptBuffer } from './formats/encryption/age-buffer.ts';
 export { readSourceFacts } from './formats/encryption/age-source.ts';
 export { decryptStage, encryptStage, type ByteStage } from './formats/encryption/age-stream.ts';
+export { findIdentities } from './formats/encryption/find-identities.ts';
 export { Identities } from './formats/encryption/identities.ts';
 export {
   checkRecipients,
@@ -151,7 +152,12 @@ export { findHiddenNewer, type HiddenNewer } from './operations/versions/find-hi
 export { readVersionsView, type VersionsView } from './operations/versions/read-versions-view.ts';
 export { isKeyPart } from './storage/common/key-rules.ts';
 export { checkCredentials, openStore } from './storage/open-store.ts';
-export { KEY_NAMES, readStoreEnvironment, type StoreEnvironment } from './storage/store-environment.ts';
+export {
+  KEY_NAMES,
+  readSelectedProfile,
+  readStoreEnvironment,
+  type StoreEnvironment,
+} from './storage/store-environment.ts';
 export {
   describeStoreSpec,
   placeOfObject,

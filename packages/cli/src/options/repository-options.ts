@@ -88,8 +88,8 @@ export const repositoryFlags = {
   storeCredentialsFile: file({
     section: 'store',
     conflicts: ['store-profile'],
-    en: 'the same values in a JSON file',
-    zh: 'JSON 格式的凭证文件',
+    en: 'the same values in a JSON file; for S3 also a CSV, INI or environment file',
+    zh: 'JSON 格式的凭证文件；S3 也可用 CSV、INI 或环境变量文件',
   }),
   storeProfile: text({
     section: 'store',

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Environment } from './common/proxy-environment.ts';
 import type { RemoteProviderName } from './providers/providers.ts';
 
@@ -80,4 +81,17 @@ export async function readStoreEnvironment(
 ): Promise<StoreEnvironment> {
   const set = Object.entries(environment).filter(([, value = '']) => value.trim() !== '');
   return await READERS[provider](Object.fromEntries(set), profile);
+}
+
+/**
+ * Returns the values that AWS_PROFILE selects in a file of S3's credentials, or undefined if the file gives the same without that variable.
+ * @throws EtcdOpsError STORE_CREDENTIALS
+ */
+export async function readSelectedProfile(file: string, environment: Environment): Promise<object | undefined> {
+  const { s3CredentialFiles } = await import('./s3/s3-credential-file.ts');
+  const selected = await s3CredentialFiles({ file }, environment).read();
+  const unselected = await s3CredentialFiles({ file }, {})
+    .read()
+    .catch(() => undefined);
+  return isDeepStrictEqual(selected, unselected) ? undefined : selected;
 }

@@ -121,13 +121,15 @@ function placeOf({ credentials }: AzureSpec, environment: Environment): Credenti
 
 /** A folder of Gardener may hold one JSON file instead of a file for each value. */
 async function credentialFiles(place: CredentialPlace | undefined): Promise<CredentialFiles | undefined> {
-  if (place === undefined || 'file' in place) return place && new CredentialFiles(place, JSON_REMEDY);
+  if (place === undefined || 'file' in place) return place && new CredentialFiles(place, { jsonRemedy: JSON_REMEDY });
   // A folder that cannot be read is reported when its values are.
   const names = await readdir(place.directory).catch((): string[] => []);
   const json = names.includes('storageAccount')
     ? undefined
     : names.toSorted().find((name) => /^[^.].*\.json$/.test(name));
-  return new CredentialFiles(json === undefined ? place : { file: join(place.directory, json) }, JSON_REMEDY);
+  return new CredentialFiles(json === undefined ? place : { file: join(place.directory, json) }, {
+    jsonRemedy: JSON_REMEDY,
+  });
 }
 
 async function valuesOfFiles(files: CredentialFiles): Promise<CredentialValues> {

@@ -17,18 +17,24 @@ const ACCESS_KEY_REMEDY: LocalizedText = {
 /** Values under the names used by the Go etcd-ops and gardener's tools: `accessKeyID`, `region`, ... */
 export type CredentialValues = Readonly<Record<string, string>>;
 
-/** A folder with one file per value, or one JSON file. */
+/** A folder with one file per value, or one file with all. */
 export type CredentialPlace = { directory: string } | { file: string };
+
+interface FileFormat {
+  /** Shows the provider's fields to someone whose file is no JSON object. */
+  jsonRemedy?: LocalizedText;
+  /** Replaces the reader of JSON, for a provider whose files have further forms. */
+  parse?: (path: string, text: string) => CredentialValues | Promise<CredentialValues>;
+}
 
 /** Reads credentials from files, and again when one of them has changed, so that rotating keys needs no restart. */
 export class CredentialFiles {
   readonly #place: CredentialPlace;
-  readonly #jsonRemedy: LocalizedText;
+  readonly #parse: NonNullable<FileFormat['parse']>;
   #known: { version: string; values: CredentialValues } | undefined;
 
-  /** @param jsonRemedy Shows the provider's fields to someone whose file is no JSON object. */
-  constructor(place: CredentialPlace, jsonRemedy = ACCESS_KEY_REMEDY) {
-    this.#jsonRemedy = jsonRemedy;
+  constructor(place: CredentialPlace, { jsonRemedy = ACCESS_KEY_REMEDY, parse }: FileFormat = {}) {
+    this.#parse = parse ?? ((path, text) => parseJson(path, text, jsonRemedy));
     this.#place = place;
   }
 
@@ -46,7 +52,7 @@ export class CredentialFiles {
         const values =
           'directory' in this.#place
             ? await readFolder(paths)
-            : parseJson(this.path, await readText(paths[0]!), this.#jsonRemedy);
+            : await this.#parse(this.path, await readText(paths[0]!));
         this.#known = { version, values: withoutBase64(values) };
       }
       return this.#known.values;

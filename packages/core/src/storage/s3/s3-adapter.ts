@@ -1,6 +1,6 @@
-import { CredentialFiles } from '../common/credential-files.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
 import type { Adapter } from '../remote/adapter.ts';
+import { awsEnvironment } from './s3-env.ts';
 
 export const s3Adapter: Adapter<S3StoreSpec> = {
   async open(spec) {
@@ -8,7 +8,8 @@ export const s3Adapter: Adapter<S3StoreSpec> = {
     return new S3Bucket(spec);
   },
   async checkCredentials(place) {
-    const files = new CredentialFiles(place);
+    const { s3CredentialFiles } = await import('./s3-credential-file.ts');
+    const files = s3CredentialFiles(place, awsEnvironment());
     const values = await files.read();
     if (values['roleARN'] === undefined) files.require(values, ['accessKeyID', 'secretAccessKey']);
   },

@@ -21,7 +21,8 @@ export async function configuredPlace(
   const { configFile, credentialsFile } = await loadSharedConfigFiles(files);
   const name = profile ?? given(environment['AWS_PROFILE']) ?? 'default';
   const settings: Readonly<Record<string, string | undefined>> = { ...credentialsFile[name], ...configFile[name] };
-  const region = given(environment['AWS_REGION']) ?? given(settings['region']);
+  const region =
+    given(environment['AWS_REGION']) ?? given(settings['region']) ?? given(environment['AWS_DEFAULT_REGION']);
   const ignored =
     given(environment['AWS_IGNORE_CONFIGURED_ENDPOINT_URLS']) ?? settings['ignore_configured_endpoint_urls'];
   if (ignored?.toLowerCase() === 'true') return { region };

@@ -6,6 +6,7 @@ import { createS3Client } from './s3-client.ts';
 import { readS3Failure, s3StoreFailure, type S3Failure } from './s3-errors.ts';
 import { findPlace } from './s3-find-place.ts';
 import { s3Places, type S3Place } from './s3-places.ts';
+import { inRegion, regionToFollow } from './s3-region.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import { S3SettingsSource, type S3Settings } from './s3-settings.ts';
 import type { S3StoreSpec } from '../common/store-spec.ts';
@@ -21,6 +22,8 @@ export class S3Connection {
   readonly #environment: Environment;
   #current: Opened | undefined;
   #opening: { settings: S3Settings; opened: Promise<Opened> } | undefined;
+  /** The region that the store has named, which overrides that of the settings. */
+  #region: string | undefined;
   /** Secrets of the last identity used, to be removed from messages. */
   #secrets: string[] = [];
   /** Difference between the store's clock and ours at its last answer. */
@@ -47,14 +50,20 @@ export class S3Connection {
     { signal }: RequestOptions,
     work: (send: S3Send) => Promise<Result>,
   ): Promise<Result> {
-    const client = await this.#client(action, signal);
+    let { client, settings } = await this.#connect(action, signal);
     const options = signal === undefined ? {} : { abortSignal: signal };
     const send: S3Send = async (request) => {
       try {
         return await request(client, options);
       } catch (error) {
         // The clocks differ, and the SDK now knows the difference: the same request can succeed with a new signature.
-        if (!readS3Failure(error).clockCorrected) throw error;
+        if (readS3Failure(error).clockCorrected) {
+          return await request(client, options);
+        }
+        if (!this.#adoptRegion(await this.#explain(error, client, options), settings)) {
+          throw error;
+        }
+        ({ client, settings } = await this.#connect(action, signal));
         return await request(client, options);
       }
     };
@@ -76,6 +85,27 @@ export class S3Connection {
     this.#current = undefined;
   }
 
+  /** The refusal of a HEAD has no body that could name the region, so a listing fetches one. */
+  async #explain(error: unknown, client: S3Client, options: { abortSignal?: AbortSignal }): Promise<unknown> {
+    if (readS3Failure(error).reason !== 'HTTP 400' || regionToFollow(error, this.#environment) !== undefined) {
+      return error;
+    }
+    return await client.send(new ListObjectsV2Command({ Bucket: this.#spec.bucket, MaxKeys: 1 }), options).then(
+      () => error,
+      (refusal: unknown) => refusal,
+    );
+  }
+
+  /** Returns whether a refusal names another region than the one that was tried. All later requests then go there. */
+  #adoptRegion(error: unknown, tried: S3Settings): boolean {
+    const region = regionToFollow(error, this.#environment);
+    if (region === undefined || region === tried.region) {
+      return false;
+    }
+    this.#region = region;
+    return true;
+  }
+
   #failure(action: string, failure: S3Failure): EtcdOpsError {
     if (failure.reason === 'Region is missing' || failure.detail.includes('Region is missing')) {
       return new EtcdOpsError('CONFIG_INVALID', {
@@ -90,10 +120,10 @@ export class S3Connection {
   }
 
   /** Returns a client for the current contents of the files. It is replaced only when more than the keys changed. */
-  async #client(action: string, signal: AbortSignal | undefined): Promise<S3Client> {
-    const settings = await this.#source.read();
+  async #connect(action: string, signal: AbortSignal | undefined, mayFollow = true): Promise<Opened> {
+    const settings = inRegion(await this.#source.read(), this.#region);
     this.#rememberSecrets(settings);
-    if (this.#current !== undefined && sameWay(this.#current.settings, settings)) return this.#current.client;
+    if (this.#current !== undefined && sameWay(this.#current.settings, settings)) return this.#current;
     if (this.#opening === undefined || !sameWay(this.#opening.settings, settings)) {
       const opening = { settings, opened: this.#open(settings) };
       this.#opening = opening;
@@ -104,8 +134,11 @@ export class S3Connection {
         .finally(() => (this.#opening = this.#opening === opening ? undefined : this.#opening));
     }
     try {
-      return (await unlessAborted(this.#opening.opened, signal)).client;
+      return await unlessAborted(this.#opening.opened, signal);
     } catch (error) {
+      if (mayFollow && this.#adoptRegion(error, settings)) {
+        return await this.#connect(action, signal, false);
+      }
       if (error instanceof EtcdOpsError) throw error;
       throw this.#failure(action, readS3Failure(error));
     }
@@ -142,6 +175,10 @@ export class S3Connection {
         if (!readS3Failure(error).clockCorrected) throw error;
         await list();
       });
+    }).catch((error: unknown) => {
+      // A daemon tries again with each poll, and would keep a connection of each attempt.
+      client?.destroy();
+      throw error;
     });
     return { settings, place, client: client! };
   }

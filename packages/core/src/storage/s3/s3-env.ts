@@ -4,6 +4,7 @@ import type { Environment } from '../common/proxy-environment.ts';
 const VARIABLES = [
   'AWS_APPLICATION_CREDENTIALS',
   'AWS_APPLICATION_CREDENTIALS_JSON',
+  'AWS_DEFAULT_REGION',
   'AWS_ENDPOINT_URL',
   'AWS_ENDPOINT_URL_S3',
   'AWS_IGNORE_CONFIGURED_ENDPOINT_URLS',

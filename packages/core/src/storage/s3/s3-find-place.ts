@@ -1,6 +1,7 @@
 import { WrongAnswer } from '../common/wrong-answer.ts';
 import { readS3Failure } from './s3-errors.ts';
 import type { S3Place } from './s3-places.ts';
+import { regionToFollow } from './s3-region.ts';
 
 /** Error codes of servers that require the bucket's name before the host. */
 const STYLE_REFUSED = ['SecondLevelDomainForbidden', 'PathStyleDomainForbidden', 'VirtualHostDomainRequired'];
@@ -14,7 +15,7 @@ type Verdict = 'here' | 'another style' | 'another way' | 'unknown';
  * Finds out how to reach a bucket, with one read per candidate; the first that S3 answers is used. Another style is tried only after an
  * answer that does not come from a bucket, never after a refusal (403) or a timeout. The direct connection is tried only if the proxy does
  * not reach the store.
- * @throws the first error, if no candidate decides; WrongAnswer when no answer comes from S3. An error never means "no backups".
+ * @throws a refusal that names the bucket's region; the first error, if no candidate decides; WrongAnswer when no answer comes from S3. An error never means "no backups".
  */
 export async function findPlace(places: readonly S3Place[], read: (place: S3Place) => Promise<void>): Promise<S3Place> {
   const failures: { place: S3Place; error: unknown }[] = [];
@@ -29,6 +30,9 @@ export async function findPlace(places: readonly S3Place[], read: (place: S3Plac
     } catch (error) {
       const verdict = verdictOf(error, { place, isNameInHost });
       if (verdict === 'here') return place;
+      if (regionToFollow(error, {}) !== undefined) {
+        throw error;
+      }
       failures.push({ place, error });
       if (verdict === 'another style') continue;
       const isLastWay = places.slice(index).every(({ proxyEnv }) => proxyEnv === place.proxyEnv);

@@ -1,8 +1,9 @@
-import { CredentialFiles, type CredentialValues } from '../common/credential-files.ts';
+import type { CredentialFiles, CredentialValues } from '../common/credential-files.ts';
 import type { Environment } from '../common/proxy-environment.ts';
 import { readStoreCertificates } from '../common/store-certificates.ts';
 import type { S3StoreSpec, StoreCredentials } from '../common/store-spec.ts';
 import { configuredPlace, type ConfiguredPlace } from './s3-configured.ts';
+import { s3CredentialFiles } from './s3-credential-file.ts';
 import { isAmazon, regionOfEndpoint, type S3Endpoint } from './s3-places.ts';
 
 /** Settings for reaching a bucket: the spec, completed by values stored with the credentials. */
@@ -55,14 +56,13 @@ export class S3SettingsSource {
     };
   }
 
-  /** Without an endpoint in the spec, endpoint and region come from the SDK's configuration. */
+  /** The SDK's configuration applies unless the spec names another server than Amazon's, which may refuse the region of that configuration. */
   async #placeOf(values: CredentialValues): Promise<Pick<S3Settings, 'endpoint' | 'region'>> {
     const spec = this.#spec;
     const named = withScheme(spec.endpoint ?? values['endpoint']);
-    const configured =
-      named === undefined
-        ? await (this.#configured ??= configuredPlace(this.#environment, spec.credentials?.profile))
-        : {};
+    const configured = isAmazon(named)
+      ? await (this.#configured ??= configuredPlace(this.#environment, spec.credentials?.profile))
+      : {};
     const endpoint = named ?? withScheme(configured.endpoint);
     const region = spec.region ?? values['region'] ?? regionOfEndpoint(endpoint) ?? configured.region;
     // Most servers other than Amazon's have no regions, but a signature needs one.
@@ -103,13 +103,13 @@ export class S3SettingsSource {
 }
 
 function credentialFiles(given: StoreCredentials | undefined, environment: Environment): CredentialFiles | undefined {
-  if (given?.directory !== undefined) return new CredentialFiles({ directory: given.directory });
-  if (given?.file !== undefined) return new CredentialFiles({ file: given.file });
+  if (given?.directory !== undefined) return s3CredentialFiles({ directory: given.directory }, environment);
+  if (given?.file !== undefined) return s3CredentialFiles({ file: given.file }, environment);
   if (given?.profile !== undefined) return undefined;
   const directory = environment['AWS_APPLICATION_CREDENTIALS'];
-  if (directory !== undefined && directory !== '') return new CredentialFiles({ directory });
+  if (directory !== undefined && directory !== '') return s3CredentialFiles({ directory }, environment);
   const file = environment['AWS_APPLICATION_CREDENTIALS_JSON'];
-  return file === undefined || file === '' ? undefined : new CredentialFiles({ file });
+  return file === undefined || file === '' ? undefined : s3CredentialFiles({ file }, environment);
 }
 
 function withScheme(endpoint: string | undefined): string | undefined {

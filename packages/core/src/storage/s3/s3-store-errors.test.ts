@@ -50,13 +50,6 @@ describe('errors are explained without a secret', () => {
     });
   });
 
-  test('another region', async () => {
-    expect(await failureOf({ region: 'eu-west-1' })).toMatchObject({
-      code: 'STORE_NO_BUCKET',
-      remedy: expect.stringContaining('--store-region'),
-    });
-  });
-
   test('a wrong secret, an unknown key, an expired or wrong token', async () => {
     await fixture.writeCredentials({ ...KEYS, secretAccessKey: 'wrong-secret' });
     expect(await failureOf({})).toMatchObject({

@@ -1,0 +1,65 @@
+import { writeFileSync } from 'node:fs';
+import { inspect } from 'node:util';
+import { tempDir } from '@etcd-ops/local-servers';
+import { expect, test } from 'vitest';
+import { readSelectedProfile } from '../store-environment.ts';
+import { s3CredentialFiles } from './s3-credential-file.ts';
+
+const [ID, SECRET] = ['AKIAEXAMPLE', 'se/cr+et#1='];
+const KEYS = { accessKeyID: ID, secretAccessKey: SECRET };
+const profile = (name: string, id = ID): string =>
+  `[${name}]\naws_access_key_id = ${id}\naws_secret_access_key=${SECRET}\n`;
+
+async function read(content: string | Buffer) {
+  await using scratch = tempDir();
+  writeFileSync(scratch.file('keys'), content);
+  return await s3CredentialFiles({ file: scratch.file('keys') }, {}).read();
+}
+
+test.each([
+  ['the default profile', profile('other', 'x') + profile('default')],
+  ['the only profile', profile('profile backups')],
+  ['a remote of rclone', `[store]\ntype = s3\naccess_key_id = ${ID}\nsecret_access_key = ${SECRET}\n`],
+  ["Amazon's CSV", `Access key ID,Secret access key\n${ID},${SECRET}\n`],
+  ['a spreadsheet', `Keys\n\nPassword;Access key ID;Secret access key\n"a;""b";${ID};"${SECRET}"\n;;\n`],
+  ['create-access-key', JSON.stringify({ AccessKey: { AccessKeyId: ID, SecretAccessKey: SECRET } })],
+  ["MinIO's download", JSON.stringify({ url: 'http://console.invalid', accessKey: ID, secretKey: SECRET })],
+  ["the SDK's spelling", JSON.stringify({ accessKeyId: ID, secretAccessKey: SECRET })],
+  ['an environment file', `# AWS_ACCESS_KEY_ID=old\nAWS_ACCESS_KEY_ID=${ID} # new\nAWS_SECRET_ACCESS_KEY=${SECRET}`],
+  ['shells', `export AWS_ACCESS_KEY_ID='${ID}';\n$Env:AWS_SECRET_ACCESS_KEY = "${SECRET}"\n`],
+  ['labelled lines', `Access Key: ${ID}\nSecret Key: ${SECRET}\n`],
+])('reads the keys of %s, also as Windows saves them', async (_, text) => {
+  expect(await read(text)).toEqual(KEYS);
+  expect(await read(Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le'))).toEqual(KEYS);
+});
+
+test('the token, the region and the endpoint come with the keys, except under foreign names in our own form', async () => {
+  const more = 'aws_session_token = t\nregion = r\nendpoint_url = http://s3.invalid\n';
+  expect(await read(profile('default') + more)).toEqual({
+    ...KEYS,
+    sessionToken: 't',
+    region: 'r',
+    endpoint: 'http://s3.invalid',
+  });
+  expect(await read(JSON.stringify({ ...KEYS, Endpoint: 'http://s3.invalid' }))).not.toHaveProperty('endpoint');
+});
+
+test('AWS_PROFILE selects a profile', async () => {
+  await using scratch = tempDir();
+  writeFileSync(scratch.file('keys'), profile('default', 'x') + profile('backups'));
+  expect(await readSelectedProfile(scratch.file('keys'), { AWS_PROFILE: 'backups' })).toEqual(KEYS);
+  expect(await readSelectedProfile(scratch.file('keys'), { AWS_PROFILE: 'default' })).toBeUndefined();
+});
+
+test.each([
+  ['several keys: a, b', profile('a') + profile('b', 'x')],
+  ['several keys: #2, #3', `Access key ID,Secret access key\n${ID},${SECRET}\nx,y`],
+  ['two values for secretAccessKey', `AWS_SECRET_ACCESS_KEY=${SECRET}\nAWS_SECRET_ACCESS_KEY=x`],
+  ['a role to assume', `${profile('source')}[default]\nrole_arn = arn\nsource_profile = source`],
+  ['not JSON', `{"secretKey": "${SECRET}`],
+  ['no access key', SECRET],
+])('a refusal says "%s", and quotes no secret', async (cause, text) => {
+  const failure = await read(text).catch((error: unknown) => error);
+  expect(failure).toMatchObject({ code: 'STORE_CREDENTIALS', message: expect.stringContaining(cause) });
+  expect(inspect(failure)).not.toContain(SECRET);
+});

@@ -1,0 +1,122 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+import type { LocalizedText } from '../../base/localized-text.ts';
+import { CredentialFiles, type CredentialPlace, type CredentialValues } from '../common/credential-files.ts';
+import { credentialValue } from '../common/credential-value.ts';
+import type { Environment } from '../common/proxy-environment.ts';
+import { parseKeyRecords, type KeyRecord } from './s3-key-records.ts';
+
+/** Our names, with those of other tools. MinIO's `url` is not among them, because its download has the address of the console there. */
+const SPELLINGS: Readonly<Record<string, readonly string[]>> = {
+  accessKeyID: ['accesskey', 'rootuser'],
+  secretAccessKey: ['secretkey', 'accesskeysecret', 'rootpassword'],
+  sessionToken: ['securitytoken'],
+  region: ['defaultregion'],
+  endpoint: ['endpointurls3', 'endpointurl', 'hostbase'],
+  s3ForcePathStyle: [],
+  insecureSkipVerify: [],
+  trustedCaCert: [],
+  sseCustomerKey: [],
+  sseCustomerAlgorithm: [],
+  roleARN: [],
+  tokenPath: ['webidentitytokenfile'],
+};
+const KNOWN = new Set(Object.entries(SPELLINGS).flat(2).map(normalName));
+const LABELS_SHOWN_MAX = 10;
+const FORMS = {
+  en: 'Give the CSV or JSON of a new access key, a file like ~/.aws/credentials, lines like AWS_ACCESS_KEY_ID=..., or {"accessKeyID": "...", "secretAccessKey": "..."}.',
+  zh: '请给出新建密钥时得到的 CSV 或 JSON、形如 ~/.aws/credentials 的文件、形如 AWS_ACCESS_KEY_ID=... 的行，或 {"accessKeyID": "...", "secretAccessKey": "..."}。',
+};
+const CHOOSE = {
+  en: 'Keep only one key in the file, or name its profile in AWS_PROFILE.',
+  zh: '请只在文件中保留一个密钥，或用 AWS_PROFILE 指定其 profile。',
+};
+const USE_PROFILE = {
+  en: 'Give --store-profile in place of the file. AWS_SHARED_CREDENTIALS_FILE names a file outside of ~/.aws.',
+  zh: '请改用 --store-profile。~/.aws 之外的文件可用 AWS_SHARED_CREDENTIALS_FILE 指定。',
+};
+
+/** Returns the reader of a folder, or of a file in any of the forms in which S3's keys are handed out. */
+export function s3CredentialFiles(place: CredentialPlace, environment: Environment): CredentialFiles {
+  return new CredentialFiles(place, {
+    parse: (path, text) => parseFile(path, text, environment['AWS_PROFILE'] || 'default'),
+  });
+}
+
+async function parseFile(path: string, text: string, profile: string): Promise<CredentialValues> {
+  const records = await parseKeyRecords(text, (name) => KNOWN.has(normalName(name)));
+  const isJson = text.trimStart().startsWith('{');
+  if (isJson && records.length === 0) {
+    throw unusable(path, { en: 'begins with a brace, but is not JSON', zh: '以花括号开头，但不是 JSON' }, FORMS);
+  }
+  const top = records.find(({ label }) => label === '')?.fields ?? [];
+  const has = (wanted: string): boolean => top.some(([name]) => name === wanted);
+  // In our own form, other names mean nothing, so that such a file keeps its meaning.
+  if (isJson && (has('roleARN') || (has('accessKeyID') && has('secretAccessKey')))) {
+    return Object.fromEntries(top.map(([name, value]) => [name, credentialValue(name, value)]));
+  }
+  const values = chooseRecord(path, records, profile);
+  if ('roleARN' in values && !('tokenPath' in values)) {
+    throw unusable(path, { en: 'names a role to assume', zh: '指定了需要扮演的角色' }, USE_PROFILE);
+  }
+  return values;
+}
+
+function chooseRecord(path: string, records: readonly KeyRecord[], profile: string): CredentialValues {
+  const candidates = records
+    .map((record) => ({ label: record.label, values: valuesOf(path, record) }))
+    .filter(({ values }) => 'accessKeyID' in values || 'secretAccessKey' in values || 'roleARN' in values);
+  const named = candidates.find(({ label }) => label === profile);
+  const complete = candidates.filter(
+    ({ values }) => 'roleARN' in values || ('accessKeyID' in values && 'secretAccessKey' in values),
+  );
+  if (named === undefined && new Set(complete.map(({ values }) => JSON.stringify(values))).size > 1) {
+    const labels = complete
+      .slice(0, LABELS_SHOWN_MAX)
+      .map(({ label }) => label)
+      .join(', ');
+    throw unusable(path, { en: `holds several keys: ${labels}`, zh: `含有多个密钥：${labels}` }, CHOOSE);
+  }
+  const chosen = named ?? complete[0] ?? candidates[0];
+  if (chosen === undefined) {
+    throw unusable(path, { en: 'holds no access key', zh: '中没有 access key' }, FORMS);
+  }
+  return chosen.values;
+}
+
+function valuesOf(path: string, { fields }: KeyRecord): CredentialValues {
+  const byName = Map.groupBy(
+    fields.filter(([, value]) => value.trim() !== ''),
+    ([name]) => normalName(name),
+  );
+  const values: Record<string, string> = {};
+  for (const [name, others] of Object.entries(SPELLINGS)) {
+    const found = [normalName(name), ...others].map((spelling) => byName.get(spelling)).find(Boolean) ?? [];
+    const [value, other] = new Set(found.map(([, text]) => credentialValue(name, text)));
+    if (other !== undefined) {
+      throw unusable(
+        path,
+        { en: `has two values for ${name}`, zh: `中的 ${name} 有两个值` },
+        { en: 'Keep one of them.', zh: '请只保留一个。' },
+      );
+    }
+    if (value) {
+      values[name] = value;
+    }
+  }
+  return values;
+}
+
+function normalName(name: string): string {
+  return name
+    .normalize('NFKC')
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]/g, '')
+    .replace(/^(?:aws|minio|s3)/, '');
+}
+
+function unusable(path: string, { en, zh }: LocalizedText, remedy: LocalizedText): EtcdOpsError {
+  return new EtcdOpsError('STORE_CREDENTIALS', {
+    message: { en: `The credentials file ${path} ${en}`, zh: `凭证文件 ${path} ${zh}` },
+    remedy,
+  });
+}

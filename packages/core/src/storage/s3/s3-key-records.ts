@@ -1,0 +1,86 @@
+import { randomUUID } from 'node:crypto';
+import { externalDataInterceptor, loadSharedConfigFiles } from '@smithy/core/config';
+import { plainValue } from '../../base/plain-value.ts';
+
+/** A profile, a row or an object, with the names and values that the file has. */
+export interface KeyRecord {
+  label: string;
+  fields: (readonly [name: string, value: string])[];
+}
+
+const JSON_DEPTH_MAX = 3;
+const SECTION = /^[ \t]*\[[^[\]\n]+\][ \t]*(?:[#;].*)?$/m;
+/** It matches a line of an environment file, of sh, cmd or PowerShell, of flat YAML, and of what `mc` prints. */
+const ASSIGNMENT = /^(?:export |declare -x |set |\$env:)?([a-z][\w .-]{0,63})[=:](.*)$/i;
+
+/** Splits a file into records, by its syntax alone. JSON that does not parse has none. */
+export async function parseKeyRecords(text: string, isKnownName: (name: string) => boolean): Promise<KeyRecord[]> {
+  if (/^\s*(?:\[\s*)?\{/.test(text)) {
+    try {
+      return jsonRecords(JSON.parse(text), '', 0);
+    } catch {
+      return [];
+    }
+  }
+  if (SECTION.test(text)) {
+    return await profileRecords(text);
+  }
+  const lines = text.split('\n').map((line) => (line.trimStart().startsWith('#') ? '' : line));
+  return tableRecords(lines, isKnownName) ?? [{ label: '', fields: lines.flatMap(assignmentIn) }];
+}
+
+function jsonRecords(node: unknown, label: string, depth: number): KeyRecord[] {
+  if (typeof node !== 'object' || node === null || depth > JSON_DEPTH_MAX) {
+    return [];
+  }
+  const entries = Object.entries(node);
+  const fields = entries
+    .filter(([, value]) => typeof value !== 'object')
+    .map(([name, value]) => [name, String(value)] as const);
+  return [{ label, fields }, ...entries.flatMap(([name, value]) => jsonRecords(value, name, depth + 1))];
+}
+
+/** The SDK's reader takes only paths, and reads them as UTF-8. So it gets the decoded text under a path that does not exist. */
+async function profileRecords(text: string): Promise<KeyRecord[]> {
+  const path = randomUUID();
+  externalDataInterceptor.interceptFile(path, text);
+  try {
+    const { credentialsFile } = await loadSharedConfigFiles({ filepath: path, configFilepath: path });
+    return Object.entries(credentialsFile).map(([section, values]) => ({
+      label: section.replace(/^profile\./, ''),
+      fields: Object.entries(values).map(([name, value = '']) => [name, value]),
+    }));
+  } finally {
+    Reflect.deleteProperty(externalDataInterceptor.getFileRecord(), path);
+  }
+}
+
+/** The header is the first line with two known names, because a spreadsheet may put a title above it. */
+function tableRecords(lines: readonly string[], isKnownName: (name: string) => boolean): KeyRecord[] | undefined {
+  for (const delimiter of ',;\t|') {
+    const cell = new RegExp(`[${delimiter}]( *"(?:[^"]|"")*" *|[^${delimiter}]*)`, 'g');
+    const rows = lines.map((line) =>
+      Array.from((delimiter + line).matchAll(cell), ([, text]) => unquote(text!.trim())),
+    );
+    const isHeader = (row: string[]): boolean => row.filter(isKnownName).length >= 2;
+    const at = rows.findIndex(isHeader);
+    if (at >= 0) {
+      return rows.flatMap((row, index): KeyRecord[] =>
+        index < at || isHeader(row)
+          ? []
+          : [{ label: `#${index + 1}`, fields: row.map((value, column) => [rows[at]![column] ?? '', value]) }],
+      );
+    }
+  }
+  return undefined;
+}
+
+function unquote(cell: string): string {
+  return /^".*"$/.test(cell) ? cell.slice(1, -1).replaceAll('""', '"') : cell;
+}
+
+function assignmentIn(line: string): KeyRecord['fields'] {
+  const [, name, rest = ''] = ASSIGNMENT.exec(plainValue(line)) ?? [];
+  const value = rest.trim();
+  return name === undefined ? [] : [[name, /^(["']).*?\1(?=$|[\s;])/.exec(value)?.[0] ?? value.replace(/\s#.*/, '')]];
+}
