@@ -207,7 +207,7 @@ async function obtainFromUser(
   const files = [given.recoveryKeyFile ?? []].flat().filter((path) => existsSync(path));
   if (files.length > 0) return await tried(await Identities.fromFiles(files));
   for (;;) {
-    const text = await ask.secret(WHICH_KEY, { skipsComments: true });
+    const text = await ask.key(WHICH_KEY);
     if (text === undefined) return undefined;
     const key = await orError(async () => await tried(await readTypedKey(text)));
     if (!isEtcdOpsError(key)) return key;

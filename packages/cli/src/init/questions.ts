@@ -1,13 +1,16 @@
 import { confirm, isCancel, password, select, text } from '@clack/prompts';
 import { EtcdOpsError, plainValue } from '@etcd-ops/core';
 import { ownText, type LocalizedText } from '@etcd-ops/texts';
-import { refuseComment } from '../recover/recovery-key.ts';
+import { askKey } from '../output/ask-key.ts';
+import { runPrompt, type Terminal } from '../output/prompt-input.ts';
 
 /** Each answer is undefined if it was left empty, or if the call is not interactive. */
 export interface Questions {
   text(question: LocalizedText): Promise<string | undefined>;
-  /** The answer is not shown. With `skipsComments`, a whole file may be pasted, whose first lines begin with #. */
-  secret(question: LocalizedText, options?: { skipsComments: boolean }): Promise<string | undefined>;
+  /** The answer is not shown. */
+  secret(question: LocalizedText): Promise<string | undefined>;
+  /** Asks for a private key, whose whole file may be pasted. */
+  key(question: LocalizedText): Promise<string | undefined>;
   choice(question: LocalizedText, choices: readonly string[]): Promise<string | undefined>;
   yesOrNo(question: LocalizedText, preselected: boolean): Promise<boolean | undefined>;
 }
@@ -16,24 +19,25 @@ const unanswered = async (): Promise<undefined> => undefined;
 export const NON_INTERACTIVE: Questions = {
   text: unanswered,
   secret: unanswered,
+  key: unanswered,
   choice: unanswered,
   yesOrNo: unanswered,
 };
 
-const about = (question: LocalizedText) => ({ message: ownText(question), output: process.stderr });
+const about = (question: LocalizedText, terminal: Terminal) => ({ message: ownText(question), ...terminal });
 
-/** Ctrl-C throws EtcdOpsError CANCELLED. */
+/** Ctrl-C and Ctrl-D throw EtcdOpsError CANCELLED. */
 export const TERMINAL: Questions = {
-  text: async (question) => typed(await text(about(question))),
-  secret: async (question, options) => {
-    const validate = options?.skipsComments === true ? refuseComment : () => undefined;
-    return typed(await password({ ...about(question), validate, clearOnError: true }));
+  text: async (question) => typed(await runPrompt((terminal) => text(about(question, terminal)))),
+  secret: async (question) => typed(await runPrompt((terminal) => password(about(question, terminal)))),
+  key: async (question) => typed(await askKey(question)),
+  choice: async (question, choices) => {
+    const options = choices.map((value) => ({ value }));
+    return answered(await runPrompt((terminal) => select({ ...about(question, terminal), options })));
   },
-  choice: async (question, choices) =>
-    answered(await select({ ...about(question), options: choices.map((value) => ({ value })) })),
   yesOrNo: async (question, initialValue) => {
     const labels = { active: ownText({ en: 'Yes', zh: '是' }), inactive: ownText({ en: 'No', zh: '否' }) };
-    return answered(await confirm({ ...about(question), ...labels, initialValue }));
+    return answered(await runPrompt((terminal) => confirm({ ...about(question, terminal), ...labels, initialValue })));
   },
 };
 
@@ -51,6 +55,13 @@ function typed(answer: string | symbol | undefined): string | undefined {
 }
 
 function answered<Answer>(answer: Answer): Exclude<Answer, symbol> {
-  if (isCancel(answer)) throw declined();
+  if (isCancel(answer)) {
+    throw new EtcdOpsError('CANCELLED', {
+      message: {
+        en: 'A question was not answered, so the set-up is not complete',
+        zh: '有问题未得到回答，因此设置尚未完成',
+      },
+    });
+  }
   return answer as Exclude<Answer, symbol>;
 }

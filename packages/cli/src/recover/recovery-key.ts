@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { Identities, isEtcdOpsError, orError, plainValue } from '@etcd-ops/core';
-import { ownText } from '@etcd-ops/texts';
+import { findIdentities, Identities, isEtcdOpsError, orError, plainValue } from '@etcd-ops/core';
 import { failureLine } from '@etcd-ops/texts/failures';
 import { parsePath } from '@etcd-ops/texts/parse';
+import { askKey } from '../output/ask-key.ts';
 import { say } from '../output/say.ts';
 
 /** On a workstation, `init` puts this link to the recovery key beside the key of the daemons. */
@@ -15,15 +15,17 @@ const QUESTION = {
 };
 
 /** Returns the recovery key from the file that `init` was given, or else from the terminal. An empty answer gives up. */
-export async function obtainRecoveryKey({ identityFile = [] }: { identityFile?: string[] }, opens: (key: Identities) => Promise<boolean>): Promise<Identities | undefined> {
+export async function obtainRecoveryKey(
+  { identityFile = [] }: { identityFile?: string[] },
+  opens: (key: Identities) => Promise<boolean>,
+): Promise<Identities | undefined> {
   const files = identityFile.map((path) => join(dirname(path), RECOVERY_KEY_LINK)).filter((path) => existsSync(path));
   const linked = await orError(() => Identities.fromFiles(files));
   if (files.length > 0 && !isEtcdOpsError(linked) && (await opens(linked))) {
     return linked;
   }
-  const { password } = await import('@clack/prompts');
   while (process.stdin.isTTY && process.stderr.isTTY) {
-    const answer = await password({ message: ownText(QUESTION), output: process.stderr, validate: refuseComment, clearOnError: true });
+    const answer = await askKey(QUESTION);
     const text = typeof answer === 'string' ? plainValue(answer) : '';
     if (text === '') {
       break;
@@ -32,18 +34,17 @@ export async function obtainRecoveryKey({ identityFile = [] }: { identityFile?: 
     if (!isEtcdOpsError(key) && (await opens(key))) {
       return key;
     }
-    say(isEtcdOpsError(key) ? failureLine(key) : { en: 'That key does not open the files.', zh: '该密钥打不开这些文件。' });
+    say(
+      isEtcdOpsError(key)
+        ? failureLine(key)
+        : { en: 'That key does not open the files.', zh: '该密钥打不开这些文件。' },
+    );
   }
   return undefined;
 }
 
 /** An answer that names no file is parsed as a key, so that a mistyped key never appears in an error as a path. */
 export async function readTypedKey(text: string): Promise<Identities> {
-  const path = parsePath(text);
+  const path = findIdentities(text).length > 0 ? '' : parsePath(text);
   return await Identities.from(existsSync(path) ? { files: [path] } : { texts: [{ name: '--identity-file', text }] });
-}
-
-/** With this check in a prompt, a whole key file can be pasted, whose first lines are comments. */
-export function refuseComment(line = ''): string | undefined {
-  return line.trimStart().startsWith('#') ? ownText({ en: 'That line is a comment.', zh: '这一行是注释。' }) : undefined;
 }
