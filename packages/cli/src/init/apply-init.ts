@@ -5,6 +5,7 @@ import { failureLine } from '@etcd-ops/texts/failures';
 import { tell } from '../output/say.ts';
 import { awaitHostFiles } from './await-host-files.ts';
 import { runSealFiles } from '../daemon/run-seal-files.ts';
+import { confirmDelivery } from './confirm-delivery.ts';
 import type { InitContext } from './init-context.ts';
 import type { InitStep } from '../commands/init-result.ts';
 import { installService } from './install-service.ts';
@@ -69,7 +70,10 @@ const STEPS: Record<InitStep, Step> = {
     en: 'Sending a test notification',
     zh: '正在发送测试通知',
     isDue: (plan) => isHost(plan) && plan.draft.has('notifyUrlFile', 'notifyCommand', 'heartbeatUrlFile'),
-    run: (plan, context) => runOwnCommand(['notify', 'test'], plan, context),
+    run: async (plan, context) => {
+      await runOwnCommand(['notify', 'test'], plan, context);
+      await confirmDelivery(context);
+    },
   },
   service: {
     en: 'Starting the service, and waiting for a backup',

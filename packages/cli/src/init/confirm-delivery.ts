@@ -1,0 +1,25 @@
+import { EtcdOpsError } from '@etcd-ops/core';
+import type { InitContext } from './init-context.ts';
+import { hasReceiver } from './shared-secrets.ts';
+
+const QUESTION = { en: 'Has the test message arrived?', zh: '测试消息是否已送达？' };
+
+/**
+ * A receiver may accept a message and then show nothing, which only a person can see.
+ * @throws EtcdOpsError NOTIFICATION_REFUSED
+ */
+export async function confirmDelivery({ draft, ask }: Pick<InitContext, 'draft' | 'ask'>): Promise<void> {
+  if (!hasReceiver(draft) || (await ask.yesOrNo(QUESTION, false)) !== false) {
+    return;
+  }
+  throw new EtcdOpsError('NOTIFICATION_REFUSED', {
+    message: {
+      en: 'The test message was accepted but has not arrived, so the set-up is not complete',
+      zh: '测试消息已被接受但未送达，因此设置尚未完成',
+    },
+    remedy: {
+      en: `Run init again with --overwrite and the right --notify-format or --notify-url. It continues with the settings in ${draft.path}.`,
+      zh: `请带上 --overwrite 以及正确的 --notify-format 或 --notify-url 再次运行 init；它会沿用 ${draft.path} 中的设置。`,
+    },
+  });
+}
