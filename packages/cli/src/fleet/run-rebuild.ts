@@ -43,17 +43,20 @@ export async function runRebuild(options: RebuildCommandOptions): Promise<void> 
   } finally {
     await store.close?.();
   }
-  if (stored.length === 0) {
-    throw new EtcdOpsError('NO_BACKUP', {
-      message: {
-        en: `There is no repository in ${describeStoreSpec(place)}`,
-        zh: `${describeStoreSpec(place)} 中没有备份仓库`,
-      },
-      remedy: {
-        en: 'Name the store of the fleet with --storage-provider, --bucket and --store-folder.',
-        zh: '请用 --storage-provider、--bucket 与 --store-folder 指定多集群服务的存储。',
-      },
-    });
+  if (stored.every(({ denial }) => denial !== undefined)) {
+    throw (
+      stored[0]?.denial ??
+      new EtcdOpsError('NO_BACKUP', {
+        message: {
+          en: `There is no repository in ${describeStoreSpec(place)}`,
+          zh: `${describeStoreSpec(place)} 中没有备份仓库`,
+        },
+        remedy: {
+          en: 'Name the store of the fleet with --storage-provider, --bucket and --store-folder.',
+          zh: '请用 --storage-provider、--bucket 与 --store-folder 指定多集群服务的存储。',
+        },
+      })
+    );
   }
   await using bus = await connectFleet(options);
   const steps = await planFleetRebuild(bus, { stored, place }, options);

@@ -51,7 +51,7 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
         zh: '本机未找到 etcd。它的 URL 是什么？',
       }),
     );
-    if (!draft.has('endpoints')) throw noEtcd(draft.get('bucket')!);
+    if (!draft.has('endpoints')) throw reached.denial ?? noEtcd(draft.get('bucket')!);
   }
   const etcd = await tryEtcd(context);
   if (etcd instanceof EtcdOpsError) {
@@ -84,10 +84,13 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   return { ...chosen, stored, lacksBackup: !(await awaitFirstBackup(reached.store, name, context)) };
 }
 
-async function chooseStoredCluster({ draft, ask }: InitContext, { clusters }: ReachedStore): Promise<ChosenCluster> {
+async function chooseStoredCluster(
+  { draft, ask }: InitContext,
+  { clusters, denial }: ReachedStore,
+): Promise<ChosenCluster> {
   const bucket = draft.get('bucket')!;
   const names = clusters.map(({ cluster }) => cluster);
-  if (names.length === 0) throw noEtcd(bucket);
+  if (names.length === 0) throw denial ?? noEtcd(bucket);
   const name =
     draft.get('clusterName') ??
     (names.length === 1 ? names[0] : await ask.choice({ en: 'Which cluster?', zh: '哪个集群？' }, names));

@@ -4,6 +4,7 @@ import {
   EtcdOpsError,
   isEtcdOpsError,
   KEY_NAMES,
+  readSelectedProfile,
   readStoreEnvironment,
   type ObjectStore,
   type StoreEnvironment,
@@ -20,6 +21,8 @@ export interface ReachedStore {
   store: ObjectStore;
   storeSpec: StoreSpec;
   clusters: StoredConfiguration[];
+  /** It is set if the bucket has folders, but no cluster that may be read. So it is unknown whether there are backups. */
+  denial?: EtcdOpsError | undefined;
 }
 
 const WHERE = {
@@ -53,6 +56,9 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
   const found = await readStoreEnvironment(provider, context.environment, storeProfile);
   const hasFiles = draft.has('storeCredentialsDir', 'storeCredentialsFile');
   if (!hasFiles) keepCredentials(context, found);
+  if (provider === 'S3' && hasFiles) {
+    await keepSelectedProfile(context);
+  }
   draft.setDefault('storeAccount', found.account);
   if (!draft.has('storeEndpoint')) {
     draft.setDefault('storeEndpoint', found.endpoint);
@@ -79,8 +85,8 @@ export async function reachStore(context: InitContext): Promise<ReachedStore> {
       message: error.message,
       facts: error.facts,
       remedy: {
-        en: 'Check the keys. sudo drops the variables of your shell: use sudo -E, or give --store-credentials-file.',
-        zh: '请检查密钥。sudo 会丢弃 shell 的环境变量：请使用 sudo -E，或给出 --store-credentials-file。',
+        en: 'Check the keys. sudo drops the variables of your shell: keep them with sudo --preserve-env=NAME, or give --store-credentials-file.',
+        zh: '请检查密钥。sudo 会丢弃 shell 的环境变量：请用 sudo --preserve-env=变量名 保留它们，或给出 --store-credentials-file。',
       },
     });
   }
@@ -97,6 +103,15 @@ function keepCredentials({ draft, warnings }: InitContext, found: StoreEnvironme
     });
   } else if (found.keys !== undefined) draft.setSecret('storeCredentialsFile', JSON.stringify(found.keys));
   else draft.setDefault('storeProfile', found.profile);
+}
+
+/** The daemon lacks this shell's AWS_PROFILE, and would take other keys from the same file. */
+async function keepSelectedProfile({ given, draft, environment }: InitContext): Promise<void> {
+  const file = environment['AWS_PROFILE'] && given.storeCredentialsFile;
+  const selected = file && (await readSelectedProfile(file, environment));
+  if (selected) {
+    draft.setSecret('storeCredentialsFile', JSON.stringify(selected));
+  }
 }
 
 async function askForKeys({ draft, ask }: InitContext, names: readonly [string, string] | undefined): Promise<void> {
@@ -129,5 +144,13 @@ function noteLocalFolder({ draft, given, warnings }: InitContext): void {
 async function listClusters({ draft }: InitContext): Promise<ReachedStore> {
   const spec = storeSpec(await draft.options());
   const store = await openGivenStore(spec);
-  return { store, storeSpec: spec, clusters: await readStoredSpecs(store) };
+  const folders = await readStoredSpecs(store);
+  const own = folders.find(({ cluster }) => cluster === draft.get('clusterName'));
+  if (own?.denial !== undefined) {
+    throw own.denial;
+  }
+  // The policy of a daemon allows only its own folder of a shared bucket.
+  const clusters = folders.filter(({ denial }) => denial === undefined);
+  const isUnknown = clusters.length === 0 && !draft.has('clusterName');
+  return { store, storeSpec: spec, clusters, denial: isUnknown ? folders[0]?.denial : undefined };
 }

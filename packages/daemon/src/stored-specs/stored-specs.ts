@@ -26,6 +26,8 @@ export interface StoredConfiguration {
   unknown?: string[];
   /** Why there is no spec. */
   problem?: string;
+  /** The store denies access, so the folder may as well belong to another team. */
+  denial?: EtcdOpsError;
 }
 
 /**
@@ -37,7 +39,12 @@ export async function readStoredSpecs(store: ObjectStore): Promise<StoredConfigu
   for (const folder of await listFolders(store, '')) {
     const cluster = decodeClusterName(folder);
     if (cluster === undefined) continue;
-    const read = await readStoredSpec(store, cluster);
+    const read = await readStoredSpec(store, cluster).catch((error: unknown) => {
+      if (!isEtcdOpsError(error, 'STORE_DENIED')) {
+        throw error;
+      }
+      return { cluster, problem: 'these credentials may not read its folder', denial: error };
+    });
     if (read !== undefined) found.push(read);
   }
   return found.toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));

@@ -82,7 +82,9 @@ export class StoreInspector {
           await opened.get(clusterRecordKey(name), { bytesMax: RECORD_BYTES_MAX, signal });
           found.push(name);
         } catch (error) {
-          if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) throw error;
+          if (!isEtcdOpsError(error, 'STORE_NOT_FOUND') && !isEtcdOpsError(error, 'STORE_DENIED')) {
+            throw error;
+          }
         }
       }
       return found.toSorted();
