@@ -107,7 +107,10 @@ export class DaemonClusters implements NearbyClusters, AsyncDisposable {
     const write = auth === undefined ? read : { ...reach, auth };
     const backups: OwnBackups = {
       open: (cluster, scope) => {
-        const reachStore = async () => ({ store: await openStore(spec.store), identities: await identities() });
+        const reachStore = async () => {
+          const store = scope.adopt(await openStore(spec.store), (used) => used.close?.());
+          return { store, identities: await identities() };
+        };
         return backupsInStore({ cluster, reach: reachStore, cache }, scope);
       },
       flags: (cluster) => ['--cluster-name', cluster, ...flags.store],
