@@ -10,6 +10,8 @@ import { type FileValue, notPossible } from '../options/resolve-options.ts';
 import { didYouMean, unknownKey } from '../options/unknown-names.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
+/** Each unknown key costs a search for a similar one, and a file with more mistakes is probably another file. */
+const PROBLEMS_MAX = 50;
 
 export interface ConfigFile {
   readonly values: readonly FileValue[];
@@ -134,11 +136,18 @@ class SectionReader {
     const settings: Setting[] = [];
     const linesByName = new Map<string, string>();
     for (const pair of map.items) {
+      if (this.problems.length >= PROBLEMS_MAX) {
+        break;
+      }
       const key = isScalar(pair.key) ? String(pair.key.value) : '';
       const where = this.#whereOf(pair);
       const child = section === undefined ? this.#commands.find((command) => command.name === key) : undefined;
       if (child !== undefined && isMap(pair.value)) {
         this.sections.set(child.name, this.#read(pair.value, child));
+        continue;
+      }
+      // All lines of this section are commented out.
+      if (child !== undefined && isScalar(pair.value) && pair.value.type === 'PLAIN' && pair.value.source === '') {
         continue;
       }
       const claimed = section && claimant(section, key, textsOf(pair.value));

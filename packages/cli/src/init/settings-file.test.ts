@@ -44,3 +44,15 @@ test.each(['```yaml\nbucket: /old\nprefix: a\n```\n', 'bucket:\u00A0/old\nprefix
     expect(await readSettings(path)).toEqual(settings);
   },
 );
+
+test('a section whose lines are all commented out is empty, and can be filled again', async () => {
+  await using scratch = tempDir();
+  const path = scratch.file('config.yaml');
+  writeFileSync(path, 'restore:\nsnapshot:\n#  standby: false\n');
+  expect(await readSettings(path)).toEqual(new Map());
+  const settings = new Map([['standby', ['true']]]);
+  const text = await renderSettings(path, settings);
+  expect(text).toContain('#  standby: false');
+  writeFileSync(path, text);
+  expect(await readSettings(path)).toEqual(settings);
+});

@@ -93,6 +93,10 @@ export async function renderSettings(path: string, settings: Settings): Promise<
   }
   for (const { key } of added.get(undefined) ?? []) {
     if (!top.has('snapshot')) top.add(new Pair(begin('snapshot', DAEMON_COMMENT), new YAMLMap()));
+    const section: unknown = top.get('snapshot', true);
+    if (isScalar(section) && !section.value) {
+      top.set('snapshot', Object.assign(new YAMLMap(), { commentBefore: section.comment }));
+    }
     top.setIn(['snapshot', flagName(key)], nodeOf(settings.get(key)!));
   }
   return document.toString({ lineWidth: 0 });

@@ -204,6 +204,12 @@ function otherHost(text: string): ValueError {
 function unreachable(scheme: string, text: string): ValueError {
   const schemes = REMOTE_PROVIDER_NAMES.map(schemeOf);
   const local = forFolder(text);
+  if (/^(?:r2|b2|minio|cos|obs)$/.test(scheme)) {
+    return new ValueError({
+      en: `${scheme}:// speaks S3: write s3://BUCKET, and give its address with --store-endpoint.${local.en}`,
+      zh: `${scheme}:// 兼容 S3：请写成 s3://BUCKET，并用 --store-endpoint 给出其地址。${local.zh}`,
+    });
+  }
   return new ValueError({
     en: `${scheme}:// is a store that etcd-ops cannot reach; it has ${schemes.join(', ')} and folders of this host.${local.en}`,
     zh: `etcd-ops 无法访问 ${scheme}://；支持 ${schemes.join('、')} 与本机目录。${local.zh}`,

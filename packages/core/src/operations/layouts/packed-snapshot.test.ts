@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import { deflateRawSync, gzipSync, zstdCompressSync } from 'node:zlib';
@@ -33,6 +34,11 @@ const RKE1: Files = {
   'z.txt': Buffer.from('z'),
 };
 
+function oldTar(): Buffer {
+  writeFileSync(scratch.file('db'), SNAPSHOT);
+  return execFileSync('tar', ['--format=v7', '-cf', '-', '-C', scratch.path, 'db']);
+}
+
 async function unpack(bytes: Buffer): Promise<Buffer> {
   writeFileSync(scratch.file('packed'), bytes);
   return await buffer(unpackSnapshot(scratch.file('packed')));
@@ -47,6 +53,7 @@ test.each<[string, () => Buffer | Promise<Buffer>]>([
   ['a zip with 64-bit sizes', () => zipOf(RKE1, { isZip64: true })],
   ['a zip of RKE1', () => zipOf(RKE1)],
   ['a tar', () => tarOf(RKE1)],
+  ['a tar of the format v7', oldTar],
   ['a compressed tar', async () => gzipSync(await tarOf(RKE1))],
   ['a compressed snapshot in a tar', () => tarOf({ 'x.db.gz': gzipSync(SNAPSHOT) })],
   ['a tar, beside a huge compressed file', () => tarOf({ 'zeros.gz': ZEROS, db: SNAPSHOT })],

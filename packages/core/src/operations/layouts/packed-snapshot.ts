@@ -29,7 +29,19 @@ export function packingOfFile(path: string): Packing | undefined {
 }
 
 function packingOf(head: Buffer): Packing | undefined {
-  return SIGNATURES.find(({ offset, bytes }) => head.subarray(offset, offset + bytes.length).equals(bytes))?.packing;
+  const signed = SIGNATURES.find(({ offset, bytes }) => head.subarray(offset, offset + bytes.length).equals(bytes));
+  return signed?.packing ?? (hasTarChecksum(head) ? 'tar' : undefined);
+}
+
+/** The format v7 has no signature. Its header has the sum of its bytes in octal at 148, in which that field counts as blanks. */
+function hasTarChecksum(head: Buffer): boolean {
+  if (head.length < SIGNATURE_BYTES) {
+    return false;
+  }
+  const sum = Buffer.from(head.subarray(0, SIGNATURE_BYTES))
+    .fill(' ', 148, 156)
+    .reduce((total, byte) => total + byte, 0);
+  return sum === Number.parseInt(head.toString('latin1', 148, 156), 8);
 }
 
 /**

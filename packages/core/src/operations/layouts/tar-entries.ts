@@ -13,7 +13,9 @@ const OVERHEAD_BYTES_MAX = 128 * 1024 * 1024;
  */
 export async function* tarEntries(path: string, bytes: Bytes): AsyncGenerator<{ name: string; content: Bytes }> {
   const { extract } = await import('tar-stream');
-  const archive = extract();
+  // The library's types lack this option, which admits the format v7.
+  const options: object = { allowUnknownFormat: true };
+  const archive = extract(options);
   const source = Readable.from(bytes, { highWaterMark: 1 });
   let overhead = 0;
   source.on('error', (error) => archive.destroy(error)).pipe(archive);
