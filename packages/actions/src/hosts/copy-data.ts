@@ -36,12 +36,13 @@ const SEND_BYTES = 256 * 1024;
 
 /**
  * It takes no lock, because the folder belongs to this call alone, and a transfer that hangs must not block the next call. The file is synced
- * while it arrives, because an etcd that still runs on that disk would wait behind one large sync.
+ * while it arrives, because an etcd that still runs on that disk would wait behind one large sync. Without `-d`, the `sync` of
+ * Rust's coreutils flushes all disks.
  */
 const RECEIVE = `umask 022; mkdir -p -m 700 "$data"; umask 077
 mkdir -p "$data/$token/member/snap" "$data/$token/member/wal"; cd "$data/$token/member"
 : >snap/db; exec 3<&0; cat <&3 >snap/db & copy=$! pause=0.1
-while sleep $pause; kill -0 $copy 2>/dev/null; do pause=0.3; sync snap/db || { kill $copy; rm snap/db; exit 1; }; done
+while sleep $pause; kill -0 $copy 2>/dev/null; do pause=0.3; sync -d snap/db || { kill $copy; rm snap/db; exit 1; }; done
 wait $copy || { rm snap/db; exit 1; }
 printf %s "$snap" | base64 -d >"snap/$snapName"
 printf %s "$wal" | base64 -d >wal/${FIRST_WAL_NAME}; truncate -s "$walFileBytes" wal/${FIRST_WAL_NAME}

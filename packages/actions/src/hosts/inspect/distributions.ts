@@ -47,3 +47,14 @@ export const TRACES: ReadonlyMap<string, Distribution['way']> = new Map([
   ['/etc/rancher/rke2', 'rke2'],
   ['/var/lib/k0s', 'k0s'],
 ]);
+
+const K3S_SQLITE = '/var/lib/rancher/k3s/server/db/state.db';
+const K3S_MEMBER = '/var/lib/rancher/k3s/server/db/etcd/member';
+
+export const MARKERS = [...DISTRIBUTIONS.map(({ marker }) => marker), ...TRACES.keys(), K3S_SQLITE, K3S_MEMBER];
+
+/** k3s creates `db/etcd` also when it keeps its data in SQLite (k3s-io/k3s, issue 13728). Then none of its paths shows an etcd. */
+export function markersOfEtcd(existing: readonly string[]): Set<string> {
+  const usesSqlite = existing.includes(K3S_SQLITE) && !existing.includes(K3S_MEMBER);
+  return new Set(existing.filter((path) => !(usesSqlite && path.includes('/rancher/k3s'))));
+}

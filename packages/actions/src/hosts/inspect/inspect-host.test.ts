@@ -92,6 +92,8 @@ const PROCESS = { 'proc/7/comm': 'etcd\n', 'proc/7/cmdline': 'etcd\0--name\0m1\0
 test.each([
   ['none', {}],
   ['k3s', { 'var/lib/rancher/k3s/server/db/etcd/config': '' }],
+  ['none', { 'var/lib/rancher/k3s/server/db/etcd/name': '', 'var/lib/rancher/k3s/server/db/state.db': '' }],
+  ['k3s', { 'var/lib/rancher/k3s/server/db/etcd/member/snap/db': '', 'var/lib/rancher/k3s/server/db/state.db': '' }],
   ['rke2', { 'etc/rancher/rke2/config.yaml': '' }],
   ['k0s', { ...PROCESS, 'var/lib/k0s/pki/etcd/ca.crt': '' }],
   ['talos', { 'etc/os-release': 'ID=talos\n' }],

@@ -3,7 +3,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { flagsOfWords, parseMemberConfig } from '../../start-files/member-config.ts';
 import type { HostShell } from '../host-shell.ts';
 import { findClientTls, type ClientTls } from './client-certificate.ts';
-import { DISTRIBUTIONS, TRACES, type Distribution } from './distributions.ts';
+import { DISTRIBUTIONS, MARKERS, markersOfEtcd, TRACES, type Distribution } from './distributions.ts';
 import { programOf, type HostService } from './host-service.ts';
 import { readPods } from './read-pods.ts';
 import { readUnits, variablesOf } from './read-units.ts';
@@ -56,11 +56,12 @@ export async function inspectHost(
   shell: HostShell,
   { peerUrls = [], signal }: InspectOptions = {},
 ): Promise<HostFacts> {
-  const parts = await surveyHost(shell, [...DISTRIBUTIONS.map(({ marker }) => marker), ...TRACES.keys()], signal);
+  const parts = await surveyHost(shell, MARKERS, signal);
+  const markers = markersOfEtcd([...parts('marker').keys()]);
   const services = [...readPods(parts), ...readUnits(parts)];
   const hostname = parts('host').get('name')?.trim() ?? '';
   const host = { hostname, services, isKubeletRunning: Boolean(parts('host').get('kubelet')) };
-  const distribution = DISTRIBUTIONS.find(({ marker }) => parts('marker').has(marker));
+  const distribution = DISTRIBUTIONS.find(({ marker }) => markers.has(marker));
   if (distribution !== undefined) {
     const { way, tls } = distribution;
     return { ...host, way, ...(tls && { client: { endpoints: ['https://127.0.0.1:2379'], tls } }) };
@@ -71,7 +72,7 @@ export async function inspectHost(
   const read = await Promise.all(candidates.map((service) => readEtcd(shell, service, signal)));
   const found = read.filter((one) => one !== undefined);
   const etcd = found.find((one) => one.peerUrls.some((url) => peerUrls.includes(url))) ?? found[0];
-  if (etcd === undefined) return { ...host, way: hiddenWay(parts, [...candidates, ...services]) };
+  if (etcd === undefined) return { ...host, way: hiddenWay(parts, markers, [...candidates, ...services]) };
   const { service } = etcd;
   const client = await findClientAccess(shell, etcd, signal);
   const way = service.kind === 'process' && CONTAINERS.test(service.text) ? 'container' : service.kind;
@@ -99,9 +100,9 @@ function rankOf({ kind, id, text, isIdle }: HostService): number {
   return kind === 'process' ? 2 + Number(CONTAINERS.test(text)) : Number(posix.parse(id).name !== 'etcd');
 }
 
-function hiddenWay(parts: Parts, services: readonly HostService[]): HostFacts['way'] {
+function hiddenWay(parts: Parts, markers: ReadonlySet<string>, services: readonly HostService[]): HostFacts['way'] {
   if (/^ID="?talos/m.test(parts('host').get('system') ?? '')) return 'talos';
-  const trace = [...TRACES].find(([path]) => parts('marker').has(path));
+  const trace = [...TRACES].find(([path]) => markers.has(path));
   if (trace !== undefined) return trace[1];
   const wrapper = services.find(
     ({ kind, id }) => kind === 'process' || /(?:^|\/)etcd(?:-member|\d)?[.@][^/]*$/.test(id),

@@ -26,7 +26,9 @@ export interface HostDisk {
 const READ = String.raw`near=$data; while [ ! -d "$near" ]; do near=$(dirname "$near"); done
 for file in "$wal"/*.wal; do if [ -f "$file" ]; then part log "$file"; od -An -v -tx1 -N128 "$file" || :; fi; done
 part disk entries; ls "$data" 2>/dev/null || :
-part disk used; du -skc --apparent-size "$data/member/snap/" "$wal/" 2>/dev/null | awk 'END { print $1 }'
+# BusyBox lacks this option, and counts the allocated blocks instead.
+apparent=--apparent-size; du $apparent /dev/null >/dev/null 2>&1 || apparent=
+part disk used; du -skc $apparent "$data/member/snap/" "$wal/" 2>/dev/null | awk 'END { print $1 }'
 part disk staged; du -skc "$data"/recovered-* 2>/dev/null | awk 'END { print $1 }'
 part disk free; df -Pk "$near" | awk 'NR == 2 { print $4 }'
 part disk writable; [ ! -w "$near" ] || echo yes
