@@ -21,8 +21,8 @@ export function parseNamedHost(word: string): NamedHost {
   throw new EtcdOpsError('USAGE', {
     message: { en: '--ssh has an entry that is not a host', zh: '--ssh 中有一项不是主机' },
     remedy: {
-      en: 'Write admin@cp1, admin@cp1:2222, or with the member m2=admin@cp2. Options of ssh belong in ~/.ssh/config.',
-      zh: '请写 admin@cp1、admin@cp1:2222，或带上成员名 m2=admin@cp2。ssh 的选项请写入 ~/.ssh/config。',
+      en: 'Write admin@cp1, admin@cp1:2222, or with the member m2=admin@cp2. Options of ssh, and a user with a backslash, belong in ~/.ssh/config.',
+      zh: '请写 admin@cp1、admin@cp1:2222，或带上成员名 m2=admin@cp2。ssh 的选项以及带反斜杠的用户名请写入 ~/.ssh/config。',
     },
   });
 }
