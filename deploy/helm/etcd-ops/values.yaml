@@ -21,6 +21,8 @@ priorityClassName: ''
 # For all pods of the chart. They cannot replace its own.
 podLabels: {}
 podAnnotations: {}
+# A ConfigMap with your company's CA certificates (PEM). Stores, webhooks and the console's sign-in trust them besides the public ones.
+trustedCaConfigMap: ''
 
 # `recommended` suits a new installation: a full each day with zstd, and every revision of a week, as with `--preset recommended`. Without
 # it, 240 daily fulls stay. Set on an existing release, it removes all but the newest 7.

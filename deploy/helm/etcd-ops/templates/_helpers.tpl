@@ -13,6 +13,11 @@
 {{- /* The pods of a control plane belong on its nodes, wherever the fleet runs. */}}
 {{- $placement := ternary .top.Values.controlPlane .top.Values (eq $object.kind "DaemonSet") }}
 {{- range $name, $value := include "etcd-ops.placement" $placement | fromYaml }}{{ $_ := set $pod $name $value }}{{ end }}
+{{- /* The Job only talks to NATS, and cannot be changed. */}}
+{{- with and (ne $object.kind "Job") .top.Values.trustedCaConfigMap }}
+{{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "trusted-ca" "mountPath" "/etc/ssl/certs" "readOnly" true)) }}
+{{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "trusted-ca" "configMap" (dict "name" .))) }}
+{{- end }}
 {{- $metadata := $object.spec.template.metadata }}
 {{- $_ := set $metadata "labels" (merge $metadata.labels (default dict .top.Values.podLabels)) }}
 {{- with .top.Values.podAnnotations }}{{ $_ := set $metadata "annotations" (merge (default dict $metadata.annotations) .) }}{{ end }}

@@ -88,7 +88,13 @@ spec:
             {{- if $settings.natsTlsSecret }}
             - { name: nats-ca, mountPath: /nats-ca, readOnly: true }
             {{- end }}
+            {{- if .Values.trustedCaConfigMap }}
+            - { name: trusted-ca, mountPath: /etc/ssl/certs, readOnly: true }
+            {{- end }}
       volumes:
+        {{- with .Values.trustedCaConfigMap }}
+        - { name: trusted-ca, configMap: { name: {{ quote . }} } }
+        {{- end }}
         {{- with $settings.natsTlsSecret }}
         - { name: nats-ca, secret: { secretName: {{ quote . }}, items: [{ key: ca.crt, path: ca.crt }] } }
         {{- end }}
