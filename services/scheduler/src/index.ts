@@ -21,6 +21,8 @@
 export { createSchedulerService } from './service.ts';
 export { schedulerSettings, type SchedulerSettings } from './settings.ts';
 export { eventsWanted, hasReceiver, notificationsSchema, type Notifications } from './notify/notification-settings.ts';
+export { isPagerDuty } from './notify/pagerduty-events.ts';
+export { AmbiguousUrlError, parseUrlFile } from './notify/url-file.ts';
 export { sendTestNotification } from './notify/test-notification.ts';
 export { readAddress, readWebhook } from './notify/webhook.ts';
 export { createSchedulerMetrics } from './metrics.ts';

@@ -1,7 +1,13 @@
 import { resolve } from 'node:path';
 import { issueText } from '@etcd-ops/core';
 import { UsageError } from '@etcd-ops/texts';
-import { notificationsSchema, readAddress, readWebhook, type Notifications } from '@etcd-ops/scheduler';
+import {
+  AmbiguousUrlError,
+  notificationsSchema,
+  readAddress,
+  readWebhook,
+  type Notifications,
+} from '@etcd-ops/scheduler';
 import type { NotifyOptions } from '../options/alarm-options.ts';
 
 const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
@@ -16,9 +22,13 @@ const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
 
 /**
  * Returns undefined without any of the flags. Reads their files, so that a mistake shows now and not with the first accident.
+ * @param onAmbiguous Gets this fault in place of a refusal, so that an upgrade does not stop the backups of a daemon.
  * @throws UsageError; EtcdOpsError CONFIG_INVALID.
  */
-export async function notificationsFromOptions(options: NotifyOptions): Promise<Notifications | undefined> {
+export async function notificationsFromOptions(
+  options: NotifyOptions,
+  onAmbiguous?: (error: AmbiguousUrlError) => void,
+): Promise<Notifications | undefined> {
   const path = (given: string | undefined): string | undefined => given && resolve(given);
   const webhook = defined({
     url: options.notifyUrl,
@@ -52,8 +62,14 @@ export async function notificationsFromOptions(options: NotifyOptions): Promise<
       }),
     );
   }
-  if (data.webhook !== undefined) await readWebhook(data.webhook);
-  if (data.heartbeat !== undefined) await readAddress(data.heartbeat);
+  const refuse = (failure: unknown): void => {
+    if (onAmbiguous === undefined || !(failure instanceof AmbiguousUrlError)) {
+      throw failure;
+    }
+    onAmbiguous(failure);
+  };
+  await (data.webhook && readWebhook(data.webhook).catch(refuse));
+  await (data.heartbeat && readAddress(data.heartbeat).catch(refuse));
   return data;
 }
 

@@ -86,7 +86,9 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
     emitFull(cluster, files === undefined ? full : { summary: { ...full.summary, hostFiles: files } }, audience);
     return await v2;
   }
-  const notifications = await notificationsFromOptions(options);
+  const notifications = await notificationsFromOptions(options, ({ message }) =>
+    logger.warn({ reason: message }, 'A receiver cannot be called until its file is corrected'),
+  );
   const waitsFor = await checkEtcd(cluster);
   if (waitsFor !== undefined) {
     logger.warn({ error: waitsFor }, 'etcd cannot be backed up yet; the daemon starts and retries until it can');

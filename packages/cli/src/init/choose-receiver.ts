@@ -1,13 +1,14 @@
 import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import { terminalLanguage } from '@etcd-ops/texts';
+import { isPagerDuty } from '@etcd-ops/scheduler';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 import { readHostsNotify, hasReceiver } from './shared-secrets.ts';
 
 const ASK_FIRST_HOST = {
-  en: 'Which webhook is told of problems? Paste its URL (Slack, DingTalk, Feishu, WeCom or your own), or leave it empty.',
-  zh: '出现问题时通知哪个 webhook？请粘贴其 URL（Slack、钉钉、飞书、企业微信或自建），或留空。',
+  en: 'Which webhook is told of problems? Paste its URL (Slack, Teams, Discord, PagerDuty, DingTalk, Feishu, WeCom or your own), or leave it empty.',
+  zh: '出现问题时通知哪个 webhook？请粘贴其 URL（Slack、Teams、Discord、PagerDuty、钉钉、飞书、企业微信或自建），或留空。',
 };
 const ASK_JOINING_HOST = {
   en: 'The other hosts tell a webhook of problems, and this one must, too. Paste its URL.',
@@ -28,6 +29,13 @@ export async function chooseReceiver(
   if (url !== undefined) {
     draft.setSecret('notifyUrlFile', url);
     draft.setDefault('notifyLanguage', terminalLanguage());
+    const needsKey = URL.canParse(url) && isPagerDuty(new URL(url)) && !draft.has('notifySecretFile');
+    const key = needsKey
+      ? await ask.secret({ en: 'What is its integration key?', zh: '它的集成密钥（integration key）是什么？' })
+      : undefined;
+    if (key !== undefined) {
+      draft.setSecret('notifySecretFile', key);
+    }
   }
   if (!hasReceiver(draft)) {
     if (isExpected) throw missingReceiver(draft, stored.spec?.encryption !== undefined);

@@ -1,5 +1,5 @@
-import { readValue } from '@etcd-ops/core';
 import { renderTable, shellLine, type Language } from '@etcd-ops/texts';
+import { parseUrlFile } from '@etcd-ops/scheduler';
 import { flagName } from '../options/define-command.ts';
 import type { InitResult } from '../commands/init-result.ts';
 import { UNIT } from './packaged-service.ts';
@@ -121,8 +121,8 @@ export function renderPlan(
     ]);
   };
   // The path of a webhook is its secret.
-  const receivers = (['notifyUrlFile', 'heartbeatUrlFile'] as const).map(
-    (key) => URL.parse(readValue(draft.readSecret(key) ?? '', 'word'))?.host,
+  const receivers = (['notifyUrlFile', 'heartbeatUrlFile'] as const).map((key) =>
+    etcd && draft.has(key) ? parseUrlFile(draft.readSecret(key)!, draft.get(key)!).host : undefined,
   );
   const hostRows = etcd && [
     [labels.etcd, texts.members(draft.values.get('endpoints')!.join(','), etcd.members.toSorted())],

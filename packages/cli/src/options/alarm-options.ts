@@ -51,7 +51,7 @@ export const notifyFlags = {
     zh: '接收通知的 webhook 地址；含令牌的地址请放入 --notify-url-file',
   }),
   notifyUrlFile: file({ section: 'notify', en: 'file with the address of the webhook', zh: '存放 webhook 地址的文件' }),
-  notifyFormat: choice(['json', 'slack', 'dingtalk', 'feishu', 'wecom'], {
+  notifyFormat: choice(['json', 'slack', 'dingtalk', 'feishu', 'wecom', 'teams', 'discord', 'pagerduty'], {
     section: 'notify',
     defaultText: {
       en: "that of a chat service's own address, else json",
@@ -62,8 +62,8 @@ export const notifyFlags = {
   }),
   notifySecretFile: file({
     section: 'notify',
-    en: 'file with the secret that signs messages to DingTalk or Feishu',
-    zh: '存放钉钉或飞书加签密钥的文件',
+    en: 'file with the secret that signs messages to DingTalk or Feishu, or the integration key of PagerDuty',
+    zh: '存放钉钉或飞书加签密钥、或 PagerDuty 集成密钥的文件',
   }),
   notifyHeadersFile: file({
     section: 'notify',

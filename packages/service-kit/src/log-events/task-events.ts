@@ -100,6 +100,12 @@ export const TASK_EVENTS = {
     'After an upgrade, NATS needs the rights that `nats-config` writes now.',
     'delivery',
   ],
+  'notify-url-ambiguous': [
+    'warn',
+    'A receiver cannot be called until its file is corrected',
+    'Keep one URL in the file. It is read again for each call.',
+    'delivery',
+  ],
   'heartbeat-failed': ['warn', 'The heartbeat failed', 'It is called again every 30 s.', 'heartbeat'],
   'notify-reopened': [
     'warn',

@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
+import { teamsMessage } from './teams-card.ts';
 
-export const CHAT_FORMATS = ['slack', 'dingtalk', 'feishu', 'wecom'] as const;
+export const CHAT_FORMATS = ['slack', 'dingtalk', 'feishu', 'wecom', 'teams', 'discord'] as const;
 export type ChatFormatName = (typeof CHAT_FORMATS)[number];
 
 /** The request and response format of the bots of a chat service. */
@@ -16,6 +17,8 @@ export interface ChatFormat {
   request: (text: string, call: { url: URL; secret: string | undefined; nowMs: number }) => { url: URL; body: object };
   /** The fields of a response with status 200 that hold 0 or an error code. The list is empty if the HTTP status is enough. */
   codeFields: readonly string[];
+  /** Matches a response with status 200 that reports a failure in words. Its group is the true status. */
+  failure?: RegExp;
   /** Codes that mean too many messages. */
   rateCodes: readonly number[];
   /** Causes by code. The service's own text is never shown, because it may quote the address. */
@@ -97,6 +100,35 @@ export const CHATS: Readonly<Record<ChatFormatName, ChatFormat>> = {
     codeFields: ['errcode'],
     rateCodes: [45_009, 45_033],
     causes: { 93_000: 'the key of the robot is wrong' },
+  },
+  // MicrosoftDocs/msteams-docs, "Rate limiting for connectors": 60 messages in 30 s. Five texts with their cards stay below its 28 KB.
+  teams: {
+    title: 'Teams',
+    hosts: /\.webhook\.office\.com$/,
+    paceMs: 550,
+    textBytesMax: 3_000,
+    escape: withoutMentions,
+    request: (text, { url }) => ({ url, body: teamsMessage([text]) }),
+    failure: /endpoint returned HTTP error (\d{3})/,
+    codeFields: [],
+    rateCodes: [],
+    causes: {},
+  },
+  // discord.com/developers/docs, "Execute Webhook": 2,000 characters. Without `wait`, a message that is not saved returns no error.
+  discord: {
+    title: 'Discord',
+    hosts: /^(?:(?:canary|ptb)\.)?discord(?:app)?\.com$/,
+    paceMs: 2_000,
+    textBytesMax: 2_000,
+    escape: (text) => text.replaceAll(/[\\*_~`|<]|(?<=\])\(/g, '\\$&'),
+    request: (content, { url }) => {
+      const confirmed = new URL(url);
+      confirmed.searchParams.set('wait', 'true');
+      return { url: confirmed, body: { content, allowed_mentions: { parse: [] } } };
+    },
+    codeFields: [],
+    rateCodes: [],
+    causes: {},
   },
 };
 

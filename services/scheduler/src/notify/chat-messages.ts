@@ -30,7 +30,7 @@ export function chatMessages(events: readonly NotifiedEvent[], format: ChatForma
   return messages;
 }
 
-function cut(text: string, bytesMax: number): string {
+export function cut(text: string, bytesMax: number): string {
   if (Buffer.byteLength(text) <= bytesMax) return text;
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytesMax - '...'.length));
   return `${text.slice(0, read)}...`;

@@ -1,3 +1,5 @@
+const UNKNOWN_ISSUER = /SELF_SIGNED|UNABLE_TO_(?:VERIFY_LEAF|GET_ISSUER)/;
+
 /** Why a notification was not delivered, without secrets. */
 export class DeliveryError extends Error {
   override readonly name = 'DeliveryError';
@@ -16,6 +18,8 @@ export class DeliveryError extends Error {
 /** Only the kind of the error: its text would quote the address. */
 export function reasonOf(error: unknown): string {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
-  if (cause instanceof Error && 'code' in cause && typeof cause.code === 'string') return cause.code;
+  if (cause instanceof Error && 'code' in cause && typeof cause.code === 'string') {
+    return UNKNOWN_ISSUER.test(cause.code) ? `${cause.code} (the system's trust store lacks its CA)` : cause.code;
+  }
   return cause instanceof Error ? cause.name : 'unknown';
 }

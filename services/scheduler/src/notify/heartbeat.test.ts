@@ -11,6 +11,8 @@ test('the heartbeat is a GET every 30 s, and each series of failures is logged o
     [500, ''],
     [200, '{"ok":true}'],
     [404, ''],
+    [200, 'OK'],
+    [200, '<html lang="en">'],
   ];
   const calls: string[] = [];
   await using server = createServer((request, response) => {
@@ -31,8 +33,12 @@ test('the heartbeat is a GET every 30 s, and each series of failures is logged o
     { url },
     { timeoutMs: 60_000, logger, clock: { now: () => nowMs, sleep: () => Promise.resolve() } },
   );
-  for (; nowMs < 120_000; nowMs += 1_000) await heartbeat.beat(new AbortController().signal);
+  for (; nowMs < 180_000; nowMs += 1_000) await heartbeat.beat(new AbortController().signal);
   expect(calls).toEqual(answers.map(() => 'GET /api/push/s3cret?status=up&ping='));
-  expect(lines).toEqual([expect.stringContaining('names no check'), expect.stringContaining('answers 404')]);
+  expect(lines).toEqual([
+    expect.stringContaining('names no check'),
+    expect.stringContaining('answers 404'),
+    expect.stringContaining('web page'),
+  ]);
   expect(lines.join()).not.toContain('s3cret');
 });

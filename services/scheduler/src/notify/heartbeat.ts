@@ -3,7 +3,7 @@ import { describeError, proxiedFetch } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
-import { readBodyStart, readAddress } from './webhook.ts';
+import { isWebPage, readAddress, readBodyStart } from './webhook.ts';
 
 /** A monitor that expects a call each minute gets two. */
 const INTERVAL_MS = 30_000;
@@ -81,6 +81,9 @@ export async function callHeartbeat(address: Address, timeoutMs: number, stop: A
       `The heartbeat address answers ${response.status}`,
       !PERMANENT_STATUSES.includes(response.status),
     );
+  }
+  if (isWebPage(answer)) {
+    throw new DeliveryError('The heartbeat address answers with a web page, which is no acknowledgement', false);
   }
   // Healthchecks answers 200 also for a UUID that it does not know (healthchecks.io/docs/http_api).
   if (answer.startsWith('OK (not found)')) throw new DeliveryError('The heartbeat address names no check', false);

@@ -20,8 +20,8 @@ export const notificationsSchema = z
         /** Lines of `Name: value`, such as `Authorization: Bearer ...`. */
         headersFile: pathSchema.exactOptional(),
         /** Default: that of a chat service's own address, else json. */
-        format: z.enum(['json', ...CHAT_FORMATS]).exactOptional(),
-        /** Signs messages to DingTalk and Feishu. */
+        format: z.enum(['json', ...CHAT_FORMATS, 'pagerduty']).exactOptional(),
+        /** Signs messages to DingTalk and Feishu, or holds the integration key of PagerDuty. */
         secretFile: pathSchema.exactOptional(),
       })
       .refine(hasOneAddress, ONE_ADDRESS)
@@ -51,6 +51,6 @@ export function hasReceiver({ webhook, command }: Notifications): boolean {
 
 /** The first receivers of JSON knew no event `deletion`, so by default an alarm reaches them as a problem. */
 export function eventsWanted({ on, webhook }: Notifications): NotifiedEventKind[] {
-  const isChat = (webhook?.format ?? 'json') !== 'json';
+  const isChat = CHAT_FORMATS.some((name) => name === webhook?.format);
   return on ?? NOTIFIED_EVENTS.filter((kind) => isChat || kind !== 'deletion');
 }

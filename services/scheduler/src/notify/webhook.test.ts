@@ -17,7 +17,7 @@ const SECRET = 'SEC0123';
 const { signal } = new AbortController();
 
 /** A robot that gives these answers, the last one from then on, and a webhook for it whose sleeps take no time. */
-async function robot(format: string, answers: string[], { isSigned = false } = {}) {
+async function robot(format: string | undefined, answers: string[], { isSigned = false, address = '' } = {}) {
   let nowMs = BEGINS_MS;
   const calls: { query: URLSearchParams; body: { text: { content: string } }; atMs: number }[] = [];
   const server = createServer((request, response) => {
@@ -30,14 +30,23 @@ async function robot(format: string, answers: string[], { isSigned = false } = {
   const scratch = tempDir();
   writeFileSync(scratch.file('secret'), `\uFEFF${SECRET}\r\n`);
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/send?access_token=t0ken`;
-  const webhook = { url, format, ...(isSigned ? { secretFile: scratch.file('secret') } : {}) };
+  // The server is also the proxy, so that it can have the address of a service.
+  vi.stubEnv('http_proxy', new URL(url).origin);
+  vi.stubEnv('no_proxy', 'other.invalid');
+  const webhook = {
+    url: address || url,
+    ...(format && { format }),
+    ...(isSigned ? { secretFile: scratch.file('secret') } : {}),
+  };
   const settings = notificationsSchema.parse({ webhook, timeoutMs: 60_000 });
   const clock: Clock = { ...systemClock, now: () => nowMs, sleep: (ms) => Promise.resolve(void (nowMs += ms)) };
   const hook = new Webhook(settings.webhook!, settings, clock);
   return {
     calls,
+    hook,
     send: (...texts: string[]) => hook.send(notificationOf(texts), signal),
     [Symbol.asyncDispose]: async () => {
+      vi.unstubAllEnvs();
       server.closeAllConnections();
       server.close();
       await scratch[Symbol.asyncDispose]();
@@ -152,3 +161,74 @@ test('receivers of earlier versions get no deletions until they ask', () => {
     true,
   ]);
 });
+
+test('Teams gets a card without Markdown, and its limit within a status 200 is no delivery', async () => {
+  await using chat = await robot('teams', ['Microsoft Teams endpoint returned HTTP error 429', '1']);
+  await expect(chat.send('*a*\nb')).rejects.toMatchObject({ isTransient: true, limitedMs: 0 });
+  await chat.send('*a*\nb');
+  const body = ['[etcd-ops] *a*', 'b'].map((text) => ({ type: 'RichTextBlock', inlines: [{ type: 'TextRun', text }] }));
+  expect(chat.calls[1]!.body).toMatchObject({
+    type: 'message',
+    attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', content: { type: 'AdaptiveCard', body } }],
+  });
+});
+
+test.each([
+  [undefined, { type: 'message', attachments: [expect.anything()] }],
+  ['json', {}],
+])('a workflow of Microsoft with the format %s keeps our JSON', async (format, added) => {
+  await using flow = await robot(format, [''], { address: 'http://example.logic.azure.com/workflows/1' });
+  await flow.send('hello');
+  expect(flow.calls.map(({ body }) => body)).toEqual([{ ...notificationOf(['hello']), ...added }]);
+});
+
+test('Discord is asked to confirm, and a key is neither a mention nor a link', async () => {
+  await using chat = await robot('discord', ['{"id":"1"}']);
+  await chat.send('@everyone [a](b) *c*');
+  expect(String(chat.calls[0]!.query)).toBe('access_token=t0ken&wait=true');
+  expect(chat.calls[0]!.body).toEqual({
+    content: String.raw`[etcd-ops] @everyone [a]\(b) \*c\*`,
+    allowed_mentions: { parse: [] },
+  });
+});
+
+test('PagerDuty resolves the alert of a problem at its end, and that of a test at once', async () => {
+  await using pager = await robot('pagerduty', ['{"status":"success"}'], { isSigned: true });
+  const notification = notificationOf(['x'.repeat(2_000), 'ended', 'test']);
+  const [begin, end, trial] = notification.happenings;
+  begin!.problem = {
+    id: 'no-quorum',
+    command: [],
+    manual: '',
+    key: 'k'.repeat(300),
+    state: 'open',
+    severity: 'critical',
+  };
+  end!.problem = { ...begin!.problem, state: 'ended' };
+  trial!.what = 'test';
+  await pager.hook.send(notification, signal);
+  const bodies = pager.calls.map(({ body }) => body as Record<string, unknown>);
+  const [first, second] = new Set(bodies.map((body) => String(body['dedup_key']).slice(0, 255)));
+  expect(bodies).toMatchObject([
+    {
+      event_action: 'trigger',
+      dedup_key: first,
+      payload: { severity: 'critical', summary: expect.stringMatching(/^.{1024}$/) },
+    },
+    { event_action: 'resolve', dedup_key: first, routing_key: SECRET },
+    { event_action: 'trigger', dedup_key: second, payload: { severity: 'info', source: 'etcd-ops' } },
+    { event_action: 'resolve', dedup_key: second },
+  ]);
+});
+
+test.each(['json', 'slack', 'teams', 'discord', 'pagerduty'])(
+  'a web page is no acknowledgement of %s',
+  async (format) => {
+    await using chat = await robot(format, ['\n<!DOCTYPE html><p>Sign in', '{"echo":"<html>"}'], {
+      isSigned: format === 'pagerduty',
+    });
+    await expect(chat.send('hello')).rejects.toThrow('web page');
+    await chat.send('hello');
+    expect(chat.calls).toHaveLength(2);
+  },
+);

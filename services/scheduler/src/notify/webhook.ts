@@ -5,13 +5,17 @@ import { chatFormatOf, CHATS, type ChatFormat } from './chat-formats.ts';
 import { chatMessages } from './chat-messages.ts';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
+import { isPagerDuty, pagerDutyEvents } from './pagerduty-events.ts';
+import { isMicrosoftWorkflow, teamsMessage } from './teams-card.ts';
+import { parseUrlFile } from './url-file.ts';
 
 const FILE_BYTES_MAX = 64 * 1024;
 const ANSWER_BYTES_MAX = 64 * 1024;
 
 type WebhookSettings = NonNullable<Notifications['webhook']>;
+type Call = ReturnType<ChatFormat['request']>;
 
-/** Posts notifications: as our JSON, or as the messages of a chat robot within its rate limit. */
+/** Posts notifications: as our JSON, as events of PagerDuty, or as the messages of a chat robot within its rate limit. */
 export class Webhook {
   readonly #settings: WebhookSettings & Pick<Notifications, 'timeoutMs' | 'language'>;
   readonly #clock: Clock;
@@ -26,33 +30,49 @@ export class Webhook {
 
   /** @throws DeliveryError; EtcdOpsError CONFIG_INVALID for an unreadable file. */
   async send(notification: Notification, signal: AbortSignal): Promise<void> {
-    const { url, headers, chat, secret } = await readWebhook(this.#settings);
-    if (chat === undefined) {
+    const webhook = await readWebhook(this.#settings);
+    const { headers, format, chat } = webhook;
+    if (format === 'json') {
       headers.set('idempotency-key', notification.id);
-      await this.#post({ url, body: notification }, { headers, signal });
-      return;
     }
-    if (this.#progress.id !== notification.id) this.#progress = { id: notification.id, messages: 0 };
-    const messages = chatMessages(notification.happenings, chat, this.#settings.language ?? 'en');
-    for (const text of messages.slice(this.#progress.messages)) {
-      const pauseMs = this.#lastMs + chat.paceMs - this.#clock.now();
-      if (pauseMs > 0) await this.#clock.sleep(pauseMs, signal);
-      const request = chat.request(text, { url, secret, nowMs: this.#clock.now() });
-      const answer = await this.#post(request, { headers, signal, chat }).finally(
-        () => (this.#lastMs = this.#clock.now()),
-      );
-      requireAccepted(answer, chat);
+    if (format === 'json' || this.#progress.id !== notification.id) {
+      this.#progress = { id: notification.id, messages: 0 };
+    }
+    for (const compose of this.#callsOf(notification, webhook).slice(this.#progress.messages)) {
+      const pauseMs = chat === undefined ? 0 : this.#lastMs + chat.paceMs - this.#clock.now();
+      if (pauseMs > 0) {
+        await this.#clock.sleep(pauseMs, signal);
+      }
+      await this.#post(compose(), webhook, signal).finally(() => (this.#lastMs = this.#clock.now()));
       this.#progress.messages++;
     }
   }
 
-  /** Returns the body of a chat's answer. */
-  async #post(
-    { url, body }: { url: URL; body: object },
-    { headers, signal, chat }: { headers: Headers; signal: AbortSignal; chat?: ChatFormat },
-  ): Promise<string> {
+  /** Each call is composed at its turn, because a signature contains the time. */
+  #callsOf(notification: Notification, { url, format, chat, secret }: ReadWebhook): (() => Call)[] {
+    const textsFor = (service: ChatFormat): string[] =>
+      chatMessages(notification.happenings, service, this.#settings.language ?? 'en');
+    if (chat !== undefined) {
+      return textsFor(chat).map((text) => () => chat.request(text, { url, secret, nowMs: this.#clock.now() }));
+    }
+    if (format === 'pagerduty') {
+      if (secret === undefined) {
+        throw new DeliveryError(
+          'PagerDuty needs its integration key in --notify-secret-file (webhook.secretFile)',
+          false,
+        );
+      }
+      return notification.happenings
+        .flatMap((event) => pagerDutyEvents(event, secret))
+        .map((body) => () => ({ url, body }));
+    }
+    const mayBeTeams = this.#settings.format === undefined && isMicrosoftWorkflow(url);
+    return [() => ({ url, body: { ...notification, ...(mayBeTeams && teamsMessage(textsFor(CHATS.teams))) } })];
+  }
+
+  async #post({ url, body }: Call, { headers, format, chat }: ReadWebhook, signal: AbortSignal): Promise<void> {
     let response: Response;
-    let answer = '';
+    let answer: string;
     try {
       response = await proxiedFetch(url, {
         method: 'POST',
@@ -60,17 +80,37 @@ export class Webhook {
         body: JSON.stringify(body),
         signal: AbortSignal.any([signal, AbortSignal.timeout(this.#settings.timeoutMs)]),
       });
-      if (chat === undefined) await response.body?.cancel();
-      else answer = await readBodyStart(response);
+      // Only a chat has to finish its response. For other receivers, the status then decides.
+      answer = await (chat === undefined ? readBodyStart(response).catch(() => '') : readBodyStart(response));
     } catch (error) {
       throw new DeliveryError(`The webhook does not answer: ${reasonOf(error)}`, true);
     }
-    const { status } = response;
-    if (response.ok) return answer;
-    const askedMs = Math.max(0, Number(response.headers.get('retry-after')) * 1_000 || 0);
-    const isTransient = status >= 500 || status === 408 || status === 429;
-    throw new DeliveryError(`The webhook answers ${status}`, isTransient, chat && status === 429 ? askedMs : undefined);
+    const status = Number(chat?.failure?.exec(answer)?.[1] ?? response.status);
+    if (status >= 300) {
+      const askedMs = Math.max(0, Number(response.headers.get('retry-after')) * 1_000 || 0);
+      const isTransient = status >= 500 || status === 408 || status === 429;
+      throw new DeliveryError(
+        `The webhook answers ${status}`,
+        isTransient,
+        format !== 'json' && status === 429 ? askedMs : undefined,
+      );
+    }
+    if (chat !== undefined) {
+      requireAccepted(answer, chat);
+    }
+    if (isWebPage(answer)) {
+      // It may be the page of a gateway during maintenance, so the call is retried.
+      throw new DeliveryError('The webhook answers with a web page, which is no acknowledgement', true);
+    }
   }
+}
+
+/** The body decides, because many frameworks label even a plain `ok` as text/html. */
+export function isWebPage(answer: string): boolean {
+  return (
+    answer.trimStart().startsWith('<') &&
+    /<(?:!doctype\s+html|html|head|body|title|meta|script|form)[\s>]/i.test(answer)
+  );
 }
 
 export async function readBodyStart({ body }: Response): Promise<string> {
@@ -107,6 +147,7 @@ function fieldsOf(answer: string): Record<string, number | string | undefined> {
 interface ReadWebhook {
   url: URL;
   headers: Headers;
+  format: NonNullable<WebhookSettings['format']>;
   chat: ChatFormat | undefined;
   secret: string | undefined;
 }
@@ -124,27 +165,34 @@ export async function readWebhook({
   const url = await readAddress(address);
   const headers = new Headers(headersFile === undefined ? {} : headersIn(await readSmall(headersFile), headersFile));
   headers.set('content-type', 'application/json');
-  const name = format ?? chatFormatOf(url) ?? 'json';
+  const name = format ?? chatFormatOf(url) ?? (isPagerDuty(url) ? 'pagerduty' : 'json');
   const secret = secretFile === undefined ? undefined : readValue(await readSmall(secretFile), 'word');
   if (secret === '') throw unusable({ en: `${secretFile} holds no secret`, zh: `${secretFile} 中没有密钥` });
-  if (secret !== undefined && name !== 'dingtalk' && name !== 'feishu') {
+  if (secret !== undefined && !['dingtalk', 'feishu', 'pagerduty'].includes(name)) {
     throw unusable({
-      en: `Only the formats dingtalk and feishu are signed with a secret, and this webhook has the format ${name}`,
-      zh: `只有 dingtalk 与 feishu 格式使用密钥签名，而此 webhook 的格式是 ${name}`,
+      en: `Only the formats dingtalk, feishu and pagerduty take a secret, and this webhook has the format ${name}`,
+      zh: `只有 dingtalk、feishu 与 pagerduty 格式使用密钥，而此 webhook 的格式是 ${name}`,
     });
   }
-  return { url, headers, chat: name === 'json' ? undefined : CHATS[name], secret };
+  return {
+    url,
+    headers,
+    format: name,
+    chat: name === 'json' || name === 'pagerduty' ? undefined : CHATS[name],
+    secret,
+  };
 }
 
 /** @throws EtcdOpsError CONFIG_INVALID */
 export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' | 'urlFile'>): Promise<URL> {
-  const target = url ?? readValue(await readSmall(urlFile!), 'word');
-  if (URL.canParse(target) && /^https?:/i.test(target)) return new URL(target);
-  throw unusable({ en: `${urlFile} holds no URL of http or https`, zh: `${urlFile} 中没有 http 或 https 的 URL` });
+  return url === undefined ? parseUrlFile(await readSmall(urlFile!), urlFile!) : new URL(url);
 }
 
 function headersIn(text: string, path: string): [string, string][] {
-  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  const lines = text
+    .trim()
+    .split('\n')
+    .filter((line) => line.trim() !== '');
   return lines.map((line, index): [string, string] => {
     const match = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):[ \t]*(?![ \t])([\t\x20-\x7e]*)$/.exec(line);
     if (match === null) {
@@ -159,7 +207,7 @@ function headersIn(text: string, path: string): [string, string][] {
 
 async function readSmall(path: string): Promise<string> {
   try {
-    return decodeLines(await readBounded(path, FILE_BYTES_MAX)).trim();
+    return decodeLines(await readBounded(path, FILE_BYTES_MAX));
   } catch (cause) {
     throw unusable(
       { en: `The file ${path} of the notifications cannot be read`, zh: `无法读取通知设置的文件 ${path}` },

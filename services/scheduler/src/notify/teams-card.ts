@@ -1,0 +1,27 @@
+const WORKFLOW_HOSTS = /\.(?:logic\.azure\.(?:com|us|cn)|api\.powerplatform\.com)$/;
+
+/** The workflows of Teams have these hosts, but so has any other flow of Power Automate or Logic Apps, which may read our JSON. */
+export function isMicrosoftWorkflow({ hostname }: URL): boolean {
+  return WORKFLOW_HOSTS.test(hostname);
+}
+
+/**
+ * Returns a message with an Adaptive Card for each text ("Send Adaptive Cards using an Incoming Webhook" in MicrosoftDocs/msteams-docs).
+ * Unlike a TextBlock, a TextRun has no Markdown (the schema of Adaptive Cards 1.2), so keys and commands are shown as they are.
+ */
+export function teamsMessage(texts: readonly string[]): object {
+  const attachments = texts.map((whole) => ({
+    contentType: 'application/vnd.microsoft.card.adaptive',
+    contentUrl: null,
+    content: {
+      $schema: 'http://adaptivecards.io/schemas/adaptive-card.json',
+      type: 'AdaptiveCard',
+      version: '1.2',
+      body: whole
+        .split('\n')
+        .filter(Boolean)
+        .map((text) => ({ type: 'RichTextBlock', inlines: [{ type: 'TextRun', text }] })),
+    },
+  }));
+  return { type: 'message', attachments };
+}

@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { parseUrlFile } from './url-file.ts';
+
+const HOOK = 'https://chat.invalid/t0ken?a=B&c=';
+
+test.each([
+  `# ops\n\n${HOOK}\n# old`,
+  `"${HOOK}" # ops`,
+  `<${HOOK}>`,
+  `export HOOK='${HOOK}'`,
+  HOOK.replaceAll(/[?=&]/g, '\\$&'),
+])('reads the URL in %j', (text) => {
+  expect(parseUrlFile(text, 'hook').href).toBe(HOOK);
+});
+
+test.each([
+  [`${HOOK}\n${HOOK}`, 2],
+  [`\n${HOOK}\nSEC1`, 3],
+  [`${HOOK} ${HOOK}`, 1],
+])('refuses %j for line %i', (text, line) => {
+  expect(() => parseUrlFile(text, 'hook')).toThrow(new RegExp(`^hook holds more than its URL, in line ${line}$`));
+});
