@@ -168,7 +168,7 @@ async function learn(member: EtcdMember, ids: readonly bigint[], durationMs = In
     onError: () => {},
   });
   const end = performance.now() + durationMs;
-  for (const id of ids) tracker.sight(id);
+  for (const id of ids) tracker.observe(id);
   let learned = 0;
   while (learned < ids.length && performance.now() < end) {
     await delay(20);

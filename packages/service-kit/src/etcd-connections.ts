@@ -43,7 +43,7 @@ export class EtcdConnections implements AsyncDisposable {
   /** By cluster: the access data whose rights were tried. */
   readonly #tried = new Map<string, string>();
   /** By cluster: the endpoints that are used in place of the configured ones. */
-  readonly #detours = new Map<string, { configured: string; endpoints: string[] }>();
+  readonly #fallbacks = new Map<string, { configured: string; endpoints: string[] }>();
   readonly #rightsPace = new Pace({ periodMs: RIGHTS_PERIOD_MS });
   readonly #closing = new AbortController();
 
@@ -60,7 +60,7 @@ export class EtcdConnections implements AsyncDisposable {
    */
   async borrow(spec: ClusterSpec, options: { signal?: AbortSignal } = {}): Promise<EtcdLoan> {
     const configured = await orCancelled(this.accessOf(spec), options.signal);
-    const access = { ...configured, endpoints: this.detourOf(spec) ?? configured.endpoints };
+    const access = { ...configured, endpoints: this.fallbackEndpoints(spec) ?? configured.endpoints };
     if (this.#closing.signal.aborted) {
       throw new EtcdOpsError('CANCELLED', { message: 'The connections to etcd are closed' });
     }
@@ -131,15 +131,15 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /** Returns the endpoints of other members through which a cluster is reached, or undefined while the configured ones are used. */
-  detourOf({ name, endpoints }: ClusterSpec): string[] | undefined {
-    const detour = this.#detours.get(name);
-    return detour?.configured === endpoints.join() ? detour.endpoints : undefined;
+  fallbackEndpoints({ name, endpoints }: ClusterSpec): string[] | undefined {
+    const fallback = this.#fallbacks.get(name);
+    return fallback?.configured === endpoints.join() ? fallback.endpoints : undefined;
   }
 
-  /** Makes later loans use these endpoints, until the configured ones change. Undefined ends the detour. */
-  setDetour(spec: ClusterSpec, endpoints: string[] | undefined): void {
-    if (endpoints === undefined) this.#detours.delete(spec.name);
-    else this.#detours.set(spec.name, { configured: spec.endpoints.join(), endpoints });
+  /** Makes later loans use these endpoints, until the configured ones change. Undefined returns to the configured ones. */
+  setFallback(spec: ClusterSpec, endpoints: string[] | undefined): void {
+    if (endpoints === undefined) this.#fallbacks.delete(spec.name);
+    else this.#fallbacks.set(spec.name, { configured: spec.endpoints.join(), endpoints });
   }
 
   /** Makes the next `borrow` open a new connection: after a wrong cluster, changed certificates, or a removed spec. */

@@ -25,12 +25,12 @@ import { Fleet } from './fleet/fleet.ts';
 import type { WatcherSettings } from './settings.ts';
 import { createCaptureMetrics, expectCapture, type CaptureMetrics } from './metrics.ts';
 import { OpeningSlots } from './session/opening-slots.ts';
-import { holdOwnership, type OwnerKey, type Spread } from './fleet/ownership.ts';
+import { contendForOwnership, type OwnerKey, type Spread } from './fleet/ownership.ts';
 
 /** Pause between giving back two clusters, so that watchers below their share are counted in between. */
 const YIELD_PAUSE_MS = 2_000;
-/** Longer than it takes to detect a dead watcher. */
-const PATIENCE_MS = 8_000;
+/** After this time, a watcher takes a free cluster even beyond its share. It exceeds the time to detect a dead watcher. */
+const UNOWNED_MS_MAX = 8_000;
 /** Maximum number of captures being opened at once, and how long one may delay the next. */
 const OPENING_MAX = 24;
 const OPENING_MS_MAX = 1_000;
@@ -62,7 +62,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
         clusters: () => captured.size,
         watchers: () => fleet.size,
         yieldPauseMs: YIELD_PAUSE_MS,
-        patienceMs: PATIENCE_MS,
+        unownedMsMax: UNOWNED_MS_MAX,
       });
       const slots = new OpeningSlots({ slots: OPENING_MAX, lentMsMax: OPENING_MS_MAX });
       const later = new Pace({ periodMs: LATER_PERIOD_MS, clock });
@@ -78,7 +78,7 @@ export function createWatcherService(context: ServiceContext, settings: WatcherS
         job: async (spec, jobSignal) => {
           const claim = claimOf(spec);
           if (!isCaptured(spec)) return await manageWithoutDeltas({ spec, claim, context, fleet, isLast }, jobSignal);
-          await holdOwnership({
+          await contendForOwnership({
             key: createOwnerKey({
               bus: context.bus,
               cluster: spec.name,
@@ -161,16 +161,16 @@ function spreadOf(
   { fleet, share, contendMs }: { fleet: Fleet; share: FairShare; contendMs: number },
 ): Spread {
   return {
-    mayTake: () => {
+    mayAcquire: () => {
       const waitMs = fleet.waitMs(cluster);
-      if (waitMs === undefined) share.seenHeld(cluster);
-      return waitMs === 0 && share.mayTake(cluster);
+      if (waitMs === undefined) share.noteOwnedElsewhere(cluster);
+      return waitMs === 0 && share.mayAcquire(cluster);
     },
-    took: () => share.took(cluster),
+    acquired: () => share.acquired(cluster),
     missed: () => share.missed(cluster),
-    gave: () => share.gave(cluster),
+    released: () => share.released(cluster),
     mustYield: () => share.mustYield(),
-    restMs: () => {
+    delayMs: () => {
       const waitMs = fleet.waitMs(cluster);
       return waitMs === 0 ? contendMs : waitMs;
     },
@@ -194,11 +194,11 @@ function isCaptured({ snapshots }: ClusterSpec): boolean {
 /** Ready when every owned cluster is being watched. A watcher without clusters is on standby, and ready, too. */
 function healthOf(captures: ReadonlyMap<string, ClusterCapture>): ServiceHealth {
   const waiting = [...captures].filter(([, capture]) => !capture.watching);
-  const said = waiting.slice(0, 3).map(([cluster, { detail }]) => `${cluster}: ${detail}`);
+  const reasons = waiting.slice(0, 3).map(([cluster, { detail }]) => `${cluster}: ${detail}`);
   const detail =
     waiting.length === 0
       ? `watching ${captures.size} clusters`
-      : `${waiting.length} of ${captures.size} clusters wait: ${said.join('; ')}`;
+      : `${waiting.length} of ${captures.size} clusters wait: ${reasons.join('; ')}`;
   return { live: true, ready: waiting.length === 0, detail };
 }
 

@@ -59,7 +59,7 @@ export { soundMembersForBackup } from './backup-members.ts';
 export { isLoopback, urlsFromHere } from './member-urls.ts';
 export {
   accessWithRecord,
-  detourFor,
+  chooseFallback,
   followMajority,
   reachableEndpoints,
   recordIn,

@@ -58,7 +58,7 @@ export async function surveyCluster(
 export async function reachableEndpoints(access: EtcdAccess, signal?: AbortSignal): Promise<string[]> {
   if (access.recorded === undefined) return access.endpoints;
   const cluster = await orError(async () => await surveyCluster(access, signal));
-  return (isEtcdOpsError(cluster) ? undefined : detourFor(cluster, access)) ?? access.endpoints;
+  return (isEtcdOpsError(cluster) ? undefined : chooseFallback(cluster, access)) ?? access.endpoints;
 }
 
 /**
@@ -75,17 +75,17 @@ export async function followMajority(
   const isGiven = voters.every(({ clientUrls }) => spec.endpoints.some((endpoint) => isAmong(endpoint, clientUrls)));
   // The last state of a member is wanted from that very member.
   if (spec.snapshots.allowStale === true || recorded === undefined) return;
-  if ((voters.length <= 1 || isGiven) && context.etcd.detourOf(spec) === undefined) return;
+  if ((voters.length <= 1 || isGiven) && context.etcd.fallbackEndpoints(spec) === undefined) return;
   const access = { ...(await context.etcd.accessOf(spec)), recorded };
   const cluster = await surveyCluster(access, signal, 'auto');
   const { elsewhere, failure } = cluster.facts;
   // Without deltas, the full itself would begin a new history.
   if (elsewhere !== undefined && failure !== undefined) throw failure;
-  context.etcd.setDetour(spec, detourFor(cluster, access));
+  context.etcd.setFallback(spec, chooseFallback(cluster, access));
 }
 
 /** Returns the endpoints of the majority if none of the given ones leads to it. Without a quorum, any member that answers counts. */
-export function detourFor(
+export function chooseFallback(
   cluster: Assessment,
   { endpoints, recorded }: Pick<EtcdAccess, 'endpoints' | 'recorded'>,
 ): string[] | undefined {

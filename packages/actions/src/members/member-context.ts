@@ -5,7 +5,7 @@ import { assessCluster } from '../health/assess-cluster.ts';
 import type { Assessment } from '../health/assessment.ts';
 import { soundEndpoints } from '../health/backup-members.ts';
 import { QuotaCache } from '../health/quota-cache.ts';
-import { detourFor } from '../health/reach-cluster.ts';
+import { chooseFallback } from '../health/reach-cluster.ts';
 import { MemberReader, type HashMode } from '../health/read-members.ts';
 import type { MemberStart } from '../start-files/member-start.ts';
 
@@ -82,7 +82,7 @@ export class ClusterSession implements Disposable {
   /** Takes a full snapshot, from a member of the majority if members differ or the endpoints do not lead to it. */
   async backUp(cluster: Assessment): Promise<TakenFull> {
     const full = await this.context.takeFull({
-      endpoints: soundEndpoints(cluster) ?? detourFor(cluster, this.context.access),
+      endpoints: soundEndpoints(cluster) ?? chooseFallback(cluster, this.context.access),
     });
     const { revision, place } = full;
     await this.tell('done', {

@@ -1,6 +1,6 @@
 import type { Revision } from '@etcd-ops/core';
 
-/** Versions that send all four tombstones of a revision at C even after a restart (etcd 3.4.36, 3.5.18 and later lines). */
+/** The first patch releases that send all tombstones of the compact revision, even after a restart. */
 const FIXED_PATCH: Record<string, number> = { '3.4': 36, '3.5': 18 };
 
 /**

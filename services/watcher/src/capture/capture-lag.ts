@@ -1,7 +1,7 @@
 /** Maximum number of heads remembered; when there are more, the newest entry also represents those after it. */
 const HEADS_MAX = 128;
 
-export interface SeenLag {
+export interface ObservedLag {
   timeline: number;
   revision: number;
   headRevision: number;
@@ -37,7 +37,7 @@ export class CaptureLag {
   }
 
   /** Undefined until something has been captured. */
-  at(nowMs: number): SeenLag | undefined {
+  at(nowMs: number): ObservedLag | undefined {
     if (this.#captured === undefined) return undefined;
     const [oldest] = this.#heads;
     const lagMs = oldest === undefined ? 0 : Math.max(0, nowMs - oldest.seenMs);

@@ -23,10 +23,10 @@ export class CaptureMemory {
   #revisionCount = 0;
   #revisionBytesHint: number | undefined;
   #hole: RevisionHole | undefined;
-  /** For status requests. */
+  /** The lag that `status` reports. */
   readonly lag = new CaptureLag();
   readonly ttls = new TtlBacklog();
-  /** L when the last session ended; 0 before the first. */
+  /** The last captured revision when the previous session ended, or 0 before the first session. */
   capturedRevision = 0;
   /** The stream as the last session found it. */
   stream: StreamConnection | undefined;
@@ -79,8 +79,8 @@ export class CaptureMemory {
     return this.#rowBytes / this.#revisionCount;
   }
 
-  /** A revision that is missing for the second time will not arrive any more. */
-  isHoleForGood(hole: RevisionHole): boolean {
+  /** Records a skipped revision. Returns true if the previous watch skipped it too, because then it will never arrive. */
+  isHolePermanent(hole: RevisionHole): boolean {
     const again = this.#hole?.expected === hole.expected;
     this.#hole = hole;
     return again;

@@ -64,7 +64,7 @@ function openWatch(
     stalledMsMax: 10_000,
     ...(segments === undefined ? {} : { segments: { headRevision: segments.headRevision, limits } }),
     limits: { frameBytesTarget: 1_000, gatheredBytesMax: 100_000 },
-    leases: { tombstone() {}, sight() {} } as unknown as LeaseTracker,
+    leases: { tombstone() {}, observe() {} } as unknown as LeaseTracker,
     now: Date.now,
     onPressure: () => undefined,
     signal: new AbortController().signal,
@@ -164,7 +164,7 @@ function toolsOf(member: EtcdMember, clock: Clock = systemClock): SessionTools {
     context: { clock } as ServiceContext,
     writer: { publish: () => Promise.resolve({ sequence: 1 }) },
     takeHead: () => undefined,
-    wantFull: () => undefined,
+    scheduleFull: () => undefined,
     openWatch: (anchor: number, recorded: string | null, segments?: WatchInSegments) =>
       openWatch(member, { anchor, recorded, segments }),
     signal: new AbortController().signal,

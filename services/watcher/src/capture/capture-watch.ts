@@ -33,8 +33,13 @@ export interface CaptureWatchOptions {
   signal: AbortSignal;
 }
 
-/** Why this side ended a watch, so that the next session chooses again how to catch up; `hole`: where it continues; `fragments`: they are no longer needed. */
-export type GivenUp = 'stalled' | 'behind' | 'hole' | 'fragments';
+/**
+ * Why the watcher itself cancelled a watch:
+ * - `stalled`, `behind`: it was paused for too long or lags too far, so the next session chooses how to catch up.
+ * - `hole`: the event stream has lost messages, so the next session resumes before them.
+ * - `fragments`: the large response has arrived, so the next watch needs no fragments.
+ */
+export type CancelReason = 'stalled' | 'behind' | 'hole' | 'fragments';
 
 /** One watch over the whole key space, from etcd's responses to frames of whole revisions. */
 export class CaptureWatch implements WatchSink {
@@ -50,8 +55,8 @@ export class CaptureWatch implements WatchSink {
   readonly #isFragmented: boolean;
   readonly #stalledMsMax: number;
   #stallTimer: NodeJS.Timeout | undefined;
-  #givenUp: GivenUp | undefined;
-  /** First main revisions of batches from etcd's backlog, whose first revision may lack tombstones (see `BacklogGuard`). */
+  #givenUp: CancelReason | undefined;
+  /** The first revision of each batch from etcd's backlog. It may lack tombstones (see `isBacklogWhole`). */
   readonly #backlogs: Revision[] = [];
   #batchFirst = 0;
   #batchBegins = true;
@@ -71,7 +76,7 @@ export class CaptureWatch implements WatchSink {
     this.gatherer = new FrameGatherer({
       ...limits,
       now,
-      onPressure: (pause) => this.#press(pause, options.onPressure),
+      onPressure: (pause) => this.#setPaused(pause, options.onPressure),
     });
     this.assembler = new RevisionAssembler(anchor, this.gatherer);
     const common = { startRevision: anchor, partBytes: WATCH_PART_BYTES, signal, sink: this };
@@ -87,7 +92,7 @@ export class CaptureWatch implements WatchSink {
   }
 
   /** Set when this side ended the watch, not etcd. */
-  get givenUp(): GivenUp | undefined {
+  get givenUp(): CancelReason | undefined {
     return this.#givenUp;
   }
 
@@ -97,7 +102,7 @@ export class CaptureWatch implements WatchSink {
   }
 
   /** Ends the watch. Delivered revisions are still published, and the next watch catches up in the way that suits best then. */
-  giveUp(reason: GivenUp): void {
+  giveUp(reason: CancelReason): void {
     this.#givenUp ??= reason;
     this.cancel();
   }
@@ -120,7 +125,7 @@ export class CaptureWatch implements WatchSink {
     this.assembler.row(main, tombstone, value);
     this.rowBytes += value.length;
     if (tombstone) this.#leases.tombstone();
-    else if (lease !== 0n) this.#leases.sight(lease, main);
+    else if (lease !== 0n) this.#leases.observe(lease, main);
   }
 
   batch(complete: boolean, headerRevision: number): void {
@@ -145,14 +150,14 @@ export class CaptureWatch implements WatchSink {
     this.headRevision = Math.max(this.headRevision, headerRevision);
   }
 
-  #press(pause: boolean, tell: (paused: boolean) => void): void {
+  #setPaused(pause: boolean, onPressure: (paused: boolean) => void): void {
     clearTimeout(this.#stallTimer);
     if (pause) {
       this.#watch.pause();
       // While a watch is paused, etcd keeps its events in memory.
       if (this.#end === undefined) this.#stallTimer = setTimeout(() => this.giveUp('stalled'), this.#stalledMsMax);
     } else this.#watch.resume();
-    tell(pause);
+    onPressure(pause);
   }
 
   #close(end: WatchEnd): WatchEnd {

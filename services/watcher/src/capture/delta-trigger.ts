@@ -15,7 +15,7 @@ export interface DeltaTriggerOptions {
 export class DeltaTrigger {
   readonly #options: DeltaTriggerOptions;
   #bytes = 0;
-  #asking = false;
+  #isRequesting = false;
 
   constructor(options: DeltaTriggerOptions) {
     this.#options = options;
@@ -24,22 +24,22 @@ export class DeltaTrigger {
   /** Counts acknowledged bytes. Never waits and never fails, because the next periodic delta would include all of them anyway. */
   published(bytes: number, sequence: number): void {
     this.#bytes += bytes;
-    if (this.#asking || this.#bytes < this.#options.deltaBytesMax) return;
-    this.#asking = true;
+    if (this.#isRequesting || this.#bytes < this.#options.deltaBytesMax) return;
+    this.#isRequesting = true;
     this.#bytes = 0;
-    void this.#ask(sequence)
+    void this.#requestDelta(sequence)
       .catch((error: unknown) =>
         this.#options.telemetry.logger.debug({ reason: describeError(error) }, 'Could not request a delta'),
       )
       .finally(() => {
-        this.#asking = false;
+        this.#isRequesting = false;
       });
   }
 
-  async #ask(sequence: number): Promise<void> {
+  async #requestDelta(sequence: number): Promise<void> {
     const { bus, telemetry, clock, deltaBytesMax } = this.#options;
     const { cluster } = telemetry;
-    // Each cut trims the stream, so its size is what waits, whichever uploader made the last cut.
+    // Each stored delta trims the stream, so the stream's size is the backlog, whichever uploader stored the last delta.
     const { bytes } = await streamFacts(bus, cluster);
     if (bytes < deltaBytesMax) {
       this.#bytes += bytes;

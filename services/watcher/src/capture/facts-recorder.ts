@@ -9,7 +9,7 @@ import {
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 
 const MIB = 1024 * 1024;
-/** Captured bytes that cause a sample before its period ends. A restore may exceed the cluster's file by 4 MB. */
+/** After this many captured bytes, a sample is taken early, so that a restored file exceeds the member's by less than 4 MB. */
 const SAMPLE_BYTES = MIB;
 /** Minimum interval between samples, however fast rows arrive. */
 const SAMPLE_MS_MIN = 50;
@@ -20,7 +20,7 @@ const PERIOD_MS_MAX = 10_000;
 const IDLE_MS_MAX = 300_000;
 /** Without rows, the first sample waits once to twice this long, because captures that begin have more urgent requests. */
 const FIRST_SAMPLE_MS = 5_000;
-/** Growth of the file that is worth a record: this share of it, and 1 MiB. A restore may exceed the file by a quarter. */
+/** A sample is stored when the file has grown by this share plus 1 MiB. That keeps a restored file within a quarter of the member's. */
 const GROWTH_SHARE = 0.1;
 /** Timeout for each of the last sample and the last record: etcd or the store may be the reason for the end. */
 const END_TIMEOUT_MS = 1_500;
@@ -28,7 +28,7 @@ const END_TIMEOUT_MS = 1_500;
 export interface FactsRecorderOptions {
   cluster: string;
   timeline: number;
-  /** L when the capture began. */
+  /** The last captured revision when the session began. */
   revision: number;
   deltaPeriodMs: number;
   /** Samples the watched member. `compactRevision`: that of the previous sample. */

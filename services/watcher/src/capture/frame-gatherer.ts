@@ -100,7 +100,7 @@ export class FrameGatherer implements RevisionTarget {
   endBatch(): void {
     if (this.#last !== 0) this.#observedMs = this.#now();
     // Never pauses while only part of a revision has arrived: its rest must come before anything can be sent.
-    if (!this.#paused && this.readable && this.gatheredBytes > this.#limits.gatheredBytesMax) this.#press(true);
+    if (!this.#paused && this.readable && this.gatheredBytes > this.#limits.gatheredBytesMax) this.#setPaused(true);
     if (this.readable) this.wake();
   }
 
@@ -110,7 +110,8 @@ export class FrameGatherer implements RevisionTarget {
     const frame = this.#closed.shift();
     if (frame === undefined) return undefined;
     this.#closedBytes -= frame.rowBlock.length;
-    if (this.#paused && (!this.readable || this.gatheredBytes < this.#limits.gatheredBytesMax / 2)) this.#press(false);
+    if (this.#paused && (!this.readable || this.gatheredBytes < this.#limits.gatheredBytesMax / 2))
+      this.#setPaused(false);
     return frame;
   }
 
@@ -149,7 +150,7 @@ export class FrameGatherer implements RevisionTarget {
     this.#last = 0;
   }
 
-  #press(pause: boolean): void {
+  #setPaused(pause: boolean): void {
     this.#paused = pause;
     this.#onPressure(pause);
   }

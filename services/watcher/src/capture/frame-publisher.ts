@@ -3,7 +3,7 @@ import { freeBuffer, RowBlockBuilder, type LeaseRecord, type Revision } from '@e
 import type { WatchEnd } from '@etcd-ops/etcd-client';
 import type { Clock } from '@etcd-ops/service-kit';
 import { isBacklogWhole } from './backlog-guard.ts';
-import type { CaptureWatch, GivenUp } from './capture-watch.ts';
+import type { CaptureWatch, CancelReason } from './capture-watch.ts';
 import type { DeltaTrigger } from './delta-trigger.ts';
 import type { Frame } from './frame-gatherer.ts';
 import type { LeaseTracker } from '../leases/lease-tracker.ts';
@@ -11,7 +11,7 @@ import type { CaptureTelemetry } from '../metrics.ts';
 import type { RevisionHole } from './revision-assembler.ts';
 import { LINGER_MS_DEFAULT } from '../settings.ts';
 
-/** A frame has one time for all its revisions, so a burst keeps the short interval and its exact times. */
+/** This many frames of a burst are sent at the short interval. That keeps their times exact, because a frame has only one time. */
 const BURST_FRAMES = 200;
 const BUSY_LINGER_MS = 50;
 
@@ -24,8 +24,8 @@ export function busyLingerOf(lingerMs: number): number {
 export type PublishEnd =
   | { kind: 'watch'; end: WatchEnd }
   | { kind: 'hole'; hole: RevisionHole }
-  | { kind: 'given-up'; reason: GivenUp }
-  /** A compaction may have removed rows of a backlog batch: the next watch from L will show it. */
+  | { kind: 'given-up'; reason: CancelReason }
+  /** A compaction may have removed rows of a backlog batch. The next watch finds out whether it did. */
   | { kind: 'overtaken'; first: Revision };
 
 export interface PublisherOptions {
@@ -38,7 +38,7 @@ export interface PublisherOptions {
   leaseRecordsPerFrameMax: number;
   /** At most one frame per interval, unless more than one frame is waiting. */
   lingerMs: number;
-  /** The same interval once the flow is `BURST_FRAMES` ahead of it. */
+  /** The longer interval for sustained load, which applies after `BURST_FRAMES` frames. */
   busyLingerMs: number;
   guardBacklogs: boolean;
   clock: Clock;
@@ -55,7 +55,7 @@ export interface PublisherOptions {
   signal: AbortSignal;
 }
 
-/** L as acknowledged by the bus. */
+/** The last captured revision that NATS has acknowledged. */
 export interface PublishedPoint {
   timeline: number;
   clusterId: bigint;
@@ -107,7 +107,7 @@ export class FramePublisher {
         await watch.gatherer.wait();
       }
       await this.#linger(watch);
-      const overtaken = await this.#guard(watch);
+      const overtaken = await this.#checkBacklogs(watch);
       if (overtaken !== undefined) return { kind: 'overtaken', first: overtaken };
       const frame = watch.gatherer.take();
       this.#noteTaken();
@@ -146,7 +146,7 @@ export class FramePublisher {
   }
 
   /** Repeats until every batch is proven, because another may arrive during a check. */
-  async #guard(watch: CaptureWatch): Promise<Revision | undefined> {
+  async #checkBacklogs(watch: CaptureWatch): Promise<Revision | undefined> {
     for (let first = watch.takeBacklog(); first !== undefined; first = watch.takeBacklog()) {
       if (this.#options.guardBacklogs && !(await isBacklogWhole(watch.member, first))) return first;
     }
@@ -164,7 +164,7 @@ export class FramePublisher {
     const learned = { leases, leasesAskedTo, observedMs, digest, digestRows };
     const stored = writer.publish(
       { kind: 'rows', timeline, clusterId, first, last, rowBlock, ...learned },
-      { signal, onBlocked: (blocked) => this.#sayBlocked(blocked) },
+      { signal, onBlocked: (blocked) => this.#logBlocked(blocked) },
     );
     // The message has been built, and its acknowledgement may take long.
     freeBuffer(rowBlock);
@@ -183,7 +183,7 @@ export class FramePublisher {
     trigger.published(rowBytes, sequence);
   }
 
-  #sayBlocked({ reason, blockedMs }: Blocked): void {
+  #logBlocked({ reason, blockedMs }: Blocked): void {
     this.#options.telemetry.logger.warn(
       { reason, blockedMs },
       'The event stream is full: capture waits until deltas are stored',

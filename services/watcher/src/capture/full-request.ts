@@ -8,13 +8,13 @@ export interface FullRequestOptions {
   bus: Bus;
   cause: FullTask['cause'];
   telemetry: CaptureTelemetry;
-  /** For a catch-up: L. */
+  /** The last captured revision, if the full is for a catch-up. */
   after?: Revision;
   clock: Clock;
   /** Retry interval while the queue is busy. */
   delayMs: number;
   /** Checked before each retry: returns true when the full exists already. */
-  isThere?: () => Promise<boolean>;
+  isStored?: () => Promise<boolean>;
   signal: AbortSignal;
 }
 
@@ -41,7 +41,7 @@ export async function requestFull(options: FullRequestOptions): Promise<string |
   let wasBusy = false;
   const accepted = await retry(
     async () => {
-      if (wasBusy && (await options.isThere?.()) === true) return false;
+      if (wasBusy && (await options.isStored?.()) === true) return false;
       const outcome = await dispatchTask(bus, task, { messageId: `full/${cluster}/${id}` });
       wasBusy = outcome === 'busy';
       if (wasBusy) throw new Error('a full is waiting or running already');

@@ -23,10 +23,9 @@ export interface RevisionMark {
 export type OverlapOutcome = 'same' | 'other' | 'missing' | 'uncompared';
 
 /**
- * The overlap check: the only way to distinguish a cluster that continues from one that was restored without our knowledge. A restore with
- * the same token keeps cluster and member ids, and a watch from L + 1 on it would join the fork to the history without any error. So each
- * watch starts at the anchor (L itself, not L + 1), and its first rows must match the rows recorded for it. This object removes them from
- * the watch: they are compared, never published again.
+ * Detects that a cluster was restored without our knowledge. A restore with the same token keeps the cluster and member ids, so a
+ * watch from the next revision would append the fork to the old history without an error. Each watch therefore starts at the last
+ * captured revision, the anchor. Its rows are compared with the recorded digest, and are not published again.
  */
 export class OverlapCheck {
   readonly anchor: Revision;

@@ -33,16 +33,16 @@ export class WatchGauge {
     let droppedReported = 0;
     let behindTicks = 0;
     /** The revision at which the last tick found nothing left to capture. */
-    let calmAt: number | undefined;
+    let idleAt: number | undefined;
     this.#tick = () => {
       const { timeline, revision: captured } = publisher.point;
       const head = Math.max(watch.headRevision, memory.headRevision, captured);
       const oldestMs = watch.gatherer.oldestObservedMs;
       memory.ttls.asking = leases.pendingCount + leases.recordCount;
-      const isCalm = head === captured && oldestMs === undefined && watch.assembler.droppedCount === droppedReported;
+      const isIdle = head === captured && oldestMs === undefined && watch.assembler.droppedCount === droppedReported;
       // A fleet has a thousand ticks a second, and nearly all would set the same values again.
-      if (isCalm && calmAt === captured) return;
-      calmAt = isCalm ? captured : undefined;
+      if (isIdle && idleAt === captured) return;
+      idleAt = isIdle ? captured : undefined;
       memory.lag.noteHead(head, clock.now());
       memory.lag.noteCaptured(timeline, captured);
       metrics.headRevision.set(labels, head);

@@ -7,7 +7,7 @@ function share(fixture: { clusters: number; watchers: number; nowMs: number }): 
     clusters: () => fixture.clusters,
     watchers: () => fixture.watchers,
     yieldPauseMs: 100,
-    patienceMs: 1_000,
+    unownedMsMax: 1_000,
     monotonicMs: () => fixture.nowMs,
   });
 }
@@ -17,39 +17,39 @@ describe('FairShare', () => {
     const fixture = { clusters: 5, watchers: 2, nowMs: 0 };
     const own = share(fixture);
     for (const cluster of ['a', 'b', 'c']) {
-      expect(own.mayTake(cluster)).toBe(true);
-      own.took(cluster);
+      expect(own.mayAcquire(cluster)).toBe(true);
+      own.acquired(cluster);
     }
-    expect(own.mayTake('d')).toBe(false);
+    expect(own.mayAcquire('d')).toBe(false);
     fixture.watchers = 1;
-    expect(own.mayTake('d')).toBe(true);
+    expect(own.mayAcquire('d')).toBe(true);
   });
 
   it('occasionally takes clusters that were free for long', () => {
     const fixture = { clusters: 2, watchers: 2, nowMs: 0 };
     const own = share(fixture);
-    own.took('a');
-    expect(own.mayTake('b')).toBe(false);
+    own.acquired('a');
+    expect(own.mayAcquire('b')).toBe(false);
     fixture.nowMs = 999;
-    expect(own.mayTake('b')).toBe(false);
+    expect(own.mayAcquire('b')).toBe(false);
     fixture.nowMs = 1_000;
-    expect(own.mayTake('b')).toBe(true);
-    expect(own.mayTake('b')).toBe(false);
+    expect(own.mayAcquire('b')).toBe(true);
+    expect(own.mayAcquire('b')).toBe(false);
   });
 
   it('releases clusters one after the other', () => {
     const fixture = { clusters: 4, watchers: 4, nowMs: 0 };
     const own = share(fixture);
-    for (const cluster of ['a', 'b', 'c', 'd']) own.took(cluster);
+    for (const cluster of ['a', 'b', 'c', 'd']) own.acquired(cluster);
     expect(own.mustYield()).toBe(true);
-    own.gave('d');
+    own.released('d');
     expect(own.mustYield()).toBe(false);
     fixture.nowMs = 100;
     expect(own.mustYield()).toBe(true);
-    own.gave('c');
+    own.released('c');
     fixture.nowMs = 200;
     expect(own.mustYield()).toBe(true);
-    own.gave('b');
+    own.released('b');
     fixture.nowMs = 1_000;
     expect(own.mustYield()).toBe(false);
   });
@@ -60,18 +60,18 @@ describe('FairShare', () => {
         const fixture = { clusters: first.length, watchers, nowMs: 0 };
         const shares = Array.from({ length: watchers }, () => share(fixture));
         const owner = first.map((index) => index % watchers);
-        owner.forEach((index, cluster) => shares[index]!.took(String(cluster)));
+        owner.forEach((index, cluster) => shares[index]!.acquired(String(cluster)));
         for (let turn = 0; turn < 60; turn++) {
           fixture.nowMs += 100;
           owner.forEach((index, cluster) => {
             if (index < 0 || !shares[index]!.mustYield()) return;
-            shares[index]!.gave(String(cluster));
+            shares[index]!.released(String(cluster));
             owner[cluster] = -1;
           });
           owner.forEach((index, cluster) => {
-            const taker = index < 0 ? shares.findIndex((one) => one.mayTake(String(cluster))) : -1;
+            const taker = index < 0 ? shares.findIndex((one) => one.mayAcquire(String(cluster))) : -1;
             if (taker < 0) return;
-            shares[taker]!.took(String(cluster));
+            shares[taker]!.acquired(String(cluster));
             owner[cluster] = taker;
           });
         }

@@ -4,7 +4,7 @@ export interface FairShareOptions {
   /** Pause between giving up two clusters, so that the new owner of the first is counted by then. Shorter when many are to be given up. */
   yieldPauseMs: number;
   /** After this time any watcher may take a free cluster, whatever its share. */
-  patienceMs: number;
+  unownedMsMax: number;
   /** Monotonic clock in milliseconds. */
   monotonicMs?: () => number;
 }
@@ -20,9 +20,9 @@ export class FairShare {
   readonly #options: FairShareOptions;
   readonly #monotonicMs: () => number;
   readonly #owned = new Set<string>();
-  /** Requested, without an answer yet. */
-  readonly #wanted = new Set<string>();
-  readonly #refrainedSinceMs = new Map<string, number>();
+  /** The clusters for which a request for ownership is in flight. */
+  readonly #acquiring = new Set<string>();
+  readonly #skippedSinceMs = new Map<string, number>();
   #yieldedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: FairShareOptions) {
@@ -35,36 +35,36 @@ export class FairShare {
     return this.#owned.size;
   }
 
-  /** Call before each attempt to take a cluster that seems free. After true, report the outcome with `took` or `missed`. */
-  mayTake(cluster: string): boolean {
-    if (this.#owned.size + this.#wanted.size < this.#limit()) {
-      this.#refrainedSinceMs.delete(cluster);
-      this.#wanted.add(cluster);
+  /** Returns whether to try to acquire a free cluster. After true, the caller reports the outcome with `acquired` or `missed`. */
+  mayAcquire(cluster: string): boolean {
+    if (this.#owned.size + this.#acquiring.size < this.#limit()) {
+      this.#skippedSinceMs.delete(cluster);
+      this.#acquiring.add(cluster);
       return true;
     }
     const now = this.#monotonicMs();
-    const since = this.#refrainedSinceMs.get(cluster) ?? now;
-    const isPatient = now - since < this.#options.patienceMs;
-    this.#refrainedSinceMs.set(cluster, isPatient ? since : now);
-    return !isPatient;
+    const since = this.#skippedSinceMs.get(cluster) ?? now;
+    const mayWait = now - since < this.#options.unownedMsMax;
+    this.#skippedSinceMs.set(cluster, mayWait ? since : now);
+    return !mayWait;
   }
 
   missed(cluster: string): void {
-    this.#wanted.delete(cluster);
+    this.#acquiring.delete(cluster);
   }
 
   /** Another watcher owns it. */
-  seenHeld(cluster: string): void {
-    this.#refrainedSinceMs.delete(cluster);
+  noteOwnedElsewhere(cluster: string): void {
+    this.#skippedSinceMs.delete(cluster);
   }
 
-  took(cluster: string): void {
-    this.#wanted.delete(cluster);
+  acquired(cluster: string): void {
+    this.#acquiring.delete(cluster);
     this.#owned.add(cluster);
-    this.#refrainedSinceMs.delete(cluster);
+    this.#skippedSinceMs.delete(cluster);
   }
 
-  gave(cluster: string): void {
+  released(cluster: string): void {
     this.#owned.delete(cluster);
   }
 

@@ -11,7 +11,7 @@ function fixture() {
   const view = new FleetView({ own: OWN, silenceMs: SILENCE_MS });
   view.begin();
   view.heartbeat(OTHER, 0);
-  view.holds('a', { watcher: OTHER, revision: 7, lastSeenMs: 0 });
+  view.setOwner('a', { watcher: OTHER, revision: 7, lastSeenMs: 0 });
   view.settle(0);
   const isFree = (nowMs: number) => view.freeSince('a', { nowMs, silentMs: HELD_MS }) !== undefined;
   /** Sends a heartbeat of each given watcher every second. */
@@ -74,7 +74,7 @@ describe('FleetView', () => {
     view.deleted('a', 1);
     expect(isFree(1)).toBe(true);
     expect(freed).toHaveLength(1);
-    view.holds('a', { watcher: OTHER, revision: 9, lastSeenMs: 1 });
+    view.setOwner('a', { watcher: OTHER, revision: 9, lastSeenMs: 1 });
     expect(isFree(2)).toBe(false);
     view.deleted(OTHER, 2);
     expect(isFree(2)).toBe(true);
@@ -83,7 +83,7 @@ describe('FleetView', () => {
 
   it('accepts a cluster that names a watcher which has not been seen yet', () => {
     const { view, isFree } = fixture();
-    view.holds('a', { watcher: 'watcher.third', revision: 9, lastSeenMs: 1 });
+    view.setOwner('a', { watcher: 'watcher.third', revision: 9, lastSeenMs: 1 });
     expect(isFree(2)).toBe(false);
     expect(view.others).toBe(2);
   });
@@ -92,10 +92,10 @@ describe('FleetView', () => {
     const { view, speak } = fixture();
     const since = (key: string, nowMs: number) => view.freeSince(key, { nowMs, silentMs: HELD_MS });
     expect(since('never held', 100)).toBe(0);
-    view.holds('b', { watcher: OTHER, revision: 8, lastSeenMs: 500 });
+    view.setOwner('b', { watcher: OTHER, revision: 8, lastSeenMs: 500 });
     view.deleted('b', 700);
     expect(since('b', 900)).toBe(700);
-    view.holds('b', { watcher: OTHER, revision: 9, lastSeenMs: 1_000 });
+    view.setOwner('b', { watcher: OTHER, revision: 9, lastSeenMs: 1_000 });
     expect(since('b', 1_100)).toBeUndefined();
     speak([OWN, OTHER], 0, 5_000);
     speak([OWN], 6_000, 10_000);

@@ -2,7 +2,7 @@ import { WATCHERS_PREFIX } from '@etcd-ops/bus';
 import { rankOf } from './rendezvous-hash.ts';
 
 /** The owner of a cluster, as last reported. */
-export interface Holding {
+export interface ObservedOwner {
   /** Key of the watcher. */
   watcher: string;
   /** Revision of the cluster's key. */
@@ -20,7 +20,7 @@ export class FleetView {
   readonly #silenceMs: number;
   /** Last heartbeat of each other watcher. KV expiry sends no event. */
   readonly #lastSeenMs = new Map<string, number>();
-  readonly #held = new Map<string, Holding>();
+  readonly #owners = new Map<string, ObservedOwner>();
   /** Since when clusters have been free, and watchers gone. */
   readonly #freeSinceMs = new Map<string, number>();
   readonly #goneSinceMs = new Map<string, number>();
@@ -41,7 +41,7 @@ export class FleetView {
 
   /** A new snapshot of the bucket begins. */
   begin(): void {
-    this.#held.clear();
+    this.#owners.clear();
     this.#freeSinceMs.clear();
     this.#goneSinceMs.clear();
     this.#echo = undefined;
@@ -51,7 +51,7 @@ export class FleetView {
   settle(nowMs: number): void {
     for (const key of this.#lastSeenMs.keys()) this.#lastSeenMs.set(key, nowMs);
     this.#snapshotMs = nowMs;
-    this.#freeAll();
+    this.#notifyAllFree();
   }
 
   /** Records a heartbeat. */
@@ -64,19 +64,19 @@ export class FleetView {
     this.#echo = { sinceMs: nowMs - lastMs > this.#silenceMs ? nowMs : sinceMs, lastMs: nowMs };
   }
 
-  holds(key: string, holding: Holding): void {
-    this.#held.set(key, holding);
+  setOwner(key: string, owner: ObservedOwner): void {
+    this.#owners.set(key, owner);
     this.#freeSinceMs.delete(key);
-    if (holding.watcher !== this.#own) this.#seen(holding.watcher, holding.lastSeenMs);
+    if (owner.watcher !== this.#own) this.#seen(owner.watcher, owner.lastSeenMs);
   }
 
   /** A key was deleted: a cluster was given back, or a watcher is stopping. */
   deleted(key: string, nowMs: number): void {
     if (!key.startsWith(WATCHERS_PREFIX)) {
-      this.#held.delete(key);
+      this.#owners.delete(key);
       this.#freeSinceMs.set(key, nowMs);
-      this.#free(key);
-    } else if (this.#markGone(key, nowMs)) this.#freeAll();
+      this.#notifyFree(key);
+    } else if (this.#markGone(key, nowMs)) this.#notifyAllFree();
   }
 
   /** Finds watchers without heartbeats and expired keys. `silentMs`: as for `freeSince`. */
@@ -89,22 +89,22 @@ export class FleetView {
     for (const [key, lastSeenMs] of this.#lastSeenMs) {
       if (nowMs - Math.max(lastSeenMs, echo.sinceMs) > this.#silenceMs) found = this.#markGone(key, nowMs) || found;
     }
-    if (found) this.#freeAll();
+    if (found) this.#notifyAllFree();
     for (const key of this.#listeners.keys()) {
-      const lastSeenMs = this.#held.get(key)?.lastSeenMs;
+      const lastSeenMs = this.#owners.get(key)?.lastSeenMs;
       if (lastSeenMs === undefined) continue;
-      const runsOutMs = Math.max(lastSeenMs, echo.sinceMs) + silentMs;
-      if (runsOutMs < nowMs && runsOutMs >= checkedMs) this.#free(key);
+      const expiresMs = Math.max(lastSeenMs, echo.sinceMs) + silentMs;
+      if (expiresMs < nowMs && expiresMs >= checkedMs) this.#notifyFree(key);
     }
   }
 
   /** Since when the cluster may be free; undefined while it is owned. */
   freeSince(key: string, { nowMs, silentMs }: { nowMs: number; silentMs: number }): number | undefined {
-    const held = this.#held.get(key);
-    if (held === undefined) return this.#freeSinceMs.get(key) ?? this.#snapshotMs;
-    if (this.#isGone(held.watcher)) return this.#goneSinceMs.get(held.watcher) ?? this.#snapshotMs;
-    const runsOutMs = held.lastSeenMs + silentMs;
-    return nowMs > runsOutMs ? runsOutMs : undefined;
+    const owner = this.#owners.get(key);
+    if (owner === undefined) return this.#freeSinceMs.get(key) ?? this.#snapshotMs;
+    if (this.#isGone(owner.watcher)) return this.#goneSinceMs.get(owner.watcher) ?? this.#snapshotMs;
+    const expiresMs = owner.lastSeenMs + silentMs;
+    return nowMs > expiresMs ? expiresMs : undefined;
   }
 
   /** How many other watchers precede this one for a free cluster. All that know the same watchers agree. */
@@ -112,9 +112,9 @@ export class FleetView {
     return rankOf(key, this.#own, this.#lastSeenMs.keys());
   }
 
-  abandoned(key: string): Holding | undefined {
-    const held = this.#held.get(key);
-    return held !== undefined && this.#isGone(held.watcher) ? held : undefined;
+  abandoned(key: string): ObservedOwner | undefined {
+    const owner = this.#owners.get(key);
+    return owner !== undefined && this.#isGone(owner.watcher) ? owner : undefined;
   }
 
   onFree(key: string, listener: () => void): () => void {
@@ -141,13 +141,13 @@ export class FleetView {
     return !this.#lastSeenMs.has(watcher);
   }
 
-  #free(key: string): void {
+  #notifyFree(key: string): void {
     for (const listener of this.#listeners.get(key) ?? []) listener();
   }
 
-  #freeAll(): void {
+  #notifyAllFree(): void {
     for (const key of this.#listeners.keys()) {
-      if (!this.#held.has(key) || this.abandoned(key) !== undefined) this.#free(key);
+      if (!this.#owners.has(key) || this.abandoned(key) !== undefined) this.#notifyFree(key);
     }
   }
 }

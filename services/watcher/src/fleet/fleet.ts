@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
 import { retry, type Clock, type Logger } from '@etcd-ops/service-kit';
-import { FleetView, type Holding } from './fleet-view.ts';
+import { FleetView, type ObservedOwner } from './fleet-view.ts';
 
 export interface FleetOptions {
   bus: Bus;
@@ -29,13 +29,13 @@ const OWNERS_AT_FULL_RATE = 100;
 /** Interval between checks for silent watchers. */
 const CHECK_MS = 250;
 /** Stagger between candidates for a free cluster, so that they do not contend. */
-const TURN_MS = 500;
+const STAGGER_MS = 500;
 /** If our own heartbeat is stored but does not come back on the KV watch within this time, the watch is dead: reopen it. */
-const DEAF_MS = 2_000;
+const ECHO_TIMEOUT_MS = 2_000;
 /** Delay before a heartbeat that failed is sent again. An election takes some seconds, and all watchers wait for its end. */
-const TELL_AGAIN_MS = 250;
-const FOLLOW_AGAIN_MS = 100;
-const FOLLOW_AGAIN_MS_MAX = 1_000;
+const HEARTBEAT_RETRY_MS = 250;
+const REOPEN_MS = 100;
+const REOPEN_MS_MAX = 1_000;
 /** KV expiry sends no event. Treat an owner key as expired this long after its TTL. */
 const EXPIRY_SLACK_MS = 2_000;
 
@@ -52,8 +52,8 @@ export class Fleet {
   #ttlMs = 0;
   /** Revisions of our own heartbeats: the newest one received back, and the oldest one stored since. */
   #echoedRevision = 0;
-  #unheard: { revision: number; sinceMs: number } | undefined;
-  #deaf = new AbortController();
+  #awaitedEcho: { revision: number; sinceMs: number } | undefined;
+  #reopen = new AbortController();
   #checkedMs = 0;
 
   constructor(options: FleetOptions) {
@@ -78,8 +78,8 @@ export class Fleet {
    */
   renewMs(owned: number): number {
     const { renewMs } = this.#options;
-    const often = Math.max(renewMs, (owned * renewMs) / OWNERS_AT_FULL_RATE);
-    return Math.max(renewMs, Math.min(often, this.#ttlMs / 4));
+    const scaledMs = Math.max(renewMs, (owned * renewMs) / OWNERS_AT_FULL_RATE);
+    return Math.max(renewMs, Math.min(scaledMs, this.#ttlMs / 4));
   }
 
   /** Time until the cluster is worth asking for: 0 for now, undefined while it is owned. */
@@ -89,16 +89,16 @@ export class Fleet {
     const nowMs = this.#monotonicMs();
     const sinceMs = this.#view.freeSince(key, { nowMs, silentMs: this.#silentMs });
     if (sinceMs === undefined) return undefined;
-    return Math.max(0, sinceMs + this.#view.rank(key) * TURN_MS - nowMs);
+    return Math.max(0, sinceMs + this.#view.rank(key) * STAGGER_MS - nowMs);
   }
 
-  /** Whether this one comes first for the cluster: of a task that needs no owner, one watcher is enough. */
+  /** Returns whether this watcher ranks first for the cluster. That selects one watcher for work that needs no ownership. */
   isFirst(cluster: string): boolean {
     return this.#view.rank(clusterKey(cluster)) === 0;
   }
 
   /** The key that a dead watcher left, which the first candidate may replace. */
-  abandoned(cluster: string): Holding | undefined {
+  abandoned(cluster: string): ObservedOwner | undefined {
     return this.isFollowed ? this.#view.abandoned(clusterKey(cluster)) : undefined;
   }
 
@@ -111,7 +111,7 @@ export class Fleet {
   async run(signal: AbortSignal): Promise<void> {
     const checking = setInterval(() => this.#checkExpiry(this.#monotonicMs()), CHECK_MS);
     try {
-      await Promise.all([this.#tell(signal), this.#listen(signal)]);
+      await Promise.all([this.#sendHeartbeats(signal), this.#listen(signal)]);
     } finally {
       clearInterval(checking);
     }
@@ -129,7 +129,7 @@ export class Fleet {
     return this.isFollowed ? this.#ttlMs + EXPIRY_SLACK_MS : Infinity;
   }
 
-  async #tell(signal: AbortSignal): Promise<void> {
+  async #sendHeartbeats(signal: AbortSignal): Promise<void> {
     const { bus, watcher, renewMs, clock, logger } = this.#options;
     const value: Owner = { version: 1, watcher, since: new Date(clock.now()).toISOString() };
     while (!signal.aborted) {
@@ -140,25 +140,25 @@ export class Fleet {
           return undefined;
         });
       if (revision !== undefined && revision > this.#echoedRevision) {
-        this.#unheard ??= { revision, sinceMs: this.#monotonicMs() };
+        this.#awaitedEcho ??= { revision, sinceMs: this.#monotonicMs() };
       }
-      const restMs = revision === undefined ? Math.min(renewMs, TELL_AGAIN_MS) : renewMs;
-      await clock.sleep(restMs, signal).catch(() => undefined);
+      const delayMs = revision === undefined ? Math.min(renewMs, HEARTBEAT_RETRY_MS) : renewMs;
+      await clock.sleep(delayMs, signal).catch(() => undefined);
     }
   }
 
   #checkExpiry(nowMs: number): void {
     this.#view.checkExpiry(nowMs, this.#silentMs);
     // If this process itself was busy, it may have unread heartbeats: judge no other watcher.
-    const wasBusy = nowMs - this.#checkedMs > DEAF_MS / 2;
+    const wasBusy = nowMs - this.#checkedMs > ECHO_TIMEOUT_MS / 2;
     this.#checkedMs = nowMs;
-    if (wasBusy || !this.isFollowed || this.#unheard === undefined) return;
-    if (nowMs - this.#unheard.sinceMs > DEAF_MS) this.#deaf.abort();
+    if (wasBusy || !this.isFollowed || this.#awaitedEcho === undefined) return;
+    if (nowMs - this.#awaitedEcho.sinceMs > ECHO_TIMEOUT_MS) this.#reopen.abort();
   }
 
   #heartbeatReturned(revision: number): void {
     this.#echoedRevision = revision;
-    if (this.#unheard !== undefined && revision >= this.#unheard.revision) this.#unheard = undefined;
+    if (this.#awaitedEcho !== undefined && revision >= this.#awaitedEcho.revision) this.#awaitedEcho = undefined;
   }
 
   async #listen(signal: AbortSignal): Promise<void> {
@@ -166,8 +166,8 @@ export class Fleet {
     await retry(async () => await this.#follow(signal), {
       signal,
       clock,
-      delayMs: FOLLOW_AGAIN_MS,
-      delayMsMax: FOLLOW_AGAIN_MS_MAX,
+      delayMs: REOPEN_MS,
+      delayMsMax: REOPEN_MS_MAX,
       shouldRetry: () => true,
       onRetry: ({ error }) =>
         logger.debug({ reason: describeError(error) }, 'Reopening the watch on the other watchers'),
@@ -179,14 +179,14 @@ export class Fleet {
   async #follow(signal: AbortSignal): Promise<void> {
     const { bus } = this.#options;
     // A watch that survives the restart of its server notices only after some 15 s that it must be reopened.
-    const deaf = new AbortController();
-    this.#deaf = deaf;
-    this.#unheard = undefined;
+    const reopen = new AbortController();
+    this.#reopen = reopen;
+    this.#awaitedEcho = undefined;
     const stopListening = bus.onStatus(({ type }) => {
-      if (type === 'reconnected') deaf.abort();
+      if (type === 'reconnected') reopen.abort();
     });
     try {
-      await this.#read(AbortSignal.any([signal, deaf.signal]));
+      await this.#read(AbortSignal.any([signal, reopen.signal]));
     } finally {
       stopListening();
       this.#ttlMs = 0;
@@ -200,7 +200,7 @@ export class Fleet {
     this.#view.begin();
     const onInitialized = (): void => {
       this.#view.settle(this.#monotonicMs());
-      this.#unheard = undefined;
+      this.#awaitedEcho = undefined;
       this.#ttlMs = ttlMs;
     };
     for await (const change of bucket.watch({ signal, onInitialized })) {
@@ -210,7 +210,7 @@ export class Fleet {
         const { key, value, revision } = change.entry;
         if (key === watcherKey(this.#options.watcher)) this.#heartbeatReturned(revision);
         if (key.startsWith(WATCHERS_PREFIX)) this.#view.heartbeat(key, nowMs);
-        else this.#view.holds(key, { watcher: watcherKey(value.watcher), revision, lastSeenMs: nowMs });
+        else this.#view.setOwner(key, { watcher: watcherKey(value.watcher), revision, lastSeenMs: nowMs });
       }
     }
   }

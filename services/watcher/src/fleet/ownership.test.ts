@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createLogger, systemClock } from '@etcd-ops/service-kit';
 import { eventually } from '@etcd-ops/test-kit';
 import { describe, expect, it } from 'vitest';
-import { holdOwnership, type OwnerKey } from './ownership.ts';
+import { contendForOwnership, type OwnerKey } from './ownership.ts';
 
 /** One key, as the bucket keeps it. */
 function bucket() {
@@ -31,7 +31,7 @@ function contender(key: OwnerKey, { renewMs = 5 } = {}) {
   const stop = new AbortController();
   const log: string[] = [];
   const renews: (() => void)[] = [];
-  const done = holdOwnership({
+  const done = contendForOwnership({
     key,
     renewMs: () => renewMs,
     contendMs: 5,
@@ -48,7 +48,7 @@ function contender(key: OwnerKey, { renewMs = 5 } = {}) {
   return { log, renewNow: () => renews.at(-1)?.(), stop: async () => (stop.abort(), await done) };
 }
 
-describe('holdOwnership', () => {
+describe('contendForOwnership', () => {
   it('lets one watcher capture, and the next one follow after a release', async () => {
     const { state, key } = bucket();
     const first = contender(key('a'));
@@ -106,7 +106,7 @@ describe('holdOwnership', () => {
     const stop = new AbortController();
     const log: string[] = [];
     const note = (step: string) => (): void => void log.push(`${step}, held by ${state.holder || 'nobody'}`);
-    await holdOwnership({
+    await contendForOwnership({
       key: key('a'),
       renewMs: () => 5,
       contendMs: 5,
@@ -121,12 +121,12 @@ describe('holdOwnership', () => {
       signal: stop.signal,
       whileOwned: (signal) => once(signal, 'abort').then(note('ended')),
       spread: {
-        mayTake: () => true,
-        took: note('took'),
+        mayAcquire: () => true,
+        acquired: note('took'),
         missed: note('missed'),
-        gave: note('gave'),
+        released: note('gave'),
         mustYield: () => true,
-        restMs: () => undefined,
+        delayMs: () => undefined,
         onFree: () => () => {},
       },
     });
@@ -147,7 +147,7 @@ describe('holdOwnership', () => {
     const slept: number[] = [];
     const listeners = new Set<() => void>();
     let asked = 0;
-    const done = holdOwnership({
+    const done = contendForOwnership({
       key: key('a'),
       renewMs: () => 5,
       contendMs: 5,
@@ -163,12 +163,12 @@ describe('holdOwnership', () => {
       signal: stop.signal,
       whileOwned: () => Promise.resolve(),
       spread: {
-        mayTake: () => (asked++, true),
-        took: () => {},
+        mayAcquire: () => (asked++, true),
+        acquired: () => {},
         missed: () => {},
-        gave: () => {},
+        released: () => {},
         mustYield: () => false,
-        restMs: () => rests.shift(),
+        delayMs: () => rests.shift(),
         onFree: (listener) => {
           listeners.add(listener);
           return () => listeners.delete(listener);

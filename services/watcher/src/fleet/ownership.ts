@@ -29,56 +29,57 @@ export interface OwnershipOptions {
 }
 
 export interface Spread {
-  /** Whether this watcher should try to take the cluster now. After each true, call `took` or `missed`. */
-  mayTake: () => boolean;
-  took: () => void;
+  /** Whether this watcher should try to take the cluster now. After each true, call `acquired` or `missed`. */
+  mayAcquire: () => boolean;
+  acquired: () => void;
   missed: () => void;
-  gave: () => void;
+  released: () => void;
   /** Whether the owner should give the cluster back because others have fewer. */
   mustYield: () => boolean;
   /** Time until the next check; undefined where `onFree` announces it. */
-  restMs: () => number | undefined;
+  delayMs: () => number | undefined;
   /** Calls `listener` when the cluster may have become free. Returns a function that removes it. */
   onFree: (listener: () => void) => () => void;
 }
 
 /** Interval of checks for watchers that are notified of free clusters. */
-const TOLD_REST_MS = 30_000;
+const FALLBACK_POLL_MS = 30_000;
 /** Pause after a cluster was given back or lost, so that another watcher can take it. */
-const GIVEN_BACK_REST_MS = 1_000;
-/** An abort without a reason creates an exception with a stack, for each cluster that becomes free. */
+const RELEASE_PAUSE_MS = 1_000;
+/** The reason for aborting a sleep. Without a reason, each abort would create an exception with a costly stack trace. */
 const WOKEN = 'woken';
 
 /**
- * Spreads clusters over watchers, and no more: if two watchers both believe to be the owner, the stream's fence decides. So an owner that
- * cannot renew keeps capturing until it sees another owner's name, and the promise resolves only at the end.
+ * Competes for a cluster, and runs `whileOwned` whenever this watcher owns it, until the signal is aborted. Ownership only
+ * spreads the load: the stream's fence decides between two owners. So an owner that cannot renew keeps capturing until it sees
+ * another owner.
  */
-export async function holdOwnership(options: OwnershipOptions): Promise<void> {
+export async function contendForOwnership(options: OwnershipOptions): Promise<void> {
   const { key, clock, contendMs, signal, spread, random = Math.random } = options;
   // KV expiry sends no event, so candidates poll; the random part keeps them from trying together.
-  const rest = async (): Promise<void> => {
+  const waitForNextAttempt = async (): Promise<void> => {
     const woken = new AbortController();
     const forget = spread?.onFree(() => woken.abort(WOKEN));
-    const pauseMs = spread === undefined ? contendMs : (spread.restMs() ?? TOLD_REST_MS);
+    const pauseMs = spread === undefined ? contendMs : (spread.delayMs() ?? FALLBACK_POLL_MS);
     await clock.sleep(pauseMs * (1 + 0.2 * random()), AbortSignal.any([signal, woken.signal])).catch(() => undefined);
     forget?.();
   };
   while (!signal.aborted) {
-    const isWanted = spread?.mayTake() ?? true;
+    const isWanted = spread?.mayAcquire() ?? true;
     const revision = isWanted ? await tryCreate(options, key) : undefined;
     if (revision === undefined) {
       if (isWanted) spread?.missed();
-      await rest();
+      await waitForNextAttempt();
       continue;
     }
-    spread?.took();
+    spread?.acquired();
     try {
       await own(revision, options);
     } finally {
-      spread?.gave();
+      spread?.released();
     }
     if (!signal.aborted && spread !== undefined) {
-      await clock.sleep(GIVEN_BACK_REST_MS, signal).catch(() => undefined);
+      await clock.sleep(RELEASE_PAUSE_MS, signal).catch(() => undefined);
     }
   }
 }
@@ -109,7 +110,7 @@ async function own(firstRevision: number, options: OwnershipOptions): Promise<vo
   while (!ending.aborted) {
     await clock.sleep(renewMs(), pause.signal).catch(() => undefined);
     if (ending.aborted) break;
-    // Before the renewal: facts that change during it need another one.
+    // The controller is replaced before the renewal, so that a `renewNow` during the renewal causes another one.
     if (pause.signal.aborted) pause = new AbortController();
     if (options.spread?.mustYield() === true) {
       options.logger.info({}, 'Released the cluster to a watcher with fewer clusters');

@@ -27,10 +27,10 @@ it('decreases to one when etcd gets busy, and recovers', () => {
   answers(limit, 200, () => 50);
   expect(limit.current).toBe(1);
   // One at a time, and with rests between.
-  expect(limit.restMs(50)).toBe(100);
+  expect(limit.delayMs(50)).toBe(100);
   answers(limit, 60, () => 1);
   expect(limit.current).toBeGreaterThan(5);
-  expect(limit.restMs(50)).toBe(0);
+  expect(limit.delayMs(50)).toBe(0);
   limit.failed();
   expect(limit.current).toBe(1);
 });
@@ -60,7 +60,7 @@ function secondsFor(meanMsAt: (question: number) => number): number {
     const { answeredAtMs, latencyMs } = open.shift()!;
     nowMs = Math.max(nowMs, answeredAtMs);
     limit.answered(latencyMs);
-    restUntilMs = nowMs + limit.restMs(latencyMs);
+    restUntilMs = nowMs + limit.delayMs(latencyMs);
   }
   return nowMs / 1_000;
 }

@@ -13,7 +13,7 @@ const RECOVERY = 1.5;
 /**
  * Longest pause: ten small requests a second burden no etcd, and a lease whose TTL is not learned in time is restored with an assumed one.
  */
-const REST_MS_MAX = 100;
+const PAUSE_MS_MAX = 100;
 
 /**
  * Limits the number of open requests by their latency: one more after each good round, a third less after one that was clearly slower than
@@ -42,8 +42,8 @@ export class AdaptiveLimit {
   }
 
   /** Pause after an answer with this latency. */
-  restMs(latencyMs: number): number {
-    return this.#limit >= 1 ? 0 : Math.min(REST_MS_MAX, latencyMs * (1 / this.#limit - 1));
+  delayMs(latencyMs: number): number {
+    return this.#limit >= 1 ? 0 : Math.min(PAUSE_MS_MAX, latencyMs * (1 / this.#limit - 1));
   }
 
   answered(latencyMs: number): void {

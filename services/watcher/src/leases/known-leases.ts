@@ -1,7 +1,7 @@
 export interface KnownLease {
   /** As recorded; -1 until there is an answer. */
   grantedTtlSeconds: number;
-  /** The listing during which it was asked about. */
+  /** The number of the last listing of all leases before its TTL was requested. */
   epoch: number;
   /** Number of deletions that had been seen when it was last asked about. */
   deletions: number;

@@ -68,7 +68,7 @@ describe('LeaseTracker', () => {
   it('queries each lease once at first sight, with bounded concurrency', async () => {
     const { live, asked, tracker, settle, openMax } = fixture();
     for (const id of [1n, -2n, 3n]) live.set(id, 60);
-    for (const id of [1n, -2n, 1n, 3n, -2n]) tracker.sight(id);
+    for (const id of [1n, -2n, 1n, 3n, -2n]) tracker.observe(id);
     await settle();
     expect(asked).toEqual([1n, -2n, 3n]);
     expect(openMax()).toBe(2);
@@ -81,18 +81,18 @@ describe('LeaseTracker', () => {
 
   it('queries an id again that was gone, because ids are reused', async () => {
     const { live, tracker, settle } = fixture();
-    tracker.sight(5n);
+    tracker.observe(5n);
     await settle();
     expect(tracker.take(9)).toEqual([{ id: 5n, grantedTtlSeconds: 0, askedAtRevision: 9, source: 'gone' }]);
     live.set(5n, 7);
-    tracker.sight(5n);
+    tracker.observe(5n);
     await settle();
     expect(tracker.take(9)).toEqual([{ id: 5n, grantedTtlSeconds: 7, askedAtRevision: 9, source: 'ttl' }]);
   });
 
   it('records unknown when there is no answer', async () => {
     const { tracker, settle, errors, asked } = fixture({ failing: true });
-    tracker.sight(5n);
+    tracker.observe(5n);
     await settle();
     expect(asked).toHaveLength(3);
     expect(errors).toHaveLength(1);
@@ -102,8 +102,8 @@ describe('LeaseTracker', () => {
   it('lists only after tombstones, and marks as gone only leases that the TTL answer confirms', async () => {
     const { live, tracker, settle, listings, advance } = fixture();
     live.set(1n, 60).set(2n, 60);
-    tracker.sight(1n);
-    tracker.sight(2n);
+    tracker.observe(1n);
+    tracker.observe(2n);
     await settle();
     tracker.take(9);
     live.delete(2n);
@@ -120,7 +120,7 @@ describe('LeaseTracker', () => {
   it('spends at most a hundredth of the time on listings', async () => {
     const { live, tracker, settle, listings, advance } = fixture({ listingMs: 50 });
     live.set(1n, 60);
-    tracker.sight(1n);
+    tracker.observe(1n);
     await settle();
     advance(1_000);
     for (let ms = 0; ms < 10_000; ms += 500) {
@@ -134,9 +134,9 @@ describe('LeaseTracker', () => {
   it('drops the oldest above its limit', async () => {
     const { live, asked, tracker, settle } = fixture();
     for (const id of [1n, 2n, 3n, 4n, 5n]) live.set(id, 60);
-    for (const id of [1n, 2n, 3n, 4n, 4n, 1n]) tracker.sight(id);
+    for (const id of [1n, 2n, 3n, 4n, 4n, 1n]) tracker.observe(id);
     await settle();
-    for (const id of [5n, 5n, 2n]) tracker.sight(id);
+    for (const id of [5n, 5n, 2n]) tracker.observe(id);
     await settle();
     expect(asked).toEqual([1n, 2n, 3n, 4n, 5n, 2n]);
   });
@@ -144,7 +144,7 @@ describe('LeaseTracker', () => {
   it('repeats queries without an answer, and corrects the record', async () => {
     const { live, tracker, settle, heal, advance } = fixture({ failing: true });
     live.set(5n, 60);
-    tracker.sight(5n);
+    tracker.observe(5n);
     await settle();
     expect(tracker.take(9)).toMatchObject([{ source: 'unknown' }]);
     advance(4_000);
@@ -169,7 +169,7 @@ describe('LeaseTracker', () => {
     const { live, asked, tracker, settle, advance } = fixture();
     live.set(1n, 60);
     live.set(2n, 60);
-    for (const id of [1n, 2n]) tracker.sight(id);
+    for (const id of [1n, 2n]) tracker.observe(id);
     await settle();
     tracker.take(9);
     // Revoked, which took its keys, and granted again.
@@ -178,7 +178,7 @@ describe('LeaseTracker', () => {
     advance(1_000);
     await tracker.listIfDue();
     expect(asked).toEqual([1n, 2n]);
-    for (const id of [1n, 1n, 2n]) tracker.sight(id);
+    for (const id of [1n, 1n, 2n]) tracker.observe(id);
     await settle();
     expect(asked).toEqual([1n, 2n, 1n, 2n]);
     // The other one is as it was: nothing to record.
@@ -189,12 +189,12 @@ describe('LeaseTracker', () => {
     const { live, asked, tracker, settle } = fixture({ leasesKnownMax: 100, leaseAsksPerSecondMax: 100_000 });
     const ids = Array.from({ length: 30 }, (_, index) => BigInt(index + 1));
     for (const id of ids) live.set(id, 140);
-    for (const id of ids) tracker.sight(id);
+    for (const id of ids) tracker.observe(id);
     await settle();
     tracker.take(99);
     live.set(1n, 3_600);
     tracker.tombstone();
-    for (const id of ids) tracker.sight(id);
+    for (const id of ids) tracker.observe(id);
     await settle();
     expect(tracker.take(99)).toEqual([{ id: 1n, grantedTtlSeconds: 3_600, askedAtRevision: 9, source: 'ttl' }]);
     expect(asked).toHaveLength(50);
@@ -205,7 +205,7 @@ describe('LeaseTracker', () => {
     live.set(1n, 60);
     const putAfterDeletion = async (): Promise<void> => {
       tracker.tombstone();
-      tracker.sight(1n);
+      tracker.observe(1n);
       await settle();
     };
     for (let put = 0; put < 30; put++) {
@@ -225,12 +225,12 @@ describe('LeaseTracker', () => {
     const { live, asked, tracker, settle, advance } = fixture();
     live.set(1n, 60).set(2n, 60);
     // Without a deletion in between, a second key of a lease is no reason to ask.
-    for (const id of [1n, 2n, 2n]) tracker.sight(id);
+    for (const id of [1n, 2n, 2n]) tracker.observe(id);
     await settle();
     tracker.take(9);
     live.set(1n, 7);
     tracker.tombstone();
-    for (const id of [1n, 1n]) tracker.sight(id);
+    for (const id of [1n, 1n]) tracker.observe(id);
     for (let listing = 0; listing < 2; listing++) {
       advance(1_000);
       await tracker.listIfDue();
@@ -244,11 +244,11 @@ describe('LeaseTracker', () => {
   it('leaves the question about such an id to the next tracker when it stops', async () => {
     const { live, tracker, settle } = fixture();
     live.set(1n, 60);
-    tracker.sight(1n);
+    tracker.observe(1n);
     await settle();
     tracker.take(9);
     tracker.tombstone();
-    tracker.sight(1n);
+    tracker.observe(1n);
     expect(tracker.stop()).toEqual([1n]);
   });
 
@@ -256,7 +256,7 @@ describe('LeaseTracker', () => {
     const { live, asked, tracker, settle } = fixture({ leaseAsksPerSecondMax: 100, leasesKnownMax: 10 });
     for (let id = 1n; id <= 15n; id++) {
       live.set(id, 60);
-      tracker.sight(id);
+      tracker.observe(id);
     }
     // One is on its way, ten wait.
     expect(tracker.pendingCount).toBe(11);
@@ -272,8 +272,8 @@ describe('LeaseTracker', () => {
   it('reports the revision up to which all were queried, and the answers taken', async () => {
     const { live, tracker, settle } = fixture();
     live.set(1n, 60).set(2n, 60);
-    tracker.sight(1n, 10);
-    tracker.sight(2n, 11);
+    tracker.observe(1n, 10);
+    tracker.observe(2n, 11);
     expect(tracker.askedTo(20)).toBe(9);
     await settle();
     expect(tracker.askedTo(20)).toBe(9);
@@ -286,7 +286,7 @@ describe('LeaseTracker', () => {
   it('does not treat silence as an answer', async () => {
     const { live, tracker, settle, heal, advance } = fixture({ failing: true });
     live.set(5n, 60);
-    tracker.sight(5n, 10);
+    tracker.observe(5n, 10);
     await settle();
     expect(tracker.take(9)).toMatchObject([{ source: 'unknown' }]);
     expect(tracker.askedTo(20)).toBe(9);
@@ -301,15 +301,15 @@ describe('LeaseTracker', () => {
   it('queries the leases that a previous watcher missed: by id, or all live ones', async () => {
     const { live, asked, tracker, settle, listings } = fixture();
     for (const id of [1n, 2n, 3n]) live.set(id, 60);
-    tracker.doubt(5);
-    tracker.sight(3n, 30);
+    tracker.markIncomplete(5);
+    tracker.observe(3n, 30);
     tracker.missed([1n, 3n]);
     await settle();
     expect(asked).toEqual([3n, 1n]);
     expect(tracker.askedTo(40)).toBe(5);
     expect(tracker.take(9)).toHaveLength(2);
     expect(tracker.askedTo(40)).toBe(40);
-    tracker.doubt(6);
+    tracker.markIncomplete(6);
     tracker.askAll();
     await tracker.listIfDue();
     await settle();
@@ -322,7 +322,7 @@ describe('LeaseTracker', () => {
 
   it('lists the live leases at once when all are wanted, so that a short capture ends without doubt', async () => {
     const { tracker, settle } = fixture();
-    tracker.doubt(6);
+    tracker.markIncomplete(6);
     tracker.askAll();
     await settle();
     expect(tracker.askedTo(40)).toBe(40);
@@ -331,7 +331,7 @@ describe('LeaseTracker', () => {
   it('finds leases that did not fit into its queue among the live ones', async () => {
     const { live, asked, tracker, settle, advance } = fixture({ leasesKnownMax: 8, leaseAsksPerSecondMax: 100_000 });
     for (let id = 1n; id <= 12n; id++) live.set(id, 60);
-    for (let id = 1n; id <= 12n; id++) tracker.sight(id, Number(id));
+    for (let id = 1n; id <= 12n; id++) tracker.observe(id, Number(id));
     expect(tracker.skippedCount).toBeGreaterThan(0);
     // The clock of the tracker stands, and moves on so that it may ask.
     const answered = async () => {
@@ -355,7 +355,7 @@ describe('LeaseTracker', () => {
   it('reports nothing after it was stopped', async () => {
     const { live, tracker, settle } = fixture();
     live.set(1n, 60);
-    tracker.sight(1n);
+    tracker.observe(1n);
     tracker.stop();
     await settle();
     expect(tracker.recordCount).toBe(0);

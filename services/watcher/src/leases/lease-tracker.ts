@@ -3,7 +3,7 @@ import { AdaptiveLimit } from './adaptive-limit.ts';
 import { KnownLeases, type KnownLease } from './known-leases.ts';
 import type { LeaseLimits } from './lease-limits.ts';
 import { LeaseQueue } from './lease-queue.ts';
-import { QuestionPace } from './question-pace.ts';
+import { RequestRateLimit } from './request-rate-limit.ts';
 import { UnknownLeases } from './unknown-leases.ts';
 import { UnsettledLeases } from './unsettled-leases.ts';
 import type { LeaseSource } from './lease-source.ts';
@@ -15,7 +15,7 @@ const ASK_TRIES_MAX = 3;
 const RECORDS_MAX = 65_536;
 /** Maximum number of known ids waiting for another request. */
 const RECHECKS_MAX = 1_000;
-/** Rate of such requests that do not wait for the next listing: in a busy cluster, every put follows a deletion. */
+/** The rate limit for rechecks that do not wait for the next listing. In a busy cluster, every put would otherwise cause one. */
 const EARLY_RECHECKS_PER_SECOND = 20;
 /** After so many equal answers, a lease is asked about only once a second: Kubernetes gives one lease to the events of a whole minute. */
 const CONFIRMATIONS_MAX = 20;
@@ -41,9 +41,9 @@ export class LeaseTracker {
   readonly #unsettled = new UnsettledLeases();
   readonly #records: LeaseRecord[] = [];
   readonly #concurrency: AdaptiveLimit;
-  readonly #pace: QuestionPace;
+  readonly #rateLimit: RequestRateLimit;
   /** Requests in flight. */
-  readonly #open = new Set<bigint>();
+  readonly #inFlight = new Set<bigint>();
   #epoch = 0;
   #tombstonesSeen = false;
   #deletions = 0;
@@ -73,7 +73,7 @@ export class LeaseTracker {
     this.#waiting = new LeaseQueue(options.leasesKnownMax);
     this.#unknown = new UnknownLeases(options.leasesKnownMax);
     this.#concurrency = new AdaptiveLimit(options.leaseAsksMax);
-    this.#pace = new QuestionPace({
+    this.#rateLimit = new RequestRateLimit({
       perSecondMax: options.leaseAsksPerSecondMax,
       atOnceMax: options.leaseAsksMax,
       now: options.now,
@@ -83,7 +83,7 @@ export class LeaseTracker {
   }
 
   get pendingCount(): number {
-    return this.#waiting.size + this.#rechecks.size + this.#open.size;
+    return this.#waiting.size + this.#rechecks.size + this.#inFlight.size;
   }
 
   get recordCount(): number {
@@ -95,14 +95,14 @@ export class LeaseTracker {
     return this.#skippedCount;
   }
 
-  /** The revision, at most `last`, up to which all leases that rows name were asked about and the answers taken. */
+  /** Returns the highest revision, at most `last`, up to which the TTLs of all leases were handed over by `take`. */
   askedTo(last: Revision): Revision {
     return this.#unsettled.upTo(last);
   }
 
-  /** Rows above `floor` may name leases without an answer; `missed` or `askAll` says which. */
-  doubt(floor: Revision): void {
-    this.#unsettled.doubt(floor);
+  /** Notes that rows above `floor` may name leases with unknown TTLs. The caller then supplies them with `missed` or `askAll`. */
+  markIncomplete(floor: Revision): void {
+    this.#unsettled.markIncomplete(floor);
   }
 
   /** Asks about leases that an earlier watcher saw but did not ask about. */
@@ -120,7 +120,7 @@ export class LeaseTracker {
   }
 
   /** Hot path: a put of this revision names this lease. */
-  sight(id: bigint, revision: Revision = 0): void {
+  observe(id: bigint, revision: Revision = 0): void {
     const known = this.#known.get(id);
     if (known !== undefined) {
       const isDue = known.epoch !== this.#epoch;
@@ -130,12 +130,12 @@ export class LeaseTracker {
         if (this.#deferred.size < RECHECKS_MAX) this.#deferred.add(id);
         return;
       }
-      this.#unsettled.sighted(id, revision);
+      this.#unsettled.noteSeen(id, revision);
     } else if (this.#add(id)) {
-      this.#unsettled.sighted(id, revision);
+      this.#unsettled.noteSeen(id, revision);
     } else {
       // It is found among the live leases when the queue is empty again.
-      this.#unsettled.doubt(revision - 1);
+      this.#unsettled.markIncomplete(revision - 1);
       this.#wantsAll = true;
     }
     this.#askNext();
@@ -149,7 +149,7 @@ export class LeaseTracker {
 
   /** Queues another request for a known id; returns false when that has to wait. An answer under way may be that of the old lease. */
   #recheck(id: bigint, known: KnownLease, isDue: boolean): boolean {
-    if (known.grantedTtlSeconds < 0 || this.#open.has(id)) return false;
+    if (known.grantedTtlSeconds < 0 || this.#inFlight.has(id)) return false;
     if (!(isDue || this.#mayAskEarly()) || !this.#rechecks.push(id)) return false;
     known.epoch = this.#epoch;
     known.deletions = this.#deletions;
@@ -166,7 +166,7 @@ export class LeaseTracker {
   /** Returns up to `countMax` learned records that were not taken yet. */
   take(countMax: number): LeaseRecord[] {
     const taken = this.#records.splice(0, countMax);
-    // A request without an answer gives no knowledge.
+    // A lease whose request failed stays unsettled, so that the next watcher asks again.
     for (const { id, source } of taken) if (source !== 'unknown') this.#unsettled.settled(id);
     this.#askNext();
     return taken;
@@ -233,7 +233,7 @@ export class LeaseTracker {
     }
   }
 
-  /** Returns false when the queue is full. */
+  /** Queues a lease. Returns false if it is known already, or if the queue is full. */
   #add(id: bigint): boolean {
     if (this.#known.get(id) !== undefined) return false;
     if (!this.#waiting.push(id)) {
@@ -247,21 +247,21 @@ export class LeaseTracker {
   /** Stops asking; answers in flight are dropped. Returns the ids whose records were not taken. */
   stop(): bigint[] {
     this.#stopped = true;
-    this.#pace.stop();
+    this.#rateLimit.stop();
     const untaken = this.#records.splice(0).map(({ id }) => id);
     const again = [...this.#rechecks.takeAll(), ...this.#deferred];
-    return [...untaken, ...this.#open, ...this.#waiting.takeAll(), ...this.#unknown.takeAll(), ...again];
+    return [...untaken, ...this.#inFlight, ...this.#waiting.takeAll(), ...this.#unknown.takeAll(), ...again];
   }
 
   #askNext(): void {
-    while (!this.#stopped && this.#open.size < this.#concurrency.current && this.#records.length < RECORDS_MAX) {
-      if (this.#waiting.size + this.#rechecks.size === 0 || !this.#pace.isAllowed()) return;
+    while (!this.#stopped && this.#inFlight.size < this.#concurrency.current && this.#records.length < RECORDS_MAX) {
+      if (this.#waiting.size + this.#rechecks.size === 0 || !this.#rateLimit.isAllowed()) return;
       const id = this.#waiting.shift() ?? this.#rechecks.shift()!;
-      if (this.#open.has(id)) continue;
-      this.#open.add(id);
-      this.#pace.spend();
-      void this.#ask(id).finally(() => {
-        this.#open.delete(id);
+      if (this.#inFlight.has(id)) continue;
+      this.#inFlight.add(id);
+      this.#rateLimit.spend();
+      void this.#requestTtl(id).finally(() => {
+        this.#inFlight.delete(id);
         this.#askNext();
         // A caller that waits for the last answer is notified also when it changed nothing.
         if (this.pendingCount === 0) this.#onRecord();
@@ -269,14 +269,14 @@ export class LeaseTracker {
     }
   }
 
-  async #ask(id: bigint): Promise<void> {
+  async #requestTtl(id: bigint): Promise<void> {
     for (let tries = 1; !this.#stopped; tries++) {
       const askedMs = performance.now();
       try {
         const answer = await this.#source.leaseTimeToLive(id);
         const answeredMs = performance.now();
         this.#concurrency.answered(answeredMs - askedMs);
-        this.#pace.restUntil(answeredMs + this.#concurrency.restMs(answeredMs - askedMs));
+        this.#rateLimit.pauseUntil(answeredMs + this.#concurrency.delayMs(answeredMs - askedMs));
         this.#answered(id, answer);
         return;
       } catch (error) {

@@ -5,30 +5,30 @@ import type { Revision } from '@etcd-ops/core';
  * rows and asks again about later ones; otherwise an answer that was lost with its watcher would be missing for ever.
  */
 export class UnsettledLeases {
-  /** In the order of first sight, so the first entry has the lowest revision. */
-  readonly #sighted = new Map<bigint, Revision>();
-  /** Named by earlier rows: of a previous watcher, or skipped when they were first seen. */
+  /** The revision at which each lease was first seen, in ascending order. */
+  readonly #firstSeen = new Map<bigint, Revision>();
+  /** The leases of earlier rows, which a previous watcher left or for which the queue had no room. */
   readonly #older = new Set<bigint>();
   #floor: Revision | undefined;
   #isSearching = false;
 
-  sighted(id: bigint, revision: Revision): void {
-    if (!this.#sighted.has(id)) this.#sighted.set(id, revision);
+  noteSeen(id: bigint, revision: Revision): void {
+    if (!this.#firstSeen.has(id)) this.#firstSeen.set(id, revision);
   }
 
   settled(id: bigint): void {
-    this.#sighted.delete(id);
+    this.#firstSeen.delete(id);
     this.#older.delete(id);
     this.#release();
   }
 
   /** Rows above `floor` may name leases that were not asked about: they have to be found. */
-  doubt(floor: Revision): void {
+  markIncomplete(floor: Revision): void {
     this.#floor = Math.min(this.#floor ?? Infinity, floor);
     this.#isSearching = true;
   }
 
-  /** The complete list of missed leases. */
+  /** Ends the search that `markIncomplete` began, with the complete list of missed leases. */
   found(ids: Iterable<bigint>): void {
     for (const id of ids) this.#older.add(id);
     this.#isSearching = false;
@@ -36,7 +36,7 @@ export class UnsettledLeases {
   }
 
   upTo(last: Revision): Revision {
-    const [first] = this.#sighted.values();
+    const [first] = this.#firstSeen.values();
     return Math.max(0, Math.min(last, this.#floor ?? Infinity, first === undefined ? Infinity : first - 1));
   }
 

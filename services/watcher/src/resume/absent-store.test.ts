@@ -3,7 +3,7 @@ import { EtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import { Pace } from '@etcd-ops/service-kit';
 import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { awaitStore, namesUnlessAbsent } from './absent-store.ts';
+import { awaitStore, tryListRepository } from './absent-store.ts';
 
 /** A store whose listings are empty, and end when `answer` does. */
 function stage(answer: (prefix: string, clock: ManualClock) => Promise<void>) {
@@ -26,7 +26,7 @@ function stage(answer: (prefix: string, clock: ManualClock) => Promise<void>) {
 test('a store that answers nothing is absent after eight seconds', async () => {
   const { clock, toolsOf } = stage(() => new Promise(() => {}));
   let result: unknown;
-  void namesUnlessAbsent(toolsOf('prod')).then((found) => (result = found));
+  void tryListRepository(toolsOf('prod')).then((found) => (result = found));
   await clock.advance(7_999);
   expect(result).toBeUndefined();
   await clock.advance(1);
@@ -35,7 +35,7 @@ test('a store that answers nothing is absent after eight seconds', async () => {
 
 test('a long listing is awaited while the store answers a small one', async () => {
   const { clock, toolsOf } = stage((prefix, time) => time.sleep(prefix.endsWith('/writer/') ? 100 : 60_000));
-  const names = namesUnlessAbsent(toolsOf('prod'));
+  const names = tryListRepository(toolsOf('prod'));
   await clock.advance(60_000);
   expect(await names).toMatchObject({ newestTimeline: 0 });
 });
@@ -43,7 +43,7 @@ test('a long listing is awaited while the store answers a small one', async () =
 test('clusters that wait in the queue of a busy store neither take it for absent nor add probes', async () => {
   let queue = Promise.resolve();
   const { clock, counts, toolsOf } = stage((_, time) => (queue = queue.then(() => time.sleep(1_000))));
-  const all = Promise.all(Array.from({ length: 40 }, (_, index) => namesUnlessAbsent(toolsOf(`c${index}`))));
+  const all = Promise.all(Array.from({ length: 40 }, (_, index) => tryListRepository(toolsOf(`c${index}`))));
   await clock.advance(120_000);
   expect((await all).filter((names) => names instanceof Error)).toEqual([]);
   expect(counts.listings).toBe(40);

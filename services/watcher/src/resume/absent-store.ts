@@ -11,7 +11,7 @@ import type { Pace, ServiceContext } from '@etcd-ops/service-kit';
 import type { Tools } from './session-tools.ts';
 
 /** Time for a listing before the store is probed, and for the answer to a probe. A store's own retries take half a minute. */
-const PATIENCE_MS = 4_000;
+const PROBE_WAIT_MS = 4_000;
 
 type StoreTools = Tools<'spec' | 'signal'> & { context: Pick<ServiceContext, 'clock' | 'openStore' | 'successesOf'> };
 
@@ -19,14 +19,14 @@ type StoreTools = Tools<'spec' | 'signal'> & { context: Pick<ServiceContext, 'cl
  * Lists the repository, or returns why the store does not answer. A long listing is awaited as long as the store answers anything else.
  * @throws EtcdOpsError CANCELLED
  */
-export async function namesUnlessAbsent(tools: StoreTools): Promise<RepositoryNames | EtcdOpsError> {
+export async function tryListRepository(tools: StoreTools): Promise<RepositoryNames | EtcdOpsError> {
   const { context, spec } = tools;
   const ended = new AbortController();
   const signal = AbortSignal.any([tools.signal, ended.signal]);
   try {
     const opening = context.openStore(spec.store);
     const listing = opening.then((store) => readRepositoryNames(store, spec.name, { signal }));
-    return await Promise.race([listing, silenceOf(opening, { context, spec, signal })]);
+    return await Promise.race([listing, detectOutage(opening, { context, spec, signal })]);
   } catch (error) {
     if (tools.signal.aborted || !isEtcdOpsError(error)) throw error;
     return error;
@@ -42,9 +42,9 @@ export async function namesUnlessAbsent(tools: StoreTools): Promise<RepositoryNa
 export async function awaitStore(tools: StoreTools & { later: Pick<Pace, 'turn'> }): Promise<boolean> {
   try {
     do {
-      await tools.context.clock.sleep(PATIENCE_MS, tools.signal);
+      await tools.context.clock.sleep(PROBE_WAIT_MS, tools.signal);
       await tools.later.turn(tools.signal);
-    } while (isEtcdOpsError(await namesUnlessAbsent(tools)));
+    } while (isEtcdOpsError(await tryListRepository(tools)));
     return true;
   } catch {
     return !tools.signal.aborted;
@@ -52,16 +52,19 @@ export async function awaitStore(tools: StoreTools & { later: Pick<Pace, 'turn'>
 }
 
 /**
- * Resolves when no operation of this process on the store has succeeded for twice the patience, not even a small probe. The requests of all
- * clusters share one queue, so the time that a single one takes says nothing about the store.
+ * Resolves when no operation of this process on the store has succeeded for twice `PROBE_WAIT_MS`, not even a small probe. The
+ * requests of all clusters share one queue, so the duration of a single one says nothing about the store.
  */
-async function silenceOf(opening: Promise<ObjectStore>, { context, spec, signal }: StoreTools): Promise<EtcdOpsError> {
+async function detectOutage(
+  opening: Promise<ObjectStore>,
+  { context, spec, signal }: StoreTools,
+): Promise<EtcdOpsError> {
   let store: ObjectStore | undefined;
   opening.then((opened) => (store = opened)).catch(() => undefined);
   const successes = (): number => (store === undefined ? 0 : context.successesOf(store));
   const staysSilent = async (): Promise<boolean> => {
     const before = successes();
-    await sleepForResponse(context.clock, PATIENCE_MS, signal);
+    await sleepForResponse(context.clock, PROBE_WAIT_MS, signal);
     return successes() === before;
   };
   for (;;) {

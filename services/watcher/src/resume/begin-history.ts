@@ -12,7 +12,7 @@ const BEGIN_TRIES_MAX = 10;
 export async function beginHistory(
   history: NewHistory,
   tools: Tools<
-    'member' | 'settings' | 'context' | 'telemetry' | 'writer' | 'signal' | 'memory' | 'openWatch' | 'wantFull'
+    'member' | 'settings' | 'context' | 'telemetry' | 'writer' | 'signal' | 'memory' | 'openWatch' | 'scheduleFull'
   >,
 ): Promise<OpenWatch> {
   const { member, settings, context, telemetry, writer, signal, memory } = tools;
@@ -39,7 +39,7 @@ export async function beginHistory(
     telemetry.metrics.starts.add({ cluster: telemetry.cluster, cause });
     const level = cause === 'first' ? 'info' : 'warn';
     telemetry.logger[level]({ cause, timeline, revision, after, compacted }, 'A new history begins');
-    tools.wantFull(cause);
+    tools.scheduleFull(cause);
     return { watch, point: { timeline, clusterId, revision, digest, digestRows: watch.overlap.seen?.rowCount ?? 0 } };
   }
   throw new EtcdOpsError('ETCD_COMPACTED', {

@@ -11,12 +11,12 @@ import { requestFull } from '../capture/full-request.ts';
 import type { CapturedPoint } from './resume-point.ts';
 import type { Tools } from './session-tools.ts';
 
-/** A full in the repository beyond L, and what it means for the history. */
+/** A stored full that is newer than the last captured revision. `kind` says whether the revisions in between are complete. */
 export interface CaughtUp {
   kind: FullBeyond['kind'];
-  /** S. */
+  /** The revision of the full. */
   revision: Revision;
-  /** C; -1 when never compacted. */
+  /** Its compact revision, or -1 if the cluster was never compacted. */
   compactRevision: Revision;
   digest: string | null;
 }
@@ -29,9 +29,9 @@ function findCaughtUp(inventory: Inventory, point: CapturedPoint): CaughtUp | un
 }
 
 /**
- * Has the uploader take a full and write the deltas from L to it, and waits for that. The watch stays closed meanwhile, so etcd only serves
- * one sequential read of its file.
- * @returns `forked` when the file does not hold the rows of L.
+ * Has the uploader take a full and extract the missing deltas from it, and waits for that. The watch stays closed meanwhile, so
+ * etcd only serves one sequential read of its file.
+ * @returns `forked` when the file lacks the rows of the last captured revision.
  * @throws EtcdOpsError when the full cannot be taken; CANCELLED.
  */
 export async function catchUpByFull(
@@ -54,8 +54,8 @@ export async function catchUpByFull(
   };
   let found: CaughtUp | undefined;
   // The queue may be busy with a full that an earlier session requested.
-  const isThere = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
-  const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isThere } as const;
+  const isStored = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
+  const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
   const taskId = await withinLimit(limitMs, signal, (limited) =>
     requestFull({ ...request, telemetry, clock: context.clock, delayMs, signal: limited }),

@@ -17,7 +17,7 @@ export interface BacklogFacts {
   revisionBytes: number | undefined;
   /** Size in use of etcd's database; undefined when etcd does not report it. */
   dbBytes: number | undefined;
-  /** The history after L is already compacted: the watch ends at once and reads nothing. */
+  /** The missing revisions are already compacted, so the watch ends at once and reads nothing. */
   isCompacted: boolean;
   /** The backlog before the last snapshot, if this is a further step of one catch-up. */
   revisionsBehindBefore: number | undefined;
@@ -41,12 +41,12 @@ export function chooseWay(facts: BacklogFacts, limits: CatchUpLimits): CatchUpWa
   const bytesBehind = bytesOfBacklog(facts, limits);
   if (facts.isCompacted) return PLAIN;
   if (revisionsBehind <= limits.plainRevisionsMax && bytesBehind <= limits.plainBytesMax) return PLAIN;
-  // One batch is one read, however it is requested.
+  // etcd sends a backlog of this size in one batch, so segments would save no read.
   if (revisionsBehind <= limits.segmentRevisions && bytesBehind <= limits.segmentsBytesMax) return PLAIN;
   if (bytesBehind <= limits.segmentsBytesMax && revisionsBehind <= limits.segmentsRevisionsMax) {
     return segments(bytesBehind / revisionsBehind, limits);
   }
-  // Writers outrun the snapshots: another one would end as far behind.
+  // The last snapshot did not even halve the backlog, so the cluster is written too fast for another one to help.
   if (revisionsBehindBefore !== undefined && revisionsBehind > revisionsBehindBefore / 2) {
     return segments(bytesBehind / revisionsBehind, limits);
   }

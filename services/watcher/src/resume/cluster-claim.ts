@@ -29,7 +29,7 @@ export interface ClusterClaimOptions {
 }
 
 /** Facts about the cluster that a session is connected to. */
-export interface SeenCluster {
+export interface ObservedCluster {
   clusterId: bigint;
   headRevision: number;
   /** Names and addresses of the members; undefined if the credentials do not permit the request. */
@@ -52,16 +52,16 @@ type ClusterFacts = Pick<WriterFacts, 'clusterId' | 'timeline' | 'auth'>;
 
 /** Renewals that may fail before others take the writer for dead. */
 const MISSED_RENEWALS_MAX = 3;
-/** The first renewal comes within this part of the time between two. */
+/** The first renewal comes within the renewal interval divided by this number. */
 const FIRST_RENEWAL_SHARE = 20;
-/** After a clean stop, the watcher has this long to return before a waiting daemon of another cluster takes over: an upgrade takes that. */
+/** After a clean stop, a waiting daemon of another cluster does not take over for this long, which leaves time for an upgrade. */
 const RESTART_MS_MAX = 120_000;
 /** The store may be unavailable when the service stops; the record then expires. */
 const END_TIMEOUT_MS = 3_000;
 
 /**
- * Keeps the record by which others see that this fleet writes to the cluster's repository, and keeps the capture back while another writer
- * is at work there that may back up another cluster. The protocol is that of `RepositoryClaim`.
+ * Maintains the writer record, which shows others that this fleet writes to the cluster's repository. Blocks the capture while
+ * another writer is active there that may back up a different cluster. `RepositoryClaim` has the protocol.
  */
 export class ClusterClaim {
   readonly #options: ClusterClaimOptions;
@@ -71,18 +71,18 @@ export class ClusterClaim {
   #seenAtMs = 0;
   #seenHead: Pick<WriterFacts, 'headRevision'> = {};
   /**
-   * The head of the running cluster when another writer was first seen. Rows above it that the other one has stored prove that both read one
-   * running cluster: a clone may share all rows up to there, and none behind.
+   * The cluster's revision when another writer was first seen. If that writer has stored later rows that this cluster has too,
+   * both back up the same cluster. Earlier rows prove nothing, because a clone shares them.
    */
-  #headAtFirst: number | undefined;
+  #headAtConflict: number | undefined;
   #lost = new AbortController();
   #busy: Promise<void> = Promise.resolve();
   #reported = '';
   /** Whether the record of a process before this one was read. */
-  #isRecalled = false;
+  #hasReadOwnRecord = false;
   #recorded: RecordedCluster | undefined;
   /** The member list of the last session, until it is compared with the recorded one. That waits, because it needs the store. */
-  #listed: { clusterId: bigint; members: ReturnType<SeenCluster['members']>; isNewHistory: boolean } | undefined;
+  #listed: { clusterId: bigint; members: ReturnType<ObservedCluster['members']>; isNewHistory: boolean } | undefined;
   #hasEntered = false;
   #hasSteppedDown = false;
 
@@ -114,7 +114,7 @@ export class ClusterClaim {
   async noteAuth(state: AuthState, { isUrgent, signal }: { isUrgent: boolean; signal: AbortSignal }): Promise<void> {
     const { authRevision, authEnabled } = state;
     const known = this.#cluster?.auth;
-    if (this.#cluster === undefined || !isNews(state, known)) return;
+    if (this.#cluster === undefined || !hasAuthChanged(state, known)) return;
     const since = new Date(this.#options.context.clock.now()).toISOString();
     const auth = {
       ...(authRevision === undefined ? {} : { authRevision }),
@@ -154,30 +154,30 @@ export class ClusterClaim {
   async stepDown(): Promise<void> {
     this.#hasSteppedDown = true;
     const claim = await this.#open().catch(() => undefined);
-    await this.#inTurn(async () => await claim?.end({ signal: AbortSignal.timeout(END_TIMEOUT_MS) })).catch(
+    await this.#serialize(async () => await claim?.end({ signal: AbortSignal.timeout(END_TIMEOUT_MS) })).catch(
       () => undefined,
     );
   }
 
-  /** A session has looked at the repository. `listed`: the writer records there. */
-  async poll(listed: readonly ListedWriter[], seen: SeenCluster, signal: AbortSignal): Promise<void> {
+  /** Checks for other writers when a session begins. `listed` has the writer records in the repository. */
+  async poll(listed: readonly ListedWriter[], seen: ObservedCluster, signal: AbortSignal): Promise<void> {
     const claim = await this.#open();
     this.noteSeen(seen.headRevision);
     this.#cluster ??= { timeline: 1, clusterId: seen.clusterId.toString(16) };
     if (claim.isHeld) return;
     const own = listed.find(({ writer }) => writer === this.#writer);
     const others = listed.some((one) => one !== own) ? await claim.others(signal) : [];
-    if (others.length > 0) this.#headAtFirst ??= seen.headRevision;
-    // Without a request: a fleet whose watcher died takes over hundreds of clusters at once.
+    if (others.length > 0) this.#headAtConflict ??= seen.headRevision;
+    // The own record is adopted without a request, because hundreds of clusters move at once when a watcher dies.
     else if (own !== undefined && !claim.wasRefused && !this.#hasSteppedDown) claim.adopt(this.#ageOf(own, listed));
   }
 
   /**
-   * Before anything that follows from `next` is published. A cluster that holds nothing new may be watched in any case: `admit` decides when
-   * there is something to publish.
+   * Acquires the claim before a session publishes anything. Beside another writer, a cluster without new revisions may be watched
+   * without the claim, and `admit` decides when the first change arrives.
    * @throws EtcdOpsError REPOSITORY_IN_USE; STORE_..., CANCELLED.
    */
-  async enter(next: Continuation | Beginning, seen: SeenCluster, signal: AbortSignal): Promise<void> {
+  async enter(next: Continuation | Beginning, seen: ObservedCluster, signal: AbortSignal): Promise<void> {
     const { headRevision } = seen;
     const clusterId = seen.clusterId.toString(16);
     if (clusterId !== this.#cluster?.clusterId) this.#cluster = { timeline: 1, clusterId };
@@ -186,30 +186,30 @@ export class ClusterClaim {
     this.#hasSteppedDown = false;
     if ('point' in next) {
       const { timeline, revision } = next.point;
-      this.#follow(timeline);
+      this.#setTimeline(timeline);
       if (this.#claim?.isHeld === true) return;
-      const first = this.#headAtFirst;
+      const first = this.#headAtConflict;
       if (first !== undefined && next.isCompared === true && revision > first) {
-        return await this.#take('same-cluster', signal);
+        return await this.#acquire('same-cluster', signal);
       }
       if (first === undefined || headRevision > revision) await this.admit(signal);
       return;
     }
     const wasHeld = this.#claim?.isHeld === true;
-    const isNewTimeline = this.#follow(next.timeline);
-    await this.#take(next.cause === 'gap' ? 'unproven' : 'other-history', signal);
+    const isNewTimeline = this.#setTimeline(next.timeline);
+    await this.#acquire(next.cause === 'gap' ? 'unproven' : 'other-history', signal);
     if (wasHeld && isNewTimeline) await this.#claim?.renew(signal);
   }
 
   /** @throws EtcdOpsError REPOSITORY_IN_USE while another writer is at work that may back up another cluster. */
   async admit(signal: AbortSignal): Promise<void> {
-    if (this.#claim?.isHeld !== true) await this.#take('unproven', signal);
+    if (this.#claim?.isHeld !== true) await this.#acquire('unproven', signal);
   }
 
   /** Renews the record until the signal is aborted, also while etcd or the watch is away. `isOurs`: whether this process is to do it. */
   async keep(signal: AbortSignal, isOurs: () => boolean = () => true): Promise<void> {
     const { context, renewMs, logger } = this.#options;
-    // Soon, for the record may say that the writer has ended; and spread, since a fleet that starts renews all of them.
+    // The first renewal comes early, as the record may still say that the writer has ended. Jitter spreads those of a fleet.
     let soonMs = renewMs() / FIRST_RENEWAL_SHARE;
     for (let pauseMs = soonMs * Math.random(); !signal.aborted;) {
       await context.clock.sleep(pauseMs, signal).catch(() => undefined);
@@ -234,31 +234,31 @@ export class ClusterClaim {
     if (claim?.isHeld !== true) return;
     const { bus } = this.#options.context;
     // NATS came back without its data: this fleet has another id now, and would wait for its own old record.
-    const isForgotten = !isLast && (await fleetId(bus).catch(() => this.#writer)) !== this.#writer;
-    if (!isLast && !isForgotten) return;
-    const graceMs = isForgotten ? 0 : Math.min(2 * this.#options.renewMs(), RESTART_MS_MAX);
+    const hasNewFleetId = !isLast && (await fleetId(bus).catch(() => this.#writer)) !== this.#writer;
+    if (!isLast && !hasNewFleetId) return;
+    const graceMs = hasNewFleetId ? 0 : Math.min(2 * this.#options.renewMs(), RESTART_MS_MAX);
     const signal = AbortSignal.timeout(END_TIMEOUT_MS);
-    await this.#inTurn(() => claim.end({ graceMs, signal })).catch(() => undefined);
+    await this.#serialize(() => claim.end({ graceMs, signal })).catch(() => undefined);
   }
 
-  async #take(kinship: Kinship, signal: AbortSignal): Promise<void> {
+  async #acquire(kinship: Kinship, signal: AbortSignal): Promise<void> {
     const claim = await this.#open();
-    await this.#inTurn(() => claim.take(kinship, signal));
-    this.#headAtFirst = undefined;
+    await this.#serialize(() => claim.take(kinship, signal));
+    this.#headAtConflict = undefined;
   }
 
   async #renew(signal: AbortSignal): Promise<void> {
-    // Held back: the sessions look whether it may write.
-    if (this.#headAtFirst !== undefined || this.#hasSteppedDown) return;
+    // While another writer is active, or after stepping down, only a session may acquire the claim.
+    if (this.#headAtConflict !== undefined || this.#hasSteppedDown) return;
     const claim = await this.#open();
     // Without deltas, the uploader records the members with each full.
     if (this.#options.spec.snapshots.deltaPeriodMs === 0) await this.#reread(claim, signal);
-    else if (!this.#isRecalled) {
-      const recorded = await recall(claim, signal);
+    else if (!this.#hasReadOwnRecord) {
+      const recorded = await readOwnRecord(claim, signal);
       if (recorded !== undefined) this.#cluster = { ...recorded, ...this.#cluster };
-      this.#isRecalled = recorded !== undefined;
+      this.#hasReadOwnRecord = recorded !== undefined;
     }
-    if (this.#cluster !== undefined) await this.#inTurn(() => claim.renew(signal));
+    if (this.#cluster !== undefined) await this.#serialize(() => claim.renew(signal));
   }
 
   async #reread(claim: RepositoryClaim, signal: AbortSignal): Promise<void> {
@@ -282,15 +282,15 @@ export class ClusterClaim {
   }
 
   /** A member that was started with `--force-new-cluster` continues the history, but its list must not replace a majority that still runs. */
-  async #settleMembers(): Promise<void> {
+  async #reconcileMembers(): Promise<void> {
     const listed = this.#listed;
-    if (listed === undefined && this.#isRecalled && this.#hasEntered) return;
+    if (listed === undefined && this.#hasReadOwnRecord && this.#hasEntered) return;
     const [before, list] = await Promise.all([this.recorded(), listed?.members]);
     if (listed === undefined || list === undefined) return;
     const { endpoints } = this.#options.spec;
-    const isApart =
+    const isPartitioned =
       !listed.isNewHistory && before !== undefined && (await majorityElsewhere(before, list, { endpoints })).length > 0;
-    if (!isApart && this.#listed === listed) this.#setMembers(listed.clusterId, list);
+    if (!isPartitioned && this.#listed === listed) this.#setMembers(listed.clusterId, list);
   }
 
   /** Until a session has compared the cluster with the backups, the record repeats what the repository knew. */
@@ -304,16 +304,16 @@ export class ClusterClaim {
     return cluster.clusterId === clusterId ? { ...cluster, ...membershipFields(recorded) } : cluster;
   }
 
-  /** Whether the timeline is another one than before. */
-  #follow(timeline: number): boolean {
+  /** Sets the timeline, and returns whether it has changed. */
+  #setTimeline(timeline: number): boolean {
     const isNew = this.#cluster !== undefined && this.#cluster.timeline !== timeline;
     if (isNew) this.#cluster = { ...this.#cluster!, timeline };
     return isNew;
   }
 
-  /** One request for the record at a time: of two, the later one must not be the older one. */
-  async #inTurn(work: () => Promise<void>): Promise<void> {
-    const done = this.#busy.then(() => this.#settleMembers()).then(work);
+  /** Serializes the writes of the record, so that an older state cannot overwrite a newer one. */
+  async #serialize(work: () => Promise<void>): Promise<void> {
+    const done = this.#busy.then(() => this.#reconcileMembers()).then(work);
     this.#busy = done.catch(() => undefined);
     await done;
   }
@@ -351,14 +351,14 @@ export class ClusterClaim {
 }
 
 /** Reads the cluster from our own record, for a process that has not reached etcd yet; undefined if no record of a writing state exists. */
-async function recall(claim: RepositoryClaim, signal: AbortSignal): Promise<ClusterFacts | undefined> {
+async function readOwnRecord(claim: RepositoryClaim, signal: AbortSignal): Promise<ClusterFacts | undefined> {
   const own = await claim.own(signal);
   if (own?.state !== 'writes') return undefined;
   const { clusterId, timeline, auth } = own;
   return { clusterId, timeline, ...(auth && { auth }) };
 }
 
-function isNews(state: AuthState, known: AuthState | undefined): boolean {
+function hasAuthChanged(state: AuthState, known: AuthState | undefined): boolean {
   if (known === undefined || authDiffers(known, state)) return true;
   return known.authRevision === undefined && state.authRevision !== undefined;
 }

@@ -55,15 +55,15 @@ export type AtFirstAnswer =
   | { decision: 'gap' }
   | { decision: 'wait' };
 
-const GO_ON: AtFirstAnswer = { decision: 'continue', proven: true };
-const GO_ON_UNPROVEN: AtFirstAnswer = { decision: 'continue', proven: false };
+const CONTINUE: AtFirstAnswer = { decision: 'continue', proven: true };
+const CONTINUE_UNPROVEN: AtFirstAnswer = { decision: 'continue', proven: false };
 const GAP: AtFirstAnswer = { decision: 'gap' };
 
 export const AT_FIRST_ANSWER: Record<FirstAnswer, Record<CompactionPosition, AtFirstAnswer>> = {
-  same: { below: GO_ON, reached: GO_ON },
+  same: { below: CONTINUE, reached: CONTINUE },
   other: { below: { decision: 'fork', evidence: 'rows-differ' }, reached: GAP },
   missing: { below: { decision: 'fork', evidence: 'rows-missing' }, reached: GAP },
-  uncompared: { below: GO_ON_UNPROVEN, reached: GO_ON_UNPROVEN },
+  uncompared: { below: CONTINUE_UNPROVEN, reached: CONTINUE_UNPROVEN },
   // The member has L (linearizable read) and has not compacted it: its rows are on their way.
   nothing: { below: { decision: 'wait' }, reached: GAP },
   compacted: { below: GAP, reached: GAP },

@@ -6,8 +6,8 @@ import type { SessionTools } from './session-tools.ts';
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
 /**
- * Asks, beside the capture, about leases that were named up to L and whose answers may have been lost with the previous watcher: those that
- * the stream still names, else all live ones.
+ * Requests, in the background, the TTLs that the previous watcher may not have published. It takes the leases from the event
+ * stream if that still has the rows, and otherwise asks about all live leases.
  */
 export async function askMissedLeases(
   last: LastEvent | undefined,
@@ -19,12 +19,12 @@ export async function askMissedLeases(
   const asked = last === undefined ? undefined : leasesAskedTo(last);
   const after = Math.min(asked ?? 0, resumeRevision);
   if (after === resumeRevision && kept.length === 0) return;
-  leases.doubt(after);
+  leases.markIncomplete(after);
   let named: Set<bigint> | undefined;
   let reason: string | undefined;
   try {
     if (last !== undefined && asked !== undefined) {
-      named = await leasesNamedAbove(context.bus, telemetry.cluster, { after, last, signal });
+      named = await readLeasesAbove(context.bus, telemetry.cluster, { after, last, signal });
     }
   } catch (error) {
     reason = describeError(error);
@@ -51,17 +51,17 @@ export function leaveLeases({
 }
 
 /** The revision up to which the leases in rows had been asked about when the last event was written; undefined when unknown. */
-function leasesAskedTo({ kind, cause, last, leasesAskedTo: said }: LastEvent): Revision | undefined {
+function leasesAskedTo({ kind, cause, last, leasesAskedTo: recorded }: LastEvent): Revision | undefined {
   // These causes bring a full, which holds all leases that live by then.
   const bringsFull = kind === 'start' && (cause === 'first' || cause === 'fork' || cause === 'gap');
-  return said ?? (bringsFull ? last : undefined);
+  return recorded ?? (bringsFull ? last : undefined);
 }
 
 /**
  * The leases that rows above `after` name, read from the stream; undefined when it no longer holds all of these rows, or too many bytes.
  * @throws EtcdOpsError BUS_UNREACHABLE or BUS_FAILED
  */
-async function leasesNamedAbove(
+async function readLeasesAbove(
   bus: Bus,
   cluster: string,
   { after, last, signal }: { after: Revision; last: LastEvent; signal: AbortSignal },

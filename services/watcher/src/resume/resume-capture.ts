@@ -13,7 +13,7 @@ type AnnounceTools = Tools<'writer' | 'context' | 'telemetry' | 'leases'>;
 type CatchUpTools = AnnounceTools & Tools<'member' | 'spec' | 'settings' | 'signal' | 'onWaiting'>;
 type ResumeTools = CatchUpTools & Tools<'memory' | 'takeHead' | 'openWatch' | 'claim'>;
 
-/** Opens the watch at L and continues if the cluster does; else returns which new history begins. */
+/** Opens the watch at the last captured revision L. If the cluster does not continue from there, returns the new history to begin. */
 export async function resumeCapture(resume: ResumePoint, tools: ResumeTools): Promise<OpenWatch | NewHistory> {
   if (resume.timeline < resume.newestTimeline) return fork(resume, 'timeline-begun', tools);
   let point = resume;
@@ -35,7 +35,7 @@ export async function resumeCapture(resume: ResumePoint, tools: ResumeTools): Pr
   }
 }
 
-interface SeenBefore {
+interface ObservedHead {
   clusterId: bigint;
   headRevision: Revision;
   dbBytes: number | undefined;
@@ -44,7 +44,7 @@ interface SeenBefore {
 
 async function watchFrom(
   point: ResumePoint,
-  { clusterId, headRevision, version }: SeenBefore,
+  { clusterId, headRevision, version }: ObservedHead,
   way: CatchUpWay,
   tools: AnnounceTools & Tools<'settings' | 'signal' | 'openWatch'>,
 ): Promise<OpenWatch | NewHistory> {
@@ -68,23 +68,23 @@ async function watchFrom(
   // Tells readers of an empty stream which revision its rows follow.
   const known = plainDigest(digest) ?? watch.overlap.seen?.digest ?? null;
   if (source !== 'stream') {
-    await announce({ ...point, digest: known }, { cause: 'resume', after: revision, clusterId }, tools);
+    await publishStart({ ...point, digest: known }, { cause: 'resume', after: revision, clusterId }, tools);
   }
   const digestRows = watch.overlap.seen?.rowCount ?? 0;
   const inSegments = segments !== undefined;
   const next = { timeline, clusterId, revision, digest: known, digestRows };
-  const sayResumed = (): void => {
+  const logResumed = (): void => {
     telemetry.logger.info(
       facts,
       settled.proven ? 'Capture resumed' : 'Capture resumed; its last revision could not be compared',
     );
   };
-  return { watch, point: next, inSegments, isCompared: settled.proven, version, sayResumed };
+  return { watch, point: next, inSegments, isCompared: settled.proven, version, logResumed };
 }
 
 async function chooseWayFrom(
   { revision }: ResumePoint,
-  { headRevision, dbBytes, behindBefore }: SeenBefore & { behindBefore: number | undefined },
+  { headRevision, dbBytes, behindBefore }: ObservedHead & { behindBefore: number | undefined },
   { member, memory, settings }: Tools<'member' | 'memory' | 'settings'>,
 ): Promise<CatchUpWay> {
   const facts = {
@@ -103,7 +103,7 @@ async function chooseWayFrom(
 async function catchUpBySnapshot(
   point: ResumePoint,
   reason: string,
-  { clusterId, headRevision }: SeenBefore,
+  { clusterId, headRevision }: ObservedHead,
   tools: CatchUpTools,
 ): Promise<ResumePoint | undefined> {
   const { telemetry, member } = tools;
@@ -123,8 +123,8 @@ async function catchUpBySnapshot(
   if (caughtUp === 'forked') return undefined;
   const { kind, digest, compactRevision } = caughtUp;
   const next: ResumePoint = { ...point, revision: caughtUp.revision, digest, clusterId, source: 'stream' };
-  const said = kind === 'gap' ? { cause: kind, compacted: compactRevision } : { cause: 'caught-up' as const };
-  await announce(next, { ...said, after: revision, clusterId }, tools);
+  const start = kind === 'gap' ? { cause: kind, compacted: compactRevision } : { cause: 'caught-up' as const };
+  await publishStart(next, { ...start, after: revision, clusterId }, tools);
   telemetry.logger[kind === 'gap' ? 'warn' : 'info'](
     { timeline, after: revision, revision: next.revision, compactRevision },
     kind === 'gap'
@@ -137,16 +137,16 @@ async function catchUpBySnapshot(
 async function checkBeforeWatch(
   resume: ResumePoint,
   { member, memory, takeHead }: Tools<'member' | 'memory' | 'takeHead'>,
-): Promise<SeenBefore & { evidence?: ForkEvidence }> {
+): Promise<ObservedHead & { evidence?: ForkEvidence }> {
   const known = takeHead();
-  // A read from before L was found either proves that L is reached, or nothing: L itself may have moved since.
+  // The earlier read is reused only if it has reached L. A lower revision proves no fork, because L may have advanced since.
   const isProof = known !== undefined && known.revision >= resume.revision;
   const { clusterId, memberId, revision } = isProof ? known : await member.linearizableRead();
   const identity = resume.clusterId === undefined || resume.clusterId === clusterId ? 'same' : 'other';
   const head = revision >= resume.revision ? 'reached' : 'below';
   // After the linearizable read, so that the member has applied what it is compared with.
   const status = await member.status().catch((error: unknown) => {
-    // etcd 3.5.30 tells it to the role root alone.
+    // etcd 3.5.30 gives its status only to the role root.
     if (isEtcdOpsError(error, 'ETCD_AUTH')) return undefined;
     throw error;
   });
@@ -164,21 +164,21 @@ function fork(resume: ResumePoint, evidence: ForkEvidence, { telemetry }: Tools<
     message: `${telemetry.cluster} does not continue from revision ${revision} of timeline ${timeline}: ${evidence}`,
   });
   const found = `${timeline}/${revision}/${evidence}`;
-  const sayForked = (): void => {
+  const logForked = (): void => {
     const level = REPORTED_FORKS.get(telemetry) === found ? 'debug' : 'warn';
     REPORTED_FORKS.set(telemetry, found);
     telemetry.logger[level]({ error, timeline, revision, evidence }, 'The cluster forked');
   };
-  return { cause: 'fork', timeline: newestTimeline + 1, after: revision, sayForked };
+  return { cause: 'fork', timeline: newestTimeline + 1, after: revision, logForked };
 }
 
-async function announce(
+async function publishStart(
   { timeline, revision, digest }: ResumePoint,
-  said: { cause: 'resume' | 'caught-up' | 'gap'; after: Revision; compacted?: Revision; clusterId: bigint },
+  start: { cause: 'resume' | 'caught-up' | 'gap'; after: Revision; compacted?: Revision; clusterId: bigint },
   { writer, context, telemetry, leases }: AnnounceTools,
 ): Promise<void> {
   const known = plainDigest(digest);
   const learned = { observedMs: context.clock.now(), leasesAskedTo: leases.askedTo(revision) };
-  await writer.publish({ kind: 'start', timeline, revision, digest: known, ...said, ...learned });
-  telemetry.metrics.starts.add({ cluster: telemetry.cluster, cause: said.cause });
+  await writer.publish({ kind: 'start', timeline, revision, digest: known, ...start, ...learned });
+  telemetry.metrics.starts.add({ cluster: telemetry.cluster, cause: start.cause });
 }

@@ -70,9 +70,9 @@ export function isNewer(one: CapturedPoint, other: CapturedPoint): boolean {
 }
 
 /**
- * Whether the history at `point` has no full to build on. True right after it began, and when a watcher died before its request for a full
- * arrived: then the durable deltas do not belong to the repository's newest chain, or, while the stream still holds the start of the
- * history, that chain ends before it.
+ * Returns whether the history at `point` lacks a full as its base. That is so right after it began, or if a watcher died before
+ * it requested the full. The repository's newest chain (`head`) then ends before the stored deltas, or before the history's
+ * beginning.
  */
 export function isBaseMissing(
   point: Pick<CapturedPoint, 'timeline' | 'revision'>,

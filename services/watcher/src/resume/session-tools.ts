@@ -29,7 +29,7 @@ export interface SessionTools {
   /** Opens the session's watch; one at a time. `segments`: catch up in that many segments at a time. */
   openWatch: (anchor: Revision, recorded: string | null, segments?: WatchInSegments) => CaptureWatch;
   /** Requests a full snapshot beside the capture, until it is accepted or the session ends. */
-  wantFull: (cause: FullTask['cause']) => void;
+  scheduleFull: (cause: FullTask['cause']) => void;
   /** Reports what the session waits for, in one line for people. */
   onWaiting: (what: string) => void;
   signal: AbortSignal;
@@ -43,19 +43,19 @@ export interface WatchInSegments {
   segmentsMax: number;
 }
 
-/** An open watch whose anchor is settled, and L. */
+/** An open watch that has passed the overlap check, with the last captured revision. */
 export interface OpenWatch {
   watch: CaptureWatch;
   point: PublishedPoint;
   inSegments?: boolean;
-  /** Whether the cluster holds the rows that were recorded for L. */
+  /** Whether the cluster has the rows that were recorded for that revision. */
   isCompared?: boolean;
   /** Opened while the store was away: the repository and its other writers are checked when it is back. */
   isWithoutStore?: boolean;
   /** The member's version, if already known. */
   version?: string | undefined;
   /** Logs that capture resumed. Only for a session that may write: one that waits for another writer tries again every few seconds. */
-  sayResumed?: () => void;
+  logResumed?: () => void;
 }
 
 /** Why a new history begins, and facts about the previous one. */
@@ -66,5 +66,5 @@ export interface NewHistory {
   after?: Revision;
   compacted?: Revision;
   /** Logs the fork, once it is certain that no other member continues the history. */
-  sayForked?: () => void;
+  logForked?: () => void;
 }

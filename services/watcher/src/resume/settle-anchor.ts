@@ -24,12 +24,13 @@ export interface SettleOptions extends AnchorOptions {
 
 export type SettledAnchor = Exclude<AtFirstAnswer, { decision: 'wait' }> & {
   answer: FirstAnswer;
-  /** C, if the watch reported it. */
+  /** The compact revision, if the watch reported it. */
   compactRevision?: Revision;
 };
 
 /**
- * Waits for the first answer of a watch that began at L, and decides whether the cluster continues from there.
+ * Waits for the first response of a watch from the last captured revision L, and decides whether the cluster continues from
+ * there.
  * @throws EtcdOpsError ETCD_TIMEOUT when a required answer does not come, or what ended the watch.
  */
 export async function settleAnchor(
@@ -41,22 +42,22 @@ export async function settleAnchor(
   if (recorded === null) return { decision: 'continue', proven: false, answer: 'uncompared' };
   for (let waits = 1; ; waits++) {
     const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
-    const { answer, compactRevision } = await firstAnswer(watch, options);
-    // Later revisions arrive, however slow etcd is: a compaction of L explains silence only if there are none, or forever.
+    const { answer, compactRevision } = await awaitFirstAnswer(watch, options);
+    // If later revisions exist, they will arrive, so silence only means that etcd is slow. A compaction is considered after the last wait.
     const isAwaited = answer === 'nothing' && headRevision > watch.overlap.anchor && !isLast;
     if (isAwaited) continue;
-    const compaction = answer === 'same' || answer === 'compacted' ? 'below' : await compactionAt(watch);
+    const compaction = answer === 'same' || answer === 'compacted' ? 'below' : await checkCompaction(watch);
     const decided = AT_FIRST_ANSWER[answer][compaction];
     if (decided.decision !== 'wait') {
       return { ...decided, answer, ...(compactRevision === undefined ? {} : { compactRevision }) };
     }
-    if (isLast) throw silent(watch.overlap.anchor, options.anchorWaitMsMax);
+    if (isLast) throw timeoutError(watch.overlap.anchor, options.anchorWaitMsMax);
   }
 }
 
 /**
- * The digest of the rows at `anchor`, where a new history begins; null when the member may not hold all of them (C = anchor). `compacted`
- * when a compaction overtook the anchor: take a later one.
+ * Returns the digest of the rows at which a new history begins, or null if a compaction at that revision may have removed some.
+ * Returns `compacted` if the revision is gone, and the caller must take a later one.
  */
 export async function learnAnchor(
   watch: CaptureWatch,
@@ -66,15 +67,15 @@ export async function learnAnchor(
   if (watch.overlap.anchor <= 1) return { digest: null };
   for (let waits = 1; ; waits++) {
     const isLast = waits * options.anchorWaitMs >= options.anchorWaitMsMax;
-    const { answer } = await firstAnswer(watch, options);
+    const { answer } = await awaitFirstAnswer(watch, options);
     if (answer === 'compacted') return 'compacted';
-    if ((await compactionAt(watch)) === 'reached') return { digest: null };
+    if ((await checkCompaction(watch)) === 'reached') return { digest: null };
     if (answer !== 'nothing') return { digest: watch.overlap.seen?.digest ?? null };
-    if (isLast) throw silent(watch.overlap.anchor, options.anchorWaitMsMax);
+    if (isLast) throw timeoutError(watch.overlap.anchor, options.anchorWaitMsMax);
   }
 }
 
-async function firstAnswer(
+async function awaitFirstAnswer(
   watch: CaptureWatch,
   { clock, anchorWaitMs, signal }: AnchorOptions,
 ): Promise<{ answer: FirstAnswer; compactRevision?: Revision }> {
@@ -111,12 +112,12 @@ function compactRevisionOf(end: WatchEnd): Revision {
   });
 }
 
-/** Position of the member's C, read after its answer; C only moves up. */
-async function compactionAt(watch: CaptureWatch): Promise<'below' | 'reached'> {
+/** Checks whether the compact revision is below the anchor. It only grows, so `below` was also true when the watch answered. */
+async function checkCompaction(watch: CaptureWatch): Promise<'below' | 'reached'> {
   return (await watch.member.readAt(watch.overlap.anchor - 1)) === 'ok' ? 'below' : 'reached';
 }
 
-function silent(anchor: Revision, waitedMs: number): EtcdOpsError {
+function timeoutError(anchor: Revision, waitedMs: number): EtcdOpsError {
   return new EtcdOpsError('ETCD_TIMEOUT', {
     message: `The watch from revision ${anchor} delivered nothing in ${waitedMs} ms`,
   });

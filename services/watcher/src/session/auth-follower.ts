@@ -43,7 +43,7 @@ export function isCurrent(answered: LogPosition & { isProposal: boolean }, now: 
   return now.memberId === answered.memberId && entryCount >= 0n && entryCount <= (answered.isProposal ? 1n : 0n);
 }
 
-/** Decides when a state that no full has gets one: at once after a quiet time, and with growing pauses while users keep changing. */
+/** Rate-limits the fulls for changed users: the first comes at once, and the pauses grow while users keep changing. */
 export class AuthFullPauses {
   readonly #firstMs: number;
   #last: { state: AuthState; atMs: number; pauseMs: number } | undefined;
@@ -79,7 +79,7 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
   /** The state of the newest full, as last read. */
   let recorded: AuthState | undefined;
   let polls = 1;
-  let said = false;
+  let hasWarned = false;
   while (!signal.aborted) {
     try {
       if (polls > 1) await clock.sleep((polls - 1) * settings.authPollMs, signal);
@@ -101,14 +101,14 @@ export async function followAuth(options: AuthFollowerOptions): Promise<void> {
       );
       const [wanted, delayMs] = [answer, settings.fullRequestDelayMs];
       // A full that is running may have begun after the change.
-      const isThere = async (): Promise<boolean> => !authFullIsDue(wanted, (await readRecorded(recorded, options))!);
-      await requestFull({ bus, cause: 'auth-change', telemetry, clock, delayMs, isThere, signal });
+      const isStored = async (): Promise<boolean> => !authFullIsDue(wanted, (await readRecorded(recorded, options))!);
+      await requestFull({ bus, cause: 'auth-change', telemetry, clock, delayMs, isStored, signal });
     } catch (error) {
       if (signal.aborted) return;
       // Outages are reported by the capture. A missing right does not appear by itself, but an operator may grant it.
       const missesRight = isEtcdOpsError(error, 'ETCD_AUTH');
-      const level = missesRight && !said ? 'warn' : 'debug';
-      said ||= missesRight;
+      const level = missesRight && !hasWarned ? 'warn' : 'debug';
+      hasWarned ||= missesRight;
       telemetry.logger[level]({ reason: describeError(error) }, 'Could not check for changes to users and roles');
       if (!missesRight) continue;
       polls = POLLS_PER_REFUSAL;

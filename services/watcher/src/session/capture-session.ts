@@ -22,14 +22,14 @@ import { DurabilityCheck } from './durability-check.ts';
 import { busyLingerOf, FramePublisher, type PublishEnd } from '../capture/frame-publisher.ts';
 import { resumeCapture } from '../resume/resume-capture.ts';
 import { LeaseTracker } from '../leases/lease-tracker.ts';
-import type { ClusterClaim, SeenCluster } from '../resume/cluster-claim.ts';
+import type { ClusterClaim, ObservedCluster } from '../resume/cluster-claim.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 import { askMissedLeases, leaveLeases } from '../resume/missed-leases.ts';
 import { isBaseMissing, type RepositoryPoint } from '../resume/resume-point.ts';
 import type { NewHistory, OpenWatch, SessionTools, Tools, WatchInSegments } from '../resume/session-tools.ts';
-import { SideWork } from './side-work.ts';
+import { BackgroundWork } from './background-work.ts';
 import { WatchGauge } from '../capture/watch-gauge.ts';
-import { whereCaptureEnds, type StreamTail } from '../resume/where-capture-ends.ts';
+import { findCaptureEnd, type StreamTail } from '../resume/find-capture-end.ts';
 
 export interface SessionOptions {
   spec: ClusterSpec;
@@ -54,8 +54,8 @@ export interface SessionOptions {
 }
 
 /**
- * One session of a cluster's capture: finds L, makes sure that the cluster continues from there (or begins a new history), and publishes
- * events until the watch ends. The next session determines L again, whatever ended this one: only hints are carried over.
+ * Runs one session of a cluster's capture. It finds the last captured revision L, checks that the cluster continues from there or
+ * begins a new history, and publishes events until the watch ends. Each session finds L anew, and inherits only hints.
  * @throws EtcdOpsError of etcd, the bus or the store; CANCELLED when the signal was aborted before rows were captured.
  */
 export async function runCaptureSession(options: SessionOptions): Promise<PublishEnd> {
@@ -63,7 +63,7 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
   // When the service stops, waiting events get a little more time than the service itself.
   const flush = new AbortController();
   const stopFlushTimer = abortLater(flush, signal, settings.flushTimeoutMs);
-  const side = new SideWork(options);
+  const side = new BackgroundWork(options);
   const { writer, ...tail } = await EventWriter.open(context.bus, telemetry.cluster, { signal });
   let watch: CaptureWatch | undefined;
   const leases = createLeaseTracker(options, () => watch?.gatherer.wake());
@@ -78,27 +78,27 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
     head = undefined;
     return taken;
   };
-  const wantFull = (cause: FullTask['cause']): void => side.wantFull(cause);
-  const tools: SessionTools = { ...options, takeHead, leases, writer, openWatch, wantFull };
+  const scheduleFull = (cause: FullTask['cause']): void => side.scheduleFull(cause);
+  const tools: SessionTools = { ...options, takeHead, leases, writer, openWatch, scheduleFull };
   try {
     const seen = {
       ...options.head,
       headRevision: options.head.revision,
       members: () => listMembers(options.member).catch(() => undefined),
     };
-    let next = await firstStep(tools, side, { ...tail, seen });
+    let next = await planResume(tools, side, { ...tail, seen });
     if (!('watch' in next) && next.cause !== 'first') {
       await options.beforeNewHistory();
-      next.sayForked?.();
+      next.logForked?.();
     }
     if (!('isWithoutStore' in next)) await options.claim.enter(next, seen, signal);
     if (options.claim.isHeld) options.memory.awaitsAdmission = false;
-    if ('watch' in next) next.sayResumed?.();
+    if ('watch' in next) next.logResumed?.();
     for (;;) {
       const open = 'watch' in next ? next : await beginHistory(next, tools);
       options.onWatching();
       const { end, revision } = await capture(open, tools, flush.signal);
-      const gap = gapBehind(end, revision, options.memory);
+      const gap = gapAfter(end, revision, options.memory);
       if (gap === undefined || open.isWithoutStore === true) return end;
       next = { cause: 'gap', timeline: open.point.timeline, after: revision, ...gap };
     }
@@ -112,8 +112,8 @@ export async function runCaptureSession(options: SessionOptions): Promise<Publis
 }
 
 /** Returns a gap when the watch ended in a way that means that revisions after L will never arrive. */
-function gapBehind(end: PublishEnd, revision: number, memory: CaptureMemory): { compacted?: number } | undefined {
-  if (end.kind === 'hole') return memory.isHoleForGood(end.hole) ? {} : undefined;
+function gapAfter(end: PublishEnd, revision: number, memory: CaptureMemory): { compacted?: number } | undefined {
+  if (end.kind === 'hole') return memory.isHolePermanent(end.hole) ? {} : undefined;
   // A compaction beyond L is visible only here when there was no recorded digest for L.
   if (end.kind !== 'watch' || end.end.kind !== 'canceled') return undefined;
   const { compactRevision = 0 } = end.end;
@@ -121,14 +121,14 @@ function gapBehind(end: PublishEnd, revision: number, memory: CaptureMemory): { 
 }
 
 /** Finds L and decides how to continue from it. */
-async function firstStep(
+async function planResume(
   tools: SessionTools,
-  side: SideWork,
-  { seen, ...tail }: StreamTail & { seen: SeenCluster },
+  side: BackgroundWork,
+  { seen, ...tail }: StreamTail & { seen: ObservedCluster },
 ): Promise<OpenWatch | NewHistory> {
   const { context, spec, memory, claim } = tools;
   const { last, beginning } = tail;
-  const { resume, state, repository, revisionBytes, writers, storeFailure } = await whereCaptureEnds(tail, tools);
+  const { resume, state, repository, revisionBytes, writers, storeFailure } = await findCaptureEnd(tail, tools);
   if (storeFailure === undefined) {
     await claim.poll(writers, seen, tools.signal);
     memory.awaitsAdmission = writers.length > 0 && !claim.isHeld;
@@ -140,11 +140,11 @@ async function firstStep(
   if (storeFailure !== undefined) return withoutStore(next, storeFailure, tools, side);
   // A catch-up by snapshot, and a new history, create their own full.
   if (!('watch' in next) || next.point.revision !== resume.revision) return next;
-  const wantMissingBase = (found: RepositoryPoint | undefined): void => {
-    if (isBaseMissing(resume, found, state, beginning)) tools.wantFull(beginning?.cause ?? 'first');
+  const scheduleMissingBase = (found: RepositoryPoint | undefined): void => {
+    if (isBaseMissing(resume, found, state, beginning)) tools.scheduleFull(beginning?.cause ?? 'first');
   };
-  if (repository !== 'as-named') wantMissingBase(repository);
-  else side.later(async () => wantMissingBase(await readRepositoryPoint(context, spec)));
+  if (repository !== 'as-named') scheduleMissingBase(repository);
+  else side.later(async () => scheduleMissingBase(await readRepositoryPoint(context, spec)));
   return next;
 }
 
@@ -157,7 +157,7 @@ function withoutStore(
   next: OpenWatch | NewHistory,
   error: EtcdOpsError,
   tools: SessionTools,
-  side: SideWork,
+  side: BackgroundWork,
 ): OpenWatch {
   if (!('watch' in next)) throw error;
   tools.telemetry.logger.warn({ error }, 'The store does not answer; capture continues into NATS');
@@ -182,7 +182,7 @@ async function capture(
     clock,
     deltaBytesMax: spec.snapshots.deltaBytesMax,
   });
-  const guardBacklogs = backlogNeedsGuard(open.version ?? (await versionOf(member)));
+  const guardBacklogs = backlogNeedsGuard(open.version ?? (await readVersion(member)));
   const { leaseRecordsPerFrameMax, lingerMs } = settings;
   const facts = recordFacts(open.point, tools);
   const publisher = new FramePublisher(
@@ -233,7 +233,7 @@ async function capture(
 }
 
 /** An unknown version is treated as one that needs every precaution. */
-async function versionOf(member: EtcdMember): Promise<string> {
+async function readVersion(member: EtcdMember): Promise<string> {
   return member.status().then(
     ({ version }) => version,
     () => '',

@@ -15,7 +15,7 @@ import type { OpeningSlots } from './opening-slots.ts';
 import type { TtlBacklog } from '../leases/ttl-backlog.ts';
 import { WrittenHours } from '../capture/written-hours.ts';
 import { IdleTimes } from './idle-times.ts';
-import { astray, MemberTracker } from './member-tracker.ts';
+import { divergedError, MemberTracker } from './member-tracker.ts';
 import { followRepository } from './repository-follower.ts';
 
 export interface ClusterCaptureOptions {
@@ -38,7 +38,7 @@ export interface ClusterCaptureOptions {
 /** Interval for querying etcd's head: a watch that is paused or not open does not report it. */
 const HEAD_POLL_MS = 2_000;
 /** The same interval while everything is captured and the watch is open: the query is then needed only to detect a dead watch. */
-const CALM_HEAD_POLL_MS = 10_000;
+const IDLE_HEAD_POLL_MS = 10_000;
 /** A status that takes longer leads to a reading of all members. */
 const STATUS_TIMEOUT_MS = 3_000;
 /** Maximum length that the owner's key accepts. */
@@ -56,11 +56,11 @@ export class ClusterCapture {
   readonly #firstTurn = Promise.withResolvers<void>();
   /** The code with which the last session failed. */
   #failedWith = '';
-  /** It is set while the next query of the head waits for the calm interval. */
-  #calmHeadTimer: NodeJS.Timeout | undefined;
+  /** It is set while the next query of the head waits for `IDLE_HEAD_POLL_MS`. */
+  #idleHeadTimer: NodeJS.Timeout | undefined;
   #watching = false;
   #detail = 'starting';
-  #said = '';
+  #lastError = '';
   #failure: CaptureFacts['failure'];
   #failingSince: string | undefined;
   #repositoryGoneSince: string | undefined;
@@ -68,17 +68,17 @@ export class ClusterCapture {
   readonly #idleTimes = new IdleTimes();
   #etcd: EtcdFacts | undefined;
   /** The endpoints to watch while members differ. */
-  #among: readonly string[] | undefined;
+  #preferredEndpoints: readonly string[] | undefined;
   /** The endpoints that did not continue what was captured, since the last capture. */
-  readonly #refuted = new Set<string>();
+  readonly #rejectedEndpoints = new Set<string>();
   #watched: { endpoint: string; leave: AbortController } | undefined;
 
   constructor(options: ClusterCaptureOptions) {
     this.#options = options;
     const { spec, context, metrics } = options;
     this.#telemetry = { cluster: spec.name, logger: context.logger.child({ cluster: spec.name }), metrics };
-    const onAstray = (reason: EtcdOpsError): void => this.#watched?.leave.abort(reason);
-    this.#members = new MemberTracker({ ...options, logger: this.#telemetry.logger, onAstray });
+    const onWatchedDiverged = (reason: EtcdOpsError): void => this.#watched?.leave.abort(reason);
+    this.#members = new MemberTracker({ ...options, logger: this.#telemetry.logger, onWatchedDiverged });
   }
 
   get watching(): boolean {
@@ -117,8 +117,8 @@ export class ClusterCapture {
     const { spec, context, claim, isLast, settings, authPace, pollPace } = this.#options;
     using members = this.#members;
     const stop = new AbortController();
-    const beside = AbortSignal.any([signal, stop.signal]);
-    const keeping = claim.keep(beside);
+    const background = AbortSignal.any([signal, stop.signal]);
+    const keeping = claim.keep(background);
     const { logger, metrics } = this.#telemetry;
     const onFacts = (facts: EtcdFacts): void => void (this.#etcd = facts);
     const onDiverged = (endpoints: readonly string[]): void => this.#avoid(endpoints);
@@ -128,7 +128,7 @@ export class ClusterCapture {
       logger,
       metrics: metrics.health,
       members,
-      signal: beside,
+      signal: background,
       onFacts,
       onDiverged,
       watched: () => this.#watched?.endpoint,
@@ -137,17 +137,17 @@ export class ClusterCapture {
       statusEveryMs: settings.authPollMs,
       pace: authPace,
       askStatus: async () => {
-        await using loan = await context.etcd.borrow(spec, { signal: beside });
-        return await loan.cluster.anyStatus({ signal: beside, timeoutMs: STATUS_TIMEOUT_MS });
+        await using loan = await context.etcd.borrow(spec, { signal: background });
+        return await loan.cluster.anyStatus({ signal: background, timeoutMs: STATUS_TIMEOUT_MS });
       },
       readMembers: () =>
-        pollPace.turn(beside).then(
+        pollPace.turn(background).then(
           () => health.read(),
           () => ({ statuses: [], pauseMs: 0 }),
         ),
       onStatus: (status) => this.#confirmHead(status),
       clock: context.clock,
-      signal: beside,
+      signal: background,
     });
     // A first reading asks the store for the recorded members, which must not delay the captures that still wait for their turn.
     const polling = this.#firstTurn.promise.then(() => poll.run());
@@ -155,12 +155,12 @@ export class ClusterCapture {
       ...this.#options,
       telemetry: this.#telemetry,
       nextStatus: () => poll.nextStatus(),
-      signal: beside,
+      signal: background,
     });
     const onChange = (goneSince: string | undefined): void => void (this.#repositoryGoneSince = goneSince);
-    const repository = followRepository({ spec, context, logger, signal: beside, onChange });
+    const repository = followRepository({ spec, context, logger, signal: background, onChange });
     try {
-      await this.#sessions(signal);
+      await this.#runSessions(signal);
     } finally {
       stop.abort();
       this.#firstTurn.resolve();
@@ -172,21 +172,21 @@ export class ClusterCapture {
     }
   }
 
-  /** The revisions of a diverged member are not those of the full snapshots, which come from the majority. */
+  /** Moves the watch off diverged members, because their revisions do not match the fulls, which come from the majority. */
   #avoid(diverged: readonly string[]): void {
     const others = this.#endpoints().filter((endpoint) => !diverged.includes(endpoint));
-    this.#among = diverged.length === 0 || others.length === 0 ? undefined : others;
+    this.#preferredEndpoints = diverged.length === 0 || others.length === 0 ? undefined : others;
     const { endpoint = '', leave } = this.#watched ?? {};
-    if (this.#among === undefined || !diverged.includes(endpoint)) return;
-    leave?.abort(astray([endpoint]));
+    if (this.#preferredEndpoints === undefined || !diverged.includes(endpoint)) return;
+    leave?.abort(divergedError([endpoint]));
   }
 
   #endpoints(): readonly string[] {
     const { context, spec } = this.#options;
-    return context.etcd.detourOf(spec) ?? spec.endpoints;
+    return context.etcd.fallbackEndpoints(spec) ?? spec.endpoints;
   }
 
-  /** Looks for other members after a failure of etcd, and for the way back while other members are used. */
+  /** Chooses fallback endpoints after a failure of etcd, and returns to the configured ones when they work again. */
   async #chooseEndpoints(signal: AbortSignal): Promise<void> {
     const before = this.#endpoints();
     // Only hashes show some differences, and they are too costly for each attempt of an outage.
@@ -195,7 +195,8 @@ export class ClusterCapture {
       await this.#members.reroute(hash, signal);
     }
     this.#failedWith = '';
-    if (this.#among?.some((endpoint) => this.#endpoints().includes(endpoint)) === false) this.#among = undefined;
+    if (this.#preferredEndpoints?.some((endpoint) => this.#endpoints().includes(endpoint)) === false)
+      this.#preferredEndpoints = undefined;
   }
 
   /**
@@ -204,25 +205,25 @@ export class ClusterCapture {
    */
   async #tryOtherSides(endpoint: string, signal: AbortSignal): Promise<void> {
     const { facts, equal, majority } = await this.#members.requireMajority(endpoint, signal);
-    this.#refuted.add(endpoint);
+    this.#rejectedEndpoints.add(endpoint);
     const groups = facts.sides?.map(({ members }) => members) ?? (equal.value === 'no' ? [majority] : []);
     const untried = groups
       .map((members) =>
         members.flatMap((member) => member.endpoint ?? []).filter((one) => this.#endpoints().includes(one)),
       )
-      .find((endpoints) => endpoints.length > 0 && !endpoints.some((one) => this.#refuted.has(one)));
+      .find((endpoints) => endpoints.length > 0 && !endpoints.some((one) => this.#rejectedEndpoints.has(one)));
     if (untried === undefined) return;
-    this.#among = untried;
+    this.#preferredEndpoints = untried;
     throw new EtcdOpsError('ETCD_WRONG_CLUSTER', {
       message: `The members have split, and ${endpoint} does not continue what was captured: trying ${untried.join(', ')}`,
     });
   }
 
-  async #sessions(signal: AbortSignal): Promise<void> {
+  async #runSessions(signal: AbortSignal): Promise<void> {
     const { context, settings } = this.#options;
     for (let attempt = 1; !signal.aborted; attempt++) {
       const startedMs = context.clock.now();
-      await this.#session(signal);
+      await this.#runSession(signal);
       if (signal.aborted) return;
       if (context.clock.now() - startedMs > GOOD_SESSION_MS) attempt = 1;
       const delayMs = retryDelayMs(attempt, {
@@ -233,7 +234,7 @@ export class ClusterCapture {
     }
   }
 
-  async #session(signal: AbortSignal): Promise<void> {
+  async #runSession(signal: AbortSignal): Promise<void> {
     const { spec, context, settings, slots, later, claim } = this.#options;
     const { logger, metrics, cluster } = this.#telemetry;
     metrics.sessions.add({ cluster });
@@ -245,7 +246,7 @@ export class ClusterCapture {
       await this.#chooseEndpoints(signal);
       await using loan = await context.etcd.borrow(spec, { signal });
       const { member, head } = await loan.cluster
-        .chooseForWatch({ signal, among: this.#among })
+        .chooseForWatch({ signal, among: this.#preferredEndpoints })
         .catch(explainNewClusterId);
       this.#watched = { endpoint: member.endpoint, leave };
       await member.requireWholeKeySpace({ signal });
@@ -262,11 +263,11 @@ export class ClusterCapture {
         later,
         beforeNewHistory: () => this.#tryOtherSides(member.endpoint, signal),
         onWatching: () => {
-          this.#refuted.clear();
+          this.#rejectedEndpoints.clear();
           this.#members.noteWatching();
           slot[Symbol.dispose]();
           this.#setWatching(true, 'watching');
-          this.#said = '';
+          this.#lastError = '';
           this.#failingSince = undefined;
         },
         onWaiting: (what) => this.#setWatching(false, what),
@@ -274,7 +275,7 @@ export class ClusterCapture {
       });
       lost.throwIfAborted();
       this.#setWatching(false, 'the watch ended');
-      if (!signal.aborted) this.#sayEnd(end);
+      if (!signal.aborted) this.#logEnd(end);
     } catch (thrown) {
       // The errors that follow the loss of the repository or the member are less specific than its reason.
       const error: unknown = lost.aborted && !signal.aborted ? lost.reason : thrown;
@@ -286,30 +287,30 @@ export class ClusterCapture {
       if (isEtcdOpsError(error, 'ETCD_WRONG_CLUSTER')) context.etcd.forget(spec.name);
       if (signal.aborted) return;
       // One warning per outage: later attempts with the same failure are logged at a lower level.
-      const said = describeError(error);
-      if (said !== this.#said && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
+      const description = describeError(error);
+      if (description !== this.#lastError && isEtcdOpsError(error, 'REPOSITORY_IN_USE')) {
         logger.error({ error }, 'The cluster is not backed up: another daemon uses its repository');
-      } else logger[said === this.#said ? 'debug' : 'warn']({ error }, 'Restarting capture');
-      if (said !== this.#said) this.#options.onFailure();
-      this.#said = said;
+      } else logger[description === this.#lastError ? 'debug' : 'warn']({ error }, 'Restarting capture');
+      if (description !== this.#lastError) this.#options.onFailure();
+      this.#lastError = description;
     }
   }
 
-  /** A member that has a leader and no newer revision has answered what the query of the head would ask. */
+  /** Postpones the query of the head if a status already shows that the member has a leader and no uncaptured revision. */
   #confirmHead({ leaderId, revision }: MemberStatus): void {
     const captured = this.#memory.lag.at(this.#options.context.clock.now())?.revision;
     if (!this.#watching || leaderId === 0n || revision !== captured) return;
     this.#options.claim.noteSeen(revision);
-    this.#calmHeadTimer?.refresh();
+    this.#idleHeadTimer?.refresh();
   }
 
-  /** The lag must visibly grow while the capture waits for the bus, a full stream or a full snapshot. */
+  /** Polls etcd's revision, so that the reported lag grows while the capture waits for NATS or for a full snapshot. */
   #followHead(member: EtcdMember): Disposable {
     const labels = { cluster: this.#telemetry.cluster };
     const { metrics } = this.#telemetry;
     const ended = new AbortController();
     const poll = async (): Promise<void> => {
-      this.#calmHeadTimer = undefined;
+      this.#idleHeadTimer = undefined;
       await this.#options.pollPace.turn(ended.signal);
       const { revision } = await member.linearizableRead();
       this.#options.claim.noteSeen(revision);
@@ -322,24 +323,24 @@ export class ClusterCapture {
     };
     let timer: NodeJS.Timeout | undefined;
     const wait = (): void => {
-      const isCalm = this.#watching && this.#memory.lag.at(this.#options.context.clock.now())?.lagMs === 0;
+      const isIdle = this.#watching && this.#memory.lag.at(this.#options.context.clock.now())?.lagMs === 0;
       const again = (): void => {
         if (!ended.signal.aborted) wait();
       };
-      timer = setTimeout(() => void poll().then(again, again), isCalm ? CALM_HEAD_POLL_MS : HEAD_POLL_MS);
-      this.#calmHeadTimer = isCalm ? timer : undefined;
+      timer = setTimeout(() => void poll().then(again, again), isIdle ? IDLE_HEAD_POLL_MS : HEAD_POLL_MS);
+      this.#idleHeadTimer = isIdle ? timer : undefined;
     };
     wait();
     return {
       [Symbol.dispose]: () => {
         ended.abort();
-        this.#calmHeadTimer = undefined;
+        this.#idleHeadTimer = undefined;
         clearTimeout(timer);
       },
     };
   }
 
-  #sayEnd(end: PublishEnd): void {
+  #logEnd(end: PublishEnd): void {
     const { logger } = this.#telemetry;
     if (end.kind === 'hole') {
       logger.error({ hole: end.hole }, 'The watch skipped a revision; restarting capture from the last complete one');

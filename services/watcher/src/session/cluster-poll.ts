@@ -2,10 +2,10 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import type { MemberStatus } from '@etcd-ops/etcd-client';
 import type { Clock, Pace } from '@etcd-ops/service-kit';
 
-/** A capture that begins has more urgent requests. */
+/** The delay before all members are first read, because a starting capture has more urgent requests. */
 const FIRST_PAUSE_MS = 5_000;
 const TICK_MS_MAX = 3_000;
-/** etcd logs each call that it refuses. */
+/** After a refusal, the poll pauses for this many intervals, because etcd logs each refused call. */
 const POLLS_PER_REFUSAL = 20;
 
 export interface Reading {
@@ -35,7 +35,7 @@ export class ClusterPoll {
   readonly #options: ClusterPollOptions;
   #next: PromiseWithResolvers<MemberStatus> | undefined;
   #last: MemberStatus | undefined;
-  #outline: string | undefined;
+  #fingerprint: string | undefined;
   #statusDueMs = 0;
   #readingDueMs = 0;
   #reading: Promise<void> | undefined;
@@ -67,17 +67,17 @@ export class ClusterPoll {
 
   async #tick(): Promise<void> {
     const { statusEveryMs, pace, askStatus, clock, signal } = this.#options;
-    const before = this.#outline;
+    const before = this.#fingerprint;
     try {
       await pace.turn(signal);
       this.#note(await askStatus());
     } catch (error) {
       if (isEtcdOpsError(error, 'ETCD_AUTH')) this.#statusDueMs = clock.now() + POLLS_PER_REFUSAL * statusEveryMs;
-      this.#outline = 'silent';
+      this.#fingerprint = 'silent';
       this.#next?.reject(error);
       this.#next = undefined;
     }
-    if (before !== undefined && before !== this.#outline && !signal.aborted) this.#beginReading();
+    if (before !== undefined && before !== this.#fingerprint && !signal.aborted) this.#beginReading();
   }
 
   /** A frozen member makes a reading slow, so the ticks go on beside it. */
@@ -100,7 +100,7 @@ export class ClusterPoll {
   #note(status: MemberStatus): void {
     const { statusEveryMs, onStatus, clock } = this.#options;
     this.#last = status;
-    this.#outline = [status.memberId, status.leaderId, ...status.errors.toSorted()].join();
+    this.#fingerprint = [status.memberId, status.leaderId, ...status.errors.toSorted()].join();
     this.#statusDueMs = clock.now() + statusEveryMs;
     onStatus(status);
     this.#next?.resolve(status);

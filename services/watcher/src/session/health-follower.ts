@@ -97,7 +97,7 @@ export class HealthFollower implements Disposable {
     if (nowMs - known.atMs < everyMs) return;
     known.atMs = nowMs;
     const found = await read(await context.etcd.accessOf(spec));
-    // The certificate of a member that is down is unknown, and not renewed.
+    // A member that is down keeps its last known certificate, so that an outage does not look like a renewal.
     const isDown =
       this.#facts?.silentSince !== undefined ||
       this.#facts?.members.some(({ version }) => version === undefined) === true;

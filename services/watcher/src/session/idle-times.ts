@@ -10,21 +10,24 @@ const IDLE_MS_MIN = 60_000;
  * has waited for the store all day.
  */
 export class IdleTimes {
-  #still: (Position & { fromMs: number; toMs: number }) | undefined;
+  #unchanged: (Position & { fromMs: number; toMs: number }) | undefined;
   #ended: CaptureFacts['idle'];
 
   /** Takes the position of a capture that is watching, and returns the last idle time of its timeline. */
   note(position: Position, nowMs: number, deltaPeriodMs: number): CaptureFacts['idle'] {
     const { timeline, revision, headRevision = revision } = position;
-    const still = this.#still;
-    if (still !== undefined && still.timeline !== timeline) this.#ended = undefined;
-    else if (still !== undefined && still.revision === headRevision) {
-      still.toMs = nowMs;
+    const unchanged = this.#unchanged;
+    if (unchanged !== undefined && unchanged.timeline !== timeline) this.#ended = undefined;
+    else if (unchanged !== undefined && unchanged.revision === headRevision) {
+      unchanged.toMs = nowMs;
       return this.#ended;
-    } else if (still?.revision !== undefined && still.toMs - still.fromMs >= Math.max(IDLE_MS_MIN, 2 * deltaPeriodMs)) {
-      this.#ended = { revision: still.revision, until: new Date(still.toMs).toISOString() };
+    } else if (
+      unchanged?.revision !== undefined &&
+      unchanged.toMs - unchanged.fromMs >= Math.max(IDLE_MS_MIN, 2 * deltaPeriodMs)
+    ) {
+      this.#ended = { revision: unchanged.revision, until: new Date(unchanged.toMs).toISOString() };
     }
-    this.#still = { ...position, fromMs: nowMs, toMs: nowMs };
+    this.#unchanged = { ...position, fromMs: nowMs, toMs: nowMs };
     return this.#ended;
   }
 }

@@ -1,7 +1,7 @@
 import {
   assessCluster,
   besideMajority,
-  detourFor,
+  chooseFallback,
   MemberReader,
   QuotaCache,
   surveyCluster,
@@ -19,26 +19,29 @@ export interface MemberTrackerOptions {
   context: ServiceContext;
   claim: ClusterClaim;
   logger: Logger;
-  /** Called when a poll finds that the endpoints in use have other data than the majority. */
-  onAstray: (reason: EtcdOpsError) => void;
+  /** Called when a poll finds that the members at the endpoints in use have diverged from the majority. */
+  onWatchedDiverged: (reason: EtcdOpsError) => void;
 }
 
 const TIMEOUT_MS = 5_000;
-/** Before 3.6, the quota is only in the metrics, which are large. A new reader also closes the connections to removed members. */
-const READER_MS = 3_600_000;
-/** A restart of the own member, or an election among the others, takes less than this and causes no handover. */
+/** The reader is replaced after this time. That refreshes its cached quotas, and closes its connections to removed members. */
+const READER_AGE_MS_MAX = 3_600_000;
+/** How long a partition must last before this daemon steps down. A restart of a member or an election takes less. */
 const STEP_DOWN_MS = 30_000;
 
 /**
- * Keeps a capture with the majority of its cluster. It records the members, and connects the services to other ones while the configured
- * endpoints do not lead to the majority. If that runs and cannot be reached from here, it leaves the repository to another daemon.
+ * Makes sure that a capture reads from the majority of its cluster.
+ *
+ * - It records the member list in the repository, so that the members can be found when the configured endpoints fail.
+ * - While those endpoints are down or have diverged, it directs this process to *fallback endpoints* of other members.
+ * - If the majority runs but is unreachable, this host is *partitioned*. It then steps down, so that another daemon takes over.
  */
 export class MemberTracker implements Disposable {
   readonly #options: MemberTrackerOptions;
   #polled: { cluster: EtcdCluster; reader: MemberReader; sinceMs: number } | undefined;
-  /** The last session has ended because it found a detour, so the next one needs no survey. */
+  /** It is set when `requireMajority` has just chosen fallback endpoints, so that `reroute` need not inspect the cluster again. */
   #isRerouted = false;
-  #apartSinceMs: number | undefined;
+  #partitionedSinceMs: number | undefined;
 
   constructor(options: MemberTrackerOptions) {
     this.#options = options;
@@ -54,31 +57,31 @@ export class MemberTracker implements Disposable {
    * @throws EtcdOpsError when nothing can be seen of the cluster.
    */
   async read(cluster: EtcdCluster, signal: AbortSignal): Promise<Assessment> {
-    const { context, claim, onAstray } = this.#options;
+    const { context, claim, onWatchedDiverged } = this.#options;
     const sinceMs = context.clock.now();
-    if (this.#polled?.cluster !== cluster || sinceMs - this.#polled.sinceMs >= READER_MS) {
+    if (this.#polled?.cluster !== cluster || sinceMs - this.#polled.sinceMs >= READER_AGE_MS_MAX) {
       this[Symbol.dispose]();
       const reader = new MemberReader(cluster, { timeoutMs: TIMEOUT_MS, isPolling: true, quotas: new QuotaCache() });
       this.#polled = { cluster, reader, sinceMs };
     }
     const { reader } = this.#polled;
-    // Behind a gRPC proxy no members are ever recorded, and the store must not be asked for them in each poll.
+    // Only a new reader asks the store. Behind a gRPC proxy no members are ever recorded, so each poll would ask it again.
     const recorded = this.#polled.sinceMs === sinceMs ? await claim.recorded() : claim.lastRecorded;
     const facts = await reader.observe({ signal, hash: 'never', split: 'sides', recorded });
     if (facts.failure !== undefined && facts.elsewhere === undefined) throw facts.failure;
     const assessed = assessCluster({ ...facts, atMs: context.clock.now() });
     const { endpoints } = cluster.access;
-    const hasServed = facts.endpoints.some(({ readRevision }) => readRevision !== undefined);
-    if (assessed.equal.value === 'no' && detourFor(assessed, { endpoints, recorded }) !== undefined) {
-      onAstray(astray(endpoints));
-    } else if (hasServed && assessed.listed.value === 'yes' && facts.elsewhere === undefined) {
-      // A store that is away must not delay the news of the members.
+    const hasQuorum = facts.endpoints.some(({ readRevision }) => readRevision !== undefined);
+    if (assessed.equal.value === 'no' && chooseFallback(assessed, { endpoints, recorded }) !== undefined) {
+      onWatchedDiverged(divergedError(endpoints));
+    } else if (hasQuorum && assessed.listed.value === 'yes' && facts.elsewhere === undefined) {
+      // The write is not awaited, because an unreachable store must not delay the assessment.
       void claim.noteMembers(facts.clusterId, facts.members, signal);
     }
     return assessed;
   }
 
-  /** Chooses the endpoints for the next session. A lone member has no others, so nothing is asked of it. */
+  /** Chooses the configured or the fallback endpoints for the next session. A cluster of one member needs no request. */
   async reroute(hash: HashMode, signal: AbortSignal): Promise<void> {
     const { claim, context, spec } = this.#options;
     if (this.#isRerouted) {
@@ -87,59 +90,61 @@ export class MemberTracker implements Disposable {
     }
     const recorded = await claim.recorded();
     const hasOthers = recorded !== undefined && recordedVoters(recorded).length > 1;
-    if (!hasOthers && context.etcd.detourOf(spec) === undefined) return;
-    const { facts } = await this.#survey(hash, signal);
-    if (facts.elsewhere !== undefined) await this.#noteApart();
+    if (!hasOthers && context.etcd.fallbackEndpoints(spec) === undefined) return;
+    const { facts } = await this.#inspectAndRoute(hash, signal);
+    if (facts.elsewhere !== undefined) await this.#notePartitioned();
   }
 
   /**
-   * Checks a member that does not continue what was captured, before a new history begins with it.
+   * Checks that a member belongs to the majority, before a new history begins because it does not continue the captured one.
    * @throws EtcdOpsError ETCD_WRONG_CLUSTER or PROOF_FAILED while a majority may continue the old one.
    */
   async requireMajority(endpoint: string, signal: AbortSignal): Promise<Assessment> {
     const { context, spec } = this.#options;
-    const cluster = await this.#survey('auto', signal);
+    const cluster = await this.#inspectAndRoute('auto', signal);
     const { facts, members, majority } = cluster;
-    if (context.etcd.detourOf(spec)?.includes(endpoint) === false) {
+    if (context.etcd.fallbackEndpoints(spec)?.includes(endpoint) === false) {
       this.#isRerouted = true;
-      throw astray([endpoint]);
+      throw divergedError([endpoint]);
     }
     const id = [...facts.endpoints, ...members].find((one) => one.endpoint === endpoint)?.status?.memberId;
-    const isOutvoted = members.some((member) => member.id === id && member.sound.value === 'no');
-    const isHidden = isOutvoted && majority.every(({ status }) => status === undefined);
-    if (facts.elsewhere === undefined && !isHidden) return cluster;
-    await this.#noteApart();
+    const hasDiverged = members.some((member) => member.id === id && member.sound.value === 'no');
+    const isMajorityUnreachable = hasDiverged && majority.every(({ status }) => status === undefined);
+    if (facts.elsewhere === undefined && !isMajorityUnreachable) return cluster;
+    await this.#notePartitioned();
     throw besideMajority([endpoint], facts.elsewhere ?? majority);
   }
 
-  /** A session captures again. */
+  /** Ends a partition, because a session is capturing again. */
   noteWatching(): void {
-    this.#apartSinceMs = undefined;
+    this.#partitionedSinceMs = undefined;
   }
 
-  async #survey(hash: HashMode, signal: AbortSignal): Promise<Assessment> {
+  /** Assesses the cluster, and sets or clears the fallback endpoints. */
+  async #inspectAndRoute(hash: HashMode, signal: AbortSignal): Promise<Assessment> {
     const { context, spec, claim, logger } = this.#options;
     const access = { ...(await context.etcd.accessOf(spec)), recorded: await claim.recorded() };
     const cluster = await surveyCluster(access, signal, hash);
-    const endpoints = detourFor(cluster, access);
-    if (endpoints !== undefined && context.etcd.detourOf(spec) === undefined) {
+    const endpoints = chooseFallback(cluster, access);
+    if (endpoints !== undefined && context.etcd.fallbackEndpoints(spec) === undefined) {
       logger.info({ endpoints }, 'The configured endpoints do not lead to the majority; using other members');
     }
-    // A majority that runs and was too slow this time is no reason to return to the own member.
-    if (endpoints !== undefined || cluster.facts.elsewhere === undefined) context.etcd.setDetour(spec, endpoints);
+    // The fallback stays while the majority runs but has not answered in time, because the configured member is no better.
+    if (endpoints !== undefined || cluster.facts.elsewhere === undefined) context.etcd.setFallback(spec, endpoints);
     return cluster;
   }
 
-  async #noteApart(): Promise<void> {
+  /** Steps down once the partition has lasted for `STEP_DOWN_MS`. */
+  async #notePartitioned(): Promise<void> {
     const { context, claim, logger } = this.#options;
-    this.#apartSinceMs ??= context.clock.now();
-    if (context.clock.now() - this.#apartSinceMs < STEP_DOWN_MS) return;
+    this.#partitionedSinceMs ??= context.clock.now();
+    if (context.clock.now() - this.#partitionedSinceMs < STEP_DOWN_MS) return;
     if (claim.isHeld) logger.warn('The majority cannot be reached from here; leaving the backups to another daemon');
     await claim.stepDown();
   }
 }
 
-export function astray(endpoints: readonly string[]): EtcdOpsError {
+export function divergedError(endpoints: readonly string[]): EtcdOpsError {
   return new EtcdOpsError('PROOF_FAILED', {
     message: `${endpoints.join(', ')} holds other data than the majority`,
     remedy: {

@@ -15,7 +15,7 @@ import { PATIENT, NATS_VERSIONS, natsOrSkip, tempDir } from '@etcd-ops/test-kit'
 import { expect, test, type TestContext } from 'vitest';
 import { CaptureMemory } from '../capture/capture-memory.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
-import { whereCaptureEnds, type CaptureEnd } from './where-capture-ends.ts';
+import { findCaptureEnd, type CaptureEnd } from './find-capture-end.ts';
 
 const CLUSTER = 'prod';
 const CLUSTER_ID = 0xc1n;
@@ -91,7 +91,7 @@ class Stage implements AsyncDisposable {
     });
     const { writer, ...tail } = await EventWriter.open(bus, CLUSTER);
     const logger = createLogger({ level: 'silent', name: 'test' });
-    return await whereCaptureEnds(tail, {
+    return await findCaptureEnd(tail, {
       context: {
         bus,
         clock: systemClock,

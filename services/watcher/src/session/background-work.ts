@@ -5,7 +5,7 @@ import { requestFull } from '../capture/full-request.ts';
 import type { CaptureTelemetry } from '../metrics.ts';
 import type { WatcherSettings } from '../settings.ts';
 
-export interface SideWorkOptions {
+export interface BackgroundWorkOptions {
   context: ServiceContext;
   settings: WatcherSettings;
   telemetry: CaptureTelemetry;
@@ -14,16 +14,16 @@ export interface SideWorkOptions {
 }
 
 /** Background work of a session, which ends with the session. */
-export class SideWork {
-  readonly #options: SideWorkOptions;
+export class BackgroundWork {
+  readonly #options: BackgroundWorkOptions;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>[] = [];
 
-  constructor(options: SideWorkOptions) {
+  constructor(options: BackgroundWorkOptions) {
     this.#options = options;
   }
 
-  wantFull(cause: FullTask['cause']): void {
+  scheduleFull(cause: FullTask['cause']): void {
     const { context, telemetry, settings } = this.#options;
     const request = requestFull({
       bus: context.bus,

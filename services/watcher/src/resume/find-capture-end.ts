@@ -1,6 +1,6 @@
 import { connectStream, isReached, type Beginning, type LastEvent, type StreamHeaders } from '@etcd-ops/bus';
 import { isEtcdOpsError, listWriters, type EtcdOpsError, type ListedWriter } from '@etcd-ops/core';
-import { namesUnlessAbsent } from './absent-store.ts';
+import { tryListRepository } from './absent-store.ts';
 import { meanRevisionBytes, pointOfEvent, readDurablePoint, readRepositoryPoint } from './captured-points.ts';
 import {
   findResumePoint,
@@ -24,7 +24,7 @@ export interface CaptureEnd {
   resume: ResumePoint | undefined;
   /** The position that the uploader recorded. */
   state: CapturedPoint | undefined;
-  /** `as-named`: by the names of its objects alone, it has a base and is not ahead of the stream. */
+  /** The end of the repository. `as-named`: its listing alone showed that it has a full and is not ahead of the stream. */
   repository: RepositoryPoint | 'as-named' | undefined;
   /** Mean stored bytes of a revision; undefined when unknown. */
   revisionBytes: number | undefined;
@@ -40,10 +40,10 @@ type Tools = Pick<SessionTools, 'context' | 'spec' | 'telemetry' | 'memory' | 'w
 const POLLS_MAX = 5;
 
 /**
- * Finds L: the end of the stream if readers can reach it from durable data, else the point that they reach. Messages after a hole never
- * count, so their revisions are captured again while etcd has them.
+ * Finds the last captured revision. That is the end of the event stream, unless messages are missing before it. Then it is the
+ * last revision before the hole, so that the rest is captured again while etcd has it.
  */
-export async function whereCaptureEnds(tail: StreamTail, tools: Tools): Promise<CaptureEnd> {
+export async function findCaptureEnd(tail: StreamTail, tools: Tools): Promise<CaptureEnd> {
   return (await findByNames(tail, tools)) ?? (await findByContent(tail.last, tools));
 }
 
@@ -56,7 +56,7 @@ async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): 
   if (last === undefined) return undefined;
   const [state, names] = await Promise.all([
     readDurablePoint(context.bus, telemetry.cluster),
-    namesUnlessAbsent(tools),
+    tryListRepository(tools),
   ]);
   const stream = pointOfEvent(last);
   if (state !== undefined && isNewer(state, stream)) return undefined;

@@ -1,16 +1,16 @@
 const PACE_MS = 10;
 
-/** Rate limit for requests, with pauses for etcd. */
-export class QuestionPace {
+/** A token bucket for requests to etcd, which can also be paused while etcd is slow. */
+export class RequestRateLimit {
   readonly #perSecondMax: number;
   readonly #burst: number;
   readonly #now: () => number;
   readonly #onAgain: () => void;
   /** Number of requests allowed now. */
-  #allowance: number;
+  #tokens: number;
   #allowedAtMs: number;
   /** End of the pause, by the monotonic clock that measures latencies. */
-  #restUntilMs = 0;
+  #pausedUntilMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
   /** `atOnceMax`: maximum number of open requests. `onAgain`: called when requests are allowed again after a refusal. */
@@ -20,7 +20,7 @@ export class QuestionPace {
     this.#burst = Math.max(atOnceMax, (perSecondMax * PACE_MS) / 1_000);
     this.#now = now;
     this.#onAgain = onAgain;
-    this.#allowance = this.#burst;
+    this.#tokens = this.#burst;
     this.#allowedAtMs = now();
   }
 
@@ -28,28 +28,28 @@ export class QuestionPace {
   isAllowed(): boolean {
     const nowMs = this.#now();
     const earned = (Math.max(0, nowMs - this.#allowedAtMs) / 1_000) * this.#perSecondMax;
-    this.#allowance = Math.min(this.#burst, this.#allowance + earned);
+    this.#tokens = Math.min(this.#burst, this.#tokens + earned);
     this.#allowedAtMs = nowMs;
-    const restMs = this.#restUntilMs - performance.now();
-    if (this.#allowance >= 1 && restMs <= 0) return true;
+    const delayMs = this.#pausedUntilMs - performance.now();
+    if (this.#tokens >= 1 && delayMs <= 0) return true;
     if (this.#timer === undefined) {
       const again = (): void => {
         this.#timer = undefined;
         this.#onAgain();
       };
-      this.#timer = setTimeout(again, Math.max(PACE_MS, restMs));
+      this.#timer = setTimeout(again, Math.max(PACE_MS, delayMs));
     }
     return false;
   }
 
   /** Counts one request. */
   spend(): void {
-    this.#allowance--;
+    this.#tokens--;
   }
 
   /** Allows no request until then, by `performance.now()`. */
-  restUntil(timeMs: number): void {
-    this.#restUntilMs = timeMs;
+  pauseUntil(timeMs: number): void {
+    this.#pausedUntilMs = timeMs;
   }
 
   stop(): void {
