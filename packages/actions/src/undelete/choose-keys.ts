@@ -1,7 +1,7 @@
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import type { ObjectApi } from '@etcd-ops/kubernetes/api';
 import { factsOf, hasDeletionTimestamp, textIn } from '@etcd-ops/kubernetes/objects';
-import { goesByItself } from '@etcd-ops/undo/deletions';
+import { isRemovedAutomatically } from '@etcd-ops/undo/deletions';
 import { oldUidOf, portableObjects, type DecodedKey } from '@etcd-ops/undo/undelete';
 import { SelectionError } from '../selection/selection-error.ts';
 import { clusterUidsAt } from './api-server/cluster-identity.ts';
@@ -113,7 +113,7 @@ async function predatesLoss(
 async function lastingKeys(end: SavedKeys, request: UndeleteRequest): Promise<DecodedKey[]> {
   const lasting: DecodedKey[] = [];
   for (const one of askedKeys(end, request)) {
-    if (!goesByItself((await end.moment.get(one.key))!, end.registryPrefixes)) lasting.push(one);
+    if (!isRemovedAutomatically((await end.moment.get(one.key))!, end.registryPrefixes)) lasting.push(one);
     else if (one.location?.kind === 'Namespace' && request.namespace !== undefined) return [];
   }
   return lasting;

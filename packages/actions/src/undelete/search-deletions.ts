@@ -2,7 +2,7 @@ import { EtcdOpsError, keyText, systemClock, type TimelineInventory } from '@etc
 import {
   BackupHistory as History,
   findDeletions,
-  goesByItself,
+  isRemovedAutomatically,
   noDeletion,
   scopeOf,
   type BackupHistory,
@@ -203,7 +203,7 @@ async function firstMissing(
   }
   const live = await cluster.store.read(keys);
   for (const key of keys.filter((one) => !live.has(one.toString('latin1')))) {
-    if (scope.isNamed || !goesByItself((await moment.get(key))!, scope.registryPrefixes)) return key;
+    if (scope.isNamed || !isRemovedAutomatically((await moment.get(key))!, scope.registryPrefixes)) return key;
   }
   return undefined;
 }

@@ -45,9 +45,9 @@ export class BackupHistory implements AsyncDisposable {
   readonly #options: BackupHistoryOptions;
   readonly #plans: readonly SegmentPlan[];
   readonly #times = new Map<TimelineInventory, RevisionTimes>();
-  #held: { key: string; file: BoltFile; opened: AsyncDisposableStack } | undefined;
+  #openFull: { key: string; file: BoltFile; opened: AsyncDisposableStack } | undefined;
 
-  /** For a search: also follows the restores that the manifests do not record. Throws as `openLineage`. */
+  /** Opens the history for a search. Unlike the constructor, it also follows restores that no manifest records. Throws as `openLineage`. */
   static async open(
     store: ObjectStore,
     inventory: Inventory,
@@ -136,7 +136,7 @@ export class BackupHistory implements AsyncDisposable {
     const { leases: stored } = this.lineage.inventory.timelines.find(({ timeline }) => timeline === full.timeline)!;
     const objects = stored?.filter((one) => one.revision >= full.revision && one.revision <= (plan?.to ?? Infinity));
     take((await readLeaseRecords(this.#store, objects ?? [], this.#options)).records);
-    // An answer may be stored with the rows that follow it.
+    // The record of a lease may be in the delta after the put that named it, so one more delta is read.
     const deltas = plan?.deltas.filter((_, index, all) => index === 0 || all[index - 1]!.first <= revision) ?? [];
     for (const delta of deltas.toReversed()) {
       const isSettled =
@@ -153,19 +153,19 @@ export class BackupHistory implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const held = this.#held;
-    this.#held = undefined;
-    await held?.opened.disposeAsync();
+    const openFull = this.#openFull;
+    this.#openFull = undefined;
+    await openFull?.opened.disposeAsync();
   }
 
   async #open(full: FullEntry): Promise<BoltFile> {
-    if (this.#held?.key === full.key) return this.#held.file;
+    if (this.#openFull?.key === full.key) return this.#openFull.file;
     await this[Symbol.asyncDispose]();
     await using opened = new AsyncDisposableStack();
     try {
       const { path } = opened.use(await fileOfFull(this.#store, full, this.#options));
       const file = opened.use(BoltFile.open(path));
-      this.#held = { key: full.key, file, opened: opened.move() };
+      this.#openFull = { key: full.key, file, opened: opened.move() };
       return file;
     } catch (error) {
       throw asDamageOf(full.key, error);

@@ -26,10 +26,10 @@ import { timeAmong } from './revision-times.ts';
 
 /** Tags of mvccpb.KeyValue. */
 const [VERSION, VALUE, LEASE] = [0x20, 0x2a, 0x30];
-/** Of the first objects each, and then one in so many, is looked at for its registry. API servers renew leases all the time. */
-const LEARNED_FROM = 64;
+/** The prefixes of API servers are learned from the first 64 objects, and then from every 64th. Their leases are written constantly. */
+const LEARN_INTERVAL = 64;
 const REMEMBERED_MAX = 500_000;
-/** Beyond the limit of events, so many tombstones are kept before the distance between them doubles. */
+/** Beyond `eventsMax`, tombstones are sampled. The sampling interval doubles after this many samples. */
 const SAMPLES_A_STEP = 512;
 
 export interface ScannerOptions {
@@ -49,7 +49,7 @@ export class ChangeScanner {
   /** The last write of leased keys, and the first one of objects. */
   readonly #remembered: Map<string, KeyEvent> | undefined;
   readonly #eventsMax: number;
-  /** Objects whose mark is among the events. Their later writes tell nothing new. */
+  /** The objects whose deletionTimestamp, their *mark*, is already among the events. Their later writes are skipped. */
   readonly #marked = new Set<string>();
   readonly #queues: QueueFolders | undefined;
   #events: KeyEvent[] = [];
@@ -88,8 +88,8 @@ export class ChangeScanner {
   }
 
   /**
-   * Returns what was added since the last call.
-   * @param times Those of the rows, after the last one that is known before them.
+   * Returns the summary of the rows that were added since the last call.
+   * @param times When the rows were observed, preceded by the last known time before them.
    */
   take(first: Revision, last: Revision, times: readonly ObservedTime[]): ChangeSummary {
     const [events, queueTombstones] = [this.#events, this.#queueTombstones];
@@ -118,7 +118,7 @@ export class ChangeScanner {
     return { first, last, events, queueTombstones, times: seen, creations, registries, ...(omitted && { omitted }) };
   }
 
-  /** Several tombstones of one revision are the deletion of a range, or the end of a lease. */
+  /** A queue deletes one key per revision. Several tombstones in one revision come from a range delete or an expired lease. */
   #isQueueTombstone(block: RowBlock, row: number): boolean {
     if (this.#queues === undefined || this.#queueTombstones.length >= 2 * this.#eventsMax) return false;
     const isAlone = !isTombstoneBeside(block, row, row - 1) && !isTombstoneBeside(block, row, row + 1);
@@ -174,7 +174,8 @@ export class ChangeScanner {
       if (this.#remembered !== undefined) this.#remember(block, row, isLeased);
       return;
     }
-    if (++this.#objects <= LEARNED_FROM || this.#objects % LEARNED_FROM === 0) this.#registries.learn(this.#name(data));
+    if (++this.#objects <= LEARN_INTERVAL || this.#objects % LEARN_INTERVAL === 0)
+      this.#registries.learn(this.#name(data));
     // Objects with leases are events and heartbeats.
     if (isLeased) return;
     if (isCreation) this.#addCreation(data, block.main(row));
@@ -210,11 +211,11 @@ export class ChangeScanner {
     this.#events.push({ revision: block.main(row), key, write, ...(isHidden && { hiddenBytes: pair.value.length }) });
   }
 
-  #remember(block: RowBlock, row: number, isWorthIt: boolean): void {
+  #remember(block: RowBlock, row: number, isRelevant: boolean): void {
     const remembered = this.#remembered!;
-    if (!isWorthIt && remembered.size === 0) return;
+    if (!isRelevant && remembered.size === 0) return;
     const key = this.#name(block.data);
-    if (!isWorthIt) return void remembered.delete(key);
+    if (!isRelevant) return void remembered.delete(key);
     if (remembered.size >= REMEMBERED_MAX) remembered.clear();
     remembered.set(key, { revision: block.main(row), key, write: writeOf(scanKeyValue(block.value(row))) });
   }

@@ -5,7 +5,7 @@ import type { ObjectLife } from './object-life.ts';
 /** What a write says about the life of its key. It has no part of the value but the uids of an object and its owners, and the name of its release. */
 export interface KeyWrite {
   created: Revision;
-  /** 0n also for a lease that outlived the key: it was not the cause. */
+  /** The key's lease. It is 0n without one, and also if the lease outlived the key and thus did not cause its removal. */
   lease: bigint;
   /** Undefined for plain keys and encrypted objects. */
   lifecycle?: ObjectLife | undefined;
@@ -25,7 +25,7 @@ export interface KeyEvent {
 export interface ChangeSummary {
   first: Revision;
   last: Revision;
-  /** A write may be older than `first`. */
+  /** The tombstones, and the writes that explain them. Such a write may be older than `first`. */
   events: KeyEvent[];
   /**
    * The deletions in folders that get new keys as fast as they lose them, such as work queues. They never raise an alarm, so they are kept

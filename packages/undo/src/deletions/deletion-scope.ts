@@ -32,7 +32,7 @@ function objectTargets(
 ): Pick<DeletionScope, 'targetOf' | 'targetCount' | 'isNamed'> {
   const isNamed = names !== undefined || kinds?.some((kind) => kind.includes('/')) === true;
   const isWhole = kinds === undefined && names === undefined && !hasLabels;
-  const nameOf = (object: ObjectLocation): string | undefined => {
+  const targetName = (object: ObjectLocation): string | undefined => {
     const { kind, plural, name } = object;
     const isOwnNamespace = namespaces !== undefined && kind === 'Namespace';
     // The object of a namespace is selected only because its content needs it.
@@ -44,7 +44,7 @@ function objectTargets(
   return {
     targetOf: (key) => {
       const object = isSelected(key) ? locateIn(key, registries) : undefined;
-      return object && nameOf(object);
+      return object && targetName(object);
     },
     targetCount: count(namespaces) * (isNamed ? count(kinds) * count(names) : 1),
     isNamed,

@@ -39,7 +39,7 @@ export interface HistorySegment {
   lives(range: KeyRange, keys: ReadonlySet<string>, visit: VisitRow): Promise<void>;
 }
 
-/** The end of one life of a key. */
+/** The removal of a key, which ends one *life* of it: the span from its creation to its tombstone. */
 export interface Removal {
   key: string;
   /** The revision that set the object's deletionTimestamp or Helm's mark `uninstalling`, otherwise that of the tombstone. */
@@ -71,7 +71,7 @@ export interface RevisionTime {
   ms: number;
   /** False when the revision may be much older. */
   isClose: boolean;
-  /** It is no older than this; absent when nothing says so. */
+  /** The earliest time at which the revision can have been written, if that is known. */
   earliestMs?: number;
 }
 
@@ -100,7 +100,7 @@ export interface Deletion {
   dependents: DeletedKey[];
   /** Objects that may be dependents, too; see `hiddenDependents`. Only the newest deletion has them. */
   hiddenDependents?: DeletedKey[];
-  /** No times were recorded where they would have decided what belongs to it. */
+  /** It is true if recorded times were missing, so that its extent was estimated from revisions. */
   isGuessed: boolean;
 }
 

@@ -4,38 +4,39 @@ import type { Deletion, DeletionScope, HistorySegment, Removal, TargetDeletions,
 import {
   DeletionBuilder,
   endedLease,
-  strikesOf,
+  groupIntoBatches,
   type CausedRemoval,
-  type Strike,
+  type DeletionBatch,
   type TimeOf,
 } from './group-removals.ts';
 import { hiddenDependents } from './hidden-dependents.ts';
 import { readRemovals } from './read-removals.ts';
 import { isReleaseRecord, RemovalCauses } from './removal-causes.ts';
 
+/** How many deletions before the newest one are returned for each target. */
 const EARLIER_MAX = 3;
-/** Each is a request to the live cluster. */
-const LEASES_ASKED_MAX = 200;
+/** Maximum number of leases to check, because each check is a request to the live cluster. */
+const LEASE_CHECKS_MAX = 200;
 
 export interface FindOptions {
   /** What the live cluster has done since the newest backup. */
   later?: HistorySegment | undefined;
-  /** Keys of a lease that still exists did not expire. */
+  /** Asks the live cluster whether a lease still exists. If it does, its keys were deleted and did not expire. */
   isLeaseLive?: ((lease: bigint) => Promise<boolean>) | undefined;
   /** Returns observers of the rows of a segment; see `readRemovals`. */
   observe?: ((segment: HistorySegment) => { onChange?: VisitRow; onLife?: VisitRow }) | undefined;
 }
 
 /**
- * Finds the newest deletion of each target. A deletion is what one command removed:
+ * Finds the newest deletion of each *target*, which is a key, prefix, object or namespace that the user selected.
  *
- * - the keys of one transaction, or
- * - a Kubernetes object from its deletionTimestamp on, with all that went because of it, or
- * - a Helm release from the mark in its record on, or
- * - several of these that follow each other closely (`DeletionBuilder.takes`).
+ * 1. The history is read backwards in segments, and only as far as needed. Each deleted key gives a *removal*.
+ * 2. Each removal is traced to its root cause, such as the deletion of its namespace, its owner or its Helm release.
+ * 3. Removals whose root causes began in one revision form a *batch*.
+ * 4. Batches that follow each other closely form a *deletion*, which is what one command removed (`DeletionBuilder`).
  *
- * No command is behind the expiry of a lease or a controller's replacing of a Pod. These count only for keys that were named, and where
- * nothing else was ever deleted. Reads the history backwards, and only as far as needed.
+ * Expired leases and Pods that a controller replaced are *routine*. They count only for keys that were named one by one, or if
+ * nothing else of the target was ever deleted.
  *
  * @returns no entry for a target without a deletion.
  * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
@@ -53,21 +54,21 @@ export async function findDeletions(
       // All that is known of the live cluster's revisions is that they followed the backups.
       return { ms: Infinity, isClose: false, earliestMs: (await history.timeOf(later.after))?.earliestMs ?? 0 };
     },
-    isLeaseLive: askedOnce(isLeaseLive),
+    isLeaseLive: cacheLeaseChecks(isLeaseLive),
   };
-  let found = new Map<string, Found>();
+  let found = new Map<string, TargetSearch>();
   let wasComplete = false;
   for (const segment of [...(later === undefined ? [] : [later]), ...history.segments()]) {
     const causes = new Set([...found.values()].flatMap(({ openCause }) => openCause ?? []));
     const read = await readRemovals(segment, scope, { causes, ...observe?.(segment) });
-    for (const removal of read) merge(removals, removal);
+    for (const removal of read) mergeRemoval(removals, removal);
     if (read.length > 0) found = await groupByTarget([...removals.values()], grouping);
     const all = [...found.values()];
     const isComplete =
       found.size >= scope.targetCount &&
       all.every(({ isRoutine, newest }) => !isRoutine && newest.revision >= segment.after);
     for (const one of all) if (one.newest.revision >= segment.after) one.openCause = undefined;
-    // One more segment shows whether the deletion began there, or what came before it.
+    // The deletion may have begun in an older segment, so one more is read, unless an earlier deletion already bounds it.
     const isPlainKey = scope.isNamed && scope.registryPrefixes.length === 0;
     if (isComplete && (isPlainKey || wasComplete || all.every(({ earlier }) => earlier.length > 0))) break;
     wasComplete = isComplete;
@@ -75,8 +76,8 @@ export async function findDeletions(
   return found;
 }
 
-/** An object whose deletion spans two segments is found in both. The older one knows better how it began. */
-function merge(removals: Map<string, Removal>, removal: Removal): void {
+/** Adds a removal. One that spans two segments is found twice: the older segment has its beginning, and the newer one its end. */
+function mergeRemoval(removals: Map<string, Removal>, removal: Removal): void {
   const life = `${removal.created || -removal.began} ${removal.key}`;
   const later = removals.get(life);
   removals.set(life, later === undefined ? removal : { ...removal, ended: later.ended });
@@ -88,14 +89,15 @@ interface Grouping {
   isLeaseLive: (lease: bigint) => Promise<boolean>;
 }
 
-interface Found extends TargetDeletions {
+interface TargetSearch extends TargetDeletions {
   /** Only leases and controllers removed keys so far. */
   isRoutine: boolean;
-  /** The object with which it began, while its first deletionTimestamp may be in an older segment. */
+  /** The key of the root cause, which is followed into older segments, because its deletionTimestamp may have been set there. */
   openCause: string | undefined;
 }
 
-async function groupByTarget(removals: readonly Removal[], grouping: Grouping): Promise<Map<string, Found>> {
+/** Sorts the removals by target, and finds the deletions of each. Removals outside of all targets may be their dependents. */
+async function groupByTarget(removals: readonly Removal[], grouping: Grouping): Promise<Map<string, TargetSearch>> {
   const { targetOf, registryPrefixes } = grouping.scope;
   const causes = new RemovalCauses(removals, registryPrefixes);
   const byTarget = new Map<string, CausedRemoval[]>();
@@ -108,13 +110,13 @@ async function groupByTarget(removals: readonly Removal[], grouping: Grouping): 
     if (target !== undefined) append(byTarget, target, caused);
     else {
       others.push(caused);
-      // Helm's record owns nothing: who selects Secrets does not ask for the workloads of their release.
+      // A Helm release's record is a Secret. Its objects are no dependents, or selecting Secrets would also select workloads.
       for (const cause of chain) if (!isReleaseRecord(cause)) append(dependents, cause, removal);
     }
   }
-  const found = new Map<string, Found>();
+  const found = new Map<string, TargetSearch>();
   for (const [target, own] of byTarget) {
-    const one = await deletionsOf(strikesOf(own), grouping, (removal) => dependents.get(removal) ?? []);
+    const one = await buildDeletions(groupIntoBatches(own), grouping, (removal) => dependents.get(removal) ?? []);
     const hidden = await hiddenDependents(one.newest, { own, others, timeOf: grouping.timeOf });
     if (hidden.length > 0) one.newest.hiddenDependents = hidden;
     found.set(target, one);
@@ -122,27 +124,28 @@ async function groupByTarget(removals: readonly Removal[], grouping: Grouping): 
   return found;
 }
 
-async function deletionsOf(
-  all: readonly Strike[],
+/** Joins the batches of one target, given newest first, into its newest deletion and a few earlier ones. */
+async function buildDeletions(
+  all: readonly DeletionBatch[],
   { scope, timeOf, isLeaseLive }: Grouping,
   dependentsOf: (removal: Removal) => readonly Removal[],
-): Promise<Found> {
-  const [commanded, expired]: [Strike[], Strike[]] = [[], []];
-  for (const strike of all) {
-    const lease = endedLease(strike);
-    if (scope.isNamed) commanded.push(strike);
-    else if (lease !== undefined) ((await isLeaseLive(lease)) ? commanded : expired).push(strike);
-    else if (strike.removals.some(({ root }) => root.object?.isRoutine !== true)) commanded.push(strike);
+): Promise<TargetSearch> {
+  const [deliberate, expired]: [DeletionBatch[], DeletionBatch[]] = [[], []];
+  for (const batch of all) {
+    const lease = endedLease(batch);
+    if (scope.isNamed) deliberate.push(batch);
+    else if (lease !== undefined) ((await isLeaseLive(lease)) ? deliberate : expired).push(batch);
+    else if (batch.removals.some(({ root }) => root.object?.isRoutine !== true)) deliberate.push(batch);
   }
-  const isRoutine = commanded.length === 0;
-  const strikes = isRoutine ? all : commanded;
+  const isRoutine = deliberate.length === 0;
+  const batches = isRoutine ? all : deliberate;
   const deletions: Deletion[] = [];
-  for (let next = 0; next < strikes.length && deletions.length <= EARLIER_MAX;) {
-    const builder = new DeletionBuilder(strikes[next++]!, timeOf);
-    while (next < strikes.length && (await builder.takes(strikes[next]!))) next++;
-    // A loop over keys may have begun with some that had leases.
-    const [from, to] = [strikes[next]?.revision ?? 0, builder.first.revision];
-    for (const strike of isRoutine ? [] : between(expired, from, to)) if (!(await builder.takes(strike))) break;
+  for (let next = 0; next < batches.length && deletions.length <= EARLIER_MAX;) {
+    const builder = new DeletionBuilder(batches[next++]!, timeOf);
+    while (next < batches.length && (await builder.tryPrepend(batches[next]!))) next++;
+    // A loop over keys may have begun with leased ones, which look expired. They are added if they came just before the rest.
+    const [from, to] = [batches[next]?.revision ?? 0, builder.first.revision];
+    for (const batch of isRoutine ? [] : between(expired, from, to)) if (!(await builder.tryPrepend(batch))) break;
     deletions.push(await builder.finish(dependentsOf));
   }
   const [newest, ...earlier] = deletions as [Deletion, ...Deletion[]];
@@ -151,14 +154,15 @@ async function deletionsOf(
   return { newest, earlier, expiredSince, isRoutine, openCause: newest.firstKey };
 }
 
-function between(strikes: readonly Strike[], after: Revision, before: Revision): Strike[] {
-  return strikes.filter(({ revision }) => after < revision && revision < before);
+function between(batches: readonly DeletionBatch[], after: Revision, before: Revision): DeletionBatch[] {
+  return batches.filter(({ revision }) => after < revision && revision < before);
 }
 
-function askedOnce(isLeaseLive: FindOptions['isLeaseLive']): Grouping['isLeaseLive'] {
+/** Asks about each lease at most once. A lease that is not asked about counts as expired. */
+function cacheLeaseChecks(isLeaseLive: FindOptions['isLeaseLive']): Grouping['isLeaseLive'] {
   const known = new Map<bigint, boolean>();
   return async (lease) => {
-    if (isLeaseLive !== undefined && !known.has(lease) && known.size < LEASES_ASKED_MAX) {
+    if (isLeaseLive !== undefined && !known.has(lease) && known.size < LEASE_CHECKS_MAX) {
       known.set(lease, await isLeaseLive(lease));
     }
     return known.get(lease) ?? false;

@@ -7,7 +7,7 @@ import { closeMs } from './revision-times.ts';
 
 /** Deletions belong to one accident if each begins within this time after the end of one before it. */
 export const ACCIDENT_GAP_MS = 10_000;
-/** A cluster that never stops deleting must not make one accident of a whole day. */
+/** Maximum duration of an accident, so that a cluster that never stops deleting does not make one accident of a whole day. */
 export const ACCIDENT_REACH_MS = 10 * 60_000;
 /** The deletions of a queue follow each other within this time. */
 const QUEUE_GAP_MS = 60_000;
@@ -67,7 +67,10 @@ function isWithinReach(one: ListedDeletion, other: ListedDeletion): boolean {
   return Math.abs(one.time!.ms - other.time!.ms) <= ACCIDENT_REACH_MS;
 }
 
-/** @param named A deletion that counts as a command, whatever it looks like. */
+/**
+ * Links the deliberate deletions that follow each other within `ACCIDENT_GAP_MS`.
+ * @param named A deletion that the user named. It is included even if it looks like housekeeping.
+ */
 function chainsOf(deletions: readonly ListedDeletion[], named?: ListedDeletion): ListedDeletion[][] {
   const timed = deletions
     .filter(({ isRoutine, time }) => !isRoutine && closeMs(time) !== undefined)

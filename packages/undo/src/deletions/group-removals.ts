@@ -2,73 +2,74 @@ import type { Revision } from '@etcd-ops/core';
 import type { DeletedKey, Deletion, Removal, RevisionTime } from './deletion-types.ts';
 import { DELETION_GAP_MS } from './revision-times.ts';
 
-/** Without times: the most revisions of other writers between two removals of one deletion. */
+/** Where no times are recorded, two batches of one deletion are at most this many revisions apart. */
 const UNTIMED_GAP_REVISIONS = 100;
 
-/** A selected removal, with the one that a command asked for: itself, or its namespace, definition or owner. */
+/** A removal with its root cause. That is the removal itself, or that of its namespace, definition or owner. */
 export interface CausedRemoval {
   removal: Removal;
   root: Removal;
 }
 
-/** The selected keys that went because of one revision. */
-export interface Strike {
+/** The removals whose root causes began in one revision. */
+export interface DeletionBatch {
   revision: Revision;
   removals: CausedRemoval[];
 }
 
 export type TimeOf = (revision: Revision) => Promise<RevisionTime | undefined>;
 
-/** Newest first. */
-export function strikesOf(removals: readonly CausedRemoval[]): Strike[] {
-  const strikes: Strike[] = [];
-  // Not grouped in a map: most strikes have one removal, and an array that has grown takes several times the memory.
+/** Groups removals into batches, newest first. */
+export function groupIntoBatches(removals: readonly CausedRemoval[]): DeletionBatch[] {
+  const batches: DeletionBatch[] = [];
+  // A map would need several times the memory, because most batches have one removal and a grown array has spare capacity.
   for (const one of removals.toSorted((left, right) => right.root.began - left.root.began)) {
-    const last = strikes.at(-1);
+    const last = batches.at(-1);
     if (last?.revision === one.root.began) last.removals.push(one);
-    else strikes.push({ revision: one.root.began, removals: [one] });
+    else batches.push({ revision: one.root.began, removals: [one] });
   }
-  return strikes;
+  return batches;
 }
 
 /** Returns the lease whose end would have had this effect: etcd removes all keys of a lease in one transaction. */
-export function endedLease({ removals }: Strike): bigint | undefined {
+export function endedLease({ removals }: DeletionBatch): bigint | undefined {
   const { lease } = removals[0]!.root;
   return lease !== 0n && removals.every(({ root }) => root.lease === lease && root.object === undefined)
     ? lease
     : undefined;
 }
 
-/** A deletion that grows backwards in time, from its last strike. */
+/** Builds a deletion backwards in time, starting from its last batch. */
 export class DeletionBuilder {
   readonly #timeOf: TimeOf;
   /** Newest first. */
-  readonly #strikes: Strike[] = [];
+  readonly #batches: DeletionBatch[] = [];
   readonly #keys = new Set<string>();
   #lastCreated = 0;
   #lastWritten = 0;
   #isGuessed = false;
 
-  constructor(last: Strike, timeOf: TimeOf) {
+  constructor(last: DeletionBatch, timeOf: TimeOf) {
     this.#timeOf = timeOf;
     this.#add(last);
   }
 
-  get first(): Strike {
-    return this.#strikes.at(-1)!;
+  get first(): DeletionBatch {
+    return this.#batches.at(-1)!;
   }
 
-  /** Adds the strike before the first one, if the same command made it. */
-  async takes(earlier: Strike): Promise<boolean> {
-    if (!this.#mayTake(earlier)) return false;
+  /** Adds the preceding batch if the same command made it, and returns whether it did. */
+  async tryPrepend(earlier: DeletionBatch): Promise<boolean> {
+    if (!this.#mayPrepend(earlier)) return false;
     const laterTime = await this.#timeOf(this.first.revision);
-    return this.#takesAt(earlier, await this.#timeOf(earlier.revision), laterTime);
+    return this.#prependIfClose(earlier, await this.#timeOf(earlier.revision), laterTime);
   }
 
-  /** The same without waiting, for times that are in memory: a queue has a strike for each of its keys. */
-  takesAmong(earlier: Strike, times: ReadonlyMap<Revision, RevisionTime>): boolean {
+  /** The synchronous form of `tryPrepend`, for times that are in memory. It is faster for queues, which have a batch for each key. */
+  tryPrependSync(earlier: DeletionBatch, times: ReadonlyMap<Revision, RevisionTime>): boolean {
     return (
-      this.#mayTake(earlier) && this.#takesAt(earlier, times.get(earlier.revision), times.get(this.first.revision))
+      this.#mayPrepend(earlier) &&
+      this.#prependIfClose(earlier, times.get(earlier.revision), times.get(this.first.revision))
     );
   }
 
@@ -78,12 +79,12 @@ export class DeletionBuilder {
     const members: DeletedKey[] = [];
     const dependents = new Map<string, DeletedKey>();
     let lastRevision = 0;
-    // What controllers write while they take an object down is not worth having back.
+    // Each key is restored from before its deletion began, without what controllers wrote while they finalized it.
     const deleted = ({ key, written }: Removal, root: Removal): DeletedKey => ({
       key,
       revision: written > revision ? root.began - 1 : revision,
     });
-    for (const { removals } of this.#strikes) {
+    for (const { removals } of this.#batches) {
       for (const { removal, root } of removals) {
         members.push(deleted(removal, root));
         for (const dependent of dependentsOf(removal)) dependents.set(dependent.key, deleted(dependent, root));
@@ -104,33 +105,37 @@ export class DeletionBuilder {
   }
 
   #kind(): Deletion['kind'] {
-    if (this.#strikes.every((strike) => endedLease(strike) !== undefined)) return 'lease';
-    if (this.#strikes.length > 1) return 'series';
+    if (this.#batches.every((batch) => endedLease(batch) !== undefined)) return 'lease';
+    if (this.#batches.length > 1) return 'series';
     return rootCount(this.first) === 1 && this.first.removals[0]!.root.object !== undefined ? 'object' : 'transaction';
   }
 
   /** A command removes what existed when it began, and each key once. */
-  #mayTake({ revision, removals }: Strike): boolean {
+  #mayPrepend({ revision, removals }: DeletionBatch): boolean {
     return this.#lastCreated <= revision && !removals.some(({ removal }) => this.#keys.has(removal.key));
   }
 
-  #takesAt(earlier: Strike, time: RevisionTime | undefined, laterTime: RevisionTime | undefined): boolean {
+  #prependIfClose(
+    earlier: DeletionBatch,
+    time: RevisionTime | undefined,
+    laterTime: RevisionTime | undefined,
+  ): boolean {
     const isSame = isCloseInTime(time, laterTime) ?? this.#guess(earlier);
     if (isSame) this.#add(earlier);
     return isSame;
   }
 
-  #add(strike: Strike): void {
-    this.#strikes.push(strike);
-    for (const { removal, root } of strike.removals) {
+  #add(batch: DeletionBatch): void {
+    this.#batches.push(batch);
+    for (const { removal, root } of batch.removals) {
       this.#keys.add(removal.key);
       this.#lastCreated = Math.max(this.#lastCreated, root.created);
       this.#lastWritten = Math.max(this.#lastWritten, root.written);
     }
   }
 
-  /** A loop removes one key at a time, soon after each other, and nothing edits those keys meanwhile. */
-  #guess(earlier: Strike): boolean {
+  /** Decides without times. Two batches look like one loop if each has one root, they are close, and the keys were not edited meanwhile. */
+  #guess(earlier: DeletionBatch): boolean {
     this.#isGuessed = true;
     if (this.first.revision - earlier.revision > UNTIMED_GAP_REVISIONS) return false;
     return this.#lastWritten < earlier.revision && [earlier, this.first].every(isSingle);
@@ -144,10 +149,10 @@ function isCloseInTime(earlier: RevisionTime | undefined, later: RevisionTime | 
   return later.isClose && earlier.isClose ? true : undefined;
 }
 
-function rootCount({ removals }: Strike): number {
+function rootCount({ removals }: DeletionBatch): number {
   return new Set(removals.map(({ root }) => root)).size;
 }
 
-function isSingle(strike: Strike): boolean {
-  return rootCount(strike) === 1 && strike.removals[0]!.root.object?.location.kind !== 'Namespace';
+function isSingle(batch: DeletionBatch): boolean {
+  return rootCount(batch) === 1 && batch.removals[0]!.root.object?.location.kind !== 'Namespace';
 }

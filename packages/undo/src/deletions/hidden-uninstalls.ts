@@ -44,15 +44,18 @@ export async function beforeHiddenUninstalls(deletion: Deletion, context: Uninst
   );
   for (const record of newest.values()) {
     const key = nameOfKey(record.key);
-    const revision = await unmarkedRevision(record, deletion, context);
+    const revision = await findUnmarkedRevision(record, deletion, context);
     if (revision === undefined) found.doubtful.push(key);
     else found.older.push({ key, revision });
   }
   return found;
 }
 
-/** The writes that lead up to the deletion without a pause are Helm's marks. The one before is none, unless Helm waited after it. */
-async function unmarkedRevision(
+/**
+ * Finds the last version of a record before Helm marked it. Writes that lead up to the deletion without a pause count as marks.
+ * The write before them is the result, unless the pause after it may have been Helm waiting for a hook.
+ */
+async function findUnmarkedRevision(
   record: SavedObject,
   { revision, time }: Deletion,
   context: UninstallContext,

@@ -56,7 +56,7 @@ export {
 } from './list-deletions.ts';
 export { mergeSummaries } from './merge-summaries.ts';
 export { noDeletion } from './no-deletion.ts';
-export { containerKeys, goesByItself, isCleanedUp, isRoutineObject, isTransient } from './read-removals.ts';
+export { containerKeys, isRemovedAutomatically, isCleanedUp, isRoutineObject, isTransient } from './read-removals.ts';
 export { deletionsSince, findDeletionAt, findDeletionById, type LocatedDeletion } from './recent-deletions.ts';
 export { closeMs, DELETION_GAP_MS } from './revision-times.ts';
 export { putSummary } from './stored-summaries.ts';

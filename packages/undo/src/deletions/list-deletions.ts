@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Revision } from '@etcd-ops/core';
 import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import type { Deletion, RevisionTime } from './deletion-types.ts';
-import { DeletionBuilder, endedLease, strikesOf, type Strike, type TimeOf } from './group-removals.ts';
+import { DeletionBuilder, endedLease, groupIntoBatches, type DeletionBatch, type TimeOf } from './group-removals.ts';
 import { closeMs } from './revision-times.ts';
 import type { SummaryRemoval } from './summary-removals.ts';
 
@@ -12,7 +12,7 @@ export interface ListedDeletion extends Deletion {
   timeline: number;
   /** All that went, oldest first. */
   removals: SummaryRemoval[];
-  /** Deletions of one area follow each other, and may continue each other; those of different areas never do. */
+  /** The namespace or top folder in which it happened. Only batches of one area are joined into a deletion. */
   area: string;
   /** No command is behind it: leases expired, or controllers replaced objects. */
   isRoutine: boolean;
@@ -20,7 +20,7 @@ export interface ListedDeletion extends Deletion {
   endMs: number | undefined;
 }
 
-/** A command waits for finalizers before the next one begins, but a person does not wait for longer than this. */
+/** Maximum time for finalizers that counts towards a deletion. A script waits for them before its next command. */
 export const FINALIZING_MS = 120_000;
 
 /**
@@ -33,15 +33,15 @@ export async function listDeletions(
 ): Promise<ListedDeletion[]> {
   const timeOf: TimeOf = (revision) => Promise.resolve(times.get(revision));
   const deletions: ListedDeletion[] = [];
-  for (const [area, strikes] of Map.groupBy(strikesOf(removals), areaOf)) {
-    for (let next = 0; next < strikes.length;) {
+  for (const [area, batches] of Map.groupBy(groupIntoBatches(removals), areaOf)) {
+    for (let next = 0; next < batches.length;) {
       const from = next;
-      const builder = new DeletionBuilder(strikes[next++]!, timeOf);
-      while (next < strikes.length && builder.takesAmong(strikes[next]!, times)) next++;
+      const builder = new DeletionBuilder(batches[next++]!, timeOf);
+      while (next < batches.length && builder.tryPrependSync(batches[next]!, times)) next++;
       const deletion = await builder.finish(() => []);
       const own: SummaryRemoval[] = [];
       for (let index = next - 1; index >= from; index--) {
-        for (const one of strikes[index]!.removals) own.push(one as SummaryRemoval);
+        for (const one of batches[index]!.removals) own.push(one as SummaryRemoval);
       }
       deletions.push({
         ...deletion,
@@ -49,21 +49,21 @@ export async function listDeletions(
         timeline,
         removals: own,
         area,
-        isRoutine: isRoutineStrike(builder.first),
-        endMs: endOf(times.get(strikes[from]!.revision), times.get(deletion.lastRevision)),
+        isRoutine: isRoutineBatch(builder.first),
+        endMs: endOf(times.get(batches[from]!.revision), times.get(deletion.lastRevision)),
       });
     }
   }
   return deletions.toSorted((left, right) => right.revision - left.revision);
 }
 
-function endOf(lastStrike: RevisionTime | undefined, lastRemoval: RevisionTime | undefined): number | undefined {
-  const [struckMs, removedMs] = [closeMs(lastStrike), closeMs(lastRemoval)];
-  return struckMs === undefined ? removedMs : Math.min(removedMs ?? struckMs, struckMs + FINALIZING_MS);
+function endOf(lastBatch: RevisionTime | undefined, lastRemoval: RevisionTime | undefined): number | undefined {
+  const [batchMs, removedMs] = [closeMs(lastBatch), closeMs(lastRemoval)];
+  return batchMs === undefined ? removedMs : Math.min(removedMs ?? batchMs, batchMs + FINALIZING_MS);
 }
 
-function isRoutineStrike(strike: Strike): boolean {
-  return endedLease(strike) !== undefined || strike.removals.every(({ root }) => root.object?.isRoutine === true);
+function isRoutineBatch(batch: DeletionBatch): boolean {
+  return endedLease(batch) !== undefined || batch.removals.every(({ root }) => root.object?.isRoutine === true);
 }
 
 /** Whether Kubernetes deletes other objects along with it. */
@@ -71,12 +71,12 @@ export function isContainer(location: ObjectLocation | undefined): boolean {
   return location?.kind === 'Namespace' || location?.kind === 'CustomResourceDefinition';
 }
 
-function areaOf(strike: Strike): string {
-  const { root, registry } = strike.removals[0] as SummaryRemoval;
-  const mode = isRoutineStrike(strike) ? 'routine' : 'command';
-  if (isContainer(root.object?.location)) return `${mode} ${strike.revision}`;
+function areaOf(batch: DeletionBatch): string {
+  const { root, registry } = batch.removals[0] as SummaryRemoval;
+  const mode = isRoutineBatch(batch) ? 'routine' : 'command';
+  if (isContainer(root.object?.location)) return `${mode} ${batch.revision}`;
   if (root.object !== undefined) return `${mode} ${registry} ${root.object.location.namespace ?? ''}`;
-  const shared = commonPrefix(strike.removals.map(({ removal }) => removal.key));
+  const shared = commonPrefix(batch.removals.map(({ removal }) => removal.key));
   return `${mode} ${shared.slice(0, shared.indexOf('/', 1) + 1)}`;
 }
 

@@ -1,9 +1,9 @@
 import { KeyHash, type KeySpan } from '@etcd-ops/core';
 
 const SLASH = 0x2f;
-/** A creation makes up for a deletion only while it is among the last so many, so filling a folder and then emptying it is no queue. */
+/** At most this many creations are credited against later deletions, so that filling and then emptying a folder is no queue. */
 const AHEAD_MAX = 100;
-/** A folder is a queue once so many of its deletions were made up for. */
+/** A folder counts as a queue once this many of its deletions were matched by creations. */
 const MATCHED_MIN = 200;
 const FOLDERS_MAX = 1_000;
 
@@ -39,7 +39,7 @@ export class QueueFolders {
     this.#folders.clear();
   }
 
-  /** Has 30 bits, which V8 keeps without an allocation. Undefined for a key without a folder. */
+  /** Hashes the key's folder to 30 bits, which V8 stores without an allocation. Returns undefined for a key without a folder. */
   #idOf(data: Uint8Array, { start, end }: KeySpan): number | undefined {
     let last = end - 1;
     while (last >= start && data[last] !== SLASH) last--;

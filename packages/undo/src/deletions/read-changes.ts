@@ -24,10 +24,10 @@ import type { ChangeSummary } from './change-summary.ts';
 import { readSummary } from './stored-summaries.ts';
 
 /** Objects that are fetched ahead of their use. */
-const AHEAD = 16;
+const PREFETCH_COUNT = 16;
 /** Smaller deltas are fetched with one request. */
 const WHOLE_BYTES_MAX = 2 * 1024 * 1024;
-/** About 400 MB of memory. */
+/** Maximum number of events to read, which take about 400 MB of memory. */
 const EVENTS_MAX = 1_000_000;
 
 /** The revisions from `first` to `last`. */
@@ -72,7 +72,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
     summaries.push(summary);
   };
   const entries = outermostSummaries(options.summaries, timeline.timeline).filter((one) => overlaps(one, span));
-  for await (const { result } of ahead(entries, (entry) => readSummary(store, entry, options))) {
+  for await (const { result } of prefetch(entries, (entry) => readSummary(store, entry, options))) {
     if (result.status === 'fulfilled') add(result.value);
     else if (!isUnusable(result.reason)) throw result.reason;
   }
@@ -97,7 +97,7 @@ export async function readChanges(store: ObjectStore, span: Span, options: ReadC
   const openPart = ({ delta }: Part): Promise<DeltaReader> =>
     openStoredDelta(store, delta, { ...options, isWhole: delta.bytes <= WHOLE_BYTES_MAX });
   let bytesDone = 0;
-  for await (const { item: part, result } of ahead(parts, openPart)) {
+  for await (const { item: part, result } of prefetch(parts, openPart)) {
     const { first, last, delta } = part;
     try {
       if (result.status === 'rejected') throw result.reason;
@@ -169,16 +169,16 @@ async function scanFull(
 }
 
 /** Yields the outcome of `read` for each item in order, and starts the next ones meanwhile. */
-async function* ahead<Item, Value>(
+async function* prefetch<Item, Value>(
   items: readonly Item[],
   read: (item: Item) => Promise<Value>,
 ): AsyncGenerator<{ item: Item; result: PromiseSettledResult<Value> }> {
   const start = (item: Item) => Promise.allSettled([read(item)]);
-  const running = items.slice(0, AHEAD).map(start);
+  const running = items.slice(0, PREFETCH_COUNT).map(start);
   try {
     for (const [index, item] of items.entries()) {
       const [result] = await running.shift()!;
-      if (index + AHEAD < items.length) running.push(start(items[index + AHEAD]!));
+      if (index + PREFETCH_COUNT < items.length) running.push(start(items[index + PREFETCH_COUNT]!));
       yield { item, result };
     }
   } finally {
@@ -186,7 +186,7 @@ async function* ahead<Item, Value>(
   }
 }
 
-/** @param others By their first revision. */
+/** Returns the parts of a span that the others do not cover. They must be sorted by their first revision. */
 export function without({ first, last }: Span, others: readonly Span[]): Span[] {
   const rest: Span[] = [];
   let next = first;

@@ -75,7 +75,10 @@ function decrypted(row: HistoryRow, { encryption }: DeletionScope): HistoryRow {
   return { revision: row.revision, key: row.key, isTombstone: row.isTombstone, put };
 }
 
-/** Owners are in the namespace of their dependents, or in none. A namespace or definition may have been marked before the segment. */
+/**
+ * Adds the keys that may be causes or dependents of the selected ones: their namespaces and definitions, and the removed objects
+ * in the same namespace or in none.
+ */
 function withRelated(
   selected: ReadonlySet<string>,
   others: ReadonlyMap<string, ObjectLocation>,
@@ -115,7 +118,7 @@ export function isCleanedUp({ plural, kind }: ObjectLocation): boolean {
 }
 
 /** Whether a key is removed without a command: by its lease, or by a controller. */
-export function goesByItself({ key, value, lease }: KeyValue, registryPrefixes: readonly string[]): boolean {
+export function isRemovedAutomatically({ key, value, lease }: KeyValue, registryPrefixes: readonly string[]): boolean {
   const location = locateIn(Buffer.from(key).toString('latin1'), registryPrefixes);
   if (location === undefined) return lease !== 0n;
   const { hasController = false, isBeingDeleted = false } = readLifecycle(value) ?? {};
@@ -149,7 +152,7 @@ interface LifeWrite {
   lifecycle: () => ObjectLife | undefined;
 }
 
-/** Follows keys from row to row. */
+/** Tracks each key from its creation to its tombstone, and collects the removals. */
 export class Lives {
   readonly #registryPrefixes: readonly string[];
   readonly #after: Revision;

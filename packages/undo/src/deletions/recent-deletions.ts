@@ -25,16 +25,16 @@ import {
 } from './read-changes.ts';
 import { removalsOf, type SummaryRemoval } from './summary-removals.ts';
 
-/** Read before the wanted time, because a deletion may have begun there. */
+/** This much history before the wanted time is read too, because a deletion may have begun there. */
 const LOOK_BACK_MS = 15 * 60_000;
-/** Read after the beginning of one deletion, and again as long as it goes on. */
+/** This much history after the beginning of a deletion is read. The span doubles while the deletion continues. */
 const LOOK_AHEAD_MS = 60 * 60_000;
 
 export interface RecentOptions extends Pick<ReadChangesOptions, 'identities' | 'signal' | 'onBytes'> {
   timeline: TimelineInventory | Lineage;
   /** Prefixes of API servers, besides those that the data shows. */
   registryPrefixes?: readonly string[] | undefined;
-  /** Routine is in no summary, so all deltas are read. */
+  /** Includes routine removals, such as expired leases. Summaries omit them, so all deltas are read. */
   withRoutine?: boolean | undefined;
 }
 
@@ -70,7 +70,7 @@ export async function deletionsSince(
   const { sinceMs } = options;
   const stretches = stretchesOf(options.timeline);
   const span = { first: firstAmong(stretches, sinceMs - LOOK_BACK_MS), last: newestOf(stretches.at(-1)!.timeline) };
-  const found = await deletionsIn(store, inventory, span, options);
+  const found = await readDeletions(store, inventory, span, options);
   const first = firstAmong(stretches, sinceMs);
   return {
     ...found,
@@ -132,7 +132,7 @@ async function findAround(
   const { timeline } = options;
   const newest = newestOf(timeline);
   if (revision > newest + 1) return undefined;
-  const holders = [
+  const observedTimes = [
     ...timeline.deltas.flatMap(({ first, last, lastObservedMs }) =>
       first <= revision && revision <= last ? [lastObservedMs] : [],
     ),
@@ -140,25 +140,25 @@ async function findAround(
       full.manifest.compactRevision < revision && revision <= full.revision ? [full.createdAtMs] : [],
     ),
   ];
-  const seenMs = Math.min(...holders);
+  const seenMs = Math.min(...observedTimes);
   // Where only a pin keeps the state before it, its deltas are gone and its summary is left.
-  const first = holders.length === 0 ? revision : Math.min(revision, firstAfter(timeline, seenMs - LOOK_BACK_MS));
+  const first = observedTimes.length === 0 ? revision : Math.min(revision, firstAfter(timeline, seenMs - LOOK_BACK_MS));
   for (let aheadMs = LOOK_AHEAD_MS; ; aheadMs *= 2) {
     const lastWithin = (ms: number): Revision => Math.max(revision, firstAfter(timeline, seenMs + ms) - 1);
-    const last = holders.length === 0 ? revision : lastWithin(aheadMs);
-    const { deletions, unread } = await deletionsIn(store, inventory, { first, last }, options);
+    const last = observedTimes.length === 0 ? revision : lastWithin(aheadMs);
+    const { deletions, unread } = await readDeletions(store, inventory, { first, last }, options);
     const deletion = choose(deletions);
     if (deletion === undefined) return undefined;
-    if (deletion.lastRevision > lastWithin(aheadMs / 2) && holders.length > 0 && last < newest) continue;
+    if (deletion.lastRevision > lastWithin(aheadMs / 2) && observedTimes.length > 0 && last < newest) continue;
     const accident = accidentAround(deletion, deletions);
     const endMs = accident.reduce((end, part) => Math.max(end, part.endMs ?? 0), 0);
     const quiet = firstAfter(timeline, endMs + ACCIDENT_GAP_MS);
-    const isCutOff = holders.length === 0 || unread.some((span) => span.last > revision && span.first <= quiet);
+    const isCutOff = observedTimes.length === 0 || unread.some((span) => span.last > revision && span.first <= quiet);
     return { deletion, timeline: timeline.timeline, accident, isCutOff, neighbours: deletions };
   }
 }
 
-async function deletionsIn(
+async function readDeletions(
   store: ObjectStore,
   inventory: Inventory,
   span: Span,
@@ -186,18 +186,18 @@ async function deletionsIn(
     const lists = await Promise.all([...byTimeline].map(([timeline, own]) => listDeletions(own, { timeline, times })));
     return lists.flat().toSorted((left, right) => right.revision - left.revision);
   };
-  const commanded = (await list(removalsOf(summaries, registries, restores), summaries)).filter(
+  const deliberate = (await list(removalsOf(summaries, registries, restores), summaries)).filter(
     ({ isRoutine }) => !isRoutine,
   );
-  if (all === undefined) return { deletions: commanded, registries: learned, unread, deltaBytes };
-  // Summaries know more than the rows do, so whatever they do not call a command is routine.
-  const known = new Set(commanded.flatMap(({ removals }) => removals.flatMap(namesOf)));
+  if (all === undefined) return { deletions: deliberate, registries: learned, unread, deltaBytes };
+  // Summaries also have what the live cluster said about leases and owners, so any removal that they omit is routine.
+  const known = new Set(deliberate.flatMap(({ removals }) => removals.flatMap(removalIds)));
   const rest = removalsOf(all.summaries, registries, restores).filter(
-    (one) => !namesOf(one).some((name) => known.has(name)),
+    (one) => !removalIds(one).some((name) => known.has(name)),
   );
   const routine = (await list(rest, all.summaries)).map((deletion) => ({ ...deletion, isRoutine: true }));
   return {
-    deletions: [...commanded, ...routine].toSorted((left, right) => right.revision - left.revision),
+    deletions: [...deliberate, ...routine].toSorted((left, right) => right.revision - left.revision),
     registries: learned,
     unread: all.unread,
     deltaBytes: deltaBytes + all.deltaBytes,
@@ -244,7 +244,7 @@ function firstAmong(stretches: readonly Stretch[], timeMs: number): Revision {
   return Math.min(firstAfter(timeline, timeMs), to + 1);
 }
 
-function namesOf({ removal: { key, began, ended = began } }: SummaryRemoval): string[] {
+function removalIds({ removal: { key, began, ended = began } }: SummaryRemoval): string[] {
   return [`${began} ${key}`, `${ended} ${key}`];
 }
 

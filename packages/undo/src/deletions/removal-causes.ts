@@ -18,7 +18,7 @@ export class RemovalCauses {
     this.#releaseRecords = Map.groupBy(objects.filter(isReleaseRecord), ({ object }) => object?.location.namespace);
   }
 
-  /** Returns the causes of a removal, from the nearest to the one that a command asked for. Each began before the one before it. */
+  /** Returns the causes of a removal, from the direct one to the root cause. Each cause began earlier than its effect. */
   chainOf(removal: Removal): Removal[] {
     const chain: Removal[] = [];
     for (let cause = this.#causeOf(removal); cause !== undefined; cause = this.#causeOf(cause)) chain.push(cause);

@@ -13,6 +13,7 @@ import type { RevisionTime } from './deletion-types.ts';
 
 /** Removals that follow each other within this time are one deletion: a loop or a tool is quicker, a person at a prompt slower. */
 export const DELETION_GAP_MS = 2_500;
+/** If this many revisions are observed together after a pause, they count as a catch-up. */
 const CAUGHT_UP_MIN = 20;
 
 /** Returns undefined for a revision that may be much older than its time. */
@@ -31,7 +32,7 @@ export async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>):
   }
 }
 
-/** @param times Those of a delta, after the last one that is known before it. */
+/** Returns when a revision was observed. `times` are those of its delta, preceded by the last known time before that delta. */
 export function timeAmong(times: readonly ObservedTime[], revision: Revision): RevisionTime | undefined {
   let [low, high] = [1, times.length];
   while (low < high) {
@@ -41,8 +42,7 @@ export function timeAmong(times: readonly ObservedTime[], revision: Revision): R
   }
   const [before, seen] = [times[low - 1], times[low]];
   if (before === undefined || seen === undefined) return undefined;
-  // Several revisions that are first seen together after a pause may have been caught up with, as after a restart of the watcher. A
-  // few are also how a quick loop begins.
+  // Many revisions that arrive together after a pause may be a catch-up, and thus much older. A few may be the start of a fast loop.
   const count = seen.revision - before.revision;
   const isClose = count === 1 || seen.observedMs - before.observedMs <= DELETION_GAP_MS;
   return {

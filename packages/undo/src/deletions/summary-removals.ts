@@ -103,7 +103,7 @@ function followLives(
   return { removals: lives.removals(), cancelled };
 }
 
-/** Fills in what no write of the removal's life tells. */
+/** Fills in the creation and the kind of a removal whose earlier writes are unknown. */
 function complete(removal: Removal, creations: readonly Revision[]): void {
   const { object, began } = removal;
   removal.created ||= creations.findLast((revision) => revision < began) ?? 0;
@@ -113,7 +113,7 @@ function complete(removal: Removal, creations: readonly Revision[]): void {
   else object.isRoutine = isRoutineObject(object.location, object.location.plural !== 'jobs');
 }
 
-/** Others keep their keys below /registry, too. */
+/** Returns whether a key below the registry belongs to another program than the API server. */
 export function isForeign(location: ObjectLocation): boolean {
   return location.kind === undefined && location.group === '' && !isTransient(location);
 }

@@ -3,9 +3,9 @@ import { keyText } from '@etcd-ops/core';
 import { describeLocation, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 
 /** An alarm, with what the next deltas need to continue or end it. */
-export type Standing = DeletionWatch['alarms'][number];
+export type TrackedAlarm = DeletionWatch['alarms'][number];
 /** The key of a claim, and the name of the volume that it had. */
-export type Disk = NonNullable<Standing['disks']>[number];
+export type Disk = NonNullable<TrackedAlarm['disks']>[number];
 
 export const WEIGHT = { light: 0, usual: 1, heavy: 2 } as const;
 /** A prefix may be as long as a key, and an alarm must fit into a message. */
@@ -19,12 +19,12 @@ export interface Accident
       DeletionAlarm,
       'id' | 'what' | 'name' | 'keys' | 'keysBefore' | 'revision' | 'release' | 'objects' | 'weight' | 'unreadClaims'
     >,
-    Pick<Standing, 'disks' | 'nodes' | 'pattern'> {
+    Pick<TrackedAlarm, 'disks' | 'nodes' | 'pattern'> {
   atMs: number;
   /** Several deletions added up to it, so no single id undoes it. */
   isSum: boolean;
-  /** Some of its keys, whose return shows that it was undone. */
-  witnesses: string[];
+  /** Some of the deleted keys. The alarm ends when they exist again. */
+  awaitedKeys: string[];
   /** The prefix of its API server. */
   registry?: string;
   /** What undoes it, if that is no undelete. */
@@ -32,7 +32,7 @@ export interface Accident
   /** The garbage collector did it, after another deletion. */
   isConsequence?: boolean;
 
-  /** Its API server and its end so far. Without a close time, no other deletion can be said to follow it. */
+  /** The API server and the end of the deletion so far, for joining later ones to it. It is absent if the time is imprecise. */
   span?: { scope: string; endMs: number };
 }
 
@@ -44,9 +44,9 @@ export interface VitalLoss {
   began: number;
   hasOwner: boolean;
   isReadable: boolean;
-  /** Of a claim, and of a volume that could be read: the key of the claim. */
+  /** The key of the PersistentVolumeClaim. It is set for a claim, and for a volume that could be read. */
   claim?: string;
-  /** It looks like the work of a pipeline. */
+  /** It was created recently or has a generated name, so a CI pipeline may have made it. */
   isYoung?: boolean;
 }
 

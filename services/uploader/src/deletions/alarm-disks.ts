@@ -1,21 +1,21 @@
 import { condemningPodOf, fieldAt, textIn } from '@etcd-ops/kubernetes/objects';
 import { isScratchClaim, judgeVolume } from '@etcd-ops/undo/undelete';
-import type { Disk, Standing } from './accident.ts';
+import type { Disk, TrackedAlarm } from './accident.ts';
 import type { ClusterReads } from './cluster-reads.ts';
-import { isStaying, readObjects } from './read-objects.ts';
+import { isLiveObject, readObjects } from './read-objects.ts';
 
-/** An alarm must fit into a message. */
+/** Maximum number of disks in an alarm, which must fit into a NATS message. */
 export const DISKS_MAX = 100;
 /** Stands for the volume of an encrypted claim. Its state stays unknown, so only an undelete ends its alarm. */
 export const UNKNOWN_VOLUME = '';
 const CLAIM_PATH = /persistentvolumeclaims\/([^/]+)\/[^/]+$/;
 
 export interface DiskState {
-  /** The claim has this volume, and nothing is about to take either. */
+  /** The claim is bound to this volume again, and neither is being deleted. */
   isBack: boolean;
-  /** Undefined: Kubernetes is about to erase it. */
+  /** What has become of the volume. It is undefined while Kubernetes is about to erase it. */
   now: 'safe' | 'lost' | 'replaced' | undefined;
-  /** The erasing policy that it has, or had before it was kept. */
+  /** The reclaim policy that erases the volume, also if it was changed to keep the volume. */
   policy: string | undefined;
 }
 
@@ -24,7 +24,7 @@ export function volumeKeyOfDisk({ claim, volume }: Disk): string {
 }
 
 /** Returns the disks that some claims had at a revision, apart from those of ephemeral volumes. */
-export async function disksOf(cluster: ClusterReads, claims: readonly string[], revision: number): Promise<Disk[]> {
+export async function readDisks(cluster: ClusterReads, claims: readonly string[], revision: number): Promise<Disk[]> {
   const keys = [...new Set(claims)].slice(0, DISKS_MAX);
   const disks = (await readObjects(cluster, keys, revision)).flatMap((claim, index) => {
     if (typeof claim !== 'object' || isScratchClaim(claim)) return [];
@@ -35,7 +35,7 @@ export async function disksOf(cluster: ClusterReads, claims: readonly string[], 
   return disks.filter((_, index) => typeof volumes[index] === 'object');
 }
 
-export function joinDisks(...lists: (readonly Disk[] | undefined)[]): Pick<Standing, 'disks'> {
+export function joinDisks(...lists: (readonly Disk[] | undefined)[]): Pick<TrackedAlarm, 'disks'> {
   const byClaim = Map.groupBy(
     lists.flatMap((list) => list ?? []),
     ({ claim }) => claim,
@@ -59,7 +59,7 @@ export async function readDiskStates(
     if (claim === 'unknown' || volume === 'unknown' || disk.volume === UNKNOWN_VOLUME) return undefined;
     if (volume === undefined) return { isBack: false, now: 'lost', policy: undefined };
     const isReplaced = claim !== undefined && fieldAt(claim, 'spec', 'volumeName') !== disk.volume;
-    const isGoing = [claim, volume, namespace].some((one) => typeof one === 'object' && !isStaying(one));
+    const isGoing = [claim, volume, namespace].some((one) => typeof one === 'object' && !isLiveObject(one));
     const isBack = claim !== undefined && !isReplaced && !isGoing && condemningPodOf(claim) === undefined;
     const { state, policy } = judgeVolume(volume, !isBack) ?? {};
     return { isBack, policy, now: state === 'endangered' ? undefined : isReplaced ? 'replaced' : 'safe' };

@@ -5,23 +5,23 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 
 export type KeyAtRevision = Pick<KeyValue, 'createRevision' | 'modRevision' | 'lease' | 'value'>;
 
-/** What a tombstone does not tell and the running cluster still knows. An answer is undefined where it does not. Keys are latin1 text. */
+/** Reads from the live cluster what tombstones do not contain. Each method returns undefined if it fails. Keys are latin1 text. */
 export interface ClusterReads {
-  /** The revision 0 is the newest. */
+  /** Reads each key at its revision, where 0 means the newest. */
   read(questions: readonly { key: string; revision: number }[]): Promise<(KeyAtRevision | undefined)[] | undefined>;
   /** @param revision 0: the newest. */
   count(prefix: string, revision: number): Promise<number | undefined>;
-  /** A few keys with which a prefix begins. */
+  /** Returns the first few keys below a prefix. */
   firstKeys(prefix: string, revision: number, limit?: number): Promise<string[] | undefined>;
   isLeaseLive(lease: bigint): Promise<boolean | undefined>;
 }
 
-/** For all questions about one delta. The delta is stored already, but its position waits. */
-const ASKING_MS_MAX = 10_000;
+/** Timeout for all requests about one delta. The delta is already stored, but its position is recorded only afterwards. */
+const TIMEOUT_MS = 10_000;
 const FIRST_KEYS = 8;
 
 /** Connects with the first question, so a delta without removals costs the cluster nothing. */
-export function askCluster(
+export function openClusterReads(
   spec: ClusterSpec,
   { etcd, logger }: Pick<ServiceContext, 'etcd' | 'logger'>,
   { clusterId, signal: stop }: { clusterId: bigint; signal: AbortSignal },
@@ -36,7 +36,7 @@ export function askCluster(
   const ask = async <Answer>(
     question: (member: EtcdMember, options: { signal: AbortSignal }) => Promise<Answer>,
   ): Promise<Answer | undefined> => {
-    signal ??= AbortSignal.any([stop, AbortSignal.timeout(ASKING_MS_MAX)]);
+    signal ??= AbortSignal.any([stop, AbortSignal.timeout(TIMEOUT_MS)]);
     try {
       const member = await (connecting ??= connect({ signal }));
       return member && (await question(member, { signal }));

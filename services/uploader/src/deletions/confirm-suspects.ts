@@ -9,70 +9,80 @@ import {
 } from './hidden-marks.ts';
 import { standardObjectsOf } from './standard-objects.ts';
 
-/** After the mark. The controller begins at five seconds; a namespace that is whole two seconds later is left to the next delta. */
-const AWAITED_MS = 7_000;
-/** What the controller did to an older suspect is in the delta. */
-const ASKED_MS = 10_000;
-/** For the first resources of a definition. */
-const MARKING_MS = 2_000;
+/** A namespace is polled until this long after the suspected write. Its controller begins to empty it after five seconds. */
+const POLL_UNTIL_MS = 7_000;
+/** An older suspect needs no request, because the delta already contains what the controller did. */
+const SUSPECT_AGE_MS_MAX = 10_000;
+/** The API server deletes or marks the first resources of a deleted CRD within this time. */
+const DEFINITION_CHECK_MS = 2_000;
 const POLL_MS = 150;
 const SUSPECTS_MAX = 16;
 
-interface Waiting {
+interface ConfirmContext {
   cluster: ClusterReads;
   clock: Pick<Clock, 'now' | 'sleep'>;
 }
 
 /**
- * Asks the cluster about the suspects that a delta cannot decide: namespaces that their controller would empty just after it, and definitions
- * whose resources are only marked. Otherwise their alarms would come later than one period and five seconds. Takes three seconds at most.
+ * Asks the live cluster whether encrypted namespaces and CRDs are being deleted. Takes three seconds at most.
+ *
+ * Encryption hides a deletionTimestamp, so a write that may have set one is only a *suspect* (hidden-marks.ts). It becomes a
+ * confirmed *mark* when the content of the namespace or CRD begins to disappear. If that happens just after the end of a delta,
+ * waiting for the next delta would delay the alarm by a whole period.
  */
-export async function confirmSuspects(hidden: HiddenMarks, waiting: Waiting): Promise<HiddenMarks> {
+export async function confirmSuspects(hidden: HiddenMarks, context: ConfirmContext): Promise<HiddenMarks> {
   if (hidden.suspects.length === 0) return hidden;
-  const nowMs = waiting.clock.now();
+  const nowMs = context.clock.now();
+  // `answer` means that two writes of a CRD had the sizes of a deletion. The other case is a namespace that is about to be emptied.
   const isDue = ({ key, atMs, isLikely, sizesOf }: Suspect): boolean =>
     sizesOf === 'answer' ||
-    (isLikely && standardObjectsOf(key).length > 0 && nowMs - atMs >= CONTROLLER_WAITS_MS && nowMs - atMs <= ASKED_MS);
+    (isLikely &&
+      standardObjectsOf(key).length > 0 &&
+      nowMs - atMs >= CONTROLLER_WAITS_MS &&
+      nowMs - atMs <= SUSPECT_AGE_MS_MAX);
   const due = hidden.suspects.filter(isDue).slice(0, SUSPECTS_MAX);
   const verdicts = await Promise.all(
-    due.map((one) => (one.sizesOf === 'answer' ? losesResources(one, waiting) : isEmptied(one, waiting))),
+    due.map((one) => (one.sizesOf === 'answer' ? checkDefinition(one, context) : pollNamespace(one, context))),
   );
-  const going = due.filter((_, index) => verdicts[index]);
-  // Over time, controllers write all resources of a definition that stays.
-  const judged = (suspect: Suspect): Suspect => {
+  const confirmed = due.filter((_, index) => verdicts[index]);
+  // A CRD is checked only briefly. Later, ordinary writes to all its resources would look like their deletion.
+  const withoutSizeHint = (suspect: Suspect): Suspect => {
     const { sizesOf: _, ...rest } = suspect;
     return rest;
   };
   const suspects = hidden.suspects
-    .filter((one) => !going.includes(one))
-    .map((one) => (due.includes(one) && nowMs - one.atMs > MARKING_MS ? judged(one) : one));
-  return { marks: [...hidden.marks, ...going], suspects };
+    .filter((one) => !confirmed.includes(one))
+    .map((one) => (due.includes(one) && nowMs - one.atMs > DEFINITION_CHECK_MS ? withoutSizeHint(one) : one));
+  return { marks: [...hidden.marks, ...confirmed], suspects };
 }
 
-/** The API server deletes or marks every resource of a definition that is going. One without resources is gone at once. */
-async function losesResources({ key, revision }: Suspect, { cluster }: Waiting): Promise<boolean> {
+/** Returns whether the first resources of a CRD were all deleted or written since the suspected write, as its deletion would cause. */
+async function checkDefinition({ key, revision }: Suspect, { cluster }: ConfirmContext): Promise<boolean> {
   const first = (await cluster.firstKeys(resourcesOf(key)[0]!, revision)) ?? [];
   const now = first.length === 0 ? undefined : await cluster.read(first.map((one) => ({ key: one, revision: 0 })));
   return now?.every((one) => one === undefined || one.modRevision > revision) === true;
 }
 
-/** Looks for the signs that `findHiddenMarks` finds in a delta. */
-async function isEmptied({ key, revision, atMs, bytes }: Suspect, { cluster, clock }: Waiting): Promise<boolean> {
+/** Polls until a namespace is gone, has grown by the conditions of its termination, or has lost an object that every namespace has. */
+async function pollNamespace(
+  { key, revision, atMs, bytes }: Suspect,
+  { cluster, clock }: ConfirmContext,
+): Promise<boolean> {
   const standard = standardObjectsOf(key);
   const atMark = await cluster.read(standard.map((one) => ({ key: one, revision })));
-  const questions = [key, ...standard.filter((_, index) => atMark?.[index] !== undefined)].map((one) => ({
+  const requests = [key, ...standard.filter((_, index) => atMark?.[index] !== undefined)].map((one) => ({
     key: one,
     revision: 0,
   }));
   for (let wasMissing = false; ; await clock.sleep(POLL_MS)) {
-    const answers = await cluster.read(questions);
+    const answers = await cluster.read(requests);
     if (answers === undefined) return false;
     const [namespace, ...content] = answers;
     if (namespace === undefined || namespace.value.length - bytes >= CONDITIONS_BYTES_MIN) return true;
-    // In a namespace that stays, its controller has put such an object back by the next check.
+    // A live namespace gets such an object back at once, so it must be missing in two polls in a row.
     const isMissing = content.includes(undefined);
     if (isMissing && wasMissing) return true;
-    if (!isMissing && clock.now() - atMs >= AWAITED_MS) return false;
+    if (!isMissing && clock.now() - atMs >= POLL_UNTIL_MS) return false;
     wasMissing = isMissing;
   }
 }

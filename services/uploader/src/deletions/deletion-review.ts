@@ -12,7 +12,7 @@
  * What always holds: a failure here fails no backup. A delta without removals, owned claims or open alarms asks etcd nothing. What etcd
  * does not tell never ends an alarm. No limit of an hour holds back a heavy alarm.
  *
- * Terms: the watch is the document in NATS that carries all state from one delta to the next. Witnesses are keys whose return is awaited.
+ * Terms: the watch is the document in NATS that carries all state from one delta to the next. A mark is a deletionTimestamp.
  * A series is the deletions of short-lived namespaces or claims with one pattern of names.
  */
 import {
@@ -36,13 +36,13 @@ import {
 } from '@etcd-ops/core';
 import { ChangeScanner, putSummary, type ChangeSummary } from '@etcd-ops/undo/deletions';
 import type { ServiceContext } from '@etcd-ops/service-kit';
-import { askCluster } from './cluster-reads.ts';
+import { openClusterReads } from './cluster-reads.ts';
 import { endedSince } from './end-alarms.ts';
 import { joinAlarms } from './raise-alarms.ts';
 import { EVENTS_MAX, reviewChanges, watchBefore } from './review-changes.ts';
 import { updateAlarms } from './update-alarms.ts';
 
-/** A delta task and the catch-up of a full may write at the same time. */
+/** Maximum attempts of the compare-and-set, because a delta task and the catch-up of a full may write at the same time. */
 const WRITES_MAX = 5;
 
 export interface ReviewOptions {
@@ -51,7 +51,7 @@ export interface ReviewOptions {
   context: Pick<ServiceContext, 'bus' | 'etcd' | 'logger' | 'clock'>;
   store: ObjectStore;
   packing: Packing;
-  /** The rows come from a full. Earlier ones may still wait in the stream, so of what it learns, only the alarms are shared. */
+  /** The rows come from a full. Earlier rows may still wait in the stream, so only the alarms are saved, and no other state. */
   isCatchUp?: boolean;
   signal: AbortSignal;
 }
@@ -119,7 +119,7 @@ export class DeletionReview {
     ]);
     const delta = { timeline, changes, bytes: facts.rowBytes, observedMs };
     const settings = { ...ALARM_DEFAULTS, ...spec.deletionAlarm };
-    await using cluster = askCluster(spec, context, { clusterId, signal });
+    await using cluster = openClusterReads(spec, context, { clusterId, signal });
     const { logger, clock } = context;
     const review = await reviewChanges(before, delta, { cluster, settings, clock });
     const { watch, summary } = review;
@@ -156,7 +156,7 @@ export class DeletionReview {
     throw new EtcdOpsError('BUS_FAILED', { message: `Other uploaders changed ${key} ${WRITES_MAX} times meanwhile` });
   }
 
-  /** Without its summary, readers read the deltas; the alarm must not depend on it. */
+  /** Stores a summary. A failure must not prevent the alarm, and only makes readers fall back to the deltas. */
   async #store(summary: ChangeSummary, timeline: number): Promise<void> {
     const { spec, store, packing, context, signal } = this.#options;
     try {

@@ -9,27 +9,27 @@ import {
   type ListedDeletion,
 } from '@etcd-ops/undo/deletions';
 import { isMadeWithNamespace, WORKLOADS } from '@etcd-ops/undo/undelete';
-import type { Standing } from './accident.ts';
-import { disksOf, joinDisks, readDiskStates } from './alarm-disks.ts';
+import type { TrackedAlarm } from './accident.ts';
+import { readDisks, joinDisks, readDiskStates } from './alarm-disks.ts';
 import type { ClusterReads } from './cluster-reads.ts';
 import type { IgnoredNames } from './ignored-names.ts';
 import { AWAITED_MAX } from './join-accidents.ts';
-import { isStaying, readObjects } from './read-objects.ts';
+import { isLiveObject, readObjects } from './read-objects.ts';
 
-/** Where a value cannot be read, these are awaited: controllers seldom own them, so undelete brings them back. */
+/** The kinds that an alarm waits for if encryption hides their owners. They seldom have one, so undelete restores them. */
 const LASTING_KINDS = new Set<string | undefined>([...WORKLOADS, 'Secret', 'ConfigMap', 'Service']);
 
-/** Makes alarms await the objects that their deletions have removed, because GitOps brings a namespace back without what Git lacks. */
+/** Adds the deleted objects to those that an alarm waits for. The namespace alone is not enough, as GitOps recreates only what Git has. */
 export async function awaitContent(
-  alarms: readonly Standing[],
+  alarms: readonly TrackedAlarm[],
   deletions: readonly ListedDeletion[],
   { cluster, ignored }: { cluster: ClusterReads; ignored: IgnoredNames },
-): Promise<Standing[]> {
+): Promise<TrackedAlarm[]> {
   const updated = [...alarms];
   for (const deletion of deletions.filter(({ isRoutine }) => !isRoutine)) {
     const index = updated.findLastIndex((one) => isAbout(one, deletion));
     if (index === -1) continue;
-    const standing = updated[index]!;
+    const tracked = updated[index]!;
     const removed = deletion.removals.flatMap(({ removal: { key, object, ended } }) =>
       object === undefined || ignored.has(key, object.location) ? [] : { key, ended, location: object.location },
     );
@@ -38,8 +38,8 @@ export async function awaitContent(
     const asked = removed
       .filter(({ ended, location }) => ended !== undefined && isLasting(location))
       .toSorted((left, right) => Number(right.location.kind === 'Secret') - Number(left.location.kind === 'Secret'))
-      .slice(0, Math.max(0, AWAITED_MAX - standing.awaited.length));
-    const disks = joinDisks(standing.disks, await disksOf(cluster, claims, deletion.revision));
+      .slice(0, Math.max(0, AWAITED_MAX - tracked.awaited.length));
+    const disks = joinDisks(tracked.disks, await readDisks(cluster, claims, deletion.revision));
     const before = await readObjects(
       cluster,
       asked.map(({ key }) => key),
@@ -49,19 +49,19 @@ export async function awaitContent(
       const object = before[place];
       return object === 'unknown'
         ? LASTING_KINDS.has(location.kind)
-        : isStaying(object) && factsOf(object!).owners.length === 0;
+        : isLiveObject(object) && factsOf(object!).owners.length === 0;
     });
     updated[index] = {
-      ...standing,
+      ...tracked,
       ...disks,
-      awaited: [...new Set([...standing.awaited, ...content.map(({ key }) => hashOfKey(key))])],
+      awaited: [...new Set([...tracked.awaited, ...content.map(({ key }) => hashOfKey(key))])],
     };
   }
   return updated;
 }
 
-function isAbout({ alarm, last, awaited }: Standing, { id, timeline, firstKey }: ListedDeletion): boolean {
-  // The command of a sum restores only its prefix.
+function isAbout({ alarm, last, awaited }: TrackedAlarm, { id, timeline, firstKey }: ListedDeletion): boolean {
+  // An alarm that sums up several deletions waits for nothing more, because its command restores only one prefix.
   if (alarm.backAt !== undefined || alarm.timeline !== timeline || alarm.isSum === true) return false;
   return alarm.id === id || last?.id === id || awaited.includes(hashOfKey(firstKey));
 }
@@ -102,44 +102,48 @@ export function noteUndeleted(
 }
 
 /** Returns an alarm that no longer awaits the keys that are back. With the last of them, it ends, unless it has disks or nodes. */
-export function withKeysBack(standing: Standing, isBack: (hash: string) => boolean, atMs: number): Standing {
-  const awaited = standing.awaited.filter((hash) => !isBack(hash));
-  const { alarm, disks = [], nodes = [] } = standing;
+export function withKeysBack(tracked: TrackedAlarm, isBack: (hash: string) => boolean, atMs: number): TrackedAlarm {
+  const awaited = tracked.awaited.filter((hash) => !isBack(hash));
+  const { alarm, disks = [], nodes = [] } = tracked;
   const missing = awaited.length || disks.length + nodes.length;
-  if (missing === 0) return { ...standing, awaited, alarm: asEnded(alarm, atMs) };
-  return awaited.length === standing.awaited.length ? standing : { ...standing, awaited, alarm: { ...alarm, missing } };
+  if (missing === 0) return { ...tracked, awaited, alarm: asEnded(alarm, atMs) };
+  return awaited.length === tracked.awaited.length ? tracked : { ...tracked, awaited, alarm: { ...alarm, missing } };
 }
 
-/** Asks the cluster about the disks and nodes of an open alarm: a key of the same name is not yet the same disk or the same labels. */
-export async function followObjects(standing: Standing, cluster: ClusterReads, atMs: number): Promise<Standing> {
-  const { awaited, disks = [], nodes = [] } = standing;
-  if (standing.alarm.backAt !== undefined || disks.length + nodes.length === 0) return standing;
+/** Checks the disks and nodes of an open alarm in the cluster. A recreated claim may have another volume, and a node may lack labels. */
+export async function checkDisksAndNodes(
+  tracked: TrackedAlarm,
+  cluster: ClusterReads,
+  atMs: number,
+): Promise<TrackedAlarm> {
+  const { awaited, disks = [], nodes = [] } = tracked;
+  if (tracked.alarm.backAt !== undefined || disks.length + nodes.length === 0) return tracked;
   const states = await readDiskStates(cluster, disks);
   const present = await readObjects(
     cluster,
     nodes.map(({ key }) => key),
     0,
   );
-  const bare = nodes.filter(({ settings }, index) => {
+  const incompleteNodes = nodes.filter(({ settings }, index) => {
     const node = present[index];
     return typeof node !== 'object' || settings.some((name) => !nodeSettingNames(node).includes(name));
   });
   const volumes = disks.flatMap(({ claim, volume: name }, index) => {
-    const [known, state] = [standing.alarm.volumes?.find((one) => one.name === name), states[index]];
+    const [known, state] = [tracked.alarm.volumes?.find((one) => one.name === name), states[index]];
     if (state === undefined || (known === undefined && state.now === 'safe' && state.policy === undefined)) {
       return known ?? [];
     }
     const { now, policy = known?.policy ?? (now === 'lost' ? 'Delete' : 'Retain') } = state;
     return { name, claim: claim.split('/').slice(-2).join('/'), policy, ...(now && { now }) };
   });
-  const unsound = [
-    ...bare.map(({ key }) => key),
+  const unrestored = [
+    ...incompleteNodes.map(({ key }) => key),
     ...disks.flatMap(({ claim }, index) => (states[index]?.isBack === true ? [] : claim)),
   ];
-  const missing = new Set([...awaited, ...unsound.map(hashOfKey)]).size;
-  const alarm = { ...standing.alarm, ...(volumes.length > 0 && { volumes }) };
-  if (missing === 0) return { ...standing, alarm: asEnded(alarm, atMs) };
-  return { ...standing, alarm: alarm.missing === undefined ? alarm : { ...alarm, missing } };
+  const missing = new Set([...awaited, ...unrestored.map(hashOfKey)]).size;
+  const alarm = { ...tracked.alarm, ...(volumes.length > 0 && { volumes }) };
+  if (missing === 0) return { ...tracked, alarm: asEnded(alarm, atMs) };
+  return { ...tracked, alarm: alarm.missing === undefined ? alarm : { ...alarm, missing } };
 }
 
 function asEnded({ missing: _missing, ...alarm }: DeletionAlarm, atMs: number): DeletionAlarm {
@@ -147,8 +151,8 @@ function asEnded({ missing: _missing, ...alarm }: DeletionAlarm, atMs: number): 
 }
 
 /** Returns the deletions whose alarms have ended between two states. */
-export function endedSince(before: Standing[], after: Standing[]): string[] {
-  const ended = (alarms: Standing[]): string[] =>
+export function endedSince(before: TrackedAlarm[], after: TrackedAlarm[]): string[] {
+  const ended = (alarms: TrackedAlarm[]): string[] =>
     alarms.flatMap(({ alarm }) => (alarm.backAt === undefined ? [] : alarm.id));
   return ended(after).filter((id) => !ended(before).includes(id));
 }

@@ -11,7 +11,7 @@ import {
 import { locateObject, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import type { ClusterReads } from './cluster-reads.ts';
 
-/** Requests for one delta. Beyond them, the keys of a folder are taken to be like those that were read. */
+/** Maximum number of keys to read for one delta. The other keys of a folder are assumed to be like those that were read. */
 const KEYS_ASKED_MAX = 256;
 const KEYS_A_REQUEST = 32;
 const LEASES_ASKED_MAX = 16;
@@ -30,7 +30,7 @@ export interface Explanation {
   ownedKinds: Set<string>;
 }
 
-/** One question: the first removal of an object, or the plain keys that one revision removed. */
+/** A removal to look up in the cluster: that of one object, or of the plain keys of one revision. */
 interface Unexplained {
   folder: string;
   events: KeyEvent[];
@@ -119,7 +119,7 @@ async function readWrites(
   { cluster, registries }: ExplainContext,
 ): Promise<Map<KeyEvent, KeyEvent>> {
   const writes = new Map<KeyEvent, KeyEvent>();
-  // A compacted revision fails its whole request, so the oldest ones share one.
+  // A compacted revision fails its whole request. Sorting puts the oldest revisions together, so that few requests fail.
   const newestFirst = events.toSorted((left, right) => right.revision - left.revision);
   for (let from = 0; from < newestFirst.length; from += KEYS_A_REQUEST) {
     const batch = newestFirst.slice(from, from + KEYS_A_REQUEST);
@@ -142,7 +142,7 @@ function leaseOf({ events }: Unexplained, writes: ReadonlyMap<KeyEvent, KeyEvent
   return first.lease === last.lease ? first.lease : 0n;
 }
 
-/** Keys of a lease that still exists did not expire. */
+/** Clears the lease of each write whose lease still exists, because such a key was deleted and did not expire. */
 async function forgetLiveLeases(
   plain: readonly Unexplained[],
   writes: ReadonlyMap<KeyEvent, KeyEvent>,

@@ -18,12 +18,12 @@ import { findVitalLosses, removedObjects } from './find-vital-losses.ts';
 import { IgnoredNames } from './ignored-names.ts';
 import { weighAccident } from './weigh-accident.ts';
 
-/** Deletions below a prefix add up while they follow each other within this time, and for at most that long. */
+/** Deletions below a prefix are added up while their gaps are below `TALLY_GAP_MS`, and for at most `TALLY_AGE_MS`. */
 const TALLY_GAP_MS = 60_000;
 const TALLY_AGE_MS = 10 * 60_000;
 const TALLIES_MAX = 32;
 const OPEN_MAX = 16;
-/** Each is two requests that walk the index of the cluster. */
+/** Maximum number of prefixes to count for one delta. Each takes two requests that walk etcd's index. */
 const COUNTED_MAX = 8;
 const FOLDER_DEPTH_MAX = 6;
 const NEVER = Number.MAX_SAFE_INTEGER;
@@ -40,9 +40,9 @@ export interface AccidentContext {
   omitted: ChangeSummary['omitted'];
 }
 
-type Memory = Pick<DeletionWatch, 'revision' | 'open' | 'tallies'>;
-type Open = Memory['open'][number];
-type Tally = Memory['tallies'][number];
+type CarriedState = Pick<DeletionWatch, 'revision' | 'open' | 'tallies'>;
+type OpenDeletion = CarriedState['open'][number];
+type Tally = CarriedState['tallies'][number];
 type Loss = Tally['all'];
 
 /**
@@ -51,9 +51,9 @@ type Loss = Tally['all'];
  */
 export async function findAccidents(
   deletions: readonly ListedDeletion[],
-  memory: Memory,
+  memory: CarriedState,
   context: AccidentContext,
-): Promise<{ accidents: Accident[] } & Omit<Memory, 'revision'>> {
+): Promise<{ accidents: Accident[] } & Omit<CarriedState, 'revision'>> {
   const finder = new AccidentFinder(memory, context);
   const accidents: Accident[] = [];
   for (const deletion of deletions.toReversed()) {
@@ -69,15 +69,15 @@ class AccidentFinder {
   readonly #context: AccidentContext;
   /** Removals up to here were judged with an earlier delta. */
   readonly #judged: number;
-  readonly #open: Map<string, Open>;
+  readonly #open: Map<string, OpenDeletion>;
   /** By area: the deletion that the last delta left open. */
-  readonly #earlier: ReadonlyMap<string, Open>;
+  readonly #earlier: ReadonlyMap<string, OpenDeletion>;
   readonly #tallies: Map<string, Tally>;
   readonly #areasSeen = new Set<string>();
   readonly #ignored: IgnoredNames;
   #counted = 0;
 
-  constructor({ revision, open, tallies }: Memory, context: AccidentContext) {
+  constructor({ revision, open, tallies }: CarriedState, context: AccidentContext) {
     this.#context = context;
     this.#judged = revision;
     this.#open = new Map(open.map((one) => [one.area, { ...one }]));
@@ -101,30 +101,31 @@ class AccidentFinder {
     const ignored = this.#ignored;
     // The pods of a claim may have gone with the part of this deletion that an earlier delta has.
     const earlier = this.#earlier.get(deletion.area);
-    const goesOn = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
-    const since = goesOn ? earlier.revision : deletion.revision;
+    const continues = earlier !== undefined && (deletion.time?.ms ?? observedMs) - earlier.lastMs <= DELETION_GAP_MS;
+    const since = continues ? earlier.revision : deletion.revision;
     const fresh = removedObjects(own.filter(({ removal }) => removal.began > this.#judged));
     const search = { cluster, ignored, since, atMs: observedMs };
     const vital = await findVitalLosses(fresh, search);
-    const accident = (await this.#ofMany(deletion, { own, lost, container })) ?? this.#ofVital(deletion, vital);
+    const accident =
+      (await this.#checkBulkLoss(deletion, { own, lost, container })) ?? this.#vitalAccident(deletion, vital);
     const applications = accident === undefined ? await findApplications(fresh, search) : [];
-    const found = accident ?? this.#ofVital(deletion, applications);
+    const found = accident ?? this.#vitalAccident(deletion, applications);
     return found && (await weighAccident(found, { removals: own, vital, applications }, cluster));
   }
 
-  async #ofMany(
+  async #checkBulkLoss(
     deletion: ListedDeletion,
     { own, lost, container }: { own: SummaryRemoval[]; lost: SummaryRemoval[]; container: SummaryRemoval | undefined },
   ): Promise<Accident | undefined> {
-    if (container !== undefined && own.length === 1) return this.#ofContainer(deletion, container);
-    const share = lost.length === 0 ? undefined : await this.#ofShare(deletion, lost);
+    if (container !== undefined && own.length === 1) return this.#containerAccident(deletion, container);
+    const share = lost.length === 0 ? undefined : await this.#checkShare(deletion, lost);
     const record = await findUninstall(own, { after: this.#judged, cluster: this.#context.cluster });
-    if (record !== undefined) return this.#ofRelease(deletion, record, lost);
-    return share ?? (container && this.#ofContainer(deletion, container));
+    if (record !== undefined) return this.#releaseAccident(deletion, record, lost);
+    return share ?? (container && this.#containerAccident(deletion, container));
   }
 
-  /** Readers of 0.4 know no subject for single objects, so for them it is a loss of keys. */
-  #ofVital({ id, revision, time, removals }: ListedDeletion, vital: readonly VitalLoss[]): Accident | undefined {
+  /** Reports single vital objects. `what` is `keys`, because readers of 0.4 accept no new value there. */
+  #vitalAccident({ id, revision, time, removals }: ListedDeletion, vital: readonly VitalLoss[]): Accident | undefined {
     if (vital.length === 0) return undefined;
     return {
       id,
@@ -135,13 +136,13 @@ class AccidentFinder {
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
-      // A cancelled deletion creates no key, so the disks of claims and volumes show their return.
-      witnesses: vital.flatMap(({ key, claim }) => (claim === undefined ? key : [])),
+      // Claims and volumes are tracked by their disks instead, because cancelling their deletion creates no key.
+      awaitedKeys: vital.flatMap(({ key, claim }) => (claim === undefined ? key : [])),
       isConsequence: vital.every(({ hasOwner }) => hasOwner),
     };
   }
 
-  memory(): Omit<Memory, 'revision'> {
+  memory(): Omit<CarriedState, 'revision'> {
     const { observedMs } = this.#context;
     const open = [...this.#open.values()].filter(({ lastMs }) => observedMs - lastMs <= DELETION_GAP_MS);
     const tallies = [...this.#tallies.values()].filter(({ lastMs }) => observedMs - lastMs <= TALLY_GAP_MS);
@@ -151,7 +152,7 @@ class AccidentFinder {
     };
   }
 
-  #ofContainer({ id, revision, time, removals }: ListedDeletion, { removal }: SummaryRemoval): Accident {
+  #containerAccident({ id, revision, time, removals }: ListedDeletion, { removal }: SummaryRemoval): Accident {
     const { kind, name } = removal.object!.location;
     return {
       id,
@@ -161,12 +162,12 @@ class AccidentFinder {
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
-      witnesses: [removal.key],
+      awaitedKeys: [removal.key],
     };
   }
 
-  /** Schedulers of 0.3 know no subject for a release, so for them it is a loss of keys. */
-  #ofRelease(
+  /** Reports an uninstalled Helm release. `what` is `keys`, because schedulers of 0.3 accept no new value there. */
+  #releaseAccident(
     { id, revision, time, removals }: ListedDeletion,
     record: SummaryRemoval,
     lost: readonly SummaryRemoval[],
@@ -185,11 +186,12 @@ class AccidentFinder {
       revision,
       atMs: time?.ms ?? this.#context.observedMs,
       isSum: false,
-      witnesses: [(part ?? record).removal.key],
+      awaitedKeys: [(part ?? record).removal.key],
     };
   }
 
-  async #ofShare(deletion: ListedDeletion, lost: readonly SummaryRemoval[]): Promise<Accident | undefined> {
+  /** Reports a deletion that takes a large share of the keys below some prefix, alone or together with recent ones. */
+  async #checkShare(deletion: ListedDeletion, lost: readonly SummaryRemoval[]): Promise<Accident | undefined> {
     const lastRevision = lost.reduce((last, { removal }) => Math.max(last, removal.ended!), 0);
     const open = this.#continue(deletion, lastRevision);
     const tallies = [...byPrefix(lost)].map(([prefix, own]) => this.#tally(prefix, own, open));
@@ -206,20 +208,20 @@ class AccidentFinder {
       close();
       const { id, revision, atMs } = loss;
       const keys = lost.map(({ removal }) => removal.key).filter((key) => key.startsWith(prefix));
-      const witnesses = [...new Set([0, keys.length >> 1, keys.length - 1].map((index) => keys[index]!))];
-      return { id, what: 'keys', name: prefix, ...measured, revision, atMs, isSum: id !== open.id, witnesses };
+      const awaitedKeys = [...new Set([0, keys.length >> 1, keys.length - 1].map((index) => keys[index]!))];
+      return { id, what: 'keys', name: prefix, ...measured, revision, atMs, isSum: id !== open.id, awaitedKeys };
     }
     return undefined;
   }
 
   /** Returns the deletion that this one continues from the delta before, or else begins one. */
-  #continue({ area, id, revision, time }: ListedDeletion, lastRevision: number): Open {
+  #continue({ area, id, revision, time }: ListedDeletion, lastRevision: number): OpenDeletion {
     const { times, observedMs } = this.#context;
     const lastMs = times.get(lastRevision)?.ms ?? observedMs;
     const atMs = time?.ms ?? lastMs;
     const before = this.#areasSeen.has(area) ? undefined : this.#open.get(area);
-    const goesOn = before !== undefined && atMs - before.lastMs <= DELETION_GAP_MS;
-    const open = goesOn ? { ...before, lastMs } : { area, id, revision, atMs, lastMs, isRaised: false };
+    const continues = before !== undefined && atMs - before.lastMs <= DELETION_GAP_MS;
+    const open = continues ? { ...before, lastMs } : { area, id, revision, atMs, lastMs, isRaised: false };
     this.#areasSeen.add(area);
     this.#open.set(area, open);
     return open;
@@ -231,14 +233,14 @@ class AccidentFinder {
     return removals.reduce((sum, { removal }) => sum + (omitted?.get(removal.key) ?? 0), removals.length);
   }
 
-  #tally(prefix: string, lost: readonly SummaryRemoval[], { id, revision, atMs, lastMs }: Open): Tally {
+  #tally(prefix: string, lost: readonly SummaryRemoval[], { id, revision, atMs, lastMs }: OpenDeletion): Tally {
     const fresh = (): Loss => ({ id, revision, atMs, keys: 0, checkAt: this.#context.settings.keysMin });
     const known = this.#tallies.get(prefix);
     const isRecent =
       known !== undefined && atMs - known.lastMs <= TALLY_GAP_MS && atMs - known.all.atMs <= TALLY_AGE_MS;
     const newest = known?.newest.id === id ? known.newest : fresh();
     const tally = { prefix, lastMs, newest, all: isRecent ? known.all : fresh() };
-    // A key that came and went since is no loss. Counted, a queue would make the expiry of its neighbours look like one.
+    // Keys that were created after the loss began do not count, or a busy queue would inflate the loss.
     for (const loss of [tally.newest, tally.all]) {
       loss.keys += this.#count(lost.filter(({ removal }) => removal.created <= loss.revision));
     }
@@ -246,7 +248,7 @@ class AccidentFinder {
     return tally;
   }
 
-  /** Returns the size of a loss if it is a large share. What was created meanwhile makes up for it, as in a queue. */
+  /** Counts the prefix before and after a loss, and returns its size if the net loss is a large share. */
   async #measure(
     prefix: string,
     loss: Loss,
@@ -271,7 +273,7 @@ class AccidentFinder {
     return undefined;
   }
 
-  /** An object with an owner follows it, and the owner's deletion counts. */
+  /** Returns whether a removal counts as a loss. An object with an owner does not, because the owner's deletion is counted. */
   #isLoss({ removal: { object } }: SummaryRemoval): boolean {
     if (object === undefined) return true;
     const { location, uid, ownerUids, isRoutine } = object;

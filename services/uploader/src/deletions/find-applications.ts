@@ -3,9 +3,9 @@ import { WORKLOADS } from '@etcd-ops/undo/undelete';
 import type { VitalLoss } from './accident.ts';
 import { DISKS_MAX } from './alarm-disks.ts';
 import type { ClusterReads } from './cluster-reads.ts';
-import { isStaying, isYoung, readObjects } from './read-objects.ts';
+import { isLiveObject, isYoung, readObjects } from './read-objects.ts';
 
-/** Each costs a few requests. */
+/** Maximum number of namespaces to check, because each costs a few requests. */
 const NAMESPACES_MAX = 8;
 const WORKLOAD_FOLDERS = ['deployments', 'statefulsets', 'daemonsets'];
 /** Their controllers prune all that they have applied. */
@@ -24,12 +24,15 @@ interface Search {
 }
 
 /**
- * Returns the objects whose deletion takes an application, even without a disk: what GitOps applies it from, workloads that go with a
- * Service, and the last workloads of a namespace. What is back already, as after `kubectl replace --force`, does not count.
+ * Returns the objects whose deletion removes an application: GitOps resources, workloads that were deleted with a Service, and
+ * the last workloads of a namespace. Objects that exist again, as after `kubectl replace --force`, do not count.
  */
 export async function findApplications(objects: readonly VitalLoss[], search: Search): Promise<VitalLoss[]> {
   const candidates = objects
-    .filter(({ location, hasOwner, isReadable }) => isReadable && !hasOwner && (isGitOps(location) || isPart(location)))
+    .filter(
+      ({ location, hasOwner, isReadable }) =>
+        isReadable && !hasOwner && (isGitOps(location) || isWorkloadOrService(location)),
+    )
     .slice(0, DISKS_MAX);
   const { cluster, atMs } = search;
   const keys = candidates.map(({ key }) => key);
@@ -40,15 +43,15 @@ export async function findApplications(objects: readonly VitalLoss[], search: Se
     candidates.map(({ began }) => began - 1),
   );
   const gone = candidates.flatMap((one, index) =>
-    isStaying(before[index]) && !isStaying(now[index]) ? { ...one, isYoung: isYoung(before[index], atMs) } : [],
+    isLiveObject(before[index]) && !isLiveObject(now[index]) ? { ...one, isYoung: isYoung(before[index], atMs) } : [],
   );
   const lost = gone.filter(({ location }) => isGitOps(location));
   const byNamespace = Map.groupBy(
-    gone.filter(({ location }) => isPart(location)),
+    gone.filter(({ location }) => isWorkloadOrService(location)),
     ({ location }) => location.namespace,
   );
   for (const own of [...byNamespace.values()].slice(0, NAMESPACES_MAX)) {
-    if (await takeApplication(own, search)) lost.push(...own);
+    if (await checkApplicationLost(own, search)) lost.push(...own);
   }
   return lost;
 }
@@ -57,12 +60,12 @@ function isGitOps({ plural, group }: ObjectLocation): boolean {
   return GITOPS_KINDS.has(`${plural}.${group}`);
 }
 
-function isPart({ kind }: ObjectLocation): boolean {
+function isWorkloadOrService({ kind }: ObjectLocation): boolean {
   return kind === 'Service' || WORKLOADS.has(kind);
 }
 
-/** The namespace is counted, because the other part of the deletion may be in another delta. */
-async function takeApplication([first]: readonly VitalLoss[], { cluster, since }: Search): Promise<boolean> {
+/** Compares the namespace's workloads and Services before and now. It asks etcd, as a part of the deletion may be in another delta. */
+async function checkApplicationLost([first]: readonly VitalLoss[], { cluster, since }: Search): Promise<boolean> {
   const { registry, location } = first!;
   const count = async (folders: readonly string[], revision: number): Promise<number> => {
     const counts = await Promise.all(

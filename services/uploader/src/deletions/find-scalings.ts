@@ -9,12 +9,12 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 import { deletionId, type KnownRegistries, type ChangeSummary, type KeyEvent } from '@etcd-ops/undo/deletions';
 import { namesOfObjects, WEIGHT, type Accident } from './accident.ts';
-import { DISKS_MAX, disksOf, volumeKeyOfDisk } from './alarm-disks.ts';
+import { DISKS_MAX, readDisks, volumeKeyOfDisk } from './alarm-disks.ts';
 import type { ClusterReads } from './cluster-reads.ts';
 import type { IgnoredNames } from './ignored-names.ts';
 import { objectOf, readObjects } from './read-objects.ts';
 
-/** Writes of a StatefulSet's status that are passed over on the way back to its scaling. */
+/** Maximum number of versions of a StatefulSet to read backwards in search of the one before the scale-down. */
 const WRITES_MAX = 16;
 const SETS_MAX = 16;
 
@@ -24,19 +24,19 @@ interface Search {
   registries: KnownRegistries;
 }
 
-/** Returns the scalings that have handed claims to stopping pods. Nothing is deleted yet, but the disks go when the pods do. */
+/** Finds scale-downs of StatefulSets that have made stopping pods the owners of their claims. The disks are deleted with those pods. */
 export async function findScalings(
   { changes, timeline, observedMs }: { changes: ChangeSummary; timeline: number; observedMs: number },
   search: Search,
 ): Promise<Accident[]> {
   const { cluster } = search;
   const accidents: Accident[] = [];
-  const bySet = Map.groupBy(await condemnedClaims(changes.events, search), ({ set }) => set);
+  const bySet = Map.groupBy(await findCondemnedClaims(changes.events, search), ({ set }) => set);
   for (const [set, claims] of [...bySet].slice(0, SETS_MAX)) {
     const { key, registry, revision: handedOver } = claims[0]!;
     const location = locateObject(set, registry)!;
-    const revision = await beforeScaling(cluster, { set, location, claim: key, revision: handedOver - 1 });
-    const disks = await disksOf(
+    const revision = await findRevisionBeforeScaling(cluster, { set, location, claim: key, revision: handedOver - 1 });
+    const disks = await readDisks(
       cluster,
       claims.map((one) => one.key),
       revision,
@@ -61,14 +61,14 @@ export async function findScalings(
       atMs: changes.times.get(handedOver)?.ms ?? observedMs,
       isSum: true,
       command: rollbackCommand({ ...selection, revision }, []),
-      witnesses: [],
+      awaitedKeys: [],
       disks,
     });
   }
   return accidents;
 }
 
-async function condemnedClaims(events: readonly KeyEvent[], { cluster, ignored, registries }: Search) {
+async function findCondemnedClaims(events: readonly KeyEvent[], { cluster, ignored, registries }: Search) {
   const owned = events
     .flatMap(({ key, revision, write }) => {
       if (write?.lifecycle?.ownerUids.length !== 1 || write.lifecycle.isBeingDeleted || !/-\d+$/.test(key)) return [];
@@ -79,7 +79,7 @@ async function condemnedClaims(events: readonly KeyEvent[], { cluster, ignored, 
         : [];
     })
     .slice(-DISKS_MAX);
-  const podsAt = async (offset: number): Promise<(string | undefined)[]> => {
+  const readOwnerPods = async (offset: number): Promise<(string | undefined)[]> => {
     const claims = await readObjects(
       cluster,
       owned.map(({ key }) => key),
@@ -87,7 +87,7 @@ async function condemnedClaims(events: readonly KeyEvent[], { cluster, ignored, 
     );
     return claims.map((claim) => (typeof claim === 'object' ? condemningPodOf(claim) : undefined));
   };
-  const [before, after] = [await podsAt(-1), await podsAt(0)];
+  const [before, after] = [await readOwnerPods(-1), await readOwnerPods(0)];
   return owned.flatMap((one, index) => {
     const name = before[index] === undefined ? after[index]?.replace(/-\d+$/, '') : undefined;
     return name === undefined ? [] : { ...one, set: `${one.registry}/statefulsets/${one.location.namespace}/${name}` };
@@ -95,7 +95,7 @@ async function condemnedClaims(events: readonly KeyEvent[], { cluster, ignored, 
 }
 
 /** Returns the last revision at which the StatefulSet had a replica for the claim, or else the given one. */
-async function beforeScaling(
+async function findRevisionBeforeScaling(
   cluster: ClusterReads,
   { set, location, claim, revision }: { set: string; location: ObjectLocation; claim: string; revision: number },
 ): Promise<number> {

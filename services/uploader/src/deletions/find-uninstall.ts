@@ -2,7 +2,7 @@ import type { SummaryRemoval } from '@etcd-ops/undo/deletions';
 import { releaseRecordOf } from '@etcd-ops/kubernetes/objects';
 import type { ClusterReads } from './cluster-reads.ts';
 
-/** Each is a request to the cluster. */
+/** Maximum number of encrypted records to check, because each check is a request to the cluster. */
 const COUNTED_MAX = 2;
 
 /**

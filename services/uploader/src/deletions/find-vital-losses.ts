@@ -14,9 +14,9 @@ import { isFinished, isScratchClaim, judgeVolume, WORKLOADS } from '@etcd-ops/un
 import type { VitalLoss } from './accident.ts';
 import { DISKS_MAX, volumeKeyOfDisk } from './alarm-disks.ts';
 import type { ClusterReads } from './cluster-reads.ts';
-import { hiddenClaims, hiddenVolumes } from './hidden-disks.ts';
+import { findEncryptedClaims, findEncryptedVolumes } from './hidden-disks.ts';
 import type { IgnoredNames } from './ignored-names.ts';
-import { isStaying, isYoung, readObjects } from './read-objects.ts';
+import { isLiveObject, isYoung, readObjects } from './read-objects.ts';
 
 /** A namespace with more pods than this is taken to use its claims. */
 const USERS_MAX = 200;
@@ -59,53 +59,56 @@ export async function findVitalLosses(objects: readonly VitalLoss[], search: Sea
     await readBefore(ofKind('PersistentVolumeClaim'), search),
     await readBefore(ofKind('PersistentVolume'), search),
   ];
-  const isHidden = ({ object, isReadable }: Read): boolean => object === undefined && !isReadable;
+  const isEncrypted = ({ object, isReadable }: LossWithObject): boolean => object === undefined && !isReadable;
   return [
-    ...(await doomedClaims(
-      claims.filter((one) => !isHidden(one)),
+    ...(await findEndangeredClaims(
+      claims.filter((one) => !isEncrypted(one)),
       search,
     )),
-    ...(await boundVolumes(volumes, search)),
-    ...(await hiddenClaims(claims.filter(isHidden), search.cluster)),
-    ...(await hiddenVolumes(volumes.filter(isHidden), search.cluster)),
+    ...(await findBoundVolumes(volumes, search)),
+    ...(await findEncryptedClaims(claims.filter(isEncrypted), search.cluster)),
+    ...(await findEncryptedVolumes(volumes.filter(isEncrypted), search.cluster)),
     ...(await readBefore(system, search)),
-    ...((await areAllNodes(ofKind('Node'), search)) ? await readBefore(ofKind('Node'), search) : []),
+    ...((await checkAllNodesLost(ofKind('Node'), search)) ? await readBefore(ofKind('Node'), search) : []),
   ];
 }
 
-type Read = VitalLoss & { object: JsonObject | undefined };
+type LossWithObject = VitalLoss & { object: JsonObject | undefined };
 
-/** Adds each object as it was, if that is known. A later write to a marked object looks like a mark, too, and is left out. */
-async function readBefore(losses: readonly VitalLoss[], { cluster }: Search): Promise<Read[]> {
+/** Reads each object as it was before its removal. One that already had a deletionTimestamp is left out, because it is no new loss. */
+async function readBefore(losses: readonly VitalLoss[], { cluster }: Search): Promise<LossWithObject[]> {
   const asked = losses.slice(0, DISKS_MAX);
   const seen = await readObjects(
     cluster,
     asked.map(({ key }) => key),
     asked.map(({ began }) => began - 1),
   );
-  return asked.flatMap((one, index): Read[] => {
+  return asked.flatMap((one, index): LossWithObject[] => {
     const object = seen[index];
     if (object === 'unknown') return [{ ...one, object: undefined }];
-    return isStaying(object) ? [{ ...one, object }] : [];
+    return isLiveObject(object) ? [{ ...one, object }] : [];
   });
 }
 
-/** A claim that is young and that nothing mounts is the leftover of a job. One that a pod owns goes with it, or was a scaling. */
-async function doomedClaims(claims: readonly Read[], search: Search): Promise<VitalLoss[]> {
-  const volumeOf = ({ key, object = {} }: Read): string =>
+/**
+ * Returns the claims whose deletion endangers data. It skips young claims that nothing mounts, which jobs leave behind, and
+ * claims that a pod owns, which are ephemeral or are reported by `findScalings`.
+ */
+async function findEndangeredClaims(claims: readonly LossWithObject[], search: Search): Promise<VitalLoss[]> {
+  const volumeOf = ({ key, object = {} }: LossWithObject): string =>
     volumeKeyOfDisk({ claim: key, volume: textIn(fieldAt(object, 'spec', 'volumeName')) });
   const volumes = await readObjects(
     search.cluster,
     claims.map(volumeOf),
     claims.map(({ began }) => began - 1),
   );
-  const doomed: VitalLoss[] = [];
+  const endangered: VitalLoss[] = [];
   // The claims of one deletion are in one namespace, unless an owner took them.
   let mounted: ReadonlySet<string> | 'unknown' | undefined;
   for (const [index, one] of claims.entries()) {
     const [{ key, object, hasOwner }, volume] = [one, volumes[index]];
     if (object === undefined || volume === 'unknown') {
-      if (!hasOwner) doomed.push(one);
+      if (!hasOwner) endangered.push(one);
       continue;
     }
     if (volume === undefined || judgeVolume(volume, true) === undefined) continue;
@@ -113,15 +116,15 @@ async function doomedClaims(claims: readonly Read[], search: Search): Promise<Vi
     const hasLastingOwner = factsOf(object).owners.some(({ kind }) => !JOB_KINDS.test(kind));
     const isRecent = isYoung(object, search.atMs);
     if (isRecent && !hasLastingOwner) {
-      mounted ??= await mountedClaims(one, search);
+      mounted ??= await readMountedClaims(one, search);
       if (mounted !== 'unknown' && !mounted.has(key)) continue;
     }
-    doomed.push({ ...one, claim: key, isYoung: isRecent });
+    endangered.push({ ...one, claim: key, isYoung: isRecent });
   }
-  return doomed;
+  return endangered;
 }
 
-async function mountedClaims(
+async function readMountedClaims(
   { registry, location }: VitalLoss,
   { cluster, since }: Search,
 ): Promise<Set<string> | 'unknown'> {
@@ -140,21 +143,24 @@ async function mountedClaims(
 }
 
 /** A provisioner deletes a volume after its claim, so only one whose claim stays counts. */
-async function boundVolumes(volumes: readonly Read[], { cluster, ignored }: Search): Promise<VitalLoss[]> {
-  const held = volumes.flatMap((one) => {
+async function findBoundVolumes(
+  volumes: readonly LossWithObject[],
+  { cluster, ignored }: Search,
+): Promise<VitalLoss[]> {
+  const bound = volumes.flatMap((one) => {
     const claim = one.object && !isReleased(one.object) ? claimOf(one.object, one.location)?.key : undefined;
     return claim === undefined || ignored.has(claim, locateObject(claim, one.registry)) ? [] : { ...one, claim };
   });
   const claims = await readObjects(
     cluster,
-    held.map(({ claim }) => claim),
-    held.map(({ began }) => began - 1),
+    bound.map(({ claim }) => claim),
+    bound.map(({ began }) => began - 1),
   );
-  return held.filter((_, index) => isStaying(claims[index]));
+  return bound.filter((_, index) => isLiveObject(claims[index]));
 }
 
-/** Finalizers may still hold the nodes, and a kubelet may have registered its own again, so they are counted before the first went. */
-async function areAllNodes(nodes: readonly VitalLoss[], { cluster }: Search): Promise<boolean> {
+/** Returns whether all nodes were deleted. It counts those before the deletion, as finalizers and kubelets distort the present count. */
+async function checkAllNodesLost(nodes: readonly VitalLoss[], { cluster }: Search): Promise<boolean> {
   const [first] = nodes;
   if (first === undefined) return false;
   return nodes.length >= ((await cluster.count(first.location.kindPrefix, first.began - 1)) ?? Infinity);

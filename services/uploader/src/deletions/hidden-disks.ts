@@ -6,8 +6,8 @@ import { patternOfName } from './ignored-names.ts';
  * Returns the encrypted claims whose removal may take a disk. Their policies, owners and ages are unknown, so only the claim of an
  * ephemeral volume is left out: it is called `<pod>-<volume>`, and is created after its pod.
  */
-export async function hiddenClaims(claims: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
-  const doomed: VitalLoss[] = [];
+export async function findEncryptedClaims(claims: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
+  const endangered: VitalLoss[] = [];
   for (const one of claims) {
     const { key, began, registry, location } = one;
     const [claim] = (await cluster.read([{ key, revision: began - 1 }])) ?? [];
@@ -17,18 +17,18 @@ export async function hiddenClaims(claims: readonly VitalLoss[], cluster: Cluste
       revision: claim?.createRevision ?? began - 1,
     }));
     if (pods.length > 0 && (await cluster.read(pods))?.some((pod) => pod !== undefined) === true) continue;
-    // An ordinal of a StatefulSet looks generated, too.
+    // The ordinal of a StatefulSet is cut off first, because it would make the name look generated.
     const isYoung = patternOfName(location.name.replace(/-\d{1,2}$/, '')).isGenerated;
-    doomed.push({ ...one, claim: key, isYoung });
+    endangered.push({ ...one, claim: key, isYoung });
   }
-  return doomed;
+  return endangered;
 }
 
 /**
  * Returns the encrypted volumes whose removal has left more claims than volumes. A provisioner removes a volume only after its claim, which
  * leaves enough of them.
  */
-export async function hiddenVolumes(volumes: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
+export async function findEncryptedVolumes(volumes: readonly VitalLoss[], cluster: ClusterReads): Promise<VitalLoss[]> {
   const last = volumes.reduce<VitalLoss | undefined>(
     (one, other) => (other.began > (one?.began ?? 0) ? other : one),
     undefined,

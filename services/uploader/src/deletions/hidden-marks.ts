@@ -3,6 +3,8 @@ import { createdAmong, hashOfKey, type ChangeSummary, type KeyEvent } from '@etc
 import { namespaceOfStandardObject } from './standard-objects.ts';
 
 /**
+ * A *mark* is the write that sets a deletionTimestamp. Under encryption, only its size and the writes after it reveal it.
+ *
  * The mark makes a namespace 15 bytes longer, or one block of AES. Five seconds later the controller removes the content, and writes five
  * conditions into the status. Source: k8s.io/kubernetes, pkg/controller/namespace (namespaceDeletionGracePeriod, and
  * deletion/status_condition_utils.go).
@@ -23,17 +25,18 @@ const FINALIZER_MS = 1_000;
 const DEFINITION_MARK_BYTES = { min: 288, max: 352 };
 const DEFINITION_ANSWER_BYTES = { min: -48, max: 32 };
 const DEFINITION = /^(.*)\/apiextensions\.k8s\.io\/customresourcedefinitions\/([^./]+)\.([^/]+)$/s;
-/** A controller may have others to empty first. */
+/** How long a write stays a suspect. The controller may have other namespaces to empty first. */
 const SUSPECT_MS = 120_000;
 const SUSPECTS_MAX = 100;
 
+/** A write to an encrypted namespace or definition that may be a mark. */
 export type Suspect = NonNullable<DeletionWatch['suspects']>[number];
 type Write = Pick<Suspect, 'key' | 'revision' | 'atMs' | 'bytes'>;
 
 export interface HiddenMarks {
   /** Writes that turned out to be the beginning of a deletion. They may be older than the delta. */
   marks: Suspect[];
-  /** For the next delta. */
+  /** The writes that are still undecided, and are carried over to the next delta. */
   suspects: Suspect[];
 }
 

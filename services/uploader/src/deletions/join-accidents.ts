@@ -5,32 +5,32 @@ import {
   hashOfKey,
   type ListedDeletion,
 } from '@etcd-ops/undo/deletions';
-import { subjectOf, WEIGHT, weightOf, type Accident, type Standing } from './accident.ts';
+import { subjectOf, WEIGHT, weightOf, type Accident, type TrackedAlarm } from './accident.ts';
 import { joinDisks } from './alarm-disks.ts';
 
-/** The document of a cluster must fit into a message. */
+/** Maximum number of keys that an alarm waits for, because all alarms of a cluster must fit into one NATS message. */
 export const AWAITED_MAX = 512;
 
 /**
- * Whether the command of an alarm also undoes a further deletion. This links only deletions that are worth an alarm, so it never says yes
- * where the readers of the summaries find two accidents.
+ * Returns whether the undo command of an alarm also covers a further deletion. It is stricter than `groupAccidents`, which that
+ * command uses, because it sees only the deletions that are worth an alarm.
  */
-export function standsFor({ alarm, last }: Standing, { atMs, span }: Accident, timeline: number): boolean {
+export function coversAccident({ alarm, last }: TrackedAlarm, { atMs, span }: Accident, timeline: number): boolean {
   if (last === undefined || span === undefined || alarm.backAt !== undefined) return false;
   const isClose = last.atMs <= atMs && atMs - last.endMs <= ACCIDENT_GAP_MS;
   const isWithinReach = atMs - Date.parse(alarm.at) <= ACCIDENT_REACH_MS;
   return alarm.timeline === timeline && last.scope === span.scope && isClose && isWithinReach;
 }
 
-export function lastPartOf({ id, atMs, span }: Accident): Pick<Standing, 'last'> {
+export function lastPartOf({ id, atMs, span }: Accident): Pick<TrackedAlarm, 'last'> {
   return span === undefined ? {} : { last: { id, atMs, ...span } };
 }
 
-/** Returns an alarm that stands for one more deletion of its accident. It is named after the weightiest of them. */
-export function withPart(standing: Standing, accident: Accident): Standing {
-  if (standing.last?.id === accident.id) return standing;
-  const joined = { ...awaitingAlso(standing, accident), ...lastPartOf(accident) };
-  const weight = Math.max(weightOf(standing.alarm), weightOf(accident));
+/** Adds a further deletion of the same accident to an alarm. The alarm is named after the deletion with the highest weight. */
+export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
+  if (tracked.last?.id === accident.id) return tracked;
+  const joined = { ...awaitingAlso(tracked, accident), ...lastPartOf(accident) };
+  const weight = Math.max(weightOf(tracked.alarm), weightOf(accident));
   if (accident.isConsequence === true) return { ...joined, alarm: { ...joined.alarm, weight } };
   const alarm = { ...joined.alarm, moreDeletions: (joined.alarm.moreDeletions ?? 0) + 1 };
   if (weight === weightOf(alarm)) return { ...joined, alarm };
@@ -43,38 +43,38 @@ export function withPart(standing: Standing, accident: Accident): Standing {
  * Returns the open alarm whose series an accident continues. Two numbered namespaces without disks make a series. Any others may be two
  * accidents, so it takes three.
  */
-export function seriesOf(alarms: readonly Standing[], accident: Accident): Standing | undefined {
+export function seriesOf(alarms: readonly TrackedAlarm[], accident: Accident): TrackedAlarm | undefined {
   const alike = alarms.filter((one) => one.alarm.backAt === undefined && isAlike(one, accident));
   return alike.length >= (weightOf(accident) === WEIGHT.light ? 1 : 2) ? alike.at(-1) : undefined;
 }
 
-function isAlike({ alarm, pattern }: Standing, accident: Accident): boolean {
+function isAlike({ alarm, pattern }: TrackedAlarm, accident: Accident): boolean {
   return pattern !== undefined && pattern === accident.pattern && weightOf(alarm) === weightOf(accident);
 }
 
 /** Returns an alarm that lasts until one more deletion is undone as well. */
-function awaitingAlso(standing: Standing, accident: Accident): Standing {
-  const { awaited, disks, nodes = accident.nodes } = standing;
+function awaitingAlso(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
+  const { awaited, disks, nodes = accident.nodes } = tracked;
   return {
-    ...standing,
-    awaited: [...new Set([...awaited, ...accident.witnesses.map(hashOfKey)])].slice(0, AWAITED_MAX),
+    ...tracked,
+    awaited: [...new Set([...awaited, ...accident.awaitedKeys.map(hashOfKey)])].slice(0, AWAITED_MAX),
     ...joinDisks(disks, accident.disks),
     ...(nodes && { nodes }),
   };
 }
 
 /** Returns an alarm that stands for one more deletion of its series. */
-export function withRepetition(standing: Standing, accident: Accident): Standing {
-  const series = { count: (standing.alarm.series?.count ?? 1) + 1, ignore: accident.pattern! };
-  return { ...awaitingAlso(standing, accident), alarm: { ...standing.alarm, series } };
+export function withRepetition(tracked: TrackedAlarm, accident: Accident): TrackedAlarm {
+  const series = { count: (tracked.alarm.series?.count ?? 1) + 1, ignore: accident.pattern! };
+  return { ...awaitingAlso(tracked, accident), alarm: { ...tracked.alarm, series } };
 }
 
-/** `kubectl delete` returns when a namespace is gone, so the next command of a script may begin long after the one before. */
-export function noteEnds(alarms: readonly Standing[], deletions: readonly ListedDeletion[]): Standing[] {
-  return alarms.map((standing) => {
-    const { last } = standing;
+/** Extends each alarm to the end of its last deletion. `kubectl delete` waits for that end, and only then does a script go on. */
+export function noteEnds(alarms: readonly TrackedAlarm[], deletions: readonly ListedDeletion[]): TrackedAlarm[] {
+  return alarms.map((tracked) => {
+    const { last } = tracked;
     const endMs = last && deletions.find(({ id }) => id === last.id)?.endMs;
-    if (last === undefined || endMs === undefined) return standing;
-    return { ...standing, last: { ...last, endMs: Math.max(last.endMs, Math.min(endMs, last.atMs + FINALIZING_MS)) } };
+    if (last === undefined || endMs === undefined) return tracked;
+    return { ...tracked, last: { ...last, endMs: Math.max(last.endMs, Math.min(endMs, last.atMs + FINALIZING_MS)) } };
   });
 }

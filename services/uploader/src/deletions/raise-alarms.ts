@@ -11,8 +11,8 @@ import {
 import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { accidentId, hashOfKey } from '@etcd-ops/undo/deletions';
 import type { Logger } from '@etcd-ops/service-kit';
-import { subjectOf, WEIGHT, weightOf, type Accident, type Standing } from './accident.ts';
-import { lastPartOf, seriesOf, standsFor, withPart, withRepetition } from './join-accidents.ts';
+import { subjectOf, WEIGHT, weightOf, type Accident, type TrackedAlarm } from './accident.ts';
+import { lastPartOf, seriesOf, coversAccident, withPart, withRepetition } from './join-accidents.ts';
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
@@ -45,8 +45,8 @@ export async function raiseAlarms(
     watch.unreported !== undefined && nowMs - watch.unreported.lastMs < DAY_MS ? watch.unreported : undefined;
   for (const accident of accidents) {
     if (alarms.some(({ alarm }) => alarm.id === accident.id)) continue;
-    const series = await visibleSeriesOf(alarms, accident, context);
-    if (addToStanding(alarms, accident, { series, timeline: watch.timeline, taskId })) continue;
+    const series = await findVisibleSeries(alarms, accident, context);
+    if (addToExisting(alarms, accident, { series, timeline: watch.timeline, taskId })) continue;
     const { room, pinsMax } = limitsFor(accident, alarms, context);
     if (room <= 0) {
       unreported = { count: (unreported?.count ?? 0) + 1, lastMs: nowMs };
@@ -64,22 +64,22 @@ export async function raiseAlarms(
       alarm,
       raisedMs: nowMs,
       taskId,
-      awaited: accident.witnesses.map(hashOfKey),
+      awaited: accident.awaitedKeys.map(hashOfKey),
       ...(disks && { disks }),
       ...(nodes && { nodes }),
       ...(pattern !== undefined && { pattern }),
       ...lastPartOf(accident),
     });
   }
-  return { alarms: remembered(alarms), ...(unreported && { unreported }) };
+  return { alarms: trimAlarms(alarms), ...(unreported && { unreported }) };
 }
 
-/** An alarm whose pin was released is shown nowhere, so only light deletions may continue its series. */
-async function visibleSeriesOf(
-  alarms: readonly Standing[],
+/** Returns the series that an accident continues. A series whose pin was released is hidden, so only light accidents may join it. */
+async function findVisibleSeries(
+  alarms: readonly TrackedAlarm[],
   accident: Accident,
   { store, cluster, signal }: RaiseContext,
-): Promise<Standing | undefined> {
+): Promise<TrackedAlarm | undefined> {
   const series = seriesOf(alarms, accident);
   if (series?.alarm.pin === undefined || weightOf(accident) === WEIGHT.light) return series;
   const records = await orError(() => readRetentionRecords(store, cluster, { signal }));
@@ -87,29 +87,29 @@ async function visibleSeriesOf(
 }
 
 /** Adds an accident to the alarm of its series, or to that of the deletions just before it. Returns false if it needs its own. */
-function addToStanding(
-  alarms: Standing[],
+function addToExisting(
+  alarms: TrackedAlarm[],
   accident: Accident,
-  { series, timeline, taskId }: { series: Standing | undefined; timeline: number; taskId: string },
+  { series, timeline, taskId }: { series: TrackedAlarm | undefined; timeline: number; taskId: string },
 ): boolean {
-  // An alarm that was announced as a pipeline's would hide a weightier part.
-  const hides = (one: Standing): boolean =>
+  // A serious deletion must not join a light alarm that was already sent, because no notification would report it.
+  const hides = (one: TrackedAlarm): boolean =>
     weightOf(one.alarm) === WEIGHT.light &&
     weightOf(accident) > WEIGHT.light &&
     accident.isConsequence !== true &&
     (one.taskId !== taskId || one.alarm.series !== undefined);
 
-  const standing = series ?? alarms.findLast((one) => standsFor(one, accident, timeline) && !hides(one));
-  if (standing === undefined) return false;
-  const joined = standsFor(standing, accident, timeline) ? withPart(standing, accident) : standing;
-  alarms[alarms.indexOf(standing)] = series === undefined ? joined : withRepetition(joined, accident);
+  const tracked = series ?? alarms.findLast((one) => coversAccident(one, accident, timeline) && !hides(one));
+  if (tracked === undefined) return false;
+  const joined = coversAccident(tracked, accident, timeline) ? withPart(tracked, accident) : tracked;
+  alarms[alarms.indexOf(tracked)] = series === undefined ? joined : withRepetition(joined, accident);
   return true;
 }
 
-/** Lighter alarms use up neither the alarms nor the pins of a weightier one, and the heaviest have no limit of an hour. */
+/** Returns the remaining alarms of this hour and the limit of pins. Lighter alarms do not count, and heavy ones have no hourly limit. */
 function limitsFor(
   accident: Accident,
-  alarms: readonly Standing[],
+  alarms: readonly TrackedAlarm[],
   { settings, nowMs }: RaiseContext,
 ): { room: number; pinsMax: number } {
   const weight = weightOf(accident);
@@ -125,9 +125,9 @@ function limitsFor(
   };
 }
 
-/** Forgets the alarms that have ended first, and then the lightest and oldest. */
-function remembered(alarms: readonly Standing[]): Standing[] {
-  const worth = ({ alarm }: Standing): number => (alarm.backAt === undefined ? weightOf(alarm) : -1);
+/** Trims the alarms to the limits. Ended alarms are dropped first, and then the lightest and oldest. */
+function trimAlarms(alarms: readonly TrackedAlarm[]): TrackedAlarm[] {
+  const worth = ({ alarm }: TrackedAlarm): number => (alarm.backAt === undefined ? weightOf(alarm) : -1);
   const ranked = alarms
     .toReversed()
     .toSorted((left, right) => worth(right) - worth(left))
@@ -145,7 +145,7 @@ export function joinAlarms(own: Alarms['alarms'], others: Alarms['alarms'], nowM
     const other = others.find(({ alarm }) => alarm.id === one.alarm.id);
     return other?.alarm.backAt === undefined ? one : other;
   };
-  return remembered(
+  return trimAlarms(
     [...own.map(orEnded), ...others.filter(isNew)].toSorted((left, right) => left.raisedMs - right.raisedMs),
   );
 }

@@ -3,23 +3,23 @@ import type { ClusterReads, KeyAtRevision } from './cluster-reads.ts';
 
 /** etcd takes 128 operations in a transaction by default, but a value may have a megabyte. */
 const BATCH = 32;
-/** What has lived for less than this may be the work of a pipeline. */
+/** An object younger than this may be a temporary one of a CI pipeline. */
 const YOUNG_MS = 3_600_000;
 
 /** `unknown`: it is encrypted, or the cluster does not tell. Undefined: it does not exist. */
-export type Seen = JsonObject | 'unknown' | undefined;
+export type ObservedObject = JsonObject | 'unknown' | undefined;
 
-/** @param revision Of all keys, or of each. 0 is the newest. */
+/** Reads objects at one revision, or each at its own. The revision 0 is the newest. */
 export async function readObjects(
   cluster: ClusterReads,
   keys: readonly string[],
   revision: number | readonly number[],
-): Promise<Seen[]> {
+): Promise<ObservedObject[]> {
   const questions = keys.map((key, index) => ({
     key,
     revision: typeof revision === 'number' ? revision : revision[index]!,
   }));
-  const seen: Seen[] = [];
+  const seen: ObservedObject[] = [];
   while (seen.length < keys.length) {
     const batch = questions.slice(seen.length, seen.length + BATCH);
     const answers = await cluster.read(batch);
@@ -29,7 +29,7 @@ export async function readObjects(
 }
 
 /** Drops the payload of Secrets and ConfigMaps, which no alarm needs. */
-export function objectOf(found: KeyAtRevision | undefined): Seen {
+export function objectOf(found: KeyAtRevision | undefined): ObservedObject {
   if (found === undefined) return undefined;
   const stored = readStoredObject(found.value);
   if (!('object' in stored)) return 'unknown';
@@ -38,11 +38,11 @@ export function objectOf(found: KeyAtRevision | undefined): Seen {
 }
 
 /** True for a readable object whose deletion has not begun. */
-export function isStaying(seen: Seen): boolean {
+export function isLiveObject(seen: ObservedObject): boolean {
   return typeof seen === 'object' && !factsOf(seen).isBeingDeleted;
 }
 
-export function isYoung(seen: Seen, atMs: number): boolean {
+export function isYoung(seen: ObservedObject, atMs: number): boolean {
   return (
     typeof seen === 'object' && atMs - Date.parse(textIn(fieldAt(seen, 'metadata', 'creationTimestamp'))) < YOUNG_MS
   );

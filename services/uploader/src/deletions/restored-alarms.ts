@@ -2,7 +2,7 @@ import { deletionWatches, deletionWatchKey, type Bus } from '@etcd-ops/bus';
 import { describeError, historyOfFile, isEtcdOpsError, recordUndone, type ObjectStore } from '@etcd-ops/core';
 import { hashOfKey } from '@etcd-ops/undo/deletions';
 import type { Logger } from '@etcd-ops/service-kit';
-import type { Standing } from './accident.ts';
+import type { TrackedAlarm } from './accident.ts';
 import { endedSince, withKeysBack } from './end-alarms.ts';
 
 /** Delta tasks write the same document. After this many conflicts, the next full tries again. */
@@ -26,12 +26,12 @@ export async function endRestoredAlarms(
   { bus, store, logger, signal }: { bus: Bus; store: ObjectStore; logger: Logger; signal: AbortSignal },
 ): Promise<void> {
   const [documents, key] = [deletionWatches(bus), deletionWatchKey(cluster)];
-  const isEarlier = ({ alarm }: Standing): boolean => alarm.backAt === undefined && alarm.timeline < timeline;
+  const isEarlier = ({ alarm }: TrackedAlarm): boolean => alarm.backAt === undefined && alarm.timeline < timeline;
   try {
     const earlier = (await documents.get(key))?.value.alarms.filter(isEarlier) ?? [];
     if (earlier.length === 0) return;
-    const live = await liveAmong(new Set(earlier.flatMap(({ awaited }) => awaited)), path, signal);
-    const orBack = (one: Standing): Standing =>
+    const live = await findLiveKeys(new Set(earlier.flatMap(({ awaited }) => awaited)), path, signal);
+    const orBack = (one: TrackedAlarm): TrackedAlarm =>
       isEarlier(one) ? withKeysBack(one, (hash) => live.has(hash), atMs) : one;
     for (let writes = 0; writes < WRITES_MAX; writes++) {
       const stored = await documents.get(key);
@@ -50,7 +50,7 @@ export async function endRestoredAlarms(
 }
 
 /** Returns those of the results of `hashOfKey` whose keys exist at the last revision of a snapshot. */
-async function liveAmong(hashes: ReadonlySet<string>, path: string, signal: AbortSignal): Promise<Set<string>> {
+async function findLiveKeys(hashes: ReadonlySet<string>, path: string, signal: AbortSignal): Promise<Set<string>> {
   const live = new Set<string>();
   const isSelected = (key: string): boolean => hashes.has(hashOfKey(key));
   for await (const { key, put } of historyOfFile(path, { range: {}, isSelected, signal })) {

@@ -29,7 +29,7 @@ const PENDING_CREATIONS_MAX = 512;
 /** The garbage collector of Kubernetes acts within seconds, and a Pod takes 30 s to stop. */
 const CASCADE_MS = 60_000;
 const TERMINATING_MAX = 100;
-/** For the scanner of a delta. Each takes about 1 kB until the review has ended. */
+/** Maximum number of events that the scanner keeps of one delta. Each takes about 1 kB until the review has ended. */
 export const EVENTS_MAX = 20_000;
 
 export interface ReviewContext {
@@ -154,8 +154,8 @@ function markOf({ key, revision }: DeletionWatch['terminating'][number]): KeyEve
 
 interface Kept {
   events: KeyEvent[];
-  /** Only the cluster could tell that something was routine, so the rows alone would give a wrong list. */
-  hidesMore: boolean;
+  /** Only the live cluster showed that some removals were routine. A summary must then be stored, because the delta does not show it. */
+  needsSummary: boolean;
 }
 
 /** Leaves out routine, except what may follow from the deletion of an object in an earlier delta. */
@@ -164,28 +164,28 @@ function keptEvents(
   deletions: readonly ListedDeletion[],
   { isCascade }: { isCascade: boolean },
 ): Kept {
-  if (deletions.every(({ isRoutine }) => !isRoutine)) return { events: [...events], hidesMore: false };
+  if (deletions.every(({ isRoutine }) => !isRoutine)) return { events: [...events], needsSummary: false };
   const routine = new Set<string>();
-  const commanded = new Set<string>();
-  let hidesMore = false;
+  const deliberate = new Set<string>();
+  let needsSummary = false;
   for (const { isRoutine, removals } of deletions) {
     for (const { key, object } of removals.map(({ removal }) => removal)) {
       const mayFollow = isCascade && object !== undefined && !isTransient(object.location);
-      (isRoutine && !mayFollow ? routine : commanded).add(key);
-      hidesMore ||=
+      (isRoutine && !mayFollow ? routine : deliberate).add(key);
+      needsSummary ||=
         isRoutine &&
         (object === undefined || !object.isRoutine || ['jobs', 'apiservices'].includes(object.location.plural));
     }
   }
-  return { events: events.filter(({ key }) => commanded.has(key) || !routine.has(key)), hidesMore };
+  return { events: events.filter(({ key }) => deliberate.has(key) || !routine.has(key)), needsSummary };
 }
 
 function summarize(
   { pending: earlier }: DeletionWatch,
   { changes, bytes }: ReviewedDelta,
-  { events: reviewed, hidesMore, times: all, registries }: Kept & Pick<ChangeSummary, 'times' | 'registries'>,
+  { events: reviewed, needsSummary, times: all, registries }: Kept & Pick<ChangeSummary, 'times' | 'registries'>,
 ): { summary?: ChangeSummary; pending?: DeletionWatch['pending'] } {
-  // Readers read the deltas instead.
+  // A sampled summary is incomplete and is not stored, so readers fall back to the deltas.
   if (changes.omitted !== undefined) return {};
   const events = reviewed.concat(changes.queueTombstones ?? []);
   const first = earlier?.first ?? changes.first;
@@ -195,7 +195,7 @@ function summarize(
     size.deltas >= PENDING_DELTAS_MAX ||
     size.bytes >= PENDING_BYTES_MAX ||
     creations.length > PENDING_CREATIONS_MAX * CREATION_BYTES;
-  if (!isDue && !hidesMore && events.length === 0) {
+  if (!isDue && !needsSummary && events.length === 0) {
     return { pending: { first, ...size, creations: creations.toString('base64') } };
   }
   const times: ChangeSummary['times'] = new Map();

@@ -1,7 +1,7 @@
 import type { DeletionWatch } from '@etcd-ops/bus';
-import type { Standing } from './accident.ts';
+import type { TrackedAlarm } from './accident.ts';
 import type { ClusterReads } from './cluster-reads.ts';
-import { awaitContent, followObjects, noteUndeleted } from './end-alarms.ts';
+import { awaitContent, checkDisksAndNodes, noteUndeleted } from './end-alarms.ts';
 import { IgnoredNames } from './ignored-names.ts';
 import { raiseAlarms, type RaiseContext } from './raise-alarms.ts';
 import type { Review, ReviewedDelta } from './review-changes.ts';
@@ -18,10 +18,10 @@ export async function updateAlarms(
     cluster,
     ignored: new IgnoredNames(settings.ignore),
   });
-  const alarms: Standing[] = [];
+  const alarms: TrackedAlarm[] = [];
   // The time for questions is limited, and the volumes of the newest alarm are the most urgent.
   for (const one of noteUndeleted(awaiting, delta).toReversed()) {
-    alarms.unshift(await followObjects(one, cluster, delta.observedMs));
+    alarms.unshift(await checkDisksAndNodes(one, cluster, delta.observedMs));
   }
   return { ...raised, alarms };
 }

@@ -2,7 +2,7 @@ import { nodeSettingNames } from '@etcd-ops/kubernetes/objects';
 import type { SummaryRemoval } from '@etcd-ops/undo/deletions';
 import { namespaceOf, WORKLOADS } from '@etcd-ops/undo/undelete';
 import { WEIGHT, type Accident, type VitalLoss } from './accident.ts';
-import { DISKS_MAX, disksOf, joinDisks, UNKNOWN_VOLUME } from './alarm-disks.ts';
+import { DISKS_MAX, readDisks, joinDisks, UNKNOWN_VOLUME } from './alarm-disks.ts';
 import type { ClusterReads } from './cluster-reads.ts';
 import { patternOfName } from './ignored-names.ts';
 import { isYoung, readObjects } from './read-objects.ts';
@@ -18,7 +18,7 @@ interface Lost {
   applications: readonly VitalLoss[];
 }
 
-/** Adds what an accident of objects takes, how much that weighs, and the pattern of a series that it may belong to. */
+/** Adds to an accident in Kubernetes the disks and nodes that it affects, its weight, and the name pattern of a possible series. */
 export async function weighAccident(
   accident: Accident,
   { removals, vital, applications }: Lost,
@@ -29,7 +29,7 @@ export async function weighAccident(
   const { what, name, revision, atMs } = accident;
   const locations = removals.flatMap(({ removal }) => removal.object?.location ?? []);
   const content = what === 'namespace' ? await readContent(cluster, { registry, name, revision }) : undefined;
-  const owned = await disksOf(
+  const owned = await readDisks(
     cluster,
     vital.flatMap(({ claim }) => claim ?? []),
     Math.min(...vital.map(({ began }) => began - 1)),
@@ -58,10 +58,12 @@ export async function weighAccident(
     ...(unreadClaims !== undefined && { unreadClaims }),
     registry,
     weight,
-    ...(await nodesOf(vital, revision, cluster)),
+    ...(await readNodes(vital, revision, cluster)),
     ...(isShortLived
       ? { pattern }
-      : (patternOfClaims(vital) ?? patternOfApplications(applications) ?? (await patternOfRelease(accident, cluster)))),
+      : (patternOfClaims(vital) ??
+        patternOfApplications(applications) ??
+        (await readReleasePattern(accident, cluster)))),
   };
 }
 
@@ -81,12 +83,12 @@ async function readContent(
   return {
     unread: then?.flatMap((claim, index) => (seen[index] === 'unknown' ? { claim, volume: UNKNOWN_VOLUME } : [])),
     isKnown: then !== undefined,
-    disks: await disksOf(cluster, claims ?? [], then === undefined ? 0 : revision),
+    disks: await readDisks(cluster, claims ?? [], then === undefined ? 0 : revision),
     hasWorkloads: counts.some((count = 0) => count > 0),
   };
 }
 
-async function nodesOf(
+async function readNodes(
   vital: readonly VitalLoss[],
   revision: number,
   cluster: ClusterReads,
@@ -98,7 +100,7 @@ async function nodesOf(
   return nodes.length === 0 ? {} : { nodes };
 }
 
-/** A pipeline in a lasting namespace makes a claim for each run. */
+/** Returns the common name pattern of young claims, because a CI pipeline may create a claim for each run. */
 function patternOfClaims(vital: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
   const [pattern, ...others] = new Set(
     vital.map(({ isYoung: isRecent, location: { kindPrefix, namespace, name } }) =>
@@ -108,7 +110,7 @@ function patternOfClaims(vital: readonly VitalLoss[]): Pick<Accident, 'pattern'>
   return pattern === undefined || others.length > 0 ? undefined : { pattern };
 }
 
-/** Such a pipeline may also apply its workloads for each run. */
+/** Returns the common namespace of young workloads as their pattern, because a CI pipeline may apply them for each run. */
 function patternOfApplications(applications: readonly VitalLoss[]): Pick<Accident, 'pattern'> | undefined {
   const [pattern, ...others] = new Set(
     applications.map((one) => (one.isYoung === true ? one.location.namespace : undefined)),
@@ -116,12 +118,12 @@ function patternOfApplications(applications: readonly VitalLoss[]): Pick<Acciden
   return pattern === undefined || others.length > 0 ? undefined : { pattern };
 }
 
-/** It may also install a numbered release for each run. Patterns know no releases, so this one is the namespace. */
-async function patternOfRelease(
-  { release, witnesses, revision, atMs }: Accident,
+/** Returns the namespace of a young, numbered Helm release as its pattern, because --alarm-ignore cannot name releases. */
+async function readReleasePattern(
+  { release, awaitedKeys, revision, atMs }: Accident,
   cluster: ClusterReads,
 ): Promise<Pick<Accident, 'pattern'>> {
   if (release === undefined || !patternOfName(release.name).isGenerated) return {};
-  const [part] = await readObjects(cluster, witnesses, revision);
+  const [part] = await readObjects(cluster, awaitedKeys, revision);
   return isYoung(part, atMs) ? { pattern: release.namespace } : {};
 }
