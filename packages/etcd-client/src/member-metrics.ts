@@ -19,7 +19,7 @@ export async function quotaOf(
 }
 
 /** Reads from the metrics of a member to which others it is connected; undefined when they are not found. */
-export async function connectionsOf(
+export async function readPeerConnections(
   endpoint: string,
   { tls }: { tls?: EtcdTlsAccess | undefined },
   memberId?: bigint,

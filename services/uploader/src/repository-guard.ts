@@ -1,4 +1,4 @@
-import { recordIn } from '@etcd-ops/actions/health';
+import { tryReadRecordedCluster } from '@etcd-ops/actions/health';
 import { fleetId, type Bus, type ClusterSpec } from '@etcd-ops/bus';
 import {
   describeError,
@@ -65,7 +65,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
   if (isWatched || (rivals.length > 0 && isKnown)) return;
   const writer = await fleetId(bus);
   const list = await options.etcd?.memberList({ signal }).catch(() => undefined);
-  const members = list && membershipFields(nextMembership(await recordIn(store, spec.name), list));
+  const members = list && membershipFields(nextMembership(await tryReadRecordedCluster(store, spec.name), list));
   const claim = new RepositoryClaim({
     store,
     facts: () =>

@@ -1,4 +1,4 @@
-import { soundMembersForBackup } from '@etcd-ops/actions/health';
+import { chooseBackupMembers } from '@etcd-ops/actions/health';
 import type { ClusterSpec, TaskContext } from '@etcd-ops/bus';
 import { EtcdOpsError, type MemberSettings } from '@etcd-ops/core';
 import { readMemberSettings, type EtcdCluster } from '@etcd-ops/etcd-client';
@@ -96,7 +96,7 @@ async function soundEndpoints(
     signal,
   }: { cluster: string; captured: number | undefined; logger: Logger; signal: AbortSignal },
 ): Promise<string[] | undefined> {
-  const sound = await soundMembersForBackup(etcd, { hash: 'auto', captured, signal });
+  const sound = await chooseBackupMembers(etcd, { hash: 'auto', captured, signal });
   if (sound === undefined) return undefined;
   const { reason } = sound;
   const endpoints = sound.endpoints.filter((url) => etcd.members().some(({ endpoint }) => endpoint === url));

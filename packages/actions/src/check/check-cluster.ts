@@ -23,7 +23,7 @@ import { judgeCluster, judgeServices, liveHead } from '../health/judge-health.ts
 import type { LiveHead } from '../health/judge-repository.ts';
 import { mostUrgentFirst, type HealthProblem } from '../health/problems/problem.ts';
 import { skip, type CheckFinding } from './check-finding.ts';
-import { recordIn } from '../health/reach-cluster.ts';
+import { tryReadRecordedCluster } from '../health/reach-cluster.ts';
 import { readRemoteFacts } from '../health/remote-facts.ts';
 import { readHostRecovery } from '../health/unfinished-recovery.ts';
 import { readEtcdFacts } from './etcd-facts.ts';
@@ -83,7 +83,7 @@ const NOT_ASKED = { id: 'etcd', what: 'etcd', why: { en: 'not asked (--no-etcd)'
  */
 export async function checkCluster(request: CheckRequest): Promise<CheckResult> {
   const { limits, signal } = request;
-  const recorded = request.etcd && (await recordIn(request.store, request.cluster));
+  const recorded = request.etcd && (await tryReadRecordedCluster(request.store, request.cluster));
   const etcd = request.etcd && (await readEtcdFacts(request.etcd, recorded, signal));
   const stored = await checkStore(request, etcd && liveHead(etcd.cluster));
   const findings = [

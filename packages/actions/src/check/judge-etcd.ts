@@ -1,4 +1,4 @@
-import { accessFailureOf, splitRefusal, wayOutOf } from '../health/need-facts.ts';
+import { accessFailureOf, splitRefusal, wayOutOf } from '../health/require-facts.ts';
 import { describeWayOut } from '../health/way-out.ts';
 import { LAG_ENTRIES_MAX } from '../health/assess-cluster.ts';
 import { type Assessment, type Problem } from '../health/assessment.ts';

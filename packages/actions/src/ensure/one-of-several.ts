@@ -1,5 +1,5 @@
 import { EtcdOpsError, type DataDirState, type RestorePlan, type RestoreTarget } from '@etcd-ops/core';
-import { listeningAddresses } from '../health/ask-peers.ts';
+import { findListeningAddresses } from '../health/ask-peers.ts';
 import type { MemberPlan } from '../restore/member-directories.ts';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { wasRestored } from './decide.ts';
@@ -50,7 +50,7 @@ export async function refuseAlone(
   if (members.initialCluster.length === 1) return;
   const path = members.members[0]!.dataDir;
   if (!options.allMembersLost) {
-    const live = await listeningAddresses(
+    const live = await findListeningAddresses(
       members.initialCluster.flatMap(({ name, peerUrls }) => (name === options.name ? [] : peerUrls)),
     );
     const others =

@@ -89,8 +89,8 @@ function quorumAdvice(cluster: Assessed): Advice {
   const { quorum, members } = cluster;
   const { en, zh } = quorum.reason;
   const voters = members.filter(({ isLearner }) => !isLearner);
-  const away = voters.filter(({ status }) => status === undefined);
-  const who = named(away.length === 0 ? voters : away);
+  const silent = voters.filter(({ status }) => status === undefined);
+  const who = named(silent.length === 0 ? voters : silent);
   if (quorum.value === 'unknown') {
     const message = { en: `The quorum is unknown: ${en}.`, zh: `无法确定法定人数：${zh}。` };
     if (voters.length === 0) return { problem: 'quorum-unknown', members: [], message, manual: GIVE_ENDPOINTS };
@@ -101,7 +101,7 @@ function quorumAdvice(cluster: Assessed): Advice {
     return { problem: 'quorum-unknown', members: who.words, message, manual: check, command: REBUILD };
   }
   const message = { en: `There is no quorum: ${en}.`, zh: `不足法定人数：${zh}。` };
-  const step = away.length === 0 ? fixNetwork(who) : startMembers(who);
+  const step = silent.length === 0 ? fixNetwork(who) : startMembers(who);
   return { problem: 'no-quorum', members: who.words, message, manual: step, command: REBUILD };
 }
 
@@ -255,9 +255,9 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
   const about = (
     problem: Problem,
     some: readonly AssessedMember[],
-    say: (who: ReturnType<typeof named>) => Omit<Advice, 'problem' | 'members'>,
+    describe: (who: ReturnType<typeof named>) => Omit<Advice, 'problem' | 'members'>,
   ): Advice | undefined =>
-    some.length === 0 ? undefined : { problem, members: named(some).words, ...say(named(some)) };
+    some.length === 0 ? undefined : { problem, members: named(some).words, ...describe(named(some)) };
   const inState = (state: AssessedMember['state']): AssessedMember[] =>
     members.filter((one) => one.state === state && one.otherClusterId === undefined);
   const isJoining = ({ isLearner, state, sound }: AssessedMember): boolean =>
@@ -332,7 +332,7 @@ function memberAdvice({ members, votes }: Assessed): (Advice | undefined)[] {
               en: `${en} cannot be reached from here, which is no sign of a failure.`,
               zh: `无法从本机访问 ${zh}，但这不表示其已故障。`,
             },
-        // The others stay connected to a frozen member for as long as its host accepts their bytes.
+        // A frozen member looks merely unreachable, because the others stay connected while its host accepts their bytes.
         manual: manual('give-endpoints', {
           en: `${GIVE_ENDPOINTS.text.en} If it does not answer on its own host either, etcd hangs there: restart it.`,
           zh: `${GIVE_ENDPOINTS.text.zh}若在其所在主机上也没有应答，则 etcd 已卡住：请将其重启。`,
@@ -405,7 +405,7 @@ function spaceAdvice({ room, alarms, listed, members }: Assessed): Advice | unde
   if (room.value !== 'no') return undefined;
   const isFull = alarms.some(({ kind }) => kind === 'NOSPACE');
   const { en, zh } = room.reason;
-  // A defragmentation that found the disk full leaves no trace in etcd, and would fail again.
+  // The advice names the disk space, because etcd does not show that an earlier defragmentation failed for lack of it.
   const disk = formatBytes(Math.max(0, ...members.map(({ status }) => status?.dbInUseBytes ?? 0)));
   const lead = {
     en: `With up to ${disk} free on the disk of each member, make room`,

@@ -40,7 +40,7 @@ async function askOnce(client: EtcdMember, call: CallOptions): Promise<EndpointF
     const later = read.code === 'ETCD_TIMEOUT' ? await orError(async () => await client.status(call)) : status;
     return { endpoint, status: isEtcdOpsError(later) ? status : later, failure: read };
   }
-  // After the read it has applied the end of an alarm, too.
+  // A status with an alarm is read again, because the member may have applied the end of that alarm during the read.
   const current = status.errors.length === 0 ? status : await orError(async () => await client.status(call));
   return {
     endpoint,

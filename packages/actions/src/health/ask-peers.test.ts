@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { connect, NetConnectOpts, Socket } from 'node:net';
 import { expect, test } from 'vitest';
-import { askAddresses, listeningAddresses } from './ask-peers.ts';
+import { askAddresses, findListeningAddresses } from './ask-peers.ts';
 
 /** Opens no connection: it ends as the name of its host says. */
 const dial = (({ host = '' }: NetConnectOpts & { host?: string }): Socket => {
@@ -19,5 +19,5 @@ test('a peer that drops connections is not taken for a stopped one', async () =>
   const hosts = ['connect', 'econnrefused', 'timeout', 'ehostunreach'];
   const urls = hosts.map((host) => `http://${host}:2380`);
   expect([...(await askAddresses(urls, { dial })).values()]).toEqual(['listens', 'refuses', 'silent', 'silent']);
-  expect(await listeningAddresses(urls, { dial })).toEqual(['http://connect:2380']);
+  expect(await findListeningAddresses(urls, { dial })).toEqual(['http://connect:2380']);
 });

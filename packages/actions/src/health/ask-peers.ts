@@ -10,7 +10,7 @@ export type PeerAnswer = 'listens' | 'refuses' | 'silent';
 
 export interface AskAddressOptions {
   /** A connection that is closed within this time counts as refused: a TCP balancer without a running member accepts it first. */
-  holdMs?: number;
+  stayOpenMs?: number;
   dial?: typeof connect;
 }
 
@@ -24,11 +24,11 @@ export async function askAddresses(
 }
 
 /** Returns the URLs that accept connections. */
-export async function listeningAddresses(urls: readonly string[], options?: AskAddressOptions): Promise<string[]> {
+export async function findListeningAddresses(urls: readonly string[], options?: AskAddressOptions): Promise<string[]> {
   return [...(await askAddresses(urls, options))].flatMap(([url, answer]) => (answer === 'listens' ? [url] : []));
 }
 
-async function askAddress(url: string, { holdMs = 0, dial = connect }: AskAddressOptions): Promise<PeerAnswer> {
+async function askAddress(url: string, { stayOpenMs = 0, dial = connect }: AskAddressOptions): Promise<PeerAnswer> {
   const route = routeOf(url);
   if (route !== undefined) return await route.probe();
   const { hostname, port, protocol } = new URL(url.includes('://') ? url : `http://${url}`);
@@ -36,9 +36,9 @@ async function askAddress(url: string, { holdMs = 0, dial = connect }: AskAddres
   const host = hostname.replace(/^\[(.*)\]$/, '$1');
   return await new Promise((resolve) => {
     const socket = dial({ host, port: Number(port === '' ? (protocol === 'https:' ? 443 : 80) : port) });
-    let held: NodeJS.Timeout | undefined;
+    let settleTimer: NodeJS.Timeout | undefined;
     const end = (answer: PeerAnswer): void => {
-      clearTimeout(held);
+      clearTimeout(settleTimer);
       silence.clear();
       socket.destroy();
       resolve(answer);
@@ -46,19 +46,19 @@ async function askAddress(url: string, { holdMs = 0, dial = connect }: AskAddres
     const silence = new ResponseTimer(() => end('silent'), CONNECT_TIMEOUT_MS);
     socket.once('connect', () => {
       silence.clear();
-      if (holdMs === 0) return end('listens');
-      held = setTimeout(() => end('listens'), holdMs);
+      if (stayOpenMs === 0) return end('listens');
+      settleTimer = setTimeout(() => end('listens'), stayOpenMs);
       socket.once('end', () => end('refuses')).resume();
     });
     // Firewalls that reject a connection report an unreachable host.
     socket.once('error', ({ code }: NodeJS.ErrnoException) =>
-      end(code === 'ECONNREFUSED' || held !== undefined ? 'refuses' : 'silent'),
+      end(code === 'ECONNREFUSED' || settleTimer !== undefined ? 'refuses' : 'silent'),
     );
   });
 }
 
 /** True when a peer URL neither answers a request nor refuses it in time. A refused certificate shows that etcd runs. */
-export async function hangs(peerUrl: string, tls: EtcdTlsAccess | undefined, timeoutMs: number): Promise<boolean> {
+export async function probeHang(peerUrl: string, tls: EtcdTlsAccess | undefined, timeoutMs: number): Promise<boolean> {
   const signal = responseTimeout(timeoutMs);
   const request = { endpoint: peerUrl, tls, path: '/version', timeoutMs: 2 * timeoutMs, signal };
   return await getFromEtcd(request, bodyOf).then(
@@ -83,7 +83,10 @@ const membersSchema = z.array(z.object({ name: z.string().default(''), clientURL
  * server/etcdserver/api/etcdhttp/peer.go).
  * @returns undefined without an answer: it still reads its data, or accepts only the certificates of members.
  */
-export async function clusterOfPeer(peerUrl: string, tls: EtcdTlsAccess | undefined): Promise<PeerCluster | undefined> {
+export async function readPeerCluster(
+  peerUrl: string,
+  tls: EtcdTlsAccess | undefined,
+): Promise<PeerCluster | undefined> {
   try {
     return await getFromEtcd({ endpoint: peerUrl, tls, path: '/members' }, async (answer) => {
       const clusterId = BigInt(`0x${String(answer.headers['x-etcd-cluster-id'])}`);

@@ -24,11 +24,11 @@ export const QUOTA_SHARE_HIGH = 0.8;
 /** Raft entries that a healthy follower may lag behind while the cluster is written to. etcd refuses proposals above this gap. */
 export const LAG_ENTRIES_MAX = 5_000;
 
-type Judged = Omit<Fact, 'atMs'>;
+type UndatedFact = Omit<Fact, 'atMs'>;
 
 /** Turns observations into the verdict that every command, service and page shows. Pure. */
 export function assessCluster(facts: ClusterFacts): Assessment {
-  const dated = (judged: Judged): Fact => ({ ...judged, atMs: facts.atMs });
+  const dated = (judged: UndatedFact): Fact => ({ ...judged, atMs: facts.atMs });
   const isFree = (name: string): boolean => !facts.members.some((member) => member.name === name);
   const wordOf = memberWords(
     facts.members.map(({ id, name, replaces }) => ({
@@ -38,20 +38,21 @@ export function assessCluster(facts: ClusterFacts): Assessment {
   );
   const quorum = judgeQuorum(facts);
   const { sides } = facts;
-  // The side with more members is no majority that could call the other one damaged.
+  // The sides of a split are not compared, because the larger side is not necessarily the right one.
   const comparison = compareMembers(sides === undefined ? facts.members : []);
   // Members are asked at different moments, so a follower may be ahead of the leader's answer.
-  const newestBeside = (member: MemberFacts): number => {
+  const newestRaftIndex = (member: MemberFacts): number => {
     const peers = sides?.find((side) => side.members.includes(member))?.members ?? facts.members;
     return Math.max(0, ...peers.map(({ status }) => Number(status?.raftIndex ?? 0)));
   };
-  // If the cluster has a quorum although most peer ports refuse this host, a firewall does that.
+  // A quorum proves that most members run. If their peer ports refuse this host all the same, a firewall is the cause.
   const voters = facts.members.filter(({ isLearner }) => !isLearner);
   const isFirewalled =
     quorum.value === 'yes' && sides === undefined && voters.filter(isStopped).length * 2 >= voters.length;
   const members = facts.members.map((member): AssessedMember => {
     const { id, status, quotaBytes } = member;
-    const lag = status === undefined ? undefined : Math.max(0, newestBeside(member) - Number(status.raftAppliedIndex));
+    const lag =
+      status === undefined ? undefined : Math.max(0, newestRaftIndex(member) - Number(status.raftAppliedIndex));
     // Member id 0 means all members: etcd's periodic check finds a difference, but not which member is damaged.
     const alarms = facts.alarms.filter(({ memberId }) => memberId === id || memberId === 0n).map(({ kind }) => kind);
     return {
@@ -61,7 +62,7 @@ export function assessCluster(facts: ClusterFacts): Assessment {
       sound: dated(judgeData(member, comparison, facts)),
       alarms: [...new Set(alarms)],
       ...(lag === undefined ? {} : { lag }),
-      // A quota below 0 is none.
+      // A negative quota means that there is no limit.
       ...(status === undefined || !quotaBytes ? {} : { quotaShare: Math.max(0, status.dbBytes / quotaBytes) }),
     };
   });
@@ -82,9 +83,9 @@ export function assessCluster(facts: ClusterFacts): Assessment {
   return { ...assessed, advice: adviceFor(assessed) };
 }
 
-const yes = (reason: LocalizedText): Judged => ({ value: 'yes', reason });
-const no = (reason: LocalizedText): Judged => ({ value: 'no', reason });
-const unknown = (reason: LocalizedText): Judged => ({ value: 'unknown', reason });
+const yes = (reason: LocalizedText): UndatedFact => ({ value: 'yes', reason });
+const no = (reason: LocalizedText): UndatedFact => ({ value: 'no', reason });
+const unknown = (reason: LocalizedText): UndatedFact => ({ value: 'unknown', reason });
 const NOT_LISTED = unknown({ en: 'the members are not known', zh: '成员列表未知' });
 
 /** What is true of each side alone is not true of the cluster. */
@@ -92,24 +93,24 @@ function splitVerdict(split: Fact): Pick<Assessment, 'listed' | 'leader' | 'equa
   return { listed: split, leader: split, equal: split, writable: { ...split, value: 'unknown' } };
 }
 
-function judgeList({ listFailure }: ClusterFacts): Judged {
+function judgeList({ listFailure }: ClusterFacts): UndatedFact {
   if (listFailure === undefined) return yes({ en: 'a member has listed them', zh: '已从成员处获得列表' });
   return unknown({ en: listFailure.message, zh: `无法获得成员列表：${failureLine(listFailure).zh}` });
 }
 
 /** A member without a leader shows only that it is in no quorum itself: the members that cannot be asked may have one. */
-function judgeQuorum({ endpoints, members }: ClusterFacts): Judged {
+function judgeQuorum({ endpoints, members }: ClusterFacts): UndatedFact {
   const served = [...endpoints, ...members].find(({ readRevision }) => readRevision !== undefined);
   if (served !== undefined) {
     return yes({ en: `${served.endpoint} served a consistent read`, zh: `${served.endpoint} 完成了一致性读` });
   }
   const refused = [...endpoints, ...members].map(({ failure }) => failure).find(isAccessFailure);
   const voters = members.filter(({ isLearner }) => !isLearner);
-  const open = voters.filter((member) =>
+  const undecided = voters.filter((member) =>
     member.status === undefined ? !isStopped(member) : member.status.leaderId !== 0n,
   );
-  if (voters.length > 0 && open.length * 2 <= voters.length) {
-    const out = voters.length - open.length;
+  if (voters.length > 0 && undecided.length * 2 <= voters.length) {
+    const out = voters.length - undecided.length;
     return no({
       en: `${out} of ${voters.length} voting members are stopped or know no leader`,
       zh: `${voters.length} 个投票成员中有 ${out} 个已停止或没有 leader`,
@@ -117,7 +118,7 @@ function judgeQuorum({ endpoints, members }: ClusterFacts): Judged {
   }
   if (refused !== undefined) return unknown({ en: refused.message, zh: `访问被拒绝（${refused.message}）` });
   const wordOf = memberWords(members);
-  const words = open.map(({ id }) => wordOf(id));
+  const words = undecided.map(({ id }) => wordOf(id));
   return words.length === 0
     ? unknown({ en: 'no endpoint served a consistent read', zh: '没有 endpoint 完成一致性读' })
     : unknown({
@@ -145,7 +146,7 @@ function stateOf(member: MemberFacts, hasQuorum: boolean, lag = 0): MemberState 
   return isLearner && failure === undefined && lag <= LAG_ENTRIES_MAX ? 'healthy' : 'behind';
 }
 
-function judgeLeader({ endpoints, members }: ClusterFacts, quorum: Judged): Judged {
+function judgeLeader({ endpoints, members }: ClusterFacts, quorum: UndatedFact): UndatedFact {
   if (quorum.value !== 'yes') return quorum;
   const id = [...members, ...endpoints].find(
     ({ readRevision, status }) => readRevision !== undefined && status?.leaderId,
@@ -154,7 +155,7 @@ function judgeLeader({ endpoints, members }: ClusterFacts, quorum: Judged): Judg
   return word === undefined ? quorum : yes({ en: `${word} leads`, zh: `${word} 是 leader` });
 }
 
-function judgeData(member: MemberFacts, { sound, majority, diverged }: Comparison, facts: ClusterFacts): Judged {
+function judgeData(member: MemberFacts, { sound, majority, diverged }: Comparison, facts: ClusterFacts): UndatedFact {
   if (facts.sides !== undefined) return unknown({ en: 'the members have split', zh: '成员已分裂' });
   if (diverged.includes(member)) {
     const other = majority.find((one) => revisionsDiffer(member, one));
@@ -185,7 +186,7 @@ function judgeData(member: MemberFacts, { sound, majority, diverged }: Compariso
       });
 }
 
-function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Comparison, facts: ClusterFacts): Judged {
+function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Comparison, facts: ClusterFacts): UndatedFact {
   if (members.length === 0) return NOT_LISTED;
   const explain = (some: readonly AssessedMember[]): LocalizedText => ({
     en: some.map(({ word, sound }) => `${word}: ${sound.reason.en}`).join('; '),
@@ -198,8 +199,8 @@ function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Compari
       : no({ en: 'no majority shows which member is damaged', zh: '没有多数成员能表明哪一个已损坏' });
   }
   const voters = members.filter(({ isLearner }) => !isLearner);
-  const open = voters.filter(({ sound }) => sound.value !== 'yes');
-  if (open.length === 0) {
+  const undecided = voters.filter(({ sound }) => sound.value !== 'yes');
+  if (undecided.length === 0) {
     const { revision } = voters[0]!.hash!;
     return voters.length === 1
       ? yes({ en: 'there is only one voting member', zh: '只有一个投票成员' })
@@ -208,13 +209,14 @@ function judgeEqual(members: readonly AssessedMember[], { isDifferent }: Compari
           zh: `各成员在 revision ${revision} 的 HashKV 相同`,
         });
   }
-  const unhashed = open.filter(({ hash }) => hash === undefined);
-  const isAlike = new Set(open.map(({ sound }) => sound.reason.en)).size === 1 && open.length === voters.length;
-  if (isAlike || !facts.isHashed) return { value: 'unknown', reason: open[0]!.sound.reason };
-  return unknown(explain(unhashed.length > 0 ? unhashed : open));
+  const unhashed = undecided.filter(({ hash }) => hash === undefined);
+  const isAlike =
+    new Set(undecided.map(({ sound }) => sound.reason.en)).size === 1 && undecided.length === voters.length;
+  if (isAlike || !facts.isHashed) return { value: 'unknown', reason: undecided[0]!.sound.reason };
+  return unknown(explain(unhashed.length > 0 ? unhashed : undecided));
 }
 
-function judgeRoom(members: readonly AssessedMember[], { alarms }: ClusterFacts): Judged {
+function judgeRoom(members: readonly AssessedMember[], { alarms }: ClusterFacts): UndatedFact {
   if (alarms.some(({ kind }) => kind === 'NOSPACE')) return no({ en: 'NOSPACE is raised', zh: '存在 NOSPACE 告警' });
   const [fullest] = members.toSorted((left, right) => (right.quotaShare ?? -1) - (left.quotaShare ?? -1));
   if (fullest === undefined) return NOT_LISTED;
@@ -224,16 +226,16 @@ function judgeRoom(members: readonly AssessedMember[], { alarms }: ClusterFacts)
     zh: `${fullest.word} 已用配额的 ${percent} %`,
   };
   if ((fullest.quotaShare ?? 0) >= QUOTA_SHARE_HIGH) return no(fills);
-  const open = members.filter(({ quotaShare, state }) => quotaShare === undefined && state !== 'unstarted');
-  if (open.length === 0) return yes(fills);
-  const words = open.map(({ word }) => word);
+  const undecided = members.filter(({ quotaShare, state }) => quotaShare === undefined && state !== 'unstarted');
+  if (undecided.length === 0) return yes(fills);
+  const words = undecided.map(({ word }) => word);
   return unknown({
     en: `size or quota of ${words.join(', ')} is not known`,
     zh: `${words.join('、')} 的大小或配额未知`,
   });
 }
 
-function judgeWrites({ alarms, failure }: ClusterFacts, quorum: Judged): Judged {
+function judgeWrites({ alarms, failure }: ClusterFacts, quorum: UndatedFact): UndatedFact {
   const [alarm] = alarms;
   if (quorum.value !== 'yes') return quorum;
   if (alarm !== undefined) return no({ en: `${alarm.kind} is raised`, zh: `存在 ${alarm.kind} 告警` });
@@ -246,7 +248,7 @@ function compareMembers(members: readonly MemberFacts[]): Comparison {
   const voters = (group: readonly MemberFacts[]): number => group.filter(({ isLearner }) => !isLearner).length;
   const isMajority = (group: readonly MemberFacts[]): boolean => voters(group) * 2 > voters(members);
   const isDifferent = members.some((one) => members.some((other) => differ(one, other)));
-  // A member that lacks the last revisions has the hash of the others below them.
+  // Revisions are compared first, because a member that has lost its newest revisions still has the right hash for older ones.
   const outvoted = members.filter((one) => isMajority(members.filter((other) => revisionsDiffer(one, other))));
   const others = members.filter((member) => !outvoted.includes(member));
   const isInAgreement = (group: readonly MemberFacts[]): boolean =>

@@ -121,7 +121,7 @@ export const MANUAL_STEPS = [
   'wait',
 ] as const;
 
-/** The way out of a state. Where it has both parts, the command is for the case that the manual step is impossible. */
+/** The remedy for a problem. If it has a manual step and a command, the command is for the case that the step is impossible. */
 export interface WayOut {
   /** What only a person can do. */
   manual?: { id: (typeof MANUAL_STEPS)[number]; text: LocalizedText };

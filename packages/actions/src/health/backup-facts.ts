@@ -130,7 +130,7 @@ export async function readBackupFacts(store: ObjectStore, options: BackupFactsOp
   return { ...facts, opens: { ...opens, hasIdentity: decryption.identities !== undefined } };
 }
 
-/** A recorded file of recipients is one of another host. */
+/** Returns the recorded recipients, or undefined if the record names a file of them, because that file is on another host. */
 async function readRecordedRecipients(record: FoundRecord): Promise<readonly string[] | undefined> {
   const { encryption } = recordedSettings(record);
   return encryption && encryption.recipientsFile === undefined ? await readFingerprints({ encryption }) : undefined;

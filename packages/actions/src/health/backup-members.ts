@@ -4,7 +4,7 @@ import { GIVE_ENDPOINTS } from './advice.ts';
 import { assessCluster } from './assess-cluster.ts';
 import type { Assessment } from './assessment.ts';
 import type { Side } from './member-facts.ts';
-import { splitRefusal, wayOutOf } from './need-facts.ts';
+import { splitRefusal, wayOutOf } from './require-facts.ts';
 import { readMembers, type HashMode } from './read-members.ts';
 import { describeSplit } from './split-advice.ts';
 import { Refusal } from './way-out.ts';
@@ -23,7 +23,7 @@ export interface SoundMembers {
  * @param options.captured The revision that a watcher has captured last.
  * @throws EtcdOpsError as `soundEndpoints`; ETCD_WRONG_CLUSTER for members that have split, unless a watcher follows one side.
  */
-export async function soundMembersForBackup(
+export async function chooseBackupMembers(
   source: EtcdAccess | EtcdCluster,
   { captured, ...options }: { hash: HashMode; signal: AbortSignal; captured?: number | undefined },
 ): Promise<SoundMembers | undefined> {
@@ -42,7 +42,7 @@ export async function soundMembersForBackup(
   return endpoints && { endpoints, reason: cluster.equal.reason.en };
 }
 
-/** The captured side is the nearest one at or above that revision. The check of the snapshot refuses it if it has other rows. */
+/** Picks the side whose revision is nearest at or above the captured one. If that is wrong, the check of the snapshot rejects it. */
 function capturedSide(sides: readonly Side[], captured = Infinity): SoundMembers {
   const [side] = sides.filter(({ revision }) => revision >= captured).toSorted((a, b) => a.revision - b.revision);
   if (side === undefined) throw splitRefusal(sides);

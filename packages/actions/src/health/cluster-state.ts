@@ -13,8 +13,8 @@ export interface StateOfCluster {
 }
 
 /**
- * Only a problem that the services report gives a state. Programs wait for states, and the repository shows some problems for days, such as
- * a loss of keys that was meant.
+ * Derives the state only from problems that the services report. Those of the repository are left out, because programs wait for
+ * a state, and an intended loss of keys would block them for days.
  */
 export function clusterState(all: readonly HealthProblem[], report: FleetLine, nowMs: number): StateOfCluster {
   const { repository, ...ofServices } = report;

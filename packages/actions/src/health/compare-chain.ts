@@ -6,7 +6,7 @@ import type { Assessment } from './assessment.ts';
 import type { BackupFacts } from './backup-facts.ts';
 
 const TIMEOUT_MS = 3_000;
-/** A watch that begins further back would hold up the writers of etcd. */
+/** Maximum distance from the head at which rows are compared. A watch from further back would slow down etcd's writers. */
 const BACKLOG_MAX = 10_000;
 
 /** How the end of the backups compares with the running etcd. `ahead` counts the revisions that etcd has after it. */
@@ -33,7 +33,7 @@ export async function compareChain(
     if (ahead < 0 || ahead > BACKLOG_MAX) return { rows: ahead < 0 ? 'other' : 'unknown', ahead };
     const rows = await compareHistory(member, chain, call);
     if (rows !== 'other' || chain.revision <= 2) return { rows, ahead };
-    // A compaction at the revision itself may remove some of its rows. Then the revision before is gone.
+    // A compaction at this revision may have removed some of its rows. In that case, the previous revision is unreadable.
     const before = await compareHistory(member, { ...chain, revision: chain.revision - 1 }, call);
     return { rows: before === 'unknown' ? before : rows, ahead };
   });

@@ -2,7 +2,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { assessCluster } from './assess-cluster.ts';
 import type { Assessment } from './assessment.ts';
 import { lowestQuota, verdictResult, type VerdictResult } from './health-result.ts';
-import { accessWithRecord } from './reach-cluster.ts';
+import { readAccessWithRecord } from './reach-cluster.ts';
 import { MemberReader } from './read-members.ts';
 import { describeAdvice } from './way-out.ts';
 
@@ -22,8 +22,8 @@ const TIMEOUT_MS = 3_000;
 const SHOWN_ELSEWHERE = ['no-space', 'almost-full', 'corrupt-alarm'];
 
 /**
- * Asks all members of clusters at once, and returns the assessments by name. A cluster of which nothing can be seen has none, unless
- * `withSilent` is set by a caller whom no watcher tells of that silence.
+ * Assesses all clusters in parallel, and returns the results by name. Unreachable clusters are left out unless `withSilent` is
+ * set, which is for callers that have no watcher to report the outage.
  */
 export async function askMembers(
   specs: readonly ClusterSpec[],
@@ -31,7 +31,7 @@ export async function askMembers(
 ): Promise<Map<string, Assessment>> {
   const found = await Promise.all(
     specs.map(async (spec) => {
-      using reader = new MemberReader(await accessWithRecord(spec), { timeoutMs: TIMEOUT_MS, electionMs: 0 });
+      using reader = new MemberReader(await readAccessWithRecord(spec), { timeoutMs: TIMEOUT_MS, electionMs: 0 });
       const facts = await reader.observe({ hash: 'never', split: 'writes' }).catch(() => undefined);
       const isSeen =
         facts !== undefined && (withSilent || facts.failure === undefined || facts.elsewhere !== undefined);
@@ -45,7 +45,9 @@ export function describeMembers(cluster: Assessment): EtcdHealth {
   const { alarms, facts, advice } = cluster;
   // The daemon needs only its own endpoints, and other members may be closed to this host.
   const isAllAnswered = facts.endpoints.every(({ failure }) => failure === undefined);
-  const told = advice.filter(({ problem }) => !['member-unreachable', 'access'].includes(problem) || !isAllAnswered);
+  const relevant = advice.filter(
+    ({ problem }) => !['member-unreachable', 'access'].includes(problem) || !isAllAnswered,
+  );
   return {
     alarms: alarms.map(({ kind, member = 'one of the members' }) => ({
       kind,
@@ -53,7 +55,7 @@ export function describeMembers(cluster: Assessment): EtcdHealth {
     })),
     databaseBytes: Math.max(0, ...[...facts.endpoints, ...facts.members].map(({ status }) => status?.dbBytes ?? 0)),
     ...lowestQuota(cluster),
-    ...verdictResult({ ...cluster, advice: told }, { nowMs: Date.now() }),
-    notes: told.filter(({ problem }) => !SHOWN_ELSEWHERE.includes(problem)).map((one) => describeAdvice(one).en),
+    ...verdictResult({ ...cluster, advice: relevant }, { nowMs: Date.now() }),
+    notes: relevant.filter(({ problem }) => !SHOWN_ELSEWHERE.includes(problem)).map((one) => describeAdvice(one).en),
   };
 }

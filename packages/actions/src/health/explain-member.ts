@@ -1,5 +1,5 @@
 import { readMemberFlags, type EtcdAccess, type MemberInfo } from '@etcd-ops/etcd-client';
-import { askAddresses, clusterOfPeer, hangs, listeningAddresses } from './ask-peers.ts';
+import { askAddresses, readPeerCluster, probeHang, findListeningAddresses } from './ask-peers.ts';
 import type { MemberFacts } from './member-facts.ts';
 import { isLoopback, sharesPeerUrl, urlsFromHere } from './member-urls.ts';
 
@@ -16,10 +16,10 @@ export async function explainSilence(
   const isConnected = ids?.includes(id);
   const url = [...answers].find(([, answer]) => answer === 'listens')?.[0];
   // The others can stay connected to a frozen member, because its host still accepts their bytes.
-  if (isConnected === true && url !== undefined && (await hangs(url, tls, known.timeoutMs))) {
+  if (isConnected === true && url !== undefined && (await probeHang(url, tls, known.timeoutMs))) {
     return { peer: 'silent', isHanging: true };
   }
-  const other = url === undefined || isConnected === true ? undefined : await clusterOfPeer(url, tls);
+  const other = url === undefined || isConnected === true ? undefined : await readPeerCluster(url, tls);
   return {
     ...(peer === undefined ? {} : { peer }),
     ...(isConnected === undefined ? {} : { isConnected }),
@@ -46,7 +46,7 @@ export async function findActualPeerUrls(member: MemberFacts, access: EtcdAccess
   const isLocal = member.peerUrls.every(isLoopback);
   if (isLocal && configured?.some(isLoopback) === false) return peerUrls;
   const listens = async (urls: readonly string[]): Promise<boolean> =>
-    (await listeningAddresses(urlsFromHere(urls, access.endpoints))).length > 0;
+    (await findListeningAddresses(urlsFromHere(urls, access.endpoints))).length > 0;
   if (!(await listens(peerUrls))) return undefined;
   const portOf = (url: string): string | undefined => URL.parse(url)?.port;
   const isOnListedPort = urlsOf('listen-peer-urls')?.some((url) => member.peerUrls.map(portOf).includes(portOf(url)));

@@ -20,7 +20,7 @@ export interface FoundSides {
  * Orders connections by how current their members are, so that no verdict depends on the order of the endpoints. A member that has just
  * served a consistent read comes first, because one that is cut off may have an old member list.
  */
-export function ranked<One extends Pick<Link, 'facts'>>(links: readonly One[]): One[] {
+export function mostCurrentFirst<One extends Pick<Link, 'facts'>>(links: readonly One[]): One[] {
   const rank = ({ facts: { status, readRevision } }: One): number[] => [
     Number(readRevision !== undefined),
     Number(status?.raftTerm ?? -1),
@@ -42,7 +42,7 @@ export async function findSides(
   list: readonly MemberInfo[],
   call: CallOptions,
 ): Promise<FoundSides> {
-  const answering = ranked(links).filter(({ facts }) => facts.status !== undefined && facts.isMixed !== true);
+  const answering = mostCurrentFirst(links).filter(({ facts }) => facts.status !== undefined && facts.isMixed !== true);
   const leaders = new Set(answering.filter(hasServed).map(({ facts }) => facts.status!.leaderId));
   if (leaders.size <= 1 && answering.every((link) => isListed(link, list))) return { sides: [], removed: [] };
   const listing = await Promise.all(
@@ -66,7 +66,7 @@ export async function findSides(
 /** Groups members that list each other. Pure. */
 export function sidesOf(links: readonly ListingLink[]): FoundSides {
   const groups: ListingLink[][] = [];
-  for (const link of ranked(links)) {
+  for (const link of mostCurrentFirst(links)) {
     const group = groups.find(
       ([first]) => isSameId(first!, link) && isListed(link, first!.list) && isListed(first!, link.list),
     );

@@ -8,7 +8,7 @@ type Stores = Partial<Pick<FleetLine, 'store' | 'storeOutage' | 'destinations' |
 
 /** These failures are of NATS or of a service's host, which all clusters share. */
 const SERVICE_CODES = new Set(['BUS_UNREACHABLE', 'BUS_FAILED', 'SPOOL_FULL', 'DISK_FAILED']);
-/** Such a code names the trouble, whichever task or cluster meets it. */
+/** Failures with one of these codes are grouped by the code alone, whichever task or cluster has them. */
 const ALIKE_CODES = /^(?:ETCD|IDENTITY|SECRET)_/;
 
 /**
@@ -30,7 +30,7 @@ export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGro
   if (ALIKE_CODES.test(code)) return { key: `failure/${code}`, isOneCause: false };
   const { message, advice, command } = kindOf(id).describe(facts);
   const words = createHash('sha256').update(JSON.stringify([message.en, advice.en, command]));
-  // Changes that wait without any failure wait for the uploaders.
+  // Unstored changes without a failure have one cause in all clusters: the uploaders are behind.
   return { key: `${id}/${words.digest('hex').slice(0, 12)}`, isOneCause: id === 'not-stored' && failure === undefined };
 }
 

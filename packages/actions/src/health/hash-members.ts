@@ -15,7 +15,7 @@ export interface HashOptions {
 const ROUNDS_MAX = 3;
 
 /** Adds to each member its HashKV at one revision, or the reason why it gave none. */
-export async function withHashes(members: readonly MemberFacts[], options: HashOptions): Promise<MemberFacts[]> {
+export async function hashMembers(members: readonly MemberFacts[], options: HashOptions): Promise<MemberFacts[]> {
   for (let round = 1; ; round++) {
     const hashed = await hashRound(members, options);
     const ranges = new Set(hashed.flatMap(({ hash }) => (hash === undefined ? [] : [hashRange(hash)])));
@@ -33,11 +33,11 @@ export function hashRange({ revision, compactRevision }: HashKv): string {
 async function hashRound(members: readonly MemberFacts[], options: HashOptions): Promise<MemberFacts[]> {
   const answers = new Map<bigint, HashKv | EtcdOpsError>();
   let revision: number | undefined;
-  const ordered = inOrder(members);
+  const ordered = hashingOrder(members);
   for (const member of options.isMajorityEnough ? withLeaderLast(ordered) : ordered) {
     const isLeader = member.status?.isLeader === true;
-    if (isLeader && options.isMajorityEnough && isSettled(members, answers, options.access)) continue;
-    const answer = await orError(async () => await hashOf(member, revision, options));
+    if (isLeader && options.isMajorityEnough && hasMajorityHash(members, answers, options.access)) continue;
+    const answer = await orError(async () => await requestHash(member, revision, options));
     if (answer === undefined) continue;
     answers.set(member.id, answer);
     if (!isEtcdOpsError(answer)) revision ??= answer.revision;
@@ -50,10 +50,11 @@ async function hashRound(members: readonly MemberFacts[], options: HashOptions):
 }
 
 /**
- * With a quorum, the member with the median revision is first: every sound one has its revision after a consistent read, while the others may
- * have compacted that of a member that lags or has lost revisions. Without a quorum nothing catches up, so the lowest is first.
+ * Orders the members for hashing, where the first one decides the revision. With a quorum, that is the member with the median
+ * revision, because that of a lagging member may be compacted elsewhere. Without a quorum no member catches up, so the lowest is
+ * first.
  */
-function inOrder(members: readonly MemberFacts[]): MemberFacts[] {
+function hashingOrder(members: readonly MemberFacts[]): MemberFacts[] {
   const voters = members
     .filter(({ status }) => status?.isLearner === false)
     .toSorted(
@@ -64,7 +65,7 @@ function inOrder(members: readonly MemberFacts[]): MemberFacts[] {
   return first === undefined ? [] : [...new Set([first, ...voters, ...members])];
 }
 
-/** The clients of all members wait for a leader that hashes. Members that differ in their revisions keep their order. */
+/** Moves the leader to the end, because all writes wait while it hashes. The order stays if the members' revisions differ. */
 function withLeaderLast(ordered: readonly MemberFacts[]): readonly MemberFacts[] {
   if (ordered.some((one) => ordered.some((other) => revisionsDiffer(one, other)))) return ordered;
   const rank = ({ status, readRevision }: MemberFacts): number =>
@@ -72,8 +73,8 @@ function withLeaderLast(ordered: readonly MemberFacts[]): readonly MemberFacts[]
   return ordered.filter(({ isLearner }) => !isLearner).toSorted((left, right) => rank(left) - rank(right));
 }
 
-/** Whether a majority has given one hash, nobody another, and a given endpoint leads to one of them. */
-function isSettled(
+/** Returns whether the hashes so far are equal and come from a majority, of which one member is at a given endpoint. */
+function hasMajorityHash(
   members: readonly MemberFacts[],
   answers: ReadonlyMap<bigint, HashKv | EtcdOpsError>,
   { endpoints }: EtcdAccess,
@@ -88,7 +89,7 @@ function isSettled(
   return agree && hashed.length * 2 > voters.length && hashed.some(({ isGiven }) => isGiven);
 }
 
-async function hashOf(
+async function requestHash(
   member: MemberFacts,
   revision: number | undefined,
   options: HashOptions,

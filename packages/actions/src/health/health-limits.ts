@@ -17,7 +17,7 @@ export const UNPROVEN_MS = 3 * DAY_MS;
 export const KEYLESS_MS = 15 * MINUTE_MS;
 /** The services keep the alarm of a deletion this long. Its pin lasts longer. */
 export const DELETION_ALARM_MS = DAY_MS;
-/** A repaired loss is reported this long. Nothing stays lost with a record, so its warning only has to reach the receivers. */
+/** How long a repaired loss is reported. A rewritten record has no lasting effect, so its warning only has to reach the receivers. */
 export const LOSS_MS = { backups: DAY_MS, records: 15 * MINUTE_MS };
 /** A mirror reports every five seconds. */
 export const MIRROR_SILENT_MS = MINUTE_MS;
@@ -25,7 +25,7 @@ export const MIRROR_SILENT_MS = MINUTE_MS;
 export const UNCOPIED_MS = 5 * MINUTE_MS;
 /** A collection follows each full within three periods and this time, which allows for the queue of a large fleet. */
 export const UNCOLLECTED_MS = 15 * MINUTE_MS;
-/** Readers may keep retention from its work for hours, but only for a minute once this many expired fulls have piled up. */
+/** Readers may block retention for `ms`, or only for `withFullsMs` once `fulls` expired fulls have piled up. */
 export const BLOCKED = { fulls: 3, withFullsMs: MINUTE_MS, ms: 6 * 60 * MINUTE_MS };
 /** The alert rule `EtcdOpsCertificateExpires` has the same limit. */
 export const CERTIFICATE_MS = 30 * DAY_MS;

@@ -55,17 +55,17 @@ export { describeCause, type ClusterState } from './problems/problem-kind.ts';
 export { ETCD_PROBLEMS } from './problems/etcd-problems.ts';
 export { kindOf, PROBLEM_IDS, type HealthProblem } from './problems/problem.ts';
 export { SERVICE_PROBLEMS } from './problems/service-problems.ts';
-export { soundMembersForBackup } from './backup-members.ts';
+export { chooseBackupMembers } from './backup-members.ts';
 export { isLoopback, urlsFromHere } from './member-urls.ts';
 export {
-  accessWithRecord,
+  readAccessWithRecord,
   chooseFallback,
   followMajority,
-  reachableEndpoints,
-  recordIn,
+  findReachableEndpoints,
+  tryReadRecordedCluster,
   surveyCluster,
 } from './reach-cluster.ts';
-export { besideMajority, majorityElsewhere } from './ways-in.ts';
+export { partitionedError, findMajorityElsewhere } from './entry-points.ts';
 export { MemberReader, readMembers, type HashMode } from './read-members.ts';
 export { Refusal } from './way-out.ts';
 export { readBackupFacts, withStoredEnd, type BackupFacts } from './backup-facts.ts';
@@ -77,6 +77,6 @@ export {
 } from './repository-reading.ts';
 export { newestSeen } from './newest-seen.ts';
 export { expiresSoon, isMirrorSilent } from './judge-upkeep.ts';
-export { listeningAddresses } from './ask-peers.ts';
+export { findListeningAddresses } from './ask-peers.ts';
 export { describeRecovery, type RecoveryFacts } from './problems/recovery-problems.ts';
 export { readHostRecovery, recoveryFactsOf, withRecovery } from './unfinished-recovery.ts';

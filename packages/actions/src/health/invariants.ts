@@ -26,7 +26,7 @@ const EVIDENCE: Readonly<Record<InvariantId, (facts: HealthFacts, nowMs: number)
     report?.undelivered === undefined ? 'unknown' : report.undelivered.length === 0 ? 'yes' : 'no',
 };
 
-/** Returns the state of each invariant. A problem can take evidence away, and never gives any. */
+/** Returns the state of each invariant. A problem can make it false or unknown, but only evidence makes it true. */
 export function judgeInvariants(facts: HealthFacts, problems: readonly HealthProblem[], nowMs: number): Invariants {
   const rules = problems.map(ruleOf);
   const judge = (id: InvariantId): Truth => {
@@ -34,7 +34,7 @@ export function judgeInvariants(facts: HealthFacts, problems: readonly HealthPro
     return rules.some(({ obscures }) => obscures?.includes(id)) ? 'unknown' : EVIDENCE[id](facts, nowMs);
   };
   const invariants = Object.fromEntries(INVARIANT_IDS.map((id) => [id, judge(id)])) as Invariants;
-  // The end of a chain that is broken or unread is not known to be near the head.
+  // Without a sound chain, it is unknown whether the restorable state is recent.
   return invariants.chain !== 'yes' && invariants.history === 'yes'
     ? { ...invariants, history: 'unknown' }
     : invariants;
@@ -77,7 +77,7 @@ function readBackups({ backups }: HealthFacts): BackupFacts | undefined {
   return backups instanceof EtcdOpsError ? undefined : backups;
 }
 
-/** The services know what they have stored and configured, so their reading counts beside that of a command. */
+/** Combines the caller's reading of the repository with that of the services, which also know what should be there. */
 function storedEvidence(id: 'chain' | 'keys' | 'records', facts: HealthFacts, nowMs: number): Truth {
   const backups = readBackups(facts);
   const own = backups === undefined ? 'unknown' : repositoryEvidence(backups)[id];

@@ -11,7 +11,7 @@ import { judgeMembers } from './judge-members.ts';
 import { currentEtcd, hasFullSinceReading, judgeReport } from './judge-report.ts';
 import { judgeProofs, judgeRepository, type LiveHead } from './judge-repository.ts';
 import { judgeUpkeep } from './judge-upkeep.ts';
-import { accessFailureOf } from './need-facts.ts';
+import { accessFailureOf } from './require-facts.ts';
 import { failureClassOf, ruleOf } from './problems/problem-rules.ts';
 import { mostUrgentFirst, PROBLEM_IDS, type HealthProblem, type ProblemId } from './problems/problem.ts';
 import { outlineOf } from './split-advice.ts';
@@ -99,11 +99,13 @@ function judgeEtcd(
 /** Leaves out what only follows from a critical problem: while etcd is out, the capture fails, and then nothing new is stored. */
 function withoutConsequences(problems: readonly HealthProblem[]): HealthProblem[] {
   const has = (...ids: ProblemId[]): boolean => problems.some(({ id }) => ids.includes(id));
-  const isOut = has('no-quorum', 'etcd-unreachable');
-  const isUncaptured = isOut || has('not-captured');
+  const hasOutage = has('no-quorum', 'etcd-unreachable');
+  const isUncaptured = hasOutage || has('not-captured');
   return problems.filter((problem) => {
     const failure = failureClassOf(problem);
-    return !(isOut && failure === 'outage') && !(isUncaptured && problem.id === 'not-stored' && failure === undefined);
+    return (
+      !(hasOutage && failure === 'outage') && !(isUncaptured && problem.id === 'not-stored' && failure === undefined)
+    );
   });
 }
 
@@ -130,11 +132,11 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   }
   // The services know which alarms are open, and their reading has the pins of those that another daemon has raised.
   const inherited = report.repository?.problems.map(({ facts: { pin } }) => pin) ?? [];
-  const news = stored.filter(
+  const additional = stored.filter(
     (one) =>
       (one.id !== 'deletion' || inherited.includes(one.facts.pin)) && !others.some((other) => isSame(one, other)),
   );
-  const all = [...others, ...news];
+  const all = [...others, ...additional];
   // Only the services know what they have stored last, and the recipients in their files.
   const broken = isReadingSuperseded(facts) ? [] : problemsOfReading(report).filter(breaksInvariant);
   return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
@@ -148,7 +150,7 @@ function breaksInvariant(problem: HealthProblem): boolean {
   return ruleOf(problem).breaks !== undefined;
 }
 
-/** Adds what a restorer found in the repository. A full or a proof that has ended since then may know better. */
+/** Adds the problems that a restorer found in the repository, unless a later full or proof has made them obsolete. */
 function withReading(
   running: HealthProblem[],
   report: FleetLine,

@@ -19,7 +19,7 @@ export function judgeMembers(etcd: EtcdFacts): HealthProblem[] {
     sides === undefined
       ? [...judgeVotes(etcd), ...judgeData(etcd), ...judgeSpace(etcd)]
       : [{ id: 'split', facts: { sides } }];
-  const returned = returnedOf(etcd);
+  const returned = returnedMembers(etcd);
   if (returned.length > 0) problems.push({ id: 'member-returned', facts: { members: returned } });
   else if (removed !== undefined) problems.push({ id: 'member-removed', facts: { members: removed } });
   return problems.map((problem) => ({ ...problem, since: etcd.problemsSince?.[problem.id] }));
@@ -35,8 +35,8 @@ function names(members: readonly Member[]): string[] {
   return members.map(({ name }) => name);
 }
 
-/** Beside a learner that stands for a former member, those that run outside of the cluster were left out of a recovery. */
-function returnedOf({ members, removed = [] }: EtcdFacts): string[] {
+/** Returns the members that a recovery left out and that run again outside of the cluster. A placeholder learner shows such a recovery. */
+function returnedMembers({ members, removed = [] }: EtcdFacts): string[] {
   const awaited = members.find(({ learner, replacement }) => learner === true && replacement === true);
   return [...new Set(awaited && [...(awaited.foreign === true ? [awaited.name] : []), ...removed])];
 }
@@ -63,9 +63,9 @@ function judgeVotes(etcd: EtcdFacts): HealthProblem[] {
   const problems: HealthProblem[] = [];
   if (down.length > 0) problems.push({ id: 'member-down', facts: { ...counts, members: names(down), ...causes } });
   if (behind.length > 0) problems.push({ id: 'member-behind', facts: { members: behind } });
-  // Each command repairs one member, and the next one shows after it.
+  // Only the first learner is reported, because the advised command repairs one member at a time.
   const learner = members.find((member) => member.learner === true && member.differs !== true);
-  if (learner !== undefined && !returnedOf(etcd).includes(learner.name)) {
+  if (learner !== undefined && !returnedMembers(etcd).includes(learner.name)) {
     const { name: member, peerUrl = '', state, version, replacement = false } = learner;
     const isRunning = version !== undefined || state === 'unreachable';
     const isWanted = isVoteWanted(counts.voters, replacement);

@@ -29,8 +29,8 @@ export function currentEtcd(capture: FleetLine['capture'], nowMs: number): EtcdF
 }
 
 /**
- * Returns the newest state that can be restored. The last reading of the store may be minutes old, so the services' own record counts while
- * it continues that reading. It does not where NATS has forgotten the backups, or where the store lacks a full or a delta for it.
+ * Returns the newest restorable state. The last reading of the store may be minutes old, so the services' stored position is
+ * preferred. The reading wins if NATS has lost that position, or if the store lacks a full or a delta for it.
  */
 export function restorableState(report: FleetLine): FleetLine['durable'] {
   const { durable } = report;
@@ -42,7 +42,7 @@ export function restorableState(report: FleetLine): FleetLine['durable'] {
   return isBroken || durable.revision < restorable.revision ? restorable : durable;
 }
 
-/** Such a full may have repaired what the reading found. */
+/** Returns whether a full was stored after the repository was last read. It may have repaired what that reading found. */
 export function hasFullSinceReading({ last: { full }, repository }: FleetLine): boolean {
   return full?.ok === true && Date.parse(full.at) > Date.parse(repository?.at ?? '');
 }

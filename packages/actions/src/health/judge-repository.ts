@@ -84,7 +84,7 @@ export function credibleAgeMs(timeMs: number, nowMs: number): number | undefined
 }
 
 /** Returns the `since` of a problem if a time is older than its limit. An unknown age is beyond every limit. */
-function beyond(timeMs: number, limitMs: number, nowMs: number): { since?: string } | undefined {
+function olderThan(timeMs: number, limitMs: number, nowMs: number): { since?: string } | undefined {
   const ageMs = credibleAgeMs(timeMs, nowMs);
   if (ageMs === undefined) return {};
   return ageMs > limitMs ? { since: new Date(timeMs).toISOString() } : undefined;
@@ -95,12 +95,12 @@ function judgeAges({ newestFull, end }: BackupFacts, { nowMs, live, limits = {} 
   const { maxAgeMs, maxDeltaAgeMs } = limits;
   const problems: HealthProblem[] = [];
   if (maxAgeMs !== undefined) {
-    const old = beyond(newestFull!.timeMs, maxAgeMs, nowMs);
+    const old = olderThan(newestFull!.timeMs, maxAgeMs, nowMs);
     if (old !== undefined) problems.push({ id: 'full-old', ...old, facts: { limitMs: maxAgeMs } });
   }
   // An idle cluster makes no deltas, so their age has no limit while etcd shows that nothing is missing.
   if (maxDeltaAgeMs !== undefined && end !== undefined && (live === undefined || live.headRevision > end.revision)) {
-    const old = beyond(end.timeMs, maxDeltaAgeMs, nowMs);
+    const old = olderThan(end.timeMs, maxDeltaAgeMs, nowMs);
     if (old !== undefined) problems.push({ id: 'not-stored', ...old, facts: { limitMs: maxDeltaAgeMs } });
   }
   return problems;
@@ -136,7 +136,10 @@ function lossProblem({ what, before, now, pin, isOpen }: LostState): HealthProbl
       };
 }
 
-/** Backups that were never proven are no problem until a proof lacks the key, because the first may be a day away, or proofs may be off. */
+/**
+ * Returns the problems of proofs. Never having been proven is none by itself, as the first proof may be a day away or proofs may
+ * be off.
+ */
 export function judgeProofs(
   {
     proven,
@@ -157,7 +160,7 @@ export function judgeProofs(
     : [];
   if ((proven === undefined || isRefused) && limits?.maxProofAgeMs === undefined) return keyless;
   const limitMs = limits?.maxProofAgeMs ?? UNPROVEN_MS;
-  const old = beyond(proven?.timeMs ?? 0, limitMs, nowMs);
+  const old = olderThan(proven?.timeMs ?? 0, limitMs, nowMs);
   return old === undefined ? keyless : [{ id: 'not-proven', ...old, facts: { limitMs } }, ...keyless];
 }
 

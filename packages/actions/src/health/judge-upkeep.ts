@@ -61,8 +61,8 @@ function lateSince({ watchedSince }: FleetLine, dueMs: number, limitMs: number):
 }
 
 /**
- * Returns by when a full was stored after a time, or Infinity. The report has only the newest full, so the schedule stands in for earlier
- * ones: the full of one tick has ended by the next.
+ * Returns the latest time by which the first full after `time` was stored, or Infinity if there is none. The report has only the
+ * newest full, so earlier ones are estimated from the schedule: the full of one tick has ended by the next tick.
  */
 function firstFullAfter({ last, schedules, watchedSince }: FleetLine, time: string | undefined): number {
   const full = last['full'];
@@ -72,7 +72,7 @@ function firstFullAfter({ last, schedules, watchedSince }: FleetLine, time: stri
   return Math.min(msOf(full.at), (tick && schedule.next(tick)) ?? Infinity);
 }
 
-/** Returns by when a change followed a time, or Infinity. Changes have come steadily since the last idle time. */
+/** Estimates when the first delta after `time` was stored, assuming steady writes since the last idle time. Infinity means none. */
 function firstDeltaAfter({ last, capture, schedules }: FleetLine, time: string | undefined): number {
   const delta = last['delta'];
   if (!delta?.bytes || capture === undefined || msOf(delta.at) <= msOf(time)) return Infinity;

@@ -10,8 +10,8 @@ export function usableUrls(advertised: readonly string[], { endpoints, tls }: Et
 }
 
 /**
- * Returns the usable ones among URLs that only the backups name. Write access to a bucket must not earn etcd's password, so that leaves this
- * host only for a server with a certificate of the given CA.
+ * Filters URLs that come from the backups. An attacker who can write to the bucket could record an address to collect etcd's
+ * password. So with a password, only loopback URLs and servers that the given CA verifies are used.
  */
 export function trustedUrls(recorded: readonly string[], access: EtcdAccess): string[] {
   const { auth, maintenanceAuth, tls } = access;
@@ -21,7 +21,7 @@ export function trustedUrls(recorded: readonly string[], access: EtcdAccess): st
   );
 }
 
-/** Returns the URLs that mean the same host here as on the member's. */
+/** Returns the valid URLs. Loopback URLs are left out, unless a given endpoint shows that etcd runs on this host. */
 export function urlsFromHere(advertised: readonly string[], given: readonly string[]): string[] {
   const mayBeLocal = given.some(isLoopback);
   return advertised

@@ -18,23 +18,26 @@ import { isAmong } from './member-urls.ts';
 import type { QuotaCache } from './quota-cache.ts';
 import { MemberReader, type HashMode } from './read-members.ts';
 
-/** A store that is away must not hold up a question to etcd for long. */
+/** Timeout for reading the recorded members, so that an unreachable store does not delay a request to etcd for long. */
 const RECORD_MS = 5_000;
 /** A member that is slower than this is not chosen. The time includes a TLS handshake on a busy host. */
 const MEMBER_MS = 5_000;
 
 /** Returns the recorded members, or undefined if there are none or the store does not give them in time. */
-export async function recordIn(store: ObjectStore, cluster: string): Promise<RecordedCluster | undefined> {
+export async function tryReadRecordedCluster(
+  store: ObjectStore,
+  cluster: string,
+): Promise<RecordedCluster | undefined> {
   return await readRecordedCluster(store, cluster, { signal: responseTimeout(RECORD_MS) }).catch(() => undefined);
 }
 
 /** Returns the access to a cluster with the members that its backups name, as far as those can be read. */
-export async function accessWithRecord(
+export async function readAccessWithRecord(
   spec: ClusterSpec,
   open: (place: ClusterSpec['store']) => Promise<ObjectStore> = openStore,
 ): Promise<EtcdAccess> {
   const store = await open(spec.store).catch(() => undefined);
-  const recorded = store && (await recordIn(store, spec.name));
+  const recorded = store && (await tryReadRecordedCluster(store, spec.name));
   await store?.close?.();
   return { ...etcdAccess(spec), recorded };
 }
@@ -55,14 +58,14 @@ export async function surveyCluster(
 }
 
 /** Returns endpoints for a plain client: the given ones, unless only other members lead to the recorded cluster. */
-export async function reachableEndpoints(access: EtcdAccess, signal?: AbortSignal): Promise<string[]> {
+export async function findReachableEndpoints(access: EtcdAccess, signal?: AbortSignal): Promise<string[]> {
   if (access.recorded === undefined) return access.endpoints;
   const cluster = await orError(async () => await surveyCluster(access, signal));
   return (isEtcdOpsError(cluster) ? undefined : chooseFallback(cluster, access)) ?? access.endpoints;
 }
 
 /**
- * Lets the next loan of a service lead to the majority. The watcher of a fleet makes that choice only for its own process.
+ * Directs this process's next connection to the majority. Each service does so itself, as the watcher may run in another process.
  * @throws EtcdOpsError ETCD_* while the majority runs and cannot be reached from here.
  */
 export async function followMajority(
@@ -70,10 +73,10 @@ export async function followMajority(
   context: Pick<ServiceContext, 'etcd' | 'openStore'>,
   signal: AbortSignal,
 ): Promise<void> {
-  const recorded = await recordIn(await context.openStore(spec.store), spec.name);
+  const recorded = await tryReadRecordedCluster(await context.openStore(spec.store), spec.name);
   const voters = recorded === undefined ? [] : recordedVoters(recorded);
   const isGiven = voters.every(({ clientUrls }) => spec.endpoints.some((endpoint) => isAmong(endpoint, clientUrls)));
-  // The last state of a member is wanted from that very member.
+  // With `allowStale`, the user wants the state of the configured member, even without a quorum.
   if (spec.snapshots.allowStale === true || recorded === undefined) return;
   if ((voters.length <= 1 || isGiven) && context.etcd.fallbackEndpoints(spec) === undefined) return;
   const access = { ...(await context.etcd.accessOf(spec)), recorded };
@@ -103,7 +106,7 @@ export function chooseFallback(
   const isReached = facts.endpoints.some(
     ({ endpoint, status }) => endpoints.includes(endpoint) && usable.some(({ id }) => id === status?.memberId),
   );
-  // No client connects to endpoints of several clusters.
+  // Endpoints of several clusters need a fallback too, because the client refuses to connect to such a mixture.
   const isMixed = new Set(facts.endpoints.flatMap(({ status }) => status?.clusterId ?? [])).size > 1;
   return (isReached && !isMixed) || usable.length === 0 ? undefined : usable.map(({ endpoint }) => endpoint!);
 }

@@ -1,6 +1,6 @@
 /**
- * Reads the members of a cluster. An endpoint is only a way in, so one reading has these steps:
- * 1. The given endpoints are asked. If none serves the recorded cluster, the recorded members are asked, too (`ways-in.ts`).
+ * Reads the members of a cluster. An endpoint is only an entry point, so one reading has these steps:
+ * 1. The given endpoints are asked. If none serves the recorded cluster, the recorded members are asked, too (`entry-points.ts`).
  * 2. The most current member gives the list. Each listed member is sought at its own client URL, or behind a load balancer.
  * 3. Members that the record has and the list lacks are asked, because they may form another side (`find-sides.ts`).
  * 4. A silent member is explained by the metrics of another one and by its peer URL (`explain-member.ts`).
@@ -13,13 +13,13 @@
  * - The record applies only to endpoints that belong to it, so another cluster under the same name is never exchanged for the recorded one.
  * - Addresses that the user did not give get no weaker transport than the given ones (`member-urls.ts`).
  *
- * Terms: the *record* is the member list in the backups. An *impostor* runs in a member's place under another cluster id. A *detour* is a
- * list of other members' endpoints that replaces the given ones (`reach-cluster.ts`).
+ * Terms: the *record* is the member list in the backups. An *impostor* runs in a member's place under another cluster id. *Fallback
+ * endpoints* are those of other members, which replace the given ones (`reach-cluster.ts`).
  */
 import { EtcdOpsError, isEtcdOpsError, orError, type RecordedCluster } from '@etcd-ops/core';
 import {
   alarmsInStatus,
-  connectionsOf,
+  readPeerConnections,
   EtcdMember,
   listMembers,
   noMember,
@@ -31,25 +31,25 @@ import {
 } from '@etcd-ops/etcd-client';
 import { askEndpoint, type Link } from './ask-endpoint.ts';
 import { explainSilence, findActualPeerUrls, type Explanation } from './explain-member.ts';
-import { byName, findSides, ranked, type FoundSides } from './find-sides.ts';
-import { withHashes } from './hash-members.ts';
+import { byName, findSides, mostCurrentFirst, type FoundSides } from './find-sides.ts';
+import { hashMembers } from './hash-members.ts';
 import type { ClusterFacts, MemberFacts, Side } from './member-facts.ts';
 import { isAmong, ownClientUrls, sharesPeerUrl, usableUrls } from './member-urls.ts';
-import { splitRefusal } from './need-facts.ts';
+import { splitRefusal } from './require-facts.ts';
 import type { QuotaCache } from './quota-cache.ts';
 import { readSideWrites } from './side-writes.ts';
 import {
-  besideMajority,
+  partitionedError,
   findLeftOut,
   findReturned,
-  findWaysIn,
-  majorityElsewhere,
-  ofCluster,
+  findEntryPoints,
+  findMajorityElsewhere,
+  rejectOtherCluster,
   recordedUrls,
   superseded,
   unlistedMajority,
-  type WaysIn,
-} from './ways-in.ts';
+  type EntryPoints,
+} from './entry-points.ts';
 
 /** `auto`: only databases that are hashed quickly. */
 export const HASH_MODES = ['auto', 'always', 'never'] as const;
@@ -88,8 +88,8 @@ const TIMEOUT_MS_MAX = 5_000;
 const ELECTION_MS = 3_000;
 /** `auto` hashes databases up to this size: a member serves no writes meanwhile, some tenths of a second. */
 const HASHED_BYTES_MAX = 100_000_000;
-/** New connections to an address before it is taken for that of one member. */
-const DIALS_TO_TELL = 4;
+/** If this many new connections to an address reach the same member, the address is assumed not to be a load balancer. */
+const DIALS_TO_DETECT_BALANCER = 4;
 /** New connections to a load balancer for each member: one that chooses at random then misses a member once in 3,000 readings. */
 const DIALS_PER_MEMBER = 8;
 /** How long a polling reader keeps its explanation of a silent member, which takes another member's metrics. */
@@ -129,7 +129,7 @@ export class MemberReader implements Disposable {
   #clients = new Map<bigint, EtcdMember>();
   #clusterId: bigint | undefined;
 
-  /** Of a connected cluster, the connections are used and left open. */
+  /** If `source` is a connected cluster, its connections are reused and left open. */
   constructor(source: EtcdAccess | EtcdCluster, options: ReaderOptions = {}) {
     const access = 'endpoints' in source ? source : source.access;
     const timeoutMs = options.timeoutMs ?? Math.min(access.requestTimeoutMs ?? TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
@@ -176,46 +176,54 @@ export class MemberReader implements Disposable {
     // An address that is silent costs a timeout, so each is asked once in a reading.
     const answered = new Map<string, Promise<Link>>();
     const ask = async (url: string): Promise<Link> => {
-      if (!answered.has(url)) answered.set(url, this.#ask(this.#at(url), call));
-      // An answer may be older than the choice of the cluster, and an impostor can have the id of the member whose place it took.
-      return ofCluster(await answered.get(url)!, this.#clusterId);
+      if (!answered.has(url)) answered.set(url, this.#ask(this.#clientAt(url), call));
+      // A cached answer is checked against the cluster id, because an impostor can have the id of the member that it replaced.
+      return rejectOtherCluster(await answered.get(url)!, this.#clusterId);
     };
     const askReturned = (): Promise<Link[]> =>
-      findReturned(this.#access, (url) => this.#ask(this.#outside(url), call), call);
+      findReturned(this.#access, (url) => this.#ask(this.#outsiderAt(url), call), call);
     // A malformed endpoint fails here, before any request is under way.
-    for (const url of urls) this.#at(url);
-    const ways = await findWaysIn(await Promise.all(urls.map(ask)), this.#access, { ask, askReturned, call });
-    const endpoints = ways.links.map(({ facts }) => facts);
-    const ordered = ranked(ways.links);
+    for (const url of urls) this.#clientAt(url);
+    const entryPoints = await findEntryPoints(await Promise.all(urls.map(ask)), this.#access, {
+      ask,
+      askReturned,
+      call,
+    });
+    const endpoints = entryPoints.links.map(({ facts }) => facts);
+    const ordered = mostCurrentFirst(entryPoints.links);
     let failure = failureOf(ordered);
     if (failure === undefined) this.#expect(ordered.find(({ facts }) => facts.status !== undefined)!);
     const list = failure?.code === 'ETCD_WRONG_CLUSTER' ? failure : await this.#list(ordered, call);
     const listed = isEtcdOpsError(list) ? [] : list;
     const links = await this.#locate(listed, ordered, { ask, call });
     // A first member that starts without its data has the old cluster id, and lists only itself.
-    const known = listed.length > 0 || failure !== undefined ? ways.recorded : undefined;
+    const known = listed.length > 0 || failure !== undefined ? entryPoints.recorded : undefined;
     const unlisted = await Promise.all(
       recordedUrls(known ? unlistedMajority(known, listed) : [], this.#access).map(ask),
     );
-    const kin = unlisted.filter(({ facts }) => facts.status?.clusterId === this.#clusterId);
+    const related = unlisted.filter(({ facts }) => facts.status?.clusterId === this.#clusterId);
     const returned = known === undefined || listed.length === 0 ? [] : await askReturned();
     const outdated = known === undefined ? [] : superseded(returned, ordered[0], known);
     // Clusters with different ids are a split only where one answers at an address that the other lists.
     if (returned.length > outdated.length) {
-      kin.push(...returned, ...(await Promise.all(recordedUrls(listed, this.#access).map(ask))));
+      related.push(...returned, ...(await Promise.all(recordedUrls(listed, this.#access).map(ask))));
     }
-    const { sides, removed } = await findSides([...new Set([...ways.links, ...links.values(), ...kin])], listed, call);
-    if (sides.length > 0) return { atMs, endpoints, ...(await splitFacts(sides, split !== 'sides', call)) };
-    const elsewhere = known === undefined ? [] : await majorityElsewhere(known, listed, this.#access);
-    if (elsewhere.length > 0) failure ??= besideMajority(urls, elsewhere);
-    const found = await this.#observe(listed, { ways, links }, call);
+    const { sides, removed } = await findSides(
+      [...new Set([...entryPoints.links, ...links.values(), ...related])],
+      listed,
+      call,
+    );
+    if (sides.length > 0) return { atMs, endpoints, ...(await readSplitFacts(sides, split !== 'sides', call)) };
+    const elsewhere = known === undefined ? [] : await findMajorityElsewhere(known, listed, this.#access);
+    if (elsewhere.length > 0) failure ??= partitionedError(urls, elsewhere);
+    const found = await this.#observe(listed, { entryPoints, links }, call);
     const clusterId = this.#clusterId ?? 0n;
     const leftOut = known === undefined ? [] : await findLeftOut(known, { members: found, clusterId }, this.#access);
     removed.push(...outdated, ...leftOut.filter((one) => !outdated.some(({ id }) => id === one.id)));
     const isSmall = found.every(({ status }) => (status?.dbInUseBytes ?? 0) <= HASHED_BYTES_MAX);
     const isHashed = (hash === 'always' || (hash === 'auto' && isSmall)) && !(isMajorityEnough && found.length === 1);
     const members = isHashed
-      ? await withHashes(found, { clients: this.#clients, access: this.#access, clusterId, signal, isMajorityEnough })
+      ? await hashMembers(found, { clients: this.#clients, access: this.#access, clusterId, signal, isMajorityEnough })
       : found;
     const answers = [...members, ...endpoints].filter(({ status }) => status !== undefined);
     // A member that is cut off still names alarms that have ended.
@@ -241,14 +249,14 @@ export class MemberReader implements Disposable {
       .join();
     const isKept = this.#options.isPolling === true && ordered[0]?.facts.status !== undefined;
     if (isKept && this.#listed?.state === state) return this.#listed.list;
-    const list = await listOf(ordered, call);
+    const list = await readMemberList(ordered, call);
     this.#listed = isEtcdOpsError(list) ? undefined : { state, list };
     return list;
   }
 
   async #observe(
     list: readonly MemberInfo[],
-    { ways, links }: { ways: WaysIn; links: ReadonlyMap<bigint, Link> },
+    { entryPoints, links }: { entryPoints: EntryPoints; links: ReadonlyMap<bigint, Link> },
     call: CallOptions,
   ): Promise<MemberFacts[]> {
     this.#clients = new Map(
@@ -260,24 +268,32 @@ export class MemberReader implements Disposable {
     });
     const served = members.filter(({ readRevision }) => readRevision !== undefined);
     const isExplained =
-      this.#options.isGivenOnly !== true || ways.links.some(({ facts }) => facts.failure !== undefined);
+      this.#options.isGivenOnly !== true || entryPoints.links.some(({ facts }) => facts.failure !== undefined);
     let asked: Promise<bigint[] | undefined> | undefined;
-    const connected = (): Promise<bigint[] | undefined> => (asked ??= this.#connected(served));
-    const isLevel =
+    const connected = (): Promise<bigint[] | undefined> => (asked ??= this.#readConnectedPeers(served));
+    const haveSameRevision =
       this.#options.isPolling === true && new Set(served.map(({ readRevision }) => readRevision)).size === 1;
     return await Promise.all(
       members.map(async (member): Promise<MemberFacts> => {
         if (member.status === undefined) {
           if (this.#options.quotas !== false) this.#options.quotas?.forget(member.id);
           if (!isExplained) return member;
-          return { ...member, ...(await this.#explain(member, served.length, connected)), ...byRecord(member, ways) };
+          return {
+            ...member,
+            ...(await this.#explain(member, served.length, connected)),
+            ...byRecord(member, entryPoints),
+          };
         }
         this.#answered.add(member.id);
         this.#explained.delete(member.id);
         const isCompared = served.length > 1 && served.includes(member);
         const later =
-          isCompared && (isLevel ? { laterRevision: member.readRevision! } : await this.#readAgain(member, call));
-        const [quotaBytes, actualPeerUrls] = await Promise.all([this.#quota(member), this.#actualPeerUrls(member)]);
+          isCompared &&
+          (haveSameRevision ? { laterRevision: member.readRevision! } : await this.#readAgain(member, call));
+        const [quotaBytes, actualPeerUrls] = await Promise.all([
+          this.#readQuota(member),
+          this.#readActualPeerUrls(member),
+        ]);
         return {
           ...member,
           ...later,
@@ -288,7 +304,7 @@ export class MemberReader implements Disposable {
     );
   }
 
-  /** Finds a connection to each member, at best at an address that only this member advertises; else the one that failed. */
+  /** Finds a connection to each member, preferably at its own address. For an unreachable member, it returns the failed connection. */
   async #locate(
     list: readonly MemberInfo[],
     given: readonly Link[],
@@ -335,7 +351,7 @@ export class MemberReader implements Disposable {
     // A frozen member costs a timeout each time that the balancer chooses it.
     const deadline = performance.now() + 2 * this.#timeoutMs;
     for (let dials = 0; list.some(({ id }) => isMissing(id)) && performance.now() < deadline; dials++) {
-      if (dials >= (this.#shared.has(endpoint) ? DIALS_PER_MEMBER * list.length : DIALS_TO_TELL)) return;
+      if (dials >= (this.#shared.has(endpoint) ? DIALS_PER_MEMBER * list.length : DIALS_TO_DETECT_BALANCER)) return;
       const client = earlier.pop()?.[1] ?? this.#open(endpoint);
       const status = await orError(async () => await client.status(call));
       const id = isEtcdOpsError(status) ? undefined : status.memberId;
@@ -347,9 +363,9 @@ export class MemberReader implements Disposable {
   }
 
   /** Returns the members to which one of the quorum is connected, at best the leader; undefined when its metrics are not served. */
-  async #connected(served: readonly MemberFacts[]): Promise<bigint[] | undefined> {
+  async #readConnectedPeers(served: readonly MemberFacts[]): Promise<bigint[] | undefined> {
     const asked = served.find(({ status }) => status?.isLeader === true) ?? served[0];
-    const found = asked === undefined ? undefined : await connectionsOf(asked.endpoint!, this.#access, asked.id);
+    const found = asked === undefined ? undefined : await readPeerConnections(asked.endpoint!, this.#access, asked.id);
     return served.some(({ id }) => id === found?.memberId) ? found?.connected : undefined;
   }
 
@@ -376,7 +392,7 @@ export class MemberReader implements Disposable {
   }
 
   /** Flags change only with a restart, which shows as a new term or as a reading without an answer. */
-  async #actualPeerUrls(member: MemberFacts): Promise<string[] | undefined> {
+  async #readActualPeerUrls(member: MemberFacts): Promise<string[] | undefined> {
     const { id, endpoint = '', clientUrls, peerUrls, status, isShared } = member;
     // Through a load balancer, the flags may be those of another member.
     if (this.#options.quotas === false || isShared === true || this.#listed === undefined) return undefined;
@@ -394,7 +410,7 @@ export class MemberReader implements Disposable {
     return isEtcdOpsError(read) || read.memberId !== member.id ? {} : { laterRevision: read.revision };
   }
 
-  async #quota({ endpoint = '', status }: MemberFacts): Promise<number | undefined> {
+  async #readQuota({ endpoint = '', status }: MemberFacts): Promise<number | undefined> {
     const { quotas } = this.#options;
     // The first releases of 3.6 report 0 for the default.
     if (status?.quotaBytes || quotas === false) return status?.quotaBytes || undefined;
@@ -412,13 +428,13 @@ export class MemberReader implements Disposable {
     for (const client of this.#opened) client.expectCluster(this.#clusterId, endpoint);
   }
 
-  #at(url: string): EtcdMember {
+  #clientAt(url: string): EtcdMember {
     const client = this.#byUrl.get(url) ?? this.#open(url);
     this.#byUrl.set(url, client);
     return client;
   }
 
-  #outside(url: string): EtcdMember {
+  #outsiderAt(url: string): EtcdMember {
     if (!this.#outsiders.has(url)) this.#outsiders.set(url, new EtcdMember(url, this.#access));
     return this.#outsiders.get(url)!;
   }
@@ -434,7 +450,7 @@ export class MemberReader implements Disposable {
 /** Returns what the recorded members reveal of one that gave no status. */
 function byRecord(
   member: MemberInfo,
-  { recorded, impostors = [] }: WaysIn,
+  { recorded, impostors = [] }: EntryPoints,
 ): Pick<MemberFacts, 'replaces' | 'otherClusterId'> {
   const { former = [], members = [] } = member.name === '' ? (recorded ?? {}) : {};
   const replaces = [...former, ...members].findLast((one) => one.name !== '' && sharesPeerUrl(one, member));
@@ -442,7 +458,7 @@ function byRecord(
   return { ...(replaces && { replaces }), ...(impostor && { otherClusterId: impostor.clusterId }) };
 }
 
-async function splitFacts(
+async function readSplitFacts(
   found: FoundSides['sides'],
   isCompared: boolean,
   call: CallOptions,
@@ -472,8 +488,8 @@ function failureOf(given: readonly Link[]): EtcdOpsError | undefined {
   });
 }
 
-/** @param given As `ranked` orders them. */
-async function listOf(given: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
+/** Reads the member list from the first connection that gives it. `given` has the most current member first. */
+async function readMemberList(given: readonly Link[], call: CallOptions): Promise<MemberInfo[] | EtcdOpsError> {
   const failures: EtcdOpsError[] = [];
   for (const { client } of given.filter(({ facts }) => (facts.readRevision ?? facts.status) !== undefined)) {
     const list = await orError(async () => await listMembers(client, call));

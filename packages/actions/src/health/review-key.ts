@@ -10,8 +10,9 @@ export interface Prover {
 }
 
 /**
- * Finds out whether a restorer has the key of the backups, and corrects `sealed` by that. Other hosts learn it only from the recorded
- * proofs, so a proof is ordered when those say something else: the key has arrived, or no proof has missed it yet.
+ * Checks whether this restorer can decrypt the backups, and updates `sealed` accordingly. Other hosts learn that only from
+ * recorded proofs. So a proof is ordered if the key has arrived since the last one failed, or if no proof has recorded its
+ * absence yet.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function reviewKey(

@@ -6,7 +6,7 @@ import { NO_ANSWER } from '../health/advice.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { fragmentationOf, healthResult, roleOf, type MembersResult, type Role } from '../health/health-result.ts';
-import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
+import { accessFailureOf, wayOutOf } from '../health/require-facts.ts';
 import { readMembers, type HashMode, type ObserveOptions, type ReaderOptions } from '../health/read-members.ts';
 import { splitSentences } from '../health/split-advice.ts';
 import { describeVotes } from '../health/votes.ts';

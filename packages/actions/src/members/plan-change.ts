@@ -4,7 +4,7 @@ import { diagnoseLearner, GIVE_ENDPOINTS, manual, runCommand } from '../health/a
 import type { AssessedMember, Assessment, WayOut } from '../health/assessment.ts';
 import { isAccessFailure, memberName } from '../health/member-facts.ts';
 import { isAmong, isLoopback, plainEndpoint } from '../health/member-urls.ts';
-import { needQuorum, wayOutOf } from '../health/need-facts.ts';
+import { requireQuorum, wayOutOf } from '../health/require-facts.ts';
 import { hasVote, isHealthy, votesNeeded } from '../health/votes.ts';
 import { Refusal } from '../health/way-out.ts';
 import { findMember, requireMember } from './find-member.ts';
@@ -49,7 +49,7 @@ const IF_REMOVED = {
 
 /** @throws EtcdOpsError unless a quorum and the member list are proven. */
 export function needChangeable(cluster: Assessment): void {
-  needQuorum(cluster, 'MEMBER_CHANGE_REFUSED', { en: 'No member can be changed', zh: '无法变更成员' });
+  requireQuorum(cluster, 'MEMBER_CHANGE_REFUSED', { en: 'No member can be changed', zh: '无法变更成员' });
 }
 
 /**

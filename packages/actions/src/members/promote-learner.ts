@@ -5,7 +5,7 @@ import { defragmentMember } from '../defrag/defragment-member.ts';
 import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { isAccessFailure } from '../health/member-facts.ts';
-import { wayOutOf } from '../health/need-facts.ts';
+import { wayOutOf } from '../health/require-facts.ts';
 import type { HashMode } from '../health/read-members.ts';
 import { Refusal } from '../health/way-out.ts';
 import { requireMember } from './find-member.ts';

@@ -2,11 +2,11 @@ import { EtcdOpsError, isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
-import { listeningAddresses } from '../health/ask-peers.ts';
+import { findListeningAddresses } from '../health/ask-peers.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import { MEMBER_PROBLEMS, type Assessment } from '../health/assessment.ts';
 import { isAccessFailure } from '../health/member-facts.ts';
-import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
+import { accessFailureOf, wayOutOf } from '../health/require-facts.ts';
 import { readMembers } from '../health/read-members.ts';
 import { describeVotes } from '../health/votes.ts';
 import { Refusal } from '../health/way-out.ts';
@@ -31,7 +31,7 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
   if (isEtcdOpsError(cluster)) {
     const isRefused = cluster.code === 'ETCD_WRONG_CLUSTER' || isAccessFailure(cluster);
     // TLS files that cannot be read fail also where nothing listens.
-    if (isRefused && (await listeningAddresses(access.endpoints)).length > 0) throw cluster;
+    if (isRefused && (await findListeningAddresses(access.endpoints)).length > 0) throw cluster;
     // That none answers is what the user has come for, so only another cause is named.
     if (cluster.code === 'ETCD_UNREACHABLE') {
       return { cluster, backup: { en: 'no old member answers', zh: '没有旧成员应答' } };

@@ -1,11 +1,11 @@
 import { EtcdOpsError, isEtcdOpsError, orError, parseInitialCluster, type MemberSpec } from '@etcd-ops/core';
 import { EtcdMember, type EtcdAccess, type EtcdTlsAccess, type MemberStatus } from '@etcd-ops/etcd-client';
-import { clusterOfPeer, listeningAddresses } from '../health/ask-peers.ts';
+import { readPeerCluster, findListeningAddresses } from '../health/ask-peers.ts';
 import { assessCluster } from '../health/assess-cluster.ts';
 import type { Assessment } from '../health/assessment.ts';
 import type { MemberFacts } from '../health/member-facts.ts';
 import { sharesPeerUrl } from '../health/member-urls.ts';
-import { accessFailureOf, wayOutOf } from '../health/need-facts.ts';
+import { accessFailureOf, wayOutOf } from '../health/require-facts.ts';
 import { readMembers } from '../health/read-members.ts';
 import { hasVote } from '../health/votes.ts';
 import { Refusal } from '../health/way-out.ts';
@@ -87,9 +87,9 @@ async function stateByPeers(
   { clusterId, members }: NewCluster,
   tls: EtcdTlsAccess | undefined,
 ): Promise<NewClusterState> {
-  const running = await listeningAddresses(members.flatMap(({ peerUrls }) => peerUrls));
+  const running = await findListeningAddresses(members.flatMap(({ peerUrls }) => peerUrls));
   if (running.length === 0) return 'absent';
-  const answers = await Promise.all(running.map(async (url) => await clusterOfPeer(url, tls)));
+  const answers = await Promise.all(running.map(async (url) => await readPeerCluster(url, tls)));
   const known = answers.filter((answer) => answer !== undefined);
   if (known.length === 0) throw ofUnknownCluster(running);
   if (known.some((one) => one.clusterId !== clusterId)) return 'absent';

@@ -2,7 +2,7 @@ import { EtcdOpsError, type MemberSpec } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
-import { askAddresses, clusterOfPeer, type PeerAnswer } from '../health/ask-peers.ts';
+import { askAddresses, readPeerCluster, type PeerAnswer } from '../health/ask-peers.ts';
 import { isAmong } from '../health/member-urls.ts';
 import { Refusal } from '../health/way-out.ts';
 
@@ -37,11 +37,11 @@ export async function askOldAddresses(
 ): Promise<Map<string, AddressAnswer>> {
   const [peers, clients] = await Promise.all([
     askAddresses([...members, ...oldMembers].flatMap(({ peerUrls }) => peerUrls)),
-    askAddresses(endpoints, { holdMs: BALANCER_MS }),
+    askAddresses(endpoints, { stayOpenMs: BALANCER_MS }),
   ]);
   const identify = async ([url, answer]: [string, PeerAnswer]): Promise<[string, AddressAnswer]> => {
     const isOldOnly = !members.some(({ peerUrls }) => peerUrls.includes(url));
-    const found = answer === 'listens' && isOldOnly ? await clusterOfPeer(url, tls) : undefined;
+    const found = answer === 'listens' && isOldOnly ? await readPeerCluster(url, tls) : undefined;
     if (found === undefined) return [url, answer];
     return [url, clusterId === undefined || found.clusterId === clusterId ? 'ours' : 'foreign'];
   };

@@ -4,7 +4,7 @@ import { GIVE_ENDPOINTS, manual } from '../health/advice.ts';
 import { MEMBER_PROBLEMS, type AssessedMember, type Assessment } from '../health/assessment.ts';
 import { isAccessFailure } from '../health/member-facts.ts';
 import { isLoopback, ownClientUrls, sharesPeerUrl } from '../health/member-urls.ts';
-import { wayOutOf } from '../health/need-facts.ts';
+import { wayOutOf } from '../health/require-facts.ts';
 import { hasVote, votesNeeded } from '../health/votes.ts';
 import { Refusal } from '../health/way-out.ts';
 import { findMember, unknownMember } from '../members/find-member.ts';

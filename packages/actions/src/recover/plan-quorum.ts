@@ -14,7 +14,7 @@ import {
 import { memberWords } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
-import { listeningAddresses } from '../health/ask-peers.ts';
+import { findListeningAddresses } from '../health/ask-peers.ts';
 import { sharesPeerUrl, urlsFromHere } from '../health/member-urls.ts';
 import { Refusal } from '../health/way-out.ts';
 import type { WantedFull, MemberContext } from '../members/member-context.ts';
@@ -174,7 +174,7 @@ async function inspectOldCluster(
   const known = clientUrlsOf(members, listed) ?? ofRecord;
   // Members that were off while one went on alone have left the record, and may run again.
   const former = record?.former ?? [];
-  const open = await listeningAddresses(
+  const open = await findListeningAddresses(
     urlsFromHere(
       former.flatMap(({ peerUrls }) => peerUrls),
       access.endpoints,

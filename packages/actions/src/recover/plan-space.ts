@@ -1,7 +1,7 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
-import { accessFailureOf, needQuorum } from '../health/need-facts.ts';
+import { accessFailureOf, requireQuorum } from '../health/require-facts.ts';
 import { Refusal } from '../health/way-out.ts';
 import type { SpaceResult } from './recover-result.ts';
 
@@ -16,7 +16,7 @@ export interface SpaceSteps {
  * @throws EtcdOpsError NOTHING_TO_DO; DEFRAG_REFUSED unless every member is known to be healthy, because a defragmentation stops one.
  */
 export function planSpace(cluster: Assessment): SpaceSteps {
-  needQuorum(cluster, 'DEFRAG_REFUSED', { en: 'No space can be freed', zh: '无法释放空间' });
+  requireQuorum(cluster, 'DEFRAG_REFUSED', { en: 'No space can be freed', zh: '无法释放空间' });
   const { members, alarms, advice, equal } = cluster;
   const isAlarmed = alarms.some(({ kind }) => kind === 'NOSPACE');
   const fullest = members.toSorted((left, right) => shareOf(right) - shareOf(left))[0]!;

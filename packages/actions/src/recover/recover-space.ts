@@ -6,7 +6,7 @@ import { defragCluster, type DefragReport } from '../defrag/defrag.ts';
 import { manual } from '../health/advice.ts';
 import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
-import { needQuorum } from '../health/need-facts.ts';
+import { requireQuorum } from '../health/require-facts.ts';
 import { Refusal } from '../health/way-out.ts';
 import { ClusterSession, type MemberContext } from '../members/member-context.ts';
 import { planSpace, safeRevision, type SpaceSteps } from './plan-space.ts';
@@ -136,7 +136,7 @@ async function defragment({ request, cluster }: SpacePlan, session: ClusterSessi
 async function finish(session: ClusterSession): Promise<void> {
   const { signal } = session.context;
   const cluster = await session.assess();
-  needQuorum(cluster, 'ETCD_NO_LEADER', { en: 'No write can be tested', zh: '无法测试写入' });
+  requireQuorum(cluster, 'ETCD_NO_LEADER', { en: 'No write can be tested', zh: '无法测试写入' });
   const { members, facts } = cluster;
   const isAlarmed = facts.alarms.some(({ kind }) => kind === 'NOSPACE');
   if (members.some((member) => isFull(member, isAlarmed ? REQUEST_BYTES_MAX : 0))) throw stillFull(undefined);

@@ -15,7 +15,7 @@ import {
 } from '@etcd-ops/test-kit';
 import { describe, expect, test } from 'vitest';
 import { assessCluster } from '../health/assess-cluster.ts';
-import { soundMembersForBackup } from '../health/backup-members.ts';
+import { chooseBackupMembers } from '../health/backup-members.ts';
 import { readMembers } from '../health/read-members.ts';
 import { applyMemberChange, planMemberChange } from '../members/change-members.ts';
 import { ClusterSession, type WantedFull, type MemberContext } from '../members/member-context.ts';
@@ -114,7 +114,7 @@ describe('without any command or service', skipped, () => {
         context,
       );
       const sound = await eventually(() =>
-        soundMembersForBackup({ endpoints: [first.endpoint] }, { hash: 'always', signal }),
+        chooseBackupMembers({ endpoints: [first.endpoint] }, { hash: 'always', signal }),
       );
       expect(sound?.endpoints).toEqual(etcd.endpoints.slice(1));
       const result = await applyMemberRecovery(await planMemberRecovery({ members: ['m1'] }, context), context);

@@ -1,4 +1,4 @@
-import { accessWithRecord, recordIn } from '@etcd-ops/actions/health';
+import { readAccessWithRecord, tryReadRecordedCluster } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
@@ -50,7 +50,7 @@ export async function findTargets(options: TargetOptions): Promise<Targets> {
 
 async function recordOf({ clusterName = DEFAULT_CLUSTER, ...options }: TargetOptions): Promise<EtcdAccess['recorded']> {
   const store = await openGivenStore(storeSpec({ ...options, clusterName }));
-  const recorded = await recordIn(store, clusterName);
+  const recorded = await tryReadRecordedCluster(store, clusterName);
   await store.close?.();
   return recorded;
 }
@@ -67,7 +67,8 @@ async function fleetTargets(options: TargetOptions): Promise<Targets> {
   });
   // The list of a whole fleet would otherwise wait for each of its stores.
   const [only, ...more] = targets;
-  if (only?.spec !== undefined && more.length === 0) only.access = await accessWithRecord(only.spec, openGivenStore);
+  if (only?.spec !== undefined && more.length === 0)
+    only.access = await readAccessWithRecord(only.spec, openGivenStore);
   const kept = opened.move();
   return { targets, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }

@@ -1,4 +1,4 @@
-import { accessWithRecord, type HashMode } from '@etcd-ops/actions/health';
+import { readAccessWithRecord, type HashMode } from '@etcd-ops/actions/health';
 import type { MemberRecoveryContext, QuorumContext } from '@etcd-ops/actions/recover';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { stateDirectory } from '@etcd-ops/daemon';
@@ -55,7 +55,7 @@ export async function runRecovery(given: RecoverOptions, repair: (recovery: Reco
   const { cluster, options } = target;
   const stateDir = options.stateDir ?? stateDirectory(options);
   const context: Recovery['context'] = {
-    access: await accessWithRecord(cluster, (place) => openGivenStore(place, options)),
+    access: await readAccessWithRecord(cluster, (place) => openGivenStore(place, options)),
     clusterName: options.clusterName,
     stateDir,
     tempDir: options.tempDir,

@@ -72,10 +72,10 @@ export async function endpointsThatLead(
 ): Promise<unknown> {
   const recorded = await fromStore(store, host, (opened) => readRecordedCluster(opened, name));
   if (recorded === undefined || recorded.members.length < 2) return options['endpoints'];
-  const [{ reachableEndpoints }, { accessFromFlags }] = await Promise.all([
+  const [{ findReachableEndpoints }, { accessFromFlags }] = await Promise.all([
     import('@etcd-ops/actions/health'),
     import('../daemon/etcd-access.ts'),
   ]);
   await using access = await accessFromFlags(options);
-  return await reachableEndpoints({ ...access.value, recorded });
+  return await findReachableEndpoints({ ...access.value, recorded });
 }

@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { soundMembersForBackup } from '@etcd-ops/actions/health';
+import { chooseBackupMembers } from '@etcd-ops/actions/health';
 import type { ClusterSpec, LastDone } from '@etcd-ops/bus';
 import { openStore } from '@etcd-ops/core';
 import { etcdAccess, recordSpec } from '@etcd-ops/service-kit';
@@ -13,7 +13,7 @@ import { runOnce, type OnceOptions } from './run-once.ts';
 export async function runOnceFromMajority(options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, signal } = options;
   // The uploader compares, too, but hashes only small databases, and cannot choose other endpoints than the given ones.
-  const sound = await soundMembersForBackup(etcdAccess(cluster), { hash: 'always', signal });
+  const sound = await chooseBackupMembers(etcdAccess(cluster), { hash: 'always', signal });
   if (sound === undefined) return await runOnce(options);
   logger.warn(
     { cluster: cluster.name, ...sound },

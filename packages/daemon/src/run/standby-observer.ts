@@ -1,5 +1,5 @@
 import {
-  accessWithRecord,
+  readAccessWithRecord,
   judgeHealth,
   surveyCluster,
   urlsFromHere,
@@ -110,7 +110,7 @@ export class StandbyObserver {
 
 /** Asks all members. Unlike `askMembers`, it also assesses a cluster of which none answers. */
 export async function assess(spec: ClusterSpec, quotas?: QuotaCache): Promise<Assessment | undefined> {
-  const access = await accessWithRecord(spec);
+  const access = await readAccessWithRecord(spec);
   const cluster = await surveyCluster(access, undefined, 'never', quotas).catch(() => undefined);
   if (cluster?.facts.failure === undefined || cluster.facts.elsewhere !== undefined) return cluster;
   // The record leads only to a majority, but a lone survivor also shows that etcd is not dead.

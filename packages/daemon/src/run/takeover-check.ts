@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { accessWithRecord, reachableEndpoints } from '@etcd-ops/actions/health';
+import { readAccessWithRecord, findReachableEndpoints } from '@etcd-ops/actions/health';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError, orError, repositoryInUse, type Clock, type WriterEntry } from '@etcd-ops/core';
 import { EtcdCluster, type EtcdMember } from '@etcd-ops/etcd-client';
@@ -98,7 +98,7 @@ export class TakeoverCheck {
     const direct = this.#isInDoubt ? undefined : await orError(() => connect(cluster.endpoints));
     if (direct instanceof EtcdCluster) return direct;
     try {
-      const endpoints = await reachableEndpoints(await accessWithRecord(cluster));
+      const endpoints = await findReachableEndpoints(await readAccessWithRecord(cluster));
       if (endpoints === cluster.endpoints && direct !== undefined) throw direct;
       this.#isInDoubt = endpoints !== cluster.endpoints;
       return await connect(endpoints);

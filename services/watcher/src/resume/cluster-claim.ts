@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { majorityElsewhere, recordIn } from '@etcd-ops/actions/health';
+import { findMajorityElsewhere, tryReadRecordedCluster } from '@etcd-ops/actions/health';
 import { fleetId, type ClusterSpec } from '@etcd-ops/bus';
 import {
   authDiffers,
@@ -136,7 +136,7 @@ export class ClusterClaim {
     if (this.#recorded !== undefined) return this.#recorded;
     const { context, spec } = this.#options;
     const store = await context.openStore(spec.store).catch(() => undefined);
-    const stored = store && (await recordIn(store, spec.name));
+    const stored = store && (await tryReadRecordedCluster(store, spec.name));
     return (this.#recorded ??= stored);
   }
 
@@ -289,7 +289,9 @@ export class ClusterClaim {
     if (listed === undefined || list === undefined) return;
     const { endpoints } = this.#options.spec;
     const isPartitioned =
-      !listed.isNewHistory && before !== undefined && (await majorityElsewhere(before, list, { endpoints })).length > 0;
+      !listed.isNewHistory &&
+      before !== undefined &&
+      (await findMajorityElsewhere(before, list, { endpoints })).length > 0;
     if (!isPartitioned && this.#listed === listed) this.#setMembers(listed.clusterId, list);
   }
 

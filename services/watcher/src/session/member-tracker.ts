@@ -1,6 +1,6 @@
 import {
   assessCluster,
-  besideMajority,
+  partitionedError,
   chooseFallback,
   MemberReader,
   QuotaCache,
@@ -112,7 +112,7 @@ export class MemberTracker implements Disposable {
     const isMajorityUnreachable = hasDiverged && majority.every(({ status }) => status === undefined);
     if (facts.elsewhere === undefined && !isMajorityUnreachable) return cluster;
     await this.#notePartitioned();
-    throw besideMajority([endpoint], facts.elsewhere ?? majority);
+    throw partitionedError([endpoint], facts.elsewhere ?? majority);
   }
 
   /** Ends a partition, because a session is capturing again. */

@@ -68,7 +68,7 @@ export const DATA_PROBLEMS = {
       const { id = '', what, name = '', keys = 0, command } = alarm;
       const words = what === undefined ? undefined : deletionInWords({ ...alarm, what, name, keys });
       const tenant = alarm.registryPrefix === undefined ? '' : ` (${alarm.registryPrefix})`;
-      const notes = [describeVolumes(alarm), ...describeCourse(alarm), describePin(alarm)];
+      const notes = [describeVolumes(alarm), ...describeAlarmState(alarm), describePin(alarm)];
       const pinned = inEachLanguage((language) => notes.map((note) => note[language]).join(''));
       return {
         message:
@@ -101,7 +101,7 @@ export const DATA_PROBLEMS = {
 };
 
 /** Says why an alarm still stands, and how to prevent a series of them. */
-function describeCourse({ volumes = [], unreadClaims, missing, series }: DeletionFacts): LocalizedText[] {
+function describeAlarmState({ volumes = [], unreadClaims, missing, series }: DeletionFacts): LocalizedText[] {
   const namesOf = (state: string): string =>
     volumes.flatMap(({ name, claim, now }) => (now === state ? `${name} (${claim})` : [])).join(', ');
   const [lost, replaced] = [namesOf('lost'), namesOf('replaced')];

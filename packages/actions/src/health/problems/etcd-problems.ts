@@ -46,7 +46,7 @@ const ALERTED_RECOVERY: ProblemTexts = {
   command: ['recover', 'cluster', '--resume', '--plan'],
 };
 
-/** An outage that a recovery has caused needs no second one, so it gets the words of that recovery. */
+/** Defines a kind of outage. If an unfinished recovery caused it, the advice is to continue that recovery, and not to start another. */
 function outageKind<Facts = object>(kind: ProblemKind<Facts>): ProblemKind<Facts & { recovery?: RecoveryFacts }> {
   return { ...kind, describe: (facts) => (facts.recovery ? describeRecovery(facts.recovery) : kind.describe(facts)) };
 }

@@ -60,7 +60,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   // A recovery that runs as planned is over by then.
   'recovery-unfinished': { delayMs: 10 * MINUTE },
 
-  // Until somebody accepts such a loss, a restore refuses to take the end of the chain for the cluster's state.
+  // Until a user accepts such a loss, a restore refuses to take the end of the chain for the cluster's state.
   'keys-lost': { obscures: ['history'], delayMs: AFTER_EVENT },
   'cluster-replaced': { obscures: ['history'], delayMs: AFTER_EVENT },
   deletion: { per: 'id', delayMs: AFTER_EVENT },
@@ -100,7 +100,7 @@ const RULES: Readonly<Record<ProblemId, Row>> = {
   'mirror-differs': { per: 'mirror', delayMs: MINUTE },
   'first-backup': { breaks: 'chain', delayMs: 4 * MINUTE, causes: [...UNCAPTURED, 'storing', NO_UPLOADER] },
 
-  // One failed reading stands for a minute, so this takes two.
+  // The result of a reading is kept for a minute, so this delay needs two failed readings in a row.
   'store-unreadable': { obscures: ['chain', 'history', 'keys', 'records'], delayMs: 90_000, group: 'storing' },
   'no-backup': { breaks: 'chain', delayMs: MINUTE },
   damaged: { explains: 'chain', delayMs: MINUTE },

@@ -28,7 +28,7 @@ export function accessFailureOf({ facts }: Assessment): EtcdOpsError | undefined
  * @param what What cannot be done: `No member can be changed`.
  * @throws EtcdOpsError ETCD_TLS or ETCD_AUTH where that is the cause; else `code`, with the way out.
  */
-export function needQuorum(cluster: Assessment, code: ErrorCode, what: LocalizedText): void {
+export function requireQuorum(cluster: Assessment, code: ErrorCode, what: LocalizedText): void {
   const { quorum, listed, facts } = cluster;
   if (quorum.value !== 'yes') {
     const { en, zh } = describeVotes(cluster);

@@ -2,16 +2,17 @@ import { EtcdOpsError, isEtcdOpsError, orError, recordedVoters, type RecordedClu
 import { listMembers, type CallOptions, type EtcdAccess, type MemberInfo } from '@etcd-ops/etcd-client';
 import { manual } from './advice.ts';
 import type { Link } from './ask-endpoint.ts';
-import { clusterOfPeer, hangs, listeningAddresses } from './ask-peers.ts';
+import { readPeerCluster, probeHang, findListeningAddresses } from './ask-peers.ts';
 import { isAccessFailure, memberName, type ClusterFacts, type MemberFacts } from './member-facts.ts';
 import { isAmong, isLoopback, ownClientUrls, sharesPeerUrl, trustedUrls, urlsFromHere } from './member-urls.ts';
 import { Refusal } from './way-out.ts';
 
+/** A member whose peer URL does not answer within this time counts as frozen. */
 const HANG_MS = 2_000;
-/** Beside an etcd that answers, a slow majority that is taken for frozen would lose its backups to that etcd. */
+/** The longer timeout for when another etcd answers. If a slow majority counted as frozen, that etcd would be backed up instead. */
 const HANG_BESIDE_OTHER_MS = 10_000;
 
-export interface WaysIn {
+export interface EntryPoints {
   /** The connections through which the cluster is read. */
   links: Link[];
   /** The record, if the endpoints are meant for the cluster that it describes. */
@@ -21,7 +22,7 @@ export interface WaysIn {
 }
 
 /** Adds the recorded members to the given endpoints, unless one of those serves a consistent read of the recorded cluster. */
-export async function findWaysIn(
+export async function findEntryPoints(
   given: Link[],
   access: EtcdAccess,
   {
@@ -29,7 +30,7 @@ export async function findWaysIn(
     askReturned,
     call,
   }: { ask: (url: string) => Promise<Link>; askReturned: () => Promise<Link[]>; call: CallOptions },
-): Promise<WaysIn> {
+): Promise<EntryPoints> {
   const { recorded } = access;
   if (recorded === undefined || given.some(({ facts }) => isAccessFailure(facts.failure))) return { links: given };
   const isOurs = ({ facts }: Link): boolean => facts.status?.clusterId === recorded.clusterId;
@@ -38,7 +39,10 @@ export async function findWaysIn(
   if (current !== undefined) {
     const isOutdated = (link: Link): boolean =>
       link.facts.status !== undefined && superseded([link], current, recorded).length > 0;
-    return { links: given.map((link) => (isOutdated(link) ? ofCluster(link, recorded.clusterId) : link)), recorded };
+    return {
+      links: given.map((link) => (isOutdated(link) ? rejectOtherCluster(link, recorded.clusterId) : link)),
+      recorded,
+    };
   }
   const foreign = given.filter((link) => link.facts.status !== undefined && !isOurs(link));
   const impostors = await Promise.all(foreign.map(async (link) => await identify(link, call)));
@@ -46,15 +50,15 @@ export async function findWaysIn(
     ...recorded.localEndpoints,
     ...recorded.members.flatMap((one) => ownClientUrls(one, recorded.members)),
   ];
-  // A daemon that has always stood by has left no record of its endpoint, which is its member's port on loopback.
+  // A standby has never recorded its endpoint, so a loopback address with the port of a recorded member is accepted.
   const portOf = (url: string): string | undefined => /:(\d+)\/*$/.exec(url)?.[1];
   const isOfStandby = (url: string): boolean => isLoopback(url) && local.some((one) => portOf(one) === portOf(url));
-  const isMeant =
+  const isRecordApplicable =
     (foreign.length === 0 && access.endpoints.some(isOfStandby)) ||
     given.some(isOurs) ||
     impostors.some((one) => recorded.members.some((member) => sharesPeerUrl(member, one))) ||
     access.endpoints.some((url) => isAmong(url, foreign.length > 0 ? local : [...local, ...recorded.endpoints]));
-  if (!isMeant) return { links: given };
+  if (!isRecordApplicable) return { links: given };
   const others = (await Promise.all(recordedUrls(recorded.members, access).map(ask))).filter(isOurs);
   if (others.length === 0 && given.every(({ facts }) => facts.status === undefined)) {
     others.push(...(await askReturned()));
@@ -65,7 +69,7 @@ export async function findWaysIn(
   const kept = given
     // The loopback address of a daemon on another host means nothing here.
     .filter(({ facts }) => facts.status !== undefined || !isLoopback(facts.endpoint) || isAmong(facts.endpoint, local))
-    .map((link) => ofCluster(link, recorded.clusterId));
+    .map((link) => rejectOtherCluster(link, recorded.clusterId));
   return { links: [...kept, ...others], recorded, impostors };
 }
 
@@ -91,7 +95,7 @@ export async function findReturned(
   if (former.length <= recordedVoters({ members }).length) return [];
   const ifReturned = async (member: MemberInfo): Promise<Link[]> => {
     const [url] = recordedUrls([member], access);
-    if (url === undefined || (await listeningAddresses([url])).length === 0) return [];
+    if (url === undefined || (await findListeningAddresses([url])).length === 0) return [];
     const link = await ask(url);
     if (link.facts.status?.memberId !== member.id || link.facts.readRevision === undefined) return [];
     const list = await orError(async () => await listMembers(link.client, call));
@@ -120,8 +124,9 @@ export function superseded(
 }
 
 /**
- * Returns the former members that run the cluster from before a recovery, with or without a quorum. A learner stands for one member that was
- * left out, because etcd accepts no second one. While it does, the others are sought at their peer URLs, which are open without a quorum.
+ * Returns the former members that still run the cluster from before a recovery. etcd accepts only one learner, so only one of
+ * them has a placeholder in the member list. While that exists, the others are probed at their peer URLs, which answer without a
+ * quorum.
  */
 export async function findLeftOut(
   { former }: RecordedCluster,
@@ -130,10 +135,10 @@ export async function findLeftOut(
 ): Promise<MemberFacts[]> {
   if (!members.some(({ isLearner, replaces }) => isLearner && replaces !== undefined)) return [];
   const ifRunning = async (member: MemberInfo): Promise<MemberFacts[]> => {
-    const [url] = await listeningAddresses(urlsFromHere(member.peerUrls, endpoints));
+    const [url] = await findListeningAddresses(urlsFromHere(member.peerUrls, endpoints));
     if (url === undefined) return [];
     // A peer URL may refuse the certificate. If it answers, the address may serve an unrelated cluster by now.
-    const found = await clusterOfPeer(url, tls);
+    const found = await readPeerCluster(url, tls);
     const isOld = found === undefined || (found.clusterId !== clusterId && found.names.includes(member.name));
     return isOld ? [{ ...member, endpoint: member.clientUrls[0] ?? url }] : [];
   };
@@ -152,28 +157,28 @@ export function unlistedMajority(recorded: RecordedCluster, list: readonly Membe
 }
 
 /**
- * Returns the recorded voters that a member list lacks and that still run, if they are a majority. A member that etcd removes stops, so that
- * list is then not the cluster's. Only peer URLs are asked, which needs no login.
+ * Returns the recorded voters that are missing from a member list but still run, if they are a majority. A removed member would
+ * have stopped, so the list is then not that of the real cluster. Only peer URLs are probed, which needs no login.
  */
-export async function majorityElsewhere(
+export async function findMajorityElsewhere(
   recorded: RecordedCluster,
   list: readonly MemberInfo[],
   { endpoints, tls }: Pick<EtcdAccess, 'endpoints' | 'tls'>,
 ): Promise<MemberInfo[]> {
   const ifRunning = async (member: MemberInfo): Promise<MemberInfo[]> => {
-    const [url] = await listeningAddresses(urlsFromHere(member.peerUrls, endpoints));
-    if (url === undefined || (await hangs(url, tls, list.length === 0 ? HANG_MS : HANG_BESIDE_OTHER_MS))) return [];
-    const { clusterId = recorded.clusterId } = (await clusterOfPeer(url, tls)) ?? {};
+    const [url] = await findListeningAddresses(urlsFromHere(member.peerUrls, endpoints));
+    if (url === undefined || (await probeHang(url, tls, list.length === 0 ? HANG_MS : HANG_BESIDE_OTHER_MS))) return [];
+    const { clusterId = recorded.clusterId } = (await readPeerCluster(url, tls)) ?? {};
     return clusterId === recorded.clusterId ? [member] : [];
   };
   const running = (await Promise.all(unlistedMajority(recorded, list).map(ifRunning))).flat();
   const voters = recordedVoters(recorded).length;
-  // If all of them run and none answers, no member has parted from the others.
+  // If all voters run and none has given a member list, the cluster is merely unreachable and has not split.
   return running.length * 2 > voters && (list.length > 0 || running.length < voters) ? running : [];
 }
 
 /** Returns the failure for endpoints that lead to another etcd than the majority that still runs. */
-export function besideMajority(endpoints: readonly string[], majority: readonly MemberInfo[]): EtcdOpsError {
+export function partitionedError(endpoints: readonly string[], majority: readonly MemberInfo[]): EtcdOpsError {
   const [at, names] = [endpoints.join(', '), majority.map(memberName)];
   const step = manual('give-endpoints', {
     en: `Run \`etcd-ops members\` on the host of ${names[0]}, or give its address with --endpoints. It names the repair.`,
@@ -189,7 +194,10 @@ export function besideMajority(endpoints: readonly string[], majority: readonly 
   });
 }
 
-async function identify({ client, facts }: Link, call: CallOptions): Promise<NonNullable<WaysIn['impostors']>[number]> {
+async function identify(
+  { client, facts }: Link,
+  call: CallOptions,
+): Promise<NonNullable<EntryPoints['impostors']>[number]> {
   const { clusterId, memberId } = facts.status!;
   const list = await orError(async () => await listMembers(client, call));
   const own = isEtcdOpsError(list) ? undefined : list.find(({ id }) => id === memberId);
@@ -197,7 +205,7 @@ async function identify({ client, facts }: Link, call: CallOptions): Promise<Non
 }
 
 /** Turns the answer of another cluster into a failure. */
-export function ofCluster(link: Link, clusterId: bigint | undefined): Link {
+export function rejectOtherCluster(link: Link, clusterId: bigint | undefined): Link {
   const {
     client,
     facts: { endpoint, status },
