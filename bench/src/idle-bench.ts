@@ -26,7 +26,7 @@ const { values } = parseArgs({
 if (values.beside === undefined) throw new Error('Name another checkout with --beside');
 
 const START_MS_MAX = 480_000;
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 /** A new capture looks at the members of its cluster within ten seconds. */
 const SETTLE_MS = 15_000;
 
@@ -44,7 +44,7 @@ const fleets = [
 async function start({ name, stage }: (typeof fleets)[number]): Promise<void> {
   await stage.register({ isBackedUp: true });
   for (let watched = 0; watched < clusters;) {
-    await delay(LOOK_MS);
+    await delay(POLL_MS);
     ({ watched } = await stage.standIn.ask({}));
     const ms = performance.now() - begunMs;
     console.log(`${name} watches ${watched} clusters after ${(ms / 1_000).toFixed(0)} s`);

@@ -42,7 +42,7 @@ const START_MS_MAX = 5 * 60_000;
 const FULLS_MS_MAX = 3 * 60_000;
 /** Maximum duration of the first collections after that. */
 const CALM_MS_MAX = 150_000;
-const CALM_LOOK_MS = 5_000;
+const IDLE_POLL_MS = 5_000;
 const SETTLE_MS = 15_000;
 /** A new watcher has its share when no other has more than this many times as many clusters. */
 const SPREAD_SHARE = 1.5;
@@ -174,7 +174,7 @@ async function becomeCalm({ s3, clusters, signal }: ScaleStage): Promise<void> {
   const begun = performance.now();
   const requests = async (): Promise<number> => sum(Object.values((await s3.ask({})).requests));
   for (let before = await requests(), calm = 0; calm < 2 && performance.now() - begun < CALM_MS_MAX;) {
-    await delay(CALM_LOOK_MS, undefined, { signal });
+    await delay(IDLE_POLL_MS, undefined, { signal });
     const now = await requests();
     calm = now - before <= clusters / 100 ? calm + 1 : 0;
     before = now;

@@ -44,7 +44,7 @@ const ETCD3_PROTO = 'packages/cli/node_modules/etcd3/proto';
  */
 export async function bundleProgram(directory: string): Promise<string> {
   const files = await bundledFiles();
-  const name = nameOf(files);
+  const name = contentHash(files);
   const home = join(directory, name);
   for (const [path, content] of files) writeIfNew(join(home, path), content);
   sweep(directory, name);
@@ -124,7 +124,7 @@ function escaped(letter: string): string {
   return `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-function nameOf(files: ReadonlyMap<string, string>): string {
+function contentHash(files: ReadonlyMap<string, string>): string {
   const hash = createHash('sha256');
   const byPath = [...files].toSorted(([left], [right]) => (left < right ? -1 : 1));
   for (const [path, content] of byPath) hash.update(`${path}\0${content.length}\0${content}`);

@@ -53,13 +53,13 @@ export async function takeTurn(): Promise<void> {
 
   let startedMs = 0;
   beforeEach(({ task, skip }) => {
-    if (outcome.failure !== undefined || tests?.includes(nameOf(task)) === false) skip();
-    [switches.currentTestId, startedMs] = [nameOf(task), performance.now()];
+    if (outcome.failure !== undefined || tests?.includes(fullTestName(task)) === false) skip();
+    [switches.currentTestId, startedMs] = [fullTestName(task), performance.now()];
   });
   afterEach(({ task }) => {
     if (switches.currentTestId === SET_UP) return;
     switches.currentTestId = SET_UP;
-    outcome.msOf[nameOf(task)] = performance.now() - startedMs;
+    outcome.msOf[fullTestName(task)] = performance.now() - startedMs;
     noteFailure(task);
   });
   // oxlint-disable-next-line no-empty-pattern -- vitest reads the names of fixtures from this pattern
@@ -81,10 +81,10 @@ function noteFailure(task: RunnerTask): void {
   if (switches.hitCount! > switches.hitLimit!) outcome.failure = ENDLESS_LOOP;
   else if (task.result?.state === 'fail' && task.result.errors?.[0] !== undefined) {
     outcome.failure = task.result.errors[0].message;
-    if (task.type === 'test') outcome.failedTest = nameOf(task);
+    if (task.type === 'test') outcome.failedTest = fullTestName(task);
   } else if (task.type === 'suite') for (const inner of task.tasks) noteFailure(inner);
 }
 
-function nameOf({ suite, name }: RunnerTask): string {
-  return suite === undefined ? name : `${nameOf(suite)} > ${name}`;
+function fullTestName({ suite, name }: RunnerTask): string {
+  return suite === undefined ? name : `${fullTestName(suite)} > ${name}`;
 }

@@ -80,7 +80,7 @@ export async function killOneInTheCalm({ services, standIn, signal }: ScaleStage
     nearlyAllMs: undefined,
     allMs: undefined,
   };
-  const look = async (): Promise<boolean> => {
+  const poll = async (): Promise<boolean> => {
     const missing = before - (await watched());
     const nowMs = performance.now() - killedMs;
     // The connections of the killed watcher end one by one.
@@ -91,7 +91,7 @@ export async function killOneInTheCalm({ services, standIn, signal }: ScaleStage
     if (missing <= 0) reached.allMs ??= nowMs;
     return missing <= 0;
   };
-  await until(look, { timeoutMs: TAKEOVER_MS_MAX, message: () => '', signal }).catch(() => signal.throwIfAborted());
+  await until(poll, { timeoutMs: TAKEOVER_MS_MAX, message: () => '', signal }).catch(() => signal.throwIfAborted());
   return reached;
 }
 
@@ -106,7 +106,7 @@ export async function notCaptured(
     ...revisions.map((revision, index) => ({ name: standInName(index), revision })),
     ...realRevisions.map((revision, index) => ({ name: realName(index), revision })),
   ];
-  const look = async (): Promise<boolean> => {
+  const poll = async (): Promise<boolean> => {
     const left: typeof missing = [];
     for (const one of missing) {
       const event = await lastEvent(bus, one.name).catch(() => undefined);
@@ -115,6 +115,6 @@ export async function notCaptured(
     missing = left;
     return left.length === 0;
   };
-  await until(look, { timeoutMs, message: () => '', signal }).catch(() => signal.throwIfAborted());
+  await until(poll, { timeoutMs, message: () => '', signal }).catch(() => signal.throwIfAborted());
   return missing.map(({ name }) => name);
 }

@@ -19,7 +19,7 @@ export { warnOfV2Keys } from './run/v2-keys.ts';
 export { runService } from './run/run-service.ts';
 export { createHostFilesMetrics, HostFilesAlert, readHostFilesFailures } from './run/host-files-alert.ts';
 export { checkSpec } from './fleet/edit-spec.ts';
-export { connectFleet, replicasOf } from './fleet/fleet-bus.ts';
+export { connectFleet, readReplicas } from './fleet/fleet-bus.ts';
 export { hasLabels, labelsOf } from './fleet/labels.ts';
 export { specOf, type ListedSpec, type StoredSpec, readSpecs } from './fleet/read-specs.ts';
 export { stateDirectory } from './run/state-directory.ts';
@@ -29,7 +29,7 @@ export { announceDefaultStorage } from './run/storage-estimate.ts';
 export { fleetFileSchema } from './fleet/fleet-schema.ts';
 export { applyFleet, type ApplyFleetOptions, type ExplainedPlan } from './fleet/apply/apply-fleet.ts';
 export { type PlanEntry } from './fleet/apply/explain-plan.ts';
-export { PlanRefusal } from './fleet/apply/refusals.ts';
+export { NatsCapacityError } from './fleet/apply/refusals.ts';
 export {
   addClusters,
   editCluster,

@@ -24,12 +24,12 @@ export class RepositoryPresence {
     const wasRefused = failureSchema.safeParse(summary['failure']).data;
     const lastStore = wasRefused?.code === 'REPOSITORY_GONE' ? wasRefused.facts?.['store'] : summary['store'];
     // A cluster that was given another store begins there with an empty folder.
-    if (this.#seen.has(placeOf(spec, store)) || lastStore === store.description) throw repositoryGone(spec, store);
+    if (this.#seen.has(repositoryId(spec, store)) || lastStore === store.description) throw repositoryGone(spec, store);
   }
 
   async #isPresent(spec: ClusterSpec, store: ObjectStore): Promise<boolean> {
     if (spec.store.provider !== 'Local') return true;
-    const place = placeOf(spec, store);
+    const place = repositoryId(spec, store);
     const known = this.#seen.get(place) ?? (await this.#lastFull(spec))['key'];
     let found = typeof known === 'string' && (await store.stat(known)) !== undefined ? known : undefined;
     // Retention removes each full in its time.
@@ -50,7 +50,7 @@ function repositoryGone({ name }: ClusterSpec, { description: store }: ObjectSto
   });
 }
 
-function placeOf({ name }: ClusterSpec, { description }: ObjectStore): string {
+function repositoryId({ name }: ClusterSpec, { description }: ObjectStore): string {
   return `${description}\n${name}`;
 }
 

@@ -9,7 +9,7 @@ const NOTHING: WatchSink = { created: () => {}, row: () => {}, batch: () => {}, 
  * refused at once with C. Without a compaction such a watch must not be tried: it would deliver the whole history.
  * @throws EtcdOpsError of etcd.
  */
-export async function compactRevisionOf(member: EtcdMember, known: number, options: CallOptions): Promise<number> {
+export async function readCompactRevision(member: EtcdMember, known: number, options: CallOptions): Promise<number> {
   if ((await member.readAt(Math.max(1, known), options)) === 'ok') return known;
   const watch = member.watch({
     startRevision: 1,

@@ -25,7 +25,7 @@ import {
   type EtcdMember,
 } from '@etcd-ops/etcd-client';
 import type { Clock, Logger, Metrics } from '@etcd-ops/service-kit';
-import { compactRevisionOf } from './compact-revision.ts';
+import { readCompactRevision } from './compact-revision.ts';
 import { planWitness, type WitnessPlan } from './witness-plan.ts';
 
 export interface WitnessTaskOptions {
@@ -82,24 +82,28 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     ({ status, failure, isLearner }) => status !== undefined && failure === undefined && !isLearner,
   );
   if (first === undefined) return nothing('no member answers');
-  const compactRevision = await compactRevisionOf(memberOf(etcd, first), known.compactRevision, call);
+  const compactRevision = await readCompactRevision(memberOf(etcd, first), known.compactRevision, call);
   const planFrom = ({ compactRevision: lastCompactRevision, scanMs: lastScanMs }: LastWitnesses): WitnessPlan => {
     const mode = spec.proof.witnesses === 'follower' ? 'follower' : 'free';
     return planWitness({ members, compactRevision, mode, nowMs: clock.now(), lastCompactRevision, lastScanMs });
   };
   const guess = planFrom(known);
   if (guess.kind === 'none') return nothing(guess.reason, { timeline, ...known });
-  const last = await lastWitnesses(store, cluster, timeline, signal);
+  const last = await readLastWitnesses(store, cluster, timeline, signal);
   const plan = planFrom(last);
   if (plan.kind === 'none') return nothing(plan.reason, { timeline, ...last });
   const asked = plan.kind === 'free' ? plan.members : [plan.member];
   // Checked before a member reads all its rows for a hash that could not be stored.
-  const history = await historyOf(memberOf(etcd, asked[0]!), { ...options, timeline });
+  const history = await checkHistory(memberOf(etcd, asked[0]!), { ...options, timeline });
   if (history !== 'same') return nothing(NOT_OURS[history], { timeline, ...last });
   if (plan.kind === 'free') await clock.sleep(COMPACTION_MS, signal);
   const given: WitnessRecord[] = [];
   for (const view of asked) {
-    const record = await ask(view, plan.kind === 'free' ? compactRevision : 0, { ...options, timeline, call });
+    const record = await requestWitness(view, plan.kind === 'free' ? compactRevision : 0, {
+      ...options,
+      timeline,
+      call,
+    });
     if (record !== undefined) given.push(record);
   }
   // A fork happened meanwhile: the hashes could belong to either history.
@@ -126,7 +130,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
   };
 }
 
-async function ask(
+async function requestWitness(
   view: MemberView,
   revision: number,
   options: WitnessTaskOptions & { timeline: number; call: CallOptions },
@@ -137,7 +141,7 @@ async function ask(
     const member = memberOf(etcd, view);
     const answer = await member.hashKV(revision, revision === 0 ? { signal: call.signal } : call);
     // Checked afterwards: a member that holds the captured rows now has held them before, too.
-    const history = await historyOf(member, options);
+    const history = await checkHistory(member, options);
     if (history !== 'same') {
       logger.warn(
         { cluster: spec.name, endpoint: view.endpoint, reason: NOT_OURS[history] },
@@ -188,7 +192,7 @@ const NOT_OURS: Readonly<Record<Exclude<HistoryOutcome, 'same'>, string>> = {
  * Checks whether a member continues the timeline. After a restore with the same ids, its hashes belong to a history that capture has not
  * noticed yet; stored under the old timeline, they would report a corruption that does not exist.
  */
-async function historyOf(
+async function checkHistory(
   member: EtcdMember,
   { spec, bus, signal, timeline }: WitnessTaskOptions & { timeline: number },
 ): Promise<HistoryOutcome> {
@@ -204,7 +208,7 @@ interface LastWitnesses {
 }
 
 /** The witnesses by name, and the newest record. */
-async function lastWitnesses(
+async function readLastWitnesses(
   store: ObjectStore,
   cluster: string,
   timeline: number,

@@ -6,7 +6,7 @@ import { PATIENT, etcdVersions, findBinary, missingBinary, startEtcd, startNats,
 import { writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { compactHistory } from './compact-history.ts';
-import { compactRevisionOf } from './compact-revision.ts';
+import { readCompactRevision } from './compact-revision.ts';
 import { createWitnessMetrics, runWitnessTask, type WitnessTaskOptions } from './witness-task.ts';
 
 const logger = createLogger({ level: 'silent', name: 'test' });
@@ -18,11 +18,11 @@ describe.each(versions)('etcd %s', (version) => {
     await using cluster = await EtcdCluster.connect({ endpoints: etcd.endpoints });
     const member = cluster.members()[0]!;
     for (let write = 0; write < 20; write++) await etcd.etcdctl('put', 'k', String(write));
-    expect(await compactRevisionOf(member, -1, {})).toBe(-1);
+    expect(await readCompactRevision(member, -1, {})).toBe(-1);
     await member.compact(10, { physical: true });
-    for (const known of [-1, 3, 10]) expect(await compactRevisionOf(member, known, {})).toBe(10);
+    for (const known of [-1, 3, 10]) expect(await readCompactRevision(member, known, {})).toBe(10);
     await member.compact(15, { physical: true });
-    for (const known of [-1, 10, 15]) expect(await compactRevisionOf(member, known, {})).toBe(15);
+    for (const known of [-1, 10, 15]) expect(await readCompactRevision(member, known, {})).toBe(15);
   });
 
   it('returns a witness after a compaction where etcd keeps one, and it equals the hash of the rows', async ({
@@ -111,6 +111,6 @@ describe.each(versions)('etcd %s', (version) => {
     await putPosition(captured);
     expect(await compact({ keepRevisions: 5, keepMs: 3_600_000 })).toBeUndefined();
     expect(await compact({ keepRevisions: 5 })).toBe(40);
-    expect(await compactRevisionOf(member, 35, {})).toBe(40);
+    expect(await readCompactRevision(member, 35, {})).toBe(40);
   });
 });

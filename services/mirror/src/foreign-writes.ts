@@ -69,7 +69,7 @@ export class ForeignWrites implements Disposable {
     this.#unclaimed.delete(revision);
     if (revision >= this.#next) this.#own.add(revision);
     if (repeated.length === 0) return;
-    this.#repeated.set(revision, new Set(repeated.map(nameOf)));
+    this.#repeated.set(revision, new Set(repeated.map(latin1Key)));
     for (const [found, { key }] of this.#unclaimed) if (this.#isRepeated(found, key)) this.#unclaimed.delete(found);
   }
 
@@ -161,7 +161,7 @@ export class ForeignWrites implements Disposable {
   }
 
   #isRepeated(revision: number, key: Uint8Array): boolean {
-    return [...this.#repeated].some(([last, keys]) => revision <= last && keys.has(nameOf(key)));
+    return [...this.#repeated].some(([last, keys]) => revision <= last && keys.has(latin1Key(key)));
   }
 
   #passed(revision: number): void {
@@ -172,6 +172,6 @@ export class ForeignWrites implements Disposable {
   }
 }
 
-function nameOf(key: Uint8Array): string {
+function latin1Key(key: Uint8Array): string {
   return Buffer.from(key).toString('latin1');
 }

@@ -17,12 +17,12 @@ export class SourceSurvey {
   readonly #mapping: KeyMapping;
   readonly #logger: Logger;
   /** Until it has warned once. */
-  #looksForBound: boolean;
+  #searchesForBound: boolean;
 
   constructor(mapping: KeyMapping, logger: Logger) {
     this.#mapping = mapping;
     this.#logger = logger;
-    this.#looksForBound = !mapping.prefix.equals(mapping.toPrefix);
+    this.#searchesForBound = !mapping.prefix.equals(mapping.toPrefix);
   }
 
   /**
@@ -36,7 +36,7 @@ export class SourceSurvey {
     for await (const { key, value } of state.range(prefixRange(prefix))) {
       isKubernetes ||= OF_KUBERNETES.test(head(value));
       this.see(this.#mapping.toTarget(key), value);
-      if (!this.#looksForBound || (++count >= OTHER_KEYS_MAX && !isKubernetes)) return;
+      if (!this.#searchesForBound || (++count >= OTHER_KEYS_MAX && !isKubernetes)) return;
     }
     if (count > 0 || prefix.length === 0) return;
     refusePattern(keyText(prefix), '--prefix');
@@ -45,10 +45,10 @@ export class SourceSurvey {
 
   /** Looks at a value that is about to be written under a key of the target: encryption can be turned on later. */
   see(key: Buffer | undefined, value: Uint8Array | undefined): void {
-    if (!this.#looksForBound || key === undefined || value?.[0] !== 0x6b) return;
+    if (!this.#searchesForBound || key === undefined || value?.[0] !== 0x6b) return;
     const provider = BOUND_TO_KEY.exec(head(value))?.[1];
     if (provider === undefined) return;
-    this.#looksForBound = false;
+    this.#searchesForBound = false;
     this.#logger.warn(
       { key: keyText(this.#mapping.toSource(key)), provider },
       'Values that Kubernetes encrypted are bound to their key, and will be unreadable under the prefix of --to-prefix',

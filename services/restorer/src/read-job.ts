@@ -43,7 +43,7 @@ export async function readJob(
   const progress = memory.of(id);
   const known = progress === undefined ? {} : { progress };
 
-  const ended = await endOf(bus, job, kind, signal);
+  const ended = await readEnd(bus, job, kind, signal);
   if (ended !== undefined) return { ...base, ...known, ...ended };
 
   const address = { id, kind, cluster, pool: job.pool };
@@ -54,7 +54,7 @@ export async function readJob(
   ]);
   if (queued?.id !== id) {
     // It may have ended between the two reads.
-    const late = await endOf(bus, job, kind, signal);
+    const late = await readEnd(bus, job, kind, signal);
     return { ...base, ...known, ...(late ?? { state: 'unknown', attempts: 0 }) };
   }
   const pending = { ...base, ...known, ...(cancellation && { cancelRequestedAt: cancellation.value.requestedAt }) };
@@ -97,7 +97,7 @@ export async function isAccepted(
 
 type Ended = Pick<JobAnswer, 'state' | 'attempts' | 'finishedAt' | 'summary' | 'failure'>;
 
-async function endOf(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal): Promise<Ended | undefined> {
+async function readEnd(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal): Promise<Ended | undefined> {
   const { id, cluster, acceptedAt } = job;
   const wanted = { kind, cluster, id, since: acceptedAt, ...(signal === undefined ? {} : { signal }) };
   const line = await findResult(bus, wanted);

@@ -38,10 +38,10 @@ export async function positionFromRepository({
   const from = first?.kind === 'start' ? 0 : (first?.first ?? Infinity) - 1;
   if (first === undefined || from > head.revision || (from > 0 && first.timeline !== head.timeline)) return atHead;
   if (from > (last?.last ?? 0)) return { ...atHead, revision: from, digest: null };
-  return last === undefined ? undefined : await endOf(last, { store, head, signal });
+  return last === undefined ? undefined : await readEnd(last, { store, head, signal });
 }
 
-async function endOf(
+async function readEnd(
   delta: DeltaEntry,
   { store, head, signal }: { store: ObjectStore; head: RepositoryHead; signal: AbortSignal },
 ): Promise<CutPosition> {

@@ -57,7 +57,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
   const { revision, anchor, compared, isWatched, timeline } = full;
   const cluster = { clusterId: clusterId.toString(16), timeline };
   const own = { ...cluster, endpoints: spec.endpoints };
-  const rivals = (await rivalsOf(options)).filter((entry) => !isAtSameAddress(entry, own));
+  const rivals = (await findRivals(options)).filter((entry) => !isAtSameAddress(entry, own));
   const isKnown = compared && anchor !== undefined && revision <= anchor.revision;
   const isProven = async (): Promise<boolean> =>
     options.isGuest === true ? await isCapturedByWriter(full, options) : provesOneCluster(full, options);
@@ -80,7 +80,7 @@ export async function guardFull(full: FullAgainstHistory, options: GuardedFull):
 /** Returns the error for a full that does not continue the recorded history, when that history belongs to another active writer. */
 export async function refusalOfForeignCluster(options: GuardedFull): Promise<Error | undefined> {
   try {
-    const rivals = await rivalsOf(options, { returning: true });
+    const rivals = await findRivals(options, { returning: true });
     return rivals.length === 0 ? undefined : refused(rivals, options);
   } catch (error) {
     options.logger.debug(
@@ -91,7 +91,7 @@ export async function refusalOfForeignCluster(options: GuardedFull): Promise<Err
   }
 }
 
-async function rivalsOf({ spec, bus, store, clock, signal }: GuardedFull, { returning = false } = {}) {
+async function findRivals({ spec, bus, store, clock, signal }: GuardedFull, { returning = false } = {}) {
   const writer = await fleetId(bus);
   return await otherWriters(store, { cluster: spec.name, writer, nowMs: clock.now(), returning, signal });
 }
@@ -130,7 +130,10 @@ async function isCapturedByWriter(
   return false;
 }
 
-function refused(rivals: Awaited<ReturnType<typeof rivalsOf>>, { spec, store, clusterId, clock }: GuardedFull): Error {
+function refused(
+  rivals: Awaited<ReturnType<typeof findRivals>>,
+  { spec, store, clusterId, clock }: GuardedFull,
+): Error {
   const cluster = { clusterId: clusterId.toString(16), timeline: 1 };
   return repositoryInUse(
     store,

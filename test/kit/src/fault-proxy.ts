@@ -95,7 +95,7 @@ function faultStream(faults: Faults, count: (bytes: number) => void): Transform 
     transform(chunk: Buffer, _encoding, done) {
       count(chunk.length);
       void (async () => {
-        await holdBack(faults, chunk.length, stream);
+        await delayChunk(faults, chunk.length, stream);
         done(null, chunk);
       })();
     },
@@ -103,7 +103,7 @@ function faultStream(faults: Faults, count: (bytes: number) => void): Transform 
   return stream.on('error', () => {});
 }
 
-async function holdBack(faults: Faults, bytes: number, stream: Transform): Promise<void> {
+async function delayChunk(faults: Faults, bytes: number, stream: Transform): Promise<void> {
   if (faults.delayMs > 0) await delay(faults.delayMs);
   if (faults.bytesPerSecondMax > 0) await delay((bytes / faults.bytesPerSecondMax) * 1_000);
   while (faults.blackHole && !stream.destroyed) await delay(10);

@@ -49,8 +49,8 @@ export interface MirrorStormReport extends OrderReport {
 const SERVICES = { scheduler: 1, watcher: 2, uploader: 1, 'garbage-collector': 0, restorer: 0, maintainer: 0 };
 /** Pause between the beginnings of two faults: shorter than most of them, so that they overlap. */
 const FAULT_EVERY_MS = 700;
-const HOLD_MS_MIN = 300;
-const HOLD_MS_MAX = 1_500;
+const FAULT_MS_MIN = 300;
+const FAULT_MS_MAX = 1_500;
 
 /** Lets a follower copy a cluster under load while every connection and process between the two fails, and compares both sides after quiet. */
 export async function runMirrorStorm(options: MirrorStormOptions): Promise<MirrorStormReport> {
@@ -119,7 +119,7 @@ export async function runMirrorStorm(options: MirrorStormOptions): Promise<Mirro
 /** Nothing passes for a while; then the connections, which are out of step by now, end. */
 async function partition(proxy: FaultProxy, random: Random): Promise<void> {
   proxy.faults.blackHole = true;
-  await delay(random.integer(HOLD_MS_MIN, HOLD_MS_MAX));
+  await delay(random.integer(FAULT_MS_MIN, FAULT_MS_MAX));
   proxy.faults.blackHole = false;
   if (random.fraction() < 0.5) proxy.cut();
 }
@@ -129,7 +129,7 @@ async function restarted(
   server: { kill: () => Promise<void>; start: () => Promise<void> },
 ): Promise<void> {
   await server.kill();
-  await delay(random.integer(0, HOLD_MS_MAX));
+  await delay(random.integer(0, FAULT_MS_MAX));
   await server.start();
 }
 

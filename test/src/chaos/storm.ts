@@ -45,7 +45,7 @@ export interface StormReport {
 
 /** Minimum duration of a round's load, maximum duration of its faults, and their latest start. */
 const LOAD_MS_MIN = 1_200;
-const HOLD_MS_MAX = 2_000;
+const FAULT_MS_MAX = 2_000;
 const BEGIN_MS_MAX = 1_000;
 const COMPACTING_ROUNDS = 0.3;
 
@@ -99,13 +99,13 @@ function planRound(random: Random, world: ChaosWorld, given?: readonly FaultMake
   );
   return Array.from({ length: given?.length ?? random.integer(1, 3) }, (_, index) => {
     const atMs = random.integer(0, BEGIN_MS_MAX);
-    const holdMs = random.integer(0, HOLD_MS_MAX);
-    return { atMs, holdMs, ...(given?.[index] ?? random.pick(weighted))(random, world) };
+    const durationMs = random.integer(0, FAULT_MS_MAX);
+    return { atMs, durationMs, ...(given?.[index] ?? random.pick(weighted))(random, world) };
   });
 }
 
-function described({ text, atMs, holdMs }: PlannedFault): string {
-  return `${text} at ${atMs} ms for ${holdMs} ms`;
+function described({ text, atMs, durationMs }: PlannedFault): string {
+  return `${text} at ${atMs} ms for ${durationMs} ms`;
 }
 
 type LoadOptions = Pick<StormLoadOptions, 'seed' | 'pauseMs'>;

@@ -105,7 +105,7 @@ async function violationsOf(page: Page, options: { runOnly?: string[] }): Promis
 /** Twice round a page: one that loads meanwhile may move the focus back. */
 const STOPS_MAX = 120;
 /** Runs in the page. The editor of values stands in a shadow tree. */
-const LOOK_OF_FOCUS = `(() => {
+const FOCUS_STYLE = `(() => {
   let element = document.activeElement;
   while (element.shadowRoot?.activeElement != null) element = element.shadowRoot.activeElement;
   const shown = element.closest('.cm-editor') ?? element;
@@ -150,8 +150,8 @@ export async function tabTo(page: Page, wanted: Locator): Promise<void> {
     );
     if (tags.length > 0 && !tags.includes(tag)) continue;
     if (!(await hasFocus(page, wanted))) continue;
-    const look = async (): Promise<unknown> => await page.evaluate(LOOK_OF_FOCUS);
-    await expect.poll(look, { timeout: AT_REST.timeoutMs }).toEqual({ outline: 'solid', isCovered: false });
+    const readStyle = async (): Promise<unknown> => await page.evaluate(FOCUS_STYLE);
+    await expect.poll(readStyle, { timeout: AT_REST.timeoutMs }).toEqual({ outline: 'solid', isCovered: false });
     return;
   }
   throw new Error(`Tab does not lead to ${String(wanted)}`);

@@ -173,10 +173,10 @@ function pagesAt(at: string): [string, string, Record<string, string>, string][]
 }
 
 async function goTo(page: Page, path: string, words: Record<string, string>): Promise<void> {
-  await page.goto(new URL(placeOf(path, words), page.url()).href);
+  await page.goto(new URL(pageRoute(path, words), page.url()).href);
 }
 
-function placeOf(path: string, words: Record<string, string>): string {
+function pageRoute(path: string, words: Record<string, string>): string {
   return `#/${path}?${new URLSearchParams({ cluster: CLUSTER, ...words }).toString()}`;
 }
 
@@ -192,7 +192,7 @@ async function checkEveryPage(browser: Browser, ui: RunningUi, at: string): Prom
         await show(screen);
         if (screen === screens[0]) {
           // Each page must come back from its address alone.
-          await page.evaluate(`history.replaceState(null, '', ${JSON.stringify(placeOf(path, words))})`);
+          await page.evaluate(`history.replaceState(null, '', ${JSON.stringify(pageRoute(path, words))})`);
           await page.reload();
         }
         await page.locator(`main ${complete}`).first().waitFor();

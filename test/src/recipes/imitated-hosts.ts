@@ -102,10 +102,10 @@ export class Kubelet implements Disposable {
 
   constructor(host: Host) {
     this.#host = host;
-    this.#timer = setInterval(() => this.#look(), 100);
+    this.#timer = setInterval(() => this.#poll(), 100);
   }
 
-  #look(): void {
+  #poll(): void {
     const manifest = join(this.#host.root, 'kubernetes/manifests/etcd.yaml');
     if (!existsSync(manifest)) return void this.#etcd?.kill('SIGTERM');
     if (this.#etcd !== undefined) return;

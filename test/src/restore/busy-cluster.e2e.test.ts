@@ -21,7 +21,7 @@ async function run(load: BusyLoad, random: Random, bucket: string): Promise<void
   // A daemon that gets no CPU would first see the file when this load has made it large again.
   const defragment = async (): Promise<void> => {
     await load.defragment();
-    await untilSampled(bucket, CLUSTER, await load.look());
+    await untilSampled(bucket, CLUSTER, await load.inspect());
   };
   for (let write = 0; write < WRITES; write++) {
     if (!(await load.write(VALUE_BYTES))) {

@@ -89,14 +89,14 @@ export class BusyLoad implements Disposable {
     await this.#client.maintenance.alarm({ action: 'Deactivate', memberID: String(memberId), alarm: 'Nospace' });
   }
 
-  async look(): Promise<Checkpoint> {
+  async inspect(): Promise<Checkpoint> {
     const { hash, compactRevision } = await this.#member.hashKV();
     const { dbBytes } = await this.#member.status();
     return { revision: this.#revision, compactRevision, hash, databaseBytes: dbBytes };
   }
 
   async checkpoint(): Promise<Checkpoint> {
-    const checkpoint = await this.look();
+    const checkpoint = await this.inspect();
     this.checkpoints.push(checkpoint);
     return checkpoint;
   }

@@ -24,19 +24,19 @@ export async function killedAtFirstWrite(
     counts = () => true,
   }: { keys: EtcdKeys; prefix: string; run: RunRollback; counts?: (key: string) => boolean },
 ): Promise<CliResult> {
-  const look = async (): Promise<string> => {
+  const readState = async (): Promise<string> => {
     const versions: string[] = [];
     for await (const page of keys.scan(Buffer.from(prefix), { keysOnly: true })) {
       versions.push(...page.filter(({ key }) => counts(String(key))).map(({ modRevision }) => String(modRevision)));
     }
     return versions.join();
   };
-  const before = await look();
+  const before = await readState();
   const child = { pid: 0, hasEnded: false };
   const running = run(args, { onStarted: (command) => (child.pid = command.child.pid!) }).finally(
     () => (child.hasEnded = true),
   );
-  while (!child.hasEnded && (await look()) === before) await delay(25);
+  while (!child.hasEnded && (await readState()) === before) await delay(25);
   try {
     if (!child.hasEnded) process.kill(child.pid, 'SIGKILL');
   } catch {

@@ -15,8 +15,8 @@ test.for(['password', 'nkey'] as const)(
     await using scratch = tempDir();
     await using fleet = await SecretFleet.start(auth, scratch);
     const logs = (): string => fleet.services.map((service) => service.errors()).join('\n');
-    const withLogs = async (what: string, look: () => boolean): Promise<void> => {
-      await eventually(look, WAIT).catch((cause: unknown) => {
+    const withLogs = async (what: string, isDone: () => boolean): Promise<void> => {
+      await eventually(isDone, WAIT).catch((cause: unknown) => {
         const ends = fleet.services.map((service) => service.errors().slice(-4_000));
         throw new Error(`${what}; ${ends.join('\n\n')}`, { cause });
       });

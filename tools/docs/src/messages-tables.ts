@@ -69,7 +69,7 @@ function withSharedFields(line: string): string {
 
 /** Returns the type that fields of the same name have, or have most often. */
 function usualTypes(fields: readonly SchemaField[]): Map<string, string> {
-  const usual = [...Map.groupBy(fields, ({ path }) => nameOf(path))].map(([name, members]) => {
+  const usual = [...Map.groupBy(fields, ({ path }) => fieldName(path))].map(([name, members]) => {
     const [most = []] = [...Map.groupBy(members, ({ type }) => type).values()].toSorted((a, b) => b.length - a.length);
     return { name, type: most[0]?.type ?? '', uses: most.length };
   });
@@ -78,7 +78,7 @@ function usualTypes(fields: readonly SchemaField[]): Map<string, string> {
   return new Map(usual.filter(isUsual).map(({ name, type }) => [name, type]));
 }
 
-function nameOf(path: string): string {
+function fieldName(path: string): string {
   return path.replace(/^.*\./, '').replace('[]', '');
 }
 
@@ -97,7 +97,7 @@ function markedFields(fields: readonly SchemaField[], usual: ReadonlyMap<string,
       .map((name, index) => (required.has(names.slice(0, index + 1).join('.')) ? `${name}!` : name))
       .join('.');
   };
-  const isUsual = ({ path, type }: SchemaField): boolean => (usual.get(nameOf(path)) ?? 'text') === type;
+  const isUsual = ({ path, type }: SchemaField): boolean => (usual.get(fieldName(path)) ?? 'text') === type;
   const described = (field: SchemaField): string => {
     const type = isUsual(field) ? '' : field.type;
     if (field.defaultValue === '') return type;

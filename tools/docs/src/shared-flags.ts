@@ -10,13 +10,13 @@ export class SharedFlags {
   readonly #shared: ReadonlySet<string>;
 
   constructor(commands: readonly Command[]) {
-    const all = commands.flatMap((command) => [...new Set(listed(command).map(placeOf))]);
+    const all = commands.flatMap((command) => [...new Set(listed(command).map(flagId))]);
     const isShared = (place: string): boolean => all.filter((one) => one === place).length > 1;
     this.#shared = new Set(all.filter(isShared));
     this.#groups = SECTION_NAMES.filter((section) => section !== 'own').flatMap((section) => {
       const found = commands.flatMap(listed).filter((named) => named.flag.section === section);
       const shared = Map.groupBy(
-        found.filter((named) => this.#shared.has(placeOf(named))),
+        found.filter((named) => this.#shared.has(flagId(named))),
         ({ name }) => name,
       );
       return shared.size === 0 ? [] : [{ title: SECTIONS[section].en, flags: [...shared.values()].map(mostFrequent) }];
@@ -36,7 +36,7 @@ export class SharedFlags {
     const described = new Set(this.#groups.flatMap(({ flags }) => flags.map(flagText)));
     return listed(command).filter(
       (named) =>
-        !described.has(flagText(named)) && (named.flag.section === undefined || !this.#shared.has(placeOf(named))),
+        !described.has(flagText(named)) && (named.flag.section === undefined || !this.#shared.has(flagId(named))),
     );
   }
 }
@@ -54,7 +54,7 @@ function mostFrequent(flags: readonly NamedFlag[]): NamedFlag {
 }
 
 /** The same name may mean different flags in different sections. */
-function placeOf({ name, flag }: NamedFlag): string {
+function flagId({ name, flag }: NamedFlag): string {
   return `${flag.section ?? 'own'} ${name}`;
 }
 

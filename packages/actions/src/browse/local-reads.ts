@@ -188,7 +188,7 @@ export class LocalReads implements Reads {
         open: async ({ revision = moment.facts.revision, timeline = 0 }) =>
           revision === moment.facts.revision
             ? moment
-            : await this.#hold(source, momentId({ revision, timeline }), held),
+            : await this.#openScoped(source, momentId({ revision, timeline }), held),
         repository: async (isForSearch) => await (isForSearch ? ownRepository(source) : source.repository?.()),
       };
       return await use({ backups, flags: source.flags });
@@ -237,7 +237,7 @@ export class LocalReads implements Reads {
   }
 
   /** Opens a moment, and keeps it open until `held` is disposed. */
-  async #hold(source: ClusterSource, id: string, held: AsyncDisposableStack): Promise<StoredMoment> {
+  async #openScoped(source: ClusterSource, id: string, held: AsyncDisposableStack): Promise<StoredMoment> {
     const [opened, released] = [Promise.withResolvers<StoredMoment>(), Promise.withResolvers<void>()];
     const use = this.#moments
       .use(source, id, async (moment) => {

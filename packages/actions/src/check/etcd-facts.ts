@@ -39,7 +39,7 @@ export async function readEtcdFacts(
           return await cluster.checkRights({ signal, timeoutMs });
         }),
     Promise.all(
-      answering.map(async ({ endpoint }) => ({ endpoint, aheadMs: await clockAheadOf(endpoint, access.tls) })),
+      answering.map(async ({ endpoint }) => ({ endpoint, aheadMs: await measureClockSkew(endpoint, access.tls) })),
     ),
   ]);
   return { cluster: assessCluster(seen), rights, clocks, namespaced: namespaced.flat() };
@@ -71,7 +71,7 @@ function unusable({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFact
  * header, in whole seconds. Returns undefined when the time cannot be read, for whatever reason, because this request serves no other
  * purpose.
  */
-async function clockAheadOf(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<number | undefined> {
+async function measureClockSkew(endpoint: string, tls: EtcdTlsAccess | undefined): Promise<number | undefined> {
   try {
     const askedMs = Date.now();
     const date = await getFromEtcd({ endpoint, tls, path: '/version' }, ({ headers }) => headers.date);

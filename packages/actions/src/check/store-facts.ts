@@ -13,7 +13,7 @@ import type { BehaviourFacts } from './judge-behaviours.ts';
 import { listOldProbes, probePrefix, removeOldProbes } from './old-probes.ts';
 import type { ProbeFacts, StoreFacts } from './judge-store.ts';
 
-export interface LookOptions {
+export interface InspectOptions {
   cluster: string;
   spec: StoreSpec;
   /** Whether a probe object may be written and removed. */
@@ -29,7 +29,7 @@ export interface LookOptions {
  */
 export async function readStoreFacts(
   store: ObjectStore,
-  options: LookOptions,
+  options: InspectOptions,
 ): Promise<Omit<StoreFacts, 'newestFullBytes'>> {
   const { cluster, spec, probe, signal } = options;
   const facts = { description: store.description, prefix: keyPrefix(spec) + clusterPrefix(cluster) };
@@ -44,11 +44,11 @@ export async function readStoreFacts(
     probe: isPiling ? 'locked-today' : probed,
     behaviours: options.fullProbe === true && probed?.write === true ? await tryBehaviours(store, options) : undefined,
     bucket: await orError(async () => await store.bucketFacts?.({ signal })),
-    freeBytes: spec.provider === 'Local' ? await freeBytesOf(spec.bucket) : undefined,
+    freeBytes: spec.provider === 'Local' ? await readFreeBytes(spec.bucket) : undefined,
   };
 }
 
-async function tryBehaviours(store: ObjectStore, { cluster, spec, signal }: LookOptions): Promise<BehaviourFacts> {
+async function tryBehaviours(store: ObjectStore, { cluster, spec, signal }: InspectOptions): Promise<BehaviourFacts> {
   const prefix = `${probePrefix(cluster)}${randomBytes(8).toString('hex')}/`;
   const partBytes = spec.provider === 'Local' ? undefined : spec.partBytes;
   return { prefix, ...(await probeStore(store, { prefix, partBytes, signal })) };
@@ -124,7 +124,7 @@ function aheadOf(modifiedAtMs: number, startedMs: number, endedMs: number): numb
 }
 
 /** Free space beside the reserve of the file system that holds the folder, or will hold it. */
-async function freeBytesOf(directory: string): Promise<number | undefined> {
+async function readFreeBytes(directory: string): Promise<number | undefined> {
   for (let path = directory; ; path = dirname(path)) {
     try {
       const { freeBytes, reserveBytes } = await readDiskRoom(path);

@@ -38,7 +38,7 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
   const options = compactRequestSchema.parse(request);
   const { allowOlder } = options;
   const newest = await planRestoreFrom(store, inventory, { kind: 'latest' }, { signal, allowOlder });
-  const compactAt = await compactRevisionOf(options, newest, context);
+  const compactAt = await resolveCompactRevision(options, newest, context);
   if (compactAt === newest.revision) return { inventory, plan: newest, compactAt };
   const timelines = inventory.timelines
     .filter(({ timeline }) => timeline === newest.timeline)
@@ -54,7 +54,7 @@ export async function planCompaction(request: CompactRequest, context: PlanConte
   return { inventory: holding, plan, compactAt };
 }
 
-async function compactRevisionOf(
+async function resolveCompactRevision(
   { revision, keepHistory }: CompactRequest,
   { revision: head, timeline }: RestorePlan,
   { store, inventory, identities, nowMs, signal }: PlanContext,

@@ -32,7 +32,7 @@ export function outsideReferences(keys: ReadKeys): Reference[] {
  * Returns the accidents that the deletions of some objects belong to. If an object needs another one that is gone, this waits for backups
  * that may not show the whole accident yet.
  */
-export async function accidentsOf(
+export async function readAccidents(
   found: FoundDeletions,
   keys: ReadKeys,
   context: SearchContext,

@@ -3,7 +3,7 @@ import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { repositorySource, type KeySource } from '../selection/key-sources.ts';
 import { requireNamed } from '../selection/require-named.ts';
 import { namesObjects } from '../selection/select-keys.ts';
-import { decryptionOf, selectionOf, type SearchContext } from '../undelete/search-deletions.ts';
+import { decryptionOf, resolveSearchSelection, type SearchContext } from '../undelete/search-deletions.ts';
 import type { BackupRepository } from '../reads/read-context.ts';
 import type { UndeleteRequest } from '../undelete/undelete-request.ts';
 
@@ -40,7 +40,7 @@ export async function selectedAmong(
       if (isSelected(key)) yield { key: Buffer.from(key, 'latin1'), value: () => Promise.resolve(undefined) };
     }
   };
-  const selected = await selectionOf(request, () => Promise.resolve([...registries]), {
+  const selected = await resolveSearchSelection(request, () => Promise.resolve([...registries]), {
     sources: { moments: [deleted], history },
     labels: { sources: [history], counts: 'last', decrypt: decryptionOf(encryption) },
   });

@@ -154,9 +154,9 @@ describe('the state of a cluster', () => {
     expect(clusterState(judgeHealth({ report }, { nowMs: NOW }), report, NOW)).toMatchObject(expected);
   });
 
-  test('a quiet cluster is restorable to the last look at etcd, one with waiting changes to the last delta', () => {
+  test('a quiet cluster is restorable to the last poll of etcd, one with waiting changes to the last delta', () => {
     expect(restorableMs(FINE)).toBe(NOW - 3_000);
-    // Without a capture, the last look at the members counts.
+    // Without a capture, the last poll of the members counts.
     expect(restorableMs({ ...FINE, capture: capture({ watching: false }) })).toBe(NOW - 20_000);
     expect(restorableMs({ ...FINE, capture: capture({ headRevision: 501 }) })).toBe(NOW - 3_600_000);
   });
@@ -258,7 +258,7 @@ describe('the problems of a cluster', () => {
     ['a certificate ends in 31 days', validFor(31), []],
   ])('%s', ([, fields, expected]) => expect(idsOf({ ...FINE, ...fields })).toEqual(expected));
 
-  test('a problem of the members is as old as its first sighting', () => {
+  test('a problem of the members is as old as its first observation', () => {
     const first = withProblemTimes(etcd({ at: ago(300), members: oneDown }), undefined);
     const second = withProblemTimes(etcd({ members: oneDown, alarms: [{ kind: 'NOSPACE' }] }), first);
     expect(judgeHealth({ report: { ...FINE, capture: capture({ etcd: second }) } }, { nowMs: NOW })).toMatchObject([

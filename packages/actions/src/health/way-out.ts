@@ -23,7 +23,7 @@ export function describeAdvice(advice: Advice, flags: readonly string[] = []): L
   return { en: `${advice.message.en} ${en}`, zh: `${advice.message.zh}${zh}` };
 }
 
-export interface RefusalDetails {
+export interface AdvisedErrorDetails {
   message: LocalizedText;
   wayOut: WayOut;
   facts?: FailureFacts;
@@ -32,9 +32,9 @@ export interface RefusalDetails {
 
 /** A failure that knows its way out, so that the caller can add the user's flags to the command. */
 export class Refusal extends EtcdOpsError {
-  readonly details: RefusalDetails;
+  readonly details: AdvisedErrorDetails;
 
-  constructor(code: ErrorCode, details: RefusalDetails, flags: readonly string[] = []) {
+  constructor(code: ErrorCode, details: AdvisedErrorDetails, flags: readonly string[] = []) {
     const { message, wayOut, facts, cause } = details;
     const remedy = describeWayOut(wayOut, flags);
     super(code, { message, ...(remedy.en === '' ? {} : { remedy }), facts: facts ?? {}, cause });

@@ -1,6 +1,6 @@
 import type { LiveMembers } from './schemas/live-admin.ts';
 import type { RunningKeys } from '../browse/sources/continued-timeline.ts';
-import { LiveRefusal } from './live-refusal.ts';
+import { LiveChangeError } from './live-refusal.ts';
 import { KeyOwners } from './key-owner.ts';
 import type { ChangesEvent, Live, OwnBackups, UndoAccess, WatchStart } from './live.ts';
 import { LiveEtcd, type LiveEtcdOptions } from './live-etcd.ts';
@@ -60,7 +60,7 @@ export class LiveCluster implements Live, AsyncDisposable {
   }
 
   async undoAccess(opened: AsyncDisposableStack, writer?: object): Promise<UndoAccess> {
-    if (writer !== undefined && !this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
+    if (writer !== undefined && !this.#etcd.canWrite) throw new LiveChangeError('WRITES_OFF');
     const cluster = opened.use(this.#etcd.undeleteTarget());
     return { cluster, backups: this.#backups, flags: this.flags, revision: (await cluster.head()).revision };
   }

@@ -52,7 +52,7 @@ test('revokes a lease only while it has as many keys as were confirmed', async (
   expect(calls).toContain('LeaseRevoke');
 });
 
-test('a short listing is read again for each look, and one that failed at once', async () => {
+test('a short listing is read again for each request, and one that failed at once', async () => {
   const { leases, calls, state } = etcdWithLeases(0);
   state.isDown = true;
   await expect(leases.list()).rejects.toThrow('no answer');

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { keyText } from '@etcd-ops/core';
 import type { LeaseAction, LiveLeases } from './schemas/live-admin.ts';
 import type { ILeaseKeepAliveResponse } from 'etcd3';
-import { LiveRefusal } from './live-refusal.ts';
+import { LiveChangeError } from './live-refusal.ts';
 import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
@@ -68,7 +68,7 @@ export class LeaseAdmin {
   }
 
   async #act(action: LeaseAction): Promise<{ id: string }> {
-    if (!this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
+    if (!this.#etcd.canWrite) throw new LiveChangeError('WRITES_OFF');
     const choice = { writes: true, needs: 'write access to the keys of the lease' };
     if (action.action === 'grant') {
       const { ID } = await this.#etcd.call(
@@ -86,9 +86,10 @@ export class LeaseAdmin {
     const { TTL, keys } = await this.#facts(ID);
     // For a lease that has ended, etcd says so when it is revoked.
     const hasEnded = Number(TTL) < 0;
-    if (action.keys !== undefined && action.keys !== keys.length && !hasEnded) throw new LiveRefusal('LEASE_CHANGED');
+    if (action.keys !== undefined && action.keys !== keys.length && !hasEnded)
+      throw new LiveChangeError('LEASE_CHANGED');
     for (const key of keys) {
-      if ((await this.#owners.ownerOf(key)) !== undefined) throw new LiveRefusal('KEY_OWNED');
+      if ((await this.#owners.ownerOf(key)) !== undefined) throw new LiveChangeError('KEY_OWNED');
     }
     await this.#etcd.call(
       'LeaseRevoke',

@@ -11,7 +11,7 @@ import {
 } from './schemas/live.ts';
 import { liveUsageQuerySchema } from '../browse/schemas/usage.ts';
 import { z } from 'zod';
-import { LiveRefusal } from './live-refusal.ts';
+import { LiveChangeError } from './live-refusal.ts';
 import type { ChangesEvent, Live } from './live.ts';
 import { LiveCluster } from './live-cluster.ts';
 
@@ -44,7 +44,7 @@ const CALLS: Readonly<Record<LiveCall, (live: Live, query: unknown, signal: Abor
   },
   history: async ({ keys }, query) => await keys.history(liveValueQuerySchema.parse(query)),
   members: async (live, query) => await live.members(membersSchema.parse(query).flags),
-  watch: async (live, query, signal) => await changesOf(live, watchSchema.parse(query), signal),
+  watch: async (live, query, signal) => await readChanges(live, watchSchema.parse(query), signal),
   leases: async ({ leases }) => await leases.list(),
   users: async ({ users }) => await users.list(),
   write: async ({ writes }, query) => {
@@ -76,7 +76,7 @@ export async function openLivePages(access: EtcdAccess): Promise<LiveHandlers> {
       try {
         return { answer: await CALLS[call](live, query, signal) };
       } catch (error) {
-        if (error instanceof LiveRefusal) return { refused: error.code };
+        if (error instanceof LiveChangeError) return { refused: error.code };
         throw error;
       }
     },
@@ -85,7 +85,7 @@ export async function openLivePages(access: EtcdAccess): Promise<LiveHandlers> {
 }
 
 /** Returns the first changes after a position, or none after a while. Without a position: where the watch begins. */
-async function changesOf(
+async function readChanges(
   live: Live,
   { prefix, after }: z.output<typeof watchSchema>,
   signal: AbortSignal,

@@ -26,7 +26,7 @@ export interface MeasurableKeys {
  */
 export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit: number): Promise<Usage> {
   const { groups, rest } = await countKeys(moment, level);
-  const ofRest = await sizesOf(moment, rest.sample.list(SAMPLE_OF_PART_MAX));
+  const ofRest = await readSizes(moment, rest.sample.list(SAMPLE_OF_PART_MAX));
   let valuesRead = ofRest.length;
   let bytesRead = sumOf(ofRest);
   /** Mean size of what was read so far, for parts that are not read any more. */
@@ -39,7 +39,7 @@ export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit
     const valuesLeft = VALUES_READ_MAX - valuesRead;
     const share = Math.max(VALUES_OF_PART_MIN, Math.floor(valuesLeft / (groups.length - index)));
     const chosen = valuesLeft <= 0 ? [] : group.sample.list(share);
-    const sizes = await sizesOf(
+    const sizes = await readSizes(
       moment,
       chosen.map(({ key }) => key),
     );
@@ -120,7 +120,7 @@ function sumOf(sizes: readonly number[]): number {
   return sizes.reduce((sum, size) => sum + size, 0);
 }
 
-async function sizesOf(moment: MeasurableKeys, keys: readonly Buffer[]): Promise<number[]> {
+async function readSizes(moment: MeasurableKeys, keys: readonly Buffer[]): Promise<number[]> {
   const sizes: number[] = [];
   for (let from = 0; from < keys.length; from += READS_AT_ONCE) {
     const pairs = await Promise.all(keys.slice(from, from + READS_AT_ONCE).map(async (key) => await moment.get(key)));

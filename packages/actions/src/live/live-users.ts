@@ -4,7 +4,7 @@ import type { LivePermission, LiveUsers, userActionSchema } from './schemas/live
 import type { CallOptions } from '@grpc/grpc-js';
 import type { Etcd3, IPermission } from 'etcd3';
 import type { z } from 'zod';
-import { LiveRefusal } from './live-refusal.ts';
+import { LiveChangeError } from './live-refusal.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
 type Action = z.output<typeof userActionSchema>;
@@ -43,7 +43,7 @@ export class UserAdmin {
   }
 
   async act(action: Action): Promise<void> {
-    if (!this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
+    if (!this.#etcd.canWrite) throw new LiveChangeError('WRITES_OFF');
     await this.#etcd.call(action.action, async ({ auth }, options) => await applyTo(auth, action, options), {
       writes: true,
       needs: NEEDS,

@@ -9,7 +9,7 @@ import {
 } from './schemas/live.ts';
 import type { ICompare, IKeyValue, IRequestOp } from 'etcd3';
 import { isSecretKey, isSecretValue } from '../browse/keys/secret-keys.ts';
-import { LiveRefusal } from './live-refusal.ts';
+import { LiveChangeError } from './live-refusal.ts';
 import type { KeyOwners } from './key-owner.ts';
 import type { LiveEtcd } from './live-etcd.ts';
 
@@ -39,7 +39,7 @@ export class LiveWrites {
   async write(changes: readonly LiveChange[], { reveals }: UndoOptions): Promise<LiveWriteAnswer> {
     this.#requireWriter();
     const keys = changes.map(({ key }) => keyBytes(key));
-    for (const key of keys) if ((await this.#owners.ownerOf(key)) !== undefined) throw new LiveRefusal('KEY_OWNED');
+    for (const key of keys) if ((await this.#owners.ownerOf(key)) !== undefined) throw new LiveChangeError('KEY_OWNED');
     const compare = keys.map((key, index): ICompare => ({
       key,
       target: 'Mod',
@@ -96,7 +96,7 @@ export class LiveWrites {
   async deletePrefix({ prefix, revision }: LivePrefixDeletion, options: UndoOptions): Promise<LivePrefixDeleted> {
     this.#requireWriter();
     const { isOwned, canUndo } = await this.prefix(prefix, options);
-    if (isOwned) throw new LiveRefusal('KEY_OWNED');
+    if (isOwned) throw new LiveChangeError('KEY_OWNED');
     const key = keyBytes(prefix);
     const range = { key, range_end: Buffer.from(prefixRange(key).to ?? [0]) };
     const compare: ICompare[] = [{ ...range, target: 'Mod', result: 'Less', mod_revision: revision + 1 }];
@@ -139,7 +139,7 @@ export class LiveWrites {
   }
 
   #requireWriter(): void {
-    if (!this.#etcd.canWrite) throw new LiveRefusal('WRITES_OFF');
+    if (!this.#etcd.canWrite) throw new LiveChangeError('WRITES_OFF');
   }
 }
 

@@ -13,7 +13,7 @@ test.each([
   ['waits for an election', [voting, voting, dead], 'yes'],
   ['does not wait where too few members answer', [voting, dead, dead], 'no'],
 ])('a repair %s', async (_name, first, quorum) => {
-  const looks = [first, [{}, {}, dead]].map((samples) => sampleCluster(samples));
-  const cluster = await readAfterElection(() => Promise.resolve(looks.shift()!), new AbortController().signal);
+  const observations = [first, [{}, {}, dead]].map((samples) => sampleCluster(samples));
+  const cluster = await readAfterElection(() => Promise.resolve(observations.shift()!), new AbortController().signal);
   expect(cluster.quorum.value).toBe(quorum);
 });

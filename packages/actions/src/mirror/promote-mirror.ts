@@ -27,7 +27,7 @@ export async function planPromotion(
   if (at === undefined) return { kind, goal: { promoteAt: 'latest' } };
   return {
     kind,
-    goal: { promoteAt: at.revision, promoteTimeline: at.timeline ?? (await timelineOf(mirror, at.revision)) },
+    goal: { promoteAt: at.revision, promoteTimeline: at.timeline ?? (await findTimeline(mirror, at.revision)) },
   };
 }
 
@@ -54,7 +54,7 @@ export async function promote({ goal }: PromotionPlan, mirror: LoadedMirror): Pr
 }
 
 /** The newest timeline that has begun by a revision, which `etcd-ops history` shows, too. Without backups it is that of the mirror. */
-async function timelineOf(mirror: LoadedMirror, revision: number): Promise<number> {
+async function findTimeline(mirror: LoadedMirror, revision: number): Promise<number> {
   const position = mirror.target.checkpoint!;
   if (revision === position.revision) return position.source.timeline;
   const found = (await storedTimelines(mirror))?.findLast((stored) => hasBegun(stored, revision));

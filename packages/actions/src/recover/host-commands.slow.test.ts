@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { MemberStart } from '../start-files/member-start.ts';
 import { rejoinCommands } from '../start-files/rejoin-commands.ts';
 import { folderHost } from '../hosts/testing/index.ts';
-import { hostScript, placeOf } from './host-commands.ts';
+import { hostScript, pathForMember } from './host-commands.ts';
 import { LOST, makeData, member, run, TOKEN } from './testing/run-script.ts';
 
 test('a member that rejoins keeps its old data beside an empty place, in its own directory', async () => {
@@ -100,5 +100,5 @@ test('an IPv6 address has brackets only for rsync', () => {
 });
 
 test('each member gets its own directory', () => {
-  expect(placeOf('/data/{name}/etcd', 'm 1')).toBe('/data/m_1/etcd');
+  expect(pathForMember('/data/{name}/etcd', 'm 1')).toBe('/data/m_1/etcd');
 });

@@ -123,6 +123,6 @@ export function stepsWithoutData(members: readonly string[]): LocalizedText {
   };
 }
 
-export function placeOf(path: string, member: string): string {
+export function pathForMember(path: string, member: string): string {
   return path.replaceAll('{name}', fileName(member));
 }

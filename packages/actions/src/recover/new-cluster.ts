@@ -73,7 +73,7 @@ async function stateByClients(
   } else if (assessCluster(facts).quorum.value === 'yes') {
     return 'running';
   }
-  const statuses = await statusesOf(access, signal);
+  const statuses = await readStatuses(access, signal);
   if (statuses.length === 0) return isEtcdOpsError(facts) ? facts : 'running';
   const own = statuses.filter((status) => status.clusterId === clusterId);
   if (own.length === 0) return 'absent';
@@ -97,7 +97,7 @@ async function stateByPeers(
 }
 
 /** Without a quorum etcd checks no password, but answers a request for its status without one. */
-async function statusesOf(access: EtcdAccess, signal: AbortSignal): Promise<MemberStatus[]> {
+async function readStatuses(access: EtcdAccess, signal: AbortSignal): Promise<MemberStatus[]> {
   const { auth: _, maintenanceAuth: __, ...anonymous } = access;
   const statuses = await Promise.all(
     access.endpoints.map(async (endpoint) => {

@@ -29,7 +29,7 @@ import { checkPlaces, checkRebuild, newestOf } from './check-rebuild.ts';
 import { chooseNewestState, inventoryOf } from './choose-state.ts';
 import type { BackupsContext } from './compare-with-backups.ts';
 import { DIRECTORY_TEXTS } from './directory-texts.ts';
-import { placeOf } from './host-commands.ts';
+import { pathForMember } from './host-commands.ts';
 import { readLastState, withoutDamaged, type LastState } from './last-state.ts';
 import { findNewCluster, newClusterOf } from './new-cluster.ts';
 import { askOldAddresses, initialClusterOf, obstacleOf, type OldCluster } from './old-members.ts';
@@ -308,7 +308,7 @@ async function planNewest(
   const full = usable?.full ?? inventory.timelines.at(-1)?.fulls.at(-1);
   const isEarlier = (request.timeline ?? Infinity) < (inventory.timelines.at(-1)?.timeline ?? 0);
   const placesOf = (path: string): string[] =>
-    [...old.members, ...old.oldMembers].map(({ name }) => placeOf(path, name));
+    [...old.members, ...old.oldMembers].map(({ name }) => pathForMember(path, name));
   const { restore, notes: more } = await chooseNewestState(
     {
       named: request.fromDataDirs.flatMap(placesOf),

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { computeMembership, makeDirectories, parseInitialCluster, writeFileAtomic } from '@etcd-ops/core';
 import { z } from 'zod';
 import { placeFor } from '../restore/member-directories.ts';
-import { placeOf } from './host-commands.ts';
+import { pathForMember } from './host-commands.ts';
 
 const recordSchema = z.object({
   version: z.literal(1),
@@ -65,7 +65,7 @@ export function scriptsDirectory(stateDir: string): string {
 
 /** Where the new data of a member is: on this host, or on its own. */
 export function madeFor({ isOnHosts, dataDir }: Pick<QuorumRecord, 'isOnHosts' | 'dataDir'>, member: string): string {
-  return isOnHosts ? placeOf(dataDir, member) : placeFor(dataDir, member, true);
+  return isOnHosts ? pathForMember(dataDir, member) : placeFor(dataDir, member, true);
 }
 
 /** Members whose complete data was made on this host and has been deleted since. */

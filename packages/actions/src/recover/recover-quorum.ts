@@ -15,7 +15,7 @@ import { describeRestore } from '../restore/describe-restore.ts';
 import { forecastRestore, type ForecastRestore } from '../restore/forecast-restore.ts';
 import { giveMembersTo, missingParents, parseOwner } from '../restore/owner.ts';
 import { fileName } from '../start-files/member-file-name.ts';
-import { hostScript, nextSteps, placeOf, stepsWithoutData } from './host-commands.ts';
+import { hostScript, nextSteps, pathForMember, stepsWithoutData } from './host-commands.ts';
 import { compareNewMembers, newClusterOf } from './new-cluster.ts';
 import type { QuorumContext, QuorumPlan } from './plan-quorum.ts';
 import {
@@ -198,7 +198,10 @@ async function writeHostScripts(
   await makeDirectories(directory, 0o700);
   const scripts = parseInitialCluster(record.initialCluster).map(async (member) => {
     const path = join(directory, `${fileName(member.name)}.sh`);
-    const places = { made: madeFor(record, member.name), place: startDataDir && placeOf(startDataDir, member.name) };
+    const places = {
+      made: madeFor(record, member.name),
+      place: startDataDir && pathForMember(startDataDir, member.name),
+    };
     await writeFileAtomic(path, Buffer.from(hostScript({ member, ...places }, record)));
     return path;
   });

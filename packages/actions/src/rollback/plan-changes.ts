@@ -21,7 +21,7 @@ import { existingIn, missingReferences } from '../undelete/missing-references.ts
 import { namingOtherRegistries } from '../undelete/other-registries.ts';
 import { describeGuards, describeKey, namesNotFound } from '../undelete/plan-in-etcd.ts';
 import { describeChosenMoment } from '../undelete/read-saved-keys.ts';
-import { selectionOf } from '../undelete/search-deletions.ts';
+import { resolveSearchSelection } from '../undelete/search-deletions.ts';
 import { LEASE_UNKNOWN_TTL_SECONDS, plannerOptions } from '../undelete/undelete-request.ts';
 import { describeVolumes } from '../undelete/volumes/describe-volumes.ts';
 import { planThroughApi, type ServedSteps } from './api-server/plan-through-api.ts';
@@ -233,7 +233,9 @@ async function nothingSelected(
   try {
     if (request.selector === undefined) {
       await requireNamed(
-        await selectionOf(request, () => Promise.resolve([...registryPrefixes]), { sources: { moments: [source] } }),
+        await resolveSearchSelection(request, () => Promise.resolve([...registryPrefixes]), {
+          sources: { moments: [source] },
+        }),
         source,
       );
     }

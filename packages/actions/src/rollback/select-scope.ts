@@ -2,7 +2,7 @@ import { keyBytes, type Moment } from '@etcd-ops/core';
 import { isStoredNamespace, locateIn, NAMESPACE_KEY, selectObjects } from '@etcd-ops/kubernetes/objects';
 import { findRegistries } from '@etcd-ops/undo/undelete';
 import { momentSource } from '../selection/key-sources.ts';
-import { decryptionOf, selectionOf, type Selected } from '../undelete/search-deletions.ts';
+import { decryptionOf, resolveSearchSelection, type Selected } from '../undelete/search-deletions.ts';
 import type { KeyScope } from './key-scope.ts';
 import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 
@@ -23,7 +23,7 @@ export async function selectScope(
 ): Promise<SelectedScope> {
   const { cluster, encryption } = context;
   const live = momentSource(async () => await cluster.moment((await cluster.head()).revision, 0));
-  const selected = await selectionOf(request, async () => await findRegistries(await open()), {
+  const selected = await resolveSearchSelection(request, async () => await findRegistries(await open()), {
     sources: { moments: [momentSource(open), live] },
     labels: { decrypt: decryptionOf(encryption) },
   });

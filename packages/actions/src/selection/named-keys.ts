@@ -119,11 +119,11 @@ function namedKey(written: string): Named {
   const key = keyBytes(written);
   const suggest = async (moment: KeySource): Promise<LocalizedText | undefined> => {
     const prefix = written.replace(/\*$/, '');
-    const below = await keysOf(moment, { ranges: [prefixRange(keyBytes(prefix))] });
+    const below = await listKeys(moment, { ranges: [prefixRange(keyBytes(prefix))] });
     if (below.length > 0) return didYouMean(below.length === 1 ? keyText(below[0]!) : `--prefix ${prefix}`);
     // The keys of its own folder first: in a large store, those of the whole would be cut off before it.
     for (const folder of [key.subarray(0, key.lastIndexOf('/') + 1), Buffer.alloc(0)]) {
-      const nearest = nearestName(written, (await keysOf(moment, { ranges: [prefixRange(folder)] })).map(keyText));
+      const nearest = nearestName(written, (await listKeys(moment, { ranges: [prefixRange(folder)] })).map(keyText));
       if (nearest !== undefined) return didYouMean(nearest);
     }
     return undefined;
@@ -138,7 +138,7 @@ async function namedObjects({ namespaces, kinds, names, registryPrefixes }: Obje
     selectionOfObjects(selectObjects({ ...objects, registryPrefixes }));
   const everything = selectObjects({ registryPrefixes });
   const objectsOf = async (moment: KeySource, objects: ObjectSelection) =>
-    (await keysOf(moment, selectionOf(objects))).map((key) => everything.select(key.toString('latin1'))!);
+    (await listKeys(moment, selectionOf(objects))).map((key) => everything.select(key.toString('latin1'))!);
 
   const namespace = (name: string): Named => ({
     what: { en: `The namespace ${name}`, zh: `命名空间 ${name}` },
@@ -189,7 +189,7 @@ const OTHER_REGISTRY = {
   zh: '这里没有任何命名空间；若 API server 使用其他 --etcd-prefix，请用 --registry-prefix 给出。',
 };
 
-async function keysOf(source: KeySource, selection: KeySelection): Promise<Buffer[]> {
+async function listKeys(source: KeySource, selection: KeySelection): Promise<Buffer[]> {
   const keys = new Map<string, Buffer>();
   for await (const { key } of source(selection)) {
     if (keys.set(key.toString('latin1'), key).size >= NEIGHBOURS_MAX) break;

@@ -10,7 +10,7 @@ import { planClusterRestore } from '../restore/plan-restore.ts';
 import { liveVersions, readLive, versionsIn } from '../rollback/key-scope.ts';
 import type { LocalRollbackContext } from '../rollback/rollback-request.ts';
 import { selectScope } from '../rollback/select-scope.ts';
-import { selectionOf } from '../undelete/search-deletions.ts';
+import { resolveSearchSelection } from '../undelete/search-deletions.ts';
 import { momentSource } from './key-sources.ts';
 import { selectKeys, type KeysRequest } from './select-keys.ts';
 
@@ -110,7 +110,7 @@ async function expectRead(request: KeysRequest, wanted: readonly string[]): Prom
 /** `needed`: keys that undelete also writes, because the wanted ones need them. */
 async function expectUndo(words: object, wanted: readonly string[], needed: readonly string[] = []): Promise<void> {
   const request = { ...words, registryPrefix: ['/registry'] } as never;
-  const selected = await selectionOf(request, async () => [], { sources });
+  const selected = await resolveSearchSelection(request, async () => [], { sources });
   expect((await keysOf(selectedMoment(moment, selected))).sort(), 'undelete').toEqual([...wanted, ...needed].sort());
   const { range, targetOf } = scopeOf(selected);
   expect(

@@ -13,7 +13,7 @@ import {
 import { hasDeletionTimestamp, locateIn } from '@etcd-ops/kubernetes/objects';
 import {
   collectKeys,
-  dependentsOf,
+  findDependentRanges,
   findRegistries,
   resolveSelection,
   type RangeSelection,
@@ -21,7 +21,7 @@ import {
 } from '@etcd-ops/undo/undelete';
 import { deletionToUndo } from '../deleted/deletion-to-undo.ts';
 import {
-  accidentsOf,
+  readAccidents,
   describeAccidents,
   outsideReferences,
   removalsIn,
@@ -32,7 +32,7 @@ import { namingOtherRegistries, registriesBeside } from './other-registries.ts';
 import {
   decryptionOf,
   searchDeletions,
-  selectionOf,
+  resolveSearchSelection,
   type FoundDeletions,
   type SearchContext,
 } from './search-deletions.ts';
@@ -203,7 +203,7 @@ function noneExisted({ moment }: SavedKeys): EtcdOpsError {
 export async function readNamedMoment(request: UndeleteRequest, context: ReadKeysContext): Promise<SavedKeys> {
   const { backups, encryption } = context;
   const moment = await backups.open(request);
-  const selected = await selectionOf(request, () => findRegistries(moment), {
+  const selected = await resolveSearchSelection(request, () => findRegistries(moment), {
     sources: { moments: [momentSource(() => Promise.resolve(moment))] },
     labels: { decrypt: decryptionOf(encryption) },
   });
@@ -262,7 +262,7 @@ async function ownedByResources(
   const live = await cluster?.store.read(resources.map(({ key }) => key));
   const gone = resources.filter(({ key }) => live?.has(key.toString('latin1')) !== true);
   const known = new Set(keys.map(({ key }) => key.toString('latin1')));
-  const ranges = await dependentsOf(gone, { moment, known, registryPrefixes, encryption });
+  const ranges = await findDependentRanges(gone, { moment, known, registryPrefixes, encryption });
   const found = await collectKeys(moment, { ranges, registryPrefixes, isSelected: () => true }, { memory, encryption });
   return found
     .filter(({ key }) => !known.has(key.toString('latin1')))
@@ -288,7 +288,7 @@ async function readBeforeDeletions(
     const owned = await ownedByResources([...reader.keys.values()], { moment, selection: selected }, context);
     for (const one of owned) reader.keys.set(one.key.toString('latin1'), one);
   }
-  const located = await accidentsOf(found, reader.keys, context);
+  const located = await readAccidents(found, reader.keys, context);
   await reader.addReferences(located);
   const hasTimes = repository.isImitated !== true || history.timeline.deltas.length > 0;
   return {
@@ -392,7 +392,7 @@ class DeletedKeysReader {
     );
     const moment = await this.momentAt(revision);
     const search = { moment, known: this.keys, registryPrefixes, encryption: this.#context.encryption };
-    const ranges = await dependentsOf(owners, search);
+    const ranges = await findDependentRanges(owners, search);
     for (const one of await this.#collect(moment, { ranges, registryPrefixes, isSelected: () => true })) {
       this.#addRelated(one.key.toString('latin1'), withRole(one, one.role ?? 'implied'));
     }

@@ -102,7 +102,7 @@ async function searchOnce(
   const { timeline } = history.timeline;
   const latest = momentSource(() => backups.open({ revision: history.newest, timeline }));
   const everHeld = repositorySource(() => Promise.resolve(repository), { timeline, signal });
-  const selected = await selectionOf(request, () => history.registries(), {
+  const selected = await resolveSearchSelection(request, () => history.registries(), {
     sources: { moments: [latest], history: everHeld },
     // What is deleted is in no moment, so its labels are those that it had last.
     labels: { sources: [everHeld], counts: 'last', decrypt: decryptionOf(encryption) },
@@ -134,7 +134,7 @@ async function searchOnce(
  * Returns what a request selects, below the registry prefixes that it names or that the data has.
  * @throws EtcdOpsError USAGE unless it selects in exactly one way.
  */
-export async function selectionOf(
+export async function resolveSearchSelection(
   request: UndeleteRequest,
   find: () => Promise<string[]>,
   context: SelectContext,

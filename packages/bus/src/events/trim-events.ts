@@ -15,7 +15,7 @@ export async function trimEvents(
   throughSequence: number,
   facts?: StreamFacts,
 ): Promise<number> {
-  const last = await lastSequenceOf(bus, cluster, facts);
+  const last = await readLastSequence(bus, cluster, facts);
   if (last === undefined) return 0;
   const keepFrom = Math.min(throughSequence + 1, last);
   if (keepFrom <= 1) return 0;
@@ -29,7 +29,11 @@ export async function trimEvents(
 }
 
 /** Sequence of the last message or of an earlier one. An earlier one keeps more messages, which is safe. */
-async function lastSequenceOf(bus: Bus, cluster: string, facts: StreamFacts | undefined): Promise<number | undefined> {
+async function readLastSequence(
+  bus: Bus,
+  cluster: string,
+  facts: StreamFacts | undefined,
+): Promise<number | undefined> {
   // The last message may lie below the stream's last sequence, but not if no message is missing.
   if (facts !== undefined && facts.messages > 0 && hasNoHole(facts)) return facts.lastSequence;
   return (await lastMessageAtReplica(bus, cluster))?.sequence;

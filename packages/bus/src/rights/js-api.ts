@@ -79,14 +79,14 @@ export function asksFor(kind: TaskKind): string {
 }
 
 /** Permission to read the state of any stream: number of messages, last sequence. */
-export const LOOKS_AT_STREAMS = `${API}.STREAM.INFO.*`;
+export const READS_STREAM_INFO = `${API}.STREAM.INFO.*`;
 
 /** Permission to list the consumers of the tasks and the history, which shows whether each service runs. */
-export const LOOKS_FOR_SERVICES = [TASKS_STREAM, HISTORY_STREAM].map((stream) => `${API}.CONSUMER.LIST.${stream}`);
+export const LISTS_CONSUMERS = [TASKS_STREAM, HISTORY_STREAM].map((stream) => `${API}.CONSUMER.LIST.${stream}`);
 
 /** Permissions to read event streams by single messages and by own consumers. */
 export const READS_EVENTS = [
-  LOOKS_AT_STREAMS,
+  READS_STREAM_INFO,
   `${API}.STREAM.MSG.GET.*`,
   `${API}.DIRECT.GET.*`,
   `${API}.DIRECT.GET.*.etcdops.events.*`,

@@ -42,7 +42,7 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
   if (typeof registry !== 'string' && api === 'kubernetes') throw new UsageError([registry]);
   const objects = typeof registry === 'string' ? new StoredObjects(moment, registry, encryption) : undefined;
   const timeMs = moment.timeMs ?? (objects && (await newestRenewalMs(objects)));
-  const name = nameOf(moment, timeMs);
+  const name = momentLabel(moment, timeMs);
 
   const { path: directory } = opened.use(await makeScratch(options.tempDir ?? tmpdir()));
   const certificate = makeThrowawayCertificate();
@@ -99,7 +99,7 @@ export async function runAt(flags: AtOptions, word: string | undefined, program:
 }
 
 /** Returns the name of the context and of the prompt: `prod@2026-11-20T06:00:00Z`. Prompts and k9s would interpret other characters. */
-function nameOf({ facts }: ReadableMoment, timeMs: number | undefined): string {
+function momentLabel({ facts }: ReadableMoment, timeMs: number | undefined): string {
   const when = timeMs === undefined ? `revision-${facts.revision}` : `${new Date(timeMs).toISOString().slice(0, 19)}Z`;
   return `${(facts.cluster ?? 'file').replaceAll(/[^\w.-]/g, '-')}@${when}`;
 }

@@ -69,7 +69,7 @@ export async function runCopy(options: CopyOptions): Promise<void> {
       parallel,
       dryRun,
       pins,
-      policy: await policyOf(source, options),
+      policy: await readPolicy(source, options),
       signal: cancel.signal,
       bytesPerSecondMax: bandwidth,
       onProgress: ({ bytes, bytesTotal, objects, objectsTotal }) =>
@@ -119,7 +119,7 @@ function partsOf(options: CopyOptions): Partial<UploadOptions> {
 }
 
 /** Reads the flags in the same way as `gc`. */
-async function policyOf(source: ObjectStore, options: CopyOptions): Promise<RetentionPolicy | undefined> {
+async function readPolicy(source: ObjectStore, options: CopyOptions): Promise<RetentionPolicy | undefined> {
   if (!options.keptOnly) return undefined;
   const timeZone = await retentionZone(source, options);
   return retentionPolicyOf({ ...checkedRetention({ ...options, garbageCollectionGrace: 0 }), timeZone });

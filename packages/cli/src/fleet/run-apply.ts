@@ -10,7 +10,7 @@ import {
   applyFleet,
   natsOfFile,
   natsOptionsOf,
-  PlanRefusal,
+  NatsCapacityError,
   readFleetFile,
   type ApplyFleetOptions,
   type ClusterChanges,
@@ -76,7 +76,7 @@ export async function runApply(options: ApplyOptions): Promise<void> {
   let lastReason = '';
   // Every step may be repeated, so one that a busy server did not answer in time starts all again.
   const changes = await retry(() => applyFleet(options, fleet, onPlan), {
-    shouldRetry: (error) => isRetriable(error) && !(error instanceof PlanRefusal),
+    shouldRetry: (error) => isRetriable(error) && !(error instanceof NatsCapacityError),
     deadlineMs: options.wait,
     onRetry: ({ error }) => {
       const { message, why } = describeFailure(error as EtcdOpsError);

@@ -50,8 +50,8 @@ const FILE_BYTES_MAX = 16 * 1024 * 1024;
  */
 export async function runCluster(options: ClusterCommandOptions, action: ClusterAction): Promise<void> {
   // Report mistakes in the arguments before any request to NATS.
-  const wanted = action === 'add' ? await wantedOf(options) : [];
-  const name = action === 'add' || action === 'list' ? '' : nameOf(options, action);
+  const wanted = action === 'add' ? await readWantedSpecs(options) : [];
+  const name = action === 'add' || action === 'list' ? '' : requireClusterName(options, action);
   const labels = labelsOf(options.label);
   await using bus = await connectFleet(options);
   switch (action) {
@@ -74,10 +74,10 @@ export async function runCluster(options: ClusterCommandOptions, action: Cluster
   }
 }
 
-async function wantedOf(options: ClusterCommandOptions): Promise<ClusterSpec[]> {
+async function readWantedSpecs(options: ClusterCommandOptions): Promise<ClusterSpec[]> {
   const labels = labelsOf(options.label);
   const specs =
-    options.file === undefined ? [await clusterOf(options)] : await readClusters(options.file, options.preset);
+    options.file === undefined ? [await resolveClusterSpec(options)] : await readClusters(options.file, options.preset);
   for (const { encryption } of specs) if (encryption !== undefined) await readRecipients(encryption);
   return specs.map((spec) =>
     checkSpec({
@@ -88,8 +88,8 @@ async function wantedOf(options: ClusterCommandOptions): Promise<ClusterSpec[]> 
   );
 }
 
-async function clusterOf(options: ClusterCommandOptions): Promise<ClusterSpec> {
-  const named = { ...options, clusterName: nameOf(options, 'add') };
+async function resolveClusterSpec(options: ClusterCommandOptions): Promise<ClusterSpec> {
+  const named = { ...options, clusterName: requireClusterName(options, 'add') };
   const reached = await withEtcdctlVariables(named, { withUser: false });
   return clusterFromOptions({ ...reached, ...safeUser(options) });
 }
@@ -114,7 +114,7 @@ async function readClusters(path: string, preset?: PresetName): Promise<ClusterS
   return parseClusters(text, { name: basename(path), directory: dirname(resolve(path)), preset });
 }
 
-function nameOf({ clusterName }: ClusterCommandOptions, action: ClusterAction): string {
+function requireClusterName({ clusterName }: ClusterCommandOptions, action: ClusterAction): string {
   if (clusterName !== undefined) return clusterName;
   throw new UsageError([
     {

@@ -52,7 +52,7 @@ export async function runExport(options: ExportOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;
   const source = await openChosenStore(options);
-  const target = await targetOf(options);
+  const target = await openTarget(options);
   const folder = options.toClusterName ?? options.clusterName;
   const timeline = timelineOf(await readInventory(source, options.clusterName, { signal }), options.timeline);
   const there = await readForeignRepository(target, folder, { layout, signal });
@@ -100,7 +100,7 @@ export async function runExport(options: ExportOptions): Promise<void> {
   }
 }
 
-async function targetOf(options: ExportOptions): Promise<ObjectStore> {
+async function openTarget(options: ExportOptions): Promise<ObjectStore> {
   const { toDir, toBucket } = options;
   if (toDir !== undefined) return new LocalStore(toDir);
   if (toBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: toBucket }));

@@ -50,7 +50,7 @@ export async function runImport(options: ImportOptions): Promise<void> {
   const { signal } = cancel;
   const clusterId = clusterIdOf(options);
   const packing = await packingOf(options);
-  const job = await jobOf(options, signal);
+  const job = await prepareJob(options, signal);
   const store = await openGivenStore(storeSpec(options));
   await using scratch = await makeScratch(resolve(options.tempDir ?? tmpdir()));
   const scratchDir = join(scratch.path, 'work');
@@ -77,7 +77,7 @@ export async function runImport(options: ImportOptions): Promise<void> {
   }
 }
 
-async function jobOf(options: ImportOptions, signal: AbortSignal): Promise<ImportJob> {
+async function prepareJob(options: ImportOptions, signal: AbortSignal): Promise<ImportJob> {
   const { fromFiles, fromClusterName = options.clusterName, layout } = options;
   if (fromFiles !== undefined) {
     const items = await listSnapshotFiles(fromFiles);
@@ -86,7 +86,7 @@ async function jobOf(options: ImportOptions, signal: AbortSignal): Promise<Impor
       message: { en: `There is no snapshot in ${fromFiles.join(', ')}`, zh: `${fromFiles.join('、')} 中没有快照` },
     });
   }
-  const source = await sourceOf(options);
+  const source = await openSource(options);
   const wanted = layout === 'auto' ? {} : { layout };
   const repository = await readForeignRepository(source, fromClusterName, { ...wanted, signal });
   const items = repository === undefined ? [] : importItemsOf(repository);
@@ -103,7 +103,7 @@ async function jobOf(options: ImportOptions, signal: AbortSignal): Promise<Impor
   });
 }
 
-async function sourceOf(options: ImportOptions): Promise<ObjectStore> {
+async function openSource(options: ImportOptions): Promise<ObjectStore> {
   const { fromDir, fromBucket } = options;
   if (fromDir !== undefined) return new LocalStore(fromDir);
   if (fromBucket !== undefined) return await openGivenStore(storeSpec({ ...options, bucket: fromBucket }), options);

@@ -41,14 +41,17 @@ export async function findTargets(options: TargetOptions): Promise<Targets> {
   const timeouts = { connectMs: options.etcdConnectionTimeout };
   const access = await accessFromFlags(options, { timeouts });
   // Members can be listed and changed without any backups.
-  const recorded = await recordOf(options).catch(() => undefined);
+  const recorded = await readRecordedMembers(options).catch(() => undefined);
   return {
     targets: [{ access: { ...access.value, recorded } }],
     [Symbol.asyncDispose]: () => access[Symbol.asyncDispose](),
   };
 }
 
-async function recordOf({ clusterName = DEFAULT_CLUSTER, ...options }: TargetOptions): Promise<EtcdAccess['recorded']> {
+async function readRecordedMembers({
+  clusterName = DEFAULT_CLUSTER,
+  ...options
+}: TargetOptions): Promise<EtcdAccess['recorded']> {
   const store = await openGivenStore(storeSpec({ ...options, clusterName }));
   const recorded = await tryReadRecordedCluster(store, clusterName);
   await store.close?.();

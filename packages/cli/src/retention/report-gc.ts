@@ -228,7 +228,7 @@ function removedTable(collection: Collection): string[] {
   const rows = staged
     .slice(0, SHOWN_MAX)
     .map(({ decision, stage, due, heldBy }) => [
-      nameOf(decision),
+      decisionLabel(decision),
       formatBytes(decision.bytes),
       ownText(STAGES[stage]),
       `${describeReason(decision)}${due === undefined ? '' : ownText({ en: `; from ${formatTime(due)} on`, zh: `；${formatTime(due)} 起` })}${heldBy === undefined ? '' : `; ${heldBy}`}`,
@@ -256,7 +256,7 @@ function keptTable(kept: readonly RetentionDecision[]): string[] {
   );
   const shown = fulls.slice(-SHOWN_MAX);
   const rows = [
-    ...shown.map((decision) => [nameOf(decision), formatBytes(decision.bytes), describeReason(decision)]),
+    ...shown.map((decision) => [decisionLabel(decision), formatBytes(decision.bytes), describeReason(decision)]),
     ...[...others.values()].map((group) => [
       ownText(countOfKind(group.length, group[0]!.kind)),
       formatBytes(sum(group)),
@@ -306,7 +306,7 @@ function section(title: string, lines: readonly string[]): string[] {
 }
 
 /** `full 184,467 of 2026-11-20 06:00:00Z, timeline 1`. */
-function nameOf({ keys, kind }: RetentionDecision): string {
+function decisionLabel({ keys, kind }: RetentionDecision): string {
   const parsed = parseObjectKey(keys.at(-1)!);
   if (kind === 'full' && parsed?.kind === 'full') {
     return ownText({

@@ -35,7 +35,7 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
     });
   }
   const [store, identities] = [await openChosenStore(options), await identitiesOf(options)];
-  const target = await pointOf(point, options);
+  const target = await resolvePoint(point, options);
   const pinning = { cluster, target, reason, untilMs: until, nowMs, identities };
   const { record, plan, warnings } = await createPin(store, pinning);
   const bytes = plan.bytesToFetch;
@@ -85,7 +85,7 @@ export async function runUnpin(options: ChosenStoreOptions & { output: 'table' |
 const NAME_OF_FULL = /(?:^|\/)t\d{8}|full|\.[a-z]{2,4}$|\d{20}/i;
 
 /** Reads the argument of `pin` and `protect`. */
-export async function pointOf(
+export async function resolvePoint(
   point: string,
   options: ChosenStoreOptions & { timeline?: number },
 ): Promise<RestoreTarget> {

@@ -19,7 +19,7 @@ import { confirm } from '../output/confirm.ts';
 import { emitJson, emitText } from '../output/emit.ts';
 import { openChosenStore, type ChosenStoreOptions } from '../store/chosen-store.ts';
 import { protectionLines } from './render-protection.ts';
-import { pointOf } from './run-pin.ts';
+import { resolvePoint } from './run-pin.ts';
 
 interface ProtectOptions extends ChosenStoreOptions, IdentityOptions {
   until?: number;
@@ -35,7 +35,7 @@ export async function runProtect(options: ProtectOptions, word: string | undefin
   using cancel = cancelOnSignal();
   const { clusterName: cluster, until: untilMs, lockMode: mode } = options;
   const named = word ?? (options.timeline === undefined ? undefined : 'latest');
-  const point = named === undefined ? undefined : await pointOf(named, options);
+  const point = named === undefined ? undefined : await resolvePoint(named, options);
   const context = {
     store: await openChosenStore(options),
     identities: await identitiesOf(options),

@@ -56,7 +56,7 @@ export async function storedClusters(options: Options, host: StoreHost = {}): Pr
     const bucket = resolve(String(options['bucket']));
     const names = repositoriesIn(bucket);
     if (names.length > 0 || !isRepository(bucket)) return names.toSorted().map((name) => ({ name }));
-    return [{ name: nameOf(basename(bucket)), store: { bucket: dirname(bucket) } }];
+    return [{ name: clusterNameOfFolder(basename(bucket)), store: { bucket: dirname(bucket) } }];
   }
   return (await fromStore(options, host, (store) => clustersIn(store, options))) ?? [];
 }
@@ -68,19 +68,21 @@ export async function clustersIn(store: ObjectStore, options: Options): Promise<
   const folders = await listFolders(store, '');
   if (folder !== '' && folders.some((one) => /^t\d{8}$/.test(one))) {
     const above = posix.dirname(folder);
-    return [{ name: nameOf(posix.basename(folder)), store: { storeFolder: above === '.' ? undefined : above } }];
+    return [
+      { name: clusterNameOfFolder(posix.basename(folder)), store: { storeFolder: above === '.' ? undefined : above } },
+    ];
   }
   const isCluster = async (one: string): Promise<boolean> =>
-    nameOf(one) === wanted ||
+    clusterNameOfFolder(one) === wanted ||
     folders.length > FOLDERS_MAX ||
     (await listFolders(store, `${one}/`)).some((inner) => OF_REPOSITORY.test(inner));
   const usable = folders.filter(isKeyPart);
   const verdicts = await Promise.all(usable.map(isCluster));
-  return usable.filter((_, index) => verdicts[index]).map((one) => ({ name: nameOf(one) }));
+  return usable.filter((_, index) => verdicts[index]).map((one) => ({ name: clusterNameOfFolder(one) }));
 }
 
 /** Other tools do not encode the names of their folders. */
-function nameOf(folder: string): string {
+function clusterNameOfFolder(folder: string): string {
   return decodeClusterName(folder) ?? folder;
 }
 

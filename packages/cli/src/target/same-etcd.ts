@@ -23,7 +23,7 @@ export async function repositoriesOf<One extends Repository>(
   const direct = repositories.filter(({ etcd }) => sharesAddress(endpoints, (etcd?.['endpoints'] ?? []) as string[]));
   if (direct.length > 0) return direct;
   const records: (RecordedEtcd | undefined)[] = [];
-  for (const repository of repositories) records.push(await recordOf(repository, host));
+  for (const repository of repositories) records.push(await loadRecordedEtcd(repository, host));
   const ofMember = repositories.filter((_, index) => sharesAddress(endpoints, records[index]?.endpoints ?? []));
   if (ofMember.length > 0 || records.every((record) => record?.clusterId === undefined)) return ofMember;
   const id = await readId?.();
@@ -39,7 +39,7 @@ export async function ownerOfStray(
   known: readonly KnownCluster[],
   host: StoreHost,
 ): Promise<KnownCluster | undefined> {
-  const record = await recordOf(folder, host);
+  const record = await loadRecordedEtcd(folder, host);
   if (record?.spec.store.bucket !== resolve(String(folder.store['bucket']))) return undefined;
   const owners = await repositoriesOf({ endpoints: record.endpoints }, known, host);
   return owners.length === 1 ? owners[0] : undefined;
@@ -59,7 +59,10 @@ export async function liveClusterId(options: Options): Promise<string | undefine
   return isEtcdOpsError(id) ? undefined : id;
 }
 
-async function recordOf({ name, store, variables }: Repository, host: StoreHost): Promise<RecordedEtcd | undefined> {
+async function loadRecordedEtcd(
+  { name, store, variables }: Repository,
+  host: StoreHost,
+): Promise<RecordedEtcd | undefined> {
   if (variables !== undefined) offerStoreVariables(variables);
   return await fromStore(store, host, (opened) => readRecordedEtcd(opened, name));
 }

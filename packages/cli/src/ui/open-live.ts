@@ -37,7 +37,7 @@ export async function openLive(
   if (options.endpoints === undefined) return undefined;
   const read = opened.use(await accessFromFlags(options)).value;
   const write = mayWrite(options) ? opened.use(await writerAccess(options)).value : undefined;
-  const failure = await failureOf(read, signal);
+  const failure = await probeAccess(read, signal);
   const repairFlags = [...place, ...repairEtcdFlagsOf(options)];
   return {
     cluster: await LiveCluster.open({ read, write, repairFlags }, flags, ownBackups(options, signal)),
@@ -62,7 +62,7 @@ export function mayWrite({ allowWrites, writeUsername }: LiveOptions): boolean {
 }
 
 /** Finds a wrong address, certificate or password while the terminal where it was typed is in view. */
-async function failureOf(access: EtcdAccess, signal: AbortSignal): Promise<EtcdOpsError | undefined> {
+async function probeAccess(access: EtcdAccess, signal: AbortSignal): Promise<EtcdOpsError | undefined> {
   try {
     await using _cluster = await EtcdCluster.connect(access, { signal });
     return undefined;

@@ -31,7 +31,7 @@ export async function reachFleet(
     say(NAME_NEEDED);
     return undefined;
   }
-  const reached = { ...options, endpoints: options.endpoints ?? (await endpointsOf(fleet.bus, name)) };
+  const reached = { ...options, endpoints: options.endpoints ?? (await readEndpoints(fleet.bus, name)) };
   const place = [
     '--cluster-name',
     name,
@@ -48,7 +48,7 @@ export function meantCluster(names: readonly string[], clusterName: string): str
   return clusterName === repositoryFlags.clusterName.defaultValue && names.length === 1 ? names[0] : undefined;
 }
 
-async function endpointsOf(bus: Bus, cluster: string): Promise<string[]> {
+async function readEndpoints(bus: Bus, cluster: string): Promise<string[]> {
   const { settings } = await callApi(bus, 'settings', { cluster }, { answer: settingsAnswerSchema });
   return settings.find(({ name }) => name === 'endpoints')!.value.split(', ');
 }

@@ -9,7 +9,14 @@ import {
   type User,
   type Users,
 } from '@etcd-ops/gateway';
-import { labelsOf, natsAccess, type NatsOptions, type OpsOptions, replicasOf, requestOptions } from '@etcd-ops/daemon';
+import {
+  labelsOf,
+  natsAccess,
+  type NatsOptions,
+  type OpsOptions,
+  readReplicas,
+  requestOptions,
+} from '@etcd-ops/daemon';
 import { type LocalizedText, ownText, renderTable, UsageError } from '@etcd-ops/texts';
 import { promptHidden } from '../output/ask-hidden.ts';
 import { emitText } from '../output/emit.ts';
@@ -35,7 +42,7 @@ export async function runUiUser(
   await using opened = new AsyncDisposableStack();
   const users = await openUsers(options, opened);
   if (action === 'list') return emitText(renderUsers(await users.list()));
-  const name = nameOf(written, action);
+  const name = parseUserName(written, action);
   const known = await users.find(name);
   if (action === 'add') {
     if (known !== undefined) {
@@ -69,7 +76,7 @@ async function openUsers(options: UiUserOptions, opened: AsyncDisposableStack): 
     inboxPrefix: inboxPrefix(asked.natsUser ?? 'operator-ops'),
   });
   opened.defer(async () => await bus.close());
-  await ensureConsoleTopology(bus, await replicasOf(bus));
+  await ensureConsoleTopology(bus, await readReplicas(bus));
   return new BusUsers(bus);
 }
 
@@ -93,7 +100,7 @@ async function change(
   );
 }
 
-function nameOf(written: string | undefined, action: UiUserAction): string {
+function parseUserName(written: string | undefined, action: UiUserAction): string {
   const { data, error } = userNameSchema.safeParse(written ?? '');
   if (error === undefined) return data;
   throw usage(

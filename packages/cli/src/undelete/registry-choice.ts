@@ -39,8 +39,9 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
     if (canAsk(typed)) return await ask(others);
     // The newest deletion is not the one of this plan, or the plan would report success while the namespace stays deleted.
     const isWrong = others.some(({ deleted }) => deleted !== undefined) && (deletions !== undefined || !hasWork);
-    if (isWrong && !typed.plan) throw new EtcdOpsError('USAGE', { message: situation(others), remedy: advice(others) });
-    const [{ en, zh }, remedy] = [situation(others), advice(others)];
+    if (isWrong && !typed.plan)
+      throw new EtcdOpsError('USAGE', { message: describeRegistries(others), remedy: advice(others) });
+    const [{ en, zh }, remedy] = [describeRegistries(others), advice(others)];
     const warning = {
       en: `${en}. This plan is for ${REGISTRY_PREFIX}. ${remedy.en}`,
       zh: `${zh}。此计划针对 ${REGISTRY_PREFIX}。${remedy.zh}`,
@@ -56,7 +57,7 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
 }
 
 async function ask(others: Others): Promise<void> {
-  const { en, zh } = situation(others);
+  const { en, zh } = describeRegistries(others);
   const prefix = await choose({
     what: { en: `${en}. Which one do you mean?`, zh: `${zh}。你指的是哪一个？` },
     choices: [REGISTRY_PREFIX, ...others.map((one) => one.prefix)],
@@ -64,7 +65,7 @@ async function ask(others: Others): Promise<void> {
   if (prefix !== REGISTRY_PREFIX) throw new OtherRegistryChosen(prefix);
 }
 
-function situation(others: Others): LocalizedText {
+function describeRegistries(others: Others): LocalizedText {
   const prefixes = [REGISTRY_PREFIX, ...others.map(({ prefix }) => prefix)];
   const losses = others.flatMap(({ prefix, deleted = [] }) => deleted.map((name) => ({ prefix, name })));
   return {

@@ -10,13 +10,13 @@ interface Naming {
 
 type Volumes = NonNullable<VolumeReport['volumes']>;
 
-const nameOf = ({ key }: { key: string }): string => key.slice(key.lastIndexOf('/') + 1);
+const objectName = ({ key }: { key: string }): string => key.slice(key.lastIndexOf('/') + 1);
 
 /** Returns the paragraphs with which a plan begins. No volume is ever cut off. */
 export function volumePlanParagraphs(result: VolumeReport, naming: Naming): string[][] {
   const texts = VOLUME_TEXTS[naming.language];
   const { endangered = [], kept = [] } = Object.groupBy(result.volumes ?? [], ({ state }) => state);
-  const commands = keepCommands(endangered.map((one) => ({ ...one, name: nameOf(one) })));
+  const commands = keepCommands(endangered.map((one) => ({ ...one, name: objectName(one) })));
   const byHand = commands.length === 0 ? [] : [texts.byHand, ...commands.map((words) => `  ${shellLine(words)}`)];
   return [
     [...endangeredLines(endangered, naming), ...byHand],
@@ -39,8 +39,8 @@ export function volumeOutcomeLines(result: VolumeReport, naming: Naming): string
   const { bound = [], other = [] } = Object.groupBy(volumes, ({ isBound }) => (isBound === true ? 'bound' : 'other'));
   const lineOf = (one: Volumes[number]): string =>
     one.state === 'kept' && (one.keptFrom ?? one.wasReleased) !== undefined
-      ? staysKept(nameOf(one), one.isBound === true)
-      : state[one.state](nameOf(one), one.policy);
+      ? staysKept(objectName(one), one.isBound === true)
+      : state[one.state](objectName(one), one.policy);
   return [
     ...volumes.map(lineOf),
     ...releasedLines(
@@ -72,11 +72,11 @@ function tableOf(volumes: Volumes, { language, fullNameOf }: Naming): string {
   const { volume, claim, policy } = VOLUME_TEXTS[language].headings;
   return renderTable(
     [volume, claim, policy],
-    volumes.map((one) => [nameOf(one), fullNameOf(one.claim), one.policy]),
+    volumes.map((one) => [objectName(one), fullNameOf(one.claim), one.policy]),
   );
 }
 
 function releasedLines(volumes: Volumes, { language }: Naming): string[] {
-  const names = volumes.filter(({ wasReleased }) => wasReleased === true).map(nameOf);
+  const names = volumes.filter(({ wasReleased }) => wasReleased === true).map(objectName);
   return names.length === 0 ? [] : [VOLUME_TEXTS[language].wasReleased(names.join(', '))];
 }

@@ -38,7 +38,7 @@ export function witnessPrefix(cluster: string): string {
 /** `<cluster>/proof/t<timeline>-<S>-<ms of the full>-<ms of the proof>-<edge|chain>-<ok|failed|open>.json`. */
 export function proofKey(facts: ProofKeyFacts): string {
   const name = [
-    placeOf(facts),
+    positionSegment(facts),
     digits(facts.createdAtMs, TIME_DIGITS),
     digits(facts.provedAtMs, TIME_DIGITS),
     facts.proof,
@@ -49,7 +49,7 @@ export function proofKey(facts: ProofKeyFacts): string {
 
 /** `<cluster>/witness/t<timeline>-<revision>-<ms when asked>-<member id>.json`. */
 export function witnessKey(facts: WitnessKeyFacts): string {
-  return `${witnessPrefix(facts.cluster)}${placeOf(facts)}-${digits(facts.askedAtMs, TIME_DIGITS)}-${facts.memberId}.json`;
+  return `${witnessPrefix(facts.cluster)}${positionSegment(facts)}-${digits(facts.askedAtMs, TIME_DIGITS)}-${facts.memberId}.json`;
 }
 
 const PROOF = new RegExp(
@@ -95,7 +95,7 @@ function parseWitnessKey(key: string): ParsedEvidenceKey | undefined {
   };
 }
 
-function placeOf({ timeline, revision }: { timeline: number; revision: number }): string {
+function positionSegment({ timeline, revision }: { timeline: number; revision: number }): string {
   return `t${digits(timeline, TIMELINE_DIGITS)}-${digits(revision, REVISION_DIGITS)}`;
 }
 

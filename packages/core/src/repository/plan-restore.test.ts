@@ -405,18 +405,18 @@ test('plans with 10,000 objects without comparing each with every other', () => 
     createdAtMs: minute(5 + index * 190),
   }));
   const inventory = inventoryOf(fulls, deltas);
-  let looks = 0;
+  let reads = 0;
   for (const object of inventory.timelines.flatMap((timeline) => [...timeline.fulls, ...timeline.deltas])) {
     const name = 'first' in object ? 'last' : 'revision';
     const value = Reflect.get(object, name) as number;
-    Object.defineProperty(object, name, { enumerable: true, get: () => (looks++, value) });
+    Object.defineProperty(object, name, { enumerable: true, get: () => (reads++, value) });
   }
   expect(planRestore(inventory, { kind: 'latest' }).revision).toBe(95_000);
   expect(planRestore(inventory, { kind: 'revision', revision: 50_000 }).deltas.length).toBeLessThan(20);
   expect(planRestore(inventory, { kind: 'time', timeMs: minute(70_000) }).revision).toBeGreaterThan(69_000);
   // Proves that accesses are counted. Comparing each full with each delta, or each delta with each other, would take millions.
-  expect(looks).toBeGreaterThan(10_000);
-  expect(looks).toBeLessThan(1_000_000);
+  expect(reads).toBeGreaterThan(10_000);
+  expect(reads).toBeLessThan(1_000_000);
 });
 
 test('distinguishes a repository with damaged fulls from one without any', () => {

@@ -19,7 +19,7 @@ const PROOFS_READ_MAX = 5;
  * @param entries all proofs, newest first.
  * @param fulls one entry of each full to look at.
  */
-export async function provenChainsOf(
+export async function findProvenChains(
   entries: readonly ProofEntry[],
   fulls: readonly ProofEntry[],
   {
@@ -33,7 +33,7 @@ export async function provenChainsOf(
     for (const { key, verdict } of decided.slice(0, PROOFS_READ_MAX)) {
       if (verdict === 'failed') break;
       const record = await readOne(key);
-      const provenTo = record === undefined ? undefined : await provenToOf(record, isOfClusterFull);
+      const provenTo = record === undefined ? undefined : await findProvenEnd(record, isOfClusterFull);
       if (provenTo === undefined) continue;
       found.push({ key, record: record!, provenTo });
       break;
@@ -44,7 +44,7 @@ export async function provenChainsOf(
 
 /** Returns the record; changes it to `open` if it says `ok` without a comparison with anything from the cluster. */
 export async function vouched(record: ProofRecord, isOfClusterFull: AsksOrigin): Promise<ProofRecord> {
-  if (record.verdict !== 'ok' || (await provenToOf(record, isOfClusterFull)) !== undefined) return record;
+  if (record.verdict !== 'ok' || (await findProvenEnd(record, isOfClusterFull)) !== undefined) return record;
   const problem = 'It was compared only with a state computed from backups, which proves nothing about them';
   return { ...record, verdict: 'open', problem };
 }
@@ -53,7 +53,7 @@ export async function vouched(record: ProofRecord, isOfClusterFull: AsksOrigin):
  * The last revision of a chain that the cluster confirmed; undefined: none. Older records do not contain it, and may have mistaken derived
  * fulls for fulls from the cluster.
  */
-async function provenToOf(
+async function findProvenEnd(
   { verdict, provenTo, comparisons = [] }: ProofRecord,
   isOfClusterFull: AsksOrigin,
 ): Promise<number | undefined> {

@@ -16,7 +16,7 @@ import type { DeltaEntry, Doubt } from './inventory.ts';
 import { manifestKey, parseObjectKey } from './object-key.ts';
 import { doubtsOf } from './proof-doubts.ts';
 import { decodeProofRecord, encodeProofRecord, type ProofRecord, type StoredProof } from './proof-record.ts';
-import { provenChainsOf, vouched, type ProvenChain } from './proven-chains.ts';
+import { findProvenChains, vouched, type ProvenChain } from './proven-chains.ts';
 import { decodeWitness, encodeWitness, type WitnessRecord } from './witness-record.ts';
 
 /** A record that exists but cannot be read. */
@@ -96,7 +96,7 @@ export async function readProofs(store: ObjectStore, cluster: string, options: R
   const chains = all.filter((proof) => proof.record.outcome?.failure === undefined || proof === outcomes[0]);
   const recovery = newestRecovery(outcomes);
   const edges = await read(bearingOnDoubts(entries).toSorted(byTimeOfProof));
-  const provenChains = await provenChainsOf(entries, wanted, { readOne, isOfClusterFull });
+  const provenChains = await findProvenChains(entries, wanted, { readOne, isOfClusterFull });
   const restoreMs = chains.find(({ record }) => record.restoreMs !== undefined)?.record.restoreMs;
   return {
     chains,

@@ -101,7 +101,7 @@ async function observed(
   const deltas = inventory.timelines.find(({ timeline }) => timeline === plan.timeline)?.deltas ?? [];
   const delta = plan.deltas.at(-1) ?? deltas.find(({ first, last }) => first <= revision && revision <= last);
   if (delta === undefined) return plan;
-  const times = await timesOf(store, delta, { identities, signal, locked: [] });
+  const times = await loadTimes(store, delta, { identities, signal, locked: [] });
   const seen = times.find((time) => time.revision >= revision);
   return seen === undefined ? plan : { ...plan, latestObservedMs: seen.observedMs };
 }
@@ -115,10 +115,10 @@ async function readTimes(
   options: ResolveTimeOptions & { locked: string[] },
 ): Promise<readonly ObservedTime[]> {
   const delta = deltaAroundTime(timeline, timeMs);
-  return delta === undefined ? [] : await timesOf(store, delta, options);
+  return delta === undefined ? [] : await loadTimes(store, delta, options);
 }
 
-async function timesOf(
+async function loadTimes(
   store: ObjectStore,
   delta: DeltaEntry,
   { identities, signal, locked }: ResolveTimeOptions & { locked: string[] },

@@ -9,7 +9,7 @@ import {
   type SignInOptions,
   EitherUsers,
 } from '@etcd-ops/gateway';
-import { replicasOf } from '../fleet/fleet-bus.ts';
+import { readReplicas } from '../fleet/fleet-bus.ts';
 
 /** File of users next to the access settings, unless these name another one. */
 const USERS_FILE = 'users.json';
@@ -42,7 +42,7 @@ async function openEnded(bus: Bus): Promise<BusEndedSessions> {
   } catch {
     // Its bucket does not exist yet. The user of a gateway may not create it.
     try {
-      await ensureConsoleTopology(bus, await replicasOf(bus));
+      await ensureConsoleTopology(bus, await readReplicas(bus));
     } catch (cause) {
       throw new EtcdOpsError('BUS_FAILED', {
         message: {

@@ -63,7 +63,7 @@ export async function addClusters(
   return wanted.map((spec, index) => ({
     cluster: spec.name,
     action: 'added',
-    backups: placeOf(spec),
+    backups: describeRepository(spec),
     warnings: warned[index]!,
     ...(revisions && { revision: revisions[index]! }),
   }));
@@ -131,7 +131,7 @@ export async function editCluster(bus: Bus, name: string, options: EditOptions):
     ...fileWarning(stored.spec),
     ...unknownWarning(stored),
   ];
-  const change = { cluster: name, action: 'edited' as const, backups: placeOf(spec), warnings };
+  const change = { cluster: name, action: 'edited' as const, backups: describeRepository(spec), warnings };
   if (isDeepStrictEqual(spec, stored.spec)) return { ...change, action: 'unchanged', revision: stored.revision };
   const isResized = spec.eventBytesMax !== stored.spec.eventBytesMax;
   if (isResized) await checkRoom(bus, [spec]);
@@ -162,7 +162,7 @@ export async function removeCluster(
 ): Promise<ClusterChange> {
   const { spec, revision } = await specOf(bus, name);
   if (options.revision !== undefined && options.revision !== revision) throw changedMeanwhile(name, revision);
-  const backups = placeOf(spec);
+  const backups = describeRepository(spec);
   const change = { cluster: name, action: 'removed' as const, backups, warnings: fileWarning(spec) };
   if (options.dryRun) return change;
   await options.confirm(backups);
@@ -193,6 +193,6 @@ function unknownWarning({ name, unknown = [] }: StoredSpec): LocalizedText[] {
   ];
 }
 
-function placeOf({ store, name }: ClusterSpec): string {
+function describeRepository({ store, name }: ClusterSpec): string {
   return `${describeStoreSpec(store)}, repository ${name}`;
 }

@@ -34,7 +34,7 @@ async function daemonDirectory({ stateDir, storageProvider, bucket, clusterName 
  * Returns the replication factor of this fleet's streams.
  * @throws EtcdOpsError BUS_FAILED when the streams were never created.
  */
-export async function replicasOf(bus: Bus): Promise<number> {
+export async function readReplicas(bus: Bus): Promise<number> {
   const jsm = await bus.slowJsm();
   try {
     return (await jsm.streams.info(TASKS_STREAM)).config.num_replicas;

@@ -12,7 +12,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { isSamePlace, type StoredConfiguration } from '../stored-specs/stored-specs.ts';
 import { natsAccess, type NatsOptions } from '../run/nats-access.ts';
 import { opsOptions, requestOptions, type OpsOptions } from '../run/ops-options.ts';
-import { replicasOf } from './fleet-bus.ts';
+import { readReplicas } from './fleet-bus.ts';
 import { readSpecs } from './read-specs.ts';
 import { sharedEndpoints } from './cluster-warnings.ts';
 
@@ -87,7 +87,7 @@ function planStep(
 async function prepare(bus: Bus, options: RebuildOptions): Promise<void> {
   const asked = opsOptions(options);
   const isPrepared = await hasStream(bus, `KV_${CLUSTERS_BUCKET}`);
-  const replicas = options.replicas ?? (isPrepared ? await replicasOf(bus) : undefined);
+  const replicas = options.replicas ?? (isPrepared ? await readReplicas(bus) : undefined);
   if (asked !== undefined) {
     const access = natsAccess(requestOptions(options));
     if (access !== undefined) {

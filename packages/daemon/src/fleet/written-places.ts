@@ -20,7 +20,7 @@ export function withPlaces(written: unknown, directory: string): { value: unknow
     // A stored spec has the resolved path, and keeps its mark until that path is changed.
     const marked = typeof mistakenFor === 'string' && bucket.endsWith(resolve('/', mistakenFor)) ? { mistakenFor } : {};
     try {
-      value = withValueAt(value, path, { ...rest, ...marked, ...placeOf(bucket, rest, directory) });
+      value = withValueAt(value, path, { ...rest, ...marked, ...parseStoreLocation(bucket, rest, directory) });
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
       faults.push({ path: [...path, 'bucket'], message: error.said });
@@ -29,7 +29,11 @@ export function withPlaces(written: unknown, directory: string): { value: unknow
   return { value, faults };
 }
 
-function placeOf(written: string, settings: Record<string, unknown>, directory: string): Record<string, unknown> {
+function parseStoreLocation(
+  written: string,
+  settings: Record<string, unknown>,
+  directory: string,
+): Record<string, unknown> {
   const { provider: given, prefix, account: givenAccount, endpoint: givenEndpoint } = settings;
   const known = STORE_PROVIDERS.find((one) => one.toLowerCase() === String(given).trim().toLowerCase());
   // An invalid provider is reported as a separate mistake.

@@ -276,7 +276,7 @@ async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSign
   if (backedUp === undefined) return;
   const [own, others] = [given, backedUp].map(({ endpoints }) => endpoints.toSorted().join(', '));
   if (own === others) return;
-  const heads = [await headOf(given, signal), await headOf(backedUp, signal), await headOf(given, signal)];
+  const heads = [await fetchHead(given, signal), await fetchHead(backedUp, signal), await fetchHead(given, signal)];
   const [before, theirs, after] = heads;
   if (before === undefined || theirs === undefined || after === undefined) return;
   const isOne =
@@ -294,7 +294,7 @@ async function assertSameCluster(bus: Bus, given: ClusterSpec, signal: AbortSign
   });
 }
 
-async function headOf(cluster: ClusterSpec, signal: AbortSignal): Promise<ResponseHeader | undefined> {
+async function fetchHead(cluster: ClusterSpec, signal: AbortSignal): Promise<ResponseHeader | undefined> {
   try {
     await using etcd = await EtcdCluster.connect(etcdAccess(cluster), { signal });
     return (await etcd.chooseForWatch({ signal })).head;

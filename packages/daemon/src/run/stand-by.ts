@@ -43,9 +43,9 @@ export async function runWhenElected(options: StandbyOptions): Promise<void> {
   while (await waitForTurn(options, divergence)) {
     divergence.noteTakeover();
     const daemon = await options.start();
-    using duty = watchDuty(daemon, options);
+    using activeRole = watchActiveRole(daemon, options);
     const isSignalled = await options.run(daemon);
-    if (isSignalled || !duty.isOver) return;
+    if (isSignalled || !activeRole.isOver) return;
     // A running machine may have been cloned with its memory, and rows from before that must not lift its fence.
     if ((await options.fenceFiles.readRefusal()) !== undefined) divergence.note(undefined);
   }
@@ -118,7 +118,7 @@ async function recallWriterId({ stateDir, fenceFiles }: StandbyOptions): Promise
 }
 
 /** Stops the daemon when it is fenced, or when another one has written to the repository for longer. */
-function watchDuty(daemon: Daemon, options: StandbyOptions): Disposable & { readonly isOver: boolean } {
+function watchActiveRole(daemon: Daemon, options: StandbyOptions): Disposable & { readonly isOver: boolean } {
   const { cluster, stateDir, writers, fenceFiles, logger, pollPeriodMs = POLL_PERIOD_MS } = options;
   let isOver = false;
   let own = '';

@@ -18,12 +18,12 @@ export interface TlsSocketOptions {
 /** Ready at the event `connect`. */
 export function openTcp(address: EtcdAddress): Socket {
   if (address.socketPath !== undefined) return connectTcp(address.socketPath);
-  return connectTcp({ ...placeOf(address), autoSelectFamilyAttemptTimeout: ATTEMPT_TIMEOUT_MS }).setNoDelay(true);
+  return connectTcp({ ...hostAndPort(address), autoSelectFamilyAttemptTimeout: ATTEMPT_TIMEOUT_MS }).setNoDelay(true);
 }
 
 /** Ready at the event `secureConnect`; in TLS 1.3 the server checks the client's certificate after that. */
 export function openTls(address: EtcdAddress, { material, verify }: TlsSocketOptions): TLSSocket {
-  const { host, port } = placeOf(address);
+  const { host, port } = hostAndPort(address);
   const options: ConnectionOptions & { autoSelectFamilyAttemptTimeout: number } = {
     host,
     port,
@@ -41,11 +41,11 @@ export function openTls(address: EtcdAddress, { material, verify }: TlsSocketOpt
  * part 3): Go, and so etcd, refuses a handshake with that dot.
  */
 export function serverNameOf(address: Pick<EtcdAddress, 'target'>): { servername?: string } {
-  const { host } = placeOf(address);
+  const { host } = hostAndPort(address);
   return isIP(host) === 0 ? { servername: host.replace(/\.$/, '') } : {};
 }
 
-function placeOf({ target }: Pick<EtcdAddress, 'target'>): { host: string; port: number } {
+function hostAndPort({ target }: Pick<EtcdAddress, 'target'>): { host: string; port: number } {
   const at = target.lastIndexOf(':');
   return { host: target.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(target.slice(at + 1)) };
 }

@@ -33,12 +33,12 @@ const KIND_TAG = (2 << 3) | 2;
 function readType(bytes: Uint8Array, envelope: Envelope): void {
   const inner = new ProtoScanner(bytes);
   while (inner.nextField()) {
-    if (inner.tag === API_VERSION_TAG) envelope.apiVersion = nameOf(inner.takeBytes());
-    else if (inner.tag === KIND_TAG) envelope.kind = nameOf(inner.takeBytes());
+    if (inner.tag === API_VERSION_TAG) envelope.apiVersion = decodeName(inner.takeBytes());
+    else if (inner.tag === KIND_TAG) envelope.kind = decodeName(inner.takeBytes());
     else inner.skip();
   }
 }
 
-function nameOf(bytes: Uint8Array): string {
+function decodeName(bytes: Uint8Array): string {
   return Buffer.from(bytes.subarray(0, NAME_BYTES_MAX)).toString();
 }

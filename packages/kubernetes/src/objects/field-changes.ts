@@ -50,12 +50,12 @@ function compare(
 function partsOf(value: JsonValue | undefined): Map<string, JsonValue> | undefined {
   if (typeof value !== 'object' || value === null || isRawJSON(value)) return undefined;
   if (!Array.isArray(value)) return new Map(Object.entries(value));
-  const names = value.map(nameOf);
+  const names = value.map(listItemName);
   const areNamed = names.every((name) => name !== undefined) && new Set(names).size === names.length;
   return new Map(value.map((one, index) => [areNamed ? names[index]! : String(index), valueOf(one)]));
 }
 
-function nameOf(item: JsonValue): string | undefined {
+function listItemName(item: JsonValue): string | undefined {
   return typeof item === 'object' && item !== null && !Array.isArray(item) && typeof item['name'] === 'string'
     ? item['name']
     : undefined;
@@ -63,7 +63,7 @@ function nameOf(item: JsonValue): string | undefined {
 
 /** Treats `{ name: DB_POOL, value: "40" }` as one setting. */
 function valueOf(item: JsonValue): JsonValue {
-  if (nameOf(item) === undefined) return item;
+  if (listItemName(item) === undefined) return item;
   const { name: _, ...rest } = item as JsonObject;
   const [only, ...others] = Object.keys(rest);
   return only === 'value' && others.length === 0 ? rest['value']! : rest;

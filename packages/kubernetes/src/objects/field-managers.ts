@@ -15,9 +15,9 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject): s
   if (before === undefined ? entries.length > 1 : entries.some((entry) => isOlder(entry, entriesOf(before)))) return [];
   // A manager that only loses fields to another one keeps its time.
   const renewed = entries.filter((entry) => !known.has(identityOf(entry)));
-  if (renewed.length > 0) return [...new Set(renewed.map(nameOf))];
+  if (renewed.length > 0) return [...new Set(renewed.map(managerName))];
   // Times have whole seconds, and entries of the subresource `scale` have none. A writer owns what it changed.
-  const owners = new Set(entries.filter((entry) => ownsChange(entry['fieldsV1'], before, after)).map(nameOf));
+  const owners = new Set(entries.filter((entry) => ownsChange(entry['fieldsV1'], before, after)).map(managerName));
   if (owners.size === 0 && before !== undefined && isScaledToZero(before, after)) return ['unknown (scale)'];
   return owners.size === 1 ? [...owners] : [];
 }
@@ -43,7 +43,7 @@ function identityOf(entry: JsonObject): string {
   return JSON.stringify(['manager', 'operation', 'subresource', 'time'].map((name) => textIn(entry[name])));
 }
 
-function nameOf(entry: JsonObject): string {
+function managerName(entry: JsonObject): string {
   const [manager, subresource] = [textIn(entry['manager']), textIn(entry['subresource'])];
   // `kubectl scale` sets no field manager, so it gets the first word of its user agent. The other commands are named like this.
   if (subresource === 'scale' && /^kubectl(?:\.exe)?$/.test(manager)) return 'kubectl-scale';

@@ -101,7 +101,7 @@ export class SecretFiles implements AsyncDisposable {
         },
       });
     }
-    const place = placeOf(reference);
+    const place = relativeSecretPath(reference);
     const kept = this.#kept.get(place) ?? { reference, isTransient };
     this.#kept.set(place, kept);
     if (isFresh || kept.written === undefined) await this.#refresh(place, kept);
@@ -116,7 +116,7 @@ export class SecretFiles implements AsyncDisposable {
       await pause(refreshMs);
       const known = [...this.#kept];
       if (known.length === 0) continue;
-      const used = new Set(clusters().flatMap((spec) => Object.values(secretsOf(spec)).flat().map(placeOf)));
+      const used = new Set(clusters().flatMap((spec) => Object.values(secretsOf(spec)).flat().map(relativeSecretPath)));
       for (const [place, kept] of known) {
         if (signal.aborted) return;
         const hadFiles = kept.written !== undefined;
@@ -200,7 +200,7 @@ export class SecretFiles implements AsyncDisposable {
   }
 }
 
-function placeOf({ namespace, name, key, provider = '' }: SecretReference): string {
+function relativeSecretPath({ namespace, name, key, provider = '' }: SecretReference): string {
   return join(key === undefined ? `store${provider}` : 'values', namespace, name);
 }
 

@@ -8,7 +8,7 @@ import {
   type ObjectLocation,
   type OwnerReference,
 } from '@etcd-ops/kubernetes/objects';
-import { ownerKeysOf } from '../undelete/gather-evidence.ts';
+import { findOwnerKeys } from '../undelete/gather-evidence.ts';
 import { openValue, rootOf } from '../undelete/decode-key.ts';
 import type { ReadableStore } from '../undelete/target-store.ts';
 import { nameOfKey, type LiveKey, type UndeleteOptions } from '../undelete/undelete-types.ts';
@@ -106,7 +106,7 @@ class CauseSearch {
     if (this.#owners.has(owner.uid)) return this.#owners.get(owner.uid);
     const { store, registryPrefixes, encryption } = this.#scope;
     const root = rootOf(dependent, registryPrefixes.map(normalPrefix));
-    const keys = await ownerKeysOf(owner, dependent.namespace, { root, store, pluralsByGroup: this.#pluralsByGroup });
+    const keys = await findOwnerKeys(owner, dependent.namespace, { root, store, pluralsByGroup: this.#pluralsByGroup });
     const found = [...(await store.read(keys.map((key) => Buffer.from(key, 'latin1'))))].find(([key, { value }]) => {
       const { stored } = openValue(key, value, encryption);
       return !('object' in stored) || factsOf(stored.object).uid === owner.uid;

@@ -1,6 +1,6 @@
 import type { Moment } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
-import { dependentsOf } from './collect-dependents.ts';
+import { findDependentRanges } from './collect-dependents.ts';
 import { decodeKey, type SavedObject } from './decode-key.ts';
 
 function stored(path: string, ...owners: string[]) {
@@ -25,7 +25,7 @@ test('dependents go with their last owner, also through another dependent', asyn
   } as unknown as Moment;
   const registryPrefixes = ['/registry'];
   const owner = decodeKey(stored(cert), registryPrefixes, undefined) as SavedObject;
-  const ranges = await dependentsOf([owner], { moment, known: new Set(), registryPrefixes });
+  const ranges = await findDependentRanges([owner], { moment, known: new Set(), registryPrefixes });
   expect(ranges.map(({ from }) => Buffer.from(from!).toString())).toEqual([
     '/registry/secrets/team/tls',
     '/registry/configmaps/team/chain',

@@ -14,7 +14,7 @@ interface Search extends Pick<UndeleteOptions, 'registryPrefixes' | 'encryption'
  * when all of its owners are gone, and an owner is in the namespace of its dependents or in none.
  * Source: https://kubernetes.io/docs/concepts/architecture/garbage-collection/#owners-dependents
  */
-export async function dependentsOf(owners: readonly SavedObject[], search: Search): Promise<KeyRange[]> {
+export async function findDependentRanges(owners: readonly SavedObject[], search: Search): Promise<KeyRange[]> {
   const gone = new Set(owners.flatMap(({ stored }) => ('object' in stored ? [factsOf(stored.object).uid] : [])));
   if (gone.size === 0) return [];
   let others = await ownedObjects(new Set(owners.map(({ location }) => location.namespace)), search);

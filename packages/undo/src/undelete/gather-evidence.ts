@@ -109,7 +109,7 @@ async function readOwners(
   for (const { location, stored } of objects) {
     for (const owner of 'object' in stored ? factsOf(stored.object).owners : []) {
       for (const root of roots) {
-        for (const key of await ownerKeysOf(owner, location.namespace, { root, store, pluralsByGroup })) {
+        for (const key of await findOwnerKeys(owner, location.namespace, { root, store, pluralsByGroup })) {
           wanted.set(key, (wanted.get(key) ?? new Set()).add(owner.uid));
         }
       }
@@ -137,13 +137,13 @@ interface OwnerSearch {
 }
 
 /** Returns the keys that the owner of an object can have: in the same namespace, or cluster-wide. */
-export async function ownerKeysOf(
+export async function findOwnerKeys(
   owner: OwnerReference,
   namespace: string | undefined,
   search: OwnerSearch,
 ): Promise<string[]> {
   const places = namespace === undefined ? [''] : [`/${namespace}`, ''];
-  return (await pathsOf(owner, search)).flatMap((path) =>
+  return (await findPaths(owner, search)).flatMap((path) =>
     places.map((place) => `${search.root}/${path}${place}/${owner.name}`),
   );
 }
@@ -152,7 +152,7 @@ export async function ownerKeysOf(
  * Finds the key prefixes for objects of the owner's kind. For a custom kind only its definition has the plural, which is part of the
  * definition's name.
  */
-async function pathsOf(
+async function findPaths(
   { apiVersion, kind }: OwnerReference,
   { root, store, pluralsByGroup }: OwnerSearch,
 ): Promise<readonly string[]> {

@@ -19,7 +19,7 @@
  */
 export { volumeKeyOf } from './claim-volumes.ts';
 export { keyNameOf, NO_EVIDENCE } from './cluster-evidence.ts';
-export { dependentsOf } from './collect-dependents.ts';
+export { findDependentRanges } from './collect-dependents.ts';
 export { collectKeys, type RangeSelection } from './collect-keys.ts';
 export { findHolders, namespaceOf, reachesBeyond, type StoredKind } from './held-namespace.ts';
 export { findRegistries, settleRegistries } from './find-registries.ts';

@@ -38,24 +38,24 @@ test('new connections get a renewed certificate, also when its two files are wri
   await scratch.remove();
 });
 
-test('the files are not read again while a look at them is running', async () => {
+test('the files are not read again while a check of them is running', async () => {
   await using scratch = tempDir();
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
   onTestFinished(() => void vi.useRealTimers());
-  let looks = 0;
+  let checks = 0;
   const files = {
     keyFile: scratch.file('tls.key'),
     get certFile() {
-      looks++;
+      checks++;
       return scratch.file('tls.crt');
     },
   };
   using _following = followTlsFiles(createServer(), files, { cert: '', key: '' }, { everyMs: 20 });
   vi.advanceTimersByTime(60);
-  expect(looks).toBe(1);
+  expect(checks).toBe(1);
   await eventually(() => {
     vi.advanceTimersByTime(20);
-    return looks === 2;
+    return checks === 2;
   });
 });
 
@@ -70,12 +70,12 @@ test('files that cannot be used are reported once per cause', async (context) =>
   await copyFile(old.keyFile, files.keyFile);
   const pair = await readTlsPair(files);
   const reported: string[] = [];
-  let looks = 0;
+  let checks = 0;
   const server = createServer(pair);
   const countedFiles = {
     keyFile: files.keyFile,
     get certFile() {
-      looks++;
+      checks++;
       return files.certFile;
     },
   };
@@ -91,8 +91,8 @@ test('files that cannot be used are reported once per cause', async (context) =>
   await eventually(() => expect(reported).toEqual(causes.slice(0, 1)));
   await writeFile(files.certFile, 'no certificate');
   await eventually(() => expect(reported).toEqual(causes));
-  const before = looks;
-  await eventually(() => looks > before + 5);
+  const before = checks;
+  await eventually(() => checks > before + 5);
   expect(reported).toEqual(causes);
   await scratch.remove();
 });

@@ -1,4 +1,4 @@
-import { LiveRefusal } from '@etcd-ops/actions/live';
+import { LiveChangeError } from '@etcd-ops/actions/live';
 import type { Language } from '@etcd-ops/texts';
 import { failureInLanguage, type FailureDescription } from '@etcd-ops/texts/failures';
 import { isEtcdOpsError, type EtcdOpsError } from '@etcd-ops/core';
@@ -25,7 +25,7 @@ export function problemOf(error: unknown, language: Language, describe: Describe
     const status = error.code === 'ETCD_AUTH' ? 403 : (STATUS_OF_EXIT[error.exitCode] ?? 500);
     return problem(error.code, status, describe(language, error));
   }
-  if (error instanceof LiveRefusal) return problemOf(new HttpProblem(error.code), language, describe);
+  if (error instanceof LiveChangeError) return problemOf(new HttpProblem(error.code), language, describe);
   const { statusCode = 500, message } = error as FastifyError;
   if (!(error instanceof HttpProblem) && statusCode >= 400 && statusCode < 500) {
     const remedy = { en: '/api/v1/openapi.json describes all requests.', zh: '各请求的格式见 /api/v1/openapi.json。' };

@@ -9,11 +9,11 @@ import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
 import { NEW_STORE, type EtcdBackup } from '../resources/etcd-backup.ts';
 import { keyOf } from '../resources/fields.ts';
-import { clusterOf, STORE_LABEL } from './cluster-of.ts';
+import { resolveCluster, STORE_LABEL } from './cluster-of.ts';
 import { checkEndpoints } from './endpoints-of.ts';
 import { ConditionError } from './refusal.ts';
 import type { SecretGrants } from './secret-grants.ts';
-import { allows, placeOf, storeNameOf } from './store-of.ts';
+import { allows, storeIdentity, storeNameOf } from './store-of.ts';
 
 const CONCURRENCY_MAX = 8;
 /** Secrets are not watched, so each backup is looked at again: after this time, and in a large fleet three of them a second. */
@@ -99,7 +99,7 @@ export class BackupRegistrar {
         return undefined;
       }
       const spec = await this.#declared(backup);
-      const store = placeOf(spec.store);
+      const store = storeIdentity(spec.store);
       checkStore(backup, store);
       const isChanged = await this.#register(spec);
       this.#note(
@@ -158,7 +158,7 @@ export class BackupRegistrar {
       read.set(name, secret && [...secret.values].filter(([, value]) => value.length > 0).map(([key]) => key));
       return read.get(name);
     };
-    return await clusterOf({ backup, store, settings: this.#rules, keysOf });
+    return await resolveCluster({ backup, store, settings: this.#rules, keysOf });
   }
 
   get #rules() {

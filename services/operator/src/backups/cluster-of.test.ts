@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { BACKUPS, type EtcdBackup } from '../resources/etcd-backup.ts';
 import { STORES, type EtcdStore } from '../resources/etcd-store.ts';
-import { clusterOf } from './cluster-of.ts';
+import { resolveCluster } from './cluster-of.ts';
 
 const SECRETS: Record<string, string[]> = {
   issued: ['ca.crt', 'tls.crt', 'tls.key'],
@@ -14,7 +14,7 @@ const SECRETS: Record<string, string[]> = {
 function declare(spec: object, { namespace = 'shop', name = 'etcd', outside = true } = {}) {
   const metadata = { namespace, name, uid: 'uid', resourceVersion: '1' };
   const store = { provider: 'S3', bucket: 'backups', credentials: { secretName: 'store' } };
-  return clusterOf({
+  return resolveCluster({
     backup: { metadata, spec: BACKUPS.spec.parse({ etcd: { service: { name: 'etcd' } }, ...spec }) } as EtcdBackup,
     store: { metadata: { ...metadata, namespace: 'etcd-ops' }, spec: STORES.spec.parse(store) } as EtcdStore,
     settings: {

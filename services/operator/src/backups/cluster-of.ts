@@ -7,7 +7,7 @@ import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdStore } from '../resources/etcd-store.ts';
 import { GROUP, type SecretValue } from '../resources/fields.ts';
 import type { OperatorSettings } from '../settings.ts';
-import { endpointsOf, type EndpointRules } from './endpoints-of.ts';
+import { resolveEndpoints, type EndpointRules } from './endpoints-of.ts';
 import { ConditionError } from './refusal.ts';
 import { storeSpecOf } from './store-of.ts';
 
@@ -33,7 +33,7 @@ export interface Declaration {
 }
 
 /** Returns the cluster that a backup declares. It has references to Secrets, and none of their values. @throws ConditionError */
-export async function clusterOf(declaration: Declaration): Promise<ClusterSpec> {
+export async function resolveCluster(declaration: Declaration): Promise<ClusterSpec> {
   const { backup, store, settings } = declaration;
   const { etcd, schedule, deltaPeriod, compression, timezone, retention, maintenance, proof, encryption } = backup.spec;
   const fileOf = (value: SecretValue) => secretFile(value, declaration);
@@ -44,8 +44,8 @@ export async function clusterOf(declaration: Declaration): Promise<ClusterSpec> 
   const written = {
     version: 1,
     name: clusterOfBackup(backup.metadata),
-    endpoints: await endpointsOf(backup, settings),
-    tls: await tlsOf(declaration),
+    endpoints: await resolveEndpoints(backup, settings),
+    tls: await resolveTls(declaration),
     auth: await userOf(etcd.auth),
     maintenanceAuth: await userOf(etcd.maintenanceAuth),
     store: storeSpecOf(store, settings.operatorNamespace),
@@ -82,7 +82,7 @@ function retentionOf(retention: EtcdBackup['spec']['retention'] = {}): object {
   return { ...counts, pointInTimeWindowMs: msOf(pointInTimeWindow), keepWithinMs: msOf(keepWithin) };
 }
 
-async function tlsOf(declaration: Declaration): Promise<object | undefined> {
+async function resolveTls(declaration: Declaration): Promise<object | undefined> {
   const { tls } = declaration.backup.spec.etcd;
   if (tls === undefined) return undefined;
   const { secretName } = tls;

@@ -17,7 +17,7 @@ const COMPLETED_LABELS_MAX = 4;
  * Returns the endpoints as the services reach them. Those run in another namespace, and may reach more than the author of the resource.
  * @throws ConditionError
  */
-export async function endpointsOf(
+export async function resolveEndpoints(
   { metadata: { namespace }, spec: { etcd } }: EtcdBackup,
   rules: EndpointRules,
 ): Promise<string[]> {

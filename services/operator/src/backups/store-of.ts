@@ -38,7 +38,7 @@ export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNam
 }
 
 /** Returns where a store keeps its repositories, such as `s3://backups/etcd`. The credentials and the region are no part of that. */
-export function placeOf(store: ClusterSpec['store']): string {
+export function storeIdentity(store: ClusterSpec['store']): string {
   const { endpoint, account } = store as { endpoint?: string; account?: string };
   const server = account ?? endpoint?.replace(/^https?:\/\//, '').replace(/\/$/, '');
   return `${placeOfObject(store, '').replace(/\/$/, '')}${server === undefined ? '' : `@${server}`}`;

@@ -17,7 +17,7 @@ const INCOMPLETE = new EtcdOpsError('UNDELETE_INCOMPLETE', { message: 'not as pl
 const APPROVED = { phase: 'AwaitingApproval', isApproved: true };
 const RUNNING = { phase: 'Running' };
 
-interface Situation {
+interface Scenario {
   phase?: string;
   isApproved?: boolean;
   cancellation?: string;
@@ -28,7 +28,7 @@ interface Situation {
 }
 
 /** Returns what the operator asks of the restorer, and what becomes of the task. */
-async function stepsIn({ phase, recorded, answer, isOutdated = false, ...state }: Situation): Promise<string> {
+async function stepsIn({ phase, recorded, answer, isOutdated = false, ...state }: Scenario): Promise<string> {
   const steps: string[] = [];
   const note = (step: string): undefined => void steps.push(step);
   const at = '2026-01-01T00:00:00.000Z';
@@ -61,7 +61,7 @@ async function stepsIn({ phase, recorded, answer, isOutdated = false, ...state }
   return steps.join(', ');
 }
 
-const ROWS: Record<string, [Situation, string]> = {
+const ROWS: Record<string, [Scenario, string]> = {
   'is new': [{}, 'plan, propose new'],
   'cannot be written': [{ answer: { obstacle: 'no' } }, 'plan, Failed -'],
   'has nothing to write': [{ answer: { changes: [] } }, 'plan, Succeeded 0'],
@@ -87,6 +87,6 @@ const ROWS: Record<string, [Situation, string]> = {
   ],
 };
 
-test.for(Object.entries(ROWS))('an undelete that %s', async ([, [situation, steps]]) => {
-  expect(await stepsIn(situation)).toBe(steps);
+test.for(Object.entries(ROWS))('an undelete that %s', async ([, [scenario, steps]]) => {
+  expect(await stepsIn(scenario)).toBe(steps);
 });

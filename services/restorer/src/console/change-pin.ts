@@ -27,12 +27,12 @@ export async function changePin(request: PinRequest, { context, identities, sign
   if (release !== undefined) {
     const { id, record } = await removePin(store, { cluster, id: release, signal });
     context.logger.info({ cluster, pin: id }, 'A pin was released');
-    return { id, ...placeOf(record), warnings: [] };
+    return { id, ...pinnedPosition(record), warnings: [] };
   }
   if (tag !== undefined) {
     const { pins } = await readRetentionRecords(store, cluster, { signal });
     const made = pins.find(({ record }) => record.id.endsWith(`-${tag}`))?.record;
-    if (made !== undefined) return { id: made.id, ...placeOf(made), warnings: [] };
+    if (made !== undefined) return { id: made.id, ...pinnedPosition(made), warnings: [] };
   }
   const nowMs = context.clock.now();
   if (reason === undefined) throw usage({ en: 'A pin needs a reason', zh: '固定需要说明原因' });
@@ -51,10 +51,12 @@ export async function changePin(request: PinRequest, { context, identities, sign
     untilMs: until === undefined ? undefined : Date.parse(until),
   });
   context.logger.info({ cluster, pin: record.id, revision: record.revision }, 'A restore point was pinned');
-  return { id: record.id, ...placeOf(record), ...sendWarnings(warnings) };
+  return { id: record.id, ...pinnedPosition(record), ...sendWarnings(warnings) };
 }
 
-function placeOf(record: { timeline: number; revision: number } | undefined): Pick<PinAnswer, 'timeline' | 'revision'> {
+function pinnedPosition(
+  record: { timeline: number; revision: number } | undefined,
+): Pick<PinAnswer, 'timeline' | 'revision'> {
   return record === undefined ? {} : { timeline: record.timeline, revision: record.revision };
 }
 

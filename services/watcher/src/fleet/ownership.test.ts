@@ -122,19 +122,19 @@ describe('contendForOwnership', () => {
       whileOwned: (signal) => once(signal, 'abort').then(note('ended')),
       spread: {
         mayAcquire: () => true,
-        acquired: note('took'),
+        acquired: note('acquired'),
         missed: note('missed'),
-        released: note('gave'),
+        released: note('released'),
         mustYield: () => true,
         delayMs: () => undefined,
         onFree: () => () => {},
       },
     });
     expect(log).toEqual([
-      'took, held by a',
+      'acquired, held by a',
       'slept 5 ms, held by a',
       'ended, held by a',
-      'gave, held by nobody',
+      'released, held by nobody',
       'slept 1000 ms, held by nobody',
     ]);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { UnsettledLeases } from './unsettled-leases.ts';
 
 describe('UnsettledLeases', () => {
-  it('returns a revision below the oldest unsettled sight, in any order', () => {
+  it('returns a revision below the oldest unsettled lease, in any order', () => {
     const leases = new UnsettledLeases();
     expect(leases.upTo(9)).toBe(9);
     leases.noteSeen(1n, 10);

@@ -14,7 +14,7 @@ import type { ChaosWorld } from '../world/chaos-world.ts';
 
 /** A failed lease query is repeated after half a minute, and its answer becomes durable with the next delta. */
 const KNOWN_WITHIN_MS = 120_000;
-const LOOK_AGAIN_MS = 1_000;
+const POLL_MS = 1_000;
 
 /**
  * Restores the newest revision and compares its leases with the running cluster: each lease that exists in both has the TTL that etcd
@@ -32,7 +32,7 @@ export async function checkLeases(world: ChaosWorld): Promise<number> {
         ({ wrong, equal } = await compare(world, plan));
         return wrong.length === 0;
       },
-      { timeoutMs: KNOWN_WITHIN_MS, intervalMs: LOOK_AGAIN_MS },
+      { timeoutMs: KNOWN_WITHIN_MS, intervalMs: POLL_MS },
     );
   } catch (error) {
     const shown = wrong.slice(0, 10).join('; ');

@@ -22,7 +22,7 @@ export async function judgeMistake(site: Site, operator: Operator, findings: str
   if (isSplit) await put(host.directUrl, 'side/new', 'v');
   else await settledTruth(site);
   const rest = site.hosts.filter((one) => one !== host);
-  const [first, last] = [await lookFrom([host, ...rest], operator), await lookFrom([...rest, host], operator)];
+  const [first, last] = [await inspectFrom([host, ...rest], operator), await inspectFrom([...rest, host], operator)];
   if (!isDeepStrictEqual(outline(first), outline(last))) {
     findings.push('the verdict depends on the order of the endpoints');
   }
@@ -57,8 +57,8 @@ export async function judgeMistake(site: Site, operator: Operator, findings: str
   }
 }
 
-async function lookFrom(hosts: readonly Host[], operator: Operator): Promise<Verdict> {
-  const report = await operator.look({ flags: ['--endpoints', hosts.map(({ clientUrl }) => clientUrl).join(',')] });
+async function inspectFrom(hosts: readonly Host[], operator: Operator): Promise<Verdict> {
+  const report = await operator.inspect({ flags: ['--endpoints', hosts.map(({ clientUrl }) => clientUrl).join(',')] });
   if ('failure' in report) throw new Error('members gives no verdict');
   return report.verdict;
 }

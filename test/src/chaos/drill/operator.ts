@@ -37,7 +37,7 @@ export class Operator {
     return (await this.run(['snapshot', '--once', '--log-level', 'warn'])).exitCode === 0;
   }
 
-  async look({ tries = 3, flags = [] }: { tries?: number; flags?: string[] } = {}): Promise<Report> {
+  async inspect({ tries = 3, flags = [] }: { tries?: number; flags?: string[] } = {}): Promise<Report> {
     const { stdout, stderr } = await this.run(['members', '-o', 'json', ...flags], { isQuiet: true });
     const [verdict] = stdout === '' ? [] : ((JSON.parse(stdout) as { clusters?: Verdict[] }).clusters ?? []);
     if (verdict === undefined) {
@@ -45,7 +45,7 @@ export class Operator {
       // On a busy machine, the first call can have run out of time.
       return told.stdout === '' || tries === 1
         ? { failure: told.stderr }
-        : await this.look({ tries: tries - 1, flags });
+        : await this.inspect({ tries: tries - 1, flags });
     }
     const facts = Object.entries(verdict.verdict).flatMap(([name, { value }]) => (value ? `${name} ${value}` : []));
     const states = verdict.members.map(({ name, state, sound }) => `${name} ${state}, sound ${sound.value}`);

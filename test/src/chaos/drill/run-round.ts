@@ -13,11 +13,11 @@ import { contradictions } from './verdict.ts';
 import { Writes, type Write } from './writes.ts';
 
 /** Two faults need at most four repairs; the rest is for waiting. */
-const LOOKS_MAX = 10;
+const INSPECTIONS_MAX = 10;
 /** A command may fail in order to name the next step, but not again and again. */
 const FAILURES_MAX = 4;
 /** Advice that leads nowhere is asked for once more: members take some seconds to notice a fault. */
-const IDLE_LOOKS_MAX = 2;
+const IDLE_INSPECTIONS_MAX = 2;
 const IDLE_MS = 6_000;
 
 export interface RoundResult {
@@ -76,8 +76,8 @@ function needsBackup(round: Round): boolean {
 }
 
 async function followAdvice(site: Site, operator: Operator, findings: string[]): Promise<'healthy' | 'person'> {
-  for (let looks = 0, idle = 0; looks < LOOKS_MAX; looks++) {
-    const { report, truth } = await lookAndJudge(site, operator, findings);
+  for (let inspections = 0, idle = 0; inspections < INSPECTIONS_MAX; inspections++) {
+    const { report, truth } = await inspectAndJudge(site, operator, findings);
     const advice = 'verdict' in report ? report.verdict.advice[0] : undefined;
     if ('verdict' in report && advice === undefined) return 'healthy';
     const isDone = 'failure' in report ? await operator.followFailure(report.failure) : await operator.follow(advice!);
@@ -85,14 +85,15 @@ async function followAdvice(site: Site, operator: Operator, findings: string[]):
     if (isDone) continue;
     const sound = truth.members.filter(({ isSound }) => isSound === true);
     if (advice?.manual?.id === 'choose-data' && sound.length * 2 <= truth.members.length) return 'person';
-    if (++idle === IDLE_LOOKS_MAX) throw new Error(`the advice leads nowhere: ${advice?.problem ?? 'no verdict'}`);
+    if (++idle === IDLE_INSPECTIONS_MAX)
+      throw new Error(`the advice leads nowhere: ${advice?.problem ?? 'no verdict'}`);
     await delay(IDLE_MS);
   }
-  throw new Error(`the advice has not ended after ${LOOKS_MAX} steps`);
+  throw new Error(`the advice has not ended after ${INSPECTIONS_MAX} steps`);
 }
 
 /** A verdict counts as wrong when it is repeated: on a busy machine, an election can fall between the two looks at the truth. */
-async function lookAndJudge(
+async function inspectAndJudge(
   site: Site,
   operator: Operator,
   findings: string[],
@@ -100,7 +101,7 @@ async function lookAndJudge(
   let before: string[] | undefined;
   for (;;) {
     const truth = await settledTruth(site);
-    const report = await operator.look();
+    const report = await operator.inspect();
     const wrong = 'verdict' in report ? contradictions(report.verdict, truth) : [];
     if (before !== undefined) findings.push(...wrong.filter((one) => before!.includes(one)));
     if (wrong.length === 0 || before !== undefined) return { report, truth };

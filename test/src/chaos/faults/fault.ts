@@ -14,7 +14,7 @@ export interface FaultTools {
 export interface PlannedFault {
   /** Start, relative to the start of the round, and duration. */
   atMs: number;
-  holdMs: number;
+  durationMs: number;
   /** `kill watcher-1`. */
   text: string;
   begin: (tools: FaultTools) => Promise<void> | void;
@@ -26,12 +26,12 @@ export interface PlannedFault {
 export type FaultMaker = (
   random: Random,
   world: ChaosWorld,
-) => Omit<PlannedFault, 'atMs' | 'holdMs'> & { holdMs?: number };
+) => Omit<PlannedFault, 'atMs' | 'durationMs'> & { durationMs?: number };
 
 /** Runs a planned fault. If another fault has already removed its target, it has no effect. */
 export async function happen(fault: PlannedFault, tools: FaultTools): Promise<void> {
   await delay(fault.atMs);
   await fault.begin(tools);
-  await delay(fault.holdMs);
+  await delay(fault.durationMs);
   await fault.end?.(tools);
 }

@@ -37,7 +37,7 @@ const pauseService: FaultMaker = (random, world) => {
   const isLong = random.fraction() < 0.15;
   return {
     text: `pause ${service.label}${isLong ? ' for long' : ''}`,
-    ...(isLong ? { holdMs: 6_500 } : {}),
+    ...(isLong ? { durationMs: 6_500 } : {}),
     begin: () => service.pause(),
     end: () => service.resume(),
   };

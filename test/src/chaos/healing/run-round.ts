@@ -11,7 +11,7 @@ import { strike, supervise } from './strike.ts';
 const HEALING_MS_MAX = 120_000;
 /** The first fulls of many clusters take minutes on a busy machine, and are not what the drill judges. */
 const START_MS_MAX = 300_000;
-const LOOK_MS = 4_000;
+const POLL_MS = 4_000;
 /** Time for the services to take up the schedule of the round. */
 const LEAD_MS = 10_000;
 
@@ -120,10 +120,10 @@ function startOracle({ clusters, webhook }: Site): Promise<Oracle> {
 async function awaitHealing(site: Site, due: Due): Promise<Omit<Outcome, 'end' | 'log'>> {
   const restarted: string[] = [];
   const pending = new Set(site.clusters);
-  for (const beginMs = Date.now(); ; await delay(LOOK_MS)) {
+  for (const beginMs = Date.now(); ; await delay(POLL_MS)) {
     restarted.push(...(await supervise(site)));
     const ms = Date.now() - beginMs;
-    const isLast = ms >= HEALING_MS_MAX - LOOK_MS;
+    const isLast = ms >= HEALING_MS_MAX - POLL_MS;
     const findings: string[] = [];
     // This process also serves both stores, so it reads as little as it can.
     for (const cluster of pending) {

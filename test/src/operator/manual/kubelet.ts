@@ -8,7 +8,7 @@ import { claimFolder, startEtcdPod } from './etcd-pod.ts';
 
 /** A kubelet keeps a pod until its containers have ended. */
 const RUNNING = 'test.etcd-ops.io/running';
-const LOOK_MS = 100;
+const POLL_MS = 100;
 const RESTART_MS = 1_000;
 
 interface Started {
@@ -37,7 +37,7 @@ export class Kubelet implements AsyncDisposable {
     const events = kubernetes.watch('/api/v1/pods');
     this.#timer = setInterval(() => {
       for (const { type, object } of events.splice(0)) this.#notice(object as unknown as Pod, type === 'DELETED');
-    }, LOOK_MS);
+    }, POLL_MS);
   }
 
   /** Members lose their data. They start again without it, or stay down until their pods are replaced. */

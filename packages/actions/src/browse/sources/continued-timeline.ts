@@ -17,14 +17,14 @@ export interface RunningKeys {
 export async function continuedTimeline(source: Source, running: RunningKeys): Promise<number | undefined> {
   const { newest } = await source.timeline();
   if (newest === undefined || (await running.revision()) < newest.revision) return undefined;
-  const change = await lastChangeOf(source, newest);
+  const change = await findLastChange(source, newest);
   return change === undefined || (await hasChange(running, change)) ? newest.timeline : undefined;
 }
 
 /** The last change of the newest backup. To find it without deltas, a whole full is read. */
 const lastChanges = new WeakMap<Source, { id: string; change: Promise<HistoryEntry | undefined> }>();
 
-async function lastChangeOf(source: Source, newest: StateId): Promise<HistoryEntry | undefined> {
+async function findLastChange(source: Source, newest: StateId): Promise<HistoryEntry | undefined> {
   const id = momentId(newest);
   const known = lastChanges.get(source);
   if (known?.id === id) return await known.change;

@@ -62,7 +62,7 @@ export async function largeDeletions(
         time: new Date(beganMs).toISOString(),
         seconds: Math.max(0, endedMs - beganMs) / 1_000,
         deletes: deletion.removals.length,
-        ...nameOf(deletion),
+        ...describeBurst(deletion),
         before: { timeline: timeline.timeline, revision: deletion.revision },
       };
     }),
@@ -82,7 +82,7 @@ function upTo(timeline: Timeline, timeMs: number): Timeline {
   };
 }
 
-function nameOf({ removals }: ListedDeletion): Pick<Burst, 'under' | 'namespace' | 'select'> {
+function describeBurst({ removals }: ListedDeletion): Pick<Burst, 'under' | 'namespace' | 'select'> {
   const asText = (key: string): string => keyText(Buffer.from(key, 'latin1'));
   const { root } = removals[0]!;
   const { kind, name, namespace: own } = root.object?.location ?? {};

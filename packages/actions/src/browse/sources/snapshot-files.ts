@@ -55,7 +55,7 @@ export class SnapshotFiles implements AsyncDisposable {
 
   /** Begins to write the file unless it exists, and returns how far it is. A failure is thrown once; the next call tries again. */
   async state(wanted: WantedSnapshot): Promise<SnapshotState> {
-    const name = nameOf(wanted);
+    const name = snapshotCacheKey(wanted);
     const entry = this.#files.get(name) ?? this.#begin(name, wanted);
     const soon = new Promise((resolve) => setTimeout(resolve, SOON_MS));
     try {
@@ -73,7 +73,7 @@ export class SnapshotFiles implements AsyncDisposable {
 
   /** @throws EtcdOpsError STORE_NOT_FOUND when the file was not written, or was removed since. */
   async open(wanted: WantedSnapshot): Promise<{ name: string; bytes: number; content: Readable }> {
-    const ready = this.#files.get(nameOf(wanted))?.ready;
+    const ready = this.#files.get(snapshotCacheKey(wanted))?.ready;
     if (ready === undefined) {
       throw new EtcdOpsError('STORE_NOT_FOUND', {
         message: { en: 'The snapshot file does not exist any more', zh: '该快照文件已不存在' },
@@ -141,7 +141,7 @@ function snapshotsOf({ snapshots, facts }: ClusterSource): NonNullable<ClusterSo
   });
 }
 
-function nameOf({ source, moment, safeBump }: WantedSnapshot): string {
+function snapshotCacheKey({ source, moment, safeBump }: WantedSnapshot): string {
   return JSON.stringify([source.facts.name, moment, safeBump]);
 }
 

@@ -61,7 +61,7 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
   const isExpected = (path: string): boolean =>
     all.has(path) &&
     !UNSAFE_NAME.test(path) &&
-    (placeOf(path) !== undefined ||
+    (knownLocation(path) !== undefined ||
       (all.get(path)!.type === 'file' && named.has(path) && DATA_FILE.test(path) && !SYSTEM_FOLDER.test(path)));
   /** Follows the stored links, as long as each of them is written, too. */
   const follow = (path: string, depth = 0): string | undefined => {
@@ -87,10 +87,10 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
       type: file.type,
       // The absolute target is the one that was checked. In a relative one, `..` after a link would lead elsewhere.
       content: file.type === 'symlink' ? Buffer.from(root + targetOf(path, file)) : (file.content ?? Buffer.alloc(0)),
-      mode: file.mode & (placeOf(path) === undefined ? 0o644 : 0o755),
+      mode: file.mode & (knownLocation(path) === undefined ? 0o644 : 0o755),
       uid: keepsOwners ? file.uid : 0,
       gid: keepsOwners ? file.gid : 0,
-      place: placeOf(path),
+      place: knownLocation(path),
       isParked: runs(path, isControlPlane),
     }));
   const rank = ({ path, isParked }: PlacedFile): number =>
@@ -108,7 +108,7 @@ export function placeFiles(stored: readonly HostFile[], root = ''): Placement {
   };
 }
 
-function placeOf(path: string): string | undefined {
+function knownLocation(path: string): string | undefined {
   return PLACES.map((pattern) => pattern.exec(path)?.[1]).find(Boolean);
 }
 

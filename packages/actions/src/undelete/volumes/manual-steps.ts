@@ -17,7 +17,7 @@ export interface ManualStep {
 }
 
 const RETAIN_PATCH = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Retain' } });
-const nameOf = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
+const objectName = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 
 export function pauseSteps({ gitOps = [] }: VolumeReport): ManualStep[] {
   return [...Map.groupBy(gitOps, ({ controller }) => controller)].map(([controller, own]) => ({
@@ -37,7 +37,7 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
       state !== 'lost' && state !== 'bound' && (wasReleased ?? keptFrom) !== undefined,
   );
   return [...Map.groupBy(staying, ({ wasReleased, keptFrom }) => `${wasReleased} ${keptFrom}`).values()].map((own) => {
-    const named = own.map((one) => ({ ...one, name: nameOf(one.key) }));
+    const named = own.map((one) => ({ ...one, name: objectName(one.key) }));
     const names = named.map(({ name }) => name).join(', ');
     const { wasReleased, keptFrom } = own[0]!;
     const sentences: LocalizedText[] = [];
@@ -87,7 +87,9 @@ export function oldDiskSteps(
       const [claims, users] = [own.map(({ key }) => key), own.flatMap((one) => one.users)];
       const fresh = own.flatMap(({ newVolume }) => newVolume ?? []);
       // A StatefulSet could take the claims of its sound replicas along, so only the pods of these claims go.
-      const pods = own.flatMap((one) => one.users.filter(isSet).flatMap((set) => podOf(nameOf(one.key), nameOf(set))));
+      const pods = own.flatMap((one) =>
+        one.users.filter(isSet).flatMap((set) => podOf(objectName(one.key), objectName(set))),
+      );
       const remove = ['kubectl', 'delete', '-n', namespace, '--ignore-not-found'];
       const request = {
         namespace: [namespace],
@@ -96,7 +98,7 @@ export function oldDiskSteps(
         revision,
         ...(timeline !== undefined && { timeline }),
       };
-      const [names, old] = [claims.map(nameOf).join(', '), own.map(({ volume }) => volume).join(', ')];
+      const [names, old] = [claims.map(objectName).join(', '), own.map(({ volume }) => volume).join(', ')];
       return {
         text: {
           en: `The claim ${names} in ${namespace} was created anew, WITHOUT ITS DATA, which is on ${old}. To go back, pause whatever else uses or creates the claim, and run these commands. They keep the new disk, too:`,

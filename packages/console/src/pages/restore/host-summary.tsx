@@ -9,7 +9,7 @@ import type { HostRestores } from './host-restores.ts';
 import { PlanFacts } from './plan-facts.tsx';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
-import { AnotherRestore, Course } from './summary.tsx';
+import { AnotherRestore, RestoreProgress } from './summary.tsx';
 
 /** The plan for all hosts, the button that begins it on each, and how far each is. */
 export function HostSummary(props: {
@@ -43,7 +43,7 @@ export function HostSummary(props: {
                   <strong>{texts.onHost(host.member, host.pool)}</strong>
                   <code className="sum">{host.dataDir}</code>
                   {begun !== undefined && (
-                    <HostCourse
+                    <HostRestoreProgress
                       cluster={cluster}
                       host={host}
                       commands={shown.starts}
@@ -84,7 +84,7 @@ export function HostSummary(props: {
   );
 }
 
-function HostCourse({
+function HostRestoreProgress({
   cluster,
   host,
   id,
@@ -96,7 +96,7 @@ function HostCourse({
   if (error !== undefined) return <Failure error={error} onRetry={onAgain} />;
   if (id === undefined) return <Waiting>{texts.phases['waiting']}</Waiting>;
   return (
-    <Course
+    <RestoreProgress
       cluster={cluster}
       id={id}
       onAgain={onAgain}

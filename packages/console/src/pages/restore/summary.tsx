@@ -59,7 +59,7 @@ export function Summary({ cluster, order, wanted, restore, isRunning, isReady, o
             {begun === undefined && <StillRuns cluster={cluster} />}
             {begun !== undefined ? (
               <>
-                <Course cluster={cluster} id={begun.id} starts={data.starts} onAgain={reset} />
+                <RestoreProgress cluster={cluster} id={begun.id} starts={data.starts} onAgain={reset} />
                 <AnotherRestore onClick={onAnother} />
               </>
             ) : (
@@ -111,7 +111,7 @@ function FileFacts({ file: { path, bytes, sha256 } }: { file: NonNullable<TaskSt
 }
 
 /** How far the restore is. After a failure, the reader may change the answers and begin again. */
-export function Course(props: {
+export function RestoreProgress(props: {
   cluster: string;
   id: string;
   onAgain: () => void;

@@ -40,14 +40,14 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
   // A tick holds for the objects that were listed beside it, and ends when a new plan lists others.
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const tickOf = (one: RollbackSummary['confirm'][number]): string => JSON.stringify(one);
-  const { course, error, isBusy, write, forget } = useWriting<RollbackOrder>(place, '/rollback');
+  const { writeState, error, isBusy, write, forget } = useWriting<RollbackOrder>(place, '/rollback');
   const compare = (): void => {
     forget();
     setTyped('');
     setTicked([]);
     onCompare();
   };
-  if (course?.state === 'done') return <Done place={place} course={course} onCompare={compare} />;
+  if (writeState?.state === 'done') return <Done place={place} writeState={writeState} onCompare={compare} />;
   const total = counts.create + counts.revert + counts.delete;
   const isConfirmed = (typed === cluster || total === 0) && confirm.every((one) => ticked.includes(tickOf(one)));
   const hasWork = total > 0 || plan.continues || plan.volumes !== undefined;
@@ -91,11 +91,11 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
         {texts.button(total)}
       </button>
       <div role="status">
-        {course?.state === 'opening' && <p>{texts.pinning}</p>}
-        {course?.state === 'writing' && (
+        {writeState?.state === 'opening' && <p>{texts.pinning}</p>}
+        {writeState?.state === 'writing' && (
           <>
-            <p>{shared.writing(course.written, course.keys)}</p>
-            <progress value={course.written} max={course.keys} aria-label={texts.deed} />
+            <p>{shared.writing(writeState.written, writeState.keys)}</p>
+            <progress value={writeState.written} max={writeState.keys} aria-label={texts.deed} />
           </>
         )}
         {isBusy && <p className="soft small">{shared.goesOn}</p>}
@@ -114,15 +114,15 @@ export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }:
 
 function Done({
   place,
-  course,
+  writeState,
   onCompare,
 }: {
   place: ClusterPlace;
-  course: UndeleteDone;
+  writeState: UndeleteDone;
   onCompare: () => void;
 }): ReactNode {
   const [texts, shared] = [useRollbackTexts(), useUndeleteTexts()];
-  const { verified = 0, missing = 0, changedMeanwhile, vanished = [], remaining = [], undo } = course;
+  const { verified = 0, missing = 0, changedMeanwhile, vanished = [], remaining = [], undo } = writeState;
   const linesOf = (keys: readonly string[]): string[] => keys.map((key) => readableKey(key));
   return (
     <div className="undelete-form" role="status">

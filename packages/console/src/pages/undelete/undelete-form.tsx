@@ -24,10 +24,10 @@ interface UndeleteFormProps {
   onCompare: () => void;
 }
 
-type Course = UndeleteLine | undefined;
+type WriteState = UndeleteLine | undefined;
 
 interface Writing<Order> {
-  course: Course;
+  writeState: WriteState;
   error: Error | undefined;
   isBusy: boolean;
   write: (request: Order) => Promise<void>;
@@ -41,21 +41,21 @@ export function useWriting<Order extends object>(
   route: '/return' | '/rollback',
 ): Writing<Order> {
   const queries = useQueryClient();
-  const [course, setCourse] = useState<Course>();
+  const [writeState, setWriteState] = useState<WriteState>();
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);
   const write = async (request: Order): Promise<void> => {
     setBusy(true);
     setError(undefined);
-    let last: Course;
+    let last: WriteState;
     try {
       const lines = askLines<UndeleteLine>(momentPath(cluster, at!, route), request);
-      for await (const line of lines) setCourse((last = line));
+      for await (const line of lines) setWriteState((last = line));
       if (last?.state === 'failed') throw new ApiProblem(last.problem);
       if (last?.state !== 'done') throw new TypeError('The answer ended before the work did');
       void queries.invalidateQueries({ queryKey: ['plan', cluster] });
     } catch (failure) {
-      setCourse(undefined);
+      setWriteState(undefined);
       setError(failure as Error);
     } finally {
       setBusy(false);
@@ -63,10 +63,10 @@ export function useWriting<Order extends object>(
     }
   };
   const forget = (): void => {
-    setCourse(undefined);
+    setWriteState(undefined);
     setError(undefined);
   };
-  return { course, error, isBusy, write, forget };
+  return { writeState, error, isBusy, write, forget };
 }
 
 /** The button that writes the keys, its confirmation, and how far it is. */
@@ -77,13 +77,13 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
   const { returns, overwritten, terminating = [], otherCluster } = plan;
   const [typed, setTyped] = useState('');
   const [allowOtherCluster, setAllowOtherCluster] = useState(false);
-  const { course, error, isBusy, write, forget } = useWriting<UndeleteOrder>(place, '/return');
+  const { writeState, error, isBusy, write, forget } = useWriting<UndeleteOrder>(place, '/return');
   const compare = (): void => {
     forget();
     setTyped('');
     onCompare();
   };
-  if (course?.state === 'done') return <Done place={place} course={course} onCompare={compare} />;
+  if (writeState?.state === 'done') return <Done place={place} writeState={writeState} onCompare={compare} />;
   const isConfirmed = (overwritten === 0 || typed === cluster) && (otherCluster === undefined || allowOtherCluster);
   const hasWork = returns + overwritten > 0 || plan.volumes !== undefined;
   const submit = (event: FormEvent): void => {
@@ -124,11 +124,11 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
         {texts.button(returns + overwritten)}
       </button>
       <div role="status">
-        {course?.state === 'opening' && <p>{common.opening}</p>}
-        {course?.state === 'writing' && (
+        {writeState?.state === 'opening' && <p>{common.opening}</p>}
+        {writeState?.state === 'writing' && (
           <>
-            <p>{texts.writing(course.written, course.keys)}</p>
-            <progress value={course.written} max={course.keys} aria-label={texts.title} />
+            <p>{texts.writing(writeState.written, writeState.keys)}</p>
+            <progress value={writeState.written} max={writeState.keys} aria-label={texts.title} />
           </>
         )}
         {isBusy && <p className="soft small">{texts.goesOn}</p>}
@@ -149,9 +149,9 @@ export function UndeleteForm({ place, plan, request, isOld, onCompare }: Undelet
   );
 }
 
-function Done(props: { place: ClusterPlace; course: UndeleteDone; onCompare: () => void }): ReactNode {
-  const { place, course, onCompare } = props;
-  const { written, verified = written, changedMeanwhile, vanished = [], refused = [], missing = 0 } = course;
+function Done(props: { place: ClusterPlace; writeState: UndeleteDone; onCompare: () => void }): ReactNode {
+  const { place, writeState, onCompare } = props;
+  const { written, verified = written, changedMeanwhile, vanished = [], refused = [], missing = 0 } = writeState;
   const texts = useUndeleteTexts();
   return (
     <div className="undelete-form" role="status">

@@ -65,9 +65,9 @@ function metaEntries(before: readonly BucketEntry[], membership: Membership, tar
   // etcd.
   const dropped = minorOf(target) >= 6 ? DECIDED_META_KEYS : [...DECIDED_META_KEYS, 'storageVersion'];
   const kept = before
-    .filter(({ key }) => !dropped.includes(nameOf(key)))
+    .filter(({ key }) => !dropped.includes(latin1Key(key)))
     // 3.6 refuses to boot from a 3.7 file, although only this number differs.
-    .map((row) => (nameOf(row.key) === 'storageVersion' ? notAbove(target, row) : row));
+    .map((row) => (latin1Key(row.key) === 'storageVersion' ? notAbove(target, row) : row));
   const entries = [...kept, entry('consistent_index', uint64(membership.members.length))];
   if (target !== '3.4') {
     const voters = membership.members.map(({ id }) => id.toString()).join(',');
@@ -79,7 +79,7 @@ function metaEntries(before: readonly BucketEntry[], membership: Membership, tar
 
 /** The cluster version is lowered to the target's, because etcd refuses to boot with a higher one as a downgrade. */
 function clusterEntries(before: readonly BucketEntry[], target: EtcdTarget): BucketEntry[] {
-  return before.map((row) => (nameOf(row.key) === 'clusterVersion' ? notAbove(target, row) : row));
+  return before.map((row) => (latin1Key(row.key) === 'clusterVersion' ? notAbove(target, row) : row));
 }
 
 /**
@@ -96,7 +96,7 @@ function minorOf(target: EtcdTarget): number {
   return Number(target.slice('3.'.length));
 }
 
-function nameOf(key: Uint8Array): string {
+function latin1Key(key: Uint8Array): string {
   return Buffer.from(key).toString('latin1');
 }
 

@@ -121,7 +121,7 @@ class Tree {
   async find({ path, type, content, target }: HostFile): Promise<'none' | 'same' | 'folder' | 'other'> {
     const parent = await this.#parent(path, false);
     if (parent === undefined) return 'none';
-    const place = join(parent, nameOf(path));
+    const place = join(parent, baseName(path));
     const stats = await lstat(place).catch(orMissing);
     if (stats === undefined) return 'none';
     if (stats.isDirectory()) return 'folder';
@@ -138,7 +138,7 @@ class Tree {
 
   /** Returns the place of a new folder; undefined when it exists. */
   async makeFolder(path: Buffer): Promise<Buffer | undefined> {
-    const place = join((await this.#parent(path, true))!, nameOf(path));
+    const place = join((await this.#parent(path, true))!, baseName(path));
     if ((await lstat(place).catch(orMissing)) !== undefined) return undefined;
     await mkdir(place, { mode: 0o700 });
     return place;
@@ -176,7 +176,7 @@ class Tree {
   async #put({ path }: HostFile, overwrite: boolean, write: (temporary: Buffer) => Promise<void>): Promise<void> {
     const parent = (await this.#parent(path, true))!;
     const temporary = join(parent, Buffer.from(`.etcd-ops-${randomBytes(6).toString('hex')}`));
-    const place = join(parent, nameOf(path));
+    const place = join(parent, baseName(path));
     try {
       await write(temporary);
       // `link` never replaces a file that appeared in the meantime.
@@ -234,7 +234,7 @@ function partsOf(path: Buffer): Buffer[] {
     .map((part) => Buffer.from(part, 'latin1'));
 }
 
-function nameOf(path: Buffer): Buffer {
+function baseName(path: Buffer): Buffer {
   return partsOf(path).at(-1)!;
 }
 

@@ -58,7 +58,7 @@ export class LaterRows {
   }
 
   get(key: Uint8Array): LaterKey | undefined {
-    return this.#byName.get(nameOf(key));
+    return this.#byName.get(latin1Key(key));
   }
 
   /** The keys of a range, in its direction. */
@@ -80,7 +80,7 @@ export class LaterRows {
       const found = scanKeyValue(stored);
       const put: KeyValue | undefined = tombstone ? undefined : found;
       const key = Buffer.from(found.key.buffer, found.key.byteOffset, found.key.length);
-      const name = nameOf(key);
+      const name = latin1Key(key);
       let known = this.#byName.get(name);
       if (known === undefined) this.#byName.set(name, (known = { key, rows: [] }));
       const sizes = { rowBytes: keyBytes + stored.length, storedBytes: tombstone ? 0 : stored.length };
@@ -95,7 +95,7 @@ export class LaterRows {
   }
 }
 
-function nameOf(key: Uint8Array): string {
+function latin1Key(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }
 

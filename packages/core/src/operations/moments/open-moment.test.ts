@@ -85,7 +85,7 @@ interface Seen {
   wasRestored: boolean;
 }
 
-async function look(repository: TestRepository, restoreTo: RestoreTarget, cache: MomentCacheOptions): Promise<Seen> {
+async function inspect(repository: TestRepository, restoreTo: RestoreTarget, cache: MomentCacheOptions): Promise<Seen> {
   let wasRestored = false;
   const onProgress = (phase: string): void => void (wasRestored ||= phase === 'full');
   const inventory = await repository.inventory();
@@ -99,7 +99,7 @@ describe('a moment of a repository', () => {
   test('is restored once, and then serves every revision that it contains', async () => {
     const repository = await newRepository();
     const cache = newCache();
-    expect(await look(repository, { kind: 'latest' }, cache)).toEqual({
+    expect(await inspect(repository, { kind: 'latest' }, cache)).toEqual({
       revision: 31,
       a: 31,
       b: false,
@@ -107,7 +107,7 @@ describe('a moment of a repository', () => {
     });
     for (const revision of [31, 24, 25, 13, 4, 5]) {
       const b = revision >= 5 && revision < 25;
-      const seen = await look(repository, { kind: 'revision', revision }, cache);
+      const seen = await inspect(repository, { kind: 'revision', revision }, cache);
       expect(seen).toEqual({ revision, a: revision, b, wasRestored: false });
     }
   });
@@ -115,7 +115,7 @@ describe('a moment of a repository', () => {
   test('grows with new deltas, and equals the one that a restore gives', async () => {
     const repository = await newRepository();
     const [cache, other] = [newCache(), newCache()];
-    await look(repository, { kind: 'latest' }, cache);
+    await inspect(repository, { kind: 'latest' }, cache);
     const later = rowsOfHistory([
       ...Array.from({ length: 30 }, () => [{ key: 'none' }]),
       [{ key: 'a', valueBytes: 7 }, { key: 'b' }],
@@ -170,7 +170,7 @@ describe('a moment of a repository', () => {
       await repository.addFull(path);
     };
     await addFull(12);
-    await look(repository, { kind: 'latest' }, cache);
+    await inspect(repository, { kind: 'latest' }, cache);
     await addFull(20);
     const wrong = rowsOfHistory(Array.from({ length: 19 }, () => [{ key: 'a', valueBytes: 99 }]));
     const key = await repository.addDelta(wrong.filter(({ main }) => main > 12));
@@ -182,13 +182,13 @@ describe('a moment of a repository', () => {
   test('is rebuilt when the repository was replaced by another one with the same name', async () => {
     const repository = await newRepository();
     const cache = newCache();
-    await look(repository, { kind: 'latest' }, cache);
+    await inspect(repository, { kind: 'latest' }, cache);
     const [full] = (await repository.inventory()).timelines[0]!.fulls;
     await repository.store.delete([full!.key, `${full!.key}.json`]);
     const path = scratch.file();
     writeModelStore(path, rowsOfHistory(Array.from({ length: 11 }, () => [{ key: 'a', valueBytes: 99 }])), {});
     await repository.addFull(path, { createdAtMs: Date.UTC(2026, 10, 21) });
-    expect(await look(repository, { kind: 'revision', revision: 12 }, cache)).toMatchObject({
+    expect(await inspect(repository, { kind: 'revision', revision: 12 }, cache)).toMatchObject({
       a: 99,
       wasRestored: true,
     });
@@ -207,7 +207,7 @@ describe('a moment of a repository', () => {
     await using moment = await openMoment({ store: repository.store, inventory, restoreTo: { kind: 'latest' }, cache });
     expect(moment.facts.warnings.join()).toContain(`${key} is damaged`);
     expect(await moment.get(Buffer.from('k7'))).toMatchObject({ modRevision: 7 });
-    expect(await look(repository, { kind: 'latest' }, cache)).toMatchObject({ revision: 20, wasRestored: false });
+    expect(await inspect(repository, { kind: 'latest' }, cache)).toMatchObject({ revision: 20, wasRestored: false });
   });
 
   test('returns no value of a full that was damaged after it was cached, and is restored from others', async (context) => {
@@ -246,8 +246,8 @@ describe('a moment of a repository', () => {
     const repository = new TestRepository(newDirectory());
     await addLargeRows(repository);
     const cache = newCache();
-    await look(repository, { kind: 'latest' }, cache);
-    expect(await look(repository, { kind: 'latest' }, cache)).toMatchObject({ wasRestored: false });
+    await inspect(repository, { kind: 'latest' }, cache);
+    expect(await inspect(repository, { kind: 'latest' }, cache)).toMatchObject({ wasRestored: false });
     const cached = join(cache.directory, 'etcd-ops-moments');
     const factsPath = join(cached, readdirSync(cached)[0]!, 'moment.json');
     const facts = JSON.parse(readFileSync(factsPath, 'utf8')) as CachedFacts;
@@ -256,7 +256,7 @@ describe('a moment of a repository', () => {
     writeFileSync(factsPath, JSON.stringify(facts));
     // The name of the folder depends on the facts.
     renameSync(dirname(factsPath), join(cached, `m-${'0'.repeat(32)}`));
-    await look(repository, { kind: 'latest' }, cache);
+    await inspect(repository, { kind: 'latest' }, cache);
     expect(readdirSync(cached)).toHaveLength(2);
   });
 
@@ -281,7 +281,7 @@ describe('a moment of a repository', () => {
     const repository = await newRepository();
     const cache = newCache({ bytesMax: 0 });
     for (let time = 0; time < 2; time++) {
-      expect(await look(repository, { kind: 'latest' }, cache)).toMatchObject({ a: 31, wasRestored: true });
+      expect(await inspect(repository, { kind: 'latest' }, cache)).toMatchObject({ a: 31, wasRestored: true });
     }
     expect(readdirSync(join(cache.directory, 'etcd-ops-moments'))).toEqual([]);
   });
@@ -292,11 +292,11 @@ describe('a moment of a repository', () => {
     const private_ = join(cache.directory, 'etcd-ops-moments');
     mkdirSync(private_);
     chmodSync(private_, 0o777);
-    await look(repository, { kind: 'latest' }, cache);
+    await inspect(repository, { kind: 'latest' }, cache);
     expect(statSync(private_).mode & 0o777).toBe(0o700);
     const [full] = (await repository.inventory()).timelines[0]!.fulls;
     const inside = dirname(repository.store.localPath(full!.key)!);
-    await expect(look(repository, { kind: 'latest' }, newCache({ directory: inside }))).rejects.toMatchObject({
+    await expect(inspect(repository, { kind: 'latest' }, newCache({ directory: inside }))).rejects.toMatchObject({
       code: 'USAGE',
     });
   });

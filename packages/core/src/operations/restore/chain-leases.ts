@@ -2,7 +2,7 @@ import type { Warning } from '../../base/warnings.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import type { Revision } from '../../formats/rows/revision.ts';
 import { readLeaseRecords } from './lease-hints.ts';
-import { LeaseLedger } from './lease-plan.ts';
+import { LeaseIndex } from './lease-plan.ts';
 import type { RestoreOptions } from './restore-options.ts';
 
 /** Lease objects that are read together. */
@@ -12,7 +12,7 @@ type Source = Pick<RestoreOptions, 'store' | 'plan' | 'identities' | 'signal'>;
 
 /** Gathers the lease records of a plan, from its deltas and its lease objects, in the order in which they were learned. */
 export class ChainLeases {
-  ledger: LeaseLedger;
+  ledger: LeaseIndex;
   warnings: Warning[] = [];
   readonly #source: Source;
   readonly #ofFull: ReadonlyMap<bigint, unknown>;
@@ -22,7 +22,7 @@ export class ChainLeases {
   constructor(source: Source, ofFull: ReadonlyMap<bigint, unknown>) {
     this.#source = source;
     this.#ofFull = ofFull;
-    this.ledger = this.#newLedger();
+    this.ledger = this.#newIndex();
   }
 
   /** Takes the records of the delta that continues the revision `after`. */
@@ -38,7 +38,7 @@ export class ChainLeases {
 
   /** Begins again with the first delta. */
   restart(): void {
-    this.ledger = this.#newLedger();
+    this.ledger = this.#newIndex();
     this.warnings = [];
     this.#objectsTaken = 0;
   }
@@ -55,8 +55,8 @@ export class ChainLeases {
     }
   }
 
-  #newLedger(): LeaseLedger {
+  #newIndex(): LeaseIndex {
     const { revision, full } = this.#source.plan;
-    return new LeaseLedger({ revision, fullRevision: full.revision, ofFull: this.#ofFull });
+    return new LeaseIndex({ revision, fullRevision: full.revision, ofFull: this.#ofFull });
   }
 }

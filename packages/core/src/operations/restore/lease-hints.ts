@@ -41,7 +41,7 @@ export async function readLeaseHints(
   for (const entry of deltas.slice(0, HINT_OBJECTS_MAX)) {
     if (missing.size === 0) break;
     try {
-      take(await leaseRecordsOf(store, entry, options));
+      take(await loadLeaseRecords(store, entry, options));
     } catch (error) {
       if (options.signal?.aborted === true || !isEtcdOpsError(error)) throw error;
       warnings.push(new Warning('leaseSearchFailed', { key: entry.key, problem: describeError(error) }));
@@ -67,7 +67,7 @@ export async function readLeaseRecords(
   return { records: objects.flatMap(({ records }) => [...records]), warnings };
 }
 
-async function leaseRecordsOf(
+async function loadLeaseRecords(
   store: ObjectStore,
   entry: DeltaEntry,
   options: OpenDeltaOptions,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
-import { LeaseLedger, planLeases, type LeasePlanInput } from './lease-plan.ts';
+import { LeaseIndex, planLeases, type LeasePlanInput } from './lease-plan.ts';
 import { leaseOfRow } from './row-lease.ts';
 
 const record = (
@@ -24,7 +24,7 @@ function plan({ revision = 100, fullRevision = 1, base = new Map(), records = []
   fromDeltas: number;
   unknown: bigint[];
 } {
-  const ledger = new LeaseLedger({ revision, fullRevision, ofFull: base });
+  const ledger = new LeaseIndex({ revision, fullRevision, ofFull: base });
   ledger.add(records);
   const { ttlSeconds, ...rest } = planLeases({
     base,
@@ -93,7 +93,7 @@ describe('planLeases', () => {
 
 test('the ledger does not grow with leases that ended before the compaction', () => {
   const base = new Map([[1n, 30]]);
-  const ledger = new LeaseLedger({ revision: 1e6, fullRevision: 1, ofFull: base });
+  const ledger = new LeaseIndex({ revision: 1e6, fullRevision: 1, ofFull: base });
   // Lease 1 is in the full and ends; 2 ends and is granted again; 3 stays.
   ledger.add([record(1n, 2, 'gone'), record(2n, 2, 'gone'), record(2n, 3, 'ttl', 20), record(3n, 3, 'ttl', 40)]);
   let sizeMax = 0;

@@ -7,7 +7,7 @@ const SWEEP_LEASES_MIN = 8_192;
 export interface LeasePlanInput {
   /** Granted TTLs, in seconds, of the leases in the full. */
   base: ReadonlyMap<bigint, number>;
-  ledger: LeaseLedger;
+  ledger: LeaseIndex;
   /** Leases that the restored rows refer to, each with the last revision that does. */
   referenced: ReadonlyMap<bigint, Revision>;
   unknownTtlSeconds: number;
@@ -55,7 +55,7 @@ interface LeaseFacts {
   gone?: Revision;
 }
 
-export interface LedgerScope {
+export interface LeaseIndexScope {
   /** The revision to restore. */
   revision: Revision;
   /** Revision of the full: its leases replace older lease records. */
@@ -65,14 +65,14 @@ export interface LedgerScope {
 }
 
 /** What lease records say about each lease at one revision. */
-export class LeaseLedger {
+export class LeaseIndex {
   readonly facts = new Map<bigint, LeaseFacts>();
   /** Leases that had ended by this revision may be missing. */
   forgottenUpTo: Revision = -1;
-  readonly #scope: LedgerScope;
+  readonly #scope: LeaseIndexScope;
   #sweep = { atSize: SWEEP_LEASES_MIN, upTo: -1 };
 
-  constructor(scope: LedgerScope) {
+  constructor(scope: LeaseIndexScope) {
     this.#scope = scope;
   }
 

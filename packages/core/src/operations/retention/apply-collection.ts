@@ -12,7 +12,7 @@ import { removeObjects, type RefusedRemoval, type RemovedObjects } from './remov
 import { liveHolds, stageRemoval } from './stage-removal.ts';
 
 /** Holds and pins are read again after this many removals. */
-const REMOVALS_BETWEEN_LOOKS = 200;
+const REMOVALS_BETWEEN_CHECKS = 200;
 /** Locks end in the order of writing. After this many ended records that stay, the younger ones are not tried. */
 const STAYING_RECORDS_MAX = 5;
 
@@ -126,7 +126,7 @@ async function removeDue(
       return;
     }
     const due = stageRemoval(plan, records, { nowMs, graceMs }).remove.filter((decision) => !done.has(decision));
-    const batch = due.slice(0, REMOVALS_BETWEEN_LOOKS);
+    const batch = due.slice(0, REMOVALS_BETWEEN_CHECKS);
     if (batch.length === 0) return;
     for (const decision of batch) done.add(decision);
     const result: RemovedObjects = await removeObjects(store, batch, { signal, onRemoved });

@@ -23,7 +23,7 @@ export async function readLocks(
     while (next < keys.length) {
       signal?.throwIfAborted();
       const key = keys[next++]!;
-      const lock = await lockOf(store, key);
+      const lock = await readLock(store, key);
       if (lock === 'not known') {
         next = keys.length;
         return;
@@ -36,7 +36,7 @@ export async function readLocks(
   return locked;
 }
 
-async function lockOf(store: ObjectStore, key: string): Promise<ObjectLock | 'not known' | undefined> {
+async function readLock(store: ObjectStore, key: string): Promise<ObjectLock | 'not known' | undefined> {
   try {
     return await store.objectLock?.(key);
   } catch (error) {

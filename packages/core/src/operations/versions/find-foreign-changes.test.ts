@@ -40,7 +40,7 @@ async function repository(deletions: 'marker' | 'time' | 'unrecorded' = 'marker'
     if (revision === 10 || revision === 30) fulls.push((await putFull(store, { revision, compact: revision })).key);
   }
   at(60);
-  const look = async (sinceMs?: number): Promise<ForeignChanges> => {
+  const inspect = async (sinceMs?: number): Promise<ForeignChanges> => {
     const view = await readVersionsView(store, { cluster, nowMs: bucket.nowMs, sinceMs });
     if (view.kind !== 'read') throw new Error(`The versions are ${view.kind}`);
     return view;
@@ -51,26 +51,26 @@ async function repository(deletions: 'marker' | 'time' | 'unrecorded' = 'marker'
     const options = { store, cluster, policy, orphanGraceMs: 0, graceMs: 0, now: () => bucket.nowMs };
     return (await applyCollection(await planCollection(options), options)).removed.length;
   };
-  return { bucket, store, at, fulls, deltas, look, keys, collectGarbage, record };
+  return { bucket, store, at, fulls, deltas, inspect, keys, collectGarbage, record };
 }
 
 describe.each(['marker', 'time', 'unrecorded'] as const)('with deletions recorded as: %s', (deletions) => {
   test('what retention removes, and records that are rewritten, are no change by others', async () => {
-    const { store, look, collectGarbage, record } = await repository(deletions);
+    const { store, inspect, collectGarbage, record } = await repository(deletions);
     expect(await collectGarbage()).toBeGreaterThan(1);
     await store.put(clusterRecordKey(cluster), encodeClusterRecord({ ...record, specAt: record.createdAt }));
     await store.put('prod/notes.txt', Buffer.from('not ours'));
     await store.delete(['prod/notes.txt']);
-    expect(await look()).toMatchObject({ changes: [], hadBackups: true });
+    expect(await inspect()).toMatchObject({ changes: [], hadBackups: true });
   });
 
   test('a repository that is deleted after a collection was last whole just before', async () => {
-    const { store, at, look, keys, collectGarbage } = await repository(deletions);
+    const { store, at, inspect, keys, collectGarbage } = await repository(deletions);
     await collectGarbage();
     at(70);
     const all = await keys();
     await store.delete(all);
-    const { changes, whole, newest } = await look();
+    const { changes, whole, newest } = await inspect();
     expect(changes.map(({ key }) => key)).toEqual(expect.arrayContaining(all));
     if (deletions !== 'unrecorded') {
       expect(changes).toEqual(all.map((key) => ({ key, kind: 'deleted', atMs: minute(70) })));
@@ -80,75 +80,75 @@ describe.each(['marker', 'time', 'unrecorded'] as const)('with deletions recorde
   });
 
   test('objects that are overwritten and then deleted count from the overwriting', async () => {
-    const { store, at, look, keys } = await repository(deletions);
+    const { store, at, inspect, keys } = await repository(deletions);
     const all = await keys();
     for (const key of all) await store.put(key, Buffer.from('scrambled'));
     at(61);
     await store.delete(all);
-    const { changes, whole } = await look();
+    const { changes, whole } = await inspect();
     expect(changes).toEqual(all.map((key) => ({ key, kind: 'replaced', atMs: minute(60) })));
     expect(whole).toEqual({ asOfMs: minute(60) - 1, head: { timeline: 1, revision: 50 } });
   });
 });
 
 test('objects that are deleted and then written over count from the deletion', async () => {
-  const { store, at, look, deltas } = await repository();
+  const { store, at, inspect, deltas } = await repository();
   await store.delete([deltas[0]!]);
   at(61);
   await store.put(deltas[0]!, Buffer.from('scrambled'));
-  expect((await look()).changes).toEqual([{ key: deltas[0], kind: 'replaced', atMs: minute(60) }]);
+  expect((await inspect()).changes).toEqual([{ key: deltas[0], kind: 'replaced', atMs: minute(60) }]);
 });
 
 test('one changed bit is a replacement; the same bytes again are none, whatever their tag', async () => {
-  const { bucket, store, look, deltas, fulls } = await repository();
+  const { bucket, store, inspect, deltas, fulls } = await repository();
   bucket.hasRandomTags = true;
   const [delta, full] = [await store.get(deltas[0]!), await store.get(fulls[0]!)];
   await store.put(deltas[0]!, delta);
   await store.put(fulls[0]!, full);
-  expect((await look()).changes).toEqual([]);
+  expect((await inspect()).changes).toEqual([]);
   await store.put(deltas[0]!, delta.with(delta.length - 1, delta.at(-1)! ^ 1));
   await store.put(fulls[0]!, full.with(0, 0));
-  expect((await look()).changes.map(({ key }) => key)).toEqual([deltas[0], fulls[0]]);
+  expect((await inspect()).changes.map(({ key }) => key)).toEqual([deltas[0], fulls[0]]);
 });
 
 test('what was put back is not reported, nor what is older than an accepted time', async () => {
-  const { store, at, look, deltas } = await repository();
+  const { store, at, inspect, deltas } = await repository();
   const [first, second] = [await store.get(deltas[0]!), await store.get(deltas[1]!)];
   await store.delete([deltas[0]!, deltas[2]!]);
   await store.put(deltas[1]!, Buffer.from('scrambled'));
   at(65);
   await store.put(deltas[0]!, first);
   await store.put(deltas[1]!, second);
-  expect((await look()).changes.map(({ key }) => key)).toEqual([deltas[2]]);
-  expect((await look(minute(61))).changes).toEqual([]);
+  expect((await inspect()).changes.map(({ key }) => key)).toEqual([deltas[2]]);
+  expect((await inspect(minute(61))).changes).toEqual([]);
 });
 
 test('an upload of a full that is repeated before its manifest is no replacement', async () => {
-  const { store, at, look, fulls } = await repository();
+  const { store, at, inspect, fulls } = await repository();
   const key = fulls[1]!.replace('30-', '55-');
   await store.put(key, Buffer.from('the first attempt'));
   at(61);
   await store.put(key, Buffer.from('the second'));
   at(62);
   await store.put(manifestKey(key), Buffer.from('{}'));
-  expect((await look()).changes).toEqual([]);
+  expect((await inspect()).changes).toEqual([]);
 });
 
 test('an old accident does not hide the newest state before a later one', async () => {
-  const { store, at, look, keys, deltas } = await repository();
+  const { store, at, inspect, keys, deltas } = await repository();
   await store.delete([deltas[0]!]);
   at(70);
   await putDelta(store, { first: 51, last: 70 });
   at(80);
   await store.delete(await keys());
-  expect(await look()).toMatchObject({
+  expect(await inspect()).toMatchObject({
     whole: { asOfMs: minute(60) - 1, head: { revision: 50 } },
     newest: { asOfMs: minute(80) - 1, head: { revision: 70 } },
   });
 });
 
 test('a mark does not excuse the deletion of the last full', async () => {
-  const { store, at, look, keys, collectGarbage } = await repository();
+  const { store, at, inspect, keys, collectGarbage } = await repository();
   await collectGarbage();
   at(70);
   const all = await keys();
@@ -162,15 +162,15 @@ test('a mark does not excuse the deletion of the last full', async () => {
   } as const;
   await store.put(`prod/mark/${minute(70)}-0000abcd.json`, encodeMark(mark));
   await store.delete(all);
-  expect((await look()).changes.map(({ key }) => key)).toEqual(all);
+  expect((await inspect()).changes.map(({ key }) => key)).toEqual(all);
 });
 
 test('a lifecycle rule that removes a mark before the objects that it named raises no alarm', async () => {
-  const { bucket, at, look, collectGarbage } = await repository();
+  const { bucket, at, inspect, collectGarbage } = await repository();
   await collectGarbage();
   at(8 * DAY);
   bucket.expire((key) => key.includes('/mark/'));
-  expect((await look()).changes).not.toEqual([]);
+  expect((await inspect()).changes).not.toEqual([]);
   bucket.facts.lifecycle = [{ id: 'old versions', prefix: '', expireVersionsAfterDays: 7 }];
-  expect((await look()).changes).toEqual([]);
+  expect((await inspect()).changes).toEqual([]);
 });

@@ -51,7 +51,8 @@ const SAID_BY_GATEWAYS = [401, 403, 407, 408, 429];
  */
 export function isRefusalByStatus({ status, headers }: Omit<WireAnswer, 'body'>): boolean {
   // S3 and OSS redirect only with 301 and 307.
-  if (status === 302 || status === 303) throw new WrongAnswer(`a redirection to ${placeOf(headers['location'])}`);
+  if (status === 302 || status === 303)
+    throw new WrongAnswer(`a redirection to ${redirectOrigin(headers['location'])}`);
   return status >= 500 || SAID_BY_GATEWAYS.includes(status);
 }
 
@@ -66,7 +67,7 @@ export function assertRefusal(answer: WireAnswer): void {
 }
 
 /** Returns only the host part of an address, which may contain a token. */
-function placeOf(location: string | string[] | undefined): string {
+function redirectOrigin(location: string | string[] | undefined): string {
   return typeof location === 'string' && URL.canParse(location) ? new URL(location).origin : 'another page';
 }
 

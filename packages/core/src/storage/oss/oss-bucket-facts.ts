@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { definedOnly, worstTransition } from '../common/lifecycle-rules.ts';
 import type { BucketFacts, LifecycleRule } from '../common/object-store.ts';
 import type { OssCalls } from './oss-calls.ts';
-import { objectWormOf } from './oss-versions.ts';
+import { readObjectWorm } from './oss-versions.ts';
 import type { RequestOptions } from '../remote/remote-bucket.ts';
 
 interface Worm {
@@ -15,7 +15,7 @@ interface Worm {
  * Reads the bucket's retention policy; undefined when there is none. An unlocked policy already protects objects, but can still be
  * withdrawn.
  */
-export async function wormOf(calls: OssCalls, bucket: string, { signal }: RequestOptions): Promise<Worm | undefined> {
+export async function readWorm(calls: OssCalls, bucket: string, { signal }: RequestOptions): Promise<Worm | undefined> {
   const expected = ['NoSuchWORMConfiguration'] as const;
   const found = await calls.run(
     { operation: 'GetBucketWorm', action: 'Asking for the retention policy of', key: bucket, signal, expected },
@@ -38,14 +38,14 @@ export async function ossBucketFacts(calls: OssCalls, bucket: string, options: R
       return undefined;
     }
   };
-  const versioning = await readable('versioning', async () => await versioningOf(calls, bucket, options));
+  const versioning = await readable('versioning', async () => await readVersioning(calls, bucket, options));
   const objectLock = await readable('retention policy', async () => {
-    const worm = await wormOf(calls, bucket, options);
+    const worm = await readWorm(calls, bucket, options);
     // Locks of single objects need versioning, and exclude a policy for the bucket.
     const isPerObject = worm === undefined && versioning !== 'off';
-    return (isPerObject ? await objectWormOf(calls, bucket, options) : undefined) ?? lockOf(worm);
+    return (isPerObject ? await readObjectWorm(calls, bucket, options) : undefined) ?? lockOf(worm);
   });
-  const lifecycle = await readable('lifecycle rules', async () => await lifecycleOf(calls, bucket, options));
+  const lifecycle = await readable('lifecycle rules', async () => await readLifecycle(calls, bucket, options));
   const clockAheadMs = calls.clockAheadMs;
   return {
     ...(versioning === undefined ? {} : { versioning }),
@@ -60,7 +60,7 @@ function lockOf(worm: Worm | undefined): NonNullable<BucketFacts['objectLock']> 
   return worm === undefined ? { enabled: false } : { enabled: true, defaultMode: 'compliance', defaultDays: worm.days };
 }
 
-async function versioningOf(
+async function readVersioning(
   calls: OssCalls,
   bucket: string,
   { signal }: RequestOptions,
@@ -93,7 +93,7 @@ const ruleSchema = z.object({
   noncurrentVersionExpiration: z.object({ noncurrentDays: count }).optional(),
 });
 
-async function lifecycleOf(calls: OssCalls, bucket: string, { signal }: RequestOptions): Promise<LifecycleRule[]> {
+async function readLifecycle(calls: OssCalls, bucket: string, { signal }: RequestOptions): Promise<LifecycleRule[]> {
   const expected = ['NoSuchLifecycle'] as const;
   const found = await calls.run(
     { operation: 'GetBucketLifecycle', action: 'Asking for the lifecycle rules of', key: bucket, signal, expected },

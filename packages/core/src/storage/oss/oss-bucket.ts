@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { EtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, LockExtension, ObjectInfo, ObjectLock, VersionChoice } from '../common/object-store.ts';
 import type { VersionPage, VersionPlace } from '../common/version-page.ts';
-import { ossBucketFacts, wormOf } from './oss-bucket-facts.ts';
+import { ossBucketFacts, readWorm } from './oss-bucket-facts.ts';
 import type { OssCalls } from './oss-calls.ts';
 import { combineCrc64, crc64 } from './oss-crc64.ts';
 import { decodeUrlName, parseListPage } from '../common/list-page.ts';
@@ -204,7 +204,7 @@ export class OssBucket implements RemoteBucket {
 
   /** A bucket has either one retention policy, a number of days from the time an object was written, or locks of single objects. */
   async objectLock(key: string, options: RequestOptions & VersionChoice): Promise<ObjectLock | undefined> {
-    const worm = await wormOf(this.#calls, this.#bucket, options);
+    const worm = await readWorm(this.#calls, this.#bucket, options);
     if (worm === undefined) return await readOssRetention(this.#calls, { bucket: this.#bucket, key }, options);
     const object = await this.stat(key, options);
     if (object === undefined) return undefined;

@@ -37,7 +37,7 @@ export function ossVersion({ versionId }: VersionChoice): { versionId?: string }
 }
 
 /** Reads the bucket's settings for locks of single objects; undefined when it has none. */
-export async function objectWormOf(
+export async function readObjectWorm(
   calls: OssCalls,
   bucket: string,
   options: RequestOptions,

@@ -17,7 +17,7 @@ export async function* readRange(
   options: ReadOptions & VersionChoice & { bytesMax?: number },
 ): AsyncGenerator<Buffer> {
   const { signal, versionId } = options;
-  const wanted = await rangeOf(bucket, key, options);
+  const wanted = await fetchRange(bucket, key, options);
   let read = await bucket.read(key, wanted, { signal, versionId });
   const { etag } = read.object;
   const { end } = read;
@@ -54,7 +54,7 @@ export async function* readRange(
 }
 
 /** HTTP has no range that is counted from the end but stops before it, so the size is requested first. */
-async function rangeOf(
+async function fetchRange(
   bucket: RemoteBucket,
   key: string,
   { offset = 0, length, signal, versionId }: ReadOptions & VersionChoice,

@@ -5,13 +5,13 @@ import type { FleetPlan } from './plan-fleet.ts';
 const MIB = 1024 * 1024;
 
 /** NATS cannot hold what a plan asks for, and waiting for it does not help. */
-export class PlanRefusal extends EtcdOpsError {
+export class NatsCapacityError extends EtcdOpsError {
   constructor({ en, zh }: LocalizedText, remedy: LocalizedText) {
     super('BUS_FAILED', { message: { en: `${en}; no cluster was changed`, zh: `${zh}；未更改任何集群` }, remedy });
   }
 }
 
-/** @throws PlanRefusal with a size that fits. */
+/** @throws NatsCapacityError with a size that fits. */
 export function requireRoom({ shortage, neededBytes, clusters }: FleetPlan): void {
   if (shortage === undefined) return;
   const [needed, room] = [formatBytes(neededBytes), formatBytes(shortage.roomBytes)];
@@ -24,7 +24,7 @@ export function requireRoom({ shortage, neededBytes, clusters }: FleetPlan): voi
           en: `Set ${value} or less for ${count === 1 ? 'this cluster' : `all ${count} clusters`}`,
           zh: `请为这 ${count} 个集群设置 ${value} 或更小的值`,
         };
-  throw new PlanRefusal(
+  throw new NatsCapacityError(
     {
       en: `NATS has to reserve ${needed} more, and has room for ${room}`,
       zh: `NATS 还需预留 ${needed}，但只剩 ${room}`,
@@ -36,12 +36,12 @@ export function requireRoom({ shortage, neededBytes, clusters }: FleetPlan): voi
   );
 }
 
-/** @throws PlanRefusal if a smaller stream would drop changes. */
+/** @throws NatsCapacityError if a smaller stream would drop changes. */
 export function requireNoLoss({ overfull }: Pick<FleetPlan, 'overfull'>): void {
   if (overfull.length === 0) return;
   const held = overfull.map(({ cluster, bytes }) => `${cluster} (${formatBytes(bytes)})`).join(', ');
   const value = `${Math.ceil(Math.max(...overfull.map(({ bytes }) => bytes)) / MIB)}MiB`;
-  throw new PlanRefusal(
+  throw new NatsCapacityError(
     {
       en: `The new eventBytesMax would drop changes that wait in NATS: ${held}`,
       zh: `新的 eventBytesMax 会丢弃仍在 NATS 中等待的变更：${held}`,
@@ -53,8 +53,8 @@ export function requireNoLoss({ overfull }: Pick<FleetPlan, 'overfull'>): void {
   );
 }
 
-export function impossibleReplicas(replicas: number, replicasMax: number): PlanRefusal {
-  return new PlanRefusal(
+export function impossibleReplicas(replicas: number, replicasMax: number): NatsCapacityError {
+  return new NatsCapacityError(
     {
       en: `${replicasMax === 1 ? 'A single NATS server keeps one copy' : `NATS keeps 1 to ${replicasMax} copies`} of a stream, not ${replicas}`,
       zh: `${replicasMax === 1 ? '单台 NATS 的每个流只有 1' : `NATS 的每个流可有 1 至 ${replicasMax}`} 个副本，不能是 ${replicas} 个`,
