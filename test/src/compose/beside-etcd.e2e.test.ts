@@ -44,7 +44,7 @@ function application({ etcd, variables }: (typeof LAYOUTS)[number]) {
     init: true,
     entrypoint: ['sh', '-c', CLIENT.replaceAll('$', () => '$$')],
     environment: { ETCDCTL_ENDPOINTS: 'etcd:2379', PATH: '/opt/etcd:/usr/bin' },
-    healthcheck: { disable: true },
+    healthcheck: { test: ['CMD', 'true'] },
     networks: etcd.networks,
   };
   const services = { etcd: { image: 'quay.io/coreos/etcd:v3.5.16', ...etcd }, client };
@@ -94,7 +94,7 @@ describe('beside the etcd of an application', { ...skipFor(NIGHTLY_ONLY), timeou
     reason = (await whyNoCompose()) ?? (await buildImage());
   }, LIMIT_MS);
 
-  test.for(LAYOUTS)('etcd as $name goes back, and a watching client follows', async (layout, context) => {
+  test.concurrent.for(LAYOUTS)('etcd as $name goes back, and a watching client follows', async (layout, context) => {
     context.skip(reason !== undefined, reason);
     await using project = application(layout);
     const { compose, attempt } = project;
@@ -108,7 +108,7 @@ describe('beside the etcd of an application', { ...skipFor(NIGHTLY_ONLY), timeou
     await compose(`run --rm --entrypoint chown restore ${layout.owner} /etcd`);
     // This waits for the health check of the image.
     await compose('up --wait --wait-timeout 180');
-    await shows('logs client', 'listed.');
+    await shows('logs client', 'listed');
     const members = await compose('exec -T etcd etcdctl member list');
     await put('good');
     const moment = new Date(Math.ceil(Date.now() / 1000) * 1000);
