@@ -1,8 +1,8 @@
 import { readSignsOfLife } from '@etcd-ops/etcd-client/mirror-records';
+import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { ManualClock } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
 import { Heartbeat } from './heartbeat.ts';
-import { MemoryEtcd } from './testing/memory-etcd.ts';
 
 test.for([
   { seconds: 18, isStalled: false },

@@ -1,6 +1,7 @@
 import { systemClock } from '@etcd-ops/core';
-import type { EtcdKeys, KeyWrite } from '@etcd-ops/etcd-client';
+import type { EtcdKeys } from '@etcd-ops/etcd-client';
 import { KeyMapping, MirrorTarget, type ReadableState } from '@etcd-ops/etcd-client/mirror-records';
+import { MemoryEtcd, MemoryKeys } from '@etcd-ops/etcd-client/testing';
 import { expect, test } from 'vitest';
 import { MirrorLeases } from './mirror-leases.ts';
 import { RevisionWriter } from './revision-writer.ts';
@@ -9,19 +10,15 @@ import { StateCopier } from './state-copier.ts';
 
 class Killed extends Error {}
 
-interface Row {
-  key: Buffer;
-  value: Buffer;
-  modRevision: number;
-  lease: bigint;
-}
-
-/** An etcd in memory. The process that uses it can be killed at any of its calls: just before etcd gets it, or just after. */
-class MemoryEtcd {
-  readonly rows = new Map<string, Row>();
-  /** TTLs by lease. */
-  readonly leases = new Map<bigint, number>();
-  #revision = 1;
+/** The process that uses `client` can be killed at any of its calls: just before etcd gets it, or just after. */
+class KillableEtcd extends MemoryEtcd {
+  readonly client: EtcdKeys = Object.assign(new MemoryKeys(this), {
+    grantLease: this.#killable(this.keys.grantLease.bind(this.keys)),
+    renewLease: this.#killable(this.keys.renewLease.bind(this.keys)),
+    keysOfLease: this.#killable(this.keys.keysOfLease.bind(this.keys)),
+    read: this.#killable(this.keys.read.bind(this.keys)),
+    write: this.#killable(this.keys.write.bind(this.keys)),
+  });
   #callsLeft = Infinity;
   #isDone = false;
 
@@ -31,48 +28,17 @@ class MemoryEtcd {
   }
 
   ttlsOf(...names: string[]): unknown[] {
-    return names.map((name) => this.leases.get(this.rows.get(name)!.lease));
+    return names.map((name) => this.leases.get(this.get(name)!.lease));
   }
 
-  keys(): EtcdKeys {
-    const killable =
-      <Arguments extends unknown[], Result>(call: (...all: Arguments) => Result) =>
-      async (...all: Arguments): Promise<Result> => {
-        await Promise.resolve();
-        this.#callsLeft--;
-        if (this.#callsLeft < 0 || (this.#callsLeft === 0 && !this.#isDone)) throw new Killed();
-        const answer = call(...all);
-        if (this.#callsLeft === 0) throw new Killed();
-        return answer;
-      };
-    const read = (names: readonly Buffer[]): Row[] => names.flatMap((name) => this.rows.get(String(name)) ?? []);
-    const rows = this.rows;
-    return {
-      grantLease: killable((ttl: number) => {
-        const id = BigInt(this.leases.size + 100);
-        this.leases.set(id, ttl);
-        return id;
-      }),
-      renewLease: killable((id: bigint) => this.leases.get(id) ?? 0),
-      keysOfLease: killable((id: bigint) =>
-        [...rows.values()].filter(({ lease }) => lease === id).map(({ key }) => key),
-      ),
-      read: killable(read),
-      readTogether: killable((names: Buffer[]) => ({ clusterId: 1n, revision: this.#revision, found: read(names) })),
-      async *scan(prefix: Buffer) {
-        yield [...rows.values()].filter(({ key }) => String(key).startsWith(String(prefix)));
-      },
-      write: killable((guards: { key: Buffer; modRevision: number }[], writes: KeyWrite[]) => {
-        const at = (key: Uint8Array): number => rows.get(String(key))?.modRevision ?? 0;
-        if (guards.some(({ key, modRevision }) => at(key) !== modRevision)) return { outcome: 'conflict', revision: 0 };
-        const modRevision = ++this.#revision;
-        for (const { key, value, lease } of writes) {
-          if (value === undefined) rows.delete(String(key));
-          else rows.set(String(key), { key: Buffer.from(key), value: Buffer.from(value), modRevision, lease });
-        }
-        return { outcome: 'done', revision: modRevision };
-      }),
-    } as unknown as EtcdKeys;
+  #killable<Arguments extends unknown[], Result>(call: (...all: Arguments) => Promise<Result>) {
+    return async (...all: Arguments): Promise<Result> => {
+      const callsLeft = --this.#callsLeft;
+      if (callsLeft < 0 || (callsLeft === 0 && !this.#isDone)) throw new Killed();
+      const answer = await call(...all);
+      if (callsLeft === 0) throw new Killed();
+      return answer;
+    };
   }
 }
 
@@ -90,8 +56,8 @@ const EVENTS = [
 ];
 
 /** A process that continues from the checkpoint. What lies before it is not read again. Returns whether leases ran out. */
-async function mirror(etcd: MemoryEtcd, events: typeof EVENTS): Promise<boolean> {
-  const [keys, clock, mapping] = [etcd.keys(), systemClock, new KeyMapping('', '')];
+async function mirror(etcd: KillableEtcd, events: typeof EVENTS): Promise<boolean> {
+  const [keys, clock, mapping] = [etcd.client, systemClock, new KeyMapping('', '')];
   const target = new MirrorTarget(keys, { name: 'm' });
   await target.load();
   const { signal } = new AbortController();
@@ -128,14 +94,14 @@ test.each([
   ['after etcd did it', true],
 ])('a new TTL of a lease arrives although the mirror is killed at any call, %s', async (_, isDone) => {
   for (let call = 1, wasKilled = true; wasKilled; call++) {
-    const etcd = new MemoryEtcd();
+    const etcd = new KillableEtcd();
     await mirror(etcd, EVENTS.slice(0, 1));
     etcd.killAt(call, isDone);
     wasKilled = await isKilled(mirror(etcd, EVENTS));
     etcd.killAt(Infinity, false);
     // What is newer than the checkpoint looks like a write of another client.
-    const position = etcd.rows.get('/etcd-ops/mirror/m/checkpoint')!.modRevision;
-    expect(['a', 'b'].filter((name) => etcd.rows.get(name)!.modRevision > position)).toEqual([]);
+    const position = etcd.get('/etcd-ops/mirror/m/checkpoint')!.modRevision;
+    expect(['a', 'b'].filter((name) => etcd.get(name)!.modRevision > position)).toEqual([]);
     expect(await mirror(etcd, EVENTS)).toBe(false);
     expect(etcd.ttlsOf('a', 'b', 'c'), `killed at call ${call}`).toEqual([600, 600, 600]);
     expect(wasKilled || call > 10).toBe(true);
@@ -143,8 +109,8 @@ test.each([
 });
 
 /** A process that makes the target equal to revision 9 of the source, which has these keys. */
-async function copy(etcd: MemoryEtcd, names: readonly string[]): Promise<void> {
-  const keys = etcd.keys();
+async function copy(etcd: KillableEtcd, names: readonly string[]): Promise<void> {
+  const keys = etcd.client;
   const target = new MirrorTarget(keys, { name: 'm' });
   await target.load();
   const { signal } = new AbortController();
@@ -177,7 +143,7 @@ async function copy(etcd: MemoryEtcd, names: readonly string[]): Promise<void> {
 }
 
 test('the difference of two states brings a new TTL, too', async () => {
-  const etcd = new MemoryEtcd();
+  const etcd = new KillableEtcd();
   await mirror(etcd, EVENTS.slice(0, 1));
   await copy(etcd, ['a', 'b']);
   expect(etcd.ttlsOf('a', 'b')).toEqual([600, 600]);
@@ -186,30 +152,29 @@ test('the difference of two states brings a new TTL, too', async () => {
 test('a lease that ran out keeps its record until the comparison has begun, wherever the mirror is killed', async () => {
   const record = '/etcd-ops/mirror/m/lease/7';
   for (let call = 1, wasKilled = true; wasKilled; call++) {
-    const etcd = new MemoryEtcd();
+    const etcd = new KillableEtcd();
     await mirror(etcd, EVENTS.slice(0, 1));
-    etcd.leases.clear();
-    for (const name of ['a', 'b']) etcd.rows.delete(name);
+    etcd.expireLeases();
     etcd.killAt(call, true);
     wasKilled = await isKilled(copy(etcd, []));
-    const { revision } = JSON.parse(String(etcd.rows.get('/etcd-ops/mirror/m/checkpoint')!.value));
-    expect(etcd.rows.has(record) || revision === 9, `killed at call ${call}`).toBe(true);
-    expect(wasKilled || !etcd.rows.has(record)).toBe(true);
+    const { revision } = JSON.parse(String(etcd.get('/etcd-ops/mirror/m/checkpoint')!.value));
+    expect(etcd.get(record) !== undefined || revision === 9, `killed at call ${call}`).toBe(true);
+    expect(wasKilled || etcd.get(record) === undefined).toBe(true);
   }
 });
 
 test('a lease that ran out is used again only once the checkpoint demands a comparison', async () => {
   for (let call = 1, wasKilled = true; wasKilled; call++) {
-    const etcd = new MemoryEtcd();
+    const etcd = new KillableEtcd();
     await mirror(etcd, EVENTS.slice(0, 1));
-    for (const lease of etcd.leases.keys()) etcd.leases.set(lease, 0);
+    etcd.expireLeases();
     etcd.killAt(call, true);
     wasKilled = await isKilled(mirror(etcd, EVENTS));
-    const read = (name: string): string => String(etcd.rows.get(`/etcd-ops/mirror/m/${name}`)!.value);
+    const read = (name: string): string => String(etcd.get(`/etcd-ops/mirror/m/${name}`)!.value);
     const { id } = JSON.parse(read('lease/7'));
     const { mustCompare } = JSON.parse(read('checkpoint'));
     // The next process finds the need in one of both.
-    const isRecorded = etcd.leases.get(BigInt(`0x${id}`)) === 0;
+    const isRecorded = !etcd.leases.has(BigInt(`0x${id}`));
     expect(isRecorded || mustCompare === true, `killed at call ${call}`).toBe(true);
   }
 });

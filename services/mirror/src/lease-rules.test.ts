@@ -22,9 +22,9 @@ test.for(['between two runs', 'while the mirror runs', 'just before the promotio
       await run.clock.advance(5_000);
     } else {
       // The watch of the target is late, so only a renewal can tell.
-      pair.target.holdWatches();
-      const renew = pair.target.renewLease.bind(pair.target);
-      vi.spyOn(pair.target, 'renewLease').mockImplementationOnce(async (id) => {
+      pair.target.keys.delayWatches();
+      const renew = pair.target.keys.renewLease.bind(pair.target.keys);
+      vi.spyOn(pair.target.keys, 'renewLease').mockImplementationOnce(async (id) => {
         expire();
         return await renew(id);
       });

@@ -7,6 +7,7 @@ import {
   type NewCheckpoint,
   type Skip,
 } from '@etcd-ops/etcd-client/mirror-records';
+import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import type { Logger } from '@etcd-ops/service-kit';
 import { expect, test } from 'vitest';
 import { claimRange } from './claim-range.ts';
@@ -18,7 +19,6 @@ import type { MirrorLeases } from './mirror-leases.ts';
 import { RangeGuard } from './range-guard.ts';
 import { RepositorySource } from './repository-source.ts';
 import { OrdersChanged, StateCopier } from './state-copier.ts';
-import { MemoryEtcd } from './testing/memory-etcd.ts';
 
 const CHECKPOINT: NewCheckpoint = {
   source: { cluster: 'prod', clusterId: 'cdf8', timeline: 1 },
@@ -140,7 +140,7 @@ test('a write of another client is found before the next transaction, also when 
   });
   await target.advance([writeOf('copy/a')], CHECKPOINT);
   guard.watch();
-  const deliver = memory.holdWatches();
+  const deliver = memory.keys.delayWatches();
   await keys.write([], [writeOf('copy/b')]);
   await target.advance([writeOf('copy/a')], { ...CHECKPOINT, revision: 6 });
   setImmediate(deliver);

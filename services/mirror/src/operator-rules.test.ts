@@ -56,7 +56,7 @@ async function stoppedMirror({ head = 4, ...facts }: Stopped = {}) {
       liveHead: async () => ({ timeline: 1, revision: pair.source.revision }),
       open: async ({ revision }) => ({
         async *range() {
-          yield* pair.source.rows(revision);
+          yield* pair.source.pairs(revision);
         },
         [Symbol.asyncDispose]: async () => undefined,
       }),

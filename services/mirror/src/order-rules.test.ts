@@ -1,8 +1,8 @@
 import { systemClock, type Clock, type EtcdOpsError } from '@etcd-ops/core';
 import { MirrorTarget, type Skip } from '@etcd-ops/etcd-client/mirror-records';
+import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { expect, test, vi } from 'vitest';
 import type { MirrorOptions } from './mirror-options.ts';
-import { MemoryEtcd } from './testing/memory-etcd.ts';
 import { follow, Pair, type Change, type SetUp } from './testing/mirror-pair.ts';
 import { asRevisions, modelBackups, timeOf } from './testing/model-backups.ts';
 
@@ -121,7 +121,7 @@ test.for([8, 9, 12])(
     const { addFull, addDelta } = backups.of(history, 2);
     await addFull(4);
     await addDelta(5);
-    pair.source = new MemoryEtcd();
+    pair.source = new MemoryEtcd({ clusterId: 3n });
     for (const changes of history) pair.write(changes);
     await catchUp(pair, backups.options);
     expect(pair.revision).toBe(last);
@@ -134,9 +134,9 @@ test.for(['is killed', 'is paused'].flatMap((how) => [1, 2].map((after) => ({ ho
   async ({ how, after }) => {
     await using backups = modelBackups();
     const pair = await backedUp(asRevisions(counting(4)), backups);
-    const write = pair.target.write.bind(pair.target);
+    const write = pair.target.keys.write.bind(pair.target.keys);
     let writes = 0;
-    vi.spyOn(pair.target, 'write').mockImplementation(async (...request) => {
+    vi.spyOn(pair.target.keys, 'write').mockImplementation(async (...request) => {
       if (writes++ !== after) return await write(...request);
       if (how === 'is killed') throw new Error('killed');
       await pair.order({ paused: true });

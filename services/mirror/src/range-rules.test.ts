@@ -1,9 +1,9 @@
 import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { KeyMapping, MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
+import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { expect, test, vi } from 'vitest';
 import { claimRange } from './claim-range.ts';
 import type { MirrorOptions } from './mirror-options.ts';
-import { MemoryEtcd } from './testing/memory-etcd.ts';
 import { follow, Pair } from './testing/mirror-pair.ts';
 
 const PREFIXES = ['', 'cop', 'copy', 'copy/', 'copy/a', 'copy0', 'free/'];
@@ -98,7 +98,7 @@ test.for(
     for (const [at, foreign] of FOREIGN.entries()) {
       const { pair, write, stop, ...first } = await copied({ foreignWrites });
       const isKept = (): boolean =>
-        String(pair.target.rows().find(({ key }) => key.equals(foreign.key))?.value) === String(foreign.value);
+        String(pair.target.pairs().find(({ key }) => key.equals(foreign.key))?.value) === String(foreign.value);
       if (when === 'between two runs') await stop();
       pair.foreign.add(String(foreign.key));
       pair.target.commit([foreign]);
@@ -149,8 +149,8 @@ test('a put of another client is found after the target has compacted its event'
 
 test('a value that the target refuses ends the mirror before its revision, in a change and in a copy', async () => {
   const { pair, write, run } = await copied();
-  const accept = pair.target.write.bind(pair.target);
-  vi.spyOn(pair.target, 'write').mockImplementation(async (guards, writes) =>
+  const accept = pair.target.keys.write.bind(pair.target.keys);
+  vi.spyOn(pair.target.keys, 'write').mockImplementation(async (guards, writes) =>
     writes.some(({ key }) => String(key) === 'copy/large')
       ? { outcome: 'too-large', revision: 0 }
       : accept(guards, writes),

@@ -1,7 +1,7 @@
 import { MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
+import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { expect, test } from 'vitest';
 import { keysForMirror, loadTarget } from './restored-target.ts';
-import { MemoryEtcd } from './testing/memory-etcd.ts';
 import { asRevisions, modelBackups } from './testing/model-backups.ts';
 
 test('a restored target continues at its revision, without the orders and records that the source had as a target', async () => {
@@ -20,7 +20,7 @@ test('a restored target continues at its revision, without the orders and record
   expect(target.orders).toEqual({ version: 1 });
   await loadTarget(target, etcd.keys);
   expect(target.checkpoint).toMatchObject({ revision: 2, leases: 'keep', source: { clusterId: '1', timeline: 1 } });
-  expect(etcd.rows().map(({ key }) => String(key))).toEqual([
+  expect(etcd.pairs().map(({ key }) => String(key))).toEqual([
     '/etcd-ops/mirror/prod/checkpoint',
     '/etcd-ops/mirror/prod/lease/a',
     '/etcd-ops/mirrors',

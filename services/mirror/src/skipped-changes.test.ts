@@ -1,7 +1,7 @@
 import { comparePages, KeyMapping } from '@etcd-ops/etcd-client/mirror-records';
+import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { expect, test } from 'vitest';
 import { SkippedChanges } from './skipped-changes.ts';
-import { MemoryEtcd } from './testing/memory-etcd.ts';
 
 const VALUES = ['a', 'b', 'c', undefined];
 /** A key for each combination of its values: at the target, at the source after the skips, and at the source now. */
@@ -27,7 +27,7 @@ test('a copy leaves a skipped change out exactly until the source changes that k
     signal: new AbortController().signal,
     moment: {
       async *range() {
-        yield* etcdOf(side).rows();
+        yield* etcdOf(side).pairs();
       },
     },
   });

@@ -1,5 +1,5 @@
+import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { expect, test } from 'vitest';
-import { MemoryEtcd } from '../undelete/testing/memory-etcd.ts';
 import { momentSource } from './key-sources.ts';
 import { resolveKinds } from './resolve-kinds.ts';
 

@@ -7,12 +7,12 @@ import {
   type Checkpoint,
   type Orders,
 } from '@etcd-ops/etcd-client/mirror-records';
+import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { ManualClock } from '@etcd-ops/test-kit';
 import fc from 'fast-check';
 import { LiveSource } from '../live-source.ts';
 import type { MirrorOptions } from '../mirror-options.ts';
 import { Mirror } from '../mirror.ts';
-import { MemoryEtcd, type MemoryRow } from './memory-etcd.ts';
 
 const RESERVED = '/etcd-ops/mirror/';
 /** Names that begin alike, and one from a source that is itself the target of a mirror. */
@@ -71,7 +71,7 @@ export class Pair {
 
   constructor(given: SetUp) {
     this.#setUp = given;
-    this.target = new MemoryEtcd({ ...given, onWritten: () => this.expectEqual() });
+    this.target = new MemoryEtcd({ ...given, clusterId: 2n, onWritten: () => this.expectEqual() });
     for (const [id, ttl] of TTLS) this.source.leases.set(id, ttl);
     this.target.commit(KEYS_OF_TARGET.map((key) => ({ key: Buffer.from(key), value: Buffer.from('own'), lease: 0n })));
     this.#others = KEYS_OF_TARGET.filter((key) => !key.startsWith(given.toPrefix) || key.startsWith(RESERVED));
@@ -79,19 +79,13 @@ export class Pair {
 
   /** Undefined while the target has only a part of a state. */
   get revision(): number | undefined {
-    const stored = this.target.rows().find(({ key }) => key.equals(checkpointKey('prod')));
+    const stored = this.target.pairs().find(({ key }) => key.equals(checkpointKey('prod')));
     const { copying, part, revision } = JSON.parse(stored?.value.toString() ?? '{}') as Partial<Checkpoint>;
     return copying === true || part !== undefined ? undefined : revision;
   }
 
   write(changes: readonly Change[]): void {
-    this.source.commit(
-      changes.map(({ key, value, lease }) => ({
-        key: Buffer.from(key),
-        value: value === undefined ? value : Buffer.from(value),
-        lease,
-      })),
-    );
+    this.source.write(...changes);
   }
 
   /** Replaces the orders, as an operator's command does. */
@@ -129,13 +123,13 @@ export class Pair {
   expectEqual(): void {
     if (this.revision === undefined) return;
     const { prefix, toPrefix, leases } = this.#setUp;
-    const line = (key: string, { value }: MemoryRow, ttl = 0): string => `${key}=${value.toString()} ${ttl}`;
-    const copies = this.source.rows(this.revision).flatMap((row) => {
+    const line = (key: string, { value }: { value: Buffer }, ttl = 0): string => `${key}=${value.toString()} ${ttl}`;
+    const copies = this.source.pairs(this.revision).flatMap((row) => {
       const key = toPrefix + row.key.toString().slice(prefix.length);
       const isCopied = row.key.toString().startsWith(prefix) && key !== '' && !key.startsWith(RESERVED);
       return isCopied ? line(key, row, leases === 'keep' ? TTLS.get(row.lease) : 0) : [];
     });
-    const found = this.target.rows().map((row) => line(row.key.toString(), row, this.target.leases.get(row.lease)));
+    const found = this.target.pairs().map((row) => line(row.key.toString(), row, this.target.leases.get(row.lease)));
     const isCompared = (one: string): boolean => !this.foreign.has(one.split('=')[0]!);
     assert.deepEqual(
       found.filter((one) => !one.startsWith(`${RESERVED}prod`) && isCompared(one)).sort(),

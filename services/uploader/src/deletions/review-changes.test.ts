@@ -140,7 +140,7 @@ describe('a share of a prefix', () => {
   test.each([true, false])('keys of one lease count only if it lives on (%s)', async (isLive) => {
     const cluster = new SimulatedCluster();
     cluster.write(...numbered('/services/', 50).map((key) => ({ key, lease: 9n })));
-    if (isLive) cluster.liveLeases.add(9n);
+    if (isLive) cluster.etcd.leases.set(9n, 60);
     await cluster.pass(10_000);
     cluster.delete(...cluster.keys('/services/'));
     await cluster.pass(10_000);

@@ -1,13 +1,6 @@
 import { ALARM_DEFAULTS, deletionWatchSchema, type AlarmSettings, type DeletionWatch } from '@etcd-ops/bus';
-import {
-  DeltaEncoder,
-  deltaKey,
-  encodeKeyValue,
-  RowBlock,
-  RowBlockBuilder,
-  type KeyValue,
-  type ObjectStore,
-} from '@etcd-ops/core';
+import { DeltaEncoder, deltaKey, RowBlock, RowBlockBuilder, type ObjectStore } from '@etcd-ops/core';
+import { encodeRow, MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { createLogger } from '@etcd-ops/service-kit';
 import { ChangeScanner, putSummary, type ChangeSummary } from '@etcd-ops/undo/deletions';
 import type { Accident } from '../deletions/accident.ts';
@@ -20,12 +13,11 @@ const DELTA_PERIOD_MS = 10_000;
 
 export type Write = { key: string; value?: string; lease?: bigint } | { key: string; isDeleted: true };
 
-/** An etcd in memory with a clock of its own. Every ten of its seconds, its rows are reviewed as a delta task reviews them. */
+/** A `MemoryEtcd` with a clock of its own. Every ten of its seconds, its rows are reviewed as a delta task reviews them. */
 export class SimulatedCluster {
   readonly accidents: Accident[] = [];
   readonly summaries: ChangeSummary[] = [];
-  readonly liveLeases = new Set<bigint>();
-  revision = 1;
+  readonly etcd = new MemoryEtcd();
   nowMs = SIMULATION_BEGINS_MS;
   /** False: questions get no answer. */
   isReachable = true;
@@ -38,8 +30,6 @@ export class SimulatedCluster {
   raisesAlarms = false;
   readonly #settings: AlarmSettings;
   readonly #store: ObjectStore | undefined;
-  /** Oldest first; without `pair` a tombstone. */
-  readonly #versions = new Map<string, { revision: number; pair?: KeyValue }[]>();
   readonly #rows = new RowBlockBuilder();
   #times: { revision: number; observedMs: number }[] = [];
   #cutMs = SIMULATION_BEGINS_MS + DELTA_PERIOD_MS;
@@ -50,27 +40,19 @@ export class SimulatedCluster {
     this.#store = store;
   }
 
+  get revision(): number {
+    return this.etcd.revision;
+  }
+
   /** One transaction. */
   write(...writes: Write[]): void {
-    const revision = ++this.revision;
-    for (const [sub, write] of writes.entries()) {
-      const before = this.#at(write.key, revision);
-      const pair = {
-        key: Buffer.from(write.key),
-        createRevision: before?.createRevision ?? revision,
-        modRevision: revision,
-        version: (before?.version ?? 0) + 1,
-        value: Buffer.from('isDeleted' in write ? '' : (write.value ?? 'a value')),
-        lease: 'isDeleted' in write ? 0n : (write.lease ?? 0n),
-      };
-      const isDeleted = 'isDeleted' in write;
-      const row = isDeleted ? { ...pair, createRevision: 0, modRevision: 0, version: 0 } : pair;
-      this.#rows.append(revision, sub, isDeleted, encodeKeyValue(row));
-      this.#versions.set(write.key, [
-        ...(this.#versions.get(write.key) ?? []),
-        isDeleted ? { revision } : { revision, pair },
-      ]);
-    }
+    const rowsBefore = this.etcd.rows.length;
+    const revision = this.etcd.write(
+      ...writes.map((write) => ({ value: 'isDeleted' in write ? undefined : 'a value', ...write })),
+    );
+    const rows = this.etcd.rows.slice(rowsBefore);
+    if (rows.length < writes.length) throw new Error(`The test deletes a missing key: ${JSON.stringify(writes)}`);
+    for (const [sub, row] of rows.entries()) this.#rows.append(revision, sub, row.put === undefined, encodeRow(row));
     this.#times.push({ revision, observedMs: this.nowMs });
   }
 
@@ -88,15 +70,11 @@ export class SimulatedCluster {
   }
 
   keys(prefix: string, revision = this.revision): string[] {
-    return [...this.#versions.keys()].filter((key) => key.startsWith(prefix) && this.#at(key, revision) !== undefined);
+    return this.etcd.below(prefix, revision).map(({ key }) => String(key));
   }
 
   async pass(ms: number): Promise<void> {
     for (this.nowMs += ms; this.#cutMs <= this.nowMs; this.#cutMs += DELTA_PERIOD_MS) await this.#cut();
-  }
-
-  #at(key: string, revision: number): KeyValue | undefined {
-    return this.#versions.get(key)?.findLast((version) => version.revision <= revision)?.pair;
   }
 
   async #cut(): Promise<void> {
@@ -152,11 +130,10 @@ export class SimulatedCluster {
       return Promise.resolve(this.isReachable ? give() : undefined);
     };
     return {
-      read: (questions) => answer(() => questions.map(({ key, revision }) => this.#at(key, revision || this.revision))),
-      count: (prefix, revision) => answer(() => this.keys(prefix, revision || this.revision).length),
-      firstKeys: (prefix, revision, limit = 8) =>
-        answer(() => this.keys(prefix, revision || this.revision).slice(0, limit)),
-      isLeaseLive: (lease) => answer(() => this.liveLeases.has(lease)),
+      read: (questions) => answer(() => questions.map(({ key, revision }) => this.etcd.get(key, revision))),
+      count: (prefix, revision) => answer(() => this.keys(prefix, revision).length),
+      firstKeys: (prefix, revision, limit = 8) => answer(() => this.keys(prefix, revision).slice(0, limit)),
+      isLeaseLive: (lease) => answer(() => this.etcd.leases.has(lease)),
     };
   }
 }

@@ -1,4 +1,4 @@
-export { MemoryEtcd } from './memory-etcd.ts';
+export { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 export type { Objects } from './memory-objects.ts';
 export { outcomeOf } from './outcome-of.ts';
 export { serveApi } from './serve-api.ts';

@@ -1,3 +1,4 @@
+import type { MemoryEtcd, Pair } from '@etcd-ops/etcd-client/testing';
 import { KubernetesError, type ObjectApi } from '@etcd-ops/kubernetes/api';
 import {
   factsOf,
@@ -8,7 +9,6 @@ import {
   textIn,
   type JsonObject,
 } from '@etcd-ops/kubernetes/objects';
-import type { MemoryEtcd, Pair } from './memory-etcd.ts';
 import { merged, ROOT, typeOf, type MemoryObjects } from './memory-objects.ts';
 
 /** The plurals of each group. An extension server answers for `views.io`, so no definition of it exists. */

@@ -1,8 +1,8 @@
 import { EtcdOpsError, readRetentionRecords, type Inventory, type Moment, type PinRecord } from '@etcd-ops/core';
 import { rowsOfHistory, TestRepository, writeModelStore } from '@etcd-ops/core/testing';
+import type { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import type { BackupRepository } from '../../reads/index.ts';
 import type { UndeleteBackups } from '../undelete-backups.ts';
-import type { MemoryEtcd } from './memory-etcd.ts';
 
 /** The backups of a `MemoryEtcd`. Deletions are searched and pins are stored in a real repository, but no moment is restored from it. */
 export class MemoryBackups implements UndeleteBackups {

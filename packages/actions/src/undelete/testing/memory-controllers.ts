@@ -1,5 +1,5 @@
+import type { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { factsOf, objectIn, textIn } from '@etcd-ops/kubernetes/objects';
-import type { MemoryEtcd } from './memory-etcd.ts';
 import { ROOT, type MemoryObjects } from './memory-objects.ts';
 
 /** The controllers of Kubernetes that destroy things. They act at once, so that a write in the wrong order always has its harm. */

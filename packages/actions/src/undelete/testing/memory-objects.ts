@@ -1,3 +1,4 @@
+import type { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import {
   factsOf,
   fieldAt,
@@ -10,7 +11,6 @@ import {
   type JsonObject,
   type JsonValue,
 } from '@etcd-ops/kubernetes/objects';
-import type { MemoryEtcd } from './memory-etcd.ts';
 
 export const ROOT = '/registry/';
 

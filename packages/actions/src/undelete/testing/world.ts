@@ -1,4 +1,5 @@
 import { systemClock } from '@etcd-ops/core';
+import { MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import type { EncryptionConfig } from '@etcd-ops/kubernetes/encryption';
 import { tempDir } from '@etcd-ops/test-kit';
 import { onTestFinished, vi } from 'vitest';
@@ -10,7 +11,6 @@ import { MemoryApi } from './memory-api.ts';
 import { MemoryBackups } from './memory-backups.ts';
 import { MemoryCluster } from './memory-cluster.ts';
 import { MemoryControllers } from './memory-controllers.ts';
-import { MemoryEtcd } from './memory-etcd.ts';
 import { MemoryObjects, type Objects } from './memory-objects.ts';
 
 /** The two ways in which undelete and rollback reach a cluster. */
