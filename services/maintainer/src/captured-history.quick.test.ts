@@ -116,7 +116,14 @@ describe(`an etcd at revision ${HEAD}`, skipFor(missingServers()), () => {
     const { spec, store } = fixture;
     const metrics = createWitnessMetrics(createMetrics('test'));
     const witnessed = async (): Promise<number[]> => {
-      await runWitnessTask({ ...surroundings(), spec, store, etcd: cluster, metrics });
+      await runWitnessTask({
+        ...surroundings(),
+        positions: positions(fixture.bus),
+        spec,
+        store,
+        etcd: cluster,
+        metrics,
+      });
       return (await listWitnesses(store, 'test')).map(({ revision }) => revision);
     };
     await cluster.members()[0]!.compact(20, { physical: true });

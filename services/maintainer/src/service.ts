@@ -1,5 +1,5 @@
 import { defragAndDisarm, type DefragReport } from '@etcd-ops/actions/defrag';
-import type { ClusterSpec } from '@etcd-ops/bus';
+import { positions, type ClusterSpec } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import {
   createTaskService,
@@ -39,7 +39,7 @@ function createWitnessLoop(context: ServiceContext, settings: MaintainerSettings
       return await context.etcd.use(spec, { signal }, async (etcd) => {
         // First: a compaction leaves hashes that cost nothing.
         const compactedTo = await compactHistory(etcd, spec, { ...context, signal });
-        const witness = { spec, bus, store, etcd, logger, metrics, clock, signal, lastDone };
+        const witness = { spec, positions: positions(bus), store, etcd, logger, metrics, clock, signal, lastDone };
         const { summary, ...outcome } = await runWitnessTask(witness);
         return { ...outcome, summary: { ...summary, ...(compactedTo === undefined ? {} : { compactedTo }) } };
       });

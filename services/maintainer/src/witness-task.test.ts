@@ -1,76 +1,74 @@
 import { ModelEtcd, type ModelMember } from '@etcd-ops/actions/members/testing';
-import { clusterSpecSchema, positions, type Bus } from '@etcd-ops/bus';
-import { listWitnesses, LocalStore, readWitness, RevisionDigest, writeRevisionKey } from '@etcd-ops/core';
-import { EtcdCluster, EtcdMember, type Watch, type WatchOptions } from '@etcd-ops/etcd-client';
+import { clusterSpecSchema, type Position } from '@etcd-ops/bus';
+import { encodeRevisionKey, listWitnesses, LocalStore, readWitness, RevisionDigest } from '@etcd-ops/core';
+import { EtcdCluster } from '@etcd-ops/etcd-client';
+import { encodeRow, MemoryEtcd } from '@etcd-ops/etcd-client/testing';
 import { createLogger, createMetrics } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { createWitnessMetrics, runWitnessTask } from './witness-task.ts';
 
 const COMPACTED = 20;
-const CAPTURED = { revision: 30, row: 'captured' };
-const metrics = createWitnessMetrics(createMetrics('test'));
+const CAPTURED = 30;
 
 interface Member extends Partial<ModelMember> {
-  /** Its row of the last captured revision. */
-  row?: string;
+  /** It has other rows than those that were captured. */
+  isRestored?: boolean;
   /** The compaction to which its hash refers. */
   compactRevision?: number;
+  /** A new timeline begins while it computes its hash. */
+  forksMeanwhile?: boolean;
 }
 
-function capturedDigest(): string {
-  const [digest, key] = [new RevisionDigest(), Buffer.alloc(18)];
-  digest.update(key.subarray(0, writeRevisionKey(key, 0, CAPTURED.revision, 0, false)), Buffer.from(CAPTURED.row));
-  return digest.hex();
+function historyWith(value: string): MemoryEtcd {
+  const history = new MemoryEtcd();
+  while (history.revision < CAPTURED) history.set({ key: value });
+  history.compactRevision = COMPACTED;
+  return history;
 }
 
-/** A watch from the first revision is refused as compacted, and any other delivers one row. */
-function watchOf(row: string, { startRevision, sink }: WatchOptions): Watch {
-  const deliver = () => {
-    if (startRevision === 1) return { kind: 'canceled', compactRevision: COMPACTED };
-    sink.row(startRevision, false, { view: () => Buffer.from(row) } as Parameters<typeof sink.row>[2], 0n);
-    sink.batch(true, startRevision);
-    return { kind: 'aborted' };
+function capturedPosition(): Position {
+  const digest = new RevisionDigest();
+  digest.update(encodeRevisionKey(CAPTURED, 0, false), encodeRow(historyWith('captured').rows.at(-1)!));
+  return {
+    version: 1,
+    timeline: 1,
+    revision: CAPTURED,
+    digest: digest.hex(),
+    sequence: 1,
+    updatedAt: '2027-01-01T00:00:00Z',
   };
-  return { closed: Promise.resolve().then(deliver), cancel: () => undefined } as unknown as Watch;
 }
 
-/** Runs the task after a compaction. Returns the stored hashes, and how often it has counted and logged a disagreement. */
-async function witness(members: Member[], forksAfter = Infinity) {
+/** Runs the task after a compaction. Returns the stored hashes, and the disagreements in the metric and in the log. */
+async function witness(members: Member[]) {
   await using scratch = tempDir();
   using model = new ModelEtcd(members);
   const { access, signal } = model.context;
-  const indexOf = ({ endpoint }: EtcdMember): number => access.endpoints.indexOf(endpoint);
-  const client = EtcdMember.prototype;
-  let asked = 0;
-  using spies = new DisposableStack();
-  spies.use(vi.spyOn(client, 'readAt')).mockResolvedValue('compacted');
-  spies.use(vi.spyOn(client, 'watch')).mockImplementation(function (this: EtcdMember, options) {
-    return watchOf(members[indexOf(this)]!.row ?? CAPTURED.row, options);
-  });
-  vi.spyOn(client, 'hashKV').mockImplementation(async function (this: EtcdMember, revision = 0) {
-    asked++;
-    const { data = 1, compactRevision = 10 } = members[indexOf(this)]!;
-    return { hash: data, revision, compactRevision, memberId: BigInt(indexOf(this) + 1) };
-  });
-  const bus = {} as Bus;
-  const documents = Object.getPrototypeOf(positions(bus)) as { get(key: string): Promise<object> };
-  spies.use(vi.spyOn(documents, 'get')).mockImplementation(async () => {
-    const value = { timeline: asked > forksAfter ? 2 : 1, revision: CAPTURED.revision, digest: capturedDigest() };
-    return { value };
-  });
-  const counted = spies.use(vi.spyOn(metrics.disagreements, 'add'));
+  let position = capturedPosition();
+  await using etcd = await EtcdCluster.connect(access);
+  for (const client of etcd.members()) {
+    const index = access.endpoints.indexOf(client.endpoint);
+    const { data = 1, compactRevision = 10, isRestored = false, forksMeanwhile = false } = members[index]!;
+    const { keys } = historyWith(isRestored ? 'restored' : 'captured');
+    client.watch = (options) => keys.watch(options);
+    client.readAt = async (revision) => (revision < COMPACTED ? 'compacted' : 'ok');
+    client.hashKV = async (revision = 0) => {
+      if (forksMeanwhile) position = { ...position, timeline: 2 };
+      return { hash: data, revision, compactRevision, memberId: BigInt(index + 1) };
+    };
+  }
+  const metrics = createMetrics('test');
   const errors: string[] = [];
   const store = new LocalStore(scratch.path);
-  await using etcd = await EtcdCluster.connect(access);
   await runWitnessTask({
     spec: clusterSpecSchema.parse({ version: 1, name: 'test', ...access, store: { provider: 'Local', bucket: '/b' } }),
-    bus,
+    positions: { get: async () => ({ value: position }) },
     logger: createLogger({ name: 'test', level: 'error', stream: { write: (line) => void errors.push(line) } }),
     clock: { now: () => Date.UTC(2027, 0), sleep: async () => undefined },
     store,
     etcd,
-    metrics,
+    metrics: createWitnessMetrics(metrics),
     signal,
   });
   const records = await Promise.all((await listWitnesses(store, 'test')).map(({ key }) => readWitness(store, key, [])));
@@ -79,23 +77,21 @@ async function witness(members: Member[], forksAfter = Infinity) {
   }
   return {
     hashes: records.map((record) => record!.hash).toSorted((left, right) => left - right),
-    alarms: [counted.mock.calls.length, errors.filter((line) => line.includes('MEMBERS DISAGREE')).length],
+    counted: Number(/disagreements_total\{.*\} (\d+)/.exec(await metrics.text())?.[1] ?? 0),
+    logged: errors.filter((line) => line.includes('MEMBERS DISAGREE')).length,
   };
 }
 
-test.for<[Member[], hashes: number[], alarms: number]>([
-  [[{}, {}, {}], [1], 0],
-  [[{ data: 2 }, {}, {}], [1, 2], 1],
-  [[{}, {}, { data: 2 }], [1, 2], 1],
-  [[{}, { data: 2, compactRevision: 5 }, {}], [1, 2], 0],
-  [[{}, { data: 2, compactRevision: 5 }, { data: 3 }], [1, 2, 3], 1],
-  [[{}, { data: 2, row: 'restored' }, {}], [1], 0],
-  [[{}, { data: 2, isLearner: true }, {}], [1], 0],
-  [[{}, { data: 2, state: 'lost' }, { data: 3 }], [1, 3], 1],
-])('of the members %j, the hashes %j are stored, with %i alarms', async ([members, hashes, alarms]) => {
-  expect(await witness(members)).toEqual({ hashes, alarms: [alarms, alarms] });
-});
-
-test('hashes that may belong to a new timeline are neither stored nor compared', async () => {
-  expect(await witness([{}, { data: 2 }, {}], 2)).toEqual({ hashes: [], alarms: [0, 0] });
+test.for<[string, Member[], hashes: number[], disagreements: number]>([
+  ['equal hashes are stored once', [{}, {}, {}], [1], 0],
+  ['a leader with other data is reported', [{ data: 2 }, {}, {}], [1, 2], 1],
+  ['a follower with other data is reported', [{}, {}, { data: 2 }], [1, 2], 1],
+  ['hashes of different compactions are not compared', [{}, { data: 2, compactRevision: 5 }, {}], [1, 2], 0],
+  ['another compaction hides no difference', [{}, { data: 2, compactRevision: 5 }, { data: 3 }], [1, 2, 3], 1],
+  ['a restored member is left out', [{}, { data: 2, isRestored: true }, {}], [1], 0],
+  ['a learner is left out', [{}, { data: 2, isLearner: true }, {}], [1], 0],
+  ['a lost member hides no difference', [{}, { data: 2, state: 'lost' }, { data: 3 }], [1, 3], 1],
+  ['hashes that may belong to a new timeline are dropped', [{}, { data: 2 }, { forksMeanwhile: true }], [], 0],
+])('%s', async ([, members, hashes, disagreements]) => {
+  expect(await witness(members)).toEqual({ hashes, counted: disagreements, logged: disagreements });
 });

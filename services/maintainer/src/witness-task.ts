@@ -1,13 +1,5 @@
 import { readClusterView, type MemberView } from '@etcd-ops/actions/defrag';
-import {
-  positionKey,
-  positions,
-  type Bus,
-  type ClusterSpec,
-  type LastDone,
-  type Position,
-  type TaskOutcome,
-} from '@etcd-ops/bus';
+import { positionKey, type ClusterSpec, type LastDone, type Position, type TaskOutcome } from '@etcd-ops/bus';
 import {
   describeError,
   isEtcdOpsError,
@@ -30,7 +22,8 @@ import { planWitness, type WitnessPlan } from './witness-plan.ts';
 
 export interface WitnessTaskOptions {
   spec: ClusterSpec;
-  bus: Bus;
+  /** The bucket of NATS that says how far each cluster is stored. */
+  positions: { get(key: string): Promise<{ value: Position } | undefined> };
   store: ObjectStore;
   etcd: EtcdCluster;
   logger: Logger;
@@ -64,9 +57,9 @@ const COMPACTION_MS = 60_000;
 
 /** Stores the hashes that members give for their rows, where that is free or the cluster allows the cost. */
 export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskOutcome> {
-  const { spec, bus, store, etcd, logger, clock, signal } = options;
+  const { spec, store, etcd, logger, clock, signal } = options;
   const cluster = spec.name;
-  const timeline = (await positionOf(bus, cluster))?.timeline;
+  const timeline = (await readPosition(options))?.timeline;
   if (spec.proof.witnesses === 'off' || timeline === undefined) return nothing('nothing is captured of it yet');
   const call: CallOptions = { signal, timeoutMs: spec.timeouts.requestMs };
   // The result of the previous task saves a listing of the store.
@@ -107,7 +100,7 @@ export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskO
     if (record !== undefined) given.push(record);
   }
   // A fork happened meanwhile: the hashes could belong to either history.
-  if ((await positionOf(bus, cluster))?.timeline !== timeline) return nothing('a new timeline began meanwhile');
+  if ((await readPosition(options))?.timeline !== timeline) return nothing('a new timeline began meanwhile');
   const distinct = distinctOf(given);
   if (distinct.some((one) => distinct.some((other) => contradicts(one, other)))) {
     options.metrics.disagreements.add({ cluster });
@@ -179,8 +172,11 @@ function memberOf(etcd: EtcdCluster, { endpoint }: MemberView): EtcdMember {
   return etcd.members().find((member) => member.endpoint === endpoint)!;
 }
 
-async function positionOf(bus: Bus, cluster: string): Promise<Position | undefined> {
-  return (await positions(bus).get(positionKey(cluster)))?.value;
+async function readPosition({
+  positions,
+  spec,
+}: Pick<WitnessTaskOptions, 'positions' | 'spec'>): Promise<Position | undefined> {
+  return (await positions.get(positionKey(spec.name)))?.value;
 }
 
 const NOT_OURS: Readonly<Record<Exclude<HistoryOutcome, 'same'>, string>> = {
@@ -194,9 +190,9 @@ const NOT_OURS: Readonly<Record<Exclude<HistoryOutcome, 'same'>, string>> = {
  */
 async function checkHistory(
   member: EtcdMember,
-  { spec, bus, signal, timeline }: WitnessTaskOptions & { timeline: number },
+  { spec, positions, signal, timeline }: WitnessTaskOptions & { timeline: number },
 ): Promise<HistoryOutcome> {
-  const position = await positionOf(bus, spec.name);
+  const position = await readPosition({ positions, spec });
   if (position?.timeline !== timeline) return 'other';
   return await compareHistory(member, position, { signal, timeoutMs: spec.timeouts.requestMs });
 }

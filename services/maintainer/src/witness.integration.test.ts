@@ -40,7 +40,7 @@ describe.each(versions)('etcd %s', (version) => {
     const spec = clusterSpecSchema.parse({ version: 1, name: 'prod', endpoints: etcd.endpoints, store: bucket });
     const options: WitnessTaskOptions = {
       spec,
-      bus,
+      positions: positions(bus),
       store,
       etcd: cluster,
       logger,
@@ -103,7 +103,7 @@ describe.each(versions)('etcd %s', (version) => {
       await compactHistory(
         cluster,
         { ...spec, ...(compaction && { compaction }) },
-        { ...options, openStore: async () => store },
+        { ...options, bus, openStore: async () => store },
       );
     expect(await compact(undefined)).toBeUndefined();
     await putPosition({ ...captured, digest: digestOfRevision(file, 39)!.digest });
