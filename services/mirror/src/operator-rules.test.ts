@@ -64,7 +64,9 @@ async function stoppedMirror({ head = 4, ...facts }: Stopped = {}) {
   };
   const order = async (given: MirrorOrder) => await applyMirrorOrder(await planMirrorOrder(given, context), context);
   const put = (key: string, value: string | undefined, lease = 0n): void =>
-    pair.target.commit([{ key: Buffer.from(key), value: value === undefined ? value : Buffer.from(value), lease }]);
+    void pair.target.commit([
+      { key: Buffer.from(key), value: value === undefined ? value : Buffer.from(value), lease },
+    ]);
   const orders = async (): Promise<Orders> => {
     await target.load();
     return target.orders;
@@ -155,8 +157,9 @@ test('a promotion at a time waits until the backups reach that time', async () =
 
 test('an order changes only its own part of the orders, and only --replace takes back a promoted target', async () => {
   const { order, orders, pair, put } = await stoppedMirror();
-  const after = async (given: MirrorOrder): Promise<string> => {
-    await order(given).catch(() => undefined);
+  const after = async (given: MirrorOrder, code?: string): Promise<string> => {
+    if (code === undefined) await order(given);
+    else await expect(order(given)).rejects.toMatchObject({ code });
     return Object.keys(await orders())
       .toSorted()
       .join(' ');
@@ -166,7 +169,9 @@ test('an order changes only its own part of the orders, and only --replace takes
   expect(await after({ kind: 'skip-deletions', prefix: 'app/' })).toBe('paused skips version');
   expect((await orders()).skips).toMatchObject([{ revision: 9 }, { deletionsBelow: 'app/', upTo: { revision: 4 } }]);
   expect(await after({ kind: 'repair' })).toBe('paused repair skips version');
-  expect(await after({ kind: 'promote', at: { revision: 8 } })).toBe('promoteAt promoteTimeline repair skips version');
+  expect(await after({ kind: 'promote', at: { revision: 8 } }, 'ETCD_TIMEOUT')).toBe(
+    'promoteAt promoteTimeline repair skips version',
+  );
   expect(await after({ kind: 'resume', replace: true })).toBe('repair skips version');
 
   await order({ kind: 'promote', at: { revision: 3 } });

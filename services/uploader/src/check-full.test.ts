@@ -23,31 +23,36 @@ function anchorAt(revision: number, history: 'same' | 'other'): HistoryAnchor {
 const check = (anchor: HistoryAnchor | undefined, more: Partial<FullCheckOptions> = {}) =>
   checkFull({ path, cluster, anchor, runs: undefined, headRevision: 5, clusterId: 1n, stale: false, signal, ...more });
 
-async function outcomesOf(run: (revision: number) => Promise<unknown>): Promise<string> {
-  const outcomes = await Promise.all(REVISIONS.map((revision) => orError(() => run(revision))));
-  return outcomes.map((outcome) => (isEtcdOpsError(outcome) ? outcome.code : 'ok')).join(' ');
+/** Returns the error code for each of the revisions that is refused. */
+async function failuresByRevision(run: (revision: number) => Promise<unknown>): Promise<Record<number, string>> {
+  const failures: Record<number, string> = {};
+  for (const revision of REVISIONS) {
+    const outcome = await orError(() => run(revision));
+    if (isEtcdOpsError(outcome)) failures[revision] = outcome.code;
+  }
+  return failures;
 }
 
 test('a full must hold the captured rows, unless they are compacted, or it is stale and ends before them', async () => {
-  expect(await outcomesOf((at) => check(anchorAt(at, 'same')))).toBe('ok ok ok ok CLUSTER_FORKED');
-  expect(await outcomesOf((at) => check(anchorAt(at, 'other'), { stale: true }))).toBe(
-    'ok CLUSTER_FORKED CLUSTER_FORKED CLUSTER_FORKED ok',
-  );
+  expect(await failuresByRevision((at) => check(anchorAt(at, 'same')))).toEqual({ 6: 'CLUSTER_FORKED' });
+  expect(await failuresByRevision((at) => check(anchorAt(at, 'other'), { stale: true }))).toEqual({
+    3: 'CLUSTER_FORKED',
+    4: 'CLUSTER_FORKED',
+    5: 'CLUSTER_FORKED',
+  });
 });
 
 test('a full must reach the revision that was read before it', async () => {
-  expect(await outcomesOf((headRevision) => check(undefined, { headRevision }))).toBe(
-    'ok ok ok ok SNAPSHOT_INCOMPLETE',
-  );
+  expect(await failuresByRevision((headRevision) => check(undefined, { headRevision }))).toEqual({
+    6: 'SNAPSHOT_INCOMPLETE',
+  });
 });
 
 test('rows that were captured during the transfer are compared, up to the last revision of the full', async () => {
   const before = anchorAt(3, 'same');
   const checked = await check(before);
   const again = (history: 'same' | 'other') =>
-    outcomesOf(async (at) => checkFullAgain(path, checked, { cluster, before, now: anchorAt(at, history) }));
-  expect([await again('same'), await again('other')]).toEqual([
-    'ok ok ok ok ok',
-    'ok ok CLUSTER_FORKED CLUSTER_FORKED ok',
-  ]);
+    failuresByRevision(async (at) => checkFullAgain(path, checked, { cluster, before, now: anchorAt(at, history) }));
+  expect(await again('same')).toEqual({});
+  expect(await again('other')).toEqual({ 4: 'CLUSTER_FORKED', 5: 'CLUSTER_FORKED' });
 });

@@ -112,8 +112,10 @@ describe('a change from the console', skipFor(missingServers()), () => {
     for await (const { data } of cluster.watch({ prefix: 'shown/', after, signal: stop.signal })) {
       if (answers.push(...data.changes) === 6) stop.abort();
     }
-    const contents = answers.map((answer) => /open|geheim/.exec(JSON.stringify(answer))?.[0] ?? '-');
-    expect(contents.join(' ')).toBe('open - - open - -');
+    const contents = answers.map((answer) => /open|geheim/.exec(JSON.stringify(answer))?.[0] ?? 'hidden');
+    const expected = { 'shown/plain': 'open', 'shown/secrets/a': 'hidden', 'shown/copy': 'hidden' };
+    expect(contents.slice(0, 3), 'read').toEqual(Object.values(expected));
+    expect(contents.slice(3), 'watched').toEqual(Object.values(expected));
   });
 
   test('has a history without the changed fields of a Secret, whatever its key', async () => {

@@ -33,9 +33,11 @@ test.for([
 ] as const)('a user who answers %j goes on only below %j', async ([answer, prefixes]) => {
   using _terminal = withTerminal([answer]);
   const reached: string[] = [];
-  await withChosenRegistry({ yes: false, plan: false }, async ({ registryPrefix }, check) => {
+  const running = withChosenRegistry({ yes: false, plan: false }, async ({ registryPrefix }, check) => {
     await check({ otherRegistries: [{ prefix: '/b' }] }, true);
     reached.push(...registryPrefix);
-  }).catch(() => undefined);
+  });
+  if (answer === '') await expect(running).rejects.toMatchObject({ code: 'CANCELLED' });
+  else await running;
   expect(reached).toEqual(prefixes);
 });
