@@ -61,12 +61,13 @@ async function writeToEtcd(
     skipped.map((key) => byKey.get(key)!).find((step) => takesOwners(step, encryption));
   const deletionStage = steps.find(isObjectDeletion)?.stage;
   await reserveNodePorts(puts, { store, registryPrefixes: saved.registryPrefixes, encryption });
+  const awaitCollector = await collectorPause(puts, { encryption, signal, onProgress });
   const report = await writeSteps(steps.map(toWrite), {
     store,
     signal,
     ttlOf: ttlsOf(request, saved),
-    beforeStage: await collectorPause(puts, { encryption, signal, onProgress }),
-    mayBegin: (stage, skipped) => stage !== deletionStage || endangeredAmong(skipped) === undefined,
+    beforeStage: async (stage, skipped) =>
+      stage === deletionStage && endangeredAmong(skipped) !== undefined ? 'stop' : await awaitCollector(stage),
     liveLeases: await leasesThatLive(plan, cluster),
     rebase: (key, today) => {
       const step = rebaseStep(byKey.get(key)!, today, { encryption, nowMs: Date.now() });
@@ -111,6 +112,7 @@ async function writeToEtcd(
   };
 }
 
+/** Compares the final values, because not only `compareVersions` changes owners: `reprieveClaim` does, too. */
 function takesOwners(
   { action, key, object, value, today }: RollbackStep,
   encryption: LocalRollbackContext['encryption'],

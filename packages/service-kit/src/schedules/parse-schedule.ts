@@ -97,7 +97,7 @@ export function scheduleProblems({
   return problems;
 }
 
-/** Asking ICU takes a quarter of a millisecond, and all schedules of a fleet usually name the same zone. */
+/** The clusters of a fleet usually name one zone. Asking ICU a thousand times takes 0.14 s of CPU and 30 MB. */
 let lastTimezone: string | undefined;
 
 export function isTimezone(name: string): boolean {

@@ -33,10 +33,8 @@ export interface WriteOptions {
    * @returns a step that keeps this change, `done` if it needs none, or undefined to leave the key alone.
    */
   rebase?: ((key: Buffer, today: LiveKey) => WriteStep | 'done' | undefined) | undefined;
-  /** Awaited before each stage but the first, once the earlier ones are written. */
-  beforeStage?: ((stage: number) => Promise<void>) | undefined;
-  /** Asked at the same time, with the keys that were left alone so far. False ends the writing. */
-  mayBegin?: ((stage: number, changedMeanwhile: readonly Buffer[]) => boolean) | undefined;
+  /** Awaited before each stage but the first, once the earlier ones are written. It gets the keys that were left alone so far. */
+  beforeStage?: ((stage: number, changedMeanwhile: readonly Buffer[]) => Promise<'stop' | void>) | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((written: number, bytes: number) => void) | undefined;
   clock?: Clock;
@@ -70,9 +68,8 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
       const next = batch[0]!.stage;
       if (next > stage) {
         await Promise.all(underWay);
-        if (options.mayBegin?.(next, report.changedMeanwhile) === false) break;
         await clock.sleep(STAGE_PAUSE_MS, signal);
-        await options.beforeStage?.(next);
+        if ((await options.beforeStage?.(next, report.changedMeanwhile)) === 'stop') break;
       } else {
         while (underWay.size >= pace.atOnce) await Promise.race(underWay);
         if (pace.restMs > 0) await clock.sleep(pace.restMs, signal);

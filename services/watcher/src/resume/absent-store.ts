@@ -60,6 +60,7 @@ async function detectOutage(
   { context, spec, signal }: StoreTools,
 ): Promise<EtcdOpsError> {
   let store: ObjectStore | undefined;
+  // The opening is not awaited, because it may be what hangs.
   opening.then((opened) => (store = opened)).catch(() => undefined);
   const successes = (): number => (store === undefined ? 0 : context.successesOf(store));
   const staysSilent = async (): Promise<boolean> => {
