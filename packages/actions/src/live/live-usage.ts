@@ -10,7 +10,7 @@ const VALUES_OF_PART_MIN = 4;
 const SAMPLE_OF_PART_MAX = 1_000;
 /** Keys in the samples of all parts, which are in memory: with many parts, each has a smaller sample. */
 const SAMPLED_KEYS_MAX = 200_000;
-/** Folders that are kept, those with the most keys: there may be millions, and only so many values are read. */
+/** Only the folders with the most keys are kept, because there may be millions and the number of values to read is limited. */
 const FOLDERS_MAX = VALUES_READ_MAX;
 const READS_AT_ONCE = 50;
 

@@ -45,7 +45,7 @@ export async function explainByVersions(error: unknown, { store, cluster, signal
   const described = view.kind === 'read' ? describeChanges(view) : undefined;
   if (described === undefined) return error;
   const { what, remedy, asOf } = described;
-  // Whoever has followed the advice, or reads backups from before it, has another problem.
+  // A user who has followed the advice, or reads backups from before it, has another problem.
   const isBeforeChanges = (store.asOfMs ?? Infinity) <= Date.parse(asOf);
   if (store.asOfMs === Date.parse(asOf) || (isBeforeChanges && error.code !== 'NO_BACKUP')) return error;
   return withMore(error, {

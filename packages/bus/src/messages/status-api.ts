@@ -10,7 +10,7 @@ import { isoTimeSchema, nameSchema, revisionSchema, timelineSchema } from './tas
 /** `etcdops.status`: returns the status of one cluster or of all. */
 export const statusRequestSchema = z.strictObject({
   cluster: nameSchema.exactOptional(),
-  /** Asks for a page of at most so many clusters, in the order of their names. */
+  /** Asks for a page of at most this many clusters, in the order of their names. */
   limit: z.number().int().min(1).exactOptional(),
   /** `next` of the page before. */
   after: nameSchema.exactOptional(),

@@ -3,7 +3,7 @@ import type { Bus } from '../connection.ts';
 import { statusAnswerSchema, type StatusAnswer } from '../messages/status-api.ts';
 import { callApi } from './call-api.ts';
 
-/** A restorer reads so many clusters well within the timeout of a request. */
+/** A restorer reads this many clusters well within the timeout of a request. */
 const PAGE_CLUSTERS = 100;
 
 /**

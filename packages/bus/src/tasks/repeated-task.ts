@@ -5,7 +5,7 @@ export function repeatedTaskId(id: string): string {
   return `${PREFIX}${id}`;
 }
 
-/** Whether the scheduler ordered this task because the one before it was given up. Its failure is no news. */
+/** Returns whether the task is the scheduler's retry of a failed one. Its failure is not reported again. */
 export function isRepeatedTask(id: string): boolean {
   return id.startsWith(PREFIX);
 }

@@ -46,7 +46,7 @@ export async function runHistory(options: HistoryOptions, words: readonly string
   const detail = given({ values: diff || undefined, fields: fields ? undefined : false });
   const needsEarlier = diff && output === 'table';
   const history = await readHistory({ ...requestOf(settled), ...span, ...detail, needsEarlier }, context);
-  // Whoever names kinds or objects asks for exactly their changes.
+  // A user who names kinds or objects asks for exactly their changes.
   const { namespace, kind, objectName, registryPrefix } = settled.options;
   const isFolded =
     output === 'table' && !options.showAll && namespace !== undefined && (kind ?? objectName) === undefined;

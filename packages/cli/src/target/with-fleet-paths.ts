@@ -7,7 +7,7 @@ import type { KnownCluster } from './known-cluster.ts';
 import { askFleet, fleetOfEnvironment, type Host } from './list-known.ts';
 import type { GivenCall } from './resolve-target.ts';
 
-/** The options that a fleet's configuration fills with paths. Whoever lacks one file of a group mostly lacks the others, too. */
+/** The options that a fleet's configuration fills with paths. A host that lacks one file of a group mostly lacks the others, too. */
 const PATH_GROUPS = [
   ['bucket', 'storeCredentialsFile', 'storeCredentialsDir', 'storeCacert'],
   ['cacert', 'cert', 'key', 'etcdPasswordFile', 'maintenancePasswordFile'],

@@ -16,7 +16,7 @@ export interface RegisteredDaemon {
 }
 
 interface Entry extends RegisteredDaemon {
-  /** Tell the daemon from a later process with its id, and from one of another host that shares the home directory. */
+  /** The start time and `place` distinguish the daemon from a later process with its pid, and from one on another host. */
   started: string | undefined;
   place: string;
 }

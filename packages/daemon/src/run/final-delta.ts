@@ -58,12 +58,12 @@ export async function flush(bus: Bus, cluster: string): Promise<void> {
       throw new Error(`sequence ${lastSequence} was not stored within ${FLUSH_TIMEOUT_MS} ms`);
     }
     // Busy: an earlier cut is running; ours follows it.
-    asked ||= (await ask(bus, cluster, { id, cutSequence: lastSequence })) === 'accepted';
+    asked ||= (await requestDelta(bus, cluster, { id, cutSequence: lastSequence })) === 'accepted';
     await delay(POLL_PAUSE_MS);
   }
 }
 
-async function ask(bus: Bus, cluster: string, task: { id: string; cutSequence: number }): Promise<string> {
+async function requestDelta(bus: Bus, cluster: string, task: { id: string; cutSequence: number }): Promise<string> {
   const createdAt = new Date().toISOString();
   return await dispatchTask(bus, { version: 1, ...task, kind: 'delta', cluster, cause: 'flush', createdAt });
 }

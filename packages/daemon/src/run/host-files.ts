@@ -159,7 +159,7 @@ export class HostFilesBackup {
     }
   }
 
-  /** A second cluster with the same name waits for its turn, and its files must not come beside the fulls of the first. */
+  /** Checks that a full is of this host's etcd, because another cluster with the same name may be writing to the repository. */
   async #isOurs(fullKey: string): Promise<boolean> {
     const { cluster } = this.#context;
     const store = await this.#openStore();

@@ -18,7 +18,7 @@ export interface HostProblemsOptions {
   clock: Clock;
 }
 
-/** The end of a problem is sent within this time. */
+/** This host stays a sender for this long after its last problem, so that it can send the resolved alert. */
 const ENDING_MS = 180_000;
 const RECIPIENTS_PERIOD_MS = 60_000;
 const TIMEOUT_MS = 5_000;
@@ -55,7 +55,7 @@ export class HostProblems {
     return this.#seenMs.size > 0;
   }
 
-  /** Keeps the notices of this host out of the repository. The active daemon does not see their problems, and would announce their end. */
+  /** Keeps this host's alerts out of the repository. The active daemon does not see their problems, and would resolve them. */
   unlessReporting(shared: SharedLog): SharedLog {
     return {
       read: async () => (this.isReporting ? undefined : await shared.read()),
@@ -63,7 +63,7 @@ export class HostProblems {
     };
   }
 
-  /** Adds them to an observation. A fenced host says nothing else, because its etcd may not be the cluster. */
+  /** Adds this host's problems to an observation. A fenced host reports nothing else, because its etcd may be a clone. */
   async addTo(observe: () => Promise<Observation>, { isStandby }: { isStandby: boolean }): Promise<Observation> {
     const { cluster, fenceFiles, clock } = this.#options;
     const problems = await readFenceProblems(fenceFiles);

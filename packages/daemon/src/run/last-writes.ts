@@ -6,7 +6,7 @@ import { unlessBusy } from './unless-busy.ts';
 
 const POLL_MS = 50;
 /** Timeout for all clusters together, because the shutdown of the daemon waits for it. */
-const ON_THEIR_WAY_MS_MAX = 2_000;
+const CAPTURE_TIMEOUT_MS = 2_000;
 
 /**
  * On shutdown, waits until everything that the clusters had acknowledged by then is captured: a write may still be in flight to the
@@ -18,7 +18,7 @@ export function createLastWrites(context: ServiceContext): Service {
     health: () => ({ live: true, ready: true, detail: 'waits for the end' }),
     async run(signal) {
       await whenAborted(signal);
-      const inTime = AbortSignal.timeout(ON_THEIR_WAY_MS_MAX);
+      const inTime = AbortSignal.timeout(CAPTURE_TIMEOUT_MS);
       await Promise.all(context.clusters.all().map((spec) => awaitHead(spec, context, inTime)));
     },
   };

@@ -78,7 +78,7 @@ export function createPrivateServerGuard(options: {
   };
 }
 
-/** Tells a server that needs a restart from one that waits for room. Only some versions recover by themselves. */
+/** Detects a server that rejects writes although its disk has room again. Only some versions recover from that without a restart. */
 class WriteCheck {
   isFailing = false;
   readonly #stateDir: string;

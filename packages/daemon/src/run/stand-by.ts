@@ -27,9 +27,9 @@ export interface StandbyOptions {
 }
 
 const POLL_PERIOD_MS = 10_000;
-/** Two daemons mostly meet when they start together. After this many polls, the active one lists the writers only once in as many. */
+/** After this many polls, the writers are listed only in every sixth poll, because conflicts mostly arise when daemons start together. */
 const POLLS_PER_LISTING = 6;
-/** In the state directory: the writer id of the daemon that ran here last. After a crash its record is still valid, and no reason to wait. */
+/** The file with the writer id of the daemon that ran here last. Its record is still valid after a crash, but is no reason to wait. */
 const OWN_WRITER = 'writer-id';
 
 /**
@@ -38,7 +38,7 @@ const OWN_WRITER = 'writer-id';
  * ended by itself.
  */
 export async function runWhenElected(options: StandbyOptions): Promise<void> {
-  // The evidence outlives a turn as the writer, because a clone that started together with its origin yields to it after seconds.
+  // The evidence is kept across takeovers, because a clone that starts together with its origin is active for a few seconds.
   const divergence = new DivergenceCheck();
   while (await waitForTurn(options, divergence)) {
     divergence.noteTakeover();

@@ -22,8 +22,8 @@ const TIMEOUT_MS = 5_000;
 const TAKEOVER_MS = 150_000;
 
 /**
- * Judges a cluster for a daemon that stands by, as soon as no other daemon renews its record. No standby takes over while etcd is out, so
- * without this the loss of the active daemon's host and one more would be reported by none.
+ * Observes the cluster from a standby while no daemon renews its writer record. No standby takes over during an outage of etcd,
+ * so a lost quorum that includes the active daemon's host would otherwise go unreported.
  */
 export class StandbyObserver {
   readonly #spec: ClusterSpec;
@@ -59,7 +59,7 @@ export class StandbyObserver {
     const sinceMs = this.#unattendedSinceMs;
     if (sinceMs === undefined) {
       // Without the store, this daemon could not see that the active one has sent the problem.
-      const lost = problems.length === 0 ? await this.#lostQuorum() : [];
+      const lost = problems.length === 0 ? await this.#checkQuorum() : [];
       this.#hasNoQuorum = lost.length > 0;
       return partialObservation(lost.map((problem) => ({ cluster: this.#spec.name, problem, isOfStandby: true })));
     }
@@ -75,7 +75,7 @@ export class StandbyObserver {
   }
 
   /** The active daemon may have died with the majority, which its record shows only after a minute. */
-  async #lostQuorum(): Promise<HealthProblem[]> {
+  async #checkQuorum(): Promise<HealthProblem[]> {
     const nowMs = this.#clock.now();
     if (!this.#hasNoQuorum) {
       if (nowMs < this.#probeDueMs) return [];

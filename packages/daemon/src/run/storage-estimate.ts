@@ -18,7 +18,7 @@ export function announceDefaultStorage(clusters: readonly ClusterSpec[], logger:
   const affected = clusters.filter(keepsDefaultFulls);
   const announce = async (): Promise<void> => {
     const measured = affected.length <= MEASURED_CLUSTERS_MAX ? affected : [];
-    const sizes = await Promise.all(measured.map((cluster) => databaseBytes(cluster, cancel.signal)));
+    const sizes = await Promise.all(measured.map((cluster) => readDatabaseBytes(cluster, cancel.signal)));
     if (cancel.signal.aborted) return;
     logger.info(
       { clusters: affected.length, ...estimateStorage(sizes) },
@@ -42,7 +42,7 @@ export function estimateStorage(sizes: readonly (number | undefined)[]): { willS
   return { willStore: `at least ${formatBytes(fullsBytes)}`, fullsBytes };
 }
 
-async function databaseBytes(spec: ClusterSpec, signal: AbortSignal): Promise<number | undefined> {
+async function readDatabaseBytes(spec: ClusterSpec, signal: AbortSignal): Promise<number | undefined> {
   try {
     const access = { ...etcdAccess(spec), connectTimeoutMs: TIMEOUT_MS, requestTimeoutMs: TIMEOUT_MS };
     await using cluster = await EtcdCluster.connect(access, { signal, othersMsMax: 0 });

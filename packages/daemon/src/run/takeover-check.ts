@@ -28,7 +28,7 @@ export class TakeoverCheck {
   #wasFenced = false;
   /** The given endpoints may not lead to the recorded members. */
   #isInDoubt = false;
-  /** Until then, a host that this one may be a clone of goes first. */
+  /** Until this time, it does not take over from a host of which it may be a clone. */
   #yieldsUntilMs: number;
 
   constructor(options: TakeoverOptions) {
@@ -108,7 +108,7 @@ export class TakeoverCheck {
     }
   }
 
-  /** Notes where etcd is, and returns the member that told it. Without a quorum there is none. */
+  /** Records etcd's revision and raft index, and returns the member that answered. Returns undefined without a quorum. */
   async #sample(etcd: EtcdCluster): Promise<EtcdMember | undefined> {
     const chosen = await etcd.chooseForWatch({ signal: this.#options.signal }).catch(() => undefined);
     const status = await chosen?.member.status().catch(() => undefined);

@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/core';
 
 /** A daemon whose etcd has not answered for this long leaves the cluster to one that reaches another member. */
-const BLIND_MS_MAX = 300_000;
+const ETCD_SILENT_MS_MAX = 300_000;
 
 /**
  * The writer records of one cluster, for all parts of a daemon. At Amazon S3, a listing costs as much as twelve reads. So while the active
@@ -43,7 +43,7 @@ export class WriterPoll {
     const isRenewed = read !== undefined && !isDeepStrictEqual(read.record, followed.record);
     const entry = isRenewed ? { ...read, ...(await store.stat(read.key)) } : read;
     this.#entries = this.#entries.flatMap((one) => (one.key === followed.key ? (entry ?? []) : one));
-    if (entry === undefined || !isAtWork(entry, nowMs) || nowMs >= renewalDueMs(entry)) return await this.list(signal);
+    if (entry === undefined || !isActive(entry, nowMs) || nowMs >= renewalDueMs(entry)) return await this.list(signal);
     this.#readMs = nowMs;
     return this.#entries;
   }
@@ -70,13 +70,15 @@ export function activeWriter(entries: readonly WriterEntry[], ownNowMs: number):
   const nowMs = Math.max(ownNowMs, ...entries.map(({ modifiedAtMs }) => modifiedAtMs));
   const rank = ({ writer, record }: WriterEntry): string => `${record.since} ${writer}`;
   return entries
-    .filter((entry) => isAtWork(entry, nowMs))
+    .filter((entry) => isActive(entry, nowMs))
     .toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1))[0];
 }
 
-function isAtWork(entry: WriterEntry, nowMs: number): boolean {
+function isActive(entry: WriterEntry, nowMs: number): boolean {
   const { record, modifiedAtMs } = entry;
   return (
-    record.state === 'writes' && isLiveWriter(entry, nowMs) && modifiedAtMs - Date.parse(record.seenAt) <= BLIND_MS_MAX
+    record.state === 'writes' &&
+    isLiveWriter(entry, nowMs) &&
+    modifiedAtMs - Date.parse(record.seenAt) <= ETCD_SILENT_MS_MAX
   );
 }

@@ -14,7 +14,7 @@ export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
 export interface CopyBesideOptions {
   /** Size of the source. */
   bytes: number;
-  /** Only so many of its first bytes are written; default: all. The pieces cover all. */
+  /** Only this many of its first bytes are written; default: all. The pieces cover all. */
   writtenBytes?: number | undefined;
   pieceBytes: number;
   /** Receives the pieces in the order of the file. What it throws ends the copy. */

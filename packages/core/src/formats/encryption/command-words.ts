@@ -2,7 +2,7 @@ import { invalidKeys } from './key-file.ts';
 
 /** One piece of a word, or the space between words. Quotes and backslashes work as in a POSIX shell; nothing is expanded. */
 const PIECE = /(?<space>\s+)|'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\[^])*)"|\\(?<escaped>[^])|(?<plain>[^\s'"\\]+)/y;
-/** A shell would act on these, so whoever writes them expects one. */
+/** These characters have a meaning in a shell, so a command that contains them was written for one. */
 const OF_SHELL = /[|;&<>`$]/;
 const NO_SHELL = {
   en: 'No shell runs it. Put pipes and variables into a script and name that, or quote the character if it is meant as it is.',

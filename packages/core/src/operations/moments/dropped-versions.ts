@@ -8,7 +8,7 @@ import { keyAfter, type KeyVersion, type Moment } from './moment.ts';
 /** Memory for the versions of one reading; older ones are read again when they are asked for. */
 const READ_BYTES_MAX = 16 * 1024 * 1024;
 const VERSION_OVERHEAD_BYTES = 300;
-/** Callers ask in key order, so one reading also serves the next keys: at most so many, with so many bytes of current values. */
+/** Callers ask in key order, so one read also prefetches the next keys. These limit their number and the size of their values. */
 const KEYS_MAX = 1024;
 const VALUE_BYTES_MAX = 2 * 1024 * 1024;
 

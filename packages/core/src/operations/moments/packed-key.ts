@@ -11,7 +11,7 @@ export const PACKED_BYTES = 2;
 
 const IS_LITTLE_ENDIAN = endianness() === 'LE';
 
-/** The words that hold so many bytes. */
+/** The words that hold this many bytes. */
 export function wordsFor(bytes: number): number {
   return (bytes + 3) >>> 2;
 }

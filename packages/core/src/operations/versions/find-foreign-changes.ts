@@ -119,7 +119,7 @@ async function judgeHistory(history: History, evidence: Evidence): Promise<Forei
   if (ENDED_IN_PLACE.has(parsed.kind) && versions.at(-1)!.bytes === ENDED_RECORD.length) return undefined;
   const replacedAtMs = await (REWRITTEN.has(parsed.kind) ? spoiledRecord : spoiledObject)(history, evidence);
   const deletions = DELETED_BY_MARK.has(parsed.kind) ? deletionTimes(versions) : [];
-  // What retention has removed is missed by nobody, whatever happened to it before.
+  // An object that retention has removed is no loss, whatever happened to it before.
   if (isDeleted(versions) && evidence.own.has(key, deletions.at(-1))) return undefined;
   if (replacedAtMs !== undefined) {
     const wasGone = versionAt(versions, replacedAtMs - 1) === undefined;
