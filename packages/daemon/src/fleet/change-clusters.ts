@@ -71,7 +71,7 @@ export async function addClusters(
 
 /**
  * Returns the revisions of the new specs. Without `replicas`, their streams get the copies that the fleet has.
- * @throws PlanRefusal unless all of them fit; EtcdOpsError CONFIG_INVALID when a name is taken.
+ * @throws NatsCapacityError unless all of them fit; EtcdOpsError CONFIG_INVALID when a name is taken.
  */
 export async function registerClusters(
   bus: Bus,
@@ -90,7 +90,7 @@ export async function registerClusters(
   return revisions;
 }
 
-/** @throws PlanRefusal */
+/** @throws NatsCapacityError */
 async function checkRoom(bus: Bus, clusters: readonly ClusterSpec[]): Promise<void> {
   try {
     const plan = await planWithinRoom({ core: bus }, { clusters, isPruned: () => false });

@@ -44,7 +44,7 @@ const ROOM_UNKNOWN = {
 
 /**
  * Brings a fleet to the state of its file. `onPlan` gets the plan before any change, and a new one if the fleet turned out to differ.
- * @throws PlanRefusal, also with `plan`; EtcdOpsError of the bus.
+ * @throws NatsCapacityError, also with `plan`; EtcdOpsError of the bus.
  */
 export async function applyFleet(
   options: ApplyFleetOptions,

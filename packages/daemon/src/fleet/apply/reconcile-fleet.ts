@@ -32,7 +32,7 @@ export interface ReconcileHooks {
   onReserved?: () => Promise<void>;
 }
 
-/** @throws PlanRefusal; EtcdOpsError CLUSTER_SPEC_CHANGED when other writers do not come to rest. */
+/** @throws NatsCapacityError; EtcdOpsError CLUSTER_SPEC_CHANGED when other writers do not come to rest. */
 export async function reconcileFleet(
   accounts: Accounts,
   desired: DesiredFleet,
@@ -66,7 +66,7 @@ export async function reconcileFleet(
   }
 }
 
-/** Does the steps 1 to 3, and returns the plan whose streams are in place. @throws PlanRefusal */
+/** Does the steps 1 to 3, and returns the plan whose streams are in place. @throws NatsCapacityError */
 export async function reserveFleet(
   accounts: Accounts,
   desired: DesiredFleet,

@@ -20,7 +20,7 @@ const MEASUREMENTS_MAX = 10;
 
 /**
  * Plans with the room that NATS reports, and changes nothing.
- * @throws PlanRefusal for a number of copies that NATS cannot keep.
+ * @throws NatsCapacityError for a number of copies that NATS cannot keep.
  */
 export async function planWithinRoom(
   accounts: Accounts,
