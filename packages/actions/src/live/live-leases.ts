@@ -86,8 +86,9 @@ export class LeaseAdmin {
     const { TTL, keys } = await this.#facts(ID);
     // For a lease that has ended, etcd says so when it is revoked.
     const hasEnded = Number(TTL) < 0;
-    if (action.keys !== undefined && action.keys !== keys.length && !hasEnded)
+    if (action.keys !== undefined && action.keys !== keys.length && !hasEnded) {
       throw new LiveChangeError('LEASE_CHANGED');
+    }
     for (const key of keys) {
       if ((await this.#owners.ownerOf(key)) !== undefined) throw new LiveChangeError('KEY_OWNED');
     }

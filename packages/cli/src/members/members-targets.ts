@@ -70,8 +70,9 @@ async function fleetTargets(options: TargetOptions): Promise<Targets> {
   });
   // The list of a whole fleet would otherwise wait for each of its stores.
   const [only, ...more] = targets;
-  if (only?.spec !== undefined && more.length === 0)
+  if (only?.spec !== undefined && more.length === 0) {
     only.access = await readAccessWithRecord(only.spec, openGivenStore);
+  }
   const kept = opened.move();
   return { targets, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }

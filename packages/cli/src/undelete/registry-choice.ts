@@ -39,8 +39,9 @@ export async function withChosenRegistry<Typed extends { registryPrefix?: string
     if (canAsk(typed)) return await ask(others);
     // The newest deletion is not the one of this plan, or the plan would report success while the namespace stays deleted.
     const isWrong = others.some(({ deleted }) => deleted !== undefined) && (deletions !== undefined || !hasWork);
-    if (isWrong && !typed.plan)
+    if (isWrong && !typed.plan) {
       throw new EtcdOpsError('USAGE', { message: describeRegistries(others), remedy: advice(others) });
+    }
     const [{ en, zh }, remedy] = [describeRegistries(others), advice(others)];
     const warning = {
       en: `${en}. This plan is for ${REGISTRY_PREFIX}. ${remedy.en}`,

@@ -174,8 +174,9 @@ export class ChangeScanner {
       if (this.#remembered !== undefined) this.#remember(block, row, isLeased);
       return;
     }
-    if (++this.#objects <= LEARN_INTERVAL || this.#objects % LEARN_INTERVAL === 0)
+    if (++this.#objects <= LEARN_INTERVAL || this.#objects % LEARN_INTERVAL === 0) {
       this.#registries.learn(this.#name(data));
+    }
     // Objects with leases are events and heartbeats.
     if (isLeased) return;
     if (isCreation) this.#addCreation(data, block.main(row));

@@ -114,8 +114,9 @@ async function secretFile({ secretName: name, key }: SecretValue, declaration: D
 
 async function keysIn(secretName: string, { keysOf }: Declaration): Promise<readonly string[]> {
   const keys = await keysOf(secretName);
-  if (keys === undefined)
+  if (keys === undefined) {
     throw new ConditionError('SecretMissing', `There is no Secret ${secretName} in this namespace.`);
+  }
   return keys;
 }
 

@@ -216,8 +216,9 @@ export class Announcer {
           : resolvedEvent(alerts, what, wording),
       );
     };
-    if (await sender.offer(channel, compose, signal))
+    if (await sender.offer(channel, compose, signal)) {
       await this.#serialize(() => this.#record(channel, messages.flat()));
+    }
   }
 
   async #record(channel: string, sent: readonly LoggedAlert[]): Promise<void> {

@@ -110,8 +110,9 @@ export class FrameGatherer implements RevisionTarget {
     const frame = this.#closed.shift();
     if (frame === undefined) return undefined;
     this.#closedBytes -= frame.rowBlock.length;
-    if (this.#paused && (!this.readable || this.gatheredBytes < this.#limits.gatheredBytesMax / 2))
+    if (this.#paused && (!this.readable || this.gatheredBytes < this.#limits.gatheredBytesMax / 2)) {
       this.#setPaused(false);
+    }
     return frame;
   }
 

@@ -195,8 +195,9 @@ export class ClusterCapture {
       await this.#members.reroute(hash, signal);
     }
     this.#failedWith = '';
-    if (this.#preferredEndpoints?.some((endpoint) => this.#endpoints().includes(endpoint)) === false)
+    if (this.#preferredEndpoints?.some((endpoint) => this.#endpoints().includes(endpoint)) === false) {
       this.#preferredEndpoints = undefined;
+    }
   }
 
   /**

@@ -85,8 +85,9 @@ async function followAdvice(site: Site, operator: Operator, findings: string[]):
     if (isDone) continue;
     const sound = truth.members.filter(({ isSound }) => isSound === true);
     if (advice?.manual?.id === 'choose-data' && sound.length * 2 <= truth.members.length) return 'person';
-    if (++idle === IDLE_INSPECTIONS_MAX)
+    if (++idle === IDLE_INSPECTIONS_MAX) {
       throw new Error(`the advice leads nowhere: ${advice?.problem ?? 'no verdict'}`);
+    }
     await delay(IDLE_MS);
   }
   throw new Error(`the advice has not ended after ${INSPECTIONS_MAX} steps`);

@@ -51,8 +51,9 @@ const SAID_BY_GATEWAYS = [401, 403, 407, 408, 429];
  */
 export function isRefusalByStatus({ status, headers }: Omit<WireAnswer, 'body'>): boolean {
   // S3 and OSS redirect only with 301 and 307.
-  if (status === 302 || status === 303)
+  if (status === 302 || status === 303) {
     throw new WrongAnswer(`a redirection to ${redirectOrigin(headers['location'])}`);
+  }
   return status >= 500 || SAID_BY_GATEWAYS.includes(status);
 }
 
