@@ -67,7 +67,7 @@ async function openSsh(label: string, destination: string, given: readonly strin
   await using opened = new AsyncDisposableStack();
   const { path } = opened.use(await makeScratch(SOCKET_FOLDER));
   const shellWith = (...more: string[]): HostShell => {
-    const options = [...OPTIONS, ...given, `ControlPath=${path}/ssh`, ...more].flatMap((option) => ['-o', option]);
+    const options = [...OPTIONS, `ControlPath=${path}/ssh`, ...more, ...given].flatMap((option) => ['-o', option]);
     return {
       label,
       sudo: [],
