@@ -160,3 +160,15 @@ test.each([
   const lost = lostStates(pinned(inventoryOf([old, empty, later], []), old, 2));
   expect(lost.map(({ before }) => before.revision)).toEqual(open);
 });
+
+test('a loss that a restore has repaired does not return with the next loss', () => {
+  const old = full(400, 300);
+  const later = (timeline: number, revision: number, keys: number, at: number): SampleFull => ({
+    revision,
+    timeline,
+    createdAtMs: minute(at),
+    manifest: { keys, clusterId: 'a', raftIndex: 4, origins: [] },
+  });
+  const fulls = [old, later(2, 1, 0, 1_000), later(2, 6_000_000, 300, 2_000), later(3, 1, 0, 3_000)];
+  expect(lostStates(pinned(inventoryOf(fulls, []), old, 2))).toEqual([]);
+});

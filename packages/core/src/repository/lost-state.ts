@@ -72,6 +72,14 @@ export function lostStates(inventory: Inventory): LostState[] {
     // An etcd at revision 1 was never written to.
     const isOpen = timeline >= chosen.timeline && revision > 1;
     if (what === undefined && !isOpen) return [];
+    // The next loss would otherwise bring a repaired one back, with the advice to restore its outdated state.
+    const between = found.filter((full) => full.timeline > timeline && full.timeline < newest.timeline);
+    if (
+      !isOpen &&
+      between.some(({ manifest }) => wasRestored(manifest) && !areMostKeysLost(before.manifest, manifest))
+    ) {
+      return [];
+    }
     const endMs = restorableRanges(inventory).find(
       (range) => range.timeline === timeline && range.to === revision,
     )?.toTimeMs;
