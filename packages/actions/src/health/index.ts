@@ -67,6 +67,7 @@ export {
 } from './reach-cluster.ts';
 export { partitionedError, findMajorityElsewhere } from './entry-points.ts';
 export { MemberReader, readMembers, type HashMode } from './read-members.ts';
+export { hasVote, votesNeeded } from './votes.ts';
 export { Refusal } from './way-out.ts';
 export { readBackupFacts, withStoredEnd, type BackupFacts } from './backup-facts.ts';
 export {

@@ -6,7 +6,8 @@
  *
  * What always holds:
  * - Nothing is kept between calls. The member list shows how far an interrupted call, or kubeadm, has come.
- * - A member joins as a learner and copies the leader, so a member with the data of the majority leads first.
+ * - Unless its caller asks for a voter, a member joins as a learner. It copies the leader, so a member with
+ *   the data of the majority leads first.
  * - A learner is compared before it votes (`promote-learner.ts`). It gives its hash only on its peer URL. Where that is closed to clients,
  *   it is promoted if all voters are equal, and compared afterwards.
  * - A joined member whose file has grown near the quota is defragmented.
@@ -24,3 +25,4 @@ export {
 export { type WantedFull, type MemberContext, type MemberEvent, type TakenFull } from './member-context.ts';
 export type { Change } from './members-request.ts';
 export { memberChangeResultSchema, type MemberChangeResult } from './members-result.ts';
+export { memberAt } from './perform-step.ts';

@@ -91,7 +91,11 @@ export async function performStep(
 async function perform(step: ChangeStep, client: EtcdMember, signal: AbortSignal): Promise<void> {
   switch (step.kind) {
     case 'add-learner':
-      return await changeMembers(client, { kind: 'add-learner', peerUrls: step.peerUrls }, { signal });
+      return await changeMembers(
+        client,
+        { kind: step.asVoter === true ? 'add-voter' : 'add-learner', peerUrls: step.peerUrls },
+        { signal },
+      );
     case 'update':
       return await changeMembers(client, { kind: 'update', id: step.member.id, peerUrls: step.peerUrls }, { signal });
     case 'move-leader':
@@ -135,7 +139,9 @@ function describeStep(step: ChangeStep): LocalizedText {
   const name = subjectOf(step);
   switch (step.kind) {
     case 'add-learner':
-      return { en: `${name} was added as a learner`, zh: `已将 ${name} 添加为 learner` };
+      return step.asVoter === true
+        ? { en: `${name} was added as a voter`, zh: `已将 ${name} 添加为投票成员` }
+        : { en: `${name} was added as a learner`, zh: `已将 ${name} 添加为 learner` };
     case 'promote':
       return { en: `${name} votes now`, zh: `${name} 已成为投票成员` };
     case 'remove':

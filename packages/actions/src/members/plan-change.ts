@@ -11,7 +11,7 @@ import { findMember, requireMember } from './find-member.ts';
 import type { Change } from './members-request.ts';
 
 export type ChangeStep =
-  | { kind: 'add-learner'; name: string; peerUrls: readonly string[] }
+  | { kind: 'add-learner'; name: string; peerUrls: readonly string[]; asVoter?: boolean }
   | { kind: 'promote' | 'remove'; member: AssessedMember }
   | { kind: 'update'; member: AssessedMember; peerUrls: readonly string[] }
   | { kind: 'move-leader'; from: AssessedMember; to: AssessedMember };

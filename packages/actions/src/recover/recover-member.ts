@@ -203,7 +203,9 @@ class MemberRun {
       await this.#leadSound();
     }
     if (steps.includes('remove')) await this.#remove(rejoin);
-    if (steps.includes('add')) await this.#perform({ kind: 'add-learner', name, peerUrls });
+    if (steps.includes('add')) {
+      await this.#perform({ kind: 'add-learner', name, peerUrls, asVoter: request.asVoter === true });
+    }
     if (steps.includes('start')) {
       const learned = await learnSettings(this.#cluster.members, this.#context.access, rejoin);
       await onProgress({ kind: 'start', start: startOf(rejoin, this.#cluster, request, learned) });

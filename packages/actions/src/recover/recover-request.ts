@@ -17,6 +17,10 @@ export type SpaceRequest = z.input<typeof spaceRequestSchema>;
 export const memberRecoveryRequestSchema = z.object({
   members: z.array(z.string().min(1)).min(1).describe('names, ids or peer URLs'),
   peerUrls: z.array(z.string()).optional().describe('URL, or name=URL; default: the previous ones'),
+  asVoter: z
+    .boolean()
+    .optional()
+    .describe('for a member that cannot start as a learner; it is compared after it has joined'),
   stopped,
   timeoutMs,
   hash: hashField,

@@ -96,7 +96,7 @@ export function encodeMemberList({ linearizable }: { linearizable: boolean }): B
 }
 
 export type MemberChange =
-  | { kind: 'add-learner'; peerUrls: readonly string[] }
+  | { kind: 'add-learner' | 'add-voter'; peerUrls: readonly string[] }
   | { kind: 'promote' | 'remove'; id: bigint }
   | { kind: 'update'; id: bigint; peerUrls: readonly string[] };
 
@@ -105,8 +105,9 @@ export function encodeMemberChange(change: MemberChange): { name: string; reques
   const request = new ByteWriter();
   switch (change.kind) {
     case 'add-learner':
+    case 'add-voter':
       for (const url of change.peerUrls) request.bytes(1, url);
-      return { name: 'MemberAdd', request: request.integer(2, true).finish() };
+      return { name: 'MemberAdd', request: request.integer(2, change.kind === 'add-learner').finish() };
     case 'promote':
       return { name: 'MemberPromote', request: request.integer(1, change.id).finish() };
     case 'remove':

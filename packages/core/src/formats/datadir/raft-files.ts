@@ -30,10 +30,7 @@ export function encodeRaftFiles(
 ): RaftFiles {
   const commit = membership.members.length;
   const types = WAL_RECORD_TYPES;
-  const wal = new WalEncoder();
-  wal.append(types.crc);
-  wal.append(types.metadata, new ProtoWriter().varint(1, memberId).varint(2, membership.clusterId).finish());
-  wal.append(types.snapshot, new ProtoWriter().varint(1, 0).varint(2, 0).finish());
+  const wal = beginWal(memberId, membership.clusterId);
   membership.members.forEach((member, index) => {
     const change = new ProtoWriter()
       .varint(1, 0)
@@ -60,6 +57,29 @@ export function encodeRaftFiles(
     snap: encodeRaftSnapshot(membership, { index: commit, term: RESTORED_TERM }),
     snapName: raftSnapshotName(RESTORED_TERM, commit),
   };
+}
+
+function beginWal(memberId: bigint, clusterId: bigint): WalEncoder {
+  const wal = new WalEncoder();
+  wal.append(WAL_RECORD_TYPES.crc);
+  wal.append(WAL_RECORD_TYPES.metadata, new ProtoWriter().varint(1, memberId).varint(2, clusterId).finish());
+  wal.append(WAL_RECORD_TYPES.snapshot, new ProtoWriter().varint(1, 0).varint(2, 0).finish());
+  return wal;
+}
+
+/**
+ * Writes the data directory of a member that was added to a running cluster and has received nothing yet. With a log, etcd ignores its
+ * --initial-cluster flags, so the member joins even where those say `new`. It learns the leader's address from the leader's requests.
+ */
+export async function writeJoiningMember(
+  { memberId, clusterId }: { memberId: bigint; clusterId: bigint },
+  { dataDir, walDir = join(dataDir, 'member', 'wal') }: { dataDir: string; walDir?: string },
+): Promise<void> {
+  await makePrivateDirectory(join(dataDir, 'member', 'snap'));
+  await makePrivateDirectory(walDir);
+  await writeNewFile(join(walDir, FIRST_WAL_NAME), beginWal(memberId, clusterId).finish(), WAL_FILE_BYTES);
+  await syncDirectory(walDir);
+  await syncDirectory(join(dataDir, 'member'));
 }
 
 /**
