@@ -69,8 +69,8 @@ export { computeMembership, type Membership } from './formats/datadir/membership
 export { RECEIPT_NAME } from './formats/datadir/receipt.ts';
 export { readRaftSnapshot } from './formats/datadir/raft-snapshot-reader.ts';
 export { ETCD_TARGETS, targetOfVersion, type EtcdTarget } from './formats/datadir/store-buckets.ts';
-export { encodeRaftFiles } from './formats/datadir/raft-files.ts';
 export { occupies } from './formats/datadir/broken-name.ts';
+export { encodeRaftFiles, writeJoiningMember } from './formats/datadir/raft-files.ts';
 export { identityOfWal } from './formats/datadir/wal-identity.ts';
 export { FIRST_WAL_NAME } from './formats/datadir/wal-format.ts';
 export { type Codec } from './formats/codec/codec.ts';
@@ -336,6 +336,7 @@ export {
 } from './repository/recorded-cluster.ts';
 export { RepositoryClaim, type Kinship, type WriterFacts } from './repository/repository-claim.ts';
 export { authDiffers, laterAuthChange, usersOf, type AuthState, type RestoredUsers } from './repository/auth-state.ts';
+export { BCRYPT_HASH, hashPassword, matchPassword, type PasswordMatch } from './formats/datadir/user-passwords.ts';
 export { recordUndone } from './operations/retention/record-undone.ts';
 export { areMostKeysLost, isOtherCluster, lostStates, openLosses, type LostState } from './repository/lost-state.ts';
 export { planRestoreFrom, resolveTime } from './repository/resolve-time.ts';

@@ -31,3 +31,4 @@ export { type FoundKey } from './wire/key-responses.ts';
 export { type AlarmKind, type EtcdAlarm, type MemberInfo, type ResponseHeader } from './wire/responses.ts';
 export { countKeysAtRevision, firstKeysAtRevision, readKeysAtRevisions } from './keys-at-revision.ts';
 export { compareHistory, type HistoryOutcome } from './compare-history.ts';
+export { readPassword } from './grpc/login.ts';

@@ -49,6 +49,7 @@ const WARNINGS_ZH: { readonly [Id in WarningId]: (facts: WarningFacts<Id>) => st
     `revision ${full} 的全量备份截取到 ${revision}：其间结束的租约未知，用户与权限为 ${full} 时的状态。`,
   usersChangedLater: ({ time }) =>
     `用户、角色或密码在 ${time} 之前已有变更，而该状态中仍是变更前的内容：请在启动后重做这些变更。`,
+  passwordsKept: ({ users }) => `${users.join('、')} 使用所给的密码，而不是备份中的密码。恢复每个成员时都要指定它。`,
   authEnabledLater: ({ time }) =>
     `该状态【无需密码】即可访问，而集群在 ${time} 之前已启用认证。请在启动后检查用户，并执行 \`etcdctl auth enable\`。`,
   newerTimelineEmpty: ({ newer, timeline }) => `时间线 ${newer} 已开始，但尚无内容：这是时间线 ${timeline} 的末尾。`,

@@ -34,7 +34,7 @@ export async function applyClusterRestore(
   { signal, onProgress }: ApplyContext = {},
 ): Promise<RestoreAroundReport> {
   const { safeBump: _, ...changes } = planned.changes;
-  const { target, skipHashCheck = false, maxFetchers } = planned.wanted;
+  const { target, skipHashCheck = false, maxFetchers, passwordHashes } = planned.wanted;
   const withPlan = <Report extends Pick<RestoreAroundReport, 'warnings'>>(report: Report): Report => ({
     ...report,
     warnings: distinctWarnings(planned.plan.warnings, report.warnings),
@@ -45,6 +45,7 @@ export async function applyClusterRestore(
     ...place,
     target,
     skipHashCheck,
+    passwordHashes,
     ...(maxFetchers === undefined ? {} : { fetchersMax: maxFetchers }),
     receipt: receipt && { id: receipt.id, resultOf: (built) => receipt.resultOf(withPlan(built)) },
     signal,

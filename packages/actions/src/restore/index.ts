@@ -16,6 +16,7 @@ export { type FormatOptions, otherMembersWarnings, sameRevisionWarnings } from '
 export { nextStep } from './next-step.ts';
 export { refuseOpenLoss } from './open-loss.ts';
 export { parseOwner, type Owner } from './owner.ts';
+export { comparePasswords, hashPasswords } from './passwords.ts';
 export { beforeDeleteInFile, planClusterRestore, type PlannedRestore } from './plan-restore.ts';
 export { type SayChange, settleChanges, type StateChanges, type WantedChanges } from './restore-changes.ts';
 export type { RestoreBackups, WantedRestore } from './restore-request.ts';

@@ -90,8 +90,11 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
   const { revision } = found.plan;
   const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;
   const by = safeBump?.by ?? changes.bumpRevision;
+  const users = Object.keys(wanted.passwordHashes ?? {});
+  const kept = users.length === 0 ? [] : [new Warning('passwordsKept', { users })];
   return {
     ...found,
+    plan: { ...found.plan, warnings: [...found.plan.warnings, ...kept] },
     wanted,
     changes,
     safeBump,

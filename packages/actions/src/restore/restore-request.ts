@@ -3,7 +3,7 @@ import type { ForeignRepository, Identities, Inventory, MemberSettings, ObjectSt
 import type { SelectionWords } from '@etcd-ops/undo/undelete';
 import type { WantedChanges } from './restore-changes.ts';
 
-type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers'>;
+type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers' | 'passwordHashes'>;
 
 /** The moments of a task, and the deletion of selected objects, which no task names. */
 export type WantedMoment =

@@ -7,6 +7,7 @@ export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
   ...because('a file needs a folder for its receipt, so give "snapshotFile":true with "dataDir"', 'toFile'),
   ...because('"keepHistory" does the same', 'autoCompactionMode autoCompactionRetention'),
   ...because('a request cannot make a restorer read files of its host', 'fromFile fromVersion memberConfig'),
+  ...because('NATS stores requests, so give bcrypt hashes in "passwordHashes":{"root":"$2b$..."}', 'keepPassword'),
   ...because('a request cannot choose who owns files on the host of a restorer', 'owner'),
   ...because('the certificates and keys of a host are restored on that host', 'filesTo filesHost filesOverwrite'),
   ...because('a request cannot make a restorer replace the data of an etcd', 'replace'),

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { ETCD_TARGETS } from '@etcd-ops/core';
+import { BCRYPT_HASH, ETCD_TARGETS } from '@etcd-ops/core';
 import { z } from 'zod';
 import { destinationNameSchema } from './destination-spec.ts';
 import { restoreChangesShape } from './restore-changes.ts';
@@ -69,6 +69,11 @@ export const restoreOptionsShape = {
    * directory.
    */
   snapshotFile: z.literal(true).exactOptional(),
+  /** By user, the bcrypt hash that replaces the password in the backup. Tasks are stored in NATS, so they hold no password itself. */
+  passwordHashes: z
+    .record(z.string().min(1).max(256), z.string().regex(BCRYPT_HASH, 'must be a bcrypt hash, not the password'))
+    .refine((hashes) => Object.keys(hashes).length <= 100, 'must name at most 100 users')
+    .exactOptional(),
   ...restoreChangesShape,
   ...startFilesShape,
 };

@@ -10,12 +10,12 @@ import { CHANGES_SINCE, type RestoreChanges } from './restore-changes.ts';
  * else. A task that uses fields added after version 1 therefore has a higher version (`versionOfRestore`); older workers leave it to
  * newer ones.
  */
-export const RESTORE_TASK_VERSION = 6;
+export const RESTORE_TASK_VERSION = 7;
 
 /** Restores into data directories below the worker's configured roots. Contains names only: the store comes from the spec. */
 export const restoreTaskSchema = z.object({
   ...taskBaseShape,
-  version: z.literal([1, 2, 3, 4, 5, RESTORE_TASK_VERSION]),
+  version: z.literal([1, 2, 3, 4, 5, 6, RESTORE_TASK_VERSION]),
   kind: z.literal('restore'),
   requestId: nameSchema,
   to: restoreTargetSchema,
@@ -33,6 +33,7 @@ export function versionOfRestore(task: Omit<RestoreTask, 'version'>): RestoreTas
   const isNewMoment = to.kind.startsWith('before-delete') || (to.kind === 'latest' && to.timeline !== undefined);
   const changes = (Object.keys(CHANGES_SINCE) as (keyof RestoreChanges)[]).filter((name) => task[name] !== undefined);
   return Math.max(
+    task.passwordHashes === undefined ? 1 : 7,
     startFiles !== undefined || verify === 'sha256' ? 6 : 1,
     target === '3.8' ? 5 : 1,
     to.kind === 'before-delete-namespace' ? 4 : 1,

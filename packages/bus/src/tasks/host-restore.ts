@@ -33,7 +33,7 @@ export function hostRestoreRequest(
   { cluster, revision, timeline, bumped }: Pick<PlanAnswer, 'cluster' | 'revision' | 'timeline' | 'bumped'>,
   { member, pool, dataDir }: HostRestore,
   { initialCluster, token, changes = {} }: { initialCluster: string; token: string; changes?: RestoreChanges },
-): PlanRequest {
+): Omit<PlanRequest, 'passwordHashes'> {
   const { safeBump: _, ...common } = changes;
   const bump = bumped === undefined ? {} : { bumpRevision: bumped.by, markCompacted: true };
   return {

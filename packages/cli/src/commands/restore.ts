@@ -1,7 +1,7 @@
 import { asOfFlags } from '../options/as-of-option.ts';
 import { defineCommand } from '../options/define-command.ts';
 import { destinationFlags } from '../options/destination-option.ts';
-import { etcdRelease, boolean, choice, count, directory, file, text } from '../options/flag.ts';
+import { etcdRelease, boolean, choice, count, directory, file, text, texts } from '../options/flag.ts';
 import { outputFlags, progressFlags } from '../options/general-flags.ts';
 import { joinFlags } from '../options/join-options.ts';
 import { memberFlags, ownerFlags } from '../options/member-options.ts';
@@ -86,6 +86,13 @@ export const restoreCommand = defineCommand({
     }),
     ...momentFlags,
     ...changeFlags,
+    keepPassword: texts({
+      section: 'change',
+      value: '[user=]file',
+      conflicts: ['files-to'],
+      en: 'file with the present password of root, or of that user; it replaces the one in the backup',
+      zh: '保存 root（或所指用户）当前密码的文件；该密码将取代备份中的密码',
+    }),
     forMirror: text({
       section: 'change',
       value: 'name',

@@ -188,7 +188,10 @@ function usersRow({ asOf, authEnabled }: RestoredUsers): FactRow {
       ? { en: 'as in the snapshot', zh: '与快照中的相同' }
       : { en: `as of ${formatTime(asOf)}`, zh: `截至 ${formatTime(asOf)}` };
   const state = authEnabled
-    ? { en: '; authentication is on', zh: '；已启用认证' }
+    ? {
+        en: '; authentication is on (--keep-password sets a newer password)',
+        zh: '；已启用认证（可用 --keep-password 设置较新的密码）',
+      }
     : { en: '; authentication is off', zh: '；未启用认证' };
   return [
     { en: 'users', zh: '用户' },

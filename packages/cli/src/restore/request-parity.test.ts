@@ -6,6 +6,7 @@ import { restoreCommand } from '../commands/restore.ts';
 /** The fields of a request that the command lacks, each with its reason. */
 const REQUEST_ONLY = {
   cluster: 'It is --cluster-name, under the name that all requests use.',
+  passwordHashes: 'It is --keep-password, without a password in NATS.',
   pool: 'The command restores on its own host.',
   startWithin: 'The command waits in no queue.',
   wait: 'The command always waits.',

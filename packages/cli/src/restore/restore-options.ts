@@ -18,6 +18,7 @@ export interface RestoreOptions
   owner?: string;
   fromFile?: string;
   fromVersion?: string;
+  keepPassword?: string[];
   toFile?: string;
   forMirror?: string;
   startFiles?: string;

@@ -19,6 +19,7 @@ export interface SourceOptions
   extends RepositoryOptions, AdoptingOptions, IdentityOptions, MomentOptions, Partial<ChangeOptions> {
   fromFile?: string;
   fromVersion?: string;
+  keepPassword?: string[];
   target?: EtcdTarget;
   skipHashCheck: boolean;
   maxFetchers?: number;
@@ -28,13 +29,15 @@ export interface SourceOptions
 
 /** Opens the backups that the flags name, and plans the restore that they ask for. */
 export async function planSource(options: SourceOptions, signal: AbortSignal): Promise<PlannedRestore> {
-  const { target, allowOlder, skipHashCheck, maxFetchers, fromFile } = options;
+  const { target, allowOlder, skipHashCheck, maxFetchers, fromFile, keepPassword } = options;
   const wanted = {
     to: wantedMomentOf(options),
     target,
     allowOlder,
     skipHashCheck,
     maxFetchers,
+    // Passwords are read by the client of etcd, which a restore otherwise does not load.
+    passwordHashes: keepPassword && (await (await import('./kept-passwords.ts')).readKeptPasswords(keepPassword)),
     ...wantedChangesOf(options),
   };
   const plan = async (backups: RestoreBackups): Promise<PlannedRestore> =>

@@ -113,7 +113,7 @@ function withWordForOthers(planned: PlannedRestore, directories: MemberPlan, opt
   }
   // The keys of a mirror are part of the data that all members must share.
   const word = sameRevisionWarnings(planned, directories, (state) =>
-    asFlags({ ...state, forMirror: options.forMirror }),
+    asFlags({ ...state, forMirror: options.forMirror, keepPassword: options.keepPassword }),
   );
   return { ...plan, warnings: [...warnings, ...word] };
 }

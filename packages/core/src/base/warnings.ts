@@ -60,6 +60,8 @@ const TEXTS = {
     `The full of revision ${full} is cut at ${revision}: leases that ended between them are unknown, auth is that of ${full}.`,
   usersChangedLater: ({ time }: { time: string }) =>
     `Users, roles or passwords had changed by ${time}, and this state has the earlier ones: repeat those changes after the start.`,
+  passwordsKept: ({ users }: { users: string[] }) =>
+    `The password of ${users.join(' and ')} is the given one, and not that of the backup. Restore every member with it.`,
   authEnabledLater: ({ time }: { time: string }) =>
     `This state answers WITHOUT A PASSWORD, but the cluster had authentication switched on by ${time}. Check its users after the start, and run \`etcdctl auth enable\`.`,
   newerTimelineEmpty: ({ newer, timeline }: { newer: number; timeline: number }) =>

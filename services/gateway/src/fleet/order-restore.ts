@@ -11,7 +11,7 @@ export function newClusterToken(): string {
 }
 
 /** The request to a restorer for the choices on the page. */
-export function restoreRequest(cluster: string, order: RestoreOrder): PlanRequest {
+export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanRequest, 'passwordHashes'> {
   const { revision, timeline, members, asFile, isWatched: safeBump, token = newClusterToken() } = order;
   return {
     cluster,

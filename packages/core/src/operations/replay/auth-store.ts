@@ -1,6 +1,7 @@
 import type { BoltFile } from '../../formats/bolt/bolt-file.ts';
 import { ProtoWriter } from '../../formats/datadir/proto-writer.ts';
 import type { BucketEntry } from '../../formats/datadir/store-buckets.ts';
+import { hashPassword } from '../../formats/datadir/user-passwords.ts';
 import { ProtoScanner } from '../../formats/mvcc/key-value.ts';
 import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
 import type { Reasons } from './doubts.ts';
@@ -22,8 +23,6 @@ interface User {
 }
 
 const ROOT = 'root';
-/** The default of --bcrypt-cost. */
-const BCRYPT_COST = 10;
 /**
  * etcd sorts the permissions of a role by their key alone, with Go's sort.Sort. That keeps the order of equal keys only in a list of up to
  * 6, or from Go 1.19 on up to 12, and a log does not tell the version of Go.
@@ -215,8 +214,7 @@ function decodePermission(message: Uint8Array): Permission {
 }
 
 async function encodeUser(name: string, { password, roles, hasNoPassword }: User): Promise<BucketEntry> {
-  const hash =
-    'hash' in password ? password.hash : bytes(await (await import('bcryptjs')).hash(password.typed, BCRYPT_COST));
+  const hash = 'hash' in password ? password.hash : bytes(await hashPassword(password.typed));
   const user = new ProtoWriter().bytes(1, bytes(name)).bytes(2, hash);
   for (const role of roles) user.bytes(3, bytes(role));
   user.bytes(4, new ProtoWriter().varint(1, Number(hasNoPassword)).finish());

@@ -4,6 +4,7 @@ import type { Bucket } from '../../formats/bolt/bucket.ts';
 import type { LowerFile } from '../../formats/bolt/lower-file.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { rewriteStoreBuckets, type BucketEntry } from '../../formats/datadir/store-buckets.ts';
+import { replacePasswords } from '../../formats/datadir/user-passwords.ts';
 import { encodeKeyValue } from '../../formats/mvcc/encode-key-value.ts';
 import type { LeaseRecord } from '../../formats/mvcc/lease-record.ts';
 import { encodeLeaseRow, readLeases, type StoredLease } from '../../formats/mvcc/leases.ts';
@@ -86,6 +87,9 @@ export async function writeStoreBuckets(
     leases: rows,
     clearAlarms,
   });
+  if (options.passwordHashes !== undefined) {
+    replacePasswords(source, writer, options.passwordHashes);
+  }
   if (settings.leases === 'drop' && leases.ttlSeconds.size > 0) {
     warnings.push(new Warning('leasesDropped', { count: leases.ttlSeconds.size }));
   } else if (leases.unknown.length > 0) warnings.push(unknownTtlWarning(leases.unknown.length, settings));

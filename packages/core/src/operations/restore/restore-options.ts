@@ -79,6 +79,8 @@ export interface RestoreOptions {
   lastKeys?: ((restored: RestoredStore) => readonly { key: Uint8Array; value: Uint8Array }[]) | undefined;
   /** Drop alarms: NOSPACE would keep the new cluster read-only. */
   clearAlarms?: boolean;
+  /** These users get these bcrypt hashes in place of their passwords in the full. */
+  passwordHashes?: Readonly<Record<string, string>> | undefined;
   /** Number of deltas fetched ahead; default: 4. */
   fetchersMax?: number;
   /** Check the full against its manifest; default: true. Deltas are always checked. */

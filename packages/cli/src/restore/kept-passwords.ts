@@ -1,0 +1,28 @@
+import { existsSync } from 'node:fs';
+import { hashPasswords } from '@etcd-ops/actions/restore';
+import { EtcdOpsError } from '@etcd-ops/core';
+
+/** Reads the files of `--keep-password [USER=]FILE`, and returns the hashes by user. */
+export async function readKeptPasswords(values: readonly string[]): Promise<Record<string, string>> {
+  const users = values.map((value) => {
+    const at = existsSync(value) ? -1 : value.indexOf('=');
+    return { username: at > 0 ? value.slice(0, at) : 'root', passwordFile: value.slice(at + 1) };
+  });
+  // The value is not repeated, because it may be the password itself.
+  if (users.some(({ passwordFile }) => !existsSync(passwordFile))) {
+    throw new EtcdOpsError('USAGE', {
+      message: { en: 'The file of --keep-password does not exist', zh: '--keep-password 指定的文件不存在' },
+      remedy: {
+        en: 'Write the password into a file, and give FILE for root or USER=FILE for another user.',
+        zh: '请把密码写入文件：root 用 FILE，其他用户用 USER=FILE。',
+      },
+    });
+  }
+  if (new Set(users.map(({ username }) => username)).size < users.length) {
+    throw new EtcdOpsError('USAGE', {
+      message: { en: '--keep-password names one user twice', zh: '--keep-password 重复指定了同一个用户' },
+      remedy: { en: 'Write USER=FILE for each user but root.', zh: '除 root 外，每个用户请写成 USER=FILE。' },
+    });
+  }
+  return await hashPasswords(users);
+}

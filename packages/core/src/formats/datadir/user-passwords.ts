@@ -1,0 +1,97 @@
+import { EtcdOpsError } from '../../base/errors.ts';
+import { ProtoScanner } from '../mvcc/key-value.ts';
+import { ProtoWriter } from './proto-writer.ts';
+import type { BucketSink, BucketSource } from './store-buckets.ts';
+
+/** The default of etcd's --bcrypt-cost. */
+const BCRYPT_COST = 10;
+/** Each further step doubles the time of a comparison, and a backup can name any cost up to 31. */
+const COMPARED_COST_MAX = 14;
+export const BCRYPT_HASH = /^\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[./A-Za-z\d]{53}$/;
+/** The field of authpb.User that holds the hash. All fields of that message are length-delimited. */
+const PASSWORD_FIELD = 2;
+
+/** `absent`: there is no such user, or it has no password. */
+export type PasswordMatch = 'same' | 'other' | 'absent' | 'unknown';
+
+export async function hashPassword(password: string): Promise<string> {
+  return await (await import('bcryptjs')).hash(password, BCRYPT_COST);
+}
+
+/** Compares a password with that of an entry of the bucket `authUsers`. */
+export async function matchPassword(user: Uint8Array | undefined, password: string): Promise<PasswordMatch> {
+  const hash = user === undefined ? '' : hashOf(user);
+  if (hash === '') {
+    return 'absent';
+  }
+  if (Number(BCRYPT_HASH.exec(hash)?.[1] ?? Infinity) > COMPARED_COST_MAX) {
+    return 'unknown';
+  }
+  return (await (await import('bcryptjs')).compare(password, hash)) ? 'same' : 'other';
+}
+
+/**
+ * Gives users other passwords, and changes nothing else of them. As in etcd, each change raises the revision of the users, which ends
+ * earlier tokens.
+ * @throws EtcdOpsError USAGE for a user who has no password in the store.
+ */
+export function replacePasswords(
+  source: BucketSource,
+  sink: BucketSink,
+  hashes: Readonly<Record<string, string>>,
+): void {
+  const wanted = new Map(Object.entries(hashes));
+  const users = source.bucketEntries('authUsers');
+  const known = users.filter(({ value }) => hashOf(value) !== '').map(({ key }) => textOf(key));
+  const missing = [...wanted.keys()].find((name) => !known.includes(name));
+  if (missing !== undefined) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: `The restored state has no user ${missing} with a password`,
+        zh: `要恢复的状态中没有使用密码的用户 ${missing}`,
+      },
+      remedy: {
+        en: 'Restore without that password, and add the user after the start.',
+        zh: '请去掉该密码后恢复，并在启动后添加该用户。',
+      },
+    });
+  }
+  const changed = users.map(({ key, value }) => {
+    const hash = wanted.get(textOf(key));
+    return { key, value: hash === undefined ? value : withHash(value, hash) };
+  });
+  const settings = source.bucketEntries('auth').map(({ key, value }) => {
+    const copy = Buffer.from(value);
+    if (textOf(key) === 'authRevision') {
+      copy.writeBigUInt64BE(copy.readBigUInt64BE() + BigInt(wanted.size));
+    }
+    return { key, value: copy };
+  });
+  sink.replaceBucket('authUsers', changed);
+  sink.replaceBucket('auth', settings);
+}
+
+function withHash(user: Uint8Array, hash: string): Buffer {
+  const written = new ProtoWriter();
+  for (const [field, bytes] of fieldsOf(user)) {
+    written.bytes(field, field === PASSWORD_FIELD ? Buffer.from(hash) : bytes);
+  }
+  return written.finish();
+}
+
+function hashOf(user: Uint8Array): string {
+  return textOf(fieldsOf(user).find(([field]) => field === PASSWORD_FIELD)?.[1]);
+}
+
+function fieldsOf(user: Uint8Array): [number, Uint8Array][] {
+  const scanner = new ProtoScanner(user);
+  const fields: [number, Uint8Array][] = [];
+  while (scanner.nextField()) {
+    fields.push([Math.floor(scanner.tag / 8), scanner.takeBytes()]);
+  }
+  return fields;
+}
+
+function textOf(bytes: Uint8Array | undefined): string {
+  return Buffer.from(bytes ?? []).toString();
+}
