@@ -446,8 +446,10 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
     await node.passProbe();
     await node.stopMembers();
     await node.complete((await node.jobPods('fill'))[0]!);
-    await chart.kubectl('shop', 'delete', 'etcdtask', 'regret', '--timeout=3m');
+    await chart.kubectl('shop', 'delete', 'etcdtask', 'regret', '--wait=false');
     await node.startMembers();
+    const events = async () => JSON.stringify(await chart.kubernetes.call('GET', '/api/v1/namespaces/shop/events'));
+    await eventually(async () => (await events()).includes('unchanged, and all members serve again'), WAIT);
     expect(await node.get('/shop/price')).toBe('45');
   });
 

@@ -530,7 +530,7 @@ spec:
                   type: string
                   format: date-time
                 conditions:
-                  description: "Accepted: this spec is in force. Ready: backups are current. Proven: the last proof succeeded."
+                  description: "Accepted: this spec is in force. Ready: backups are current. Proven: the last proof succeeded. Healthy: neither etcd nor its backups have a problem."
                   type: array
                   items:
                     type: object

@@ -519,6 +519,9 @@ spec:
                     allowOtherCluster:
                       description: Replaces the data of the StatefulSet although it is not the etcd that the backup is taken from.
                       type: boolean
+                    keepPassword:
+                      description: "true: the users that the EtcdBackup names keep the passwords of its Secrets. false: they get those of the restored state. Default: the task fails before it stops etcd if these differ."
+                      type: boolean
                     jobs:
                       description: The resources and the placement of the Jobs that write the volumes.
                       type: object
@@ -604,6 +607,109 @@ spec:
                           message: write one URL such as https://{pod}.etcd:2380
                   required:
                     - statefulSetName
+                replaceMember:
+                  description: Lets one lost or damaged member join again with the data of the others, which keep serving.
+                  type: object
+                  properties:
+                    podName:
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9][-.a-z0-9]*-[0-9]+$')
+                          message: write the name of a pod of a StatefulSet, such as etcd-1
+                      description: The pod of the member, which belongs to a StatefulSet in this namespace.
+                    jobs:
+                      description: The resources and the placement of the Jobs that write the volumes.
+                      type: object
+                      properties:
+                        resources:
+                          description: Replaces the default, which requests 100m of CPU and 128Mi, and is limited to 2 CPUs and 1Gi.
+                          type: object
+                          properties:
+                            requests:
+                              description: "What each Job reserves, such as `cpu: 100m`."
+                              type: object
+                              additionalProperties:
+                                x-kubernetes-int-or-string: true
+                            limits:
+                              description: "What each Job may use, such as `memory: 1Gi`."
+                              type: object
+                              additionalProperties:
+                                x-kubernetes-int-or-string: true
+                        nodeSelector:
+                          description: "As in a pod. Default: that of etcd's pods."
+                          type: object
+                          additionalProperties:
+                            type: string
+                        tolerations:
+                          description: "As in a pod. Default: those of etcd's pods."
+                          maxItems: 100
+                          type: array
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                        affinity:
+                          description: "As in a pod. Default: the node affinity of etcd's pods."
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        priorityClassName:
+                          description: "As in a pod. Default: that of etcd's pods."
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: write a name of lower-case letters, digits, dashes and dots
+                        podLabels:
+                          description: Further labels, such as those that a network policy selects.
+                          type: object
+                          additionalProperties:
+                            type: string
+                        podAnnotations:
+                          description: Annotations, such as one that keeps a sidecar out.
+                          type: object
+                          additionalProperties:
+                            type: string
+                    container:
+                      description: "Default: the only container, or the one named `etcd`."
+                      type: string
+                      maxLength: 63
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                          message: write a name of lower-case letters, digits and dashes
+                    dataDir:
+                      description: "etcd's data directory in its container. Default: from its flags or variables."
+                      type: string
+                      maxLength: 1024
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^\/')
+                          message: write an absolute path
+                    memberName:
+                      description: "The name of a member; `{pod}` is that of its pod. Default: from its flags or variables."
+                      type: string
+                      minLength: 1
+                      maxLength: 253
+                    peerUrl:
+                      description: "Where the other members reach a member, with `{pod}`. Default: from its flags or variables."
+                      type: string
+                      maxLength: 1024
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^https?:\/\/[^\s,=]+$')
+                          message: write one URL such as https://{pod}.etcd:2380
+                  required:
+                    - podName
+                unpin:
+                  description: "Accepts a loss or a deletion: releases the pin of the state before it, which ends its alarm."
+                  type: object
+                  properties:
+                    pin:
+                      type: string
+                      maxLength: 22
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^([0-9]{13}-)?[0-9a-f]{8}$')
+                          message: write the id of a pin, as in status.result.pin of a task
+                      description: The pin that the status of the EtcdBackup names.
+                  required:
+                    - pin
                 activeDeadlineSeconds:
                   description: "The task fails this long after its creation, also while it waits for an approval. A write that has begun is completed. Default: never."
                   type: integer
@@ -619,8 +725,8 @@ spec:
               required:
                 - backupName
               x-kubernetes-validations:
-                - rule: "((has(self.snapshot) ? 1 : 0) + (has(self.pin) ? 1 : 0) + (has(self.prove) ? 1 : 0) + (has(self.undelete) ? 1 : 0) + (has(self.rollback) ? 1 : 0) + (has(self.restore) ? 1 : 0)) == 1"
-                  message: "name exactly one of snapshot, pin, prove, undelete, rollback, restore; one without fields is written as snapshot: {}"
+                - rule: "((has(self.snapshot) ? 1 : 0) + (has(self.pin) ? 1 : 0) + (has(self.prove) ? 1 : 0) + (has(self.undelete) ? 1 : 0) + (has(self.rollback) ? 1 : 0) + (has(self.restore) ? 1 : 0) + (has(self.replaceMember) ? 1 : 0) + (has(self.unpin) ? 1 : 0)) == 1"
+                  message: "name exactly one of snapshot, pin, prove, undelete, rollback, restore, replaceMember, unpin; one without fields is written as snapshot: {}"
                 - rule: self == oldSelf
                   message: a task cannot be changed; create another one
               description: What is asked for.
@@ -637,6 +743,8 @@ spec:
                     - undelete
                     - rollback
                     - restore
+                    - replaceMember
+                    - unpin
                 phase:
                   description: How far the task is.
                   type: string
@@ -706,7 +814,7 @@ spec:
                       description: The token from which the ids of the restored cluster are made.
                       type: string
                     members:
-                      description: The members that are restored.
+                      description: The members that are restored or replaced.
                       type: array
                       items:
                         type: object
@@ -767,11 +875,16 @@ spec:
                           - name
                           - peerUrls
                           - data
+                    keptPasswords:
+                      description: The users who keep the passwords of the Secrets.
+                      type: array
+                      items:
+                        type: string
                   required:
                     - id
                     - summary
                 step:
-                  description: The step of a restore. It continues here after an interruption.
+                  description: The step of a restore or a replacement. It continues here after an interruption.
                   type: string
                   enum:
                     - Probe
@@ -782,12 +895,13 @@ spec:
                     - Start
                     - Check
                     - Undo
+                    - Add
                 stepStartedAt:
                   description: When that step began.
                   type: string
                   format: date-time
                 failure:
-                  description: Why a restore is being undone.
+                  description: Why a restore or a replacement is being given up.
                   type: string
                 progress:
                   description: How much of the present step is done.
@@ -798,6 +912,19 @@ spec:
                   minimum: 1
                   maximum: 9007199254740991
                   format: int64
+                joining:
+                  description: The member that a replacement has added.
+                  type: object
+                  properties:
+                    memberId:
+                      type: string
+                      description: Its id, in hexadecimal.
+                    clusterId:
+                      type: string
+                      description: The id of its cluster.
+                  required:
+                    - memberId
+                    - clusterId
                 result:
                   description: What the task has made.
                   type: object

@@ -22,7 +22,7 @@ rules:
   - { apiGroups: [etcd-ops.io], resources: [etcdstores/status, etcdbackups/status, etcdtasks/status], verbs: [patch, update] }
   # The finalizer of a restore, and the time to live of a task.
   - { apiGroups: [etcd-ops.io], resources: [etcdtasks], verbs: [patch, delete] }
-  # Only an event says why a Job has no pod.
+  # Only an event says why a Job has no pod, or why a probe fails.
   - { apiGroups: [""], resources: [events], verbs: [create, list] }
   # It checks the Secrets that resources name, and makes short-lived ones for tasks. It cannot list any.
   - { apiGroups: [""], resources: [secrets], verbs: [get, create, patch, delete] }
@@ -33,6 +33,8 @@ rules:
   - { apiGroups: [apps], resources: [statefulsets/scale], verbs: [patch] }
   # It tries whether the members' pods would be admitted, and stops and starts those of an OrderedReady StatefulSet together.
   - { apiGroups: [""], resources: [pods], verbs: [get, list, create, delete] }
+  # A finalizer keeps the pod of a member stopped while that member is replaced.
+  - { apiGroups: [""], resources: [pods], verbs: [patch] }
   - { apiGroups: [""], resources: [persistentvolumeclaims, services], verbs: [get] }
   - { apiGroups: [batch], resources: [jobs], verbs: [get, create, delete] }
 {{- $served := dig "namespaces" list (default dict .Values.operator) }}

@@ -102,7 +102,8 @@ spec:
         - { name: nats-operator-ops, secret: { secretName: nats-operator-ops, defaultMode: 0440 } }
         - {{ include "etcd-ops.tokenVolume" . | fromYaml | toJson }}
         - { name: secrets, emptyDir: { medium: Memory, sizeLimit: 64Mi } }
-        - { name: tmp, emptyDir: { sizeLimit: 64Mi } }
+        # It holds one full snapshot while the passwords of a restore are checked.
+        - { name: tmp, emptyDir: { sizeLimit: 9Gi } }
         - { name: state, emptyDir: { sizeLimit: 1Mi } }
         - { name: spool, emptyDir: { sizeLimit: 1Mi } }
 ---

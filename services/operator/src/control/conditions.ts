@@ -2,9 +2,11 @@ import { failureOf, type Failure } from '@etcd-ops/bus';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { oneLine } from '@etcd-ops/texts';
 import type { Condition } from '../resources/fields.ts';
-import { withFieldNames } from './field-names.ts';
+import { withFieldNames, withoutCommands } from './field-names.ts';
 
-const MESSAGE_LENGTH_MAX = 2_000;
+/** It has room for several problems with their commands. */
+const MESSAGE_LENGTH_MAX = 6_000;
+const SEE_BACKUP = '`kubectl describe etcdbackups` in this namespace shows what can be restored, and what to repair.';
 
 export type Finding = Pick<Condition, 'status' | 'reason' | 'message'>;
 
@@ -42,8 +44,9 @@ export function timeOf(time: number | string): string {
   return new Date(time).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-export function describeFailure({ code, message, remedy }: Failure): string {
-  return `${code}: ${oneLine(message).replace(/\.?$/, '.')}${remedy === undefined ? '' : ` ${remedy}`}`;
+export function describeFailure({ code, message, remedy = '' }: Failure): string {
+  const advice = remedy.includes('`etcd-ops ') ? `${withoutCommands(remedy)} ${SEE_BACKUP}`.trim() : remedy;
+  return `${code}: ${oneLine(message).replace(/\.?$/, '.')} ${advice}`.trimEnd();
 }
 
 /** Only our own messages and those of the API server: others may quote a secret. */

@@ -66,3 +66,13 @@ export function withFieldNames(message: string, moment?: string): string {
       'set etcd.tls with its CA, and write no http:// in etcd.endpoints',
     );
 }
+
+/** Leaves out the sentences of a remedy that need our command, which has neither the Secrets nor the store of a resource. */
+export function withoutCommands(remedy: string): string {
+  return remedy
+    .split(/(?<=[.;]) /)
+    .filter((sentence) => !sentence.includes('`etcd-ops '))
+    .join(' ')
+    .replace(/;$/, '.')
+    .replace(/^[a-z](?!tcd)/, (first) => first.toUpperCase());
+}

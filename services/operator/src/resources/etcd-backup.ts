@@ -179,7 +179,9 @@ const statusSchema = z.object({
   lastFullAt: timeSchema.optional().describe('When the last full snapshot was stored.'),
   conditions: conditionsSchema
     .optional()
-    .describe('Accepted: this spec is in force. Ready: backups are current. Proven: the last proof succeeded.'),
+    .describe(
+      'Accepted: this spec is in force. Ready: backups are current. Proven: the last proof succeeded. Healthy: neither etcd nor its backups have a problem.',
+    ),
 });
 
 export type BackupStatus = z.infer<typeof statusSchema>;

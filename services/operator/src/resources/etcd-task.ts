@@ -19,11 +19,26 @@ import {
 /** The annotation that approves a plan by its id. It is no field of the spec, so that the whole spec is immutable. */
 export const APPROVAL = `${GROUP}/approve`;
 
-export const TASK_TYPES = ['snapshot', 'pin', 'prove', 'undelete', 'rollback', 'restore'] as const;
+export const TASK_TYPES = [
+  'snapshot',
+  'pin',
+  'prove',
+  'undelete',
+  'rollback',
+  'restore',
+  'replaceMember',
+  'unpin',
+] as const;
 export type TaskType = (typeof TASK_TYPES)[number];
 
 const keySchema = z.string().min(1).max(4096);
 const wordsSchema = z.array(z.string().min(1).max(253)).min(1).max(100);
+
+const pinIdSchema = textMatching(
+  /^([0-9]{13}-)?[0-9a-f]{8}$/,
+  22,
+  'write the id of a pin, as in status.result.pin of a task',
+);
 
 const MOMENTS = ['revision', 'time', 'beforeDelete', 'beforeDeletePrefix', 'pin'];
 const momentSchema = z
@@ -32,9 +47,7 @@ const momentSchema = z
     time: timeSchema.optional().describe('The last revision that is certain to be no later.'),
     beforeDelete: keySchema.optional().describe('The last revision before the newest deletion of this key.'),
     beforeDeletePrefix: keySchema.optional().describe('The same for keys with this prefix.'),
-    pin: textMatching(/^([0-9]{13}-)?[0-9a-f]{8}$/, 22, 'write the id of a pin, as in status.result.pin of a task')
-      .optional()
-      .describe('The revision of this pin, by its id or the last eight digits of that.'),
+    pin: pinIdSchema.optional().describe('The revision of this pin, by its id or the last eight digits of that.'),
     timeline: revisionSchema.optional().describe('The timeline of the moment. Default: the newest one.'),
   })
   .meta(
@@ -129,6 +142,12 @@ const restoreSchema = z.object({
     .boolean()
     .optional()
     .describe('Replaces the data of the StatefulSet although it is not the etcd that the backup is taken from.'),
+  keepPassword: z
+    .boolean()
+    .optional()
+    .describe(
+      'true: the users that the EtcdBackup names keep the passwords of its Secrets. false: they get those of the restored state. Default: the task fails before it stops etcd if these differ.',
+    ),
   jobs: jobsSchema.optional().describe('The resources and the placement of the Jobs that write the volumes.'),
   replicas: z
     .int()
@@ -149,6 +168,25 @@ const restoreSchema = z.object({
   peerUrl: textMatching(/^https?:\/\/[^\s,=]+$/, 1024, 'write one URL such as https://{pod}.etcd:2380')
     .optional()
     .describe('Where the other members reach a member, with `{pod}`. Default: from its flags or variables.'),
+});
+
+const volumeOptionsSchema = restoreSchema.pick({
+  jobs: true,
+  container: true,
+  dataDir: true,
+  memberName: true,
+  peerUrl: true,
+});
+/** How a task finds the members of a StatefulSet, and writes their volumes. */
+export type VolumeOptions = z.infer<typeof volumeOptionsSchema>;
+
+const replaceMemberSchema = z.object({
+  podName: textMatching(
+    /^[a-z0-9][-.a-z0-9]*-[0-9]+$/,
+    253,
+    'write the name of a pod of a StatefulSet, such as etcd-1',
+  ).describe('The pod of the member, which belongs to a StatefulSet in this namespace.'),
+  ...volumeOptionsSchema.shape,
 });
 
 /** As for the same fields of a Job. */
@@ -173,6 +211,13 @@ const specSchema = z
     undelete: undeleteSchema.optional().describe('Writes deleted keys back into the running etcd.'),
     rollback: rollbackSchema.optional().describe('Makes a part of the running etcd equal to a past moment.'),
     restore: restoreSchema.optional().describe('Stops a StatefulSet, and replaces the data of all its members.'),
+    replaceMember: replaceMemberSchema
+      .optional()
+      .describe('Lets one lost or damaged member join again with the data of the others, which keep serving.'),
+    unpin: z
+      .object({ pin: pinIdSchema.describe('The pin that the status of the EtcdBackup names.') })
+      .optional()
+      .describe('Accepts a loss or a deletion: releases the pin of the state before it, which ends its alarm.'),
     activeDeadlineSeconds: z
       .int()
       .min(1)
@@ -231,7 +276,8 @@ const planSchema = z.object({
   statefulSetUid: z.string().optional().describe('Identifies the StatefulSet that was planned for.'),
   wasStopped: z.boolean().optional().describe('Whether it was scaled to 0 before the task.'),
   clusterToken: z.string().optional().describe('The token from which the ids of the restored cluster are made.'),
-  members: z.array(memberSchema).optional().describe('The members that are restored.'),
+  members: z.array(memberSchema).optional().describe('The members that are restored or replaced.'),
+  keptPasswords: z.array(z.string()).optional().describe('The users who keep the passwords of the Secrets.'),
 });
 export type TaskPlan = z.infer<typeof planSchema>;
 
@@ -245,11 +291,21 @@ const statusSchema = z.object({
     .describe('How far the task is.'),
   message: z.string().optional().describe('What it does or waits for, or how it ended.'),
   plan: planSchema.optional().describe('What a task that writes will do when it is approved.'),
-  step: z.enum(RESTORE_STEPS).optional().describe('The step of a restore. It continues here after an interruption.'),
+  step: z
+    .enum([...RESTORE_STEPS, 'Add'])
+    .optional()
+    .describe('The step of a restore or a replacement. It continues here after an interruption.'),
   stepStartedAt: timeSchema.optional().describe('When that step began.'),
-  failure: z.string().optional().describe('Why a restore is being undone.'),
+  failure: z.string().optional().describe('Why a restore or a replacement is being given up.'),
   progress: z.string().optional().describe('How much of the present step is done.'),
   raisedRevision: revisionSchema.optional().describe('The revision with which the restored etcd starts.'),
+  joining: z
+    .object({
+      memberId: z.string().describe('Its id, in hexadecimal.'),
+      clusterId: z.string().describe('The id of its cluster.'),
+    })
+    .optional()
+    .describe('The member that a replacement has added.'),
   result: z
     .object({
       timeline: revisionSchema.optional().describe('The timeline of that revision.'),
@@ -267,6 +323,11 @@ const statusSchema = z.object({
 export type TaskStatus = z.infer<typeof statusSchema>;
 export type TaskSpec = z.infer<typeof specSchema>;
 export type EtcdTask = Resource<TaskSpec, TaskStatus>;
+
+/** Returns the StatefulSet whose volumes a task writes. */
+export function statefulSetNameOf({ restore, replaceMember }: TaskSpec): string | undefined {
+  return restore?.statefulSetName ?? replaceMember?.podName.replace(/-\d+$/, '');
+}
 
 export const TASKS: Kind = {
   kind: 'EtcdTask',

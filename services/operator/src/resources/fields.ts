@@ -90,6 +90,7 @@ export interface Metadata {
   resourceVersion: string;
   generation?: number;
   creationTimestamp?: string;
+  deletionGracePeriodSeconds?: number;
   deletionTimestamp?: string;
   labels?: Record<string, string>;
   annotations?: Record<string, string>;

@@ -4,13 +4,16 @@ import { checkRestoredCluster } from '@etcd-ops/actions/verify';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import { describeThrown, timeOf } from '../control/conditions.ts';
-import type { RESTORE_STEPS, TaskStatus } from '../resources/etcd-task.ts';
+import type { RESTORE_STEPS } from '../resources/etcd-task.ts';
 import { planMoment, storeWaitingChanges } from '../tasks/moments.ts';
 import { pinOnce } from '../tasks/pin-task.ts';
+import { goTo, stepMs } from '../tasks/steps.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
+import { checkPasswords } from './check-passwords.ts';
+import { examineOldMembers } from './examine-old-members.ts';
 import { MemberPods } from './member-pods.ts';
 import { planMembers } from './plan-members.ts';
-import { findStatefulSet, planRestore } from './plan-restore.ts';
+import { findStatefulSet, planRestore, sameStatefulSet } from './plan-restore.ts';
 import { asSentence } from './pod-trouble.ts';
 import { judgeTarget } from './restore-target.ts';
 import type { StatefulSet } from './stateful-set.ts';
@@ -32,8 +35,11 @@ const SWAP_AGAIN_MS = 15_000;
 const JOB_START_MS_MAX = 5 * 60_000;
 /** Time for the members to get their pods again. */
 const START_MS_MAX = 60_000;
+/** Time for the old members to serve again. Bitnami's chart runs its first readiness probe after a minute. */
+const RETURN_MS_MAX = 150_000;
 const PROBING = 'Trying whether the Jobs run and reach the backups.';
 const FILLING = 'etcd is stopped. Filling the volumes.';
+const NOT_STOPPED = 'This task has not stopped etcd, and its data is unchanged.';
 const JOBS_REMEDY = 'restore.jobs sets the resources and the placement of the Jobs.';
 
 const STEPS: Record<Step, Advance> = {
@@ -53,7 +59,8 @@ const STEPS: Record<Step, Advance> = {
  * old etcd again; from then on, the restore is always completed.
  */
 export async function advanceRestore(run: TaskRun): Promise<number | undefined> {
-  const { phase = 'Pending', step = 'Save' } = run.status;
+  const { phase = 'Pending' } = run.status;
+  const step = (run.status.step ?? 'Save') as Step;
   if (phase === 'Pending') return await run.propose(await planRestore(run));
   if (phase === 'AwaitingApproval') return run.isApproved ? await begin(run) : undefined;
   const isBeforeStop = step === 'Probe' || step === 'Save';
@@ -70,13 +77,19 @@ export async function advanceRestore(run: TaskRun): Promise<number | undefined> 
       error instanceof TaskFailure || error instanceof TaskWaits ? error.message : asSentence(describeThrown(error));
     if (!isBeforeStop) return await goTo(run, 'Undo', { message: why, failure: why });
     await new VolumeJobs(run).removeAll();
-    return await run.finish('Failed', `${why} This task has not stopped etcd, and its data is unchanged.`);
+    return await run.finish('Failed', `${why} ${NOT_STOPPED}`);
   }
 }
 
 async function begin(run: TaskRun): Promise<number> {
   run.cluster();
   run.takeTurn();
+  // The Secret may have changed since the plan, for better or worse.
+  const { timeline = 1, revision = 1 } = run.status.plan ?? {};
+  const { lockout } = await checkPasswords(run, { timeline, revision });
+  if (lockout !== undefined) {
+    throw new TaskFailure(`${lockout} ${NOT_STOPPED}`);
+  }
   await run.setFinalizer(true);
   await run.begin({ step: 'Probe', progress: 'Probe', stepStartedAt: run.now(), message: PROBING });
   return 0;
@@ -284,14 +297,33 @@ async function undo(run: TaskRun): Promise<number | undefined> {
   await new VolumeJobs(run).removeAll();
   const set = await findStatefulSet(run);
   const { plan, failure } = run.status;
-  const end = (state: string) => run.finish('Failed', `${failure} The data of etcd is unchanged${state}`);
-  if (set === undefined || set.metadata.uid !== plan?.statefulSetUid) return await end('.');
-  if (plan.wasStopped === true) return await end(', and the StatefulSet was stopped before the task.');
+  const end = (state: string) => run.finish('Failed', `${failure} ${state}`);
+  const unchecked = (why: string) => end(`No data was replaced, and the members were not checked. ${why}`);
+  if (set === undefined || set.metadata.uid !== plan?.statefulSetUid) {
+    return await unchecked('Their StatefulSet is gone.');
+  }
+  if (plan.wasStopped === true) {
+    return await end('The data of etcd is unchanged, and the StatefulSet was stopped before the task.');
+  }
   // Whatever has scaled it to another size keeps its say.
-  const isOurs = set.spec.replicas === 0 || set.spec.replicas === sizeOf(run);
-  const missing = isOurs ? await podsOf(run, set).start() : undefined;
-  if (missing !== undefined && stepMs(run) < START_MS_MAX) return POLL_MS;
-  return await end(`, and the StatefulSet is scaled up again. ${missing ?? ''}`.trimEnd());
+  if (set.spec.replicas !== 0 && set.spec.replicas !== sizeOf(run)) {
+    return await unchecked(`The StatefulSet has ${set.spec.replicas} replicas now.`);
+  }
+  const missing = await podsOf(run, set).start();
+  const { state, why } = missing === undefined ? await examineOldMembers(run, set) : { state: 'wait', why: missing };
+  if (state !== 'wait') {
+    return await (state === 'serve'
+      ? end('The data of etcd is unchanged, and all members serve again.')
+      : unchecked(why));
+  }
+  if (stepMs(run) >= (missing === undefined ? RETURN_MS_MAX : START_MS_MAX)) {
+    return await end(`No data was replaced, but not all members are back. ${why}`);
+  }
+  await run.showProgress(
+    'Undo',
+    `${failure} Waiting for the old members. ${missing ?? (await podsOf(run, set).trouble()) ?? ''}`.trim(),
+  );
+  return POLL_MS;
 }
 
 function oldData(run: TaskRun): string {
@@ -306,15 +338,6 @@ function wayBack(run: TaskRun): string {
   return `${oldData(run)} To go back, ${byPin}stop all members and move the content of that folder up in place of the restored files.`;
 }
 
-async function goTo(run: TaskRun, step: Step, changes: TaskStatus): Promise<number> {
-  await run.save({ step, progress: step, stepStartedAt: run.now(), ...changes });
-  return 0;
-}
-
-function stepMs({ status, operator }: TaskRun): number {
-  return operator.context.clock.now() - Date.parse(status.stepStartedAt ?? '');
-}
-
 function sizeOf({ status }: TaskRun): number {
   return status.plan?.members?.length ?? 0;
 }
@@ -327,14 +350,6 @@ async function pin(
   const until = timeOf(run.operator.context.clock.now() + PIN_MS);
   const reason = `${purpose} the task ${run.task.metadata.name}`;
   return await pinOnce(run, { purpose: `${purpose} ${run.status.plan?.id}`, reason, until, ...moment });
-}
-
-async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
-  const set = await findStatefulSet(run);
-  if (set === undefined || set.metadata.uid !== run.status.plan?.statefulSetUid) {
-    throw new TaskFailure('The StatefulSet was deleted.');
-  }
-  return set;
 }
 
 function podsOf({ operator, status }: TaskRun, set: StatefulSet): MemberPods {

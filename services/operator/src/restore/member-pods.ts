@@ -37,8 +37,8 @@ export class MemberPods {
   }
 
   /** Goes on starting the members. Returns why one has no pod; undefined when all have one. */
-  async start(): Promise<string | undefined> {
-    const mayAct = await this.#scale(this.#names.length);
+  async start(replicas = this.#names.length): Promise<string | undefined> {
+    const mayAct = await this.#scale(replicas);
     const pods = (await this.existing()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
     const missing = this.#names.filter((name) => !pods.some(({ metadata }) => metadata.name === name));
     if (missing.length === 0) return undefined;
@@ -48,10 +48,10 @@ export class MemberPods {
     return `There is no pod ${missing.join(', ')}${why === undefined ? '.' : `: ${why}`}`;
   }
 
-  /** Returns why a member's pod does not run, if that is known. */
+  /** Returns why a member's pod is not ready, if that is known. */
   async trouble(): Promise<string | undefined> {
     for (const pod of await this.existing()) {
-      const why = await whyPodWaits(this.#api, pod);
+      const why = (await whyPodWaits(this.#api, pod)) ?? (isStarting(pod) ? 'Its containers are starting.' : undefined);
       if (why !== undefined) return `The pod ${pod.metadata.name} waits: ${why}`;
     }
     return undefined;
@@ -86,6 +86,10 @@ export class MemberPods {
     }
     return undefined;
   }
+}
+
+function isStarting({ status }: Pod): boolean {
+  return status?.containerStatuses?.some(({ ready }) => ready === false) === true;
 }
 
 export function isOrdered({ spec }: StatefulSet): boolean {

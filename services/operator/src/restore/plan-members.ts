@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { describeError, parseInitialCluster } from '@etcd-ops/core';
-import type { PlannedMember, TaskSpec, VolumePlace } from '../resources/etcd-task.ts';
+import type { PlannedMember, TaskSpec, VolumeOptions, VolumePlace } from '../resources/etcd-task.ts';
 import { TaskFailure } from '../tasks/task-run.ts';
 import { EtcdFlags, UNRESOLVED, type Pod, type Setting } from './etcd-flags.ts';
 import { isOrdered } from './member-pods.ts';
@@ -27,15 +27,11 @@ export interface PlannedMembers {
  * @throws TaskFailure
  */
 export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers {
-  const { name, namespace } = set.metadata;
-  const { replicas: running = 1, ordinals, persistentVolumeClaimRetentionPolicy: retention } = set.spec;
+  const { name } = set.metadata;
+  const { replicas: running = 1, persistentVolumeClaimRetentionPolicy: retention } = set.spec;
   const container = etcdContainer(set, restore);
-  const podAt = (index: number) => {
-    const ordinal = (ordinals?.start ?? 0) + index;
-    const pod: Pod = { name: `${name}-${ordinal}`, namespace, ordinal };
-    return { pod, flags: new EtcdFlags(container, pod) };
-  };
-  const { replicas = running === 0 ? initialSize(podAt(0).flags) : running } = restore;
+  const { flags } = podAt(set, container, 0);
+  const { replicas = running === 0 ? initialSize(flags) : running } = restore;
   if (retention?.whenScaled === 'Delete') {
     throw new TaskFailure(
       `Stopping ${name} would delete its volumes. Set its persistentVolumeClaimRetentionPolicy.whenScaled to Retain.`,
@@ -54,12 +50,7 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   if (running !== 0 && running !== replicas) {
     throw new TaskFailure(`${name} has ${running} replicas, and the task names ${replicas}.`);
   }
-  const pods = Array.from({ length: replicas }, (_, index) => podAt(index));
-  const members = pods.map(({ pod, flags }) =>
-    memberOf(pod, flags, { set, container, restore, isAlone: replicas === 1 }),
-  );
-  checkDistinct(members);
-  const { flags } = pods[0]!;
+  const members = runningMembers(set, restore, replicas);
   // Bitnami's start script then deletes the data directory of each member that finds no quorum (etcd_initialize in libetcd.sh).
   if (/^(?:1|yes|true)$/i.test(known(flags.get('disaster-recovery')) ?? '')) {
     throw new TaskFailure(
@@ -79,7 +70,35 @@ export function planMembers(set: StatefulSet, restore: Restore): PlannedMembers 
   };
 }
 
-export function etcdContainer({ metadata, spec }: StatefulSet, { container: wanted }: Restore): Container {
+/** Returns the member of each pod, without the checks that only the stop of all pods needs. @throws TaskFailure */
+export function runningMembers(
+  set: StatefulSet,
+  options: VolumeOptions,
+  replicas = set.spec.replicas ?? 1,
+): PlannedMember[] {
+  const container = etcdContainer(set, options);
+  const members = Array.from({ length: replicas }, (_, index) => {
+    const { pod, flags } = podAt(set, container, index);
+    return memberOf(pod, flags, { set, container, options, isAlone: replicas === 1 });
+  });
+  if (replicas > 0) {
+    checkDistinct(members, fieldOf(options));
+  }
+  return members;
+}
+
+function podAt({ metadata: { name, namespace }, spec }: StatefulSet, container: Container, index: number) {
+  const ordinal = (spec.ordinals?.start ?? 0) + index;
+  const pod: Pod = { name: `${name}-${ordinal}`, namespace, ordinal };
+  return { pod, flags: new EtcdFlags(container, pod) };
+}
+
+function fieldOf(options: VolumeOptions): string {
+  return 'podName' in options ? 'replaceMember' : 'restore';
+}
+
+export function etcdContainer({ metadata, spec }: StatefulSet, options: VolumeOptions): Container {
+  const { container: wanted } = options;
   const { containers } = spec.template.spec;
   const found =
     wanted === undefined && containers.length === 1
@@ -87,7 +106,9 @@ export function etcdContainer({ metadata, spec }: StatefulSet, { container: want
       : containers.find(({ name }) => name === (wanted ?? 'etcd'));
   if (found !== undefined) return found;
   const names = containers.map(({ name }) => name).join(', ');
-  throw new TaskFailure(`Name the container of ${metadata.name} that runs etcd in restore.container: ${names}.`);
+  throw new TaskFailure(
+    `Name the container of ${metadata.name} that runs etcd in ${fieldOf(options)}.container: ${names}.`,
+  );
 }
 
 export function initialClusterOf(members: readonly PlannedMember[]): string {
@@ -103,25 +124,27 @@ function initialSize(flags: EtcdFlags): number {
 interface Surroundings {
   set: StatefulSet;
   container: Container;
-  restore: Restore;
+  options: VolumeOptions;
   isAlone: boolean;
 }
 
 function memberOf(pod: Pod, flags: EtcdFlags, surroundings: Surroundings): PlannedMember {
-  const { restore, isAlone, container } = surroundings;
+  const { options, isAlone, container } = surroundings;
   const named = (template: string | undefined) => template?.replaceAll('{pod}', pod.name);
   const unknown = (what: string, field: string) =>
-    new TaskFailure(`The ${what} of ${pod.name} cannot be read from the StatefulSet. Name it in restore.${field}.`);
+    new TaskFailure(
+      `The ${what} of ${pod.name} cannot be read from the StatefulSet. Name it in ${fieldOf(options)}.${field}.`,
+    );
   // etcd takes its identity from the data directory and announces its name anew, so a wrong name does no harm.
-  const name = named(restore.memberName) ?? known(flags.get('name')) ?? pod.name;
+  const name = named(options.memberName) ?? known(flags.get('name')) ?? pod.name;
   const listed = known(flags.get('initial-cluster'))
     ?.split(',')
     .flatMap((entry) => (entry.startsWith(`${name}=`) ? entry.slice(name.length + 1) : []));
   const peerUrls =
-    (named(restore.peerUrl) ?? known(flags.get('initial-advertise-peer-urls')))?.split(',') ??
+    (named(options.peerUrl) ?? known(flags.get('initial-advertise-peer-urls')))?.split(',') ??
     (listed?.length ? listed : isAlone ? [LONE_PEER_URL] : undefined);
   if (peerUrls === undefined) throw unknown('peer URL', 'peerUrl');
-  const dataDir = named(restore.dataDir) ?? known(flags.get('data-dir'));
+  const dataDir = named(options.dataDir) ?? known(flags.get('data-dir'));
   if (dataDir === undefined || !dataDir.startsWith('/')) throw unknown('data directory', 'dataDir');
   const walDir = flags.get('wal-dir');
   if (walDir === UNRESOLVED || walDir?.startsWith('/') === false) {
@@ -160,17 +183,17 @@ function volumePlace(path: string, pod: Pod, flags: EtcdFlags, { set, container,
   return { path, claim, mountPath: mount.mountPath, ...(subPath === undefined ? {} : { subPath }) };
 }
 
-function checkDistinct(members: readonly PlannedMember[]): void {
+function checkDistinct(members: readonly PlannedMember[], field: string): void {
   const isDistinct = (values: string[]): boolean => new Set(values).size === values.length;
   if (!isDistinct(members.map(({ name }) => name)) || !isDistinct(members.flatMap(({ peerUrls }) => peerUrls))) {
     throw new TaskFailure(
-      'Several members would have the same name or peer URL. Use {pod} in restore.memberName and restore.peerUrl.',
+      `Several members would have the same name or peer URL. Use {pod} in ${field}.memberName and ${field}.peerUrl.`,
     );
   }
   try {
     parseInitialCluster(initialClusterOf(members));
   } catch (error) {
-    throw new TaskFailure(`${describeError(error)}. Name the peer URL in restore.peerUrl.`);
+    throw new TaskFailure(`${describeError(error)}. Name the peer URL in ${field}.peerUrl.`);
   }
 }
 

@@ -1,7 +1,8 @@
 import { callApi, listAnswerSchema } from '@etcd-ops/bus';
-import type { PlannedMember, TaskPlan } from '../resources/etcd-task.ts';
+import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
 import { momentFields, NOT_THE_PRESENT, planDespiteLoss, planMoment, storeWaitingChanges } from '../tasks/moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
+import { checkPasswords } from './check-passwords.ts';
 import { defaultMoment, type DefaultMoment } from './default-moment.ts';
 import { MemberPods } from './member-pods.ts';
 import { pauseFirst } from './other-owners.ts';
@@ -11,7 +12,16 @@ import { corePath, statefulSetPath, type Service, type StatefulSet } from './sta
 import { lacksCertificates } from './target-access.ts';
 
 export async function findStatefulSet({ task, operator }: TaskRun): Promise<StatefulSet | undefined> {
-  return await operator.api.get(statefulSetPath(task.metadata.namespace, task.spec.restore!.statefulSetName));
+  return await operator.api.get(statefulSetPath(task.metadata.namespace, statefulSetNameOf(task.spec)!));
+}
+
+/** Returns the StatefulSet of the approved plan. @throws TaskFailure */
+export async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
+  const set = await findStatefulSet(run);
+  if (set === undefined || set.metadata.uid !== run.status.plan?.statefulSetUid) {
+    throw new TaskFailure('The StatefulSet was deleted.');
+  }
+  return set;
 }
 
 /** Reads the StatefulSet and the backups, and changes neither. The plan names a revision, so "the newest" cannot move after the approval. */
@@ -55,7 +65,9 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
       `The keys of revision ${revision} exceed the quota of etcd, which would refuse all writes. Restore it by command.`,
     );
   }
+  const { kept, lockout, warnings: ofPasswords } = await checkPasswords(run, { timeline, revision });
   const warnings = [
+    ...ofPasswords,
     ...ofTarget,
     ...chosen.warnings,
     ...ofSet,
@@ -66,7 +78,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const owners = pauseFirst(set);
   const reached = latestObserved === undefined ? '' : `, reached by ${latestObserved}`;
   return {
-    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${sentence} All later changes are undone, and etcd is down meanwhile.`,
+    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${sentence} All later changes are undone, and etcd is down meanwhile.${lockout === undefined ? '' : ` As it is, the task would fail at its approval. ${lockout}`}`,
     timeline,
     revision,
     changes: [
@@ -76,6 +88,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
         ({ name: member, peerUrls, data }) =>
           `restore ${member} (${peerUrls.join(', ')}) into ${data.path} on ${data.claim}`,
       ),
+      ...kept.map((user) => `give ${user} the password of the Secret`),
       'move the old data aside on each volume',
       `scale ${name} to ${members.length}, with a raised revision`,
       'read, write, and compare the members',
@@ -87,6 +100,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
     wasStopped: set.spec.replicas === 0,
     clusterToken,
     members,
+    keptPasswords: kept.length === 0 ? undefined : kept,
   };
 }
 

@@ -1,3 +1,4 @@
+import { stripVTControlCharacters } from 'node:util';
 import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import type { Metadata } from '../resources/fields.ts';
 import { corePath, type Pod } from './stateful-set.ts';
@@ -21,14 +22,27 @@ export async function lastWarning(api: KubernetesApi, { namespace, uid }: Metada
   return message && asSentence(message.replace(/^(?:\(combined from similar events\): )?Error creating: /, ''));
 }
 
-/** Returns why the containers of a pod do not run; undefined if they do, or if nothing is known to be wrong. */
+/** Returns why a pod is not ready; undefined if it is, or if nothing is known to be wrong. */
 export async function whyPodWaits(api: KubernetesApi, { metadata, status = {} }: Pod): Promise<string | undefined> {
   const unscheduled = status.conditions?.find((one) => one.type === 'PodScheduled' && one.status === 'False');
   if (unscheduled?.message !== undefined) return asSentence(unscheduled.message);
-  const [{ reason, message } = {}] = (status.containerStatuses ?? []).flatMap(({ state }) => state?.waiting ?? []);
+  const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  const { name, state, lastState } =
+    containers.find((one) => one.ready === false || one.state?.waiting !== undefined) ?? {};
+  const { reason, message } = state?.waiting ?? {};
+  const logs = `Its log: \`kubectl -n ${metadata.namespace} logs ${metadata.name} -c ${name}\`.`;
+  const ended = state?.terminated ?? (reason === 'CrashLoopBackOff' ? lastState?.terminated : undefined);
+  if (ended !== undefined) {
+    const end = `the container ${name} ended with exit code ${ended.exitCode} (${ended.reason}).`;
+    return `${reason ?? 'Terminated'}: ${end} ${logs}`;
+  }
   if (reason !== undefined && !STARTING.has(reason)) return asSentence(message ? `${reason}: ${message}` : reason);
   // A volume that cannot be attached or mounted leaves the container in ContainerCreating.
-  return status.phase === 'Pending' ? await lastWarning(api, metadata) : undefined;
+  if (status.phase === 'Pending') {
+    return await lastWarning(api, metadata);
+  }
+  // Only an event has the output of a probe.
+  return name && `${(await lastWarning(api, metadata)) ?? `The container ${name} is not ready yet.`} ${logs}`;
 }
 
 /** True for a refusal by an admission rule that waiting does not cure. A quota that is used up may get room again. */
@@ -41,5 +55,11 @@ export function isQuotaUsedUp(message: string): boolean {
 }
 
 export function asSentence(text: string): string {
-  return text.trim().slice(0, REASON_LENGTH_MAX).replace(/\.?$/, '.');
+  const line = stripVTControlCharacters(text).replaceAll(/\s+/g, ' ').trim();
+  // The output of a probe has its cause at the end.
+  const half = REASON_LENGTH_MAX / 2;
+  return (line.length > REASON_LENGTH_MAX ? `${line.slice(0, half)} ... ${line.slice(-half)}` : line).replace(
+    /(?<![.!?])$/,
+    '.',
+  );
 }

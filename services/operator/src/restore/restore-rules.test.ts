@@ -42,6 +42,10 @@ const TROUBLES: Readonly<Record<string, (cluster: ModelCluster, step: string, me
 /** Lets one part make progress. The operator runs most often, and loses its connection in a third of its runs. */
 async function turn(cluster: ModelCluster, die: number): Promise<void> {
   const [part, rest] = [die % 8, Math.floor(die / 8)];
+  // The model has no etcd that could answer a restore that is given up.
+  if (cluster.task.status?.step === 'Undo' && cluster.task.status.message?.endsWith('old members.') === true) {
+    cluster.nowMs += MINUTE_MS;
+  }
   if (part < 3) await cluster.reconcile(part === 0 ? rest : Infinity);
   else if (part < 4) cluster.runController();
   else if (part < 5) cluster.approve();
@@ -183,8 +187,8 @@ test.for([
 });
 
 test.for([
-  ['Stop', 'The data of etcd is unchanged'],
-  ['Fill', 'The data of etcd is unchanged'],
+  ['Stop', 'the members were not checked'],
+  ['Fill', 'the members were not checked'],
   ['Swap', 'Some of its volumes may hold the restored data'],
   ['Start', 'Its volumes hold the restored data'],
 ])('a StatefulSet that is deleted during %s ends the task with: %s', async ([step, state]) => {

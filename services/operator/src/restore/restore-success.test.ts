@@ -60,6 +60,15 @@ const ROWS: Record<string, Row> = {
     phases: WAITS,
     message: /etcd-1 waits: Crash/,
   },
+  'no probe passes, so the Service leads nowhere': {
+    event: (scene) => {
+      scene.cluster.routes.clear();
+      scene.cluster.warnings.push('Readiness probe failed:\nauthentication failed');
+      podOf(scene).status = { phase: 'Running', containerStatuses: [{ name: 'etcd', ready: false }] };
+    },
+    phases: WAITS,
+    message: /etcd-1 waits: Readiness probe failed: authentication failed.*kubectl -n shop logs etcd-1 -c etcd/,
+  },
   'an unknown endpoint leads to other members': {
     event: (scene) => (planOf(scene).target = 'Unknown'),
     phases: FAILS,
@@ -114,4 +123,23 @@ test.for(Object.entries(ROWS))('a restore is judged by what it finds when %s', a
   expect(result).toEqual({ pin: 'pin', ...(isRestored && { timeline: 2, revision: 50 }) });
   if (keys.trouble === undefined) expect(keys.writes).toEqual(isRestored ? ['put', 'delete'] : []);
   expect([cluster.violations, etcd.calls]).toEqual([[], []]);
+});
+
+test.for<[Partial<ModelMember>[], RegExp]>([
+  [[{}, {}, {}], /unchanged, and all members serve again/],
+  [[{}, {}], /not all members are back.*without etcd-2.*"podName":"etcd-2"/],
+  [[{}, { state: 'lost' }, { state: 'lost' }], /not all members are back.*"restore"/],
+])('a cancelled restore reports the members %j', async ([members, message]) => {
+  const cluster = new ModelCluster('Parallel');
+  using _ = new ModelEtcd(members.map((member, index) => ({ name: `etcd-${index}`, ...member })));
+  cluster.routes.set(cluster.endpoint, clientUrlOf(1));
+  for (let turn = 0; turn < 50 && !cluster.isOver; turn++) {
+    if (cluster.task.status?.step === 'Fill') {
+      cluster.task.metadata.deletionTimestamp = 'now';
+    }
+    await cluster.reconcile();
+    cluster.advanceOthers();
+    cluster.nowMs += 20_000;
+  }
+  expect(cluster.task.status).toMatchObject({ phase: 'Failed', message: expect.stringMatching(message) });
 });

@@ -46,18 +46,26 @@ export interface StatefulSet {
   status?: { observedGeneration?: number; currentRevision?: string; updateRevision?: string };
 }
 
+interface ContainerState {
+  waiting?: { reason?: string; message?: string };
+  terminated?: { reason?: string; message?: string; exitCode?: number };
+}
+
+interface ContainerStatus {
+  name?: string;
+  ready?: boolean;
+  state?: ContainerState;
+  lastState?: ContainerState;
+}
+
 export interface Pod {
   metadata: Metadata;
   status?: {
     phase?: string;
     podIP?: string;
     conditions?: { type: string; status: string; message?: string }[];
-    containerStatuses?: {
-      state?: {
-        waiting?: { reason?: string; message?: string };
-        terminated?: { reason?: string; message?: string };
-      };
-    }[];
+    initContainerStatuses?: ContainerStatus[];
+    containerStatuses?: ContainerStatus[];
   };
 }
 

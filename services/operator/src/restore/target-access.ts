@@ -25,7 +25,8 @@ export async function lacksCertificates(run: TaskRun, target: Target): Promise<b
   return usesTls(run, target) && (await ownCluster(run, target)) === undefined;
 }
 
-async function ownCluster({ operator }: TaskRun, target: Target): Promise<ClusterSpec | undefined> {
+/** Returns the cluster of an EtcdBackup that leads to this StatefulSet. */
+export async function ownCluster({ operator }: TaskRun, target: Target): Promise<ClusterSpec | undefined> {
   for (const { metadata } of operator.backups.list(target.set.metadata.namespace)) {
     const cluster = operator.context.clusters.get(clusterOfBackup(metadata));
     if (cluster !== undefined && (await leadTo(target, cluster.endpoints)) === true) return cluster;

@@ -7,6 +7,7 @@ import type { EtcdTask, PlannedMember, VolumePlace } from '../resources/etcd-tas
 import { GROUP, ownerReference, type Metadata } from '../resources/fields.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 import type { JobSettings } from '../volume-job/job-settings.ts';
+import { hashKeptPasswords } from './check-passwords.ts';
 import { etcdContainer, initialClusterOf } from './plan-members.ts';
 import { asSentence, isQuotaUsedUp, isRefusedForGood, lastWarning, whyPodWaits } from './pod-trouble.ts';
 import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
@@ -15,8 +16,8 @@ type Step = JobSettings['jobStep'];
 
 const TASK_LABEL = `${GROUP}/task`;
 /** Also ends a Job whose pod never starts, while etcd is stopped. */
-const JOB_SECONDS_MAX = { probe: 1_800, fill: 2 * 3_600, swap: 600 };
-const ATTEMPTS = { probe: 1, fill: 3, swap: 3 };
+const JOB_SECONDS_MAX = { probe: 1_800, fill: 2 * 3_600, swap: 600, join: 600 };
+const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3 };
 const RESOURCES = { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '2', memory: '1Gi' } };
 
 interface Job {
@@ -46,7 +47,7 @@ export function restoreId(run: TaskRun): string {
   return run.tag(`restore ${run.status.plan?.id}`);
 }
 
-/** The Jobs of a restore, one for each member and step. They belong to the task, and get no credential of the store. */
+/** The Jobs of a restore or a replacement, one for each member and step. They belong to the task, and get no credential of the store. */
 export class VolumeJobs {
   readonly #run: TaskRun;
   readonly #namespace: string;
@@ -59,7 +60,7 @@ export class VolumeJobs {
   /** Creates the Jobs of a step that do not exist, and returns how far they are. */
   async ensure(step: Step, set: StatefulSet): Promise<JobsState> {
     const { api } = this.#run.operator;
-    if (step !== 'swap') await this.#ensureAccess();
+    if (readsBackups(step)) await this.#ensureAccess();
     const state: JobsState = { done: 0, doneAtMs: 0, isRunning: false };
     const holdUp = (what: string, why: string | undefined): void => {
       if (why !== undefined) state.heldUp ??= { why: `${what}: ${why}`, isRefused: isRefusedForGood(why) };
@@ -139,14 +140,15 @@ export class VolumeJobs {
   async #ensureAccess(): Promise<void> {
     const { api, certificate } = this.#run.operator;
     if ((await api.get(this.#accessPath)) !== undefined) return;
+    const hashes = await hashKeptPasswords(this.#run);
     await api.create(`/api/v1/namespaces/${this.#namespace}/secrets`, {
       metadata: this.#metadataOf(accessSecretName(this.#run.task)),
-      stringData: { token: randomBytes(32).toString('hex'), 'ca.crt': certificate },
+      stringData: { token: randomBytes(32).toString('hex'), 'ca.crt': certificate, passwords: JSON.stringify(hashes) },
     });
   }
 
   #jobOf(name: string, step: Step, member: PlannedMember, set: StatefulSet): object {
-    const { task, operator } = this.#run;
+    const { task, status, operator } = this.#run;
     const {
       nodeSelector,
       tolerations,
@@ -155,15 +157,18 @@ export class VolumeJobs {
       affinity,
       securityContext: ofPod,
     } = set.spec.template.spec;
-    const { resources = RESOURCES, podLabels, podAnnotations, ...placement } = task.spec.restore!.jobs ?? {};
-    const ofEtcd = etcdContainer(set, task.spec.restore!).securityContext;
+    const options = task.spec.restore ?? task.spec.replaceMember!;
+    const { resources = RESOURCES, podLabels, podAnnotations, ...placement } = options.jobs ?? {};
+    const ofEtcd = etcdContainer(set, options).securityContext;
     const mounts = new Mounts(step !== 'probe');
     const settings = {
       jobStep: step,
       jobId: restoreId(this.#run),
       jobDataDir: mounts.ofClaim('data', member.data),
       jobWalDir: member.wal && mounts.ofClaim('wal', member.wal),
-      ...(step === 'swap' ? {} : this.#fillSettings(member, mounts)),
+      jobMemberId: status.joining?.memberId,
+      jobClusterId: status.joining?.clusterId,
+      ...(readsBackups(step) ? this.#fillSettings(member, mounts) : {}),
     };
     mounts.add('tmp', '/tmp', { emptyDir: {} });
     const metadata = this.#metadataOf(name);
@@ -224,6 +229,7 @@ export class VolumeJobs {
       jobAccessDir: mounts.add('access', '/access', { secret: { secretName: accessSecretName(task) } }),
       jobIdentityFile:
         identity && `${mounts.add('identity', '/identity', { secret: { secretName: identity.name, items } })}/identity`,
+      jobPasswordsFile: status.plan?.keptPasswords && '/access/passwords',
       jobCluster: cluster.name,
       jobTimeline: timeline,
       jobRevision: revision,
@@ -233,6 +239,10 @@ export class VolumeJobs {
       jobClusterToken: clusterToken,
     };
   }
+}
+
+function readsBackups(step: Step): boolean {
+  return step === 'probe' || step === 'fill';
 }
 
 /** Returns the end of the log of the last of these pods. One that the kernel has killed has only a reason, such as OOMKilled. */

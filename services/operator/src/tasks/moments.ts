@@ -6,7 +6,7 @@ import {
   type PlanAnswer,
   type PlanRequest,
 } from '@etcd-ops/bus';
-import { isEtcdOpsError, readRetentionRecords } from '@etcd-ops/core';
+import { isEtcdOpsError, readRetentionRecords, type PinRecord } from '@etcd-ops/core';
 import type { Moment } from '../resources/etcd-task.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
 
@@ -20,17 +20,21 @@ type MomentFields = Pick<PlanRequest, Exclude<keyof Moment, 'pin'>>;
 
 /** Returns a moment as the fields of a request, which knows no pins, and takes times in UTC only. */
 export async function momentFields(run: TaskRun, { time, pin, ...rest }: Moment = {}): Promise<MomentFields> {
-  if (pin !== undefined) return await pinnedMoment(run, pin);
+  if (pin !== undefined) {
+    const { timeline, revision } = await fetchPin(run, pin);
+    return { timeline, revision };
+  }
   return { ...(rest as MomentFields), ...(time === undefined ? {} : { time: new Date(time).toISOString() }) };
 }
 
-async function pinnedMoment(run: TaskRun, wanted: string): Promise<MomentFields> {
+/** @throws TaskFailure that names the newest pins. */
+export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord> {
   const { context, signal } = run.operator;
   const { name, store } = run.cluster();
   const { pins } = await readRetentionRecords(await context.openStore(store), name, { signal });
   const records = pins.map(({ record }) => record);
   const found = records.find(({ id }) => id === wanted || id.endsWith(`-${wanted}`));
-  if (found !== undefined) return { timeline: found.timeline, revision: found.revision };
+  if (found !== undefined) return found;
   const newest = records.slice(-PINS_NAMED_MAX).map(({ id, reason }) => `${id} (${reason})`);
   const known = newest.length === 0 ? 'Nothing is pinned.' : `Its newest pins: ${newest.join(', ')}.`;
   throw new TaskFailure(`The EtcdBackup ${run.task.spec.backupName} has no pin ${wanted}. ${known}`);

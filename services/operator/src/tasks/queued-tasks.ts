@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import { callApi, jobAnswerSchema, snapshotAnswerSchema, verifyAnswerSchema, type JobAnswer } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
-import { describeFailure } from '../control/conditions.ts';
+import { describeFailure, timeOf } from '../control/conditions.ts';
 import { storeWaitingChanges } from './moments.ts';
 import { TaskFailure, TaskWaits, type TaskRun } from './task-run.ts';
 
@@ -23,16 +23,24 @@ const proofSchema = z.object({
 });
 
 export async function advanceSnapshot(run: TaskRun): Promise<number | undefined> {
+  const full = await takeFull(run);
+  return full === undefined
+    ? POLL_MS
+    : await run.finish('Succeeded', `A full snapshot of revision ${full.revision} is stored.`, full);
+}
+
+/** Orders the full snapshot of a task once. Returns undefined until it is stored. */
+export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema> | undefined> {
   const job = await follow(run, 'Taking a full snapshot.', async (request) => {
     const { outcome } = await callApi(run.operator.context.ops, 'snapshot', request, { answer: snapshotAnswerSchema });
     if (outcome === 'busy') throw new TaskWaits('Another full snapshot of this etcd is being taken.');
   });
-  if (job === undefined) return POLL_MS;
+  if (job === undefined) return undefined;
   const { timeline, revision } = fullSchema.parse(job.summary ?? {});
   if (revision === undefined) {
     throw new TaskFailure('The uploader ended without storing a full snapshot; its log says why.');
   }
-  return await run.finish('Succeeded', `A full snapshot of revision ${revision} is stored.`, { timeline, revision });
+  return { timeline, revision };
 }
 
 export async function advanceProof(run: TaskRun): Promise<number | undefined> {
@@ -63,6 +71,17 @@ export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   );
 }
 
+/** Says what a job that has not ended does or waits for. */
+export function describeJob(job: Pick<JobAnswer, 'waitingFor' | 'failure'> | undefined, doing: string): string {
+  const { waitingFor, failure } = job ?? {};
+  if (waitingFor === undefined) {
+    return failure === undefined ? doing : `Retrying after: ${describeFailure(failure)}`;
+  }
+  const { since, reason, message } = waitingFor;
+  const waits = `Waiting since ${timeOf(since)} (${reason}): ${message.replace(/\.?$/, '.')}`;
+  return failure === undefined ? waits : `${waits} ${describeFailure(failure)}`;
+}
+
 async function jobOf({ operator }: TaskRun, id: string): Promise<JobAnswer | undefined> {
   try {
     return await callApi(operator.context.ops, 'job', { id }, { answer: jobAnswerSchema });
@@ -88,7 +107,7 @@ async function follow(
   if (job?.state === 'failed') throw new TaskFailure(why ?? 'The task was given up.');
   if (job?.state === 'done') return job;
   if (run.status.phase !== 'Running') await run.begin({ message });
-  else await run.save({ message: why === undefined ? message : `Retrying after: ${why}` });
+  else await run.save({ message: describeJob(job, message) });
   const { phase, bytesDone = 0, bytesTotal = 0 } = job?.progress ?? {};
   if (phase !== undefined) {
     await run.showProgress(bytesTotal > 0 ? `${phase} ${Math.floor((100 * bytesDone) / bytesTotal)}%` : phase);

@@ -5,8 +5,9 @@ import type { BackupObserver } from '../backups/backup-observer.ts';
 import { conditionIn, describeThrown } from '../control/conditions.ts';
 import { nameOf } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
+import { advanceReplacement } from '../member/advance-replacement.ts';
 import type { Operator } from '../operator.ts';
-import { APPROVAL, TASKS, type EtcdTask, type TaskType } from '../resources/etcd-task.ts';
+import { APPROVAL, statefulSetNameOf, TASKS, type EtcdTask, type TaskType } from '../resources/etcd-task.ts';
 import { keyOf, pathOf } from '../resources/fields.ts';
 import { advanceRestore } from '../restore/advance-restore.ts';
 import { advanceLiveChange } from './live-change.ts';
@@ -25,6 +26,7 @@ import {
   type Advance,
 } from './task-run.ts';
 import { UNDELETE } from './undelete-task.ts';
+import { advanceUnpin } from './unpin-task.ts';
 
 const CONCURRENCY_MAX = 16;
 /** A task that waits is looked at again after a tenth of its age. */
@@ -40,6 +42,8 @@ const ADVANCE: Record<TaskType, Advance> = {
   undelete: (run) => advanceLiveChange(run, UNDELETE),
   rollback: (run) => advanceLiveChange(run, ROLLBACK),
   restore: advanceRestore,
+  replaceMember: advanceReplacement,
+  unpin: advanceUnpin,
 };
 
 /** Brings each EtcdTask to its end. A finished task without a time to live stays: GitOps would create a removed one again. */
@@ -135,10 +139,8 @@ export async function runTasks(
 
 function isRival(other: EtcdTask, task: EtcdTask): boolean {
   if (other.metadata.namespace !== task.metadata.namespace || other.metadata.name === task.metadata.name) return false;
-  const set = task.spec.restore?.statefulSetName;
-  return (
-    other.spec.backupName === task.spec.backupName || (set !== undefined && set === other.spec.restore?.statefulSetName)
-  );
+  const set = statefulSetNameOf(task.spec);
+  return other.spec.backupName === task.spec.backupName || (set !== undefined && set === statefulSetNameOf(other.spec));
 }
 
 async function advance(run: TaskRun): Promise<number | undefined> {
@@ -190,7 +192,7 @@ async function handle(error: unknown, run: TaskRun): Promise<number | undefined>
     const ageMs = run.operator.context.clock.now() - Date.parse(run.task.metadata.creationTimestamp ?? '');
     return Math.min(WAIT_MS_MAX, Math.max(WAIT_MS_MIN, ageMs / 10));
   }
-  // A restore that has begun ends by its own steps only.
+  // A restore or a replacement that has begun ends by its own steps only.
   const isHolding = run.status.phase === 'Running' && run.status.step !== undefined;
   if (!isHolding && error instanceof TaskFailure) return await run.finish('Failed', error.message);
   if (!isHolding && isEtcdOpsError(error) && !error.retriable) return await run.finish('Failed', describeThrown(error));

@@ -15,7 +15,7 @@ import {
 } from '../resources/etcd-task.ts';
 import { GROUP, pathOf } from '../resources/fields.ts';
 
-/** Keeps a task from vanishing while it has stopped a StatefulSet. */
+/** Keeps a task from vanishing while it has stopped a StatefulSet or one of its pods. */
 export const FINALIZER = `${GROUP}/restore`;
 /** A second record of a task's end, for when its status is lost: tools that restore or copy resources keep annotations, and drop statuses. */
 export const OUTCOME = `${GROUP}/outcome`;

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { applyClusterRestore, fillMember, isFilled, planClusterRestore } from '@etcd-ops/actions/restore';
 import { Identities, parseInitialCluster, readInventory, type ObjectStore } from '@etcd-ops/core';
 import { type JobSettings, placeOf } from './job-settings.ts';
@@ -29,8 +30,11 @@ async function planFrom(store: ObjectStore, settings: JobSettings, changes: obje
   const { jobIdentityFile: identityFile, jobTimeline: timeline, jobRevision: revision } = settings;
   const identities = identityFile === undefined ? undefined : await Identities.fromFiles([identityFile]);
   const inventory = await readInventory(store, settings.jobCluster, { signal });
+  const { jobPasswordsFile: file } = settings;
+  const passwordHashes =
+    file === undefined ? undefined : (JSON.parse(await readFile(file, 'utf8')) as Record<string, string>);
   return await planClusterRestore(
-    { to: { kind: 'revision', timeline, revision }, ...changes },
+    { to: { kind: 'revision', timeline, revision }, passwordHashes, ...changes },
     { backups: { kind: 'repository', store, inventory, identities }, signal },
   );
 }

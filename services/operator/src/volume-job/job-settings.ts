@@ -7,16 +7,21 @@ const count = integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 0 
 
 /** What the operator tells a Job in its environment. Nobody else sets these. */
 export const jobSettings = z.object({
-  jobStep: z.enum(['probe', 'fill', 'swap']),
+  jobStep: z.enum(['probe', 'fill', 'swap', 'join']),
   /** Names the folders of this restore on the volume. */
   jobId: z.string().regex(/^[0-9a-f]{8}$/),
   jobDataDir: z.string(),
   jobWalDir: z.string().optional(),
+  // These are for `join`, in hexadecimal.
+  jobMemberId: text,
+  jobClusterId: text,
   // The rest is for `probe` and `fill`.
   jobSourceUrl: text,
   /** Has `token` and `ca.crt` for that URL. */
   jobAccessDir: text,
   jobIdentityFile: z.string().optional(),
+  /** Has the `passwordHashes` of the restore as JSON. */
+  jobPasswordsFile: z.string().optional(),
   jobCluster: text,
   jobTimeline: count,
   jobRevision: count,

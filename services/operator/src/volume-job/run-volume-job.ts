@@ -3,6 +3,7 @@ import { describeError, exitProcess, isEtcdOpsError } from '@etcd-ops/core';
 import { listenForSignals, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
 import { fillVolume, probeBackups } from './fill-volume.ts';
 import { jobSettings, type JobSettings, placeOf } from './job-settings.ts';
+import { joinVolume } from './join-volume.ts';
 import { openServedStore } from './served-store.ts';
 
 /** `etcd-ops service volume-job`: one step of a restore on the volume of one member. Its last line is shown in the status of the task. */
@@ -35,6 +36,10 @@ async function runStep(settings: JobSettings, openStore: typeof openServedStore,
   if (jobStep === 'swap') {
     await swapMember(placeOf(settings));
     return 'The restored data is in place.';
+  }
+  if (jobStep === 'join') {
+    await joinVolume(settings);
+    return 'The member can join.';
   }
   const store = await openStore(jobSourceUrl, jobAccessDir, jobStep);
   if (jobStep === 'probe') {

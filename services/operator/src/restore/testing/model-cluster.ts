@@ -28,6 +28,8 @@ export class ModelCluster {
   readonly volumes = MEMBERS.map(() => ({ isProbed: false, isFilled: false, data: 'old' }));
   readonly pods = new Map<string, Pod>();
   readonly jobs = new Map<string, Job>();
+  /** The messages of the events of any object. */
+  readonly warnings: string[] = [];
   readonly set: StatefulSet;
   task = {
     metadata: { name: 'back', namespace: 'shop', uid: 'task', resourceVersion: '1' },
@@ -239,7 +241,7 @@ export class ModelCluster {
       };
     const nameIn = (path: string): string => path.split('/').at(-1)!;
     const api = {
-      list: remote(() => []),
+      list: remote((path: string) => (path.includes('/events') ? this.warnings.map((message) => ({ message })) : [])),
       get: remote((path: string) => {
         if (path.includes('/statefulsets/')) return this.obstacle === 'the StatefulSet is gone' ? undefined : this.set;
         if (path.endsWith('claims/data-etcd-2') && this.obstacle === 'a claim is missing') return undefined;

@@ -1,0 +1,200 @@
+import { isDeepStrictEqual } from 'node:util';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { isKubernetesError } from '@etcd-ops/kubernetes/api';
+import { describeThrown } from '../control/conditions.ts';
+import type { PlannedMember, TaskStatus } from '../resources/etcd-task.ts';
+import { MemberPods } from '../restore/member-pods.ts';
+import { sameStatefulSet } from '../restore/plan-restore.ts';
+import { VolumeJobs } from '../restore/volume-jobs.ts';
+import { takeFull } from '../tasks/queued-tasks.ts';
+import { goTo, stepMs } from '../tasks/steps.ts';
+import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
+import { holdPod, releasePod } from './held-pod.ts';
+import { applyRecovery, observeMember, planRecovery } from './member-recovery.ts';
+import { describeOtherRemovals, joinsAsVoter, needsNewData, planReplacement } from './plan-replacement.ts';
+
+const POLL_MS = 1_000;
+/** Members serve no writes while they hash, so a step that has compared them in vain rests this long. */
+const RETRY_MS = 10_000;
+
+const STEPS: Partial<Record<NonNullable<TaskStatus['step']>, { advance: Advance; minutesMax: number }>> = {
+  Save: { advance: save, minutesMax: 60 },
+  Stop: { advance: stop, minutesMax: 10 },
+  Add: { advance: add, minutesMax: 5 },
+  Swap: { advance: swap, minutesMax: 10 },
+  Check: { advance: check, minutesMax: 30 },
+};
+
+/**
+ * Replaces one member of a StatefulSet by the action of `recover member`. The pod is stopped before the member list changes, so that
+ * neither its start script nor its preStop hook interferes. Every end releases the pod, and another task continues from the member list.
+ */
+export async function advanceReplacement(run: TaskRun): Promise<number | undefined> {
+  const { phase = 'Pending', step = 'Save' } = run.status;
+  if (phase === 'Pending') {
+    return await run.propose(await planReplacement(run));
+  }
+  if (phase === 'AwaitingApproval') {
+    return run.isApproved ? await begin(run) : undefined;
+  }
+  if (step === 'Undo') {
+    await release(run);
+    return await run.finish(
+      'Failed',
+      `${run.status.failure} The pod is released, and the member is not known to serve. Another task continues the replacement.`,
+    );
+  }
+  const { advance, minutesMax } = STEPS[step]!;
+  try {
+    if (run.cancellation !== undefined) {
+      throw new TaskFailure(run.cancellation);
+    }
+    const againMs = await advance(run);
+    if (run.status.phase === 'Running' && stepMs(run) > minutesMax * 60_000) {
+      throw new TaskFailure(`The step ${step} did not end within ${minutesMax} minutes. ${run.status.message}`);
+    }
+    return againMs;
+  } catch (error) {
+    if (run.operator.signal.aborted || isKubernetesError(error, 409)) {
+      throw error;
+    }
+    const why = error instanceof TaskFailure || error instanceof TaskWaits ? error.message : describeThrown(error);
+    // etcd refuses changes for some seconds after a member has left or joined, so most of its refusals are retried.
+    const isFinal =
+      error instanceof TaskFailure ||
+      isKubernetesError(error, 400, 403, 422) ||
+      isEtcdOpsError(error, 'PROOF_FAILED') ||
+      isEtcdOpsError(error, 'NOTHING_TO_DO');
+    if (!isFinal && stepMs(run) <= minutesMax * 60_000) {
+      await run.save({ message: `Retrying after: ${why}` });
+      return RETRY_MS;
+    }
+    return step === 'Save'
+      ? await run.finish('Failed', `${why} Nothing was changed.`)
+      : await goTo(run, 'Undo', { message: why, failure: why });
+  }
+}
+
+async function begin(run: TaskRun): Promise<number> {
+  run.cluster();
+  run.takeTurn();
+  await run.setFinalizer(true);
+  await run.begin({ step: 'Save', progress: 'Save', stepStartedAt: run.now(), message: 'Taking a full snapshot.' });
+  return 0;
+}
+
+async function save(run: TaskRun): Promise<number | undefined> {
+  const result = await takeFull(run);
+  if (result === undefined) {
+    return POLL_MS;
+  }
+  // The member may be back by now, or another one lost.
+  const [approved, plan] = [run.status.plan!, await planReplacement(run)];
+  if (
+    !(['statefulSetUid', 'members', 'changes'] as const).every((field) =>
+      isDeepStrictEqual(plan[field], approved[field]),
+    )
+  ) {
+    return await run.propose(plan, 'The members have changed since the approved plan was made, so this is a new one. ');
+  }
+  if (!needsNewData(plan)) {
+    return await goTo(run, 'Check', { result, message: 'Waiting for the member.' });
+  }
+  const { pod } = memberOf(run);
+  const force = `kubectl -n ${run.task.metadata.namespace} delete pod ${pod} --force`;
+  return await goTo(run, 'Stop', { result, message: `Stopping ${pod}. If its node is off for certain: \`${force}\`.` });
+}
+
+async function stop(run: TaskRun): Promise<number> {
+  const set = await sameStatefulSet(run);
+  if (await holdPod(run)) {
+    return await goTo(run, 'Add', { message: 'Replacing the member in the member list.' });
+  }
+  // Only a pod that exists can be held.
+  await new MemberPods(run.operator.api, set, [memberOf(run)]).start(set.spec.replicas);
+  return POLL_MS;
+}
+
+async function add(run: TaskRun): Promise<number> {
+  const member = memberOf(run);
+  const asVoter = joinsAsVoter(run, await sameStatefulSet(run));
+  if (!(await holdPod(run))) {
+    return POLL_MS;
+  }
+  const recovery = await planRecovery(run, member, { isDown: true, asVoter });
+  if (!describeOtherRemovals(recovery).every((change) => run.status.plan?.changes?.includes(change))) {
+    throw new TaskWaits('Another member is down, and the approved plan does not remove it.');
+  }
+  await applyRecovery(run, recovery);
+  const { cluster, listed } = await observeMember(run, member);
+  // An id that has voted must never start with an empty log.
+  if (listed?.state !== 'unstarted') {
+    throw new TaskWaits('The member list does not show the new member.');
+  }
+  const joining = { memberId: listed.id.toString(16), clusterId: cluster.facts.clusterId.toString(16) };
+  return await goTo(run, 'Swap', { joining, message: 'Preparing the volume.' });
+}
+
+async function swap(run: TaskRun): Promise<number> {
+  const set = await sameStatefulSet(run);
+  if (!(await holdPod(run))) {
+    return POLL_MS;
+  }
+  const { done, failed, heldUp } = await new VolumeJobs(run).ensure('join', set);
+  if (failed !== undefined) {
+    throw new TaskFailure(`The Job ${failed.name} failed: ${failed.why}`);
+  }
+  if (heldUp?.isRefused === true) {
+    throw new TaskFailure(`${heldUp.why} replaceMember.jobs sets the resources and the placement of the Job.`);
+  }
+  if (done === 1) {
+    return await goTo(run, 'Check', { message: 'Waiting for the member.' });
+  }
+  await run.showProgress('Swap', `Preparing the volume. ${heldUp?.why ?? ''}`.trim());
+  return POLL_MS;
+}
+
+async function check(run: TaskRun): Promise<number | undefined> {
+  const member = memberOf(run);
+  const wait = async (why: string): Promise<number> => {
+    await run.showProgress('Check', `Waiting for the member. ${why}`);
+    return 2 * POLL_MS;
+  };
+  await release(run);
+  const set = await sameStatefulSet(run);
+  const pods = new MemberPods(run.operator.api, set, [member]);
+  const trouble = (await pods.start(set.spec.replicas)) ?? (await pods.trouble());
+  const { cluster, listed } = await observeMember(run, member);
+  if (listed === undefined || listed.state === 'unstarted' || listed.state === 'lost') {
+    return await wait(trouble ?? `${member.name} has not joined yet.`);
+  }
+  // A readiness probe may fail for a learner, and under the alarm CORRUPT.
+  if (!listed.isLearner && !cluster.alarms.some(({ kind }) => kind === 'CORRUPT') && trouble !== undefined) {
+    return await wait(trouble);
+  }
+  try {
+    const recovery = await planRecovery(run, member);
+    if (recovery.steps.includes('start')) {
+      const differs = recovery.rejoins[0]?.member?.sound.value === 'no';
+      throw new (differs ? TaskFailure : TaskWaits)(`${recovery.why.en}.`);
+    }
+    await applyRecovery(run, recovery);
+    return 0;
+  } catch (error) {
+    // The action finds nothing to do only for a healthy voter whose hash is that of the majority.
+    if (!isEtcdOpsError(error, 'NOTHING_TO_DO')) {
+      throw error;
+    }
+  }
+  const votes = `${cluster.votes.healthy} of ${set.spec.replicas} members serve`;
+  return await run.finish('Succeeded', `${member.name} votes again, and has the data of the others. ${votes}.`);
+}
+
+async function release(run: TaskRun): Promise<void> {
+  await new VolumeJobs(run).removeStep('join');
+  await releasePod(run);
+}
+
+function memberOf({ status }: TaskRun): PlannedMember {
+  return status.plan!.members![0]!;
+}

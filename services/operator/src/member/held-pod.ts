@@ -1,0 +1,54 @@
+import { GROUP } from '../resources/fields.ts';
+import { corePath, type Pod } from '../restore/stateful-set.ts';
+import type { TaskRun } from '../tasks/task-run.ts';
+
+/**
+ * A StatefulSet cannot be scaled around one pod. But a deleted pod with a finalizer ends its containers and keeps its name, so the
+ * controller cannot start that member again.
+ */
+const HOLD = `${GROUP}/replace-member`;
+
+export async function findPod(run: TaskRun): Promise<Pod | undefined> {
+  return await run.operator.api.get<Pod>(podPath(run));
+}
+
+/** Goes on stopping the pod of the task. Returns true once its containers have ended, and no successor can start. */
+export async function holdPod(run: TaskRun): Promise<boolean> {
+  const pod = await findPod(run);
+  if (pod === undefined) {
+    return false;
+  }
+  const { finalizers = [], deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
+  if (deletionTimestamp !== undefined) {
+    // The kubelet ends the grace period when the containers are gone. A deleted pod takes no finalizer, so its successor is held instead.
+    return finalizers.includes(HOLD) && deletionGracePeriodSeconds === 0;
+  }
+  if (!finalizers.includes(HOLD)) {
+    await setFinalizers(run, pod, [...finalizers, HOLD]);
+  }
+  await run.operator.api.delete(podPath(run));
+  return false;
+}
+
+export async function releasePod(run: TaskRun): Promise<void> {
+  const pod = await findPod(run);
+  if (pod?.metadata.finalizers?.includes(HOLD) === true) {
+    await setFinalizers(
+      run,
+      pod,
+      pod.metadata.finalizers.filter((one) => one !== HOLD),
+    );
+  }
+}
+
+async function setFinalizers(
+  run: TaskRun,
+  { metadata: { resourceVersion } }: Pod,
+  finalizers: string[],
+): Promise<void> {
+  await run.operator.api.patch(podPath(run), { metadata: { finalizers, resourceVersion } });
+}
+
+function podPath({ task }: TaskRun): string {
+  return `${corePath(task.metadata.namespace, 'pods')}/${task.spec.replaceMember!.podName}`;
+}

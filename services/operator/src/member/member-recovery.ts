@@ -1,0 +1,69 @@
+import { assessCluster, readMembers } from '@etcd-ops/actions/health';
+import { memberAt } from '@etcd-ops/actions/members';
+import {
+  applyMemberRecovery,
+  planMemberRecovery,
+  type MemberRecoveryContext,
+  type MemberRecoveryPlan,
+} from '@etcd-ops/actions/recover';
+import type { PlannedMember } from '../resources/etcd-task.ts';
+import type { TaskRun } from '../tasks/task-run.ts';
+
+/** One reconciliation waits this long for a learner to catch up. The next one goes on. */
+const CATCH_UP_MS = 30_000;
+
+/** Ends the action where a person would start the member. It continues from the member list later. */
+class StartNeeded extends Error {}
+
+/** Reads the cluster without hashes, and finds the member by its peer URL. */
+export async function observeMember(run: TaskRun, { peerUrls }: PlannedMember) {
+  const { access, signal } = await openContext(run);
+  const cluster = assessCluster(await readMembers(access, { hash: 'never', signal }));
+  return { cluster, listed: memberAt(cluster, peerUrls) };
+}
+
+/**
+ * Plans what `recover member` would do now.
+ * @param isDown The pod shows that its etcd does not serve. That counts only where the other members do not contradict it.
+ */
+export async function planRecovery(
+  run: TaskRun,
+  { name, peerUrls }: PlannedMember,
+  { isDown = false, asVoter = false } = {},
+): Promise<MemberRecoveryPlan> {
+  const request = { members: [name], peerUrls, stopped: isDown ? peerUrls : [], asVoter, timeoutMs: CATCH_UP_MS };
+  return await planMemberRecovery(request, await openContext(run));
+}
+
+/** Carries a plan out, up to the start of the member if it has one. */
+export async function applyRecovery(run: TaskRun, plan: MemberRecoveryPlan): Promise<void> {
+  try {
+    await applyMemberRecovery(plan, await openContext(run));
+  } catch (error) {
+    if (!(error instanceof StartNeeded)) {
+      throw error;
+    }
+  }
+}
+
+async function openContext(run: TaskRun): Promise<MemberRecoveryContext> {
+  const { context, signal } = run.operator;
+  const cluster = run.cluster();
+  const { auth, maintenanceAuth: root = auth } = cluster;
+  return {
+    access: await context.etcd.accessOf({ ...cluster, ...(root && { auth: root }) }),
+    signal,
+    // The step Save has stored the full before the pod was stopped.
+    takeFull: async () => ({
+      key: '',
+      place: cluster.name,
+      revision: run.status.result?.revision ?? 0,
+      captured: undefined,
+    }),
+    onProgress: ({ kind }) => {
+      if (kind === 'start') {
+        throw new StartNeeded();
+      }
+    },
+  };
+}

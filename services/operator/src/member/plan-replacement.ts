@@ -1,0 +1,116 @@
+import { hasVote, votesNeeded } from '@etcd-ops/actions/health';
+import type { MemberRecoveryPlan } from '@etcd-ops/actions/recover';
+import { taskCommand } from '../control/task-command.ts';
+import { statefulSetNameOf, type PlannedMember, type TaskPlan } from '../resources/etcd-task.ts';
+import type { Metadata } from '../resources/fields.ts';
+import { MemberPods } from '../restore/member-pods.ts';
+import { etcdContainer, runningMembers } from '../restore/plan-members.ts';
+import { findStatefulSet } from '../restore/plan-restore.ts';
+import { corePath, type StatefulSet } from '../restore/stateful-set.ts';
+import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
+import { findPod } from './held-pod.ts';
+import { observeMember, planRecovery } from './member-recovery.ts';
+
+/** Reads the StatefulSet and its etcd, and changes neither. */
+export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
+  const { task, operator } = run;
+  const { podName } = task.spec.replaceMember!;
+  const statefulSetName = statefulSetNameOf(task.spec)!;
+  const set = await findStatefulSet(run);
+  if (set === undefined) {
+    throw new TaskWaits(`There is no StatefulSet ${statefulSetName} in this namespace.`);
+  }
+  const members = runningMembers(set, task.spec.replaceMember!);
+  const member = members.find(({ pod }) => pod === podName);
+  if (member === undefined) {
+    throw new TaskFailure(`${statefulSetName} has ${members.length} replicas, and ${podName} is not among them.`);
+  }
+  const restore = taskCommand({ ...task.metadata, name: task.spec.backupName }, { restore: { statefulSetName } });
+  if (members.length === 1) {
+    throw new TaskFailure(`${podName} has no other member to copy from. Restore it from the backups: ${restore}.`);
+  }
+  const { cluster, listed } = await observeMember(run, member);
+  if (cluster.quorum.value !== 'yes') {
+    const trouble = await new MemberPods(operator.api, set, members).trouble();
+    throw new TaskWaits(
+      `A replacement needs a quorum: ${cluster.quorum.reason.en}. If most volumes are lost, restore all members: ${restore}. ${trouble ?? ''}`.trim(),
+    );
+  }
+  const others = cluster.members.filter((one) => one !== listed);
+  const ownUrls = members.flatMap(({ peerUrls }) => peerUrls);
+  if (!others.some(({ peerUrls }) => peerUrls.some((url) => ownUrls.includes(url)))) {
+    throw new TaskFailure(
+      `The etcd of the backup ${task.spec.backupName} lists no other pod of ${statefulSetName} as a member. Check backupName, or name the peer URL in replaceMember.peerUrl.`,
+    );
+  }
+  const asVoter = joinsAsVoter(run, set);
+  const voters = others.filter(({ isLearner }) => !isLearner).length + 1;
+  if ((asVoter || listed?.isLearner === false) && others.filter(hasVote).length < votesNeeded(voters)) {
+    throw new TaskFailure(
+      `The other members are not known to keep a quorum while ${podName} is stopped. Repair them first, or restore all members: ${restore}.`,
+    );
+  }
+  const isReady = (await findPod(run))?.status?.conditions?.some(
+    ({ type, status }) => type === 'Ready' && status === 'True',
+  );
+  const recovery = await planRecovery(run, member, { isDown: isReady !== true, asVoter });
+  await requireClaims(run, member);
+  const trouble = await new MemberPods(operator.api, set, [member]).trouble();
+  return {
+    summary: `Replaces the member of ${podName}: ${recovery.why.en}. It copies the data of the others, which keep serving.`,
+    changes: describeChanges(recovery, member),
+    warnings: trouble === undefined ? undefined : [trouble],
+    target: 'SameCluster',
+    statefulSetUid: set.metadata.uid,
+    members: [member],
+  };
+}
+
+/**
+ * Bitnami's older start scripts may run `member update` (etcd_initialize in libetcd.sh). Most releases of etcd then list a learner as a voter,
+ * although it has no vote and can no longer get one. So such a pod joins as those scripts would add it.
+ */
+export function joinsAsVoter({ task }: TaskRun, set: StatefulSet): boolean {
+  return etcdContainer(set, task.spec.replaceMember!).env?.some(({ name }) => name === 'ETCD_ON_K8S') === true;
+}
+
+export function describeOtherRemovals({ alsoRemoved }: MemberRecoveryPlan): string[] {
+  return alsoRemoved.map(({ name }) => `remove the lost ${name}, which then needs a task of its own`);
+}
+
+/** A member that has joined already needs only its vote, or the end of an alarm. */
+export function needsNewData({ changes = [] }: Pick<TaskPlan, 'changes'>): boolean {
+  return changes.some((change) => change.startsWith(STOP));
+}
+
+const STOP = 'stop the pod';
+
+function describeChanges(recovery: MemberRecoveryPlan, { pod, name, peerUrls, data }: PlannedMember): string[] {
+  const { steps } = recovery.rejoins[0]!;
+  const { asVoter } = recovery.request;
+  const starts = steps.includes('start');
+  return [
+    'take a full snapshot',
+    starts && `${STOP} ${pod}`,
+    steps.includes('remove') && `remove ${name} from the cluster`,
+    ...describeOtherRemovals(recovery),
+    steps.includes('add') && `add ${name} (${peerUrls.join(', ')}) as a ${asVoter ? 'voter' : 'learner'}`,
+    starts && `move any old data in ${data.path} on ${data.claim} aside, and start the pod`,
+    `compare ${name} with the others${asVoter || !steps.includes('promote') ? '' : ', and promote it'}`,
+    recovery.steps.includes('disarm') && 'disarm the alarm CORRUPT',
+  ].filter((change) => change !== false);
+}
+
+async function requireClaims({ task, operator }: TaskRun, { pod, data, wal = data }: PlannedMember): Promise<void> {
+  const { namespace } = task.metadata;
+  for (const claim of new Set([data.claim, wal.claim])) {
+    const found = await operator.api.get<{ metadata: Metadata }>(
+      `${corePath(namespace, 'persistentvolumeclaims')}/${claim}`,
+    );
+    if (found === undefined || found.metadata.deletionTimestamp !== undefined) {
+      throw new TaskWaits(
+        `The PersistentVolumeClaim ${claim} is deleted. The StatefulSet creates it again with the pod: \`kubectl -n ${namespace} delete pod ${pod}\`.`,
+      );
+    }
+  }
+}

@@ -1,0 +1,117 @@
+import { comparePasswords, hashPasswords } from '@etcd-ops/actions/restore';
+import { Identities, isEtcdOpsError, readInventory, type PasswordMatch } from '@etcd-ops/core';
+import { describeThrown } from '../control/conditions.ts';
+import { taskCommand } from '../control/task-command.ts';
+import { planMoment } from '../tasks/moments.ts';
+import type { TaskRun } from '../tasks/task-run.ts';
+
+/** The largest database that etcd recommends. The chart gives /tmp room for one, so fulls are fetched one at a time. */
+const FULL_BYTES_MAX = 8 * 1024 ** 3;
+let lastComparison: Promise<unknown> = Promise.resolve();
+
+export interface PasswordCheck {
+  /** The users who get the passwords of the Secrets. */
+  kept: string[];
+  /** Why the restore would lock the backup's users out. */
+  lockout?: string | undefined;
+  warnings: string[];
+}
+
+interface Moment {
+  timeline: number;
+  revision: number;
+}
+
+/** Compares the passwords in the Secrets of the backup with those of the state that is restored. */
+export async function checkPasswords(run: TaskRun, moment: Moment): Promise<PasswordCheck> {
+  const { auth, maintenanceAuth } = run.cluster();
+  const names = [auth, maintenanceAuth].flatMap((user) => user?.username ?? []);
+  if (names.length === 0) {
+    return { kept: [], warnings: run.task.spec.restore!.keepPassword === true ? [NO_USER] : [] };
+  }
+  const comparison = lastComparison.then(() => compareWithFull(run, moment));
+  lastComparison = comparison.catch(() => undefined);
+  const { keepPassword } = run.task.spec.restore!;
+  try {
+    const { metadata, spec } = run.task;
+    const keeping = taskCommand(
+      { ...metadata, name: spec.backupName },
+      { restore: { ...spec.restore!, keepPassword: true } },
+    );
+    return judgePasswords(await comparison, keepPassword, keeping);
+  } catch (error) {
+    if (!isEtcdOpsError(error) || error.retriable || run.operator.signal.aborted) {
+      throw error;
+    }
+    // The restore may get around a damaged full.
+    const kept = keepPassword === true ? [...new Set(names)] : [];
+    return { kept, warnings: [`The passwords of this state were not checked. ${describeThrown(error)}`] };
+  }
+}
+
+const NO_USER = 'restore.keepPassword has no effect, because the EtcdBackup names no user.';
+
+/**
+ * @param matches Undefined if authentication is off in the restored state.
+ * @param keeping The command for the same task with `keepPassword`.
+ */
+export function judgePasswords(
+  matches: ReadonlyMap<string, PasswordMatch> | undefined,
+  keepPassword: boolean | undefined,
+  keeping: string,
+): PasswordCheck {
+  if (matches === undefined) {
+    return { kept: [], warnings: ['Authentication is off in this state, so etcd will answer without a password.'] };
+  }
+  const usersWith = (...wanted: PasswordMatch[]): string[] =>
+    [...matches].flatMap(([name, match]) => (wanted.includes(match) ? name : []));
+  const kept = keepPassword === true ? usersWith('same', 'other', 'unknown') : [];
+  const left = (match: PasswordMatch): string[] => usersWith(match).filter((name) => !kept.includes(name));
+  const warnings = left('unknown').map((name) => `The password of ${name} in this state was not checked.`);
+  const [absent, other] = [left('absent').join(' and '), left('other').join(' and ')];
+  if (absent === '' && other === '') {
+    return { kept, warnings };
+  }
+  const [cause, remedy] =
+    absent === ''
+      ? [
+          `This state has another password for ${other} than the Secret, so probes and clients that use the Secret would be locked out.`,
+          `To keep the password of the Secret, set restore.keepPassword: ${keeping}.`,
+        ]
+      : [
+          `This state has no user ${absent} with a password.`,
+          'Name one of its users in the EtcdBackup, or choose a later moment.',
+        ];
+  if (keepPassword === false) {
+    return { kept, warnings: [`${cause} Correct the credentials while etcd is stopped.`, ...warnings] };
+  }
+  const lockout = `${cause} ${remedy} With restore.keepPassword: false, the users are restored as they were.`;
+  return { kept, lockout, warnings: [lockout, ...warnings] };
+}
+
+/** Returns the hashes that the Jobs of an approved plan write. */
+export async function hashKeptPasswords(run: TaskRun): Promise<Record<string, string> | undefined> {
+  const kept = run.status.plan?.keptPasswords;
+  return kept && (await hashPasswords((await fetchUsers(run)).filter(({ username }) => kept.includes(username))));
+}
+
+async function fetchUsers(run: TaskRun) {
+  const { auth, maintenanceAuth } = await run.operator.context.etcd.accessOf(run.cluster());
+  return [auth, maintenanceAuth].filter((user) => user !== undefined);
+}
+
+async function compareWithFull(run: TaskRun, moment: Moment): Promise<Map<string, PasswordMatch> | undefined> {
+  const { context, signal } = run.operator;
+  const { name, store: place, identityFile } = run.cluster();
+  const users = await fetchUsers(run);
+  const { full: key } = await planMoment(run, moment);
+  const store = await context.openStore(place);
+  const { timelines } = await readInventory(store, name, { signal });
+  const full = timelines.flatMap(({ fulls }) => fulls).find((one) => one.key === key);
+  if (full === undefined || full.manifest.plainBytes > FULL_BYTES_MAX) {
+    return new Map(users.map(({ username }) => [username, 'unknown']));
+  }
+  const identities =
+    identityFile === undefined ? undefined : await Identities.fromFiles([await context.secrets.resolve(identityFile)]);
+  return await comparePasswords({ store, full, identities }, users, signal);
+}

@@ -1,0 +1,70 @@
+import { assessCluster, readMembers } from '@etcd-ops/actions/health';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { describeThrown } from '../control/conditions.ts';
+import { taskCommand } from '../control/task-command.ts';
+import { TaskWaits, type TaskRun } from '../tasks/task-run.ts';
+import { MemberPods } from './member-pods.ts';
+import type { StatefulSet } from './stateful-set.ts';
+import { ownCluster } from './target-access.ts';
+
+/** `unchecked`: waiting would not show more. */
+export interface OldMembers {
+  state: 'serve' | 'wait' | 'unchecked';
+  why: string;
+}
+
+/** Asks the etcd of a restore that was given up. A preStop hook may have removed members from the cluster while their pods stopped. */
+export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise<OldMembers> {
+  const { api, context, signal } = run.operator;
+  const { target, members: planned = [] } = run.status.plan ?? {};
+  const pods = new MemberPods(api, set, planned);
+  const trouble = await pods.trouble();
+  const backup = { namespace: set.metadata.namespace, name: run.task.spec.backupName };
+  const waits = (...sentences: (string | false | undefined)[]): OldMembers => ({
+    state: 'wait',
+    why: sentences.filter(Boolean).join(' '),
+  });
+  const isOwn = target !== 'OtherCluster';
+  const restore =
+    isOwn &&
+    `If that lasts, restore all members: ${taskCommand(backup, { restore: { statefulSetName: set.metadata.name } })}.`;
+  try {
+    const cluster = isOwn
+      ? run.cluster()
+      : await ownCluster(run, { api, set, members: planned, pods: await pods.existing() });
+    if (cluster === undefined) {
+      throw new TaskWaits('No EtcdBackup names the credentials of this etcd.');
+    }
+    const { members, quorum } = assessCluster(
+      await readMembers(await context.etcd.accessOf(cluster), { hash: 'never', signal }),
+    );
+    if (quorum.value !== 'yes') {
+      return waits('No quorum answers.', restore, trouble);
+    }
+    const voting = members.filter(
+      ({ state, isLearner, isConnected }) =>
+        !isLearner && (state === 'healthy' || (state === 'unreachable' && isConnected === true)),
+    );
+    if (voting.length >= planned.length) {
+      return trouble === undefined ? { state: 'serve', why: '' } : waits(trouble);
+    }
+    const missing = planned.filter(
+      (one) =>
+        !voting.some(({ name, peerUrls }) => name === one.name || peerUrls.some((url) => one.peerUrls.includes(url))),
+    );
+    const podName = missing[0]?.pod ?? '';
+    return waits(
+      `The cluster serves without ${missing.map(({ pod }) => pod).join(', ')}.`,
+      isOwn && `Replace each missing member: ${taskCommand(backup, { replaceMember: { podName } })}.`,
+      trouble,
+    );
+  } catch (error) {
+    if (error instanceof TaskWaits) {
+      return { state: 'unchecked', why: error.message };
+    }
+    if (signal.aborted || !isEtcdOpsError(error)) {
+      throw error;
+    }
+    return waits('No member answers.', restore, trouble ?? describeThrown(error));
+  }
+}

@@ -1,0 +1,13 @@
+import type { TaskStatus } from '../resources/etcd-task.ts';
+import type { TaskRun } from './task-run.ts';
+
+/** Records the next step of a task, which then begins at once. */
+export async function goTo(run: TaskRun, step: NonNullable<TaskStatus['step']>, changes: TaskStatus): Promise<number> {
+  await run.save({ step, progress: step, stepStartedAt: run.now(), ...changes });
+  return 0;
+}
+
+/** Returns the age of the present step. */
+export function stepMs({ status, operator }: TaskRun): number {
+  return operator.context.clock.now() - Date.parse(status.stepStartedAt ?? '');
+}

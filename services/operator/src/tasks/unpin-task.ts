@@ -1,0 +1,35 @@
+import { callApi, pinAnswerSchema } from '@etcd-ops/bus';
+import { isEtcdOpsError } from '@etcd-ops/core';
+import { fetchPin } from './moments.ts';
+import { TaskFailure, type TaskRun } from './task-run.ts';
+
+/** Releases the pin of a loss or a deletion. Other pins may be the platform's, so a tenant cannot release them. */
+export async function advanceUnpin(run: TaskRun): Promise<undefined> {
+  const { pin } = run.task.spec.unpin!;
+  const { phase = 'Pending' } = run.status;
+  if (phase === 'Pending') {
+    const { id, timeline, revision, endedBy, deletion } = await fetchPin(run, pin);
+    if (endedBy === undefined && deletion === undefined) {
+      throw new TaskFailure(`The pin ${id} belongs to no loss and no deletion, so a task does not release it.`);
+    }
+    const summary = `Releases the pin ${id}, which ends its alarm. Retention may then remove revision ${revision} of timeline ${timeline}.`;
+    return await run.propose({ summary, timeline, revision });
+  }
+  if (phase === 'AwaitingApproval' && !run.isApproved) {
+    return undefined;
+  }
+  try {
+    await callApi(
+      run.operator.context.ops,
+      'pin',
+      { cluster: run.cluster().name, release: pin },
+      { answer: pinAnswerSchema },
+    );
+  } catch (error) {
+    // An interrupted attempt may have released it.
+    if (!isEtcdOpsError(error, 'STORE_NOT_FOUND')) {
+      throw error;
+    }
+  }
+  return await run.finish('Succeeded', `The pin ${pin} is released.`);
+}
