@@ -10,12 +10,15 @@ import {
   type FleetLine,
 } from '@etcd-ops/bus';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
-import { conditionIn, describeThrown, timeOf } from '../control/conditions.ts';
+import { describeThrown, timeOf } from '../control/conditions.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
 import { BACKUPS, type BackupStatus, type EtcdBackup } from '../resources/etcd-backup.ts';
+import { backupEvents } from './backup-events.ts';
 import type { BackupRegistrar } from './backup-registrar.ts';
-import { backupStatus, type BackupFacts } from './backup-status.ts';
+import { backupStatus } from './backup-status.ts';
+import { judgeBackup, type BackupFacts, type BackupProblem } from './judge-backup.ts';
+import { findRepair } from './running-repair.ts';
 
 /** A check reads the state of the whole fleet: every second, and every ten seconds for a thousand backups. */
 const POLL_MS_MIN = 1_000;
@@ -38,6 +41,8 @@ interface Observed {
   listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };
   /** The mark of a listing that waits, runs or is being retried. */
   listing?: string | undefined;
+  /** Those of the last status that this replica wrote. */
+  problems?: BackupProblem[] | undefined;
   /** The time of the full after which a proof was asked for. */
   proofAskedFor?: string | undefined;
 }
@@ -112,7 +117,7 @@ export class BackupObserver {
 
   #offerStatus(backup: EtcdBackup): void {
     const { statuses, backups, events, settings, context } = this.#operator;
-    const status = this.#statusOf(backup);
+    const status = this.#statusOf(backup)?.status;
     if (status === undefined) return;
     const isUrgent = outline(status) !== outline(backup.status);
     const ageMs = context.clock.now() - Date.parse(backup.status?.observedAt ?? '');
@@ -120,27 +125,33 @@ export class BackupObserver {
     const { metadata } = backup;
     const name = { namespace: metadata.namespace, name: metadata.name };
     let before: BackupStatus | undefined;
+    let problems: BackupProblem[] | undefined;
     statuses.offer(BACKUPS, backup, {
       urgency: isUrgent ? 'condition' : 'figures',
       statusNow: () => {
         const now = backups.get(name);
+        const next = now?.metadata.uid === metadata.uid ? this.#statusOf(now) : undefined;
         before = now?.status;
-        return now?.metadata.uid === metadata.uid ? this.#statusOf(now) : undefined;
+        problems = next && judgeBackup(now!, next.facts, context.clock.now()).problems;
+        return next?.status;
       },
       onWritten: (written) => {
-        const [ready, proven] = [conditionIn(written, 'Ready')!, conditionIn(written, 'Proven')!];
-        const isBeginning = ['Starting', 'FirstBackup'].includes(ready.reason);
-        const isWarning = !['Current', 'Suspended'].includes(ready.reason);
-        if (!isBeginning) events.recordChange(backup, conditionIn(before, 'Ready'), ready, isWarning);
-        if (proven.status !== 'Unknown') {
-          events.recordChange(backup, conditionIn(before, 'Proven'), proven, proven.status === 'False');
+        const observed = this.#observed.get(clusterOfBackup(metadata));
+        for (const event of backupEvents(
+          { status: before, problems: observed?.problems },
+          { status: written, problems },
+        )) {
+          events.record(backup, event);
+        }
+        if (observed !== undefined) {
+          observed.problems = problems;
         }
       },
     });
   }
 
   /** Returns undefined if the resource has had this status written recently, or if too little is known to replace the one that it has. */
-  #statusOf(backup: EtcdBackup): BackupStatus | undefined {
+  #statusOf(backup: EtcdBackup): { status: BackupStatus; facts: BackupFacts } | undefined {
     const accepted = this.#registrar.acceptanceOf(backup);
     if (accepted === undefined || (accepted.status === 'True' && !this.#hasPolled)) return undefined;
     const cluster = clusterOfBackup(backup.metadata);
@@ -158,6 +169,13 @@ export class BackupObserver {
       line,
       storedUntilMs,
       fleetProblem: this.#problem,
+      repair: findRepair(
+        this.#operator.tasks.list(backup.metadata.namespace),
+        backup,
+        this.reportedMembers(backup),
+        nowMs,
+      ),
+      operatorNamespace: this.#operator.settings.operatorNamespace,
       listed: listed && { ...listed, isCurrent },
     };
     const status = backupStatus(backup, facts, nowMs);
@@ -167,7 +185,7 @@ export class BackupObserver {
     const isListAwaited = observed?.listing !== undefined && listed === undefined && before.restorable !== undefined;
     return isListAwaited || (isRecent && isDeepStrictEqual(status, before))
       ? undefined
-      : { ...status, observedAt: timeOf(nowMs) };
+      : { status: { ...status, observedAt: timeOf(nowMs) }, facts };
   }
 
   #listAgeMsMax({ line, listed }: Observed): number {
@@ -215,6 +233,9 @@ export class BackupObserver {
 
 /** What `kubectl wait` can see of a status. */
 function outline(status: BackupStatus | undefined): string {
-  const conditions = (status?.conditions ?? []).map((one) => `${one.type} ${one.status} ${one.reason}`);
+  // A fleet that starts would otherwise write each status once more, when its evidence comes.
+  const conditions = (status?.conditions ?? [])
+    .filter((one) => one.type !== 'Healthy' || one.status === 'False')
+    .map((one) => `${one.type} ${one.status} ${one.reason}`);
   return [status?.observedGeneration, ...conditions].join();
 }

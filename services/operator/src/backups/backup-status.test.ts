@@ -2,11 +2,15 @@ import type { FleetLine } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { conditionIn } from '../control/conditions.ts';
 import { BACKUPS, type EtcdBackup } from '../resources/etcd-backup.ts';
-import { backupStatus, type BackupFacts } from './backup-status.ts';
+import type { EtcdTask } from '../resources/etcd-task.ts';
+import { backupEvents } from './backup-events.ts';
+import { backupStatus } from './backup-status.ts';
+import { judgeBackup, type BackupFacts } from './judge-backup.ts';
+import { findRepair } from './running-repair.ts';
 
 const NOW = Date.parse('2026-11-20T12:00:00Z');
 const ago = (seconds: number): string => new Date(NOW - seconds * 1000).toISOString();
-const BACKUP = { metadata: { namespace: 'shop', name: 'etcd', generation: 3 } } as EtcdBackup;
+const BACKUP = { metadata: { namespace: 'shop', name: 'etcd', generation: 3 }, spec: { etcd: {} } } as EtcdBackup;
 const CAPTURE = { at: ago(1), watching: true, timeline: 1, revision: 110, headRevision: 120 };
 const LINE: FleetLine = {
   cluster: 'shop_etcd',
@@ -21,6 +25,7 @@ const LINE: FleetLine = {
 const FACTS: BackupFacts = {
   accepted: { status: 'True', reason: 'Registered', message: '' },
   line: LINE,
+  operatorNamespace: 'etcd-ops',
   listed: { range: { timeline: 1, from: 7, to: 100 }, isCurrent: true },
   storedUntilMs: NOW - 8_000,
 };
@@ -39,6 +44,7 @@ test('a running backup shows its range, proof, lag and recovery time', () => {
     'Accepted True 3',
     'Ready True 3',
     'Proven True 3',
+    'Healthy Unknown 3',
   ]);
   expect(backupStatus({ ...BACKUP, status }, FACTS, NOW + 5_000)).toEqual(status);
 });
@@ -99,4 +105,78 @@ test('the place of the backups is remembered until another one holds a backup', 
   expect(storeOf({ listed: { ...FACTS.listed!, isCurrent: false } })).toBe('s3://old');
   expect(storeOf({ line: undefined, listed: undefined })).toBe('s3://old');
   expect(storeOf({})).toBe('s3://new');
+});
+
+type Reading = NonNullable<FleetLine['repository']>;
+
+const ETCD = { at: ago(1), members: [{ name: 'etcd-0', version: '3.5.16' }], alarms: [], quotaBytes: 1_000 };
+const EMPTIED = { id: 'keys-lost', facts: { keys: 0, keysBefore: 0, isOpen: true } };
+const deletion = (id: string) => ({ id: 'deletion', facts: { id, pin: id } });
+
+function withReading(problems: Reading['problems'], timeline = 1): BackupFacts {
+  const repository = { at: ago(2), problems, restorable: { timeline: 1, revision: 100, at: ago(8) } };
+  return { ...FACTS, line: { ...LINE, capture: { ...CAPTURE, etcd: ETCD, timeline }, repository } };
+}
+
+function outlineOf(facts: BackupFacts): string {
+  const { ready, healthy } = judgeBackup(BACKUP, facts, NOW);
+  return `${ready.status} ${ready.reason}, ${healthy.status} ${healthy.reason}`;
+}
+
+test.for<[string, Reading['problems'], number?]>([
+  ['True Current, True Healthy', []],
+  ['Unknown Starting, Unknown Starting', [], 2],
+  ['False KeysLost, False KeysLost', [EMPTIED]],
+  ['False KeysLost, False ClusterReplaced', [{ ...EMPTIED, id: 'cluster-replaced' }]],
+  ['True Deletion, False Deletion', [deletion('a')]],
+  ['True Current, False RecordMissing', [{ id: 'record-missing', facts: {} }]],
+  ['False NewestNotRestorable, False NewestNotRestorable', [{ id: 'newest-not-restorable', facts: { revision: 5 } }]],
+])('the problems of the repository give %s', ([expected, problems, timeline]) => {
+  expect(outlineOf(withReading(problems, timeline))).toBe(expected);
+});
+
+test('each problem is one warning, also across a change of the leader', () => {
+  const stateOf = (...found: Reading['problems']) => ({
+    status: backupStatus(BACKUP, withReading(found), NOW),
+    problems: judgeBackup(BACKUP, withReading(found), NOW).problems,
+  });
+  const [none, one, two] = [stateOf(), stateOf(deletion('a')), stateOf(deletion('a'), deletion('b'))];
+  const warning = [{ reason: 'Deletion', isWarning: true }];
+  expect(backupEvents(none, one)).toMatchObject(warning);
+  expect(backupEvents(one, two)).toMatchObject(warning);
+  expect(backupEvents(two, two)).toEqual([]);
+  expect(backupEvents({ ...two, problems: undefined }, two)).toEqual([]);
+  expect(backupEvents(two, none)).toMatchObject([{ reason: 'Current', isWarning: false }]);
+});
+
+test.for<[object, string]>([
+  [{ phase: 'Running', step: 'Probe' }, 'KeysLost'],
+  [{ phase: 'Running', step: 'Fill' }, 'Restoring'],
+  [{ phase: 'Running', step: 'Fill', plan: { target: 'OtherCluster' } }, 'KeysLost'],
+  [{ phase: 'Failed', step: 'Check', finishedAt: ago(1) }, 'KeysLost'],
+  [{ phase: 'Succeeded', step: 'Check', finishedAt: ago(1) }, 'Restoring'],
+  [{ phase: 'Succeeded', step: 'Check', finishedAt: ago(61) }, 'KeysLost'],
+])('beside a restore with %j, the reason is %s', ([status, reason]) => {
+  const task = { metadata: { name: 'back' }, spec: { backupName: 'etcd' }, status } as EtcdTask;
+  expect(outlineOf({ ...withReading([EMPTIED]), repair: findRepair([task], BACKUP, [], NOW) })).toContain(
+    `False ${reason},`,
+  );
+});
+
+test.for<[string, object, string]>([
+  ['etcd-1', { phase: 'Running' }, 'ReplacingMember'],
+  ['etcd-2', { phase: 'Running' }, 'MemberDown'],
+  ['etcd-1', { phase: 'Succeeded', finishedAt: ago(5) }, 'ReplacingMember'],
+  ['etcd-1', { phase: 'Succeeded', finishedAt: ago(20) }, 'MemberDown'],
+])('with etcd-1 down and a replacement of %s that is %j, the reason is %s', ([name, state, reason]) => {
+  const status = { ...state, step: 'Check', plan: { members: [{ name }] } };
+  const task = {
+    metadata: { name: 'one' },
+    spec: { backupName: 'etcd', replaceMember: { podName: name } },
+    status,
+  } as EtcdTask;
+  const members = [...ETCD.members, { name: 'etcd-1' }, { name: 'etcd-2', version: '3.5.16' }];
+  const capture = { ...CAPTURE, etcd: { ...ETCD, members, problemsSince: { 'member-down': ago(10) } } };
+  const repair = findRepair([task], BACKUP, members, NOW);
+  expect(outlineOf({ ...FACTS, line: { ...LINE, capture }, repair })).toContain(`True ${reason},`);
 });

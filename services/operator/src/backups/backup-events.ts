@@ -1,0 +1,34 @@
+import { conditionIn } from '../control/conditions.ts';
+import type { ResourceEvent } from '../control/event-recorder.ts';
+import { withFieldNames } from '../control/field-names.ts';
+import type { BackupStatus } from '../resources/etcd-backup.ts';
+import type { BackupProblem } from './judge-backup.ts';
+
+const BEGINNINGS = ['Starting', 'FirstBackup'];
+const NORMAL = ['Current', 'Suspended', 'Restoring', 'ReplacingMember', 'Proven'];
+
+/**
+ * Returns the events of a status that was written: one for each change of Ready and Proven, and a warning for each new problem.
+ * A replica that has just begun to lead knows the earlier problems only by the text of the status.
+ */
+export function backupEvents(
+  {
+    status: before,
+    problems: known,
+  }: { status: BackupStatus | undefined; problems: readonly BackupProblem[] | undefined },
+  { status, problems = [] }: { status: BackupStatus; problems: readonly BackupProblem[] | undefined },
+): ResourceEvent[] {
+  const shown = conditionIn(before, 'Healthy')?.message ?? '';
+  const warnings = problems
+    .map((problem) => ({ ...problem, message: withFieldNames(problem.message) }))
+    .filter(({ key, message }) => !(known?.some((one) => one.key === key) ?? shown.includes(message)));
+  const changes = (status.conditions ?? []).filter((now) => {
+    const old = conditionIn(before, now.type);
+    const isWatched = now.type === 'Ready' || (now.type === 'Proven' && now.status !== 'Unknown');
+    const isChanged = old?.status !== now.status || old.reason !== now.reason;
+    return isWatched && isChanged && !warnings.some(({ reason }) => reason === now.reason);
+  });
+  return [...changes, ...warnings]
+    .filter(({ reason }) => !BEGINNINGS.includes(reason))
+    .map(({ reason, message }) => ({ reason, message, isWarning: !NORMAL.includes(reason) }));
+}

@@ -1,0 +1,208 @@
+import {
+  clusterState,
+  isWell,
+  judgeCluster,
+  kindOf,
+  ruleOf,
+  type ClusterState,
+  type HealthProblem,
+} from '@etcd-ops/actions/health';
+import type { FleetLine, ListAnswer } from '@etcd-ops/bus';
+import { INVARIANT_TEXTS, type Invariants } from '@etcd-ops/texts';
+import type { Finding } from '../control/conditions.ts';
+import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import { describeForKubectl } from './remedies.ts';
+import { explains, type Repair } from './running-repair.ts';
+
+/** What the operator knows of a backup. */
+export interface BackupFacts {
+  accepted: Finding & { changedAtMs?: number | undefined; store?: string | undefined };
+  /** Absent: the restorers do not know the cluster, or do not answer. */
+  line?: FleetLine | undefined;
+  /** Why the restorers give no answer. */
+  fleetProblem?: string | undefined;
+  /** The newest range in the store. `isCurrent`: no full has been stored since it was listed. */
+  listed?: { range: ListAnswer['ranges'][number] | undefined; isCurrent: boolean; problem?: string } | undefined;
+  /** Every change before this time is known to be stored. */
+  storedUntilMs?: number | undefined;
+  repair?: Repair | undefined;
+  operatorNamespace: string;
+}
+
+/** The status of the condition Ready for each state of a cluster. What does not keep backups from being current leaves it true. */
+const READY: Record<ClusterState, Finding['status']> = {
+  'no-quorum': 'False',
+  corrupt: 'False',
+  'refuses-writes': 'False',
+  'keys-lost': 'False',
+  'not-captured': 'False',
+  'not-stored': 'False',
+  'backup-fails': 'False',
+  'proof-failed': 'False',
+  'first-backup': 'False',
+  'quorum-unknown': 'Unknown',
+  'no-answer': 'Unknown',
+  'member-down': 'True',
+  'almost-full': 'True',
+  'task-fails': 'True',
+  'not-proven': 'True',
+  fine: 'True',
+};
+
+export interface BackupProblem {
+  /** It is the same for as long as the problem lasts. */
+  key: string;
+  reason: string;
+  message: string;
+}
+
+interface Judgement {
+  ready: Finding;
+  healthy: Finding;
+  /** Those that no task explains. Absent: unknown. */
+  problems?: BackupProblem[];
+}
+
+/** Derives the conditions and the warnings of a backup from the invariants and problems that `status` shows. Pure. */
+export function judgeBackup(backup: EtcdBackup, facts: BackupFacts, nowMs: number): Judgement {
+  const { line, listed, repair, operatorNamespace } = facts;
+  const unjudged = (ready: Finding): Judgement => ({ ready, healthy: { ...ready, status: 'Unknown' } });
+  const obstacle = obstacleOf(facts);
+  if (obstacle !== undefined || line === undefined) {
+    return unjudged(obstacle ?? starting('The services have not reported on this backup yet.'));
+  }
+  const context = { backup, members: line.capture?.etcd?.members ?? [], operatorNamespace };
+  const { invariants, problems: all } = judgeCluster({ report: line }, { nowMs });
+  const { state } = clusterState(all, line, nowMs);
+  // A position is recorded a moment before the first full.
+  const isNew =
+    line.last['full'] === undefined &&
+    listed?.range === undefined &&
+    line.failures.length === 0 &&
+    (state === 'fine' || state === 'first-backup' || (state === 'not-captured' && line.durable === undefined));
+  const verdict = verdictOf(state, all, invariants);
+  const pending = verdict.status === 'True' ? missingEvidence(line, facts) : undefined;
+  const left = all.filter((problem) => repair === undefined || !explains(repair, problem));
+  const isRunning = repair !== undefined && repair.endedMs === undefined;
+  const isCatchingUp = (verdict.status !== 'True' || pending !== undefined) && !left.some(isCritical);
+  if (repair?.reason === 'Restoring' && (isRunning || isCatchingUp)) {
+    return unjudged({ status: 'False', reason: repair.reason, message: repair.message });
+  }
+  if (isNew) {
+    const message = describeForKubectl({ id: 'first-backup', facts: {} }, context);
+    return unjudged({ status: 'False', reason: 'FirstBackup', message });
+  }
+  const isReplacing = repair?.reason === 'ReplacingMember' && (isRunning || left.length < all.length);
+  const problems = (isReplacing ? left : all).map((problem) => ({
+    key: keyOf(problem),
+    reason: reasonOf(problem.id),
+    message: describeForKubectl(problem, context),
+  }));
+  const shown = isReplacing ? [repair, ...problems] : problems;
+  const lines = shown.map(({ message }) => message);
+  const ready = pending ?? {
+    status: verdict.status,
+    reason:
+      isReplacing && verdict.status === 'True' && left.every(({ id }) => kindOf(id).state === undefined)
+        ? repair.reason
+        : verdict.reason,
+    message: [...(verdict.status === 'True' ? ['Backups are current.'] : []), ...lines].join('\n'),
+  };
+  if (shown[0] !== undefined) {
+    return { ready, healthy: { status: 'False', reason: shown[0].reason, message: lines.join('\n') }, problems };
+  }
+  return { ready, healthy: pending ?? healthWithoutProblems(invariants), problems };
+}
+
+function obstacleOf({ accepted, fleetProblem }: BackupFacts): Finding | undefined {
+  if (accepted.status !== 'True') {
+    return accepted;
+  }
+  if (accepted.reason === 'Suspended') {
+    return { status: 'False', reason: 'Suspended', message: 'Nothing is backed up while suspend is true.' };
+  }
+  return fleetProblem === undefined
+    ? undefined
+    : { status: 'Unknown', reason: 'FleetUnreachable', message: fleetProblem };
+}
+
+/** The states keep their released reasons. The invariants add what only the repository shows. */
+function verdictOf(
+  state: ClusterState,
+  problems: readonly HealthProblem[],
+  invariants: Invariants,
+): Omit<Finding, 'message'> {
+  const ofState = state === 'fine' ? 'Current' : reasonOf(state);
+  // Whatever is unknown about the members, a capture that has stopped leaves the backups behind.
+  const status = problems.some(({ id }) => id === 'not-captured') ? 'False' : READY[state];
+  if (status !== 'True') {
+    return { status, reason: ofState };
+  }
+  if (problems.some(({ facts }) => 'isOpen' in facts && facts.isOpen === true)) {
+    return { status: 'False', reason: 'KeysLost' };
+  }
+  const broken = (['chain', 'history'] as const).find((id) => invariants[id] === 'no');
+  if (broken !== undefined) {
+    const { id = 'invariant-broken' } =
+      problems.find((one) => (ruleOf(one).breaks ?? ruleOf(one).explains) === broken) ?? {};
+    return { status: 'False', reason: id === 'no-backup' ? 'NothingRestorable' : reasonOf(id) };
+  }
+  const obscuring = problems.find((one) => ruleOf(one).obscures?.includes('chain'));
+  if (obscuring !== undefined) {
+    return { status: 'Unknown', reason: reasonOf(obscuring.id) };
+  }
+  const critical = problems.find(isCritical);
+  return { status, reason: state === 'fine' && critical !== undefined ? reasonOf(critical.id) : ofState };
+}
+
+/** Returns why backups without a known fault cannot be called current yet. */
+function missingEvidence(
+  { capture, schedules, durable, repository }: FleetLine,
+  { accepted, listed }: BackupFacts,
+): Finding | undefined {
+  const isReported = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);
+  if (schedules.deltaPeriodMs > 0 && !(isReported && capture.watching)) {
+    return starting(capture?.waitsFor ?? 'Capture has not begun with this spec yet.');
+  }
+  if (listed?.problem !== undefined) {
+    return { status: 'Unknown', reason: 'StoreUnreadable', message: listed.problem };
+  }
+  if (listed === undefined || (listed.range === undefined && !listed.isCurrent)) {
+    return starting('The store is being listed.');
+  }
+  if (listed.range === undefined) {
+    return { status: 'False', reason: 'NothingRestorable', message: 'The store holds no full of this backup.' };
+  }
+  // Only a reading of the new timeline shows whether it began with a loss.
+  const isUnread = (repository?.restorable?.timeline ?? 1) < (capture?.timeline ?? durable?.timeline ?? 1);
+  return isUnread ? starting('The history of etcd has changed, and is being compared with the backups.') : undefined;
+}
+
+function healthWithoutProblems(invariants: Invariants): Finding {
+  if (isWell(invariants)) {
+    return { status: 'True', reason: 'Healthy', message: 'etcd serves, and its newest state can be restored.' };
+  }
+  const unknown = (['chain', 'history', 'etcd'] as const).filter((id) => invariants[id] !== 'yes');
+  const message = unknown.map((id) => `It is not known whether ${INVARIANT_TEXTS[id].en}.`).join(' ');
+  return { status: 'Unknown', reason: 'NoEvidence', message };
+}
+
+function isCritical({ id }: HealthProblem): boolean {
+  return kindOf(id).severity === 'critical';
+}
+
+function starting(message: string): Finding {
+  return { status: 'Unknown', reason: 'Starting', message };
+}
+
+function reasonOf(id: string): string {
+  return id.replaceAll(/(?:^|-)(\w)/g, (_, first: string) => first.toUpperCase());
+}
+
+/** A problem is new whenever its alert would be sent again. */
+function keyOf(problem: HealthProblem): string {
+  const { per = '', extent = '' } = ruleOf(problem);
+  const task = problem.id === 'task-fails' ? problem.facts.failure.of : undefined;
+  const values: Record<string, unknown> = { since: problem.since, task, ...problem.facts };
+  return JSON.stringify([problem.id, values[per], values[extent]]);
+}

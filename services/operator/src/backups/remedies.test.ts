@@ -1,0 +1,80 @@
+import { execFileSync } from 'node:child_process';
+import { PROBLEM_IDS, type HealthProblem } from '@etcd-ops/actions/health';
+import { ERROR_CODES } from '@etcd-ops/core';
+import { expect, test } from 'vitest';
+import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import { TASKS } from '../resources/etcd-task.ts';
+import { describeForKubectl } from './remedies.ts';
+
+const CONTEXT = {
+  backup: {
+    metadata: { namespace: 'shop', name: 'main' },
+    spec: { etcd: { service: { name: 'client' } } },
+  } as EtcdBackup,
+  members: [{ name: 'b', peerUrl: 'http://my-etcd-1.peers:2380' }],
+  operatorNamespace: 'etcd-ops',
+};
+const TEXT = { en: 'text', zh: 'text' };
+/** These serve every kind of problem. */
+const FACTS = {
+  ...Object.fromEntries(
+    'voters answering keys keysBefore count revision limitMs after bytes quotaBytes'
+      .split(' ')
+      .map((name) => [name, 3]),
+  ),
+  ...Object.fromEntries(
+    'sides cutOff actualPeerUrls hostFlags targetFlags stopped storeFlags services recipients'
+      .split(' ')
+      .map((name) => [name, []]),
+  ),
+  members: ['b'],
+  member: 'b',
+  invariant: 'chain',
+  message: TEXT,
+  remedy: TEXT,
+  folder: '/s3:',
+  mistakenFor: 's3://a',
+  endsAt: '2027-01-01T00:00:00Z',
+};
+
+const textOf = (id: string, facts: object): string =>
+  describeForKubectl({ id, facts: { ...FACTS, ...facts } } as HealthProblem, CONTEXT);
+
+test('each problem and each failure has a remedy with kubectl, and none with our command', () => {
+  const failing = (code: string) => ({ failure: { of: 'full', code, message: 'It failed' } });
+  const texts = [
+    ...PROBLEM_IDS.map((id) => textOf(id, failing('ETCD_AUTH'))),
+    ...Object.keys(ERROR_CODES).map((code) => textOf('backup-fails', failing(code))),
+  ];
+  expect(texts.filter((text) => !text.includes('kubectl -n ') || text.includes('`etcd-ops '))).toEqual([]);
+});
+
+const MOMENT = { timeline: 2, revision: 9 };
+const ODD_PREFIX = String.raw`/it's $HOME\n/中/`;
+
+test.for<[string, object, object[]]>([
+  ['member-down', {}, [{ replaceMember: { podName: 'my-etcd-1' } }]],
+  ['no-quorum', {}, [{ restore: { statefulSetName: 'my-etcd' } }]],
+  [
+    'keys-lost',
+    { before: MOMENT, pin: '0123abcd' },
+    [{ restore: { statefulSetName: 'my-etcd', to: MOMENT } }, { unpin: { pin: '0123abcd' } }],
+  ],
+  ['deletion', { command: ['etcd-ops', 'undelete', '--deletion', 'x'] }, [{ undelete: { deletion: 'x' } }]],
+  [
+    'deletion',
+    { ...MOMENT, name: ODD_PREFIX, command: ['etcd-ops', 'undelete'] },
+    [{ undelete: { prefix: ODD_PREFIX, from: MOMENT } }],
+  ],
+  [
+    'deletion',
+    { ...MOMENT, command: ['etcd-ops', 'rollback', '--namespace', 'a'] },
+    [{ rollback: { namespaces: ['a'], to: MOMENT } }],
+  ],
+])('a shell turns the remedy of %s into tasks', ([id, facts, expected]) => {
+  const specs = (textOf(id, facts).match(/printf .*?(?= \| kubectl -n shop create)/g) ?? []).map((command) => {
+    const { spec } = JSON.parse(execFileSync('sh', ['-c', command], { encoding: 'utf8' })) as { spec: object };
+    return TASKS.spec.parse(spec);
+  });
+  expect(specs).toEqual(expected.map((work) => ({ backupName: 'main', ...work })));
+});

@@ -1,0 +1,154 @@
+import {
+  describeCause,
+  describeProblem,
+  ETCD_PROBLEMS,
+  problemInOneLine,
+  type HealthProblem,
+} from '@etcd-ops/actions/health';
+import type { EtcdFacts } from '@etcd-ops/bus';
+import { keepCommands } from '@etcd-ops/kubernetes/objects';
+import { shellLine } from '@etcd-ops/texts';
+import { withoutCommands } from '../control/field-names.ts';
+import { taskCommand } from '../control/task-command.ts';
+import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import type { TaskSpec } from '../resources/etcd-task.ts';
+
+export interface RemedyContext {
+  backup: EtcdBackup;
+  members: EtcdFacts['members'];
+  operatorNamespace: string;
+}
+
+type Problem<Id> = Extract<HealthProblem, { id: Id }>;
+
+const POD = /^([a-z0-9][-a-z0-9]*)-\d+$/;
+
+/** Returns the sentence that `status` shows for a problem, and a remedy for which kubectl is enough. */
+export function describeForKubectl(problem: HealthProblem, context: RemedyContext): string {
+  const { backup, members } = context;
+  const isOnHosts =
+    backup.spec.etcd.endpoints?.every((endpoint) => !/\.svc\b/.test(endpoint)) === true &&
+    members.length > 0 &&
+    members.every((member) => podOf(member) === undefined);
+  const { message, command } = describeProblem(problem, { language: 'en' });
+  // Kubernetes can neither start nor replace a member outside of it.
+  if (isOnHosts && problem.id in ETCD_PROBLEMS && command[2] !== 'space') {
+    return problemInOneLine(problem, { language: 'en', cluster: backup.status?.cluster });
+  }
+  return `${message} ${remedyOf(problem, command.slice(1), context)}`;
+}
+
+/** Most remedies follow from the command that `status` advises, so a new kind of problem has one, too. */
+function remedyOf(problem: HealthProblem, command: readonly string[], context: RemedyContext): string {
+  const { backup, members, operatorNamespace } = context;
+  const { metadata } = backup;
+  const kubectl = (words: string): string => `\`kubectl -n ${metadata.namespace} ${words}\``;
+  const edit = kubectl(`edit etcdbackup ${metadata.name}`);
+  const pods = `Look at the pods: ${kubectl('get pods -o wide')}.`;
+  const snapshot = taskCommand(metadata, { snapshot: {} });
+  switch (problem.id) {
+    case 'keys-lost':
+    case 'cluster-replaced':
+      return remedyOfLoss(problem, context);
+    case 'deletion':
+      return remedyOfDeletion(problem, command, context);
+    case 'more-deletions':
+      return `They show here once the others are undone or accepted: ${kubectl(`describe etcdbackup ${metadata.name}`)}.`;
+    case 'key-wrong':
+    case 'nothing-proven':
+      return `Name the private key in encryption.identity: ${edit}.`;
+    case 'other-cluster':
+    case 'majority-elsewhere':
+    case 'settings-weakened':
+      return `If that was not meant, correct the spec: ${edit}.`;
+    case 'certificate-expires':
+      return `Renew it in its Secret: ${kubectl('get secrets')}.`;
+    case 'first-backup':
+      return `Wait for it: ${kubectl(`wait etcdbackup/${metadata.name} --for=condition=Ready --timeout=10m`)}.`;
+    case 'gap':
+    case 'backups-lost':
+      return `This warning ends by itself. See what can be restored: ${kubectl('get etcdbackups')}.`;
+    case 'no-backup':
+    case 'damaged':
+    case 'newest-not-restorable':
+    case 'proof-failed':
+      return `Take a full snapshot while etcd runs: ${snapshot}.`;
+    default:
+  }
+  const advises = (...beginnings: string[]): boolean => beginnings.some((words) => command.join(' ').startsWith(words));
+  if (advises('recover member', 'members promote')) {
+    const podName = podOf(members.find(({ name }) => name === command[2]) ?? { name: command[2] ?? '' }) ?? 'POD';
+    return `Look at its pod: ${kubectl(`describe pod ${podName}`)}. If it cannot join with its data, replace the member: ${taskCommand(metadata, { replaceMember: { podName } })}.`;
+  }
+  if (advises('recover quorum')) {
+    return `${pods} If most volumes are lost, restore all members: ${restoreCommand(context)}.`;
+  }
+  if (advises('recover space')) {
+    return `Set maintenance.compaction and an early maintenance.defrag.schedule, which also ends the alarm: ${edit}.`;
+  }
+  if (advises('members')) {
+    return pods;
+  }
+  if (advises('snapshot')) {
+    return `If this lasts, take a full snapshot: ${snapshot}.`;
+  }
+  if (advises('verify')) {
+    return `Prove the backups: ${taskCommand(metadata, { prove: {} })}.`;
+  }
+  const failure = 'failure' in problem.facts ? problem.facts.failure : undefined;
+  const first = failure === undefined ? '' : withoutCommands(describeCause(failure).remedy.en);
+  const { store = { name: 'default', namespace: operatorNamespace } } = backup.spec;
+  const next = failure?.code.startsWith('ETCD_')
+    ? `${pods} To correct the address or the credentials: ${edit}.`
+    : failure?.code.startsWith('STORE_')
+      ? `Look at the store: \`kubectl -n ${store.namespace ?? metadata.namespace} describe etcdstore ${store.name}\`.`
+      : `Read the logs of the services: \`kubectl -n ${operatorNamespace} logs -l app.kubernetes.io/name=etcd-ops --all-containers --prefix\`.`;
+  return `${first} ${next}`.trim();
+}
+
+function remedyOfLoss(
+  { facts: { before, pin } }: Problem<'keys-lost' | 'cluster-replaced'>,
+  context: RemedyContext,
+): string {
+  const to = before && { timeline: before.timeline, revision: before.revision };
+  return `To restore the state before: ${restoreCommand(context, to)}.${acceptance(pin, context)}`;
+}
+
+function remedyOfDeletion({ facts }: Problem<'deletion'>, command: readonly string[], context: RemedyContext): string {
+  const valueOf = (flag: string): string | undefined =>
+    command.includes(flag) ? command[command.indexOf(flag) + 1] : undefined;
+  const listOf = (flag: string): string[] | undefined => valueOf(flag)?.split(',');
+  const { timeline, revision, name, volumes = [] } = facts;
+  const deletion = valueOf('--deletion');
+  const objects = {
+    namespaces: listOf('--namespace'),
+    kinds: listOf('--kind'),
+    registryPrefix: valueOf('--registry-prefix'),
+  };
+  const work: Omit<TaskSpec, 'backupName'> =
+    command[0] === 'rollback'
+      ? { rollback: { ...objects, to: { timeline, revision } } }
+      : { undelete: deletion === undefined ? { prefix: name, from: { timeline, revision } } : { deletion } };
+  const endangered = volumes.filter(({ now }) => now === undefined);
+  const keep =
+    endangered.length === 0
+      ? ''
+      : `First keep its volumes, in the Kubernetes of this etcd: \`${keepCommands(endangered).map(shellLine).join('; ')}\`. `;
+  return `${keep}To undo it: ${taskCommand(context.backup.metadata, work)}.${acceptance(facts.pin, context)}`;
+}
+
+function acceptance(pin: string | undefined, { backup }: RemedyContext): string {
+  return pin === undefined ? '' : ` If it was meant: ${taskCommand(backup.metadata, { unpin: { pin } })}.`;
+}
+
+/** Where no member shows its pod, charts mostly name the StatefulSet like the Service. The plan of the task checks that. */
+function restoreCommand({ backup, members }: RemedyContext, to?: { timeline: number; revision: number }): string {
+  const pod = members.map(podOf).find((name) => name !== undefined);
+  const statefulSetName = POD.exec(pod ?? '')?.[1] ?? backup.spec.etcd.service?.name ?? 'STATEFULSET';
+  return taskCommand(backup.metadata, { restore: { statefulSetName, to } });
+}
+
+/** A member of a StatefulSet is reached at `<pod>.<service>`, or else is named like its pod. */
+function podOf({ name, peerUrl = '' }: { name: string; peerUrl?: string }): string | undefined {
+  return [URL.parse(peerUrl)?.hostname.split('.')[0] ?? '', name].find((word) => POD.test(word));
+}

@@ -1,0 +1,66 @@
+import type { HealthProblem } from '@etcd-ops/actions/health';
+import type { EtcdFacts } from '@etcd-ops/bus';
+import type { EtcdBackup } from '../resources/etcd-backup.ts';
+import type { EtcdTask } from '../resources/etcd-task.ts';
+
+/** The services take this long at most to report an etcd that a task has just found well. */
+const REPORT_MS = 60_000;
+
+export interface Repair {
+  reason: 'Restoring' | 'ReplacingMember';
+  message: string;
+  /** The names of the members that it stops. */
+  members: string[];
+  /** When it has succeeded; undefined while it runs. */
+  endedMs: number | undefined;
+}
+
+/** Returns whether a task causes or ends a problem. Another member, and what has begun after its end, still need a person. */
+export function explains({ reason, members, endedMs = Infinity }: Repair, problem: HealthProblem): boolean {
+  if (Date.parse(problem.since ?? '') > endedMs) {
+    return false;
+  }
+  // A member that has not started may go by its id.
+  const isOwn = (name: string): boolean => members.includes(name) || /^[0-9a-f]{12,16}$/.test(name);
+  return (
+    reason === 'Restoring' ||
+    (problem.id === 'member-down' && problem.facts.members.every(isOwn)) ||
+    (problem.id === 'member-joining' && isOwn(problem.facts.member))
+  );
+}
+
+/** Finds the task for which members of a backup's etcd are down. A restore from another backup counts, too. */
+export function findRepair(
+  tasks: readonly EtcdTask[],
+  { metadata }: EtcdBackup,
+  members: EtcdFacts['members'],
+  nowMs: number,
+): Repair | undefined {
+  const repairs = tasks.flatMap(({ metadata: { name }, spec, status = {} }): Repair[] => {
+    const { phase, step = 'Probe', plan, finishedAt = '' } = status;
+    const isOwn =
+      plan?.target === 'OtherCluster'
+        ? spec.backupName !== metadata.name &&
+          members.some((member) =>
+            plan.members?.some((one) => one.name === member.name && one.peerUrls.includes(member.peerUrl ?? '')),
+          )
+        : spec.backupName === metadata.name;
+    const isOver = phase === 'Succeeded' && nowMs - Date.parse(finishedAt) < REPORT_MS;
+    if (!isOwn || step === 'Probe' || step === 'Save' || !(phase === 'Running' || isOver)) {
+      return [];
+    }
+    const { podName } = spec.replaceMember ?? {};
+    const work = podName === undefined ? 'restores this etcd' : `replaces ${podName}`;
+    const state = isOver ? 'has succeeded, and the services catch up' : work;
+    const message = `The task ${name} ${state}: \`kubectl -n ${metadata.namespace} get etcdtask ${name} -o wide\`.`;
+    return [
+      {
+        reason: podName === undefined ? 'Restoring' : 'ReplacingMember',
+        message,
+        members: plan?.members?.map((one) => one.name) ?? [],
+        endedMs: isOver ? Date.parse(finishedAt) : undefined,
+      },
+    ];
+  });
+  return repairs.find(({ endedMs }) => endedMs === undefined) ?? repairs[0];
+}
