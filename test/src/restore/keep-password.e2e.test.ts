@@ -20,7 +20,7 @@ test(
     await member.kill();
     await rm(member.dataDir, { recursive: true });
     const file = scratch.file('pass=word');
-    await writeFile(file, '\uFEFF新 word\r\n');
+    await writeFile(file, '\uFEFF新 word\r\n \r\n');
     const restore = (...kept: string[]) =>
       runCli([
         ...['restore', '--from-file', scratch.file('snapshot.db'), '--data-dir', member.dataDir],

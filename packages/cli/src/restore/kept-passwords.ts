@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { hashPasswords } from '@etcd-ops/actions/restore';
 import { EtcdOpsError } from '@etcd-ops/core';
+import { readPassword, type EtcdAuth } from '@etcd-ops/etcd-client';
 
 /** Reads the files of `--keep-password [USER=]FILE`, and returns the hashes by user. */
 export async function readKeptPasswords(values: readonly string[]): Promise<Record<string, string>> {
@@ -24,5 +25,20 @@ export async function readKeptPasswords(values: readonly string[]): Promise<Reco
       remedy: { en: 'Write USER=FILE for each user but root.', zh: '除 root 外，每个用户请写成 USER=FILE。' },
     });
   }
-  return await hashPasswords(users);
+  return await hashPasswords(await Promise.all(users.map(readUser)));
+}
+
+/** No login tests this password, so a stray space would show only when everybody is locked out. */
+async function readUser({ username, passwordFile }: { username: string; passwordFile: string }): Promise<EtcdAuth> {
+  const password = (await readPassword({ username, passwordFile })).replace(/[\r\n]\s*$/, '');
+  if (/^\s|\s$|[\r\n]/.test(password)) {
+    throw new EtcdOpsError('USAGE', {
+      message: {
+        en: `${passwordFile} has several lines, or spaces around the password`,
+        zh: `${passwordFile} 有多行内容，或密码前后有空格`,
+      },
+      remedy: { en: 'Leave only the password in that file.', zh: '请在该文件中只保留密码。' },
+    });
+  }
+  return { username, password };
 }
