@@ -441,8 +441,22 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
   test('a restore that is deleted before the swap starts the old etcd again', async () => {
     await node.put('/shop/price', '45');
     const { pin, revision } = (await chart.untilPhase(taskAt('early'), 'Succeeded')).result!;
-    await chart.apply('shop', task('regret', { restore: { statefulSetName: 'etcd', to: { pin } } }));
-    expect((await chart.approve(taskAt('regret'))).plan).toMatchObject({ timeline: 1, revision });
+    // The password was rotated after that pin.
+    const restore = { statefulSetName: 'etcd', to: { pin } };
+    await chart.apply(
+      'shop',
+      task('locked', { restore }),
+      task('regret', { restore: { ...restore, keepPassword: true } }),
+    );
+    await chart.approve(taskAt('locked'));
+    expect((await chart.untilPhase(taskAt('locked'), 'Failed')).message).toMatch(
+      /another password.*has not stopped etcd/,
+    );
+    expect((await chart.approve(taskAt('regret'))).plan).toMatchObject({
+      timeline: 1,
+      revision,
+      keptPasswords: ['root'],
+    });
     await node.passProbe();
     await node.stopMembers();
     await node.complete((await node.jobPods('fill'))[0]!);

@@ -23,12 +23,14 @@ const FACTS = {
       .map((name) => [name, 3]),
   ),
   ...Object.fromEntries(
-    'sides cutOff actualPeerUrls hostFlags targetFlags stopped storeFlags services recipients'
+    'sides cutOff actualPeerUrls hostFlags targetFlags storeFlags services recipients'
       .split(' ')
       .map((name) => [name, []]),
   ),
   members: ['b'],
   member: 'b',
+  check: 'store',
+  stopped: 'etcd',
   invariant: 'chain',
   message: TEXT,
   remedy: TEXT,
