@@ -47,6 +47,8 @@ x-etcd: &etcd
   image: ${ETCD_IMAGE:-quay.io/coreos/etcd:v3.5.16}
   restart: unless-stopped
   cap_add: [DAC_OVERRIDE]
+  # Docker hands its proxy to each container, and the members would look for each other there.
+  environment: &no-proxy { NO_PROXY: '*', no_proxy: '*' }
   stop_grace_period: 10s
   mem_limit: 512m
   healthcheck:
@@ -95,7 +97,8 @@ services:
     stop_grace_period: 10s
     mem_limit: 512m
     healthcheck:
-      test: [CMD, wget, -q, --spider, 'http://127.0.0.1:8222/healthz?js-enabled-only=true']
+      # The wget of BusyBox ignores no_proxy, so -Y turns the proxy off.
+      test: [CMD, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:8222/healthz?js-enabled-only=true']
       interval: 2s
       timeout: 3s
       retries: 30
@@ -320,7 +323,7 @@ services:
     stop_grace_period: 30s
     mem_limit: 512m
     healthcheck:
-      test: [CMD, wget, -q, --spider, 'http://127.0.0.1:9090/-/ready']
+      test: [CMD, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:9090/-/ready']
       interval: 2s
       timeout: 3s
       retries: 30
@@ -333,7 +336,7 @@ services:
     restart: unless-stopped
     tmpfs: ['/tmp:size=64m,mode=1777']
     depends_on: { prometheus: { condition: service_healthy } }
-    environment: { GF_AUTH_ANONYMOUS_ENABLED: 'true', GF_USERS_DEFAULT_THEME: system }
+    environment: { <<: *no-proxy, GF_AUTH_ANONYMOUS_ENABLED: 'true', GF_USERS_DEFAULT_THEME: system }
     ports: ['127.0.0.1:${ETCD_OPS_GRAFANA_PORT-3000}:3000']
     volumes:
       - ./deploy/grafana/provisioning:/etc/grafana/provisioning:ro
@@ -341,7 +344,7 @@ services:
       - grafana:/var/lib/grafana
     mem_limit: 512m
     healthcheck:
-      test: [CMD, wget, -q, --spider, 'http://127.0.0.1:3000/api/health']
+      test: [CMD, wget, -Y, 'off', -q, --spider, 'http://127.0.0.1:3000/api/health']
       interval: 2s
       timeout: 3s
       retries: 30
