@@ -25,6 +25,7 @@ test.each([
   ['create-access-key', JSON.stringify({ AccessKey: { AccessKeyId: ID, SecretAccessKey: SECRET } })],
   ["MinIO's download", JSON.stringify({ url: 'http://console.invalid', accessKey: ID, secretKey: SECRET })],
   ["the SDK's spelling", JSON.stringify({ accessKeyId: ID, secretAccessKey: SECRET })],
+  ['JSON from a wiki', ['```json', '// backups', JSON.stringify(KEYS), '```'].join('\n')],
   ['an environment file', `# AWS_ACCESS_KEY_ID=old\nAWS_ACCESS_KEY_ID=${ID} # new\nAWS_SECRET_ACCESS_KEY=${SECRET}`],
   ['shells', `export AWS_ACCESS_KEY_ID='${ID}';\n$Env:AWS_SECRET_ACCESS_KEY = "${SECRET}"\n`],
   ['labelled lines', `Access Key: ${ID}\nSecret Key: ${SECRET}\n`],

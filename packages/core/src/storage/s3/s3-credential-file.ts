@@ -42,7 +42,9 @@ export function s3CredentialFiles(place: CredentialPlace, environment: Environme
   });
 }
 
-async function parseFile(path: string, text: string, profile: string): Promise<CredentialValues> {
+async function parseFile(path: string, content: string, profile: string): Promise<CredentialValues> {
+  // Comments and code fences become empty lines, so that rows keep their numbers.
+  const text = content.replaceAll(/^[ \t]*(?:#|\/\/|```).*/gm, '');
   const records = await parseKeyRecords(text, (name) => KNOWN.has(normalName(name)));
   const isJson = text.trimStart().startsWith('{');
   if (isJson && records.length === 0) {

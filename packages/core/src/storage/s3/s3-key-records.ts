@@ -13,7 +13,7 @@ const SECTION = /^[ \t]*\[[^[\]\n]+\][ \t]*(?:[#;].*)?$/m;
 /** It matches a line of an environment file, of sh, cmd or PowerShell, of flat YAML, and of what `mc` prints. */
 const ASSIGNMENT = /^(?:export |declare -x |set |\$env:)?([a-z][\w .-]{0,63})[=:](.*)$/i;
 
-/** Splits a file into records, by its syntax alone. JSON that does not parse has none. */
+/** Splits a file without comment lines into records, by its syntax alone. JSON that does not parse has none. */
 export async function parseKeyRecords(text: string, isKnownName: (name: string) => boolean): Promise<KeyRecord[]> {
   if (/^\s*(?:\[\s*)?\{/.test(text)) {
     try {
@@ -25,7 +25,7 @@ export async function parseKeyRecords(text: string, isKnownName: (name: string) 
   if (SECTION.test(text)) {
     return await profileRecords(text);
   }
-  const lines = text.split('\n').map((line) => (line.trimStart().startsWith('#') ? '' : line));
+  const lines = text.split('\n');
   return tableRecords(lines, isKnownName) ?? [{ label: '', fields: lines.flatMap(assignmentIn) }];
 }
 
