@@ -9,10 +9,10 @@ import {
   connectTasks,
   missingProduction,
   printedCommands,
-  Seat,
   SEATS,
   startProduction,
   type Production,
+  type Seat,
 } from '../fixture/index.ts';
 
 /** Half a year from now, so that no defragmentation begins during the test. */
@@ -48,7 +48,7 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
   const pins = async () => (await readRetentionRecords(site.store, 'prod')).pins.map(({ record }) => record);
   /** A shell in a shipped pod, whose home cannot be written and whose image names the state directory. */
   const podOf = (role: 'active' | 'standby'): Seat =>
-    new Seat(site.scratch.file(`pod-${role}`), {
+    site.newSeat(`pod-${role}`, {
       ...site.s3.variables,
       HOME: '/nonexistent',
       XDG_STATE_HOME: '',

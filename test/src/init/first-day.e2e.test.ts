@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { notificationSchema } from '@etcd-ops/bus';
 import { eventually, freePorts, skipFor } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { missingProduction, Seat, startProduction } from '../fixture/index.ts';
+import { missingProduction, startProduction } from '../fixture/index.ts';
 import { commandIn, Operator } from '../members/operator.ts';
 import { expectStep, runPrintedCommands } from '../recover/printed-commands.ts';
 import { besideMember, runInit } from './init-machines.ts';
@@ -12,12 +12,12 @@ test(
   'after init on three hosts, the last one reports the lost quorum, and its command repairs it',
   skipFor(missingProduction()),
   async () => {
-    await using production = await startProduction({ withoutDaemons: true });
+    await using production = await startProduction({ withoutDaemons: true, folder: 'etcd' });
     await using operator = new Operator(production);
     await using daemons = new AsyncDisposableStack();
     const { hosts, scratch, webhook, tls } = production;
     const setUp = async (index: 0 | 1 | 2, flags: string[]) => {
-      const seat = new Seat(scratch.file(`host-${index}`));
+      const seat = production.newSeat(`host-${index}`);
       const { exitCode, stdout, stderr } = await runInit(production, seat, [
         ...besideMember(production, index),
         ...flags,
@@ -29,10 +29,10 @@ test(
       await daemon.printed(index === 0 ? 'Backing up' : 'Standing by');
       return { seat, daemon };
     };
-    const first = await setUp(0, ['--notify-url', `${webhook.url}/notify`]);
+    const first = await setUp(0, ['--notify-url', `${production.webhookUrl}/notify`]);
     const withKey = ['--identity-file', join(first.seat.home, 'etcd-recovery-key.txt')];
     const [second, { seat: survivor }] = [await setUp(1, withKey), await setUp(2, withKey)];
-    const desk = new Seat(scratch.file('desk'));
+    const desk = production.newSeat('desk');
     expect(await runInit(production, desk, ['--role', 'workstation', ...withKey])).toMatchObject({ exitCode: 0 });
     await hosts[2].keys.put('/shop/cart', 'three apples');
     const before = await hosts[2].keys.values();

@@ -9,9 +9,9 @@ import {
   missingProduction,
   OTHER_AGE_KEY,
   printedCommands,
-  Seat,
   startProduction,
   type Production,
+  type Seat,
 } from '../fixture/index.ts';
 import { besideMember, configOf, runInit } from './init-machines.ts';
 
@@ -29,9 +29,9 @@ describe('init', skipFor(missingProduction()), () => {
   let printed: string;
 
   beforeSuite(async (owned) => {
-    production = owned.use(await startProduction({ withoutDaemons: true }));
-    const seatOf = (name: string): Seat => new Seat(production.scratch.file(name));
-    [first, second, desk] = [seatOf('first'), seatOf('second'), seatOf('desk')];
+    production = owned.use(await startProduction({ withoutDaemons: true, folder: 'etcd' }));
+    const { newSeat } = production;
+    [first, second, desk] = [newSeat('first'), newSeat('second'), newSeat('desk')];
     recoveryKey = join(first.home, 'etcd-recovery-key.txt');
   });
 
@@ -50,14 +50,28 @@ describe('init', skipFor(missingProduction()), () => {
     expect(undescribedPaths('init', plan)).toEqual([]);
     expect(await init(first, beside(0))).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--yes') });
     expect(readdirSync(first.home)).toEqual(['bin']);
-    expect(await storedKeys()).toEqual([]);
+    expect(await storedKeys()).toEqual(['neighbour/notes.txt']);
+  });
+
+  test('does not take a folder that it may not read for an empty one', async () => {
+    expect(await init(desk, ['--role', 'workstation'])).toMatchObject({ exitCode: 9 });
+    expect(await init(desk, [...beside(0), '--cluster-name', 'neighbour', '--plan'])).toMatchObject({ exitCode: 9 });
+  });
+
+  test("trusts the system's CAs for the store, and only the given one for etcd", async () => {
+    const { bucketFlags, s3, client, network, hosts } = production;
+    const env = { ...s3.variables, SSL_CERT_FILE: client.caFile };
+    expect((await desk.run(['list', ...bucketFlags, '--cluster-name', 'etcd'], { env })).stderr).toContain('STORE_TLS');
+    const tls = ['--cacert', network.variables.SSL_CERT_FILE, '--cert', client.certFile, '--key', client.keyFile];
+    const { stdout, stderr } = await desk.run(['members', '--endpoints', hosts[0].member.endpoint, ...tls], { env });
+    expect(stdout + stderr).toContain('ETCD_TLS');
   });
 
   test('ends on the first host with a proven backup and a test message, and shows no secret', async () => {
     const { exitCode, stdout, stderr } = await init(first, [
       ...beside(0),
       '--notify-url',
-      `${production.webhook.url}/the-token`,
+      `${production.webhookUrl}/the-token`,
       '--yes',
     ]);
     expect(exitCode, stderr).toBe(0);
@@ -77,7 +91,7 @@ describe('init', skipFor(missingProduction()), () => {
   test('replaces nothing in a second run', async () => {
     const sealed = async () => decodeClusterRecord(await production.store.get('etcd/cluster.json')).hostSecrets;
     const [before, sealedBefore] = [filesOf(first), await sealed()];
-    const refused = await init(first, ['--yes', '--notify-url', `${production.webhook.url}/other`]);
+    const refused = await init(first, ['--yes', '--notify-url', `${production.webhookUrl}/other`]);
     expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--overwrite') });
     const again = await init(first, ['--yes']);
     expect(again.exitCode, again.stderr).toBe(0);
@@ -89,7 +103,7 @@ describe('init', skipFor(missingProduction()), () => {
     const refused = await init(second, [...beside(1), '--yes']);
     expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(/silent[^]*--identity-file/) });
     expect(existsSync(configOf(second))).toBe(false);
-    const keyless = await init(second, [...beside(1), '--notify-url', production.webhook.url, '--plan']);
+    const keyless = await init(second, [...beside(1), '--notify-url', production.webhookUrl, '--plan']);
     expect(keyless).toMatchObject({ exitCode: 0, stdout: expect.stringContaining('This machine has no key') });
   });
 

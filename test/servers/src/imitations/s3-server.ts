@@ -6,6 +6,7 @@ import { S3_LIST_ROUTES } from './s3-list-routes.ts';
 import { S3_MULTIPART_ROUTES } from './s3-multipart-routes.ts';
 import { S3_OBJECT_ROUTES, type S3Conditions } from './s3-object-routes.ts';
 import { checkPayload } from './s3-payload.ts';
+import { checkS3Policy, type S3Policy } from './s3-policy.ts';
 import { parseS3Request, type S3Request } from './s3-request.ts';
 import { S3Bucket } from './s3-state.ts';
 import type { ServerFaultEffect } from './server-faults.ts';
@@ -38,6 +39,8 @@ interface Asked {
 export class S3Server extends StorageServer<S3Request> {
   /** May be changed at any time, as in key rotation. */
   accounts: S3Account[];
+  /** While it is set, it limits all accounts. */
+  policy: S3Policy | undefined;
   readonly region: string;
   readonly #buckets: ReadonlyMap<string, S3Bucket>;
   readonly #conditions: S3Conditions;
@@ -101,7 +104,11 @@ export class S3Server extends StorageServer<S3Request> {
     if (route === undefined) {
       throw new StorageRefusal(405, 'MethodNotAllowed', 'The specified method is not allowed against this resource.');
     }
-    return route({ request: checkPayload(request, raw, signed), bucket, nowMs, conditions: this.#conditions });
+    const checked = checkPayload(request, raw, signed);
+    if (this.policy !== undefined) {
+      checkS3Policy(checked, this.policy);
+    }
+    return route({ request: checked, bucket, nowMs, conditions: this.#conditions });
   }
 }
 

@@ -3,7 +3,7 @@ import { eventually, startNats } from '@etcd-ops/test-kit';
 import { expect } from 'vitest';
 import { AGE_KEY } from '../../fixture/age-keys.ts';
 import { runCli, startProduction, type Production } from '../../fixture/index.ts';
-import { Seat } from '../../fixture/seat.ts';
+import type { Seat } from '../../fixture/seat.ts';
 import { startService, type ServiceProcess } from '../../fleet/run-services.ts';
 
 const SERVICES = ['scheduler', 'scheduler-2', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer'];
@@ -48,7 +48,7 @@ export async function startDaemons(owned: AsyncDisposableStack): Promise<Install
 /** The six services and a second scheduler, on a NATS with the accounts and rights of `nats-config`. */
 export async function startFleet(owned: AsyncDisposableStack): Promise<Installation> {
   const production = owned.use(await startProduction({ withoutDaemons: true }));
-  const { scratch, hosts, client, s3, webhook } = production;
+  const { scratch, hosts, client, s3, network, storeEndpoint, webhookUrl } = production;
   await runCli(['nats-config', '--dir', scratch.file('nats'), '--auth', 'password']);
   const passwordFile = (role: string): string => scratch.file('nats', 'users', role, 'password');
   const login = (role: string, prefix = 'NATS') => ({
@@ -59,13 +59,13 @@ export async function startFleet(owned: AsyncDisposableStack): Promise<Installat
   const nats = owned.use(
     await startNats({ config: readFileSync(scratch.file('nats', 'accounts.conf'), 'utf8'), access }),
   );
-  const seat = new Seat(scratch.file('operator'), { ...login('operator'), ...login('operator-ops', 'NATS_OPS') });
+  const seat = production.newSeat('operator', { ...login('operator'), ...login('operator-ops', 'NATS_OPS') });
   const flags = ['--nats', nats.url];
   const cluster = {
     name: 'prod',
     endpoints: hosts.map(({ member }) => member.endpoint),
     tls: { caFile: client.caFile, certFile: client.certFile, keyFile: client.keyFile },
-    store: s3.spec,
+    store: { ...s3.spec, endpoint: storeEndpoint },
     encryption: { recipients: [AGE_KEY.recipient] },
     snapshots: { deltaPeriodMs: 1_000 },
   };
@@ -74,8 +74,8 @@ export async function startFleet(owned: AsyncDisposableStack): Promise<Installat
   expect(applied.exitCode, applied.stderr).toBe(0);
 
   const notifications = {
-    webhook: { url: `${webhook.url}/notify` },
-    heartbeat: { url: `${webhook.url}/heartbeat` },
+    webhook: { url: `${webhookUrl}/notify` },
+    heartbeat: { url: `${webhookUrl}/heartbeat` },
     intervalMs: 1_000,
   };
   const running = new Map<string, ServiceProcess>();
@@ -85,6 +85,7 @@ export async function startFleet(owned: AsyncDisposableStack): Promise<Installat
     const role = name.replace(/-2$/, '');
     await running.get(name)?.stop();
     const service = startService(role, {
+      ...network.variables,
       ETCD_OPS_NATS_URL: nats.url,
       ...login(role),
       ...(role === 'restorer' && {
