@@ -46,8 +46,8 @@ catalogs:
       specifier: 11.2.0
       version: 11.2.0
     '@fastify/static':
-      specifier: 10.1.11
-      version: 10.1.11
+      specifier: 11.0.0
+      version: 11.0.0
     '@fastify/swagger':
       specifier: 9.9.3
       version: 9.9.3
@@ -112,11 +112,11 @@ catalogs:
       specifier: 3.0.3
       version: 3.0.3
     cborg:
-      specifier: 6.1.5
-      version: 6.1.5
+      specifier: 7.0.0
+      version: 7.0.0
     diff:
-      specifier: 9.0.0
-      version: 9.0.0
+      specifier: 10.0.1
+      version: 10.0.1
     etcd3:
       specifier: 1.1.2
       version: 1.1.2
@@ -344,7 +344,7 @@ importers:
         version: 1.14.7(patch_hash=9a8ff44450937a0cb85db3c42c4e136ec8219a3ed2948aa0ea93a5742d29bbdc)
       diff:
         specifier: 'catalog:'
-        version: 9.0.0
+        version: 10.0.1
       etcd3:
         specifier: 'catalog:'
         version: 1.1.2
@@ -524,7 +524,7 @@ importers:
         version: 3.14.28(react-dom@19.3.1(react@19.3.1))(react@19.3.1)
       diff:
         specifier: 'catalog:'
-        version: 9.0.0
+        version: 10.0.1
       markdown-to-jsx:
         specifier: 'catalog:'
         version: 9.12.0(react@19.3.1)
@@ -797,7 +797,7 @@ importers:
         version: 2.4.0
       cborg:
         specifier: 'catalog:'
-        version: 6.1.5
+        version: 7.0.0
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -970,7 +970,7 @@ importers:
         version: 11.2.0
       '@fastify/static':
         specifier: 'catalog:'
-        version: 10.1.11
+        version: 11.0.0
       '@fastify/swagger':
         specifier: 'catalog:'
         version: 9.9.3
@@ -1699,8 +1699,8 @@ packages:
   '@fastify/send@4.2.1':
     resolution: {integrity: sha512-zOB8L9z444PnGbd1Nd7gNXPz/7bnDR8Z4KNTNSwLVQuE3cTGsU9qUj1N4SjXKK0Tq4cauZYTwB+tqvlqosuKsw==}
 
-  '@fastify/static@10.1.11':
-    resolution: {integrity: sha512-WjEpDqkzOziIipghh4ki3ZNfLCmI1kRWlYKar3+9FiuY2LzoeogKiDqxIH68r6vYUSxvUzyEiV1BOP0yfW+glQ==}
+  '@fastify/static@11.0.0':
+    resolution: {integrity: sha512-QCa8K1wesN35bBXnI0zmXJWjUoisrTtiaXJpbGBUjWH6vATzQ9B0Z4GVjmoF08N7CtLHAOvUWzpUqxrFIJBuMQ==}
 
   '@fastify/swagger@9.9.3':
     resolution: {integrity: sha512-1whjjguZlh4VV6OP2SD7w7ZNXXuLPwLcxbKIu7GckhHGgCyIYwtOyBskc3TLZa7LsaRmZZRiB1nz/JTaCI5grQ==}
@@ -2829,8 +2829,8 @@ packages:
   call-me-maybe@1.0.2:
     resolution: {integrity: sha512-HpX65o1Hnr9HH25ojC1YGs7HCQLq0GCOibSaWER0eNpgJ/Z1MZv2mTc7+xh6WOPxbRVcmgbv4hGU+uSQ/2xFZQ==}
 
-  cborg@6.1.5:
-    resolution: {integrity: sha512-1aoxfkckZmul5tFUL0p1+VRiZrXUGMxk6JQVpVv42yD21K7fh86L5WlyYgzsNv4w6Nm9ysQI9c6yDemom24HUQ==}
+  cborg@7.0.0:
+    resolution: {integrity: sha512-YYXJ+ozY26INm46oz2P+iOww/LhrfgPz2CuHaskDcitt0rKyh6LlWhNCfMlxxcdD+k7m0TspkRvcPPXAGYzZ8w==}
     hasBin: true
 
   chai@6.3.0:
@@ -2961,9 +2961,8 @@ packages:
     resolution: {integrity: sha512-Btj2BOOO83o3WyH59e8MgXsxEQVcarkUOpEYrubB0urwnN10yQ364rsiByU11nZlqWYZm05i/of7io4mzihBtQ==}
     engines: {node: '>=8'}
 
-  diff@9.0.0:
-    resolution: {integrity: sha512-svtcdpS8CgJyqAjEQIXdb3OjhFVVYjzGAPO8WGCmRbrml64SPw/jJD4GoE98aR7r25A0XcgrK3F02yw9R/vhQw==}
-    engines: {node: '>=0.3.1'}
+  diff@10.0.1:
+    resolution: {integrity: sha512-fWUzbsVHDNoW/++dd0s3nrRiidk2uU12VJYV+km5D1KrDmYeBytG2aNcdHQqB/M2dHGBtrKAV2/sFVCvk1392w==}
 
   digest-header@1.1.0:
     resolution: {integrity: sha512-glXVh42vz40yZb9Cq2oMOt70FIoWiv+vxNvdKdU8CwjLad25qHM3trLxhl9bVjdr6WaslIXhWpn0NO8T/67Qjg==}
@@ -4718,7 +4717,7 @@ snapshots:
       http-errors: 2.0.1
       mime: 3.0.0
 
-  '@fastify/static@10.1.11':
+  '@fastify/static@11.0.0':
     dependencies:
       '@fastify/accept-negotiator': 2.1.3
       '@fastify/error': 4.3.0
@@ -5567,7 +5566,7 @@ snapshots:
 
   call-me-maybe@1.0.2: {}
 
-  cborg@6.1.5: {}
+  cborg@7.0.0: {}
 
   chai@6.3.0: {}
 
@@ -5653,7 +5652,7 @@ snapshots:
 
   detect-libc@2.1.2: {}
 
-  diff@9.0.0: {}
+  diff@10.0.1: {}
 
   digest-header@1.1.0: {}
 

@@ -20,7 +20,7 @@ catalog:
   '@fastify/cookie': 11.1.5
   '@fastify/helmet': 13.2.0
   '@fastify/rate-limit': 11.2.0
-  '@fastify/static': 10.1.11
+  '@fastify/static': 11.0.0
   '@fastify/swagger': 9.9.3
   '@google-cloud/storage': 9.0.0
   '@grpc/grpc-js': 1.14.7
@@ -42,8 +42,8 @@ catalog:
   ali-oss: 6.23.0
   axe-core: 4.14.1
   bcryptjs: 3.0.3
-  cborg: 6.1.5
-  diff: 9.0.0
+  cborg: 7.0.0
+  diff: 10.0.1
   etcd3: 1.1.2
   fast-check: 4.10.2
   fastify-type-provider-zod: 7.0.0
