@@ -112,7 +112,7 @@ export {
   fleetAnswerSchema,
   fleetRequestSchema,
   type FleetAnswer,
-  type FleetLine,
+  type ClusterReport,
   type StoreLocation,
   type FleetRequest,
 } from './messages/fleet-api.ts';

@@ -264,7 +264,7 @@ export {
   readDiskRoom,
   requireRoom,
   withinReserve,
-  type ReserveRefusal,
+  type ReserveErrorFactory,
 } from './base/disk-reserve.ts';
 export { decodeWitness, type WitnessRecord } from './repository/witness-record.ts';
 export { openStoredDelta, readDeltaEnd, type OpenDeltaOptions } from './repository/delta-source.ts';
@@ -299,7 +299,7 @@ export { requireOneHistory } from './repository/diverged-deltas.ts';
 export { chooseDeltas } from './repository/choose-deltas.ts';
 export { refuseOccupiedMember } from './operations/restore/staged-directory.ts';
 export { planRestore, timelinesFor, type RestorePlan, type RestoreTarget } from './repository/plan-restore.ts';
-export { headOf, repositoryHead, type RepositoryHead } from './repository/repository-head.ts';
+export { readInventoryHead, repositoryHead, type RepositoryHead } from './repository/repository-head.ts';
 export {
   decodeClusterRecord,
   decodeTimelineRecord,

@@ -21,7 +21,7 @@ export { createHostFilesMetrics, HostFilesAlert, readHostFilesFailures } from '.
 export { checkSpec } from './fleet/edit-spec.ts';
 export { connectFleet, readReplicas } from './fleet/fleet-bus.ts';
 export { hasLabels, labelsOf } from './fleet/labels.ts';
-export { specOf, type ListedSpec, type StoredSpec, readSpecs } from './fleet/read-specs.ts';
+export { readFleetSpec, type ListedSpec, type StoredSpec, readSpecs } from './fleet/read-specs.ts';
 export { stateDirectory } from './run/state-directory.ts';
 export { HostFilesBackup, type StoredHostFiles } from './run/host-files.ts';
 export { runWhenElected } from './run/stand-by.ts';

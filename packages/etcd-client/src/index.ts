@@ -9,7 +9,7 @@ export { type CallOptions } from './grpc/connection.ts';
 export { changeMembers, disarm, proveWrite } from './member-changes.ts';
 export { findCompactRevision } from './compact-revision.ts';
 export { readMemberFlags, readMemberQuota, readMemberSettings, TUNING_FLAGS } from './member-settings.ts';
-export { readPeerConnections, quotaOf } from './member-metrics.ts';
+export { readPeerConnections, readQuotaMetric } from './member-metrics.ts';
 export { openEtcd3 } from './open-etcd3.ts';
 export { etcd3Failure } from './etcd3-failure.ts';
 export { keyValueOf, LiveMoment } from './live-moment.ts';

@@ -9,7 +9,7 @@ const SERVER_ID = /^etcd_server_id\{server_id="([0-9a-f]+)"\} 1$/m;
 const ACTIVE_PEER = /^etcd_network_active_peers\{Local="[0-9a-f]+",Remote="([0-9a-f]+)"\} [1-9]/gm;
 
 /** Reads the quota from the metrics of a member; undefined when they are not found. */
-export async function quotaOf(
+export async function readQuotaMetric(
   endpoint: string,
   { tls }: { tls?: EtcdTlsAccess | undefined },
   memberId?: bigint,

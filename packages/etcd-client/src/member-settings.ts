@@ -2,7 +2,7 @@ import { describeQuota, type MemberSettings } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from './access.ts';
 import { bodyOf, getFromEtcd } from './etcd-http.ts';
 import type { MemberStatus } from './etcd-member.ts';
-import { quotaOf } from './member-metrics.ts';
+import { readQuotaMetric } from './member-metrics.ts';
 
 /** Flags that are true without a value, so that the next word is not theirs. */
 const SWITCHES = [
@@ -63,7 +63,7 @@ export async function readMemberQuota(
   status?: Pick<MemberStatus, 'quotaBytes' | 'memberId'>,
 ): Promise<Omit<MemberSettings, 'settings'>> {
   // The first releases of 3.6 report 0 for the default.
-  const quota = status?.quotaBytes || (await quotaOf(endpoint, access, status?.memberId));
+  const quota = status?.quotaBytes || (await readQuotaMetric(endpoint, access, status?.memberId));
   return describeQuota(quota === 0 || !Number.isSafeInteger(quota) ? undefined : quota);
 }
 

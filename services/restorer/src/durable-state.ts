@@ -1,7 +1,7 @@
-import type { FleetLine, LastDone, Position } from '@etcd-ops/bus';
+import type { ClusterReport, LastDone, Position } from '@etcd-ops/bus';
 import { parseObjectKey } from '@etcd-ops/core';
 
-type DurableState = NonNullable<FleetLine['durable']>;
+type DurableState = NonNullable<ClusterReport['durable']>;
 
 /**
  * Returns the newest state in the repository. The recorded position follows only deltas: without them, or after they were turned off, the

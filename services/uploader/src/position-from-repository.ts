@@ -1,6 +1,6 @@
 import { connectStream, type Bus } from '@etcd-ops/bus';
 import {
-  headOf,
+  readInventoryHead,
   readInventory,
   readDeltaEnd,
   type DeltaEntry,
@@ -27,7 +27,7 @@ export async function positionFromRepository({
   signal: AbortSignal;
 }): Promise<CutPosition | undefined> {
   const inventory = await readInventory(store, cluster, { signal });
-  const head = await headOf(store, inventory, { signal });
+  const head = await readInventoryHead(store, inventory, { signal });
   if (head === undefined) return undefined;
   const deltas = inventory.timelines.find(({ timeline }) => timeline === head.timeline)?.deltas ?? [];
   const atHead = { timeline: head.timeline, revision: head.revision, digest: head.digest, sequence: 0 };

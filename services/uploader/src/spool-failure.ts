@@ -1,11 +1,11 @@
-import { describeRoom, EtcdOpsError, isEtcdOpsError, type ReserveRefusal } from '@etcd-ops/core';
+import { describeRoom, EtcdOpsError, isEtcdOpsError, type ReserveErrorFactory } from '@etcd-ops/core';
 import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 const FULL = ['ENOSPC', 'EDQUOT'];
 
 /** Returns the refusal of a snapshot that would take from the reserve of the spool's disk. `bytes`: its size, if known. */
-export function spoolRefusal(path: string, bytes?: number): ReserveRefusal {
+export function spoolRefusal(path: string, bytes?: number): ReserveErrorFactory {
   return (room) => spoolFull(path, `${describeRoom(room)}, and the snapshot needs ${bytes ?? 'more'}`);
 }
 

@@ -1,6 +1,6 @@
 import { eventually, missingServers, skipFor, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { Seat } from '../fixture/index.ts';
+import { UserShell } from '../fixture/index.ts';
 import { enterUi } from './start-ui.ts';
 
 interface Clusters {
@@ -9,12 +9,12 @@ interface Clusters {
 
 test("the command of the demo's alarm works in another terminal", skipFor(missingServers()), async () => {
   await using scratch = tempDir();
-  const seat = new Seat(scratch.path);
-  await using ui = await enterUi(seat.start(['demo', '--ui']));
+  const shell = new UserShell(scratch.path);
+  await using ui = await enterUi(shell.start(['demo', '--ui']));
   const { command } = await eventually(
     async () => (await ui.ask<Clusters>('fleet')).clusters[0]?.problems?.find(({ id }) => id === 'deletion') ?? false,
   );
-  const { exitCode, stdout, stderr } = await seat.paste(`${command.join(' ')} --plan`).result;
+  const { exitCode, stdout, stderr } = await shell.paste(`${command.join(' ')} --plan`).result;
   expect(exitCode, stderr).toBe(0);
   expect(stdout).toContain('shop');
 });

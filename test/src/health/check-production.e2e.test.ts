@@ -13,7 +13,7 @@ import {
   printedCommands,
   startProduction,
   type Production,
-  type SeatName,
+  type ShellName,
 } from '../fixture/index.ts';
 import { recordedSnapshots, storeChain } from '../restore/recorded-repository.ts';
 
@@ -32,8 +32,8 @@ describe('`check` and the console, where the daemons have no private key', skipF
     production = owned.use(await startProduction());
   });
 
-  async function check(seat: SeatName, ...flags: string[]) {
-    const { stdout, stderr, exitCode } = await production.seat(seat).run(['check', '-o', 'json', ...flags]);
+  async function check(shell: ShellName, ...flags: string[]) {
+    const { stdout, stderr, exitCode } = await production.shell(shell).run(['check', '-o', 'json', ...flags]);
     expect(stdout, stderr).not.toBe('');
     const checked = JSON.parse(stdout) as Checked;
     expect(undescribedPaths('check', checked)).toEqual([]);
@@ -42,10 +42,10 @@ describe('`check` and the console, where the daemons have no private key', skipF
 
   const chainProofs = async () => (await listProofs(production.store, 'prod')).filter(({ proof }) => proof === 'chain');
 
-  test('all is well from each seat, and an encrypted full logs no warning', async () => {
+  test('all is well from each shell, and an encrypted full logs no warning', async () => {
     await production.order('full');
-    for (const seat of ['active', 'standby', 'workstation'] as const) {
-      expect(await check(seat, '--fail-on-critical'), seat).toMatchObject({ problems: [], exitCode: 0 });
+    for (const shell of ['active', 'standby', 'workstation'] as const) {
+      expect(await check(shell, '--fail-on-critical'), shell).toMatchObject({ problems: [], exitCode: 0 });
     }
     expect(production.host('active').log()).not.toContain('"event":"edge-');
   });
@@ -73,9 +73,9 @@ describe('`check` and the console, where the daemons have no private key', skipF
 
   test('nothing is proven until another host records a proof, which further attempts do not cover', async () => {
     await production.order('verify');
-    const { stdout } = await production.seat('workstation').run(['check']);
+    const { stdout } = await production.shell('workstation').run(['check']);
     expect(stdout).toMatch(/WARNING .*: Nothing is proven/);
-    const proof = await production.seat('workstation').paste(printedCommands(stdout).at(-1)!).result;
+    const proof = await production.shell('workstation').paste(printedCommands(stdout).at(-1)!).result;
     expect(proof.exitCode, proof.stderr).toBe(0);
     await production.order('verify');
     expect((await check('active')).ids).toEqual([]);
@@ -90,7 +90,7 @@ describe('`check` and the console, where the daemons have no private key', skipF
     expect((await check('workstation', '--fail-on-critical')).exitCode).toBe(8);
 
     await production.hosts[0].restartDaemon(['--identity-file', production.identityFile]);
-    await production.seat('active').run(['status']);
+    await production.shell('active').run(['status']);
     await eventually(async () => (await chainProofs()).some(({ verdict }) => verdict === 'ok'));
     expect((await check('workstation')).ids).toEqual([]);
   });

@@ -91,7 +91,7 @@ for (const { kind, start, states, flaps, restores } of SUITES) {
           await expectEverywhere(installation, undefined);
           expect.soft(sent(startMs)).toEqual([`${id} open`, `${id} ended`]);
           await eventually(() => heartbeatsOf(installation, message.atMs) > 0, WAIT);
-          if (IS_LONG) oracle.noteStatus((await installation.seat().run(['status', ...installation.flags])).stdout);
+          if (IS_LONG) oracle.noteStatus((await installation.shell().run(['status', ...installation.flags])).stdout);
         });
       }
 
@@ -107,7 +107,7 @@ for (const { kind, start, states, flaps, restores } of SUITES) {
       });
 
       test.for(restores ? ['restarts and a restore'] : [])('that %s are no problem', LONG, async (_, { expect }) => {
-        const { hosts, plans, initialCluster, stored, seat } = installation.production;
+        const { hosts, plans, initialCluster, stored, shell } = installation.production;
         const write = async (): Promise<void> =>
           await stored(await eventually(() => hosts[0].keys.put('/healthy', String(Date.now())), WAIT));
         const startMs = Date.now();
@@ -130,7 +130,7 @@ for (const { kind, start, states, flaps, restores } of SUITES) {
           '--mark-compacted',
         ];
         for (const { name, dataDir } of plans) {
-          const { exitCode, stderr } = await seat('newMachine').run([
+          const { exitCode, stderr } = await shell('newMachine').run([
             ...restore,
             '--name',
             name,

@@ -9,10 +9,10 @@ import {
   connectTasks,
   missingProduction,
   printedCommands,
-  SEATS,
+  SHELL_NAMES,
   startProduction,
   type Production,
-  type Seat,
+  type UserShell,
 } from '../fixture/index.ts';
 
 /** Half a year from now, so that no defragmentation begins during the test. */
@@ -34,20 +34,20 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     revision = await site.hosts[0].keys.revision();
   });
 
-  async function documentAt(seat: Seat): Promise<Status> {
-    const document = JSON.parse((await seat.run(['status', '-o', 'json'])).stdout) as Status;
+  async function documentAt(shell: UserShell): Promise<Status> {
+    const document = JSON.parse((await shell.run(['status', '-o', 'json'])).stdout) as Status;
     expect(undescribedPaths('status', document)).toEqual([]);
     return document;
   }
-  async function succeed(seat: Seat, line: string): Promise<string> {
-    const { exitCode, stdout, stderr } = await seat.paste(line).result;
+  async function succeed(shell: UserShell, line: string): Promise<string> {
+    const { exitCode, stdout, stderr } = await shell.paste(line).result;
     expect(exitCode, `${line}\n${stdout}${stderr}`).toBe(0);
     return stdout;
   }
   const restorable = (): RegExp => new RegExp(`^restorable +until .*, revision ${revision}$`, 'm');
   const pins = async () => (await readRetentionRecords(site.store, 'prod')).pins.map(({ record }) => record);
   /** A shell in a shipped pod, whose home cannot be written and whose image names the state directory. */
-  const podOf = (role: 'active' | 'standby'): Seat =>
+  const podOf = (role: 'active' | 'standby'): UserShell =>
     site.newSeat(`pod-${role}`, {
       ...site.s3.variables,
       HOME: '/nonexistent',
@@ -62,7 +62,7 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     await tasks.untilStatus(
       ({ owner }) => owner?.capture?.revision === revision && owner.capture.headRevision === revision,
     );
-    const { services, clusters } = await documentAt(site.seat('active'));
+    const { services, clusters } = await documentAt(site.shell('active'));
     expect(services).toEqual(Object.fromEntries(SERVICES.map((name) => [name, true])));
     expect(clusters).toMatchObject([
       {
@@ -75,12 +75,12 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     expect(Object.keys(clusters[0]!.next ?? {})).toEqual(['full', 'delta', 'gc', 'defrag']);
     // Midnight in Shanghai.
     expect(clusters[0]!.next?.['defrag']).toMatch(/T16:00:00\.000Z$/);
-    const verbose = await succeed(site.seat('active'), 'etcd-ops status --verbose');
+    const verbose = await succeed(site.shell('active'), 'etcd-ops status --verbose');
     expect(verbose).toMatch(new RegExp(`captured +revision ${revision} of timeline 1; up to date with etcd`));
   });
 
-  test.each(SEATS)('all is well from the seat %s', async (name) => {
-    const output = await succeed(site.seat(name), 'etcd-ops status');
+  test.each(SHELL_NAMES)('all is well from the shell %s', async (name) => {
+    const output = await succeed(site.shell(name), 'etcd-ops status');
     expect(output).toMatch(/^prod: all is well\n/);
     expect(output).toMatch(restorable());
     expect(/^written by +the host /m.test(output)).toBe(name !== 'active');
@@ -97,13 +97,13 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
   });
 
   test.each(['status', 'list'])('%s answers a wrong name with the right one', async (command) => {
-    const { stdout, stderr, exitCode } = await site.seat('newMachine').run([command, '--cluster-name', 'Prod']);
+    const { stdout, stderr, exitCode } = await site.shell('newMachine').run([command, '--cluster-name', 'Prod']);
     expect(exitCode).not.toBe(0);
     expect(stderr).toContain('s3://backups has the backups of prod');
     expect(stdout).not.toContain('NOTHING');
   });
 
-  test('every seat gets a command that undoes a deletion, and sees its alarm end', async () => {
+  test('every shell gets a command that undoes a deletion, and sees its alarm end', async () => {
     const { keys } = site.hosts[0];
     for (const part of ['a', 'b', 'c']) {
       revision = await keys.putAll(
@@ -114,17 +114,17 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
     await keys.deletePrefix('/shop/');
     await using tasks = await connectTasks(site.host('active'), 'prod');
     await tasks.untilStatus(({ deletions }) => deletions !== undefined);
-    expect(await succeed(site.seat('standby'), 'etcd-ops status')).toContain('add --identity-file');
-    for (const name of SEATS) {
-      const seat = site.seat(name);
-      const key = 'ETCD_OPS_IDENTITY_FILE' in seat.env ? '' : ` --identity-file ${site.identityFile}`;
-      const [command] = printedCommands(await succeed(seat, `etcd-ops status${key}`));
+    expect(await succeed(site.shell('standby'), 'etcd-ops status')).toContain('add --identity-file');
+    for (const name of SHELL_NAMES) {
+      const shell = site.shell(name);
+      const key = 'ETCD_OPS_IDENTITY_FILE' in shell.env ? '' : ` --identity-file ${site.identityFile}`;
+      const [command] = printedCommands(await succeed(shell, `etcd-ops status${key}`));
       expect(command).toMatch(/^etcd-ops undelete /);
-      await succeed(seat, `${command} ${name === SEATS.at(-1) ? '--yes' : '--plan'}`);
+      await succeed(shell, `${command} ${name === SHELL_NAMES.at(-1) ? '--yes' : '--plan'}`);
     }
     expect(await keys.list('/shop/')).toHaveLength(300);
     expect((await pins()).filter(({ undone }) => undone !== undefined)).toHaveLength(1);
-    expect(await succeed(site.seat('newMachine'), 'etcd-ops status')).toMatch(/^prod: all is well\n/);
+    expect(await succeed(site.shell('newMachine'), 'etcd-ops status')).toMatch(/^prod: all is well\n/);
   });
 
   test('a key from a pipe serves a command that needs it twice', async () => {
@@ -134,11 +134,11 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
   });
 
   test('a restore with other members prints the flags for the recorded ones', async () => {
-    const seat = site.seat('newMachine');
-    const [, flags] = /To restore those, give: (.*)/.exec(await succeed(seat, 'etcd-ops restore --plan')) ?? [];
+    const shell = site.shell('newMachine');
+    const [, flags] = /To restore those, give: (.*)/.exec(await succeed(shell, 'etcd-ops restore --plan')) ?? [];
     expect(flags).toContain(site.initialCluster);
-    expect(await succeed(seat, `etcd-ops restore ${flags}`)).not.toContain('other members');
-    expect(existsSync(join(seat.home, 'm3.etcd', 'member'))).toBe(true);
+    expect(await succeed(shell, `etcd-ops restore ${flags}`)).not.toContain('other members');
+    expect(existsSync(join(shell.home, 'm3.etcd', 'member'))).toBe(true);
   });
 
   test('a further full is taken beside a standby with the settings of the daemon', async () => {
@@ -159,15 +159,15 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
   });
 
   test('beside a dead member, the others are used, and a safety backup reaches the bucket under writes', async () => {
-    const [{ keys }, , { member, seat }] = site.hosts;
+    const [{ keys }, , { member, shell }] = site.hosts;
     const record = await site.store.get('prod/cluster.json');
     const fulls = async () => (await readInventory(site.store, 'prod')).timelines.flatMap((one) => one.fulls);
     const before = await fulls();
     await member.kill();
     await eventually(() => keys.put('/busy', 'begun'));
-    expect(await succeed(seat, 'etcd-ops get /busy --live')).toContain('begun');
+    expect(await succeed(shell, 'etcd-ops get /busy --live')).toContain('begun');
     const writes = setInterval(() => void keys.put('/busy', 'yes').catch(() => undefined), 50);
-    await succeed(site.seat('workstation'), 'etcd-ops members remove m3 --yes').finally(() => clearInterval(writes));
+    await succeed(site.shell('workstation'), 'etcd-ops members remove m3 --yes').finally(() => clearInterval(writes));
     expect((await fulls()).slice(before.length)).toContainEqual(
       expect.objectContaining({
         manifest: expect.objectContaining({ cause: 'request', encryption: expect.anything() }),
@@ -184,19 +184,19 @@ describe('status, and the commands that it prints', skipFor(missingProduction())
       await using tasks = await connectTasks(first, 'prod');
       await tasks.untilStatus(({ failures = [] }) => failures.some(({ of }) => of === 'capture'));
     }
-    const [cluster] = (await documentAt(first.seat)).clusters;
+    const [cluster] = (await documentAt(first.shell)).clusters;
     expect(cluster!.failures).toContainEqual(expect.objectContaining({ of: 'capture', remedy: expect.any(String) }));
     await Promise.all(site.hosts.map((host) => host.cutPower()));
-    for (const seat of [first.seat, second.seat, site.seat('workstation'), site.seat('newMachine')]) {
-      const { stdout, exitCode } = await seat.run(['status']);
+    for (const shell of [first.shell, second.shell, site.shell('workstation'), site.shell('newMachine')]) {
+      const { stdout, exitCode } = await shell.run(['status']);
       expect(exitCode).toBe(10);
       expect(stdout).toMatch(restorable());
       expect(printedCommands(stdout)[0], stdout).toMatch(/^etcd-ops recover quorum /);
     }
-    const seat = site.seat('newMachine');
-    const [command] = printedCommands((await seat.run(['status'])).stdout);
+    const shell = site.shell('newMachine');
+    const [command] = printedCommands((await shell.run(['status'])).stdout);
     // Without a survivor, the repair first lets the operator confirm the recorded members.
-    const { stderr } = await seat.paste(`${command} --plan`).result;
-    await succeed(seat, `${/`(etcd-ops recover quorum .*)`/.exec(stderr)?.[1] ?? command} --plan`);
+    const { stderr } = await shell.paste(`${command} --plan`).result;
+    await succeed(shell, `${/`(etcd-ops recover quorum .*)`/.exec(stderr)?.[1] ?? command} --plan`);
   });
 });

@@ -17,21 +17,21 @@ test(
     await using daemons = new AsyncDisposableStack();
     const { hosts, scratch, webhook, tls } = production;
     const setUp = async (index: 0 | 1 | 2, flags: string[]) => {
-      const seat = production.newSeat(`host-${index}`);
-      const { exitCode, stdout, stderr } = await runInit(production, seat, [
+      const shell = production.newSeat(`host-${index}`);
+      const { exitCode, stdout, stderr } = await runInit(production, shell, [
         ...besideMember(production, index),
         ...flags,
         '--yes',
       ]);
       expect(exitCode, stderr).toBe(0);
       expect(stdout).toContain('EQUAL');
-      const daemon = daemons.use(seat.start(['snapshot', '--http', `127.0.0.1:${(await freePorts(1))[0]}`]));
+      const daemon = daemons.use(shell.start(['snapshot', '--http', `127.0.0.1:${(await freePorts(1))[0]}`]));
       await daemon.printed(index === 0 ? 'Backing up' : 'Standing by');
-      return { seat, daemon };
+      return { shell, daemon };
     };
     const first = await setUp(0, ['--notify-url', `${production.webhookUrl}/notify`]);
-    const withKey = ['--identity-file', join(first.seat.home, 'etcd-recovery-key.txt')];
-    const [second, { seat: survivor }] = [await setUp(1, withKey), await setUp(2, withKey)];
+    const withKey = ['--identity-file', join(first.shell.home, 'etcd-recovery-key.txt')];
+    const [second, { shell: survivor }] = [await setUp(1, withKey), await setUp(2, withKey)];
     const desk = production.newSeat('desk');
     expect(await runInit(production, desk, ['--role', 'workstation', ...withKey])).toMatchObject({ exitCode: 0 });
     await hosts[2].keys.put('/shop/cart', 'three apples');

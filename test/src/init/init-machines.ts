@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import type { CliResult, Production, Seat } from '../fixture/index.ts';
+import type { CliResult, Production, UserShell } from '../fixture/index.ts';
 
-export const configOf = ({ home }: Seat): string => join(home, '.config', 'etcd-ops', 'config.yaml');
+export const configOf = ({ home }: UserShell): string => join(home, '.config', 'etcd-ops', 'config.yaml');
 
 /** Only this call has the keys of the bucket. The file is named, because that of root is in /etc. */
-export async function runInit(production: Production, seat: Seat, flags: readonly string[]): Promise<CliResult> {
-  return await seat.run(['init', ...production.bucketFlags, '--config', configOf(seat), ...flags], {
+export async function runInit(production: Production, shell: UserShell, flags: readonly string[]): Promise<CliResult> {
+  return await shell.run(['init', ...production.bucketFlags, '--config', configOf(shell), ...flags], {
     env: production.s3.variables,
   });
 }

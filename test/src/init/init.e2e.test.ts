@@ -11,12 +11,12 @@ import {
   printedCommands,
   startProduction,
   type Production,
-  type Seat,
+  type UserShell,
 } from '../fixture/index.ts';
 import { besideMember, configOf, runInit } from './init-machines.ts';
 
 /** Returns the texts of the settings and secrets of a machine, by their paths. */
-function filesOf({ home }: Seat): Record<string, string> {
+function filesOf({ home }: UserShell): Record<string, string> {
   const entries = readdirSync(join(home, '.config'), { recursive: true, withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
   return Object.fromEntries(paths.map((path) => [path, readFileSync(path, 'utf8')]));
@@ -24,7 +24,7 @@ function filesOf({ home }: Seat): Record<string, string> {
 
 describe('init', skipFor(missingProduction()), () => {
   let production: Production;
-  let first: Seat, second: Seat, desk: Seat;
+  let first: UserShell, second: UserShell, desk: UserShell;
   let recoveryKey: string;
   let printed: string;
 
@@ -35,7 +35,7 @@ describe('init', skipFor(missingProduction()), () => {
     recoveryKey = join(first.home, 'etcd-recovery-key.txt');
   });
 
-  const init = (seat: Seat, flags: readonly string[]) => runInit(production, seat, flags);
+  const init = (shell: UserShell, flags: readonly string[]) => runInit(production, shell, flags);
   const beside = (index: 0 | 1): string[] => besideMember(production, index);
 
   async function storedKeys(): Promise<string[]> {

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { Seat, startS3Bucket, startWebhook } from '../fixture/index.ts';
+import { UserShell, startS3Bucket, startWebhook } from '../fixture/index.ts';
 import { configOf } from './init-machines.ts';
 
 test('init ends with a proven backup, and writes only with consent', skipFor(missingServers()), async () => {
@@ -10,22 +10,22 @@ test('init ends with a proven backup, and writes only with consent', skipFor(mis
   await using etcd = await startEtcd();
   await using s3 = await startS3Bucket();
   await using webhook = await startWebhook();
-  const seat = new Seat(scratch.path, s3.variables);
+  const shell = new UserShell(scratch.path, s3.variables);
   const bucket = ['--bucket', 's3://backups', '--store-endpoint', s3.spec.endpoint];
-  const host = ['--role', 'host', '--endpoints', etcd.endpoint, '--config', configOf(seat)];
+  const host = ['--role', 'host', '--endpoints', etcd.endpoint, '--config', configOf(shell)];
   const init = (token: string, ...flags: string[]) =>
-    seat.run(['init', ...bucket, ...host, '--notify-url', `${webhook.url}/${token}`, ...flags]);
+    shell.run(['init', ...bucket, ...host, '--notify-url', `${webhook.url}/${token}`, ...flags]);
 
   expect(await init('the-token')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--yes') });
-  expect(readdirSync(seat.home)).toEqual(['bin']);
+  expect(readdirSync(shell.home)).toEqual(['bin']);
 
   const { exitCode, stdout, stderr } = await init('the-token', '--yes');
   expect(exitCode, stderr).toBe(0);
   expect(stdout).toContain('EQUAL');
   expect(webhook.calls.map(({ path }) => path)).toEqual(['/the-token']);
-  const readable = stdout + stderr + readFileSync(configOf(seat), 'utf8');
+  const readable = stdout + stderr + readFileSync(configOf(shell), 'utf8');
   for (const secret of ['the-token', 'AGE-SECRET', s3.secret]) expect(readable).not.toContain(secret);
-  expect(statSync(join(seat.home, 'etcd-recovery-key.txt')).mode & 0o077).toBe(0);
+  expect(statSync(join(shell.home, 'etcd-recovery-key.txt')).mode & 0o077).toBe(0);
 
   expect(await init('other', '--yes')).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--overwrite') });
 });

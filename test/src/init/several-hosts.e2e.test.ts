@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { missingServers, skipFor, startEtcd, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { Keys, Repository, Seat } from '../fixture/index.ts';
+import { Keys, Repository, UserShell } from '../fixture/index.ts';
 import { configOf } from './init-machines.ts';
 
 test(
@@ -12,9 +12,18 @@ test(
     await using scratch = tempDir();
     await using etcd = await startEtcd();
     const backups = new Repository(scratch.file('backups'));
-    const init = (seat: Seat, ...flags: string[]) =>
-      seat.run(['init', '--yes', ...backups.flags, '--endpoints', etcd.endpoint, '--config', configOf(seat), ...flags]);
-    const hosts = ['one', 'two'].map((name) => new Seat(scratch.file(name)));
+    const init = (shell: UserShell, ...flags: string[]) =>
+      shell.run([
+        'init',
+        '--yes',
+        ...backups.flags,
+        '--endpoints',
+        etcd.endpoint,
+        '--config',
+        configOf(shell),
+        ...flags,
+      ]);
+    const hosts = ['one', 'two'].map((name) => new UserShell(scratch.file(name)));
     const results = await Promise.all(hosts.map((host) => init(host, '--role', 'host')));
     for (const { exitCode, stderr } of results) expect(exitCode, stderr).toBe(0);
     const keys = hosts.map(({ home }) => join(home, 'prod-recovery-key.txt')).filter((path) => existsSync(path));
@@ -22,7 +31,7 @@ test(
     const [ofOne, ofTwo] = hosts.map((host) => readFileSync(configOf(host), 'utf8').match(/age1\w+/g));
     expect(ofOne).toEqual(ofTwo);
 
-    const desk = new Seat(scratch.file('desk'));
+    const desk = new UserShell(scratch.file('desk'));
     expect(await init(desk, '--role', 'workstation', '--identity-file', keys[0]!)).toMatchObject({ exitCode: 0 });
     await new Keys(etcd).put('password', 'secret');
     expect(await desk.run(['snapshot'])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('plain text') });

@@ -8,7 +8,7 @@ import {
   beforeSuite,
   expectFailure,
   missingProduction,
-  SEATS,
+  SHELL_NAMES,
   startProduction,
   untilServing,
   type CliResult,
@@ -57,17 +57,17 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     expect((await readInventory(production.store, 'prod')).timelines).toMatchObject([{ timeline: 1 }]);
   };
 
-  test('the bucket has the member that joined later, and every seat sees all of them', async () => {
+  test('the bucket has the member that joined later, and every shell sees all of them', async () => {
     await untilRecorded('m1', 'm2', 'm3');
-    for (const seat of SEATS) {
-      expect(documentOf(await production.seat(seat).run(['members', '-o', 'json']))).toMatchObject({
+    for (const shell of SHELL_NAMES) {
+      expect(documentOf(await production.shell(shell).run(['members', '-o', 'json']))).toMatchObject({
         clusters: [{ quorum: { voters: 3, healthy: 3, needed: 2, mayFail: 1 }, hashes: 'equal', advice: [] }],
       });
     }
   });
 
   test('with --watch they are shown again and again, until it is interrupted', async () => {
-    await using watching = production.seat('workstation').start(['members', '--watch', '100ms', '-o', 'json']);
+    await using watching = production.shell('workstation').start(['members', '--watch', '100ms', '-o', 'json']);
     await watching.until(() => watching.output().split('\n').length > 3);
     const { exitCode, stdout, stderr } = await watching.stop('SIGINT');
     expect({ exitCode, stderr }).toEqual({ exitCode: 0, stderr: '' });
@@ -92,26 +92,26 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     await production.order('full');
     for (const { daemon } of others) daemon.child.kill('SIGCONT');
     expect(first.log()).not.toContain('capture-forked');
-    const rebuild = await first.seat.run(['recover', 'quorum']);
+    const rebuild = await first.shell.run(['recover', 'quorum']);
     expect(rebuild.exitCode, rebuild.stderr).toBe(3);
     commandIn(rebuild, 'recover member m1');
     const says = /removing m2 leaves 1 of 2, which is no quorum/;
-    expectFailure(await first.seat.run(['members', 'remove', 'm2', '--yes']), {
+    expectFailure(await first.shell.run(['members', 'remove', 'm2', '--yes']), {
       code: 'MEMBER_CHANGE_REFUSED',
       exitCode: 8,
       says,
     });
   });
 
-  test('a replacement that is interrupted in one seat is named in all, and finished in another', async () => {
+  test('a replacement that is interrupted in one shell is named in all, and finished in another', async () => {
     const repair = await operator.advised('recover member m1', 'active');
-    await using begun = production.hosts[0].seat.paste(`${repair} --yes ${dataDirs}`);
+    await using begun = production.hosts[0].shell.paste(`${repair} --yes ${dataDirs}`);
     await begun.printed('ETCD_INITIAL_CLUSTER=');
     await begun.stop('SIGKILL');
     await untilRecorded('learner', 'm2', 'm3');
 
     const rest = await operator.advised('recover member m1', 'newMachine');
-    await using continued = production.seat('newMachine').paste(`${rest} --yes ${dataDirs}`);
+    await using continued = production.shell('newMachine').paste(`${rest} --yes ${dataDirs}`);
     await continued.printed('ETCD_INITIAL_CLUSTER=');
     await untilCurrent(production.hosts.slice(1));
     await operator.join(continued.errors());
@@ -124,7 +124,7 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     const [dead, peerUrl, clientUrl] = (await freePorts(3)).map((port) => `https://127.0.0.1:${port}`);
     await production.hosts[1].keys.call('cluster/member/add', { peerURLs: [dead], isLearner: true });
     const add = `etcd-ops members add m4 --peer-urls ${peerUrl} --client-urls ${clientUrl} ${dataDirs}`;
-    const removal = commandIn(await production.seat('standby').paste(add).result, 'members remove');
+    const removal = commandIn(await production.shell('standby').paste(add).result, 'members remove');
     await operator.obey(await operator.advised(removal.split(' ').slice(1, 4).join(' '), 'standby'), 'standby');
 
     expect(documentOf(await operator.obey(`${add} -o json`, 'standby'))).toMatchObject({
@@ -146,7 +146,7 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     const { ID } = members.find(({ name }) => name === member.name)!;
     await keys.call('cluster/member/update', { ID, peerURLs: [`https://127.0.0.1:${(await freePorts(1))[0]}`] });
     await operator.obey(await operator.advised(`members update m3 --peer-urls ${member.peerUrl}`, 'active'), 'active');
-    expect(documentOf(await production.seat('active').run(['members', '-o', 'json']))).toMatchObject({
+    expect(documentOf(await production.shell('active').run(['members', '-o', 'json']))).toMatchObject({
       clusters: [{ advice: [] }],
     });
   });
@@ -174,13 +174,13 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
     await eventually(async () => (await hosts[2].keys.call('maintenance/status'))['leader'] === undefined);
     const repair = await operator.advised('recover quorum', 'newMachine');
     for (const flag of ['--plan', '--yes']) {
-      const { stderr } = await production.seat('active').run(['recover', 'quorum', flag]);
+      const { stderr } = await production.shell('active').run(['recover', 'quorum', flag]);
       expect(stderr).toContain('IDENTITY_MISSING');
       expect(stderr).not.toContain('Stop etcd');
     }
 
-    const seat = production.seat('newMachine');
-    const first = await seat.paste(`${repair} --start-files ${scratch.file('start')} ${dataDirs}`).result;
+    const shell = production.shell('newMachine');
+    const first = await shell.paste(`${repair} --start-files ${scratch.file('start')} ${dataDirs}`).result;
     expectStep(first, /^Stop etcd/);
     expect(first.stderr).toMatch(/kubeadm's in \S+ are assumed.*--member-config/);
     await operator.stop('m3');
@@ -190,10 +190,10 @@ describe('three hosts whose daemons know only their own member', skipFor(missing
       files.map(([kind, file]) => `ETCD_${kind}_FILE=${file}\nETCD_PEER_${kind}_FILE=${file}\n`),
     );
     const next = `${commandIn(first, 'recover quorum')} --yes --member-config ${scratch.file('etcd.env')}`;
-    const impatient = await seat.paste(`${next} --timeout 0`).result;
+    const impatient = await shell.paste(`${next} --timeout 0`).result;
     expectFailure(impatient, { code: 'ETCD_UNREACHABLE', exitCode: 8, remedy: /run the same command again/ });
-    const token = readdirSync(seat.home).find((name) => name.startsWith('recovered-'));
-    await using last = seat.paste(next);
+    const token = readdirSync(shell.home).find((name) => name.startsWith('recovered-'));
+    await using last = shell.paste(next);
     await last.printed('waiting until all members run');
     expect(last.errors()).toContain(`continuing the interrupted recovery ${token}`);
     // The scripts are pasted twice, and move the old data aside once.

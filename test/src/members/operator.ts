@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { findBinary, spawnGuarded } from '@etcd-ops/test-kit';
-import { printedCommands, SEATS, type CliResult, type Production, type SeatName } from '../fixture/index.ts';
+import { printedCommands, SHELL_NAMES, type CliResult, type Production, type ShellName } from '../fixture/index.ts';
 
 /** Returns the first command of an output that begins with these words, on a line of its own or inside a sentence. */
 export function commandIn({ stdout, stderr }: CliResult, words: string): string {
@@ -21,15 +21,17 @@ export class Operator implements AsyncDisposable {
     this.#production = production;
   }
 
-  /** Expects that `status` gives this advice in every seat, and returns the command as the given seat has it. */
-  async advised(words: string, seat: SeatName): Promise<string> {
-    const results = await Promise.all(SEATS.map(async (name) => await this.#production.seat(name).run(['status'])));
-    return results.map((result) => commandIn(result, words))[SEATS.indexOf(seat)]!;
+  /** Expects that `status` gives this advice in every shell, and returns the command as the given shell has it. */
+  async advised(words: string, shell: ShellName): Promise<string> {
+    const results = await Promise.all(
+      SHELL_NAMES.map(async (name) => await this.#production.shell(name).run(['status'])),
+    );
+    return results.map((result) => commandIn(result, words))[SHELL_NAMES.indexOf(shell)]!;
   }
 
   /** Pastes a command, answers its question, and expects that it succeeds. */
-  async obey(command: string, seat: SeatName): Promise<CliResult> {
-    const result = await this.#production.seat(seat).paste(`${command} --yes`).result;
+  async obey(command: string, shell: ShellName): Promise<CliResult> {
+    const result = await this.#production.shell(shell).paste(`${command} --yes`).result;
     assert.equal(result.exitCode, 0, result.stderr);
     return result;
   }

@@ -1,4 +1,4 @@
-import type { ClusterSpec, FleetLine } from '@etcd-ops/bus';
+import type { ClusterSpec, ClusterReport } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   readVersionsView,
@@ -36,7 +36,7 @@ import { readStoreFacts } from './store-facts.ts';
 
 export interface ServicesReport {
   /** It is absent when the services have not answered, or do not manage the cluster. */
-  report?: FleetLine | undefined;
+  report?: ClusterReport | undefined;
   /** The problems of the daemon or fleet as a whole. */
   problems: HealthProblem[];
 }

@@ -6,7 +6,7 @@ import {
   digestOfRevision,
   ERROR_CODES,
   EtcdOpsError,
-  headOf,
+  readInventoryHead,
   inspectDataDir,
   isEtcdOpsError,
   openLosses,
@@ -22,7 +22,7 @@ import {
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { DirectoryStates } from '../recover/directory-states.ts';
-import { originOf, writersOf, type BackupOrigin } from '../restore/backup-origin.ts';
+import { originOf, readBackupWriters, type BackupOrigin } from '../restore/backup-origin.ts';
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
 import { refuseOpenLoss } from '../restore/open-loss.ts';
 import { parseOwner, type Owner } from '../restore/owner.ts';
@@ -172,7 +172,7 @@ async function newestBackup(backups: Repository, signal: AbortSignal): Promise<N
   }
   try {
     const plan = await planRestoreFrom(backups.store, inventory, { kind: 'latest' }, { signal, allowOlder: true });
-    const head = await headOf(backups.store, inventory, { signal });
+    const head = await readInventoryHead(backups.store, inventory, { signal });
     const isSame = head?.timeline === plan.timeline && head.revision === plan.revision;
     return { plan, digest: isSame ? head.digest : null };
   } catch (error) {
@@ -239,7 +239,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   // A named revision is restored as it is named, also because several members must get the same one.
   const isOpen = request.revision === undefined && request.timeline === undefined;
   const isOwnLoss =
-    isOpen && loss !== undefined && !isTakeover(loss, await writersOf(backups.store, inventory, signal));
+    isOpen && loss !== undefined && !isTakeover(loss, await readBackupWriters(backups.store, inventory, signal));
   if (isOwnLoss) refuseOpenLoss(inventory);
   const salvaged =
     isOpen && state.kind === 'broken' ? await salvageMember(members.members[0]!, states, newest) : undefined;
@@ -254,7 +254,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   if (newest === undefined) throw nothingToRestore(wanted, notes);
   // Refuses to restore less than was captured, unless the request allows it.
   const plan = planRestore(inventory, wantedMoment(request), { allowOlder: request.allowOlder });
-  const writers = await writersOf(backups.store, inventory, signal);
+  const writers = await readBackupWriters(backups.store, inventory, signal);
   if (!request.allowOtherCluster && request.timeline === undefined) refuseForeignBackups(plan, writers, members);
   return {
     ...wanted,

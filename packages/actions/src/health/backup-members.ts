@@ -7,7 +7,7 @@ import type { Side } from './member-facts.ts';
 import { splitRefusal, wayOutOf } from './require-facts.ts';
 import { readMembers, type HashMode } from './read-members.ts';
 import { describeSplit } from './split-advice.ts';
-import { Refusal } from './way-out.ts';
+import { AdvisedError } from './way-out.ts';
 
 /** A member that is slower than this is left out of the comparison: it must not delay every backup. */
 const READ_TIMEOUT_MS = 2_000;
@@ -61,7 +61,7 @@ export function soundEndpoints(cluster: Assessment): string[] | undefined {
     status !== undefined && !isLearner && isShared !== true ? [endpoint!] : [],
   );
   if (endpoints.length > 0) return endpoints;
-  throw new Refusal('PROOF_FAILED', {
+  throw new AdvisedError('PROOF_FAILED', {
     message: {
       en: `No backup is taken, because the members hold different data: ${equal.reason.en}`,
       zh: `各成员的数据不一致，因此未做备份：${equal.reason.zh}`,

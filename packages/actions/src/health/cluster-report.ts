@@ -2,7 +2,7 @@ import {
   blockedSchema,
   failureSchema,
   type DeletionAlarm,
-  type FleetLine,
+  type ClusterReport,
   type LastDone,
   type StatusAnswer,
 } from '@etcd-ops/bus';
@@ -21,7 +21,7 @@ const ALARMS_MAX = 5;
 export function reportFromStatus(
   status: StatusAnswer['clusters'][number],
   { pins, nowMs }: { pins: readonly string[] | undefined; nowMs: number },
-): FleetLine {
+): ClusterReport {
   const { cluster, owner, position, last, mirrors, failures = [] } = status;
   // A restorer of an older version reports only the position, and no schedules.
   const durable = status.durable ?? (position && { ...position, at: position.updatedAt });
@@ -36,15 +36,15 @@ type Optional<Fields> = { [Name in keyof Fields]?: Fields[Name] | undefined };
 /** What the services have recorded of a cluster. */
 export interface ReportParts
   extends
-    Pick<FleetLine, 'cluster' | 'schedules' | 'failures'>,
-    Optional<Pick<FleetLine, 'labels' | 'durable' | 'mirrors' | 'deletions'>>,
+    Pick<ClusterReport, 'cluster' | 'schedules' | 'failures'>,
+    Optional<Pick<ClusterReport, 'labels' | 'durable' | 'mirrors' | 'deletions'>>,
     Optional<Pick<StatusAnswer['clusters'][number], 'owner'>> {
   /** The last finished task of each kind. */
   last: Readonly<Record<string, LastDone>>;
 }
 
 /** Returns the report of a cluster, from which its health is judged. */
-export function buildReport(parts: ReportParts): FleetLine {
+export function buildReport(parts: ReportParts): ClusterReport {
   const { cluster, labels, owner, durable, last, mirrors, deletions, schedules, failures } = parts;
   const proven = lastProof(last['verify'], last['full'], durable?.timeline);
   return {
@@ -70,7 +70,7 @@ export function alarmsNotUndone(alarms: readonly DeletionAlarm[], nowMs: number)
 }
 
 /** Takes the open alarms, newest first. */
-export function summarizeAlarms(open: readonly DeletionAlarm[]): FleetLine['deletions'] {
+export function summarizeAlarms(open: readonly DeletionAlarm[]): ClusterReport['deletions'] {
   if (open[0] === undefined) return undefined;
   const {
     id,
@@ -102,7 +102,7 @@ export function summarizeAlarms(open: readonly DeletionAlarm[]): FleetLine['dele
 }
 
 /** Returns a finished task without most of its summary. */
-export function summarizeTask({ finishedAt, ok, tick, summary }: LastDone): FleetLine['last'][string] {
+export function summarizeTask({ finishedAt, ok, tick, summary }: LastDone): ClusterReport['last'][string] {
   const { bytes, revision, plainBytes } = summary;
   const lostKeys = lostKeysSchema.safeParse(summary['lostKeys']);
   const blocked = blockedSchema.safeParse(summary['blocked']);
@@ -143,7 +143,7 @@ export function lastProof(
   done: LastDone | undefined,
   newestFull: LastDone | undefined,
   timeline: number | undefined,
-): FleetLine['proven'] {
+): ClusterReport['proven'] {
   const restoredAt = ((newestFull?.summary['origins'] ?? []) as Origin[]).at(-1)?.startsAt ?? 0;
   const isPresent = ({ full = '', to = Infinity }: ProofSummary): boolean => {
     const parsed = parseObjectKey(full);
@@ -167,7 +167,7 @@ export function lastProof(
 }
 
 /** Returns the proof to show: the daemon's last one, unless another host has recorded a newer or a more decisive one. */
-export function newestProof({ proven: own, repository }: FleetLine): FleetLine['proven'] {
+export function newestProof({ proven: own, repository }: ClusterReport): ClusterReport['proven'] {
   const recorded = repository?.proven;
   if (own === undefined || recorded === undefined) return own ?? recorded;
   const isDecided = own.verdict !== 'open' || own.revision !== undefined;

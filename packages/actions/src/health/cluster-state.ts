@@ -1,4 +1,4 @@
-import type { FleetLine, StandingFailure } from '@etcd-ops/bus';
+import type { ClusterReport, StandingFailure } from '@etcd-ops/bus';
 import { judgeHealth } from './judge-health.ts';
 import { CLUSTER_STATES, type ClusterState } from './problems/problem-kind.ts';
 import { kindOf, type HealthProblem } from './problems/problem.ts';
@@ -16,7 +16,7 @@ export interface StateOfCluster {
  * Derives the state only from problems that the services report. Those of the repository are left out, because programs wait for
  * a state, and an intended loss of keys would block them for days.
  */
-export function clusterState(all: readonly HealthProblem[], report: FleetLine, nowMs: number): StateOfCluster {
+export function clusterState(all: readonly HealthProblem[], report: ClusterReport, nowMs: number): StateOfCluster {
   const { repository, ...ofServices } = report;
   const reported = repository === undefined || all.length === 0 ? all : judgeHealth({ report: ofServices }, { nowMs });
   const problems = reported.filter(({ id }) => all.some((one) => one.id === id));

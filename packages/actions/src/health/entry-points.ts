@@ -5,7 +5,7 @@ import type { Link } from './ask-endpoint.ts';
 import { readPeerCluster, probeHang, findListeningAddresses } from './ask-peers.ts';
 import { isAccessFailure, memberName, type ClusterFacts, type MemberFacts } from './member-facts.ts';
 import { isAmong, isLoopback, ownClientUrls, sharesPeerUrl, trustedUrls, urlsFromHere } from './member-urls.ts';
-import { Refusal } from './way-out.ts';
+import { AdvisedError } from './way-out.ts';
 
 /** A member whose peer URL does not answer within this time counts as frozen. */
 const HANG_MS = 2_000;
@@ -184,7 +184,7 @@ export function partitionedError(endpoints: readonly string[], majority: readonl
     en: `Run \`etcd-ops members\` on the host of ${names[0]}, or give its address with --endpoints. It names the repair.`,
     zh: `请在 ${names[0]} 的主机上执行 \`etcd-ops members\`，或用 --endpoints 给出其地址。它会给出修复命令。`,
   });
-  return new Refusal('ETCD_WRONG_CLUSTER', {
+  return new AdvisedError('ETCD_WRONG_CLUSTER', {
     message: {
       en: `The etcd at ${at} has parted from ${names.join(', ')}, which still run and cannot be asked from here`,
       zh: `${at} 上的 etcd 已脱离 ${names.join('、')}；这些成员仍在运行，但无法从本机访问`,

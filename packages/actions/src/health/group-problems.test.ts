@@ -1,4 +1,4 @@
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import type { StoreSpec } from '@etcd-ops/core';
 import { expect, test } from 'vitest';
 import { problemInOneLine } from './describe-problem.ts';
@@ -16,7 +16,7 @@ const s3 = (bucket: string, endpoint: string, prefix = 'etcd'): StoreSpec => ({
 });
 
 /** A cluster whose changes have waited for ten minutes, with the codes of its failed tasks. */
-function late(cluster: string, store: StoreSpec, codes: Record<string, string> = {}): FleetLine {
+function late(cluster: string, store: StoreSpec, codes: Record<string, string> = {}): ClusterReport {
   return {
     cluster,
     store: locateStore(store),
@@ -29,7 +29,7 @@ function late(cluster: string, store: StoreSpec, codes: Record<string, string> =
   };
 }
 
-function clustersByStore(reports: FleetLine[]): Record<string, string> {
+function clustersByStore(reports: ClusterReport[]): Record<string, string> {
   const all = withStoreOutages(reports).flatMap((report) =>
     judgeHealth({ report }, { nowMs }).map((problem) => ({ ...groupOf(problem, report), name: report.cluster })),
   );
@@ -56,7 +56,8 @@ test('a failure explains no other cluster once the store has taken a backup', ()
 });
 
 test('NATS is suspected only while it is not seen to take changes', () => {
-  const adviceFor = (report: FleetLine) => problemInOneLine(judgeHealth({ report }, { nowMs })[0]!, { language: 'en' });
+  const adviceFor = (report: ClusterReport) =>
+    problemInOneLine(judgeHealth({ report }, { nowMs })[0]!, { language: 'en' });
   const queued = late('a', s3('one', 'eu.example'));
   expect(adviceFor(queued)).not.toContain('restart nats-server');
   expect(adviceFor({ ...queued, capture: { ...queued.capture!, lagMs: 500_000 } })).toContain('restart nats-server');

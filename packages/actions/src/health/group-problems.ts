@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
-import type { FleetLine, ProblemGroup, StoreLocation } from '@etcd-ops/bus';
+import type { ClusterReport, ProblemGroup, StoreLocation } from '@etcd-ops/bus';
 import { formatCount, type Language } from '@etcd-ops/texts';
 import { kindOf, type HealthProblem } from './problems/problem.ts';
 import { isStoreOutage } from './store-outages.ts';
 
-type Stores = Partial<Pick<FleetLine, 'store' | 'storeOutage' | 'destinations' | 'failures'>>;
+type Stores = Partial<Pick<ClusterReport, 'store' | 'storeOutage' | 'destinations' | 'failures'>>;
 
 /** These failures are of NATS or of a service's host, which all clusters share. */
 const SERVICE_CODES = new Set(['BUS_UNREACHABLE', 'BUS_FAILED', 'SPOOL_FULL', 'DISK_FAILED']);

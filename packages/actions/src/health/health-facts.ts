@@ -1,4 +1,4 @@
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import type { EtcdOpsError } from '@etcd-ops/core';
 import type { Assessment } from './assessment.ts';
 import type { BackupFacts } from './backup-facts.ts';
@@ -9,7 +9,7 @@ import type { RecoveryFacts } from './problems/recovery-problems.ts';
 /** What is known of one cluster. Each caller gives the sources that it reaches, and an absent source causes no problem. */
 export interface HealthFacts {
   /** What the services report. */
-  report?: FleetLine | undefined;
+  report?: ClusterReport | undefined;
   /** What the members have answered just now. It takes the place of what the watcher saw last. */
   members?: Assessment | undefined;
   /** What the repository holds, or why it cannot be read. */

@@ -68,7 +68,7 @@ export {
 export { partitionedError, findMajorityElsewhere } from './entry-points.ts';
 export { MemberReader, readMembers, type HashMode } from './read-members.ts';
 export { hasVote, votesNeeded } from './votes.ts';
-export { Refusal } from './way-out.ts';
+export { AdvisedError } from './way-out.ts';
 export { readBackupFacts, withStoredEnd, type BackupFacts } from './backup-facts.ts';
 export {
   readRepositoryProblems,

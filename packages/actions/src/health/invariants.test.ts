@@ -1,4 +1,4 @@
-import type { EtcdFacts, FleetLine } from '@etcd-ops/bus';
+import type { EtcdFacts, ClusterReport } from '@etcd-ops/bus';
 import { DEFAULT_QUOTA_BYTES } from '@etcd-ops/core';
 import { INVARIANT_IDS, type Invariants } from '@etcd-ops/texts';
 import { expect, test } from 'vitest';
@@ -25,7 +25,7 @@ const READING = {
   invariants: { chain: 'yes', keys: 'yes', records: 'yes' },
   problems: [],
 };
-const UNREAD: FleetLine = {
+const UNREAD: ClusterReport = {
   cluster: 'prod',
   capture: CAPTURE,
   durable: END,
@@ -58,7 +58,7 @@ function judge(facts: HealthFacts): unknown[] {
   return [invariants, problems.map(({ id }) => id)];
 }
 
-test.each<Case<Partial<FleetLine>>>([
+test.each<Case<Partial<ClusterReport>>>([
   ['all is known', {}, {}, []],
   [
     'the newest full has lost most keys',

@@ -1,4 +1,4 @@
-import type { EtcdFacts, FleetLine } from '@etcd-ops/bus';
+import type { EtcdFacts, ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { INVARIANT_IDS, TRUTHS, type InvariantId, type Invariants, type Truth } from '@etcd-ops/texts';
 import type { BackupFacts } from './backup-facts.ts';
@@ -96,7 +96,7 @@ export function isReadingSuperseded(facts: HealthFacts): boolean {
   );
 }
 
-function reportedEvidence(id: InvariantId, { repository, durable }: FleetLine, nowMs: number): Truth {
+function reportedEvidence(id: InvariantId, { repository, durable }: ClusterReport, nowMs: number): Truth {
   if (repository === undefined || nowMs > Date.parse(repository.expiresAt ?? '')) return 'unknown';
   const { restorable, invariants } = repository;
   // A restorer of 0.5 reports only what can be restored.

@@ -1,4 +1,4 @@
-import type { DeletionAlarm, FleetLine } from '@etcd-ops/bus';
+import type { DeletionAlarm, ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { describe, expect, test } from 'vitest';
 import { clusterState } from './cluster-state.ts';
@@ -12,7 +12,7 @@ const ago = (seconds: number): string => new Date(NOW - seconds * 1_000).toISOSt
 
 const member = (name: string, answers = true): NonNullable<Etcd>['members'][number] =>
   answers ? { name, version: '3.5.21', databaseBytes: 1_000 } : { name };
-type Etcd = NonNullable<FleetLine['capture']>['etcd'];
+type Etcd = NonNullable<ClusterReport['capture']>['etcd'];
 const etcd = (fields: Partial<NonNullable<Etcd>> = {}): NonNullable<Etcd> => ({
   at: ago(20),
   members: [member('a'), member('b'), member('c')],
@@ -20,7 +20,9 @@ const etcd = (fields: Partial<NonNullable<Etcd>> = {}): NonNullable<Etcd> => ({
   quotaBytes: 10_000,
   ...fields,
 });
-const capture = (fields: Partial<NonNullable<FleetLine['capture']>> = {}): NonNullable<FleetLine['capture']> => ({
+const capture = (
+  fields: Partial<NonNullable<ClusterReport['capture']>> = {},
+): NonNullable<ClusterReport['capture']> => ({
   at: ago(3),
   watching: true,
   timeline: 1,
@@ -30,7 +32,7 @@ const capture = (fields: Partial<NonNullable<FleetLine['capture']>> = {}): NonNu
   ...fields,
 });
 
-const FINE: FleetLine = {
+const FINE: ClusterReport = {
   cluster: 'prod',
   watcher: 'w1',
   capture: capture(),
@@ -57,7 +59,7 @@ const seenThroughOne = (verdict: object) =>
   });
 
 describe('the state of a cluster', () => {
-  test.for<[string, { [Field in keyof FleetLine]?: FleetLine[Field] | undefined }, object]>([
+  test.for<[string, { [Field in keyof ClusterReport]?: ClusterReport[Field] | undefined }, object]>([
     ['nothing is wrong', {}, { state: 'fine' }],
     ['a restore failed, which changed nothing', { failures: [failure('restore', 5)] }, { state: 'fine' }],
     [
@@ -150,7 +152,7 @@ describe('the state of a cluster', () => {
     ['the last proof is old', { proven: { at: ago(400_000), verdict: 'ok' } }, { state: 'not-proven' }],
   ])('%s', ([, change, expected]) => {
     const line = Object.fromEntries(Object.entries({ ...FINE, ...change }).filter(([, value]) => value !== undefined));
-    const report = line as FleetLine;
+    const report = line as ClusterReport;
     expect(clusterState(judgeHealth({ report }, { nowMs: NOW }), report, NOW)).toMatchObject(expected);
   });
 
@@ -178,7 +180,7 @@ describe('the state of a cluster', () => {
 });
 
 describe('the problems of a cluster', () => {
-  const idsOf = (report: FleetLine): string[] => judgeHealth({ report }, { nowMs: NOW }).map(({ id }) => id);
+  const idsOf = (report: ClusterReport): string[] => judgeHealth({ report }, { nowMs: NOW }).map(({ id }) => id);
   const oneDown = [member('a'), member('b'), member('c', false)];
 
   test('none hides another, and the most urgent comes first', () => {
@@ -237,7 +239,7 @@ describe('the problems of a cluster', () => {
   });
   const uncollected = { last: { full: done(9), gc: done(20_000) } };
 
-  test.for<[string, Partial<FleetLine>, string[]]>([
+  test.for<[string, Partial<ClusterReport>, string[]]>([
     ['expired fulls pile up behind readers', blocked(120, 9), ['retention-stands']],
     ['a long restore holds one expired full', blocked(3_600, 1), []],
     ['a reader has held one for a day', blocked(86_400, 1), ['retention-stands']],
@@ -273,7 +275,7 @@ describe('what a restorer has read in the repository', () => {
   const lost = { full: { at: ago(600), ok: true, lostKeys: { before: 90, now: 2 } } };
   const found = (id: string) => ({ id, facts: { keys: 2, keysBefore: 90 } });
 
-  test.for<[string, number, string[], Partial<FleetLine>, string[], string]>([
+  test.for<[string, number, string[], Partial<ClusterReport>, string[], string]>([
     ['is a problem, but changes no state', 5, ['damaged', 'keys-lost'], {}, ['keys-lost', 'damaged'], 'fine'],
     ['is left out if only a later version knows it', 5, ['from-the-future'], {}, [], 'fine'],
     ['is named once if a task has reported it, too', 900, ['keys-lost'], { last: lost }, ['keys-lost'], 'keys-lost'],

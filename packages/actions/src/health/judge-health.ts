@@ -1,4 +1,4 @@
-import { failureOf, type FleetLine } from '@etcd-ops/bus';
+import { failureOf, type ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { Invariants } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
@@ -142,7 +142,7 @@ function withBackups(running: HealthProblem[], facts: HealthFacts, options: Judg
   return [...all, ...broken.filter((one) => !all.some((other) => ruleOf(other).breaks === ruleOf(one).breaks))];
 }
 
-function problemsOfReading({ repository }: FleetLine): HealthProblem[] {
+function problemsOfReading({ repository }: ClusterReport): HealthProblem[] {
   return (repository?.problems ?? []).filter(({ id }) => PROBLEM_IDS.includes(id as ProblemId)) as HealthProblem[];
 }
 
@@ -153,8 +153,8 @@ function breaksInvariant(problem: HealthProblem): boolean {
 /** Adds the problems that a restorer found in the repository, unless a later full or proof has made them obsolete. */
 function withReading(
   running: HealthProblem[],
-  report: FleetLine,
-  reading: NonNullable<FleetLine['repository']>,
+  report: ClusterReport,
+  reading: NonNullable<ClusterReport['repository']>,
   nowMs: number,
 ): HealthProblem[] {
   const isNewerThan = (kind: string): boolean => !(Date.parse(report.last[kind]?.at ?? '') > Date.parse(reading.at));
@@ -184,7 +184,7 @@ function isSame(one: HealthProblem, other: HealthProblem): boolean {
   return one.id === other.id;
 }
 
-function judgeLastResults({ last, proven }: FleetLine, nowMs: number): HealthProblem[] {
+function judgeLastResults({ last, proven }: ClusterReport, nowMs: number): HealthProblem[] {
   const { at, lostKeys } = last['full'] ?? {};
   const failedProof = proven?.verdict === 'failed' ? { at: proven.at, problem: proven.problem } : undefined;
   const problems = judgeProofs({ proven: proven && { timeMs: Date.parse(proven.at) }, failedProof }, { nowMs });

@@ -1,4 +1,4 @@
-import type { EtcdFacts, FleetLine, StandingFailure } from '@etcd-ops/bus';
+import type { EtcdFacts, ClusterReport, StandingFailure } from '@etcd-ops/bus';
 import { parseSchedule } from '@etcd-ops/service-kit/schedules';
 import { CAPTURE_LAG_MS, FULL_LATE_MS, MEMBERS_SILENT_MS, UNSTORED_MS, WATCHER_SILENT_MS } from './health-limits.ts';
 import type { HealthProblem } from './problems/problem.ts';
@@ -6,7 +6,7 @@ import type { HealthProblem } from './problems/problem.ts';
 const BACKUP_KINDS = ['full', 'delta'];
 
 /** Returns the problems of the capture and the tasks of a cluster, from what its services report. */
-export function judgeReport(report: FleetLine, nowMs: number): HealthProblem[] {
+export function judgeReport(report: ClusterReport, nowMs: number): HealthProblem[] {
   return [
     ...judgeCapture(report, nowMs),
     ...judgeStoring(report, nowMs),
@@ -18,7 +18,7 @@ export function judgeReport(report: FleetLine, nowMs: number): HealthProblem[] {
 }
 
 /** Returns what the watcher knows of the members, unless it is too old, or the capture has lost etcd since. */
-export function currentEtcd(capture: FleetLine['capture'], nowMs: number): EtcdFacts | undefined {
+export function currentEtcd(capture: ClusterReport['capture'], nowMs: number): EtcdFacts | undefined {
   const { etcd, watching, failure } = capture ?? {};
   if (etcd === undefined || nowMs - Date.parse(etcd.at) >= MEMBERS_SILENT_MS) return undefined;
   // While members are in trouble, they are asked at least every 20 s: those facts are newer than the failure, or soon will be.
@@ -32,7 +32,7 @@ export function currentEtcd(capture: FleetLine['capture'], nowMs: number): EtcdF
  * Returns the newest restorable state. The last reading of the store may be minutes old, so the services' stored position is
  * preferred. The reading wins if NATS has lost that position, or if the store lacks a full or a delta for it.
  */
-export function restorableState(report: FleetLine): FleetLine['durable'] {
+export function restorableState(report: ClusterReport): ClusterReport['durable'] {
   const { durable } = report;
   if (lacksFull(report)) return undefined;
   const { restorable, problems = [] } = report.repository ?? {};
@@ -43,12 +43,12 @@ export function restorableState(report: FleetLine): FleetLine['durable'] {
 }
 
 /** Returns whether a full was stored after the repository was last read. It may have repaired what that reading found. */
-export function hasFullSinceReading({ last: { full }, repository }: FleetLine): boolean {
+export function hasFullSinceReading({ last: { full }, repository }: ClusterReport): boolean {
   return full?.ok === true && Date.parse(full.at) > Date.parse(repository?.at ?? '');
 }
 
 /** Deltas are stored before the first full is, and restore nothing without it. */
-function lacksFull(report: FleetLine): boolean {
+function lacksFull(report: ClusterReport): boolean {
   const { repository, last } = report;
   if (repository === undefined) return last['full'] === undefined;
   return repository.problems.some(({ id }) => id === 'no-backup') && !hasFullSinceReading(report);
@@ -58,11 +58,11 @@ function lacksFull(report: FleetLine): boolean {
  * Returns the time before which every change is stored. While all captured revisions are stored, that is when etcd was last asked, also if
  * the last change was long ago.
  */
-export function restorableMs(report: FleetLine): number | undefined {
+export function restorableMs(report: ClusterReport): number | undefined {
   return lacksFull(report) ? undefined : storedUntilMs(report, restorableState(report));
 }
 
-function storedUntilMs({ capture, last }: FleetLine, durable: FleetLine['durable']): number | undefined {
+function storedUntilMs({ capture, last }: ClusterReport, durable: ClusterReport['durable']): number | undefined {
   if (durable === undefined) {
     const { ok = false, at, tick } = last['full'] ?? {};
     // After a full that failed for good, only the tick of the last good one is known: it has every change before its tick.
@@ -78,7 +78,7 @@ function storedUntilMs({ capture, last }: FleetLine, durable: FleetLine['durable
   return Math.max(...times.map((time) => Date.parse(time)));
 }
 
-function judgeCapture(report: FleetLine, nowMs: number): HealthProblem[] {
+function judgeCapture(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { capture, schedules, watcher, failures } = report;
   // Without deltas, no watcher captures.
   if (schedules.deltaPeriodMs === 0) return [];
@@ -90,7 +90,7 @@ function judgeCapture(report: FleetLine, nowMs: number): HealthProblem[] {
   return [{ id: 'not-captured', since: capture.failingSince ?? failure.at, facts: { failure } }];
 }
 
-function judgeStoring(report: FleetLine, nowMs: number): HealthProblem[] {
+function judgeStoring(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { capture, last, schedules, failures, repository } = report;
   const refusedAt = failures.find(({ code }) => code === 'REPOSITORY_GONE')?.at;
   const goneSince = capture?.repositoryGoneSince ?? refusedAt;
@@ -121,7 +121,7 @@ export function unstoredLimitMs(deltaPeriodMs: number): number {
 }
 
 /** Returns what is known of a late backup whose task has not failed. */
-function explainDelay({ store, storeOutage, capture, durable }: FleetLine): {
+function explainDelay({ store, storeOutage, capture, durable }: ClusterReport): {
   failure?: StandingFailure;
   isQueued?: true;
 } {
@@ -143,7 +143,7 @@ export function failedTaskProblem(failure: StandingFailure): HealthProblem {
 }
 
 /** Every tick gives a full, also when nothing has changed. A full that failed for good is reported as a failure instead. */
-function missesFull({ last, schedules: { full: schedule, timezone } }: FleetLine, nowMs: number): boolean {
+function missesFull({ last, schedules: { full: schedule, timezone } }: ClusterReport, nowMs: number): boolean {
   const full = last['full'];
   if (full?.ok !== true) return false;
   const due = parseSchedule(schedule, timezone).next(Date.parse(full.at));
@@ -151,14 +151,14 @@ function missesFull({ last, schedules: { full: schedule, timezone } }: FleetLine
 }
 
 /** A failed restore is no problem, because it has changed nothing in the cluster or its backups. The list of tasks shows it. */
-function judgeOtherTasks({ failures }: FleetLine): HealthProblem[] {
+function judgeOtherTasks({ failures }: ClusterReport): HealthProblem[] {
   const isOther = ({ of }: StandingFailure): boolean => !['capture', 'restore', ...BACKUP_KINDS].includes(of);
   return failures
     .filter((failure, index) => isOther(failure) && failures.findIndex(({ of }) => of === failure.of) === index)
     .map(failedTaskProblem);
 }
 
-function judgeDeletions({ deletions }: FleetLine): HealthProblem[] {
+function judgeDeletions({ deletions }: ClusterReport): HealthProblem[] {
   if (deletions === undefined) return [];
   const { open, newest, alarms = [newest] } = deletions;
   const problems = alarms.map((alarm): HealthProblem => ({ id: 'deletion', since: alarm.at, facts: alarm }));
@@ -166,7 +166,7 @@ function judgeDeletions({ deletions }: FleetLine): HealthProblem[] {
   return count === 0 ? problems : [...problems, { id: 'more-deletions', facts: { count } }];
 }
 
-function judgeMirrors({ mirrors = [] }: FleetLine): HealthProblem[] {
+function judgeMirrors({ mirrors = [] }: ClusterReport): HealthProblem[] {
   return mirrors.flatMap(({ name, compared }): HealthProblem[] =>
     compared === undefined || compared.differences === 0
       ? []
@@ -174,6 +174,6 @@ function judgeMirrors({ mirrors = [] }: FleetLine): HealthProblem[] {
   );
 }
 
-function judgeDelivery({ undelivered = [] }: FleetLine): HealthProblem[] {
+function judgeDelivery({ undelivered = [] }: ClusterReport): HealthProblem[] {
   return undelivered.map(({ since, ...facts }) => ({ id: 'alerts-undelivered', since, facts }));
 }

@@ -1,10 +1,10 @@
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import { parseSchedule } from '@etcd-ops/service-kit/schedules';
 import { BLOCKED, CERTIFICATE_MS, MIRROR_SILENT_MS, UNCOLLECTED_MS, UNCOPIED_MS } from './health-limits.ts';
 import type { HealthProblem } from './problems/problem.ts';
 
 /** Returns the problems that no failure announces: work that is not done, a misplaced store, and a certificate near its end. */
-export function judgeUpkeep(report: FleetLine, nowMs: number): HealthProblem[] {
+export function judgeUpkeep(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { mistakenFolders = [], mirrors = [], capture } = report;
   const problems = [
     ...mistakenFolders.map((facts): HealthProblem => ({ id: 'store-is-local', facts })),
@@ -29,7 +29,7 @@ export function expiresSoon(endMs: number, nowMs: number): boolean {
   return endMs - nowMs < CERTIFICATE_MS;
 }
 
-function judgeRetention(report: FleetLine, nowMs: number): HealthProblem[] {
+function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
   if (report.failures.some(({ of }) => of === 'gc')) return [];
   const { at, blocked } = report.last['gc'] ?? {};
   if (blocked !== undefined) {
@@ -44,7 +44,7 @@ function judgeRetention(report: FleetLine, nowMs: number): HealthProblem[] {
 }
 
 /** A copy that fails is reported with its cause instead. */
-function judgeCopies(report: FleetLine, nowMs: number): HealthProblem[] {
+function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { destinations = [], failures } = report;
   return destinations.flatMap(({ name, periodMs, copiedAt }): HealthProblem[] => {
     if (failures.some(({ of }) => of === `copy.${name}` || of === `copy ${name}`)) return [];
@@ -55,7 +55,7 @@ function judgeCopies(report: FleetLine, nowMs: number): HealthProblem[] {
 }
 
 /** Work that became due while the daemon was stopped has waited only since its start. */
-function lateSince({ watchedSince }: FleetLine, dueMs: number, limitMs: number): string | undefined {
+function lateSince({ watchedSince }: ClusterReport, dueMs: number, limitMs: number): string | undefined {
   const sinceMs = Math.max(dueMs, msOf(watchedSince));
   return sinceMs < limitMs ? new Date(sinceMs).toISOString() : undefined;
 }
@@ -64,7 +64,7 @@ function lateSince({ watchedSince }: FleetLine, dueMs: number, limitMs: number):
  * Returns the latest time by which the first full after `time` was stored, or Infinity if there is none. The report has only the
  * newest full, so earlier ones are estimated from the schedule: the full of one tick has ended by the next tick.
  */
-function firstFullAfter({ last, schedules, watchedSince }: FleetLine, time: string | undefined): number {
+function firstFullAfter({ last, schedules, watchedSince }: ClusterReport, time: string | undefined): number {
   const full = last['full'];
   if (full?.ok !== true || msOf(full.at) <= msOf(time)) return Infinity;
   const schedule = parseSchedule(schedules.full, schedules.timezone);
@@ -73,7 +73,7 @@ function firstFullAfter({ last, schedules, watchedSince }: FleetLine, time: stri
 }
 
 /** Estimates when the first delta after `time` was stored, assuming steady writes since the last idle time. Infinity means none. */
-function firstDeltaAfter({ last, capture, schedules }: FleetLine, time: string | undefined): number {
+function firstDeltaAfter({ last, capture, schedules }: ClusterReport, time: string | undefined): number {
   const delta = last['delta'];
   if (!delta?.bytes || capture === undefined || msOf(delta.at) <= msOf(time)) return Infinity;
   // A delta of leases alone does not end an idle time.

@@ -23,7 +23,7 @@ import {
   EtcdMember,
   listMembers,
   noMember,
-  quotaOf,
+  readQuotaMetric,
   type CallOptions,
   type EtcdAccess,
   type EtcdCluster,
@@ -414,7 +414,7 @@ export class MemberReader implements Disposable {
     const { quotas } = this.#options;
     // The first releases of 3.6 report 0 for the default.
     if (status?.quotaBytes || quotas === false) return status?.quotaBytes || undefined;
-    const ask = (): Promise<number | undefined> => quotaOf(endpoint, this.#access, status?.memberId);
+    const ask = (): Promise<number | undefined> => readQuotaMetric(endpoint, this.#access, status?.memberId);
     return await (quotas === undefined || status === undefined ? ask() : quotas.read(endpoint, status, ask));
   }
 

@@ -1,4 +1,4 @@
-import { failureOf, type DeletionAlarm, type FleetLine } from '@etcd-ops/bus';
+import { failureOf, type DeletionAlarm, type ClusterReport } from '@etcd-ops/bus';
 import {
   EtcdOpsError,
   isEtcdOpsError,
@@ -15,7 +15,7 @@ import { judgeRepository, repositoryEvidence } from './judge-repository.ts';
 import type { HealthProblem } from './problems/problem.ts';
 import { reviewKey, type Prover } from './review-key.ts';
 
-export type RepositoryReading = NonNullable<FleetLine['repository']>;
+export type RepositoryReading = NonNullable<ClusterReport['repository']>;
 
 /** What a reading was judged from. */
 export interface RepositoryContents {
@@ -27,7 +27,7 @@ export interface RepositoryContents {
 interface ReadingOptions {
   cluster: string;
   /** What the services had stored before this reading. */
-  durable: FleetLine['durable'];
+  durable: ClusterReport['durable'];
   /** The fingerprints of the configured recipients, if they are known. */
   recipients: readonly string[] | undefined;
   prover: Prover;
@@ -87,7 +87,7 @@ export async function readRepositoryProblems(
  * Leaves out the deletions that the services know, because they also know whether the keys are back. The pin alone counts where the alarm
  * was raised before this daemon took over, or before NATS lost its data.
  */
-export function withoutKnownAlarms(line: FleetLine, known: readonly DeletionAlarm[]): FleetLine {
+export function withoutKnownAlarms(line: ClusterReport, known: readonly DeletionAlarm[]): ClusterReport {
   const { repository, watchedSince = '' } = line;
   if (repository === undefined) return line;
   const problems = repository.problems.filter(

@@ -4,7 +4,7 @@ import type { Assessment, Problem, WayOut } from './assessment.ts';
 import { isAccessFailure, type Side } from './member-facts.ts';
 import { splitAdvice } from './split-advice.ts';
 import { describeVotes } from './votes.ts';
-import { Refusal } from './way-out.ts';
+import { AdvisedError } from './way-out.ts';
 
 /** Returns the way out of the most urgent of these problems that the cluster has. */
 export function wayOutOf({ advice }: Assessment, ...problems: Problem[]): WayOut {
@@ -12,10 +12,10 @@ export function wayOutOf({ advice }: Assessment, ...problems: Problem[]): WayOut
 }
 
 /** The failure of every action on members that have split: none may pick a side. */
-export function splitRefusal(sides: readonly Side[]): Refusal {
+export function splitRefusal(sides: readonly Side[]): AdvisedError {
   const wayOut = splitAdvice(sides);
   const { en, zh } = wayOut.message;
-  return new Refusal('ETCD_WRONG_CLUSTER', { message: { en: en.slice(0, -1), zh: zh.slice(0, -1) }, wayOut });
+  return new AdvisedError('ETCD_WRONG_CLUSTER', { message: { en: en.slice(0, -1), zh: zh.slice(0, -1) }, wayOut });
 }
 
 /** Returns the certificate or login that a given endpoint has refused. */
@@ -37,10 +37,10 @@ export function requireQuorum(cluster: Assessment, code: ErrorCode, what: Locali
       zh: `没有法定人数时${what.zh}：${zh.replace(/。$/, '')}`,
     };
     const wayOut = wayOutOf(cluster, 'no-quorum', 'quorum-unknown');
-    throw accessFailureOf(cluster) ?? new Refusal(code, { message, wayOut });
+    throw accessFailureOf(cluster) ?? new AdvisedError(code, { message, wayOut });
   }
   if (listed.value === 'yes') return;
   if (isAccessFailure(facts.listFailure)) throw facts.listFailure;
   const message = { en: `${what.en}: ${listed.reason.en}`, zh: `${what.zh}：${listed.reason.zh}` };
-  throw new Refusal(code, { message, wayOut: wayOutOf(cluster, 'not-listed') });
+  throw new AdvisedError(code, { message, wayOut: wayOutOf(cluster, 'not-listed') });
 }

@@ -1,4 +1,4 @@
-import type { FleetLine, StandingFailure, StoreLocation } from '@etcd-ops/bus';
+import type { ClusterReport, StandingFailure, StoreLocation } from '@etcd-ops/bus';
 import { placeOfObject, type StoreSpec } from '@etcd-ops/core';
 
 /** These failures concern a server with all its buckets, whatever the credentials. */
@@ -19,7 +19,7 @@ export function locateStore(spec: StoreSpec): StoreLocation {
 }
 
 /** Returns the same text for clusters whose stores fail together. */
-export function serverOf({ store }: Pick<FleetLine, 'store'>): string {
+export function serverOf({ store }: Pick<ClusterReport, 'store'>): string {
   return store?.server ?? store?.bucket ?? '';
 }
 
@@ -27,7 +27,7 @@ export function serverOf({ store }: Pick<FleetLine, 'store'>): string {
  * Adds to each report the outage that any cluster has met at its store, because a task that still waits has no failure of its own. A
  * backup that was stored there afterwards disproves the outage.
  */
-export function withStoreOutages(reports: readonly FleetLine[]): FleetLine[] {
+export function withStoreOutages(reports: readonly ClusterReport[]): ClusterReport[] {
   const outages = new Map([...Map.groupBy(reports, serverOf)].map(([server, all]) => [server, findOutage(all)]));
   return reports.map((report) => {
     const { code, at } = outages.get(serverOf(report)) ?? {};
@@ -36,7 +36,7 @@ export function withStoreOutages(reports: readonly FleetLine[]): FleetLine[] {
   });
 }
 
-function findOutage(reports: readonly FleetLine[]): StandingFailure | undefined {
+function findOutage(reports: readonly ClusterReport[]): StandingFailure | undefined {
   const stored = reports.flatMap(({ last }) => [last['full'], last['delta']]);
   const storedMs = Math.max(0, ...stored.map((done) => (done?.ok && done.bytes ? Date.parse(done.at) : 0)));
   return reports

@@ -31,7 +31,7 @@ export interface AdvisedErrorDetails {
 }
 
 /** A failure that knows its way out, so that the caller can add the user's flags to the command. */
-export class Refusal extends EtcdOpsError {
+export class AdvisedError extends EtcdOpsError {
   readonly details: AdvisedErrorDetails;
 
   constructor(code: ErrorCode, details: AdvisedErrorDetails, flags: readonly string[] = []) {
@@ -41,7 +41,7 @@ export class Refusal extends EtcdOpsError {
     this.details = details;
   }
 
-  withFlags(flags: readonly string[]): Refusal {
-    return new Refusal(this.code, this.details, flags);
+  withFlags(flags: readonly string[]): AdvisedError {
+    return new AdvisedError(this.code, this.details, flags);
   }
 }

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isEtcdOpsError, orError, planSafeBump, RECEIPT_NAME, targetOfVersion } from '@etcd-ops/core';
 import { warningTexts, type LocalizedText } from '@etcd-ops/texts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { chooseNewestState } from '../recover/choose-state.ts';
 import { applyClusterRestore } from '../restore/apply-restore.ts';
 import { describeRestore } from '../restore/describe-restore.ts';
@@ -118,16 +118,17 @@ async function planNewestDisk(
   const named = ({ en, zh }: LocalizedText): LocalizedText => ({ en: onHosts(en), zh: onHosts(zh) });
   const choice = await orError(() => chooseNewestState(search, opened, context));
   if (isEtcdOpsError(choice)) {
-    if (!(choice instanceof Refusal)) throw choice;
+    if (!(choice instanceof AdvisedError)) throw choice;
     const message = named(choice.details.message);
     if (choice.code !== 'DATA_DIR_BROKEN' || restore === undefined || fromDataDirs.length > 0) {
-      throw new Refusal(choice.code, { ...choice.details, message });
+      throw new AdvisedError(choice.code, { ...choice.details, message });
     }
     await context.onProgress({ kind: 'note', text: message });
     return undefined;
   }
   // The last note compares the chosen disk with the backups, which an undo does not use.
-  for (const note of choice.notes.slice(0, record.undoes && -1))
+  for (const note of choice.notes.slice(0, record.undoes && -1)) {
     await context.onProgress({ kind: 'note', text: named(note) });
+  }
   return choice.restore;
 }

@@ -2,7 +2,7 @@ import { EtcdOpsError, openLosses, parseInitialCluster, type MemberSpec } from '
 import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { manual, runCommand } from '../health/advice.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { DATA_DIR } from '../members/plan-join.ts';
 import { newClusterId } from './host-record.ts';
 import { runScript } from './host-shell.ts';
@@ -172,7 +172,7 @@ function withoutConsent(
     '--stopped',
     [...stopped, ...names].join(','),
   ];
-  return new Refusal('HOST_UNREACHABLE', {
+  return new AdvisedError('HOST_UNREACHABLE', {
     message: describeRisk(open),
     wayOut: {
       manual: manual('check-hosts', {

@@ -7,7 +7,7 @@ import {
   type RecordedCluster,
   type WriterEntry,
 } from '@etcd-ops/core';
-import { writersOf } from '../restore/backup-origin.ts';
+import { readBackupWriters } from '../restore/backup-origin.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 import { newClusterId, previousClusterId, type HostRecord } from './host-record.ts';
 import type { HostsContext } from './hosts-request.ts';
@@ -31,7 +31,7 @@ export async function readKnownBackups({ openBackups, signal }: HostsContext): P
     return { backups, inventory: undefined, recorded: undefined, clusterIds: [], writers: [] };
   }
   const inventory = backups.kind === 'foreign' ? backups.repository.inventory : backups.inventory;
-  const writers = await writersOf(backups.store, inventory, signal);
+  const writers = await readBackupWriters(backups.store, inventory, signal);
   return { backups, inventory, recorded: recordedCluster(writers), clusterIds: clusterIdsOf(inventory), writers };
 }
 

@@ -1,6 +1,6 @@
 import { formatTime } from '@etcd-ops/texts';
 import { runCommand } from '../health/advice.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import type { UnfinishedState } from '../recover/resume-rules.ts';
 import { hasServed, isRecent, newClusterId, typedAction, type HostRecord } from './host-record.ts';
 import { apiServersOf } from './host-services.ts';
@@ -30,7 +30,7 @@ export function judgeUnfinished(observed: ObservedState, nowMs: number): Unfinis
       hasServed(record) || record.step === 'await-members' || (record.step === 'start-etcd' && !isHalted(observed));
     const isMixed = (isSwapped || record.action === 'undo') && !hasStarted;
     if (!isMixed && request.resume !== true) return { kind: 'none' };
-    throw new Refusal('RECOVERY_RUNNING', {
+    throw new AdvisedError('RECOVERY_RUNNING', {
       message: { en, zh },
       wayOut: { command: runCommand([...command, '--resume'], { en: 'Finish it first', zh: '请先完成它' }) },
     });

@@ -2,7 +2,7 @@ import { EtcdOpsError, isEtcdOpsError, orError, type MemberSpec } from '@etcd-op
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import { runCommand } from '../health/advice.ts';
 import type { HashMode } from '../health/read-members.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import type { TakenFull, WantedFull } from '../members/member-context.ts';
 import { urlsOf } from '../members/plan-join.ts';
 import {
@@ -190,7 +190,7 @@ function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], {
   const sound = others.filter((host) => host.running!.clusterId === id);
   if (sound.length > 0) return sound;
   const words = ['recover', 'quorum', '--ssh', ssh.join(',')];
-  throw new Refusal('MEMBER_CHANGE_REFUSED', {
+  throw new AdvisedError('MEMBER_CHANGE_REFUSED', {
     message: {
       en: 'No other member of the cluster runs on a host that answers',
       zh: '在有响应的主机上，没有该集群的其他成员在运行',

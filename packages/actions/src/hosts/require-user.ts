@@ -2,7 +2,7 @@ import { isEtcdOpsError, orError } from '@etcd-ops/core';
 import { EtcdMember } from '@etcd-ops/etcd-client';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { runCommand } from '../health/advice.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import type { HostsContext } from './hosts-request.ts';
 import type { ObservedState } from './observed-state.ts';
 
@@ -25,7 +25,7 @@ export async function requireUser(
   const absent = observed.absent.map(({ member }) => member.name).join(',');
   const choices = [...(absent === '' ? [] : ['--stopped', absent]), ...(restart === true ? ['--restart'] : [])];
   const words = ['recover', action, ...targetFlags, '--ssh', ssh.join(','), ...choices, '--user', 'root'];
-  throw new Refusal('ETCD_AUTH', {
+  throw new AdvisedError('ETCD_AUTH', {
     message: {
       en: 'etcd has authentication, so the new members could not be compared without a user',
       zh: 'etcd 启用了认证，没有用户就无法比较新成员',

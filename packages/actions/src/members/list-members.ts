@@ -10,7 +10,7 @@ import { accessFailureOf, wayOutOf } from '../health/require-facts.ts';
 import { readMembers, type HashMode, type ObserveOptions, type ReaderOptions } from '../health/read-members.ts';
 import { splitSentences } from '../health/split-advice.ts';
 import { describeVotes } from '../health/votes.ts';
-import { describeAdvice, Refusal } from '../health/way-out.ts';
+import { describeAdvice, AdvisedError } from '../health/way-out.ts';
 
 export interface ClusterToList {
   /** The name in its fleet. It is absent for a cluster that was given by its endpoints. */
@@ -98,7 +98,11 @@ export function membersNotes(cluster: Assessment, flags: readonly string[] | und
 export function adviseOnNoAnswer(failure: EtcdOpsError, flags: readonly string[]): EtcdOpsError {
   if (failure.code !== 'ETCD_UNREACHABLE') return failure;
   const message = { en: failure.message, zh: failureTexts(failure).message.zh };
-  return new Refusal(failure.code, { message, wayOut: NO_ANSWER, facts: failure.facts, cause: failure.cause }, flags);
+  return new AdvisedError(
+    failure.code,
+    { message, wayOut: NO_ANSWER, facts: failure.facts, cause: failure.cause },
+    flags,
+  );
 }
 
 /** Returns the failure of the first cluster that does not answer, has no proven quorum, or whose members hold different data. */
@@ -125,7 +129,7 @@ function failureOfCluster(
   const { sides } = assessment.facts;
   if (sides !== undefined) {
     const wayOut = wayOutOf(assessment, 'split');
-    return named(new Refusal('ETCD_WRONG_CLUSTER', { message: assessment.equal.reason, wayOut, facts }, flags));
+    return named(new AdvisedError('ETCD_WRONG_CLUSTER', { message: assessment.equal.reason, wayOut, facts }, flags));
   }
   const refused = accessFailureOf(assessment);
   if (refused !== undefined) return named(refused);
@@ -138,7 +142,7 @@ function failureOfCluster(
         ? { en: `${name} has no quorum: ${votes}`, zh: '集群没有 leader' }
         : { en: `${name} has no proven quorum: ${votes}`, zh: '无法确定集群是否达到法定人数' };
     const wayOut = wayOutOf(assessment, 'no-quorum', 'quorum-unknown');
-    return new Refusal('ETCD_NO_LEADER', { message, wayOut, facts }, flags);
+    return new AdvisedError('ETCD_NO_LEADER', { message, wayOut, facts }, flags);
   }
   if (equal.value === 'no') {
     const words = members.flatMap(({ word, sound }) => (sound.value === 'no' ? [word] : []));
@@ -147,7 +151,7 @@ function failureOfCluster(
       zh: `各成员的数据不一致${words.length === 0 ? '' : `：${words.join('、')}`}`,
     };
     const wayOut = wayOutOf(assessment, 'member-differs', 'members-differ');
-    return new Refusal('PROOF_FAILED', { message, wayOut, facts }, flags);
+    return new AdvisedError('PROOF_FAILED', { message, wayOut, facts }, flags);
   }
   const unhashed = members.find(
     ({ hashFailure, state, isLearner }) => hashFailure && state === 'healthy' && !isLearner,

@@ -6,7 +6,7 @@ import { isAccessFailure, memberName } from '../health/member-facts.ts';
 import { isAmong, isLoopback, plainEndpoint } from '../health/member-urls.ts';
 import { requireQuorum, wayOutOf } from '../health/require-facts.ts';
 import { hasVote, isHealthy, votesNeeded } from '../health/votes.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { findMember, requireMember } from './find-member.ts';
 import type { Change } from './members-request.ts';
 
@@ -263,7 +263,7 @@ export function disconnectedVoters({ members }: Assessment): AssessedMember[] {
 
 export function notAddable(lost: readonly AssessedMember[], cause?: unknown): EtcdOpsError {
   const words = lost.map(({ word }) => word);
-  return new Refusal('MEMBER_CHANGE_REFUSED', {
+  return new AdvisedError('MEMBER_CHANGE_REFUSED', {
     message: {
       en: `etcd adds no member while it is not connected to ${words.join(', ')}`,
       zh: `与 ${words.join('、')} 的连接中断期间，etcd 不允许添加成员`,
@@ -353,7 +353,7 @@ function done(text: LocalizedText): ChangeSteps {
 }
 
 export function refused({ en, zh }: LocalizedText, wayOut: WayOut = {}): EtcdOpsError {
-  return new Refusal('MEMBER_CHANGE_REFUSED', {
+  return new AdvisedError('MEMBER_CHANGE_REFUSED', {
     message: { en: `${en}: refused`, zh: `成员变更被拒绝：${zh}` },
     wayOut,
   });

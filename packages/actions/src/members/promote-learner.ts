@@ -7,7 +7,7 @@ import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { isAccessFailure } from '../health/member-facts.ts';
 import { wayOutOf } from '../health/require-facts.ts';
 import type { HashMode } from '../health/read-members.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { requireMember } from './find-member.ts';
 import { fitsAfterDefrag } from './fits-after-defrag.ts';
 import { until, type ClusterSession } from './member-context.ts';
@@ -61,7 +61,7 @@ export async function promoteLearner(
       en: `${word} votes, but has lost its connection to the others`,
       zh: `${word} 已成为投票成员，但与其他成员的连接已中断`,
     };
-    throw new Refusal('ETCD_UNREACHABLE', { message, wayOut: wayOutOf(cluster, 'member-lost', 'member-cut-off') });
+    throw new AdvisedError('ETCD_UNREACHABLE', { message, wayOut: wayOutOf(cluster, 'member-lost', 'member-cut-off') });
   }
   await shrinkJoined(member, cluster, session);
   isSound ||= sound.value === 'yes';
@@ -115,7 +115,7 @@ async function compareLearner(
 }
 
 function differs({ word, sound, isLearner }: AssessedMember): EtcdOpsError {
-  return new Refusal('PROOF_FAILED', {
+  return new AdvisedError('PROOF_FAILED', {
     message: {
       en: `${word} holds other data than the other members${isLearner ? ', and gets no vote' : ''}: ${sound.reason.en}`,
       zh: `${word} 的数据与其他成员不同${isLearner ? '，不予投票权' : ''}：${sound.reason.zh}`,

@@ -9,7 +9,7 @@ import { isAccessFailure } from '../health/member-facts.ts';
 import { accessFailureOf, wayOutOf } from '../health/require-facts.ts';
 import { readMembers } from '../health/read-members.ts';
 import { describeVotes } from '../health/votes.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { readAfterElection, type WantedFull } from '../members/member-context.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 import { compareWithBackups, type BackupsContext } from './compare-with-backups.ts';
@@ -46,7 +46,7 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
     const { en, zh } = describeVotes(cluster);
     const message = { en: `The cluster has a quorum: ${en}`, zh: `集群达到法定人数：${zh}` };
     const wayOut = wayOutOf(cluster, ...MEMBER_PROBLEMS, 'corrupt-alarm', 'no-space');
-    throw new Refusal('NOTHING_TO_DO', { message, wayOut });
+    throw new AdvisedError('NOTHING_TO_DO', { message, wayOut });
   }
   const refused = accessFailureOf(cluster);
   if (refused !== undefined) throw refused;

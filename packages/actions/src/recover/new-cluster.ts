@@ -8,7 +8,7 @@ import { sharesPeerUrl } from '../health/member-urls.ts';
 import { accessFailureOf, wayOutOf } from '../health/require-facts.ts';
 import { readMembers } from '../health/read-members.ts';
 import { hasVote } from '../health/votes.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { until } from '../members/member-context.ts';
 import { clusterIdOf, type QuorumRecord } from './quorum-record.ts';
 
@@ -140,7 +140,7 @@ export async function compareNewMembers(
     const cluster = await read('always');
     const { value, reason } = cluster.equal;
     if (value !== 'no') return cluster;
-    throw new Refusal('PROOF_FAILED', {
+    throw new AdvisedError('PROOF_FAILED', {
       message: {
         en: `The members of the new cluster hold different data: ${reason.en}`,
         zh: `新集群各成员的数据不一致：${reason.zh}`,

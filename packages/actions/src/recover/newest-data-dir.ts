@@ -10,7 +10,7 @@ import {
 } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { manual } from '../health/advice.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { isNewerThanBackups, type BackupsEnd, type DirectoryState, type DirectoryStates } from './directory-states.ts';
 import { describeSalvage, DIRECTORY_TEXTS as TEXTS } from './directory-texts.ts';
 import { describeChoice } from './restore-directory.ts';
@@ -209,7 +209,7 @@ function noneUsable(notes: readonly LocalizedText[], newest: BackupsEnd | undefi
           zh: `请给出其他成员的目录，或去掉 --from-data-dir 只使用备份（止于 revision ${newest.revision}）。`,
         });
   const message = { en: notes.map(({ en }) => en).join('; '), zh: notes.map(({ zh }) => zh).join('；') };
-  return new Refusal('DATA_DIR_BROKEN', { message, wayOut: { manual: next } });
+  return new AdvisedError('DATA_DIR_BROKEN', { message, wayOut: { manual: next } });
 }
 
 function undecided({ dataDir }: DirectoryState, differing: readonly DirectoryState[]): EtcdOpsError {
@@ -222,7 +222,7 @@ function undecided({ dataDir }: DirectoryState, differing: readonly DirectorySta
     en: `${dataDir} holds other data than ${others}, and neither a majority nor the backups show which is damaged`,
     zh: `${dataDir} 与 ${others} 的数据不同，且多数和备份都无法表明哪一个已损坏`,
   };
-  return new Refusal('PROOF_FAILED', { message, wayOut: { manual: choose } });
+  return new AdvisedError('PROOF_FAILED', { message, wayOut: { manual: choose } });
 }
 
 function foreign(dataDir: string, clusterId: bigint, expected: bigint): EtcdOpsError {

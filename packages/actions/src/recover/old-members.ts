@@ -4,7 +4,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
 import { askAddresses, readPeerCluster, type PeerAnswer } from '../health/ask-peers.ts';
 import { isAmong } from '../health/member-urls.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 
 export interface OldCluster {
   /** The members of the new cluster. Their addresses are usually the old ones. */
@@ -91,7 +91,7 @@ export function obstacleOf(old: OldCluster, answers: ReadonlyMap<string, Address
     ...(old.clientUrls === undefined ? [] : ['--client-urls', old.clientUrls.join(',')]),
   ];
   const refuse = (message: LocalizedText, step: LocalizedText, words = again()): EtcdOpsError =>
-    new Refusal('DATA_DIR_IN_USE', {
+    new AdvisedError('DATA_DIR_IN_USE', {
       message,
       wayOut: {
         manual: manual('check-hosts', { en: step.en, zh: step.zh }),

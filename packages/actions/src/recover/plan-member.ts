@@ -6,7 +6,7 @@ import { isAccessFailure } from '../health/member-facts.ts';
 import { isLoopback, ownClientUrls, sharesPeerUrl } from '../health/member-urls.ts';
 import { wayOutOf } from '../health/require-facts.ts';
 import { hasVote, votesNeeded } from '../health/votes.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { findMember, unknownMember } from '../members/find-member.ts';
 import {
   ADDS_WITH_QUORUM,
@@ -272,7 +272,7 @@ function planAlarm(cluster: Assessment, rejoins: Rejoin[], isCorrupt: boolean): 
   const next = wayOutOf(cluster, ...MEMBER_PROBLEMS);
   if (!isCorrupt) {
     const message = { en: `Nothing to recover: ${en}`, zh: `无需修复：${zh}` };
-    throw new Refusal('NOTHING_TO_DO', { message, wayOut: next });
+    throw new AdvisedError('NOTHING_TO_DO', { message, wayOut: next });
   }
   if (votes.voters === 1) {
     const why = {
@@ -292,7 +292,7 @@ function planAlarm(cluster: Assessment, rejoins: Rejoin[], isCorrupt: boolean): 
 export function stillCorrupt(cluster: Assessment): EtcdOpsError {
   const { en, zh } = cluster.equal.reason;
   const next = cluster.advice.find(({ problem }) => problem !== 'corrupt-alarm' && problem.startsWith('member'));
-  return new Refusal('PROOF_FAILED', {
+  return new AdvisedError('PROOF_FAILED', {
     message: {
       en: `The members could not be shown to hold equal data (${en}), so the alarm CORRUPT stays, and etcd refuses writes`,
       zh: `无法证明各成员的数据一致（${zh}），因此 CORRUPT 告警保留，etcd 仍拒绝写入`,

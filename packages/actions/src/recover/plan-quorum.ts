@@ -16,10 +16,10 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
 import { findListeningAddresses } from '../health/ask-peers.ts';
 import { sharesPeerUrl, urlsFromHere } from '../health/member-urls.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import type { WantedFull, MemberContext } from '../members/member-context.ts';
 import { DATA_DIR } from '../members/plan-join.ts';
-import { writersOf } from '../restore/backup-origin.ts';
+import { readBackupWriters } from '../restore/backup-origin.ts';
 import { planMemberDirectories, type MemberPlan } from '../restore/member-directories.ts';
 import { refuseOpenLoss } from '../restore/open-loss.ts';
 import { FILE_CLUSTER } from '../restore/snapshot-file.ts';
@@ -157,7 +157,8 @@ async function inspectOldCluster(
   { access, signal, stateDir }: QuorumContext,
 ): Promise<{ old: OldCluster; clusterId: bigint | undefined; newMembers: NewMembers }> {
   const live = isEtcdOpsError(cluster) ? undefined : cluster;
-  const writers = backups?.kind === 'repository' ? await writersOf(backups.store, backups.inventory, signal) : [];
+  const writers =
+    backups?.kind === 'repository' ? await readBackupWriters(backups.store, backups.inventory, signal) : [];
   const record = recordedCluster(writers);
   const recorded = record?.members ?? [];
   const listed: readonly RecordedMember[] = live?.listed.value === 'yes' ? live.members : recorded;
@@ -230,7 +231,7 @@ function unnamed(recorded: readonly MemberSpec[]): EtcdOpsError {
             zh: '加上 --ssh user@host，本命令即可完成各主机上的全部步骤。若要手动执行，则使用备份最后记录的成员',
           }),
         };
-  return new Refusal('USAGE', { message, wayOut });
+  return new AdvisedError('USAGE', { message, wayOut });
 }
 
 interface Rebuilding {

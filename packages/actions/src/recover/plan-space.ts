@@ -2,7 +2,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { accessFailureOf, requireQuorum } from '../health/require-facts.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import type { SpaceResult } from './recover-result.ts';
 
 export interface SpaceSteps {
@@ -31,18 +31,20 @@ export function planSpace(cluster: Assessment): SpaceSteps {
       en: `No member can be defragmented while ${words.join(', ')} does not answer`,
       zh: `${words.join('、')} 无响应期间，不能对任何成员做碎片整理`,
     };
-    throw accessFailureOf(cluster) ?? new Refusal('DEFRAG_REFUSED', { message, wayOut: obstacle ?? advice[0] ?? {} });
+    throw (
+      accessFailureOf(cluster) ?? new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? advice[0] ?? {} })
+    );
   }
   if (isSmall && !isAlarmed) {
     const message = { en: `There is room: ${why.en}`, zh: `空间充足：${why.zh}` };
-    throw new Refusal('NOTHING_TO_DO', { message, wayOut: obstacle ?? {} });
+    throw new AdvisedError('NOTHING_TO_DO', { message, wayOut: obstacle ?? {} });
   }
   if (alarms.some(({ kind }) => kind === 'CORRUPT') || (!isSmall && equal.value === 'no')) {
     const message = {
       en: 'No space is freed while the members may hold different data',
       zh: '各成员的数据可能不一致，此时不释放空间',
     };
-    throw new Refusal('DEFRAG_REFUSED', { message, wayOut: obstacle ?? {} });
+    throw new AdvisedError('DEFRAG_REFUSED', { message, wayOut: obstacle ?? {} });
   }
   if (isSmall) return { steps: ['disarm', 'prove'], why, diskNeeded: [] };
   const diskNeeded = members.map(({ word, status }) => ({ name: word, bytes: status?.dbInUseBytes ?? 0 }));

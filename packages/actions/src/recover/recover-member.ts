@@ -2,7 +2,7 @@ import { isEtcdOpsError, orError, type EtcdOpsError } from '@etcd-ops/core';
 import { disarm, proveWrite } from '@etcd-ops/etcd-client';
 import { manual, runCommand } from '../health/advice.ts';
 import type { Assessment } from '../health/assessment.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { ClusterSession, until, type MemberContext } from '../members/member-context.ts';
 import { memberAt, performStep } from '../members/perform-step.ts';
 import { heirOf, leaderOf, planChange, refused, type ChangeStep } from '../members/plan-change.ts';
@@ -176,7 +176,7 @@ class MemberRun {
         en: `${back.name} answers again, so nothing was removed`,
         zh: `${back.name} 已恢复响应，因此未移除任何成员`,
       };
-      if (removed.length === 1) throw new Refusal('NOTHING_TO_DO', { message, wayOut: {} });
+      if (removed.length === 1) throw new AdvisedError('NOTHING_TO_DO', { message, wayOut: {} });
       throw refused(message, {
         command: runCommand(['members'], { en: 'See what is left to do', zh: '查看还需做什么' }),
       });
@@ -266,7 +266,7 @@ class MemberRun {
       en: 'Check --bucket and --cluster-name. If you trust its data without a proof, end the alarm with `etcdctl alarm disarm`.',
       zh: '请检查 --bucket 和 --cluster-name。若无需证明即可信任其数据，请用 `etcdctl alarm disarm` 解除告警。',
     });
-    throw new Refusal('PROOF_FAILED', {
+    throw new AdvisedError('PROOF_FAILED', {
       message: {
         en: `The alarm CORRUPT of ${member.word} stays, because ${reason.en}`,
         zh: `${member.word} 的 CORRUPT 告警保留：${reason.zh}`,
@@ -324,7 +324,7 @@ function notStarted(rejoin: Rejoin, timeoutMs: number): EtcdOpsError {
     en: 'Start etcd on its host as printed above, with an empty data directory; then run the same command again',
     zh: '请按上面的说明在其主机上用空的数据目录启动 etcd，然后重新执行同一命令',
   };
-  return new Refusal('ETCD_UNREACHABLE', {
+  return new AdvisedError('ETCD_UNREACHABLE', {
     message: { en: `${name} did not join within ${seconds} s`, zh: `${name} 未在 ${seconds} 秒内加入` },
     wayOut: { command: runCommand(rejoinWords([rejoin]), lead) },
   });

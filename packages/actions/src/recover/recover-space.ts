@@ -7,7 +7,7 @@ import { manual } from '../health/advice.ts';
 import { QUOTA_SHARE_HIGH } from '../health/assess-cluster.ts';
 import type { AssessedMember, Assessment } from '../health/assessment.ts';
 import { requireQuorum } from '../health/require-facts.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 import { ClusterSession, type MemberContext } from '../members/member-context.ts';
 import { planSpace, safeRevision, type SpaceSteps } from './plan-space.ts';
 import { spaceRequestSchema, type SpaceRequest } from './recover-request.ts';
@@ -166,7 +166,7 @@ const DELETE_KEYS = manual('choose-data', {
 });
 
 function stillFull(cause: unknown): EtcdOpsError {
-  return new Refusal('DEFRAG_REFUSED', {
+  return new AdvisedError('DEFRAG_REFUSED', {
     message: {
       en: 'Live keys fill the database, so neither compaction nor defragmentation frees space',
       zh: '数据库被现存的 key 占满，压缩和碎片整理都无法释放空间',

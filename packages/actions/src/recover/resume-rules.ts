@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { manual, runCommand } from '../health/advice.ts';
-import { Refusal } from '../health/way-out.ts';
+import { AdvisedError } from '../health/way-out.ts';
 
 /** What the user has decided about an unfinished recovery. `--yes` sets neither. */
 export interface ResumeChoice {
@@ -35,7 +35,7 @@ export function shouldResume(state: UnfinishedState, { resume, restart }: Resume
   }
   if (state.kind === 'none' || restart === true) return false;
   if (state.kind === 'interrupted' || resume === true) return true;
-  throw new Refusal('RECOVERY_RUNNING', {
+  throw new AdvisedError('RECOVERY_RUNNING', {
     message: state.message,
     wayOut: {
       manual: manual('check-hosts', { en: 'Nothing was changed.', zh: '未改动任何内容。' }),

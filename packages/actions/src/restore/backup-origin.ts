@@ -21,7 +21,7 @@ export interface BackupOrigin {
 }
 
 /** Returns the writer records of a repository. Returns none if they cannot be read, because a restore does not need them. */
-export async function writersOf(
+export async function readBackupWriters(
   store: ObjectStore,
   { cluster, writers = [] }: Inventory,
   signal?: AbortSignal,

@@ -31,7 +31,7 @@ import {
 import { type BeforeDelete, terminatingInPlan } from '@etcd-ops/undo/deletions';
 import { refuseHiddenNewer } from '../versions/refuse-hidden-newer.ts';
 import { adoptRepository } from './adopted-repository.ts';
-import { originOf, writersOf, type BackupOrigin } from './backup-origin.ts';
+import { originOf, readBackupWriters, type BackupOrigin } from './backup-origin.ts';
 import { formerNameLines } from './former-name.ts';
 import { refuseOpenLoss } from './open-loss.ts';
 import { settleChanges, type StateChanges } from './restore-changes.ts';
@@ -116,7 +116,7 @@ async function inRepository(
     to.kind === 'latest'
       ? await refuseHiddenNewer(store, inventory, found, { only: to.timeline !== undefined, allowOlder, signal })
       : [];
-  const writers = await writersOf(store, inventory, signal);
+  const writers = await readBackupWriters(store, inventory, signal);
   const records = writers.map(({ record }) => record);
   const users = laterAuthChange(found.full, inventory, records);
   const warnings = [...formerNameLines(inventory), ...found.warnings, ...hidden, ...users];

@@ -102,7 +102,7 @@ const repositoryReadingSchema = z.object({
   ),
 });
 
-export const fleetLineSchema = z.object({
+export const clusterReportSchema = z.object({
   cluster: nameSchema,
   labels: z.record(z.string(), z.string()).exactOptional(),
   /** Watcher that captures it; absent: none does. */
@@ -139,13 +139,13 @@ export const fleetLineSchema = z.object({
   schedules: schedulesSchema,
   failures: z.array(standingFailureSchema),
 });
-export type FleetLine = z.infer<typeof fleetLineSchema>;
+export type ClusterReport = z.infer<typeof clusterReportSchema>;
 
 export const fleetAnswerSchema = z.object({
   at: isoTimeSchema,
   /** Number of clusters on all pages. */
   total: z.number().int().min(0),
-  clusters: z.array(fleetLineSchema),
+  clusters: z.array(clusterReportSchema),
   /** As in `etcdops.status`, but up to half a minute old. */
   services: z.record(z.string(), z.boolean()).exactOptional(),
   /** Of a request with `confirm`: whether the stores have answered in time. */

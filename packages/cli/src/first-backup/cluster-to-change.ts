@@ -11,7 +11,7 @@ import { openGivenStore } from '../store/open-given-store.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
 import { withFilesOfHere } from '../store/daemon-specs.ts';
-import { connectFleet, specOf, type NatsOptions } from '@etcd-ops/daemon';
+import { connectFleet, readFleetSpec, type NatsOptions } from '@etcd-ops/daemon';
 import { isSamePlace, readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 
 type ClusterOptions = EtcdOptions & RepositoryOptions & AsOfOptions & NatsOptions & IdentityOptions;
@@ -81,7 +81,7 @@ async function encryptionFromHere(
 
 async function managedSpec(options: ClusterOptions): Promise<ClusterSpec> {
   await using bus = await connectFleet(options);
-  return (await specOf(bus, options.clusterName)).spec;
+  return (await readFleetSpec(bus, options.clusterName)).spec;
 }
 
 async function recordedSpec(place: ClusterSpec['store'], options: ClusterOptions): Promise<ClusterSpec | undefined> {

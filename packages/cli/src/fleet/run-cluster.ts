@@ -21,7 +21,7 @@ import {
   parseClusters,
   readSpecs,
   removeCluster,
-  specOf,
+  readFleetSpec,
   type ClusterChange,
   type NatsOptions,
 } from '@etcd-ops/daemon';
@@ -67,7 +67,7 @@ export async function runCluster(options: ClusterCommandOptions, action: Cluster
       return emitText(renderClusters(stored));
     }
     case 'show': {
-      const stored = await specOf(bus, name);
+      const stored = await readFleetSpec(bus, name);
       if (options.output === 'json') return emitJson(stored);
       return emitText(renderSpec(stored));
     }

@@ -3,7 +3,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 import { etcdAccess } from '@etcd-ops/service-kit';
 import { accessFromFlags } from '../daemon/etcd-access.ts';
-import { connectFleet, hasLabels, labelsOf, type NatsOptions, readSpecs, specOf } from '@etcd-ops/daemon';
+import { connectFleet, hasLabels, labelsOf, type NatsOptions, readSpecs, readFleetSpec } from '@etcd-ops/daemon';
 import { passwordFileOf } from '../daemon/password-file.ts';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { etcdSpecOf, withoutReplacedUsers } from '../options/etcd-spec.ts';
@@ -81,7 +81,7 @@ async function readTargets(options: TargetOptions): Promise<Target[]> {
   const labels = labelsOf(options.label);
   await using bus = await connectFleet({ ...options, storageProvider: 'Local', bucket: '.' });
   const target = ({ name, spec }: { name: string; spec: ClusterSpec }): Target => ({ cluster: name, spec });
-  if (options.clusterName !== undefined) return [target(await specOf(bus, options.clusterName))];
+  if (options.clusterName !== undefined) return [target(await readFleetSpec(bus, options.clusterName))];
   const specs = await readSpecs(bus);
   return specs.flatMap(({ name, spec, problem = '' }) => {
     if (spec === undefined) return [{ cluster: name, problem }];

@@ -1,4 +1,4 @@
-import { Refusal } from '@etcd-ops/actions/health';
+import { AdvisedError } from '@etcd-ops/actions/health';
 import { shellLine } from '@etcd-ops/texts';
 import { asOfFlags } from '../options/as-of-option.ts';
 import { destinationFlags } from '../options/destination-option.ts';
@@ -113,6 +113,6 @@ export async function withReachFlags(run: () => Promise<void>): Promise<void> {
   try {
     await run();
   } catch (error) {
-    throw error instanceof Refusal ? error.withFlags(reachFlags(error.details.wayOut.command?.words)) : error;
+    throw error instanceof AdvisedError ? error.withFlags(reachFlags(error.details.wayOut.command?.words)) : error;
   }
 }

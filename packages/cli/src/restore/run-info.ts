@@ -1,6 +1,6 @@
 import {
   EtcdOpsError,
-  headOf,
+  readInventoryHead,
   manifestKey,
   noBackup,
   parseObjectKey,
@@ -48,7 +48,7 @@ async function repositoryFacts(store: ObjectStore, inventory: Inventory): Promis
   const deltas = inventory.timelines.flatMap((timeline) => timeline.deltas);
   const newest = fulls.at(-1);
   if (newest === undefined) throw noBackup(inventory);
-  const head = await headOf(store, inventory);
+  const head = await readInventoryHead(store, inventory);
   const last = restorableRanges(inventory).at(-1);
   return {
     kind: 'repository',

@@ -10,7 +10,7 @@ import {
   type Bus,
   type ClusterSpec,
   type FleetAnswer,
-  type FleetLine,
+  type ClusterReport,
   type StatusAnswer,
 } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
@@ -21,7 +21,7 @@ export interface ServicesAnswer {
   /** The settings of the first clusters of a daemon on this host. */
   specs: ClusterSpec[];
   /** The lines of the console by cluster, which add what the restorers have read in the stores. It is absent when they gave none. */
-  lines?: Map<string, FleetLine> | undefined;
+  lines?: Map<string, ClusterReport> | undefined;
 }
 
 export interface ServicesPlace {
@@ -64,7 +64,7 @@ export function reportOf(
   cluster: StatusAnswer['clusters'][number],
   { lines }: ServicesAnswer,
   pins: readonly string[] | undefined,
-): FleetLine {
+): ClusterReport {
   const { deletions, ...report } = reportFromStatus(cluster, { pins, nowMs: Date.now() });
   const line = lines?.get(cluster.cluster);
   const { repository, store, storeOutage, destinations, mistakenFolders, undelivered } = line ?? {};
@@ -96,7 +96,7 @@ async function readLines(
   { cluster, named = cluster }: ServicesPlace,
   { clusters }: StatusAnswer,
 ): Promise<ServicesAnswer['lines']> {
-  const lines = new Map<string, FleetLine>();
+  const lines = new Map<string, ClusterReport>();
   let page: FleetAnswer | undefined;
   const confirm = clusters.find((one) => one.cluster === named)?.cluster ?? true;
   do {

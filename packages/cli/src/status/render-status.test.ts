@@ -1,5 +1,5 @@
 import { groupOf, judgeCluster, judgeServices, type HealthProblem } from '@etcd-ops/actions/health';
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import { displayWidth, type Language } from '@etcd-ops/texts';
 import { SERVICES } from '@etcd-ops/texts/parse';
 import { expect, test } from 'vitest';
@@ -28,7 +28,7 @@ const ETCD = {
   alarms: [],
   quotaBytes: 2_000_000_000,
 };
-const REPORT: FleetLine = {
+const REPORT: ClusterReport = {
   cluster: 'prod',
   capture: { at: iso(1), watching: true, timeline: 1, revision: 2_000, etcd: ETCD },
   durable: { timeline: 1, revision: 2_000, at: iso(3_600) },
@@ -45,7 +45,7 @@ const WELL = {
   restoreMs: 61_000,
 };
 
-function shown(status: Partial<ClusterStatus>, report: FleetLine = REPORT): ShownCluster {
+function shown(status: Partial<ClusterStatus>, report: ClusterReport = REPORT): ShownCluster {
   const { invariants } = judgeCluster({ report }, { nowMs: NOW });
   return {
     status: { cluster: 'prod', problems: [], invariants, last: {}, failures: [], ...status },

@@ -21,7 +21,7 @@ import {
   natsAccess,
   registeredDaemons,
   requestOptions,
-  specOf,
+  readFleetSpec,
   stateDirectory,
 } from '@etcd-ops/daemon';
 import { DaemonClusters, refuseUnknownClusters } from '@etcd-ops/daemon/console';
@@ -101,7 +101,7 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
     reaches: (cluster) => accessFile === undefined || writeClusters?.includes(cluster) !== false,
     specOf: async (cluster) => {
       try {
-        return (await specOf(bus, cluster)).spec;
+        return (await readFleetSpec(bus, cluster)).spec;
       } catch (error) {
         if (isEtcdOpsError(error, 'CONFIG_INVALID')) return undefined;
         throw error;

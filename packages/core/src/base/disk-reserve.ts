@@ -17,7 +17,7 @@ export interface DiskRoom {
 }
 
 /** Makes the error for a write that would take from the reserve. */
-export type ReserveRefusal = (room: DiskRoom) => EtcdOpsError;
+export type ReserveErrorFactory = (room: DiskRoom) => EtcdOpsError;
 
 /**
  * Reads the free space of the disk that holds `directory`.
@@ -37,7 +37,7 @@ export function describeRoom({ freeBytes, reserveBytes }: DiskRoom): string {
 }
 
 /** Throws the refusal unless `bytes` fit beside the reserve. Returns how many more would. */
-export async function requireRoom(directory: string, bytes: number, refuse: ReserveRefusal): Promise<number> {
+export async function requireRoom(directory: string, bytes: number, refuse: ReserveErrorFactory): Promise<number> {
   const room = await readDiskRoom(directory);
   const leftBytes = room.freeBytes - room.reserveBytes - bytes;
   if (leftBytes < 0) throw refuse(room);
@@ -48,7 +48,7 @@ export async function requireRoom(directory: string, bytes: number, refuse: Rese
 export async function* withinReserve<Chunk extends Uint8Array>(
   chunks: AsyncIterable<Chunk>,
   directory: string,
-  refuse: ReserveRefusal,
+  refuse: ReserveErrorFactory,
 ): AsyncGenerator<Chunk> {
   let allowedBytes = 0;
   for await (const chunk of chunks) {
@@ -67,7 +67,7 @@ export async function guardReserve<Result>(
   signal: AbortSignal,
   work: (signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
-  const refuse: ReserveRefusal = (room) =>
+  const refuse: ReserveErrorFactory = (room) =>
     new EtcdOpsError('DISK_FAILED', {
       message: `The disk of the scratch directory ${directory} is too full: it has ${describeRoom(room)}`,
       remedy: {

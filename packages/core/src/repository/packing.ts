@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { withinReserve, type ReserveRefusal } from '../base/disk-reserve.ts';
+import { withinReserve, type ReserveErrorFactory } from '../base/disk-reserve.ts';
 import { crc32 } from '../base/crc32.ts';
 import { readAhead } from '../base/file-copy/copy-with-hash.ts';
 import { SyncBehind } from '../base/file-copy/sync-behind.ts';
@@ -53,7 +53,7 @@ export interface PackOptions {
   packing: Packing;
   signal: AbortSignal;
   /** With it, the reserve of the disk stays free. */
-  refuse?: ReserveRefusal;
+  refuse?: ReserveErrorFactory;
 }
 
 const CHUNK_BYTES = 1024 * 1024;

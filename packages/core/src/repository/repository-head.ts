@@ -43,11 +43,11 @@ export async function repositoryHead(
   options: { signal?: AbortSignal | undefined } = {},
 ): Promise<RepositoryHead | undefined> {
   const inventory = await readInventory(store, cluster, options);
-  return await headOf(store, inventory, options);
+  return await readInventoryHead(store, inventory, options);
 }
 
 /** The same for an existing inventory. */
-export async function headOf(
+export async function readInventoryHead(
   store: ObjectStore,
   inventory: Inventory,
   options: { signal?: AbortSignal | undefined } = {},

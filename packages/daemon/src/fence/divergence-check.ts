@@ -1,4 +1,4 @@
-import { headOf, readInventory, type ObjectStore, type WriterRecord } from '@etcd-ops/core';
+import { readInventoryHead, readInventory, type ObjectStore, type WriterRecord } from '@etcd-ops/core';
 import { compareHistory, type EtcdMember, type HistoryOutcome } from '@etcd-ops/etcd-client';
 
 /** Where this host's etcd was, by a linearizable read that had ended at `atMs`. */
@@ -114,7 +114,7 @@ export async function compareStoredEnd(
   { member, signal }: { member: EtcdMember; signal: AbortSignal },
 ): Promise<StoredEnd | undefined> {
   const inventory = await readInventory(store, cluster, { signal });
-  const end = await headOf(store, inventory, { signal });
+  const end = await readInventoryHead(store, inventory, { signal });
   if (end === undefined || end.timeline < end.newestTimeline) return undefined;
   const { timeline, revision } = end;
   const stored = { timeline, revision, observedMs: inventory.timelines.at(-1)?.deltas.at(-1)?.lastObservedMs ?? 0 };

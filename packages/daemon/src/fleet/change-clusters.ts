@@ -17,7 +17,7 @@ import { requireNoLoss, requireRoom } from './apply/refusals.ts';
 import { planWithinRoom } from './apply/reserve-streams.ts';
 import { editSpec } from './edit-spec.ts';
 import { etcdWarnings, sharedEndpoints } from './cluster-warnings.ts';
-import { readSpecs, specOf, type StoredSpec } from './read-specs.ts';
+import { readSpecs, readFleetSpec, type StoredSpec } from './read-specs.ts';
 
 export interface ChangeOptions {
   /** Whether an etcd that does not answer is a failure instead of a warning. */
@@ -118,7 +118,7 @@ function nameTaken(names: readonly string[]): EtcdOpsError {
 /** @throws EtcdOpsError CLUSTER_SPEC_CHANGED when another writer was faster. */
 export async function editCluster(bus: Bus, name: string, options: EditOptions): Promise<ClusterChange> {
   const { replacement, set = [], unset = [], revision } = options;
-  const stored = await specOf(bus, name);
+  const stored = await readFleetSpec(bus, name);
   if (revision !== undefined && revision !== stored.revision) throw changedMeanwhile(name, stored.revision);
   const base = replacement === undefined ? stored.spec : { ...replacement, ...ownerOf(stored) };
   const spec = editSpec(base, { set, unset }, '.');
@@ -160,7 +160,7 @@ export async function removeCluster(
   name: string,
   options: ChangeOptions & { confirm: (backups: string) => Promise<void> },
 ): Promise<ClusterChange> {
-  const { spec, revision } = await specOf(bus, name);
+  const { spec, revision } = await readFleetSpec(bus, name);
   if (options.revision !== undefined && options.revision !== revision) throw changedMeanwhile(name, revision);
   const backups = describeRepository(spec);
   const change = { cluster: name, action: 'removed' as const, backups, warnings: fileWarning(spec) };

@@ -40,7 +40,7 @@ export async function readSpecs(bus: Bus): Promise<ListedSpec[]> {
 }
 
 /** @throws EtcdOpsError CONFIG_INVALID when there is no such cluster; BUS_MESSAGE_INVALID when it cannot be read. */
-export async function specOf(bus: Bus, name: string): Promise<StoredSpec> {
+export async function readFleetSpec(bus: Bus, name: string): Promise<StoredSpec> {
   const stored = await clusterSpecs(bus).get(clusterKey(name));
   if (stored !== undefined) return toStoredSpec(stored);
   const names = (await readSpecs(bus)).map((one) => one.name);

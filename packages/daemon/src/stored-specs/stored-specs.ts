@@ -97,10 +97,10 @@ function reasonOf({ message, cause }: EtcdOpsError): string {
 
 /** Returns whether a spec stores where its record was found; the way to reach that place may differ. */
 export function isSamePlace(left: ClusterSpec['store'], right: ClusterSpec['store']): boolean {
-  return isDeepStrictEqual(placeOf(left), placeOf(right));
+  return isDeepStrictEqual(storeIdentity(left), storeIdentity(right));
 }
 
-function placeOf(store: ClusterSpec['store']): unknown {
+function storeIdentity(store: ClusterSpec['store']): unknown {
   const { provider, bucket } = store;
   return provider === 'Local' ? { provider, bucket } : { provider, bucket, prefix: store.prefix?.replace(/\/$/, '') };
 }

@@ -1,6 +1,6 @@
 import { currentEtcd } from '@etcd-ops/actions/health';
 import { etcdFlags, planStart } from '@etcd-ops/actions/start-files';
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import { isEtcdOpsError, parseInitialCluster } from '@etcd-ops/core';
 import type { RestorePlan } from '@etcd-ops/http-api';
 
@@ -14,7 +14,7 @@ interface Restored {
 /** Says what stands between restored directories and a running cluster: the old members that still answer, and the start of the new ones. */
 export function afterRestore(
   restored: Restored,
-  { capture }: FleetLine,
+  { capture }: ClusterReport,
   nowMs: number,
 ): Pick<RestorePlan, 'starts' | 'answering'> {
   const members = currentEtcd(capture, nowMs)?.members ?? [];
@@ -24,7 +24,7 @@ export function afterRestore(
 
 function startsOf(
   { token, quotaBytes, dataDirs, ...restored }: Restored,
-  capture: FleetLine['capture'],
+  capture: ClusterReport['capture'],
 ): NonNullable<RestorePlan['starts']> {
   const initialCluster = parseInitialCluster(restored.initialCluster);
   const old = capture?.etcd?.members ?? [];

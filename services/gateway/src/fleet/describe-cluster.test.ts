@@ -1,4 +1,4 @@
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { describeDetails } from './describe-cluster.ts';
 
@@ -8,7 +8,7 @@ const iso = (secondsAgo: number): string => new Date(NOW - secondsAgo * 1_000).t
 test('a mirror that has stopped reporting is silent, whatever its last state was', () => {
   const schedules = { timezone: 'UTC', full: '0 * * * *', deltaPeriodMs: 10_000, gcPeriodMs: 60_000 };
   const report = { version: 1, state: 'following', target: 'https://b:2379', behindRevisions: 2, lagMs: 300 } as const;
-  const line: FleetLine = {
+  const line: ClusterReport = {
     cluster: 'prod',
     last: {},
     schedules,
@@ -38,7 +38,7 @@ test('members are not shown as answering when the answer is old, or the capture 
   const detailsOf = (askedAgo: number, capture: object = {}) => {
     const etcd = { at: iso(askedAgo), members: [{ name: 'a', version: '3.5.21', latencyMs: 13.4 }], alarms: [] };
     const facts = { at: iso(2), watching: true, revision: 5, headRevision: 5, etcd, ...capture };
-    const line: FleetLine = { cluster: 'prod', last: {}, schedules, failures: [], capture: facts };
+    const line: ClusterReport = { cluster: 'prod', last: {}, schedules, failures: [], capture: facts };
     const describe = () => ({ message: '', why: '', remedy: '' });
     return describeDetails(line, { atMs: NOW, running: [], wording: { describe, language: 'en', flags: [] } });
   };

@@ -1,5 +1,5 @@
 import { currentEtcd, failedTaskProblem, groupOf, isMirrorSilent } from '@etcd-ops/actions/health';
-import type { FleetLine, MirrorReport, Progress } from '@etcd-ops/bus';
+import type { ClusterReport, MirrorReport, Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterDetails, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';
 import type { ClusterMember } from '@etcd-ops/actions/live/schemas';
@@ -7,7 +7,7 @@ import { describeLine, describeServices, describeStanding, type Describe, type W
 import type { FleetLinesAnswer } from './fleet-lines.ts';
 
 /** @throws EtcdOpsError USAGE when there is no such cluster. */
-export function lineOf({ clusters }: FleetLinesAnswer, name: string): FleetLine {
+export function lineOf({ clusters }: FleetLinesAnswer, name: string): ClusterReport {
   const line = clusters.find(({ cluster }) => cluster === name);
   if (line !== undefined) return line;
   throw new EtcdOpsError('USAGE', {
@@ -17,7 +17,7 @@ export function lineOf({ clusters }: FleetLinesAnswer, name: string): FleetLine 
 }
 
 export function describeDetails(
-  line: FleetLine,
+  line: ClusterReport,
   {
     atMs,
     services,
@@ -46,7 +46,7 @@ export function describeDetails(
   };
 }
 
-export function tasksOf(line: FleetLine, running: readonly Progress[], describe: Describe): ClusterTask[] {
+export function tasksOf(line: ClusterReport, running: readonly Progress[], describe: Describe): ClusterTask[] {
   return [...running.filter((one) => !hasEnded(one, line)).map(runningTask), ...lastTasks(line, describe)];
 }
 
@@ -68,7 +68,7 @@ function describeMirror(report: MirrorReport, nowMs: number): ClusterMirror {
 }
 
 /** The last report of a task comes shortly before its result. */
-function hasEnded({ kind, at }: Progress, { last }: FleetLine): boolean {
+function hasEnded({ kind, at }: Progress, { last }: ClusterReport): boolean {
   const done = last[kind];
   return done !== undefined && Date.parse(done.at) >= Date.parse(at);
 }
@@ -78,7 +78,7 @@ function runningTask({ kind, at, bytesDone, bytesTotal }: Progress): ClusterTask
 }
 
 /** The last task of each kind, newest first. A failure that is retried stands in for the last success. */
-function lastTasks(line: FleetLine, describe: Describe): ClusterTask[] {
+function lastTasks(line: ClusterReport, describe: Describe): ClusterTask[] {
   const { last, failures } = line;
   const kinds = new Set([...Object.keys(last), ...failures.map(({ of }) => of).filter((of) => of !== 'capture')]);
   return [...kinds]
@@ -96,7 +96,7 @@ function lastTasks(line: FleetLine, describe: Describe): ClusterTask[] {
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 
-function whyUnproven({ last, proven }: FleetLine): ClusterTask['unproven'] {
+function whyUnproven({ last, proven }: ClusterReport): ClusterTask['unproven'] {
   if (proven?.verdict === 'failed') return 'failed';
   if (last['verify']?.isUnreadable === true) return 'no-key';
   return proven?.verdict === 'open' && proven.revision === undefined ? 'open' : undefined;

@@ -14,7 +14,7 @@ import {
   restorableMs,
   summarizeAlarms,
 } from '@etcd-ops/actions/health';
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import { EtcdOpsError, ERROR_CODES, type ErrorCode } from '@etcd-ops/core';
 import {
   CLUSTER_STATES,
@@ -37,7 +37,7 @@ const KNOWN_MAX = 1_000;
 const known = new Map<string, Known>();
 
 /** Returns when the next full is due; undefined if never. */
-function nextFull(schedules: FleetLine['schedules'], nowMs: number): string | undefined {
+function nextFull(schedules: ClusterReport['schedules'], nowMs: number): string | undefined {
   const key = `${schedules.timezone} ${schedules.full}`;
   const found = known.get(key);
   if (found !== undefined && found.fromMs <= nowMs && nowMs < Date.parse(found.tick)) return found.tick;
@@ -87,14 +87,14 @@ export function describeServices(
 }
 
 /** The problem of a deletion has its alarm as facts. Restorers up to 0.3 send only the newest one. */
-function alarmOf({ deletions }: FleetLine, facts: object): Pick<ClusterProblem, 'deletion'> {
+function alarmOf({ deletions }: ClusterReport, facts: object): Pick<ClusterProblem, 'deletion'> {
   const alarms = deletions?.alarms?.filter((alarm) => alarm === facts) ?? [];
   const deletion = facts === deletions?.newest ? deletions.newest : summarizeAlarms(alarms)?.newest;
   return deletion === undefined ? {} : { deletion };
 }
 
 /** An accident is no state of the cluster or its backups, which may be fine. It needs a person all the same. */
-function withDeletion(cluster: FleetCluster, { deletions }: FleetLine): FleetCluster {
+function withDeletion(cluster: FleetCluster, { deletions }: ClusterReport): FleetCluster {
   if (deletions === undefined) return cluster;
   return { ...cluster, deletion: { ...deletions.newest, others: deletions.open - 1 } };
 }
@@ -108,7 +108,7 @@ function worstFirst(left: FleetCluster, right: FleetCluster): number {
   );
 }
 
-export function describeLine(line: FleetLine, nowMs: number, { describe, language, flags }: Wording): FleetCluster {
+export function describeLine(line: ClusterReport, nowMs: number, { describe, language, flags }: Wording): FleetCluster {
   const { cluster: name, labels = {}, capture, last, schedules } = line;
   const proven = newestProof(line);
   const { problems, invariants } = judgeCluster({ report: line }, { nowMs });
@@ -159,11 +159,11 @@ function urgencyOf([first]: FleetCluster['problems']): FleetCluster['urgency'] {
   return first.severity === 'critical' ? 'bad' : 'look';
 }
 
-function proofOf({ at, verdict, revision }: NonNullable<FleetLine['proven']>): NonNullable<FleetCluster['proof']> {
+function proofOf({ at, verdict, revision }: NonNullable<ClusterReport['proven']>): NonNullable<FleetCluster['proof']> {
   return { at, verdict, ...(revision === undefined ? {} : { revision }) };
 }
 
-export function describeStanding(failure: FleetLine['failures'][number], describe: Describe): DescribedFailure {
+export function describeStanding(failure: ClusterReport['failures'][number], describe: Describe): DescribedFailure {
   const { of, at, code, message, remedy } = failure;
   // A service of a later version may have codes that this one does not know.
   if (!Object.hasOwn(ERROR_CODES, code)) {

@@ -1,4 +1,4 @@
-import { askFleetPage, type Bus, type FleetAnswer, type FleetLine } from '@etcd-ops/bus';
+import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@etcd-ops/bus';
 
 /** A listing of this age is read again. All readers of one gateway share it. */
 const FRESH_MS = 2_000;
@@ -12,7 +12,7 @@ const CONFIRM_MS = 30_000;
 
 export interface FleetLinesAnswer {
   atMs: number;
-  clusters: readonly FleetLine[];
+  clusters: readonly ClusterReport[];
   services?: FleetAnswer['services'];
 }
 
@@ -55,7 +55,7 @@ export class FleetLines {
   }
 
   async #ask(): Promise<FleetLinesAnswer> {
-    const clusters: FleetLine[] = [];
+    const clusters: ClusterReport[] = [];
     let page: FleetAnswer | undefined;
     let atMs = Infinity;
     const confirm = performance.now() - this.#confirmedMs >= CONFIRM_MS || undefined;

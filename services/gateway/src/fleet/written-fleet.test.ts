@@ -1,11 +1,11 @@
 import { gunzipSync } from 'node:zlib';
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import type { Fleet } from '@etcd-ops/http-api';
 import { expect, test, vi } from 'vitest';
 import type { Describe } from './describe-fleet.ts';
 import { WrittenFleet } from './written-fleet.ts';
 
-const lineOf = (cluster: string): FleetLine => ({
+const lineOf = (cluster: string): ClusterReport => ({
   cluster,
   last: {},
   schedules: { timezone: 'UTC', full: '@daily', deltaPeriodMs: 0, gcPeriodMs: 1 },

@@ -7,7 +7,7 @@ import {
   verifyAnswerSchema,
   type ClusterSpec,
   type EtcdFacts,
-  type FleetLine,
+  type ClusterReport,
 } from '@etcd-ops/bus';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
 import { describeThrown, timeOf } from '../control/conditions.ts';
@@ -35,7 +35,7 @@ const CONFIRM_MS_MIN = 60_000;
 const CONFIRM_MS_EACH = 1_000;
 
 interface Observed {
-  line: FleetLine;
+  line: ClusterReport;
   storedUntilMs?: number | undefined;
   /** `mark` changes with whatever makes a listing stale. */
   listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };

@@ -4,7 +4,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { backupOfCluster, clusterOfBackup, readSecret } from '@etcd-ops/service-kit';
 import { shellLine } from '@etcd-ops/texts';
 import { describeThrown, type Finding } from '../control/conditions.ts';
-import { nameOf } from '../control/resource-cache.ts';
+import { splitResourceKey } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
 import { NEW_STORE, type EtcdBackup } from '../resources/etcd-backup.ts';
@@ -85,9 +85,9 @@ export class BackupRegistrar {
 
   async #reconcile(key: string): Promise<number | undefined> {
     const { backups, context } = this.#operator;
-    const backup = backups.get(nameOf(key));
+    const backup = backups.get(splitResourceKey(key));
     if (backup === undefined) {
-      await this.#unregister(clusterOfBackup(nameOf(key)));
+      await this.#unregister(clusterOfBackup(splitResourceKey(key)));
       this.#acceptances.delete(key);
       return undefined;
     }

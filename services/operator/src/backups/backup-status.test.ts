@@ -1,4 +1,4 @@
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { conditionIn } from '../control/conditions.ts';
 import { BACKUPS, type EtcdBackup } from '../resources/etcd-backup.ts';
@@ -12,7 +12,7 @@ const NOW = Date.parse('2026-11-20T12:00:00Z');
 const ago = (seconds: number): string => new Date(NOW - seconds * 1000).toISOString();
 const BACKUP = { metadata: { namespace: 'shop', name: 'etcd', generation: 3 }, spec: { etcd: {} } } as EtcdBackup;
 const CAPTURE = { at: ago(1), watching: true, timeline: 1, revision: 110, headRevision: 120 };
-const LINE: FleetLine = {
+const LINE: ClusterReport = {
   cluster: 'shop_etcd',
   watcher: 'one',
   capture: CAPTURE,
@@ -86,7 +86,7 @@ test('a capture that has stopped is not ready, also while the quorum is unknown'
     alarms: [],
     verdict: { quorum: 'unknown', equal: 'unknown', room: 'yes', voters: 3 },
   };
-  const readyOf = (line: FleetLine) => conditionIn(backupStatus(BACKUP, { ...FACTS, line }, NOW), 'Ready');
+  const readyOf = (line: ClusterReport) => conditionIn(backupStatus(BACKUP, { ...FACTS, line }, NOW), 'Ready');
   expect(readyOf({ ...LINE, capture: { ...CAPTURE, etcd } })).toMatchObject({
     status: 'Unknown',
     reason: 'QuorumUnknown',
@@ -107,7 +107,7 @@ test('the place of the backups is remembered until another one holds a backup', 
   expect(storeOf({})).toBe('s3://new');
 });
 
-type Reading = NonNullable<FleetLine['repository']>;
+type Reading = NonNullable<ClusterReport['repository']>;
 
 const ETCD = { at: ago(1), members: [{ name: 'etcd-0', version: '3.5.16' }], alarms: [], quotaBytes: 1_000 };
 const EMPTIED = { id: 'keys-lost', facts: { keys: 0, keysBefore: 0, isOpen: true } };

@@ -1,5 +1,5 @@
 import { judgeHealth } from '@etcd-ops/actions/health';
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
 import { conditionsOf, timeOf, type Finding } from '../control/conditions.ts';
 import type { BackupStatus, EtcdBackup } from '../resources/etcd-backup.ts';
@@ -33,7 +33,7 @@ function storeOf({ status }: EtcdBackup, { accepted, listed }: BackupFacts): str
   return (listed?.isCurrent === true && listed.range !== undefined ? accepted.store : undefined) ?? status?.store;
 }
 
-function proofOf(line: FleetLine | undefined): Finding {
+function proofOf(line: ClusterReport | undefined): Finding {
   const { verdict, problem = '', revision } = line?.proven ?? {};
   if (verdict === 'failed') return { status: 'False', reason: 'ProofFailed', message: problem };
   if (revision !== undefined) {

@@ -7,7 +7,7 @@ import {
   type ClusterState,
   type HealthProblem,
 } from '@etcd-ops/actions/health';
-import type { FleetLine, ListAnswer } from '@etcd-ops/bus';
+import type { ClusterReport, ListAnswer } from '@etcd-ops/bus';
 import { INVARIANT_TEXTS, type Invariants } from '@etcd-ops/texts';
 import type { Finding } from '../control/conditions.ts';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
@@ -18,7 +18,7 @@ import { explains, type Repair } from './running-repair.ts';
 export interface BackupFacts {
   accepted: Finding & { changedAtMs?: number | undefined; store?: string | undefined };
   /** Absent: the restorers do not know the cluster, or do not answer. */
-  line?: FleetLine | undefined;
+  line?: ClusterReport | undefined;
   /** Why the restorers give no answer. */
   fleetProblem?: string | undefined;
   /** The newest range in the store. `isCurrent`: no full has been stored since it was listed. */
@@ -157,7 +157,7 @@ function verdictOf(
 
 /** Returns why backups without a known fault cannot be called current yet. */
 function missingEvidence(
-  { capture, schedules, durable, repository }: FleetLine,
+  { capture, schedules, durable, repository }: ClusterReport,
   { accepted, listed }: BackupFacts,
 ): Finding | undefined {
   const isReported = capture !== undefined && Date.parse(capture.at) > (accepted.changedAtMs ?? 0);

@@ -1,7 +1,7 @@
 import { describeError, isEtcdOpsError, openStore, readRecipients } from '@etcd-ops/core';
 import { withLocalCredentials } from '@etcd-ops/service-kit';
 import { conditionIn, conditionsOf, describeThrown, timeOf, type Finding } from '../control/conditions.ts';
-import { nameOf } from '../control/resource-cache.ts';
+import { splitResourceKey } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
 import { STORES, type EtcdStore } from '../resources/etcd-store.ts';
@@ -21,7 +21,7 @@ const PROBED_FOLDER = 'etcd-ops.probe/';
 export async function runStoreChecks(operator: Operator): Promise<void> {
   const { stores, statuses, events, context, signal } = operator;
   const work = async (key: string): Promise<number | undefined> => {
-    const store = stores.get(nameOf(key));
+    const store = stores.get(splitResourceKey(key));
     if (store === undefined) return undefined;
     const Ready = await check(store, operator);
     const [{ generation }, nowMs] = [store.metadata, context.clock.now()];

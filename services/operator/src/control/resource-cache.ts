@@ -94,7 +94,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
 }
 
 /** The reverse of `keyOf`. */
-export function nameOf(key: string): Pick<Metadata, 'namespace' | 'name'> {
+export function splitResourceKey(key: string): Pick<Metadata, 'namespace' | 'name'> {
   const [namespace = '', name = ''] = key.split('/');
   return { namespace, name };
 }

@@ -62,7 +62,7 @@ export class VolumeJobs {
     const { api } = this.#run.operator;
     if (readsBackups(step)) await this.#ensureAccess();
     const state: JobsState = { done: 0, doneAtMs: 0, isRunning: false };
-    const holdUp = (what: string, why: string | undefined): void => {
+    const reportBlocked = (what: string, why: string | undefined): void => {
       if (why !== undefined) state.heldUp ??= { why: `${what}: ${why}`, isRefused: isRefusedForGood(why) };
     };
     const selector = encodeURIComponent(`${TASK_LABEL}=${this.#run.task.metadata.name}`);
@@ -75,7 +75,7 @@ export class VolumeJobs {
       } catch (error) {
         // The Jobs of the step before may still count against the quota.
         if (!isKubernetesError(error, 403) || !isQuotaUsedUp(error.message)) throw error;
-        holdUp(`The Job ${name} cannot be created`, asSentence(error.message));
+        reportBlocked(`The Job ${name} cannot be created`, asSentence(error.message));
         continue;
       }
       const { metadata, status: { conditions = [], completionTime = '' } = {} } = job;
@@ -92,8 +92,9 @@ export class VolumeJobs {
       if (failure !== undefined) {
         state.failed ??= { name, why: asSentence(lastLine(pods) ?? failure.message ?? 'unknown') };
       } else if (pods.some(({ status }) => status?.phase === 'Running')) state.isRunning = true;
-      else if (pending !== undefined) holdUp(`The pod ${pending.metadata.name} waits`, await whyPodWaits(api, pending));
-      else if (pods.length === 0) holdUp(`The Job ${name} has no pod`, await lastWarning(api, metadata));
+      else if (pending !== undefined) {
+        reportBlocked(`The pod ${pending.metadata.name} waits`, await whyPodWaits(api, pending));
+      } else if (pods.length === 0) reportBlocked(`The Job ${name} has no pod`, await lastWarning(api, metadata));
     }
     return state;
   }

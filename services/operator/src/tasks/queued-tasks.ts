@@ -82,7 +82,7 @@ export function describeJob(job: Pick<JobAnswer, 'waitingFor' | 'failure'> | und
   return failure === undefined ? waits : `${waits} ${describeFailure(failure)}`;
 }
 
-async function jobOf({ operator }: TaskRun, id: string): Promise<JobAnswer | undefined> {
+async function fetchJob({ operator }: TaskRun, id: string): Promise<JobAnswer | undefined> {
   try {
     return await callApi(operator.context.ops, 'job', { id }, { answer: jobAnswerSchema });
   } catch (error) {
@@ -98,7 +98,7 @@ async function follow(
   send: (request: { cluster: string; id: string }) => Promise<void>,
 ): Promise<JobAnswer | undefined> {
   const id = run.task.metadata.uid;
-  const job = run.status.phase === 'Running' ? await jobOf(run, id) : undefined;
+  const job = run.status.phase === 'Running' ? await fetchJob(run, id) : undefined;
   if (run.cancellation !== undefined && job?.state !== 'done') {
     throw new TaskFailure(`${run.cancellation} The services may still complete its work.`);
   }

@@ -3,7 +3,7 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import { isKubernetesError } from '@etcd-ops/kubernetes/api';
 import type { BackupObserver } from '../backups/backup-observer.ts';
 import { conditionIn, describeThrown } from '../control/conditions.ts';
-import { nameOf } from '../control/resource-cache.ts';
+import { splitResourceKey } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import { advanceReplacement } from '../member/advance-replacement.ts';
 import type { Operator } from '../operator.ts';
@@ -81,7 +81,7 @@ export async function runTasks(
 
   const work = async (key: string): Promise<number | undefined> => {
     // Not from the cache, which may not show the last step yet.
-    const task = await api.get<EtcdTask>(pathOf(TASKS, nameOf(key)));
+    const task = await api.get<EtcdTask>(pathOf(TASKS, splitResourceKey(key)));
     let run: TaskRun | undefined;
     try {
       if (task === undefined) return undefined;

@@ -7,7 +7,7 @@ import { environmentName } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { fillVolume } from './fill-volume.ts';
-import { type JobSettings, placeOf } from './job-settings.ts';
+import { type JobSettings, inPlaceTarget } from './job-settings.ts';
 import { runJob } from './run-volume-job.ts';
 
 const scratch = tempDir();
@@ -61,7 +61,7 @@ test('a volume is filled beside its old data, with the named moment at a raised 
   // A Job that is repeated finds its work done.
   await fillVolume({ ...SETTINGS, jobRevision: 99 }, backups.store, signal);
 
-  await swapMember(placeOf(SETTINGS));
+  await swapMember(inPlaceTarget(SETTINGS));
   expect(readdirSync(onVolume('wal'))).toContain('0000000000000000-0000000000000000.wal');
   using file = BoltFile.open(onVolume('data/member/snap/db'));
   expect(readStoreInfo(file)).toMatchObject({ revision: 1_003, compactRevision: 1_003, alarms: [] });
@@ -75,14 +75,14 @@ test('a volume is filled beside its old data, with the named moment at a raised 
 test('without a folder of its own, the log is restored with the data', async () => {
   const settings = { ...SETTINGS, jobWalDir: undefined };
   await fillVolume(settings, backups.store, signal);
-  await swapMember(placeOf(settings));
+  await swapMember(inPlaceTarget(settings));
   expect([readdirSync(onVolume('data/member')), readdirSync(onVolume('wal'))]).toEqual([['snap', 'wal'], ['0.wal']]);
 });
 
 test('a fill that fails leaves the old data, and nothing that could be swapped in', async () => {
   const filled = fillVolume({ ...SETTINGS, jobRevision: 99 }, backups.store, signal);
   await expect(filled).rejects.toMatchObject({ code: 'REVISION_NOT_RESTORABLE' });
-  await expect(swapMember(placeOf(SETTINGS))).rejects.toMatchObject({ code: 'DATA_DIR_BROKEN' });
+  await expect(swapMember(inPlaceTarget(SETTINGS))).rejects.toMatchObject({ code: 'DATA_DIR_BROKEN' });
   expectKept();
   expect(['data', 'wal'].flatMap((name) => readdirSync(onVolume(name)))).not.toContain('restore-0123abcd');
 });

@@ -1,14 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import { applyClusterRestore, fillMember, isFilled, planClusterRestore } from '@etcd-ops/actions/restore';
 import { Identities, parseInitialCluster, readInventory, type ObjectStore } from '@etcd-ops/core';
-import { type JobSettings, placeOf } from './job-settings.ts';
+import { type JobSettings, inPlaceTarget } from './job-settings.ts';
 
 /** Restores one member beside its old data, which it does not touch. It may run again at any time before the swap. */
 export async function fillVolume(settings: JobSettings, store: ObjectStore, signal: AbortSignal): Promise<void> {
-  if (isFilled(placeOf(settings))) {
+  if (isFilled(inPlaceTarget(settings))) {
     return;
   }
-  await fillMember(placeOf(settings), async (staged) => {
+  await fillMember(inPlaceTarget(settings), async (staged) => {
     // An alarm of the old cluster would keep the new one from taking writes.
     const changes = { bumpRevision: settings.jobBumpRevision, markCompacted: true, clearAlarms: true };
     await using planned = await planFrom(store, settings, changes, signal);

@@ -33,6 +33,6 @@ export const jobSettings = z.object({
 
 export type JobSettings = z.output<typeof jobSettings>;
 
-export function placeOf({ jobId, jobDataDir, jobWalDir }: JobSettings): InPlace {
+export function inPlaceTarget({ jobId, jobDataDir, jobWalDir }: JobSettings): InPlace {
   return { id: jobId, dataDir: jobDataDir, walDir: jobWalDir };
 }

@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { asideName, fillMember, isFilled, swapMember } from '@etcd-ops/actions/restore';
 import { writeJoiningMember } from '@etcd-ops/core';
-import { placeOf, type JobSettings } from './job-settings.ts';
+import { inPlaceTarget, type JobSettings } from './job-settings.ts';
 
 /** Moves the data of a replaced member aside, and gives the volume the identity of its successor. It may run again at any time. */
 export async function joinVolume(settings: JobSettings): Promise<void> {
-  const place = placeOf(settings);
+  const place = inPlaceTarget(settings);
   const { jobMemberId, jobClusterId } = settings;
   if (!isFilled(place) && !existsSync(join(place.dataDir, asideName(place.id)))) {
     await fillMember(place, async (staged) => {

@@ -2,7 +2,7 @@ import { swapMember } from '@etcd-ops/actions/restore';
 import { describeError, exitProcess, isEtcdOpsError } from '@etcd-ops/core';
 import { listenForSignals, loadServiceConfig, processEnvironment } from '@etcd-ops/service-kit';
 import { fillVolume, probeBackups } from './fill-volume.ts';
-import { jobSettings, type JobSettings, placeOf } from './job-settings.ts';
+import { jobSettings, type JobSettings, inPlaceTarget } from './job-settings.ts';
 import { joinVolume } from './join-volume.ts';
 import { openServedStore } from './served-store.ts';
 
@@ -34,7 +34,7 @@ export async function runJob(
 async function runStep(settings: JobSettings, openStore: typeof openServedStore, signal: AbortSignal): Promise<string> {
   const { jobStep, jobSourceUrl, jobAccessDir, jobMember, jobRevision } = settings;
   if (jobStep === 'swap') {
-    await swapMember(placeOf(settings));
+    await swapMember(inPlaceTarget(settings));
     return 'The restored data is in place.';
   }
   if (jobStep === 'join') {

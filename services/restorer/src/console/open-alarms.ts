@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { standingAlarms, type DeletionAlarm, type DeletionWatch, type FleetLine } from '@etcd-ops/bus';
+import { standingAlarms, type DeletionAlarm, type DeletionWatch, type ClusterReport } from '@etcd-ops/bus';
 import { alarmsNotUndone, summarizeAlarms } from '@etcd-ops/actions/health';
 
 /** Each reading lists a folder of the store, and the operator asks for the fleet all day. */
@@ -8,7 +8,7 @@ const READINGS_MAX = 8;
 /** A slow store must not hold the list of all clusters back. The next list has its answer. */
 const WAIT_MS = 500;
 
-type Open = NonNullable<FleetLine['deletions']>;
+type Open = NonNullable<ClusterReport['deletions']>;
 
 interface PinReading {
   atMs: number;

@@ -15,7 +15,7 @@ import {
   type DeletionAlarm,
   type DeletionWatch,
   type FleetAnswer,
-  type FleetLine,
+  type ClusterReport,
   type LastDone,
   type MirrorReport,
   type Owner,
@@ -50,7 +50,7 @@ const FIRST_RECONCILE_MS = 15_000;
 
 /** The lines without their readings, and the alarms that the services know. */
 interface Listing {
-  lines: FleetLine[];
+  lines: ClusterReport[];
   alarms: Map<string, DeletionAlarm[]>;
 }
 
@@ -180,7 +180,7 @@ async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string
   return known;
 }
 
-function lineOf(spec: ClusterSpec, known: Known, deletions: FleetLine['deletions']): FleetLine {
+function lineOf(spec: ClusterSpec, known: Known, deletions: ClusterReport['deletions']): ClusterReport {
   const { owner, position, done, attempts: tried, mirrors: reports } = known;
   const failures = standing(spec, owner, [...captureFailure(owner), ...tried, ...endedFailures([...done])]);
   const durable = durableState(position, done.get('full'));
@@ -204,7 +204,7 @@ function lineOf(spec: ClusterSpec, known: Known, deletions: FleetLine['deletions
 function storesOf(
   spec: ClusterSpec,
   done: Known['done'],
-): Pick<FleetLine, 'store' | 'destinations' | 'mistakenFolders'> {
+): Pick<ClusterReport, 'store' | 'destinations' | 'mistakenFolders'> {
   const destinations = spec.destinations?.map(({ name, periodMs, store }) => {
     const copiedAt = done.get(`copy.${name}`)?.tick;
     return { name, periodMs, store: locateStore(store), ...(copiedAt === undefined ? {} : { copiedAt }) };

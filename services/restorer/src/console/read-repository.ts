@@ -1,5 +1,5 @@
 import { readFingerprints, readRepositoryProblems, type RepositoryReading } from '@etcd-ops/actions/health';
-import type { ClusterSpec, FleetLine } from '@etcd-ops/bus';
+import type { ClusterSpec, ClusterReport } from '@etcd-ops/bus';
 import { listProofs, responseTimeout, type Identities } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
@@ -33,7 +33,7 @@ export class RepositoryReader implements RepositorySource {
     this.#stop = stop;
   }
 
-  async read(line: FleetLine, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined> {
+  async read(line: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined> {
     try {
       const spec = specOf(this.#context, line.cluster);
       const signal = AbortSignal.any([this.#stop, responseTimeout(READING_TIMEOUT_MS)]);
@@ -57,7 +57,7 @@ export class RepositoryReader implements RepositorySource {
     }
   }
 
-  async confirm({ cluster, durable }: FleetLine): Promise<boolean> {
+  async confirm({ cluster, durable }: ClusterReport): Promise<boolean> {
     try {
       const spec = specOf(this.#context, cluster);
       const settings = settingsOf(spec, await readFingerprints(spec));
@@ -72,7 +72,7 @@ export class RepositoryReader implements RepositorySource {
 
   async #readWhole(
     spec: ClusterSpec,
-    { cluster, durable }: FleetLine,
+    { cluster, durable }: ClusterReport,
     signal: AbortSignal,
   ): ReturnType<typeof readRepositoryProblems> {
     let keys: Promise<Identities | undefined> | undefined;

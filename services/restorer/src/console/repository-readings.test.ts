@@ -1,4 +1,4 @@
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { RepositoryReadings, type RepositorySource } from './repository-readings.ts';
 
@@ -6,7 +6,7 @@ const MINUTE_MS = 60_000;
 const AT = '2026-12-20T03:00:00.000Z';
 
 const FULL = { full: { at: AT, ok: true } };
-const lineOf = (fields: object = {}) => ({ cluster: 'prod', last: FULL, ...fields }) as unknown as FleetLine;
+const lineOf = (fields: object = {}) => ({ cluster: 'prod', last: FULL, ...fields }) as unknown as ClusterReport;
 
 function fixture(...ids: string[]) {
   const store = { reads: 0, probes: 0, isUnchanged: true };
@@ -80,7 +80,7 @@ test('a store that hangs holds back only its own repositories', async () => {
   const last: object = { full: { at: AT, ok: true } };
   const buckets = Object.entries({ a: 's3://eu', b: 's3://eu', sound: 's3://us' });
   await readings.refresh(
-    buckets.map(([cluster, bucket]) => ({ cluster, last, store: { bucket } }) as FleetLine),
+    buckets.map(([cluster, bucket]) => ({ cluster, last, store: { bucket } }) as ClusterReport),
     0,
   );
   await sound.promise;

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { serverOf, type RepositoryReading } from '@etcd-ops/actions/health';
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 
 /** Only a reading shows what others do to a store. It costs a listing and a request for each full. */
 const PERIOD_MS = 10 * 60_000;
@@ -30,9 +30,9 @@ export interface RepositorySource {
    * Returns undefined if it has learned nothing.
    * @param recent The last reading, if it is due again only because it has a problem.
    */
-  read(line: FleetLine, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
+  read(line: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
   /** Returns whether a probe shows that the last reading was sound, and still holds. */
-  confirm(line: FleetLine): Promise<boolean>;
+  confirm(line: ClusterReport): Promise<boolean>;
 }
 
 interface Known {
@@ -57,7 +57,7 @@ export class RepositoryReadings {
   readonly #open: () => RepositorySource;
   readonly #signal: AbortSignal;
   readonly #known = new Map<string, Known>();
-  #due = new Map<string, { line: FleetLine; work: Work; nowMs: number }>();
+  #due = new Map<string, { line: ClusterReport; work: Work; nowMs: number }>();
   readonly #busyStores = new Set<string>();
   #isReading = false;
   #periodMs = PERIOD_MS;
@@ -78,7 +78,7 @@ export class RepositoryReadings {
    * Begins the readings that are due, given the lines of all clusters.
    * @param isShown False when only the repairs need them. A probe then takes the place of the periodic reading.
    */
-  async refresh(lines: readonly FleetLine[], nowMs: number, isShown = true): Promise<void> {
+  async refresh(lines: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
     const names = new Set(lines.map(({ cluster }) => cluster));
     for (const cluster of this.#known.keys()) if (!names.has(cluster)) this.#known.delete(cluster);
     this.#periodMs = Math.max(PERIOD_MS, lines.length * PERIOD_MS_EACH);
@@ -94,11 +94,11 @@ export class RepositoryReadings {
   }
 
   /** Compares the reading of one cluster, or the oldest ones, with the stores now. Returns whether that has ended in time. */
-  async confirm(lines: readonly FleetLine[], which: true | string, nowMs: number): Promise<boolean> {
+  async confirm(lines: readonly ClusterReport[], which: true | string, nowMs: number): Promise<boolean> {
     const chosen = this.#oldestFirst(lines)
       .filter(({ cluster }) => which === true || cluster === which)
       .slice(0, CONFIRM.clusters);
-    const probe = async (line: FleetLine): Promise<void> => {
+    const probe = async (line: ClusterReport): Promise<void> => {
       // What runs already may have listed the store before this request.
       await this.#of(line).running;
       await this.#run(line, 'probe', nowMs);
@@ -114,7 +114,7 @@ export class RepositoryReadings {
   }
 
   /** Returns a line with the last reading of its repository. */
-  addTo(line: FleetLine): FleetLine {
+  addTo(line: ClusterReport): ClusterReport {
     const { reading, checkedMs = 0, isOverdue = false } = this.#known.get(line.cluster) ?? {};
     if (reading === undefined) return line;
     // The next reading may wait for those of other clusters.
@@ -128,19 +128,19 @@ export class RepositoryReadings {
     if (known !== undefined) known.tasks = undefined;
   }
 
-  #of({ cluster }: FleetLine): Known {
+  #of({ cluster }: ClusterReport): Known {
     const known = this.#known.get(cluster) ?? { source: this.#open(), readMs: 0, checkedMs: 0 };
     this.#known.set(cluster, known);
     return known;
   }
 
-  #oldestFirst(lines: readonly FleetLine[]): FleetLine[] {
+  #oldestFirst(lines: readonly ClusterReport[]): ClusterReport[] {
     // A capture may continue backups of which NATS has no record.
     const stored = lines.filter(({ durable, last, capture }) => (durable ?? last['full'] ?? capture) !== undefined);
     return stored.toSorted((left, right) => this.#of(left).checkedMs - this.#of(right).checkedMs);
   }
 
-  #dueWork(line: FleetLine, nowMs: number, isShown: boolean): Work | undefined {
+  #dueWork(line: ClusterReport, nowMs: number, isShown: boolean): Work | undefined {
     const { tasks, reading, readMs, checkedMs, revision, running } = this.#of(line);
     if (running !== undefined) return undefined;
     // Periods begin at round times, so that several restorers read at about the same time, and agree.
@@ -172,13 +172,13 @@ export class RepositoryReadings {
     this.#isReading = false;
   }
 
-  #run(line: FleetLine, work: Work, nowMs: number): Promise<void> {
+  #run(line: ClusterReport, work: Work, nowMs: number): Promise<void> {
     const known = this.#of(line);
     return (known.running ??= check(known, line, work, nowMs).finally(() => (known.running = undefined)));
   }
 }
 
-async function check(known: Known, line: FleetLine, work: Work, nowMs: number): Promise<void> {
+async function check(known: Known, line: ClusterReport, work: Work, nowMs: number): Promise<void> {
   if (work !== 'probe' || !(await known.source.confirm(line))) {
     const recent = work === 'repeat' ? known.reading : undefined;
     known.tasks = tasksOf(line);
@@ -191,6 +191,6 @@ async function check(known: Known, line: FleetLine, work: Work, nowMs: number): 
   known.revision = line.durable?.revision;
 }
 
-function tasksOf({ durable, last }: FleetLine): string {
+function tasksOf({ durable, last }: ClusterReport): string {
   return [durable?.timeline, ...TASKS.map((kind) => last[kind]?.at)].join();
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { RepositoryContents } from '@etcd-ops/actions/health';
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import {
   clusterPrefix,
   clusterRecordKey,
@@ -44,7 +44,7 @@ export class ChainProbe {
    * @param durable What the services had stored before this call.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */
-  async confirm(store: ObjectStore, durable: FleetLine['durable'], signal: AbortSignal): Promise<boolean> {
+  async confirm(store: ObjectStore, durable: ClusterReport['durable'], signal: AbortSignal): Promise<boolean> {
     const [listed, record] = await Promise.all([
       this.#list(store, signal),
       store.stat(clusterRecordKey(this.#cluster)),

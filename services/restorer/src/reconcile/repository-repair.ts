@@ -8,7 +8,7 @@ import {
   positionKey,
   positions,
   type ClusterSpec,
-  type FleetLine,
+  type ClusterReport,
   type LastDone,
 } from '@etcd-ops/bus';
 import {
@@ -33,7 +33,7 @@ interface Observed extends RepositoryContents {
   spec: ClusterSpec;
   store: ObjectStore;
   /** The report from before the reading. */
-  line: FleetLine;
+  line: ClusterReport;
   reading: RepositoryReading;
   signal: AbortSignal;
 }

@@ -1,4 +1,4 @@
-import type { FleetLine } from '@etcd-ops/bus';
+import type { ClusterReport } from '@etcd-ops/bus';
 import { describeError, proxiedFetch } from '@etcd-ops/core';
 import type { Clock, Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
@@ -12,7 +12,7 @@ const PERMANENT_STATUSES = [401, 403, 404, 410];
 export const HEARTBEAT_CHANNEL = 'heartbeat';
 
 type Address = NonNullable<Notifications['heartbeat']>;
-type RejectedCalls = NonNullable<FleetLine['undelivered']>;
+type RejectedCalls = NonNullable<ClusterReport['undelivered']>;
 
 interface HeartbeatOptions {
   timeoutMs: number;

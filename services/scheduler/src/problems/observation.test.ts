@@ -1,11 +1,11 @@
-import type { CaptureFacts, FleetLine } from '@etcd-ops/bus';
+import type { CaptureFacts, ClusterReport } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
 import { judgeClusters } from './observation.ts';
 
 const at = '2026-11-20T06:00:00Z';
 const etcd = { at, members: [{ name: 'm1', version: '3.6.0' }], alarms: [] };
 const started: CaptureFacts = { at, watching: true };
-const unread: FleetLine = {
+const unread: ClusterReport = {
   cluster: 'prod',
   watcher: 'w',
   capture: { ...started, etcd },
@@ -13,10 +13,10 @@ const unread: FleetLine = {
   schedules: { timezone: 'UTC', full: '@daily', deltaPeriodMs: 10_000, gcPeriodMs: 60_000 },
   failures: [],
 };
-const well: FleetLine = { ...unread, repository: { at, invariants: { chain: 'yes' }, problems: [] } };
+const well: ClusterReport = { ...unread, repository: { at, invariants: { chain: 'yes' }, problems: [] } };
 const IDS = ['member-down', 'backup-fails', 'gap'];
 
-test.each<[string, FleetLine[], string[], boolean]>([
+test.each<[string, ClusterReport[], string[], boolean]>([
   ['all is known', [well], IDS, true],
   ['the repository is not read yet', [unread], ['member-down', 'backup-fails'], false],
   ['the members are not asked yet', [{ ...well, capture: started }], ['backup-fails'], true],

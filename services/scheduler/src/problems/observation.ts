@@ -20,7 +20,7 @@ import {
   isStreamMissing,
   runningServices,
   type Bus,
-  type FleetLine,
+  type ClusterReport,
   type LoggedAlert,
   type ProblemGroup,
   type RunningServices,
@@ -55,7 +55,7 @@ export interface Observation {
   isShared?: (finding: Finding) => boolean;
 }
 
-type ClusterFacts = HealthFacts & { report: FleetLine };
+type ClusterFacts = HealthFacts & { report: ClusterReport };
 
 export interface ObserveOptions {
   nowMs: number;
@@ -64,7 +64,7 @@ export interface ObserveOptions {
   /** The stores are listed first, and without their answer nothing is current. */
   confirm?: true | undefined;
   /** Adds what only this process knows of a cluster. */
-  factsOf?: (line: FleetLine) => Promise<ClusterFacts>;
+  factsOf?: (line: ClusterReport) => Promise<ClusterFacts>;
 }
 
 /**
@@ -74,7 +74,7 @@ export interface ObserveOptions {
 export async function observeServices(bus: Bus, options: ObserveOptions): Promise<Observation> {
   const { nowMs, confirm, isAlone = false, factsOf = (report) => Promise.resolve({ report }) } = options;
   let services: RunningServices | undefined;
-  const lines: FleetLine[] = [];
+  const lines: ClusterReport[] = [];
   let isConfirmed = true;
   try {
     for (let after: string | undefined, isFirst = true; isFirst || after !== undefined; isFirst = false) {

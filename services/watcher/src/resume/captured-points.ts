@@ -1,5 +1,5 @@
 import { positionKey, positions, type Bus, type ClusterSpec, type LastEvent } from '@etcd-ops/bus';
-import { headOf, readInventory } from '@etcd-ops/core';
+import { readInventoryHead, readInventory } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { CapturedPoint, RepositoryPoint } from './resume-point.ts';
 
@@ -30,7 +30,7 @@ export async function readRepositoryPoint(
 ): Promise<RepositoryPoint | undefined> {
   const store = await context.openStore(spec.store);
   const inventory = await readInventory(store, spec.name);
-  const head = await headOf(store, inventory);
+  const head = await readInventoryHead(store, inventory);
   if (head === undefined) return undefined;
   const { timeline, revision, digest, clusterId, newestTimeline } = head;
   const hasFull = inventory.timelines.some((found) => found.timeline === timeline && found.fulls.length > 0);

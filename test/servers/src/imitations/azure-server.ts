@@ -1,7 +1,14 @@
 import { hash, randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { ServerFaultEffect } from './server-faults.ts';
-import { element, elementsOf, emptyAnswer, StorageRefusal, xmlAnswer, type StorageAnswer } from './storage-answer.ts';
+import {
+  element,
+  elementsOf,
+  emptyAnswer,
+  StorageServiceError,
+  xmlAnswer,
+  type StorageAnswer,
+} from './storage-answer.ts';
 import { StorageServer, type StorageServerOptions } from './storage-server.ts';
 import { rangeOf, VersionedObjects, type StoredVersion } from './versioned-objects.ts';
 
@@ -69,12 +76,14 @@ export class AzureServer extends StorageServer<AzureRequest> {
   ): StorageAnswer {
     const common = { 'x-ms-request-id': randomUUID(), date: new Date(nowMs).toUTCString() };
     try {
-      if (effect?.kind === 'refuse') throw new StorageRefusal(effect.status, effect.code, effect.message ?? 'Refused.');
+      if (effect?.kind === 'refuse') {
+        throw new StorageServiceError(effect.status, effect.code, effect.message ?? 'Refused.');
+      }
       if (request.container !== 'backups') throw refusal(404, 'ContainerNotFound');
       const answer = this.#route(request, raw, nowMs);
       return { ...answer, headers: { ...answer.headers, ...common } };
     } catch (error) {
-      if (!(error instanceof StorageRefusal)) throw error;
+      if (!(error instanceof StorageServiceError)) throw error;
       const seconds = effect?.kind === 'refuse' ? effect.retryAfterSeconds : undefined;
       const headers = {
         ...common,
@@ -211,8 +220,8 @@ export class AzureServer extends StorageServer<AzureRequest> {
   }
 }
 
-function refusal(status: number, code: string): StorageRefusal {
-  return new StorageRefusal(status, code, `${code}.\nRequestId:1\nTime:0`);
+function refusal(status: number, code: string): StorageServiceError {
+  return new StorageServiceError(status, code, `${code}.\nRequestId:1\nTime:0`);
 }
 
 /** `2026-12-01T08:00:00.1234560Z` */

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { ServerFaultEffect } from './server-faults.ts';
-import { emptyAnswer, StorageRefusal, type StorageAnswer } from './storage-answer.ts';
+import { emptyAnswer, StorageServiceError, type StorageAnswer } from './storage-answer.ts';
 import { StorageServer, type StorageServerOptions } from './storage-server.ts';
 import { rangeOf, VersionedObjects, type StoredVersion } from './versioned-objects.ts';
 
@@ -77,13 +77,15 @@ export class GcsServer extends StorageServer<GcsRequest> {
     { raw, effect, nowMs }: { raw: Buffer; effect: ServerFaultEffect | undefined; nowMs: number },
   ): StorageAnswer {
     try {
-      if (effect?.kind === 'refuse') throw new StorageRefusal(effect.status, effect.code, effect.message ?? 'Refused.');
+      if (effect?.kind === 'refuse') {
+        throw new StorageServiceError(effect.status, effect.code, effect.message ?? 'Refused.');
+      }
       if (request.bucket !== 'backups') {
-        throw new StorageRefusal(404, 'notFound', 'The specified bucket does not exist.');
+        throw new StorageServiceError(404, 'notFound', 'The specified bucket does not exist.');
       }
       return this.#route(request, raw, nowMs);
     } catch (error) {
-      if (!(error instanceof StorageRefusal)) throw error;
+      if (!(error instanceof StorageServiceError)) throw error;
       const { status, code: reason, message } = error;
       const seconds = effect?.kind === 'refuse' ? effect.retryAfterSeconds : undefined;
       const answer =
@@ -122,7 +124,7 @@ export class GcsServer extends StorageServer<GcsRequest> {
         const { body, createdAtUs, checksum } = this.#find(request);
         const part = rangeOf(body, request.headers['range']);
         if (part === undefined) {
-          throw new StorageRefusal(416, 'requestedRangeNotSatisfiable', 'Request range not satisfiable');
+          throw new StorageServiceError(416, 'requestedRangeNotSatisfiable', 'Request range not satisfiable');
         }
         return {
           ...part,
@@ -163,19 +165,19 @@ export class GcsServer extends StorageServer<GcsRequest> {
 
   #find({ key, query }: GcsRequest): StoredVersion {
     const version = this.objects.find(key, query.has('generation') ? Number(query.get('generation')) : undefined);
-    if (version === undefined) throw new StorageRefusal(404, 'notFound', `No such object: backups/${key}`);
+    if (version === undefined) throw new StorageServiceError(404, 'notFound', `No such object: backups/${key}`);
     return version;
   }
 
   #refuseProtected(key: string, nowMs: number): void {
     if (this.objects.isIrreplaceable(key, nowMs)) {
-      throw new StorageRefusal(403, 'retentionPolicyNotMet', 'It is retained.');
+      throw new StorageServiceError(403, 'retentionPolicyNotMet', 'It is retained.');
     }
   }
 
   #write(key: string, body: Buffer, { stated, nowMs }: { stated: string | undefined; nowMs: number }): StoredVersion {
     const checksum = gcsCrc32c(body);
-    if (stated !== checksum) throw new StorageRefusal(400, 'invalid', 'The CRC32C is missing or does not match.');
+    if (stated !== checksum) throw new StorageServiceError(400, 'invalid', 'The CRC32C is missing or does not match.');
     this.#refuseProtected(key, nowMs);
     return this.objects.write({ key, body, checksum }, nowMs);
   }
@@ -188,7 +190,7 @@ export class GcsServer extends StorageServer<GcsRequest> {
       crc32c?: string;
     };
     if (query.get('ifGenerationMatch') === '0' && this.objects.find(name) !== undefined) {
-      throw new StorageRefusal(
+      throw new StorageServiceError(
         412,
         'conditionNotMet',
         'At least one of the pre-conditions you specified did not hold.',
@@ -201,12 +203,12 @@ export class GcsServer extends StorageServer<GcsRequest> {
   /** Bytes that it has already are ignored, a gap is refused, and a finished upload answers with its object. */
   #append({ headers, query }: GcsRequest, raw: Buffer, nowMs: number): StorageAnswer {
     const session = this.sessions.get(query.get('upload_id')!);
-    if (session === undefined) throw new StorageRefusal(404, 'notFound', 'No such upload.');
+    if (session === undefined) throw new StorageServiceError(404, 'notFound', 'No such upload.');
     if (session.done !== undefined) return jsonAnswer(resourceOf(session.done));
     const [, first, total] = /^bytes (?:(\d+)-\d+|\*)\/(\d+|\*)$/.exec(headers['content-range']!)!;
     const offset = Number(first ?? session.stored.length);
     if (offset > session.stored.length || (raw.length % PIECE_UNIT !== 0 && offset + raw.length !== Number(total))) {
-      throw new StorageRefusal(400, 'invalid', 'The piece leaves a gap, or is no multiple of 256 KiB.');
+      throw new StorageServiceError(400, 'invalid', 'The piece leaves a gap, or is no multiple of 256 KiB.');
     }
     session.stored = Buffer.concat([session.stored, raw.subarray(session.stored.length - offset, this.keptBytesMax)]);
     const { length } = session.stored;
@@ -222,7 +224,7 @@ export class GcsServer extends StorageServer<GcsRequest> {
     const { retention } = JSON.parse(raw.toString()) as { retention: { mode: string; retainUntilTime: string } };
     const untilMs = Date.parse(retention.retainUntilTime);
     if (untilMs < (version.lock?.untilMs ?? 0)) {
-      throw new StorageRefusal(403, 'forbidden', 'The retention cannot be reduced.');
+      throw new StorageServiceError(403, 'forbidden', 'The retention cannot be reduced.');
     }
     version.lock = { untilMs, isLocked: retention.mode === 'Locked' };
     return jsonAnswer(resourceOf(version));

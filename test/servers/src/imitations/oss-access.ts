@@ -1,5 +1,5 @@
 import { timingSafeEqual } from 'node:crypto';
-import { StorageRefusal } from './storage-answer.ts';
+import { StorageServiceError } from './storage-answer.ts';
 import type { OssRequest } from './oss-request.ts';
 import { ossCanonicalRequestV4, ossSignatureV1, ossSignatureV4, ossStringToSignV1 } from './oss-signature.ts';
 
@@ -20,7 +20,7 @@ const CLOCK_SKEW_MAX_MS = 15 * 60_000;
 const V4_HEADER =
   /^OSS4-HMAC-SHA256 Credential=([^/]+)\/(\d{8})\/([^/]+)\/([^/]+)\/aliyun_v4_request,\s*(?:AdditionalHeaders=([^,]*),\s*)?Signature=([0-9a-f]{64})$/;
 
-/** @throws StorageRefusal unless one of the accounts signed this exact request recently and has permission for the operation. */
+/** @throws StorageServiceError unless one of the accounts signed this exact request recently and has permission for the operation. */
 export function checkOssAccess(
   request: OssRequest,
   context: {
@@ -31,10 +31,16 @@ export function checkOssAccess(
   },
 ): void {
   const header = request.headers['authorization'];
-  if (header === undefined) throw new StorageRefusal(403, 'AccessDenied', 'You have no right to access this object.');
+  if (header === undefined) {
+    throw new StorageServiceError(403, 'AccessDenied', 'You have no right to access this object.');
+  }
   const account = header.startsWith('OSS4-') ? checkV4(request, header, context) : checkV1(request, header, context);
   if (account.denied?.some((operation) => operation === '*' || operation === request.operation) === true) {
-    throw new StorageRefusal(403, 'AccessDenied', 'You have no right to access this object because of bucket acl.');
+    throw new StorageServiceError(
+      403,
+      'AccessDenied',
+      'You have no right to access this object because of bucket acl.',
+    );
   }
 }
 
@@ -56,7 +62,7 @@ function checkV4(request: OssRequest, header: string, context: Context): OssAcco
   const [, keyId = '', date = '', region = '', product = '', additional = '', given = ''] = match;
   const account = findAccount(keyId, request, context);
   if (region !== context.region || product !== 'oss') {
-    throw new StorageRefusal(400, 'InvalidArgument', `Invalid signing region in Authorization header.`, {
+    throw new StorageServiceError(400, 'InvalidArgument', `Invalid signing region in Authorization header.`, {
       ArgumentName: 'Region',
       ArgumentValue: region,
     });
@@ -79,13 +85,13 @@ function findAccount(keyId: string, request: OssRequest, { accounts, nowMs }: Co
   const account = accounts.find(({ accessKeyId }) => accessKeyId === keyId);
   if (account === undefined) {
     const message = 'The OSS Access Key Id you provided does not exist in our records.';
-    throw new StorageRefusal(403, 'InvalidAccessKeyId', message, { OSSAccessKeyId: keyId });
+    throw new StorageServiceError(403, 'InvalidAccessKeyId', message, { OSSAccessKeyId: keyId });
   }
   if (account.securityToken !== request.headers['x-oss-security-token']) {
-    throw new StorageRefusal(403, 'InvalidSecurityToken', 'The security token you provided is invalid.');
+    throw new StorageServiceError(403, 'InvalidSecurityToken', 'The security token you provided is invalid.');
   }
   if (account.expiresAtMs !== undefined && account.expiresAtMs <= nowMs) {
-    throw new StorageRefusal(403, 'SecurityTokenExpired', 'The security token you provided has expired.');
+    throw new StorageServiceError(403, 'SecurityTokenExpired', 'The security token you provided has expired.');
   }
   return account;
 }
@@ -93,7 +99,7 @@ function findAccount(keyId: string, request: OssRequest, { accounts, nowMs }: Co
 function checkClock(signedAtMs: number, nowMs: number): void {
   if (Math.abs(signedAtMs - nowMs) <= CLOCK_SKEW_MAX_MS) return;
   const message = 'The difference between the request time and the current time is too large.';
-  throw new StorageRefusal(403, 'RequestTimeTooSkewed', message, {
+  throw new StorageServiceError(403, 'RequestTimeTooSkewed', message, {
     RequestTime: Number.isNaN(signedAtMs) ? '' : new Date(signedAtMs).toISOString(),
     ServerTime: new Date(nowMs).toISOString(),
   });
@@ -105,9 +111,12 @@ function compare(given: string, right: string, signed: string): void {
   if (left.length === expected.length && timingSafeEqual(left, expected)) return;
   const message =
     'The request signature we calculated does not match the signature you provided. Check your key and signing method.';
-  throw new StorageRefusal(403, 'SignatureDoesNotMatch', message, { SignatureProvided: given, StringToSign: signed });
+  throw new StorageServiceError(403, 'SignatureDoesNotMatch', message, {
+    SignatureProvided: given,
+    StringToSign: signed,
+  });
 }
 
-function badHeader(): StorageRefusal {
-  return new StorageRefusal(400, 'InvalidArgument', 'Authorization header is invalid.');
+function badHeader(): StorageServiceError {
+  return new StorageServiceError(400, 'InvalidArgument', 'Authorization header is invalid.');
 }

@@ -1,4 +1,4 @@
-import { element, StorageRefusal, xmlAnswer, type StorageAnswer } from './storage-answer.ts';
+import { element, StorageServiceError, xmlAnswer, type StorageAnswer } from './storage-answer.ts';
 import type { OssContext, OssRoute } from './oss-object-routes.ts';
 import type { OssUpload } from './oss-state.ts';
 
@@ -110,7 +110,7 @@ function bucketInfo({ bucket }: OssContext): StorageAnswer {
 
 function bucketWorm({ bucket, nowMs }: OssContext): StorageAnswer {
   if (bucket.worm === undefined) {
-    throw new StorageRefusal(404, 'NoSuchWORMConfiguration', 'The WORM Configuration does not exist.');
+    throw new StorageServiceError(404, 'NoSuchWORMConfiguration', 'The WORM Configuration does not exist.');
   }
   return xmlAnswer('WormConfiguration', [
     element('WormId', '1666E2CFB2B3418****'),
@@ -122,7 +122,7 @@ function bucketWorm({ bucket, nowMs }: OssContext): StorageAnswer {
 
 function bucketLifecycle({ bucket }: OssContext): StorageAnswer {
   if (bucket.lifecycle.length === 0) {
-    throw new StorageRefusal(404, 'NoSuchLifecycle', 'No Row found in Lifecycle Table.');
+    throw new StorageServiceError(404, 'NoSuchLifecycle', 'No Row found in Lifecycle Table.');
   }
   const days = (name: string, inner: string): string => `<${name}>${inner}</${name}>`;
   return xmlAnswer(
@@ -151,7 +151,7 @@ function bucketLifecycle({ bucket }: OssContext): StorageAnswer {
 function pageSize(given: string | undefined, byDefault: number): number {
   const size = given === undefined ? byDefault : Number(given);
   if (Number.isInteger(size) && size >= 1 && size <= 1000) return size;
-  throw new StorageRefusal(400, 'InvalidArgument', 'Argument max-keys must be an integer between 1 and 1000.');
+  throw new StorageServiceError(400, 'InvalidArgument', 'Argument max-keys must be an integer between 1 and 1000.');
 }
 
 function nameEncoder(encodingType: string | undefined): (name: string) => string {
@@ -160,7 +160,9 @@ function nameEncoder(encodingType: string | undefined): (name: string) => string
 
 function tokenIndex(keys: readonly string[], token: string): number {
   const key = Buffer.from(token, 'base64').toString();
-  if (key === '') throw new StorageRefusal(400, 'InvalidArgument', 'The continuation token provided is incorrect.');
+  if (key === '') {
+    throw new StorageServiceError(400, 'InvalidArgument', 'The continuation token provided is incorrect.');
+  }
   return firstIndex(keys, (candidate) => !isAfter(key, candidate));
 }
 

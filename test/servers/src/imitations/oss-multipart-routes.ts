@@ -3,7 +3,7 @@ import {
   element,
   elementsOf,
   emptyAnswer,
-  StorageRefusal,
+  StorageServiceError,
   unescapeXml,
   xmlAnswer,
   type StorageAnswer,
@@ -47,7 +47,11 @@ function uploadPart({ request, bucket, nowMs }: OssContext): StorageAnswer {
   const upload = uploadOf({ request, bucket });
   const partNumber = Number(request.query.get('partNumber'));
   if (!Number.isInteger(partNumber) || partNumber < 1 || partNumber > 10_000) {
-    throw new StorageRefusal(400, 'InvalidArgument', 'Part number must be an integer between 1 and 10000, inclusive.');
+    throw new StorageServiceError(
+      400,
+      'InvalidArgument',
+      'Part number must be an integer between 1 and 10000, inclusive.',
+    );
   }
   checkBodyMd5(request);
   const md5 = ossMd5(request.body);
@@ -66,22 +70,26 @@ function complete({ request, bucket, nowMs }: OssContext): StorageAnswer {
   const numbers = elementsOf(text, 'PartNumber').map(Number);
   const etags = elementsOf(text, 'ETag').map((etag) => unescapeXml(etag).replaceAll('"', ''));
   if (numbers.length === 0 || numbers.length !== etags.length) {
-    throw new StorageRefusal(400, 'MalformedXML', 'The XML you provided was not well-formed or did not validate.');
+    throw new StorageServiceError(400, 'MalformedXML', 'The XML you provided was not well-formed or did not validate.');
   }
   const chosen = numbers.map((partNumber, index) => {
     if (index > 0 && partNumber <= numbers[index - 1]!) {
-      throw new StorageRefusal(400, 'InvalidPartOrder', 'The list of parts was not in ascending order.');
+      throw new StorageServiceError(400, 'InvalidPartOrder', 'The list of parts was not in ascending order.');
     }
     const part = upload.parts.get(partNumber);
     if (part === undefined || part.etag !== etags[index]) {
       const message =
         'One or more of the specified parts could not be found or the specified entity tag might not match.';
-      throw new StorageRefusal(400, 'InvalidPart', message, { PartNumber: String(partNumber) });
+      throw new StorageServiceError(400, 'InvalidPart', message, { PartNumber: String(partNumber) });
     }
     return part;
   });
   if (chosen.slice(0, -1).some(({ body }) => body.length < PART_BYTES_MIN)) {
-    throw new StorageRefusal(400, 'EntityTooSmall', 'Your proposed upload is smaller than the minimum allowed size.');
+    throw new StorageServiceError(
+      400,
+      'EntityTooSmall',
+      'Your proposed upload is smaller than the minimum allowed size.',
+    );
   }
   refuseOverwrite(request, bucket);
   refuseImmutable(bucket, upload.key, nowMs);
@@ -133,5 +141,5 @@ function uploadOf({ request, bucket }: Pick<OssContext, 'request' | 'bucket'>): 
   if (upload !== undefined && upload.key === request.key) return upload;
   const message =
     'The specified upload does not exist. The upload ID may be invalid, or the upload may have been aborted or completed.';
-  throw new StorageRefusal(404, 'NoSuchUpload', message);
+  throw new StorageServiceError(404, 'NoSuchUpload', message);
 }

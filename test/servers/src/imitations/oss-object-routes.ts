@@ -2,7 +2,7 @@ import {
   element,
   elementsOf,
   emptyAnswer,
-  StorageRefusal,
+  StorageServiceError,
   unescapeXml,
   xmlAnswer,
   type StorageAnswer,
@@ -54,7 +54,7 @@ function getObject({ request, bucket }: OssContext): StorageAnswer {
   const found = parseRange(range, version.body.length);
   if (found === undefined || (found.clipped && !standard)) {
     if (found === undefined && standard) {
-      throw new StorageRefusal(416, 'InvalidRange', 'The requested range cannot be satisfied');
+      throw new StorageServiceError(416, 'InvalidRange', 'The requested range cannot be satisfied');
     }
     return whole;
   }
@@ -78,14 +78,14 @@ function deleteObject({ request, bucket, nowMs }: OssContext): StorageAnswer {
 
 function deleteMultipleObjects({ request, bucket, nowMs }: OssContext): StorageAnswer {
   if (request.headers['content-md5'] === undefined) {
-    throw new StorageRefusal(400, 'MissingArgument', 'Missing Some Required Arguments.', {
+    throw new StorageServiceError(400, 'MissingArgument', 'Missing Some Required Arguments.', {
       ArgumentName: 'Content-MD5',
     });
   }
   checkBodyMd5(request);
   const keys = elementsOf(request.body.toString(), 'Key').map(unescapeXml);
   if (keys.length === 0 || keys.length > 1000) {
-    throw new StorageRefusal(400, 'MalformedXML', 'The XML you provided was not well-formed or did not validate.');
+    throw new StorageServiceError(400, 'MalformedXML', 'The XML you provided was not well-formed or did not validate.');
   }
   const gone = keys.filter((key) => !isImmutable(bucket, key, nowMs));
   for (const key of gone) bucket.remove(key, nowMs);
@@ -98,19 +98,19 @@ function deleteMultipleObjects({ request, bucket, nowMs }: OssContext): StorageA
 
 export function keyOf(request: OssRequest): string {
   if (request.key === undefined) {
-    throw new StorageRefusal(400, 'InvalidObjectName', 'The specified object is not valid.');
+    throw new StorageServiceError(400, 'InvalidObjectName', 'The specified object is not valid.');
   }
   return request.key;
 }
 
-/** @throws StorageRefusal FileAlreadyExists. With versioning OSS ignores the header: both versions are kept. */
+/** @throws StorageServiceError FileAlreadyExists. With versioning OSS ignores the header: both versions are kept. */
 export function refuseOverwrite(request: OssRequest, bucket: OssBucket): void {
   const asked = request.headers['x-oss-forbid-overwrite'];
   if (asked !== undefined && asked !== 'true' && asked !== 'false') {
-    throw new StorageRefusal(400, 'InvalidArgument', 'x-oss-forbid-overwrite is invalid.');
+    throw new StorageServiceError(400, 'InvalidArgument', 'x-oss-forbid-overwrite is invalid.');
   }
   if (asked !== 'true' || bucket.versioning !== undefined || bucket.current(keyOf(request)) === undefined) return;
-  throw new StorageRefusal(
+  throw new StorageServiceError(
     409,
     'FileAlreadyExists',
     'The object you specified already exists and can not be overwritten.',
@@ -120,17 +120,17 @@ export function refuseOverwrite(request: OssRequest, bucket: OssBucket): void {
   );
 }
 
-/** @throws StorageRefusal InvalidDigest when the body does not match the client's checksum. */
+/** @throws StorageServiceError InvalidDigest when the body does not match the client's checksum. */
 export function checkBodyMd5({ headers, body }: OssRequest): void {
   const stated = headers['content-md5'];
   if (stated === undefined || stated === ossMd5(body).toString('base64')) return;
-  throw new StorageRefusal(400, 'InvalidDigest', 'The Content-MD5 you specified was invalid.');
+  throw new StorageServiceError(400, 'InvalidDigest', 'The Content-MD5 you specified was invalid.');
 }
 
-/** @throws StorageRefusal FileImmutable while the bucket's retention policy covers the object. */
+/** @throws StorageServiceError FileImmutable while the bucket's retention policy covers the object. */
 export function refuseImmutable(bucket: OssBucket, key: string, nowMs: number): void {
   if (!isImmutable(bucket, key, nowMs)) return;
-  throw new StorageRefusal(409, 'FileImmutable', 'The object you specified is immutable.');
+  throw new StorageServiceError(409, 'FileImmutable', 'The object you specified is immutable.');
 }
 
 export function versionHeaders(bucket: OssBucket, version: OssVersion): Record<string, string> {
@@ -149,11 +149,11 @@ export function chosenVersion(request: OssRequest, bucket: OssBucket): OssVersio
   const version =
     id === undefined ? bucket.current(key) : bucket.versions(key).find(({ versionId }) => versionId === id);
   if (version === undefined) {
-    throw new StorageRefusal(404, 'NoSuchKey', 'The specified key does not exist.', { Key: keyOf(request) });
+    throw new StorageServiceError(404, 'NoSuchKey', 'The specified key does not exist.', { Key: keyOf(request) });
   }
   const expected = request.headers['if-match'];
   if (expected !== undefined && expected.replaceAll('"', '') !== version.etag) {
-    throw new StorageRefusal(
+    throw new StorageServiceError(
       412,
       'PreconditionFailed',
       'At least one of the pre-conditions you specified did not hold.',

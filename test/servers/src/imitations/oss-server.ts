@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { checkOssAccess, type OssAccount, type OssSignatureVersion } from './oss-access.ts';
-import { element, emptyAnswer, type StorageAnswer, StorageRefusal, xmlAnswer } from './storage-answer.ts';
+import { element, emptyAnswer, type StorageAnswer, StorageServiceError, xmlAnswer } from './storage-answer.ts';
 import { withWrongBit, type OssFaultEffect } from './oss-faults.ts';
 import { LIST_ROUTES } from './oss-list-routes.ts';
 import { MULTIPART_ROUTES } from './oss-multipart-routes.ts';
@@ -81,7 +81,7 @@ export class OssServer extends StorageServer<OssRequest, OssFaultEffect> {
       const checksum = effect?.kind === 'wrong-checksum' ? { 'x-oss-hash-crc64ecma': '1' } : {};
       return { ...answer, headers: { ...common, ...answer.headers, ...checksum } };
     } catch (error) {
-      if (!(error instanceof StorageRefusal)) throw error;
+      if (!(error instanceof StorageServiceError)) throw error;
       const host = request.headers['host'] ?? '';
       const answer = ossRefusalAnswer(error, { head: request.method === 'HEAD', requestId, host });
       const wait =
@@ -94,14 +94,18 @@ export class OssServer extends StorageServer<OssRequest, OssFaultEffect> {
 
   #route(request: OssRequest, effect: OssFaultEffect | undefined, nowMs: number): StorageAnswer {
     if (effect?.kind === 'refuse') {
-      throw new StorageRefusal(effect.status, effect.code, effect.message ?? 'As the test wants it.');
+      throw new StorageServiceError(effect.status, effect.code, effect.message ?? 'As the test wants it.');
     }
     const versions = this.#options.signatures ?? ['V1', 'V4'];
     checkOssAccess(request, { accounts: this.accounts, region: this.region, nowMs, versions });
     const bucket = this.#bucketOf(request);
     const route = ROUTES[request.operation];
     if (route === undefined) {
-      throw new StorageRefusal(405, 'MethodNotAllowed', 'The specified method is not allowed against this resource.');
+      throw new StorageServiceError(
+        405,
+        'MethodNotAllowed',
+        'The specified method is not allowed against this resource.',
+      );
     }
     if (effect?.kind !== 'damage-stored') return route({ request, bucket, nowMs });
     const { 'content-md5': _stated, ...headers } = request.headers;
@@ -112,13 +116,13 @@ export class OssServer extends StorageServer<OssRequest, OssFaultEffect> {
     const bucket = name === undefined ? undefined : this.#buckets.get(name);
     if (bucket === undefined) {
       const details = name === undefined ? {} : { BucketName: name };
-      throw new StorageRefusal(404, 'NoSuchBucket', 'The specified bucket does not exist.', details);
+      throw new StorageServiceError(404, 'NoSuchBucket', 'The specified bucket does not exist.', details);
     }
     if (bucket.region === this.region) return bucket;
     const message =
       'The bucket you are attempting to access must be addressed using the specified endpoint. ' +
       'Please send all future requests to this endpoint.';
-    throw new StorageRefusal(403, 'AccessDenied', message, {
+    throw new StorageServiceError(403, 'AccessDenied', message, {
       Bucket: bucket.name,
       Endpoint: `oss-${bucket.region}.aliyuncs.com`,
     });
@@ -127,7 +131,7 @@ export class OssServer extends StorageServer<OssRequest, OssFaultEffect> {
 
 /** Returns the response for an error: its code and the request's id. For a HEAD there is no body, and `x-oss-err` holds everything. */
 function ossRefusalAnswer(
-  { status, code, message, details }: StorageRefusal,
+  { status, code, message, details }: StorageServiceError,
   { head, requestId, host }: { head: boolean; requestId: string; host: string },
 ): StorageAnswer {
   const elements = [element('Code', code), element('Message', message), element('RequestId', requestId)];

@@ -1,6 +1,13 @@
 import { checkBodyMd5, chosenVersion, type OssContext, type OssRoute } from './oss-object-routes.ts';
 import type { OssVersion } from './oss-state.ts';
-import { element, elementsOf, emptyAnswer, StorageRefusal, xmlAnswer, type StorageAnswer } from './storage-answer.ts';
+import {
+  element,
+  elementsOf,
+  emptyAnswer,
+  StorageServiceError,
+  xmlAnswer,
+  type StorageAnswer,
+} from './storage-answer.ts';
 
 /** Versions, and the locks of single objects that OSS calls ObjectWorm. */
 export const VERSION_ROUTES: Readonly<Record<string, OssRoute>> = {
@@ -58,7 +65,7 @@ function entryOf(
 
 function objectWorm({ bucket }: OssContext): StorageAnswer {
   if (bucket.objectWorm === undefined) {
-    throw new StorageRefusal(404, 'NoSuchObjectWormConfiguration', 'The ObjectWorm configuration does not exist.');
+    throw new StorageServiceError(404, 'NoSuchObjectWormConfiguration', 'The ObjectWorm configuration does not exist.');
   }
   const { days } = bucket.objectWorm;
   const rule = `<Rule><DefaultRetention>${element('Mode', 'COMPLIANCE')}${element('Days', days ?? 0)}</DefaultRetention></Rule>`;
@@ -71,7 +78,7 @@ function objectWorm({ bucket }: OssContext): StorageAnswer {
 function getRetention({ request, bucket }: OssContext): StorageAnswer {
   const { retainUntilMs } = chosenVersion(request, bucket);
   if (retainUntilMs === undefined) {
-    throw new StorageRefusal(404, 'NoSuchObjectRetention', 'The object has no retention.');
+    throw new StorageServiceError(404, 'NoSuchObjectRetention', 'The object has no retention.');
   }
   return xmlAnswer('Retention', [
     element('Mode', 'COMPLIANCE'),
@@ -87,7 +94,7 @@ function putRetention({ request, bucket, nowMs }: OssContext): StorageAnswer {
   const retainUntilMs = Date.parse(elementsOf(text, 'RetainUntilDate')[0] ?? '');
   const isValid = elementsOf(text, 'Mode')[0] === 'COMPLIANCE' && request.headers['content-md5'] !== undefined;
   if (bucket.objectWorm === undefined || !isValid || !(retainUntilMs >= Math.max(nowMs, version.retainUntilMs ?? 0))) {
-    throw new StorageRefusal(400, 'InvalidArgument', 'The retention cannot be set.');
+    throw new StorageServiceError(400, 'InvalidArgument', 'The retention cannot be set.');
   }
   version.retainUntilMs = retainUntilMs;
   return emptyAnswer(200);

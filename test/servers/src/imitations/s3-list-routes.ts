@@ -1,4 +1,4 @@
-import { element, xmlAnswer, StorageRefusal, type StorageAnswer } from './storage-answer.ts';
+import { element, xmlAnswer, StorageServiceError, type StorageAnswer } from './storage-answer.ts';
 import type { S3Context, S3Route } from './s3-object-routes.ts';
 
 export const S3_LIST_ROUTES: Readonly<Record<string, S3Route>> = {
@@ -59,7 +59,7 @@ function toToken(key: string): string {
 function fromToken(token: string): string {
   const key = Buffer.from(token, 'base64').toString();
   if (toToken(key) === token) return key;
-  throw new StorageRefusal(400, 'InvalidArgument', 'The continuation token provided is incorrect');
+  throw new StorageServiceError(400, 'InvalidArgument', 'The continuation token provided is incorrect');
 }
 
 function listUploads({ request, bucket }: S3Context): StorageAnswer {
@@ -96,7 +96,7 @@ function getObjectLock({ bucket }: S3Context): StorageAnswer {
   const { defaultLock } = bucket;
   if (defaultLock === undefined) {
     const message = 'Object Lock configuration does not exist for this bucket';
-    throw new StorageRefusal(404, 'ObjectLockConfigurationNotFoundError', message);
+    throw new StorageServiceError(404, 'ObjectLockConfigurationNotFoundError', message);
   }
   const retention = `${element('Mode', defaultLock.mode)}${element('Days', defaultLock.days)}`;
   return xmlAnswer('ObjectLockConfiguration', [
@@ -107,7 +107,7 @@ function getObjectLock({ bucket }: S3Context): StorageAnswer {
 
 function getLifecycle({ bucket }: S3Context): StorageAnswer {
   if (bucket.lifecycle.length === 0) {
-    throw new StorageRefusal(404, 'NoSuchLifecycleConfiguration', 'The lifecycle configuration does not exist');
+    throw new StorageServiceError(404, 'NoSuchLifecycleConfiguration', 'The lifecycle configuration does not exist');
   }
   const rules = bucket.lifecycle.map(({ id, prefix, expireAfterDays, abortUploadsAfterDays }) => {
     const expiry = expireAfterDays === undefined ? '' : `<Expiration>${element('Days', expireAfterDays)}</Expiration>`;

@@ -5,7 +5,7 @@ import {
   emptyAnswer,
   unescapeXml,
   xmlAnswer,
-  StorageRefusal,
+  StorageServiceError,
   type StorageAnswer,
 } from './storage-answer.ts';
 import { keyOf, type S3Context, type S3Route } from './s3-object-routes.ts';
@@ -41,7 +41,11 @@ function uploadPart(context: S3Context): StorageAnswer {
   const upload = uploadOf(context);
   const partNumber = Number(request.query.get('partNumber'));
   if (!Number.isInteger(partNumber) || partNumber < 1 || partNumber > PART_NUMBER_MAX) {
-    throw new StorageRefusal(400, 'InvalidArgument', 'Part number must be an integer between 1 and 10000, inclusive');
+    throw new StorageServiceError(
+      400,
+      'InvalidArgument',
+      'Part number must be an integer between 1 and 10000, inclusive',
+    );
   }
   const etag = `"${md5(request.body).toString('hex')}"`;
   const checksums = checksumHeaders(request);
@@ -59,17 +63,23 @@ function completeUpload(context: S3Context): StorageAnswer {
   const parts = listed.map(({ partNumber, etag }, index) => {
     const part = upload.parts.get(partNumber);
     if (index > 0 && partNumber <= listed[index - 1]!.partNumber) {
-      throw new StorageRefusal(400, 'InvalidPartOrder', 'The list of parts was not in ascending order.');
+      throw new StorageServiceError(400, 'InvalidPartOrder', 'The list of parts was not in ascending order.');
     }
     if (part === undefined || part.etag !== etag) {
-      throw new StorageRefusal(400, 'InvalidPart', 'One or more of the specified parts could not be found.');
+      throw new StorageServiceError(400, 'InvalidPart', 'One or more of the specified parts could not be found.');
     }
     if (index < listed.length - 1 && part.body.length < PART_BYTES_MIN) {
-      throw new StorageRefusal(400, 'EntityTooSmall', 'Your proposed upload is smaller than the minimum allowed size');
+      throw new StorageServiceError(
+        400,
+        'EntityTooSmall',
+        'Your proposed upload is smaller than the minimum allowed size',
+      );
     }
     return part;
   });
-  if (parts.length === 0) throw new StorageRefusal(400, 'MalformedXML', 'The XML you provided was not well-formed');
+  if (parts.length === 0) {
+    throw new StorageServiceError(400, 'MalformedXML', 'The XML you provided was not well-formed');
+  }
   const body = Buffer.concat(parts.map((part) => part.body));
   const sums = Buffer.concat(parts.map((part) => md5(part.body)));
   const etag = `"${md5(sums).toString('hex')}-${parts.length}"`;
@@ -111,7 +121,7 @@ function listParts(context: S3Context): StorageAnswer {
 function uploadOf({ request, bucket }: S3Context): S3Upload {
   const upload = bucket.uploads.get(request.query.get('uploadId') ?? '');
   if (upload !== undefined && upload.key === keyOf(request)) return upload;
-  throw new StorageRefusal(404, 'NoSuchUpload', 'The specified multipart upload does not exist.');
+  throw new StorageServiceError(404, 'NoSuchUpload', 'The specified multipart upload does not exist.');
 }
 
 function md5(body: Uint8Array): Buffer {

@@ -4,7 +4,7 @@ import {
   emptyAnswer,
   unescapeXml,
   xmlAnswer,
-  StorageRefusal,
+  StorageServiceError,
   type StorageAnswer,
 } from './storage-answer.ts';
 import { checksumHeaders } from './s3-payload.ts';
@@ -35,7 +35,7 @@ function putObject(context: S3Context): StorageAnswer {
   checkCondition(context);
   const { headers } = request;
   if (bucket.defaultLock !== undefined && headers['content-md5'] === undefined && !hasChecksum(request)) {
-    throw new StorageRefusal(
+    throw new StorageServiceError(
       400,
       'InvalidRequest',
       'Content-MD5 HTTP header is required for Put Object requests with Object Lock parameters',
@@ -57,7 +57,7 @@ function getObject({ request, bucket }: S3Context): StorageAnswer {
   if (range === undefined) return { status: 200, headers, body: object.body };
   const found = parseRange(range, object.body.length);
   if (found === undefined) {
-    throw new StorageRefusal(416, 'InvalidRange', 'The requested range is not satisfiable', {
+    throw new StorageServiceError(416, 'InvalidRange', 'The requested range is not satisfiable', {
       ActualObjectSize: String(object.body.length),
     });
   }
@@ -73,7 +73,7 @@ function headObject({ request, bucket }: S3Context): StorageAnswer {
 
 function deleteObject({ request, bucket, nowMs }: S3Context): StorageAnswer {
   const key = keyOf(request);
-  if (isLocked(bucket.object(key), nowMs)) throw new StorageRefusal(403, 'AccessDenied', LOCKED);
+  if (isLocked(bucket.object(key), nowMs)) throw new StorageServiceError(403, 'AccessDenied', LOCKED);
   bucket.remove(key);
   return emptyAnswer(204);
 }
@@ -82,12 +82,12 @@ const LOCKED = 'Access Denied because object protected by object lock.';
 
 function deleteObjects({ request, bucket, nowMs }: S3Context): StorageAnswer {
   if (request.headers['content-md5'] === undefined && !hasChecksum(request)) {
-    throw new StorageRefusal(400, 'InvalidRequest', 'Missing required header for this request: Content-MD5');
+    throw new StorageServiceError(400, 'InvalidRequest', 'Missing required header for this request: Content-MD5');
   }
   const xml = request.body.toString();
   const keys = elementsOf(xml, 'Key').map(unescapeXml);
   if (keys.length === 0 || keys.length > 1000) {
-    throw new StorageRefusal(400, 'MalformedXML', 'The XML you provided was not well-formed or did not validate.');
+    throw new StorageServiceError(400, 'MalformedXML', 'The XML you provided was not well-formed or did not validate.');
   }
   const quiet = elementsOf(xml, 'Quiet')[0] === 'true';
   const results = keys.map((key) => {
@@ -105,34 +105,44 @@ function deleteObjects({ request, bucket, nowMs }: S3Context): StorageAnswer {
 
 export function keyOf(request: S3Request): string {
   if (request.key !== undefined) return request.key;
-  throw new StorageRefusal(405, 'MethodNotAllowed', 'The specified method is not allowed against this resource.');
+  throw new StorageServiceError(405, 'MethodNotAllowed', 'The specified method is not allowed against this resource.');
 }
 
 function checkCondition({ request, bucket, conditions }: S3Context): void {
   if (request.headers['if-none-match'] === undefined || conditions === 'ignored') return;
   if (conditions === 'refused') {
-    throw new StorageRefusal(
+    throw new StorageServiceError(
       501,
       'NotImplemented',
       'A header you provided implies functionality that is not implemented.',
     );
   }
   if (bucket.object(keyOf(request)) === undefined) return;
-  throw new StorageRefusal(412, 'PreconditionFailed', 'At least one of the pre-conditions you specified did not hold', {
-    Condition: 'If-None-Match',
-  });
+  throw new StorageServiceError(
+    412,
+    'PreconditionFailed',
+    'At least one of the pre-conditions you specified did not hold',
+    {
+      Condition: 'If-None-Match',
+    },
+  );
 }
 
 function currentOf(request: S3Request, bucket: S3Bucket): S3Object {
   const object = bucket.object(keyOf(request));
   if (object === undefined) {
-    throw new StorageRefusal(404, 'NoSuchKey', 'The specified key does not exist.', { Key: keyOf(request) });
+    throw new StorageServiceError(404, 'NoSuchKey', 'The specified key does not exist.', { Key: keyOf(request) });
   }
   const expected = request.headers['if-match'];
   if (expected === undefined || expected === object.etag) return object;
-  throw new StorageRefusal(412, 'PreconditionFailed', 'At least one of the pre-conditions you specified did not hold', {
-    Condition: 'If-Match',
-  });
+  throw new StorageServiceError(
+    412,
+    'PreconditionFailed',
+    'At least one of the pre-conditions you specified did not hold',
+    {
+      Condition: 'If-Match',
+    },
+  );
 }
 
 function objectHeaders({ etag, modifiedAtMs, lock, encryption }: S3Object): Record<string, string> {

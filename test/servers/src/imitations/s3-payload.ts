@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import type { S3Request } from './s3-request.ts';
 import { s3ChunkStringToSign, s3Sign, sha256Hex, type S3Scope } from './s3-signature.ts';
-import { StorageRefusal } from './storage-answer.ts';
+import { StorageServiceError } from './storage-answer.ts';
 
 /** Values from the signature of the request header, needed for the signatures of the chunks. */
 export interface PayloadSignature {
@@ -16,13 +16,13 @@ export interface PayloadSignature {
  * Verifies a payload against the header: the signed SHA-256, the signatures of the chunks, Content-MD5 and `x-amz-checksum-*`, the latter
  * also as a trailer.
  * @returns the request with its body extracted from the chunks.
- * @throws StorageRefusal with S3's wording.
+ * @throws StorageServiceError with S3's wording.
  */
 export function checkPayload(request: S3Request, raw: Buffer, signed: PayloadSignature): S3Request {
   const stated = request.headers['x-amz-content-sha256'] ?? '';
   const checked = stated.startsWith('STREAMING-') ? readChunks(request, raw, signed) : { ...request, body: raw };
   if (!stated.startsWith('STREAMING-') && stated !== 'UNSIGNED-PAYLOAD' && sha256Hex(raw) !== stated) {
-    throw new StorageRefusal(
+    throw new StorageServiceError(
       400,
       'XAmzContentSHA256Mismatch',
       "The provided 'x-amz-content-sha256' header does not match what was computed.",
@@ -51,7 +51,7 @@ function readChunks(request: S3Request, raw: Buffer, signed: PayloadSignature): 
     if (withSignatures) {
       const expected = s3Sign(signed.signingKey, s3ChunkStringToSign(chunk, { ...signed, previous }));
       if (given !== expected) {
-        throw new StorageRefusal(403, 'SignatureDoesNotMatch', 'The signature of a chunk is wrong.');
+        throw new StorageServiceError(403, 'SignatureDoesNotMatch', 'The signature of a chunk is wrong.');
       }
       previous = expected;
     }
@@ -73,7 +73,7 @@ function trailersOf(text: string): Record<string, string> {
 function checkMd5({ headers, body }: S3Request): void {
   const stated = headers['content-md5'];
   if (stated === undefined || stated === createHash('md5').update(body).digest('base64')) return;
-  throw new StorageRefusal(400, 'BadDigest', 'The Content-MD5 you specified did not match what we received.');
+  throw new StorageServiceError(400, 'BadDigest', 'The Content-MD5 you specified did not match what we received.');
 }
 
 /** Checksum functions by header name. */
@@ -99,12 +99,12 @@ function checkChecksums({ headers, body }: S3Request): void {
   for (const [name, compute] of Object.entries(CHECKSUMS)) {
     const stated = headers[name];
     if (stated === undefined || stated === compute(body)) continue;
-    throw new StorageRefusal(400, 'BadDigest', `The ${name} you specified did not match the calculated checksum.`);
+    throw new StorageServiceError(400, 'BadDigest', `The ${name} you specified did not match the calculated checksum.`);
   }
 }
 
-function incompleteBody(): StorageRefusal {
-  return new StorageRefusal(
+function incompleteBody(): StorageServiceError {
+  return new StorageServiceError(
     400,
     'IncompleteBody',
     'You did not provide the number of bytes specified by the HTTP header.',

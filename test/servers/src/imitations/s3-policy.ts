@@ -1,5 +1,5 @@
 import type { S3Request } from './s3-request.ts';
-import { elementsOf, StorageRefusal, unescapeXml } from './storage-answer.ts';
+import { elementsOf, StorageServiceError, unescapeXml } from './storage-answer.ts';
 
 /** A policy of IAM. A resource may end in `*`, and statements with a condition are ignored. */
 export interface S3Policy {
@@ -20,7 +20,7 @@ const ACTIONS: Readonly<Record<string, string>> = {
   GetBucketLifecycleConfiguration: 'GetLifecycleConfiguration',
 };
 
-/** @throws StorageRefusal unless a statement allows the request, and none denies it. */
+/** @throws StorageServiceError unless a statement allows the request, and none denies it. */
 export function checkS3Policy({ operation, bucket, key, body }: S3Request, { Statement }: S3Policy): void {
   const action = `s3:${ACTIONS[operation] ?? operation}`;
   const statements = Statement.filter(
@@ -32,7 +32,7 @@ export function checkS3Policy({ operation, bucket, key, body }: S3Request, { Sta
       Resource.endsWith('*') ? arn.startsWith(Resource.slice(0, -1)) : arn === Resource,
     );
     if (matching.length === 0 || matching.some(({ Effect }) => Effect === 'Deny')) {
-      throw new StorageRefusal(403, 'AccessDenied', 'Access Denied');
+      throw new StorageServiceError(403, 'AccessDenied', 'Access Denied');
     }
   }
 }

@@ -11,7 +11,7 @@ import { parseS3Request, type S3Request } from './s3-request.ts';
 import { S3Bucket } from './s3-state.ts';
 import type { ServerFaultEffect } from './server-faults.ts';
 import { StorageServer, type StorageServerOptions } from './storage-server.ts';
-import { element, emptyAnswer, type StorageAnswer, StorageRefusal, xmlAnswer } from './storage-answer.ts';
+import { element, emptyAnswer, type StorageAnswer, StorageServiceError, xmlAnswer } from './storage-answer.ts';
 
 const ROUTES = { ...S3_OBJECT_ROUTES, ...S3_LIST_ROUTES, ...S3_MULTIPART_ROUTES };
 
@@ -81,7 +81,7 @@ export class S3Server extends StorageServer<S3Request> {
       const answer = this.#route(request, asked);
       return { ...answer, headers: { ...common, ...answer.headers } };
     } catch (error) {
-      if (!(error instanceof StorageRefusal)) throw error;
+      if (!(error instanceof StorageServiceError)) throw error;
       const answer = s3RefusalAnswer(error, { head: request.method === 'HEAD', requestId });
       const waitSeconds = effect?.kind === 'refuse' ? effect.retryAfterSeconds : undefined;
       const wait = waitSeconds === undefined ? {} : { 'retry-after': String(waitSeconds) };
@@ -91,18 +91,22 @@ export class S3Server extends StorageServer<S3Request> {
 
   #route(request: S3Request, { raw, effect, nowMs }: Asked): StorageAnswer {
     if (effect?.kind === 'refuse') {
-      throw new StorageRefusal(effect.status, effect.code, effect.message ?? 'As the test wants it.');
+      throw new StorageServiceError(effect.status, effect.code, effect.message ?? 'As the test wants it.');
     }
     const signed = checkS3Access(request, { accounts: this.accounts, region: this.region, nowMs });
     if (request.operation === 'ListBuckets') return FOREIGN_ANSWERS['the list of all buckets']!;
     const bucket = this.#buckets.get(request.bucket);
     if (bucket === undefined) {
       const details = { BucketName: request.bucket };
-      throw new StorageRefusal(404, 'NoSuchBucket', 'The specified bucket does not exist', details);
+      throw new StorageServiceError(404, 'NoSuchBucket', 'The specified bucket does not exist', details);
     }
     const route = ROUTES[request.operation];
     if (route === undefined) {
-      throw new StorageRefusal(405, 'MethodNotAllowed', 'The specified method is not allowed against this resource.');
+      throw new StorageServiceError(
+        405,
+        'MethodNotAllowed',
+        'The specified method is not allowed against this resource.',
+      );
     }
     const checked = checkPayload(request, raw, signed);
     if (this.policy !== undefined) {
@@ -114,7 +118,7 @@ export class S3Server extends StorageServer<S3Request> {
 
 /** Returns the response for an error. For a HEAD it has only a status. */
 function s3RefusalAnswer(
-  { status, code, message, details }: StorageRefusal,
+  { status, code, message, details }: StorageServiceError,
   { head, requestId }: { head: boolean; requestId: string },
 ): StorageAnswer {
   if (head) return emptyAnswer(status);

@@ -6,8 +6,8 @@ export interface StorageAnswer {
 }
 
 /** An error of the service: `code` and `message` as in its documentation. */
-export class StorageRefusal extends Error {
-  override readonly name = 'StorageRefusal';
+export class StorageServiceError extends Error {
+  override readonly name = 'StorageServiceError';
   readonly status: number;
   readonly code: string;
   /** Further elements of the response, such as `Endpoint`. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { startEtcd, type TestEtcd } from '@etcd-ops/test-kit';
-import { Keys, Seat, type CliResult, type RunningCli } from '../../fixture/index.ts';
+import { Keys, UserShell, type CliResult, type RunningCli } from '../../fixture/index.ts';
 import { PATIENT_COMMAND } from '../oracle/new-machine.ts';
 
 export const DELTA_PERIOD_MS = 3_000;
@@ -55,13 +55,13 @@ export class Host implements AsyncDisposable {
   }
 
   async run(words: readonly string[]): Promise<CliResult> {
-    return await this.#seat().run([...words, '--config', this.configFile], PATIENT_COMMAND);
+    return await this.#shell().run([...words, '--config', this.configFile], PATIENT_COMMAND);
   }
 
   startDaemon(): void {
     const flags = ['--http', '127.0.0.1:0', '--delta-snapshot-period', `${DELTA_PERIOD_MS}ms`];
     const { through = [] } = this.#options;
-    this.#runs.push(this.#seat().start(['snapshot', '--config', this.configFile, ...flags], { through }));
+    this.#runs.push(this.#shell().start(['snapshot', '--config', this.configFile, ...flags], { through }));
     this.#isEnabled = true;
   }
 
@@ -100,8 +100,8 @@ export class Host implements AsyncDisposable {
     await this.etcd[Symbol.asyncDispose]();
   }
 
-  #seat(): Seat {
-    return new Seat(this.home, this.#options.variables);
+  #shell(): UserShell {
+    return new UserShell(this.home, this.#options.variables);
   }
 
   /** No key is written twice, so a single row of another history shows in every later state. */

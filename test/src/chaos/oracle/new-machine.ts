@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { initialClusterOf, planMembers, startEtcd, tempDir } from '@etcd-ops/test-kit';
-import { Keys, runCliOk, Seat, startS3Bucket, type S3Bucket, type StoredKey } from '../../fixture/index.ts';
+import { Keys, runCliOk, UserShell, startS3Bucket, type S3Bucket, type StoredKey } from '../../fixture/index.ts';
 
 /** Rounds share the processor, and a command that is killed for its slowness would pass for a false claim. */
 export const PATIENT_COMMAND = { timeoutMs: 420_000 };
@@ -27,9 +27,9 @@ export async function restoreOnNewMachine({ objects, recoveryKey, cluster }: Rem
   await using scratch = tempDir('etcd-ops-oracle-');
   await using s3 = await startS3Bucket();
   for (const [key, object] of objects) s3.bucket.write(key, object);
-  const seat = new Seat(scratch.file('home'), s3.variables);
+  const shell = new UserShell(scratch.file('home'), s3.variables);
   const run = (...words: string[]) =>
-    runCliOk([...words, '--config', scratch.file('config.yaml')], seat.options(PATIENT_COMMAND));
+    runCliOk([...words, '--config', scratch.file('config.yaml')], shell.options(PATIENT_COMMAND));
   const known = ['--bucket', 's3://backups', '--store-endpoint', s3.spec.endpoint];
   if (cluster !== undefined) known.push('--cluster-name', cluster);
   if (recoveryKey !== undefined) {

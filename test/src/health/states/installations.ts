@@ -3,7 +3,7 @@ import { eventually, startNats } from '@etcd-ops/test-kit';
 import { expect } from 'vitest';
 import { AGE_KEY } from '../../fixture/age-keys.ts';
 import { runCli, startProduction, type Production } from '../../fixture/index.ts';
-import type { Seat } from '../../fixture/seat.ts';
+import type { UserShell } from '../../fixture/user-shell.ts';
 import { startService, type ServiceProcess } from '../../fleet/run-services.ts';
 
 const SERVICES = ['scheduler', 'scheduler-2', 'watcher', 'uploader', 'garbage-collector', 'maintainer', 'restorer'];
@@ -13,7 +13,7 @@ export const WAIT = { timeoutMs: 420_000, intervalMs: 500 };
 export interface Installation {
   production: Production;
   /** Returns the shell of the operator. */
-  seat(): Seat;
+  shell(): UserShell;
   /** The flags with which `status` and `check` reach the services. */
   flags: string[];
   uiFlags(): string[];
@@ -33,7 +33,7 @@ export async function startDaemons(owned: AsyncDisposableStack): Promise<Install
   const active = () => hosts.find(({ role }) => role === 'active') ?? production.host('standby');
   return {
     production,
-    seat: () => active().seat,
+    shell: () => active().shell,
     flags: [],
     uiFlags: () => ['--state-dir', active().stateDir],
     metricsUrl: () => Promise.resolve(`${active().httpUrl}/metrics`),
@@ -59,7 +59,7 @@ export async function startFleet(owned: AsyncDisposableStack): Promise<Installat
   const nats = owned.use(
     await startNats({ config: readFileSync(scratch.file('nats', 'accounts.conf'), 'utf8'), access }),
   );
-  const seat = production.newSeat('operator', { ...login('operator'), ...login('operator-ops', 'NATS_OPS') });
+  const shell = production.newSeat('operator', { ...login('operator'), ...login('operator-ops', 'NATS_OPS') });
   const flags = ['--nats', nats.url];
   const cluster = {
     name: 'prod',
@@ -70,7 +70,7 @@ export async function startFleet(owned: AsyncDisposableStack): Promise<Installat
     snapshots: { deltaPeriodMs: 1_000 },
   };
   writeFileSync(scratch.file('clusters.yaml'), JSON.stringify({ clusters: [cluster] }));
-  const applied = await seat.run(['apply', '--config', scratch.file('clusters.yaml'), ...flags]);
+  const applied = await shell.run(['apply', '--config', scratch.file('clusters.yaml'), ...flags]);
   expect(applied.exitCode, applied.stderr).toBe(0);
 
   const notifications = {
@@ -105,7 +105,7 @@ export async function startFleet(owned: AsyncDisposableStack): Promise<Installat
   await production.stored(await eventually(() => hosts[0].keys.revision(), WAIT));
   return {
     production,
-    seat: () => seat,
+    shell: () => shell,
     flags,
     uiFlags: () => [...flags, '--nats-user', 'operator-ops', '--nats-password-file', passwordFile('operator-ops')],
     metricsUrl: async () => `http://${await running.get('scheduler')!.httpAddress()}/metrics`,

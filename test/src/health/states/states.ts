@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { readRetentionRecords } from '@etcd-ops/core';
 import { eventually } from '@etcd-ops/test-kit';
 import { expect } from 'vitest';
-import type { Seat } from '../../fixture/seat.ts';
+import type { UserShell } from '../../fixture/user-shell.ts';
 import { WAIT, type Installation } from './installations.ts';
 import { messagesOf } from './views.ts';
 
@@ -39,8 +39,8 @@ const signalEtcd =
 const signalNats = (signal: string) => (installation: Installation) =>
   Promise.resolve(process.kill(installation.natsPid(), signal));
 
-async function paste(seat: Seat, command: string): Promise<void> {
-  const { exitCode, stderr } = await seat.paste(`${command} --yes`).result;
+async function paste(shell: UserShell, command: string): Promise<void> {
+  const { exitCode, stderr } = await shell.paste(`${command} --yes`).result;
   expect(exitCode, `${command}\n${stderr}`).toBe(0);
 }
 
@@ -68,7 +68,7 @@ export const STATES: readonly State[] = [
         alarm: 'NOSPACE',
       });
     },
-    repair: (installation, command) => paste(installation.seat(), command),
+    repair: (installation, command) => paste(installation.shell(), command),
   },
   {
     name: 'a deletion while the receiver is away',
@@ -86,7 +86,7 @@ export const STATES: readonly State[] = [
       await eventually(() => /"attempt":4.*notify-retried|notify-retried.*"attempt":4/.test(installation.log()), WAIT);
       webhook.isAway = false;
     },
-    repair: ({ production }, command) => paste(production.seat('workstation'), command),
+    repair: ({ production }, command) => paste(production.shell('workstation'), command),
   },
   {
     name: 'a deletion that was meant, over a takeover',
@@ -106,9 +106,12 @@ export const STATES: readonly State[] = [
       await eventually(() => hosts.some(({ role }) => role === 'active'), WAIT);
       await before.restartDaemon();
     },
-    async repair({ production: { store, seat } }) {
+    async repair({ production: { store, shell } }) {
       const { pins } = await readRetentionRecords(store, 'prod');
-      await seat('workstation').run(['unpin', pins.findLast(({ record }) => record.deletion !== undefined)!.record.id]);
+      await shell('workstation').run([
+        'unpin',
+        pins.findLast(({ record }) => record.deletion !== undefined)!.record.id,
+      ]);
     },
   },
   {

@@ -42,7 +42,7 @@ export async function expectMetric(installation: Installation, id: string | unde
 export async function expectEverywhere(installation: Installation, id: string | undefined): Promise<void> {
   await expectMetric(installation, id);
   const ask = async (command: string): Promise<string[]> => {
-    const { stdout, stderr } = await installation.seat().run([command, ...installation.flags, '-o', 'json'], WAIT);
+    const { stdout, stderr } = await installation.shell().run([command, ...installation.flags, '-o', 'json'], WAIT);
     expect(stdout, stderr).not.toBe('');
     // The probes that only `check` makes are no part of the common judgement.
     return idsOf(JSON.parse(stdout) as Listed).filter((found) => !found.startsWith('check-'));

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import { pipeline } from 'node:stream';
 import { findNatsServer } from '@etcd-ops/bus';
 import { programMain } from '@etcd-ops/test-kit';
-import { Seat, startS3Bucket } from '../../fixture/index.ts';
+import { UserShell, startS3Bucket } from '../../fixture/index.ts';
 import { NODE_ADDRESS, OWN_FOLDER, ROOT } from '../../real-node/node-host.ts';
 import type { SshHost } from '../../real-node/ssh-host.ts';
 
@@ -63,13 +63,13 @@ export async function startSurvivors(isVerbose: boolean) {
     },
     /** Returns a function that runs commands on a new workstation, which has run only `init`. */
     async newWorkstation() {
-      const seat = new Seat(`${OWN_FOLDER}/workstation`);
+      const shell = new UserShell(`${OWN_FOLDER}/workstation`);
       const run = async (words: string[], exitCode = 0, env = {}): Promise<string> => {
-        const result = await seat.run(words, { env, timeoutMs: COMMAND_MS_MAX });
+        const result = await shell.run(words, { env, timeoutMs: COMMAND_MS_MAX });
         assert.equal(result.exitCode, exitCode, result.stdout + result.stderr);
         return show(`etcd-ops ${words.join(' ')}`, result.stdout + result.stderr);
       };
-      const config = `${seat.home}/.config/etcd-ops/config.yaml`;
+      const config = `${shell.home}/.config/etcd-ops/config.yaml`;
       await run(
         ['init', ...flags, '--role', 'workstation', '--identity-file', keyFile, '--config', config],
         0,

@@ -115,7 +115,7 @@ describe('lease objects', () => {
     await leases.finish();
     leases.restart();
     await leases.finish();
-    expect(new Map([...leases.ledger.facts].map(([id, facts]) => [id, facts.known?.grantedTtlSeconds]))).toEqual(
+    expect(new Map([...leases.leaseIndex.facts].map(([id, facts]) => [id, facts.known?.grantedTtlSeconds]))).toEqual(
       known(ENDS),
     );
   });

@@ -61,9 +61,9 @@ export async function writeStoreBuckets(
 ): Promise<{ leases: LeasePlan; warnings: Warning[] }> {
   const { revision } = options.plan;
   await facts.chainLeases.finish();
-  const { ledger, warnings } = facts.chainLeases;
+  const { leaseIndex, warnings } = facts.chainLeases;
   const input = {
-    ledger,
+    leaseIndex,
     base: new Map([...facts.leases].map(([id, { ttlSeconds }]) => [id, ttlSeconds])),
     referenced: appended.referencedLeases,
     unknownTtlSeconds: settings.leaseUnknownTtlSeconds,
@@ -74,7 +74,7 @@ export async function writeStoreBuckets(
     const sources = { deltas: leaseDeltas, leases: leaseObjects };
     const hints = await readLeaseHints(options.store, sources, new Set(leases.unknown), options);
     warnings.push(...hints.warnings);
-    ledger.add(hints.records.filter(isLater(revision)));
+    leaseIndex.add(hints.records.filter(isLater(revision)));
     leases = planLeases(input);
   }
   const rows = leaseRows(leases, facts, settings);

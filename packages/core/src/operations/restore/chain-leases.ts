@@ -12,7 +12,7 @@ type Source = Pick<RestoreOptions, 'store' | 'plan' | 'identities' | 'signal'>;
 
 /** Gathers the lease records of a plan, from its deltas and its lease objects, in the order in which they were learned. */
 export class ChainLeases {
-  ledger: LeaseIndex;
+  leaseIndex: LeaseIndex;
   warnings: Warning[] = [];
   readonly #source: Source;
   readonly #ofFull: ReadonlyMap<bigint, unknown>;
@@ -22,13 +22,13 @@ export class ChainLeases {
   constructor(source: Source, ofFull: ReadonlyMap<bigint, unknown>) {
     this.#source = source;
     this.#ofFull = ofFull;
-    this.ledger = this.#newIndex();
+    this.leaseIndex = this.#newIndex();
   }
 
   /** Takes the records of the delta that continues the revision `after`. */
   async takeDelta(after: Revision, records: readonly LeaseRecord[]): Promise<void> {
     await this.#takeObjects(after);
-    this.ledger.add(records);
+    this.leaseIndex.add(records);
   }
 
   /** Call after the last delta. */
@@ -38,7 +38,7 @@ export class ChainLeases {
 
   /** Begins again with the first delta. */
   restart(): void {
-    this.ledger = this.#newIndex();
+    this.leaseIndex = this.#newIndex();
     this.warnings = [];
     this.#objectsTaken = 0;
   }
@@ -50,7 +50,7 @@ export class ChainLeases {
     while (this.#objectsTaken < leases.length && leases[this.#objectsTaken]!.revision <= upTo) {
       const entries = leases.slice(this.#objectsTaken, (this.#objectsTaken += OBJECTS_AT_ONCE));
       const { records, warnings } = await readLeaseRecords(store, entries, this.#source);
-      this.ledger.add(records);
+      this.leaseIndex.add(records);
       this.warnings.push(...warnings);
     }
   }

@@ -16,7 +16,7 @@ const record = (
   grantedTtlSeconds,
 });
 
-type Input = Omit<LeasePlanInput, 'ledger'> & { revision: number; fullRevision: number; records: LeaseRecord[] };
+type Input = Omit<LeasePlanInput, 'leaseIndex'> & { revision: number; fullRevision: number; records: LeaseRecord[] };
 
 function plan({ revision = 100, fullRevision = 1, base = new Map(), records = [], ...input }: Partial<Input>): {
   ttls: [bigint, number][];
@@ -24,11 +24,11 @@ function plan({ revision = 100, fullRevision = 1, base = new Map(), records = []
   fromDeltas: number;
   unknown: bigint[];
 } {
-  const ledger = new LeaseIndex({ revision, fullRevision, ofFull: base });
-  ledger.add(records);
+  const leaseIndex = new LeaseIndex({ revision, fullRevision, ofFull: base });
+  leaseIndex.add(records);
   const { ttlSeconds, ...rest } = planLeases({
     base,
-    ledger,
+    leaseIndex,
     referenced: new Map(),
     unknownTtlSeconds: 60,
     ...input,
@@ -91,19 +91,24 @@ describe('planLeases', () => {
   });
 });
 
-test('the ledger does not grow with leases that ended before the compaction', () => {
+test('the index does not grow with leases that ended before the compaction', () => {
   const base = new Map([[1n, 30]]);
-  const ledger = new LeaseIndex({ revision: 1e6, fullRevision: 1, ofFull: base });
+  const leaseIndex = new LeaseIndex({ revision: 1e6, fullRevision: 1, ofFull: base });
   // Lease 1 is in the full and ends; 2 ends and is granted again; 3 stays.
-  ledger.add([record(1n, 2, 'gone'), record(2n, 2, 'gone'), record(2n, 3, 'ttl', 20), record(3n, 3, 'ttl', 40)]);
+  leaseIndex.add([record(1n, 2, 'gone'), record(2n, 2, 'gone'), record(2n, 3, 'ttl', 20), record(3n, 3, 'ttl', 40)]);
   let sizeMax = 0;
   for (let at = 10; at < 100_000; at++) {
-    ledger.add([record(BigInt(at), at, 'ttl', 5), record(BigInt(at), at + 1, 'gone')]);
-    ledger.compactedAt(at);
-    sizeMax = Math.max(sizeMax, ledger.facts.size);
+    leaseIndex.add([record(BigInt(at), at, 'ttl', 5), record(BigInt(at), at + 1, 'gone')]);
+    leaseIndex.compactedAt(at);
+    sizeMax = Math.max(sizeMax, leaseIndex.facts.size);
   }
   expect(sizeMax).toBeLessThan(20_000);
-  const { ttlSeconds } = planLeases({ base, ledger, referenced: new Map([[99_999n, 99_999]]), unknownTtlSeconds: 60 });
+  const { ttlSeconds } = planLeases({
+    base,
+    leaseIndex,
+    referenced: new Map([[99_999n, 99_999]]),
+    unknownTtlSeconds: 60,
+  });
   expect([...ttlSeconds]).toEqual([
     [2n, 20],
     [3n, 40],

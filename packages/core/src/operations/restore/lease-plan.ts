@@ -7,7 +7,7 @@ const SWEEP_LEASES_MIN = 8_192;
 export interface LeasePlanInput {
   /** Granted TTLs, in seconds, of the leases in the full. */
   base: ReadonlyMap<bigint, number>;
-  ledger: LeaseIndex;
+  leaseIndex: LeaseIndex;
   /** Leases that the restored rows refer to, each with the last revision that does. */
   referenced: ReadonlyMap<bigint, Revision>;
   unknownTtlSeconds: number;
@@ -27,7 +27,7 @@ export interface LeasePlan {
  * to, with an assumed TTL if necessary. A surplus lease is harmless: it expires.
  */
 export function planLeases(input: LeasePlanInput): LeasePlan {
-  const { facts } = input.ledger;
+  const { facts } = input.leaseIndex;
   const plan: LeasePlan = { ttlSeconds: new Map(), kept: 0, fromDeltas: 0, unknown: [] };
   const candidates = new Set([...input.base.keys(), ...input.referenced.keys()]);
   for (const [id, fact] of facts) if (fact.known !== undefined) candidates.add(id);

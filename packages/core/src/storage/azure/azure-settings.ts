@@ -54,7 +54,7 @@ export class AzureSettingsSource {
   /** @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID. No message contains a value. */
   async read(): Promise<AzureSettings> {
     const spec = this.#spec;
-    const files = await (this.#files ??= credentialFiles(placeOf(spec, this.#environment)));
+    const files = await (this.#files ??= credentialFiles(credentialSource(spec, this.#environment)));
     const ofFiles = files === undefined ? {} : await valuesOfFiles(files);
     // What a store names itself is not mixed with the environment: whoever may write its files must not get the identity of the process.
     const isOwn = spec.credentials !== undefined;
@@ -101,7 +101,7 @@ export class AzureSettingsSource {
 }
 
 /** The order of Gardener's etcd-backup-restore (getCredentials in abs_snapstore.go). */
-function placeOf({ credentials }: AzureSpec, environment: Environment): CredentialPlace | undefined {
+function credentialSource({ credentials }: AzureSpec, environment: Environment): CredentialPlace | undefined {
   if (credentials?.profile !== undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
       message: { en: 'Azure has no profiles', zh: 'Azure 没有 profile' },

@@ -3,7 +3,7 @@ import { lstatSync } from 'node:fs';
 import { lstat, open, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { syncDirectory } from '../../base/atomic-file.ts';
-import { describeRoom, requireRoom, withinReserve, type ReserveRefusal } from '../../base/disk-reserve.ts';
+import { describeRoom, requireRoom, withinReserve, type ReserveErrorFactory } from '../../base/disk-reserve.ts';
 import { EtcdOpsError } from '../../base/errors.ts';
 import { assertKey, assertPrefix } from '../common/key-rules.ts';
 import { copyIntoFile, syncFile, writeStream } from './local-copy.ts';
@@ -257,7 +257,7 @@ export class LocalStore implements ObjectStore {
   }
 }
 
-function refusal(key: string): ReserveRefusal {
+function refusal(key: string): ReserveErrorFactory {
   return (room) =>
     new EtcdOpsError('STORE_FAILED', {
       message: `Writing ${key} failed, because the disk is too full: it has ${describeRoom(room)}`,

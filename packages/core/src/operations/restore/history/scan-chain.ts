@@ -43,7 +43,7 @@ export async function scanChain(chain: Chain, limits: HistoryLimits, options: Hi
     await chain.checkRead();
   }
   // The end of the chain can show that its early history fits after all, and those rows name leases that have ended.
-  if (compaction.revision < (chain.deltas.leases?.ledger.forgottenUpTo ?? -1)) chain.deltas.restart();
+  if (compaction.revision < (chain.deltas.leases?.leaseIndex.forgottenUpTo ?? -1)) chain.deltas.restart();
   const { plan, onlyPrefix } = options;
   if (onlyPrefix === undefined || compaction.survivors.length > 0) return compaction;
   const names = onlyPrefix.map(keyText).join(', ');
@@ -69,7 +69,7 @@ async function chooseCompaction(chain: Chain, limits: HistoryLimits, options: Hi
     reached = requireContiguous(rows.block, rows.from, rows.to, reached, rows.objectKey);
     const inDelta = scanBlock(rows, chooser);
     if (inDelta !== undefined) return inDelta;
-    chain.deltas.leases?.ledger.compactedAt(reached);
+    chain.deltas.leases?.leaseIndex.compactedAt(reached);
     await yielder.tick(rows.block.bytes.length);
   }
   if (reached < plan.revision) throw endsEarly(reached, plan.revision);
