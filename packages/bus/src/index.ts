@@ -1,3 +1,4 @@
+export { awaitReplicas } from './await-replicas.ts';
 export { Bus, connectBus, withoutCredentials, type BusOptions } from './connection.ts';
 export { type Stored } from './documents.ts';
 export {

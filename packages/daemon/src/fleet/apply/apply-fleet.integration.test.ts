@@ -113,6 +113,10 @@ test('on three nodes, a late refusal is taken back, and copies change only when 
   expect(await streamsOf(bus)).toEqual(before);
 
   await apply(nats.urls, small('a'), { replicas: 3 });
+  for (const name of before.keys()) {
+    const { cluster } = await (await bus.jsm()).streams.info(name);
+    expect(cluster, name).toMatchObject({ leader: expect.stringMatching(/./) as string, replicas: [{}, {}] });
+  }
   await advisedSize(apply(nats.urls, { ...small('a'), clusters }, { plan: true }));
   await apply(nats.urls, small('a', 'b'));
   // These two calls are the start of `up`.

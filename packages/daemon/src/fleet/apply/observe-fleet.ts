@@ -5,6 +5,7 @@ import {
   CLUSTERS_BUCKET,
   clusterSpecs,
   fixedStreams,
+  isNotPermitted,
   observeStreams,
   type Bus,
   type ClusterSpec,
@@ -43,12 +44,20 @@ export interface ObservedFleet {
 }
 
 /** @throws EtcdOpsError BUS_VERSION_UNKNOWN when a later version has registered one of the desired clusters. */
-export async function observeFleet({ core, ops }: Accounts, desired: DesiredFleet): Promise<ObservedFleet> {
+export async function observeFleet(accounts: Accounts, desired: DesiredFleet): Promise<ObservedFleet> {
+  const { core } = accounts;
+  // NATS answers no read of a bucket while that elects its leader.
+  const shouldRetry = (error: unknown): boolean =>
+    core.isClustered && core.connected && isEtcdOpsError(error, 'BUS_UNREACHABLE') && !isNotPermitted(error);
+  return await retry(() => readFleet(accounts, desired), { deadlineMs: ELECTION_MS, shouldRetry });
+}
+
+async function readFleet({ core, ops }: Accounts, desired: DesiredFleet): Promise<ObservedFleet> {
   const fixed = fixedStreams('all', { hasConsole: true });
   const named = new Set(desired.clusters.map(({ name }) => name));
   const streams = await observeStreams(core, (name) => fixed.has(name));
   const hasBucket = streams.has(bucketStream(CLUSTERS_BUCKET));
-  const listed = hasBucket ? await readSpecsAfterElection(core) : [];
+  const listed = hasBucket ? await readSpecs(core) : [];
   const clusters: ListedSpec[] = [];
   for (const one of listed) {
     try {
@@ -76,11 +85,4 @@ export async function observeFleet({ core, ops }: Accounts, desired: DesiredFlee
     orphaned,
     streams: { core: streams, ...(ops && { ops: await observeStreams(ops, (name) => fixed.has(name)) }) },
   };
-}
-
-/** A bucket elects a leader when it gets more copies, and NATS answers no read meanwhile. */
-async function readSpecsAfterElection(bus: Bus): Promise<ListedSpec[]> {
-  const shouldRetry = (error: unknown): boolean =>
-    bus.isClustered && bus.connected && isEtcdOpsError(error, 'BUS_UNREACHABLE');
-  return await retry(() => readSpecs(bus), { deadlineMs: ELECTION_MS, shouldRetry });
 }

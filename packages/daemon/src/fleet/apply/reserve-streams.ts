@@ -1,4 +1,5 @@
 import {
+  awaitReplicas,
   checkStandalone,
   clusterKey,
   clusterOfStream,
@@ -74,6 +75,9 @@ export async function reserveStreams(
         roomBytes: Math.max(0, done.reduce((sum, one) => sum + growthOf(one), left ?? 0) - orphanedBytes(observed)),
       };
     }
+  }
+  for (const { account, name, before, after } of done) {
+    if (before !== undefined && after.replicas > before.replicas) await awaitReplicas(accounts[account]!, name);
   }
   return undefined;
 }

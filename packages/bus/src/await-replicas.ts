@@ -1,0 +1,36 @@
+import { EtcdOpsError, retry } from '@etcd-ops/core';
+import { isDefiniteRefusal, toBusError } from './bus-error.ts';
+import type { Bus } from './connection.ts';
+
+/** An event stream is nearly empty while its store works, so a healthy cluster needs seconds. */
+const CATCH_UP_MS = 120_000;
+
+/**
+ * Waits until a stream has a leader, and its replicas on the running nodes are current. NATS confirms more replicas before that. Meanwhile
+ * it drops requests, and a consumer on a new replica finds the stream empty.
+ * @throws EtcdOpsError BUS_FAILED, BUS_UNREACHABLE.
+ */
+export async function awaitReplicas(bus: Bus, name: string): Promise<void> {
+  const { streams } = await bus.jsm();
+  const requireCurrent = async (): Promise<void> => {
+    const { config, cluster: { leader = '', replicas = [] } = {} } = await streams.info(name);
+    const settled = replicas.filter(({ current, offline }) => current || offline);
+    if (leader === '' || settled.length + 1 < config.num_replicas) throw notCurrent(name);
+  };
+  const shouldRetry = (error: unknown): boolean => bus.connected && !isDefiniteRefusal(error);
+  try {
+    await retry(requireCurrent, { deadlineMs: CATCH_UP_MS, delayMs: 50, delayMsMax: 1_000, shouldRetry });
+  } catch (error) {
+    throw toBusError(error, `Reading the stream ${name}`);
+  }
+}
+
+function notCurrent(name: string): EtcdOpsError {
+  return new EtcdOpsError('BUS_FAILED', {
+    message: { en: `The new copies of the stream ${name} have not caught up`, zh: `stream ${name} 的新副本尚未追上` },
+    remedy: {
+      en: 'Wait until `nats stream report` shows them as current, and repeat this command.',
+      zh: '请等到 `nats stream report` 显示它们已同步，再重新执行本命令。',
+    },
+  });
+}
