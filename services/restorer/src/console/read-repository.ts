@@ -5,7 +5,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
 import type { IdentitiesAtHand } from '../identities-at-hand.ts';
 import { ChainProbe } from '../reconcile/chain-probe.ts';
-import { RepositoryRepair } from '../reconcile/repository-repair.ts';
+import { mayRepair, RepositoryRepair } from '../reconcile/repository-repair.ts';
 import type { RepositorySource } from './repository-readings.ts';
 
 /** The readings of the other repositories of a store wait behind one. */
@@ -26,6 +26,8 @@ export class RepositoryReader implements RepositorySource {
   #repair: { store: string; repair: RepositoryRepair } | undefined;
   /** It is set while the last reading has left nothing to repair. */
   #sound: { settings: string; probe: ChainProbe } | undefined;
+  /** A sound repository may still lack the record of a loss, so no probe replaces a reading whose repair had to wait. */
+  #isRepairDeferred = false;
 
   constructor(context: ServiceContext, identitiesAtHand: IdentitiesAtHand, stop: AbortSignal) {
     this.#context = context;
@@ -44,6 +46,7 @@ export class RepositoryReader implements RepositorySource {
       if (this.#repair?.store !== store.description) {
         this.#repair = { store: store.description, repair: new RepositoryRepair(this.#context) };
       }
+      this.#isRepairDeferred = !mayRepair(spec, line);
       const isChanged = await this.#repair.repair
         .reconcile({ ...contents, spec, store, line, reading, signal })
         .catch((error: unknown) => {
@@ -57,13 +60,14 @@ export class RepositoryReader implements RepositorySource {
     }
   }
 
-  async confirm({ cluster, durable }: ClusterReport): Promise<boolean> {
+  async confirm(line: ClusterReport): Promise<boolean> {
     try {
-      const spec = specOf(this.#context, cluster);
+      const spec = specOf(this.#context, line.cluster);
+      if (this.#isRepairDeferred && mayRepair(spec, line)) return false;
       const settings = settingsOf(spec, await readFingerprints(spec));
       if (this.#sound?.settings !== settings) return false;
       const signal = AbortSignal.any([this.#stop, responseTimeout(PROBE_TIMEOUT_MS)]);
-      return await this.#sound.probe.confirm(await this.#context.openStore(spec.store), durable, signal);
+      return await this.#sound.probe.confirm(await this.#context.openStore(spec.store), line.durable, signal);
     } catch {
       // The reading that follows names the cause.
       return false;

@@ -63,8 +63,7 @@ export class RepositoryRepair {
     const hasFull = backups.chain !== undefined;
     this.#hadFull ||= hasFull;
     if (typeof backups.record === 'object') this.#record ??= backups.record;
-    // A daemon whose capture was refused may be that of a clone.
-    if (spec.snapshots.deltaPeriodMs > 0 && line.capture?.watching !== true) return false;
+    if (!mayRepair(spec, line)) return false;
     if (spec.store.provider === 'Local' && !(await isMounted(observed))) return false;
     const last = (await lastDone(this.#context.bus).get(lastDoneKey('full', spec.name)))?.value;
     if (!this.#hadFull && last?.summary['store'] !== store.description) return false;
@@ -164,6 +163,11 @@ export class RepositoryRepair {
     await store.put(clusterRecordKey(cluster), encodeClusterRecord(record), { signal });
     this.#record = record;
   }
+}
+
+/** A daemon whose capture does not run may be that of a clone. */
+export function mayRepair({ snapshots }: ClusterSpec, { capture }: ClusterReport): boolean {
+  return snapshots.deltaPeriodMs === 0 || capture?.watching === true;
 }
 
 /** The bucket may have been emptied while no daemon ran, and then only the uploader of the next full has seen it so. */
