@@ -144,6 +144,7 @@ export const statusSchema = z.object({
             message: z.string(),
             of: z.string().describe('capture, or a kind of task'),
             at: z.string(),
+            since: z.string().describe('the first failure in a row').optional(),
             remedy: z.string(),
             facts: z.record(z.string(), z.unknown()).describe('the values of the message').optional(),
             attempts: z.int().optional(),
