@@ -53,7 +53,7 @@ async function witness(members: Member[]) {
     const { keys } = historyWith(isRestored ? 'restored' : 'captured');
     client.watch = (options) => keys.watch(options);
     client.readAt = async (revision) => (revision < COMPACTED ? 'compacted' : 'ok');
-    client.hashKV = async (revision = 0) => {
+    client.hashKV = async (revision) => {
       if (forksMeanwhile) position = { ...position, timeline: 2 };
       return { hash: data, revision, compactRevision, memberId: BigInt(index + 1) };
     };

@@ -142,7 +142,7 @@ test.for(['is killed', 'is paused'].flatMap((how) => [1, 2].map((after) => ({ ho
       await pair.order({ paused: true });
       return await write(...request);
     });
-    const ended = await catchUp(pair, backups.options).catch((error: Error) => error.message);
+    const ended = await catchUp(pair, backups.options).catch((error: unknown) => (error as Error).message);
     expect([ended, pair.revision]).toEqual([how === 'is killed' ? 'killed' : 'stopped', undefined]);
     await pair.order({});
     await catchUp(pair, backups.options);

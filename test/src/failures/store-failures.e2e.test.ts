@@ -35,6 +35,8 @@ const ROWS: readonly Row[] = [
   },
   {
     what: 'a region that is not that of the bucket',
+    // S3 names the right region, which is then used.
+    only: 'OSS',
     args: ['--store-region', 'eu-west-9'],
     code: 'STORE_NO_BUCKET',
     exitCode: 9,

@@ -64,7 +64,7 @@ test.each([
   ['s3://', undefined, /names no bucket/],
   ['az://', undefined, /write az:\/\/bucket/],
   ['swift://b', undefined, /swift:\/\/ is a store that etcd-ops cannot reach/],
-  ['minio:b', undefined, /cannot reach/],
+  ['minio:b', undefined, /speaks S3: write s3:/],
   ['https://b.oss-cn-hangzhou.aliyuncs.com', undefined, /the address of a store/],
 ] as const)('%s with the provider %s is refused', (text, provider, reason) => {
   expect(() => parsePlace(text, provider)).toThrow(ValueError);

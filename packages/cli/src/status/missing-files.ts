@@ -14,11 +14,17 @@ const CONTROL_PLANE_PATHS = [
  * Returns a note for backups of Kubernetes that have no files of hosts. It is no problem that would alert, because the user may keep those
  * files elsewhere. `status` reads no keys, so it knows Kubernetes by this host, or by the name that `init` gives it.
  */
-export function missingFilesNotes(readings: readonly RepositoryReading[], ofThisHost: readonly { name: string }[]): LocalizedText[] {
+export function missingFilesNotes(
+  readings: readonly RepositoryReading[],
+  ofThisHost: readonly { name: string }[],
+): LocalizedText[] {
   const root = processEnvironment()['ETCD_OPS_SYSTEM_ROOT'] ?? '';
   const own = CONTROL_PLANE_PATHS.some((path) => existsSync(root + path)) ? ofThisHost.map(({ name }) => name) : [];
   return readings
-    .filter((reading) => hasBackups(reading) && reading.hasHostFiles === false && ['kubernetes', ...own].includes(reading.cluster))
+    .filter(
+      (reading) =>
+        hasBackups(reading) && reading.hasHostFiles === false && ['kubernetes', ...own].includes(reading.cluster),
+    )
     .map(({ cluster }) => ({
       en: `The backups of ${cluster} lack the certificates and encryption keys of Kubernetes. Where init has set them up, add these with \`sudo etcd-ops init --control-plane-files\` on each host.`,
       zh: `${cluster} 的备份缺少 Kubernetes 的证书与加密密钥。若备份由 init 设置，可在每台主机上用 \`sudo etcd-ops init --control-plane-files\` 添加。`,

@@ -138,7 +138,7 @@ function verdictOf(
   if (status !== 'True') {
     return { status, reason: ofState };
   }
-  if (problems.some(({ facts }) => 'isOpen' in facts && facts.isOpen === true)) {
+  if (problems.some(({ facts }) => 'isOpen' in facts && facts.isOpen)) {
     return { status: 'False', reason: 'KeysLost' };
   }
   const broken = (['chain', 'history'] as const).find((id) => invariants[id] === 'no');

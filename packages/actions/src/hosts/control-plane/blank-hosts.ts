@@ -1,5 +1,13 @@
 import { isIPv4 } from 'node:net';
-import { EtcdOpsError, fetchHostFiles, isEtcdOpsError, orError, type HostFile, type HostFilesEntry, type Identities } from '@etcd-ops/core';
+import {
+  EtcdOpsError,
+  fetchHostFiles,
+  isEtcdOpsError,
+  orError,
+  type HostFile,
+  type HostFilesEntry,
+  type Identities,
+} from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { planClusterRestore } from '../../restore/plan-restore.ts';
 import type { RestoreBackups } from '../../restore/restore-request.ts';
@@ -38,7 +46,11 @@ export class BlankHosts {
    * Inspects a host as it will be with its files, and changes nothing. A host without files stays blank.
    * @throws EtcdOpsError IDENTITY_MISSING, HOST_FAILED, those of the store.
    */
-  async examine(shell: HostShell, { hostname }: HostFacts, examination: Examination): Promise<{ host: MemberHost } | { blank: HostShell; why?: LocalizedText }> {
+  async examine(
+    shell: HostShell,
+    { hostname }: HostFacts,
+    examination: Examination,
+  ): Promise<{ host: MemberHost } | { blank: HostShell; why?: LocalizedText }> {
     const backups = this.#backups;
     const { signal } = this.#context;
     if (isEtcdOpsError(backups) || backups.kind !== 'repository' || this.#request.stopped?.includes(hostname)) {
@@ -67,8 +79,15 @@ export class BlankHosts {
     return { host: { ...host, shell, restoredFiles: { files, skipped: placement.skipped } } };
   }
 
-  async #fetchPlacement(backups: Repository, entries: HostFilesEntry[], { root }: HostShell): Promise<Placement | undefined> {
-    for (const entry of orderVersions(entries, await (this.#cutoffMs ??= this.#findCutoff(backups))).slice(0, VERSIONS_MAX)) {
+  async #fetchPlacement(
+    backups: Repository,
+    entries: HostFilesEntry[],
+    { root }: HostShell,
+  ): Promise<Placement | undefined> {
+    for (const entry of orderVersions(entries, await (this.#cutoffMs ??= this.#findCutoff(backups))).slice(
+      0,
+      VERSIONS_MAX,
+    )) {
       const placement = placeFiles(await this.#fetchFiles(backups, entry), root);
       if (placement.isComplete) {
         return placement;
@@ -90,7 +109,8 @@ export class BlankHosts {
   async #fetchFiles({ store, identities }: Repository, entry: HostFilesEntry): Promise<HostFile[]> {
     let files = await orError(() => fetchHostFiles(store, entry, identities));
     if (isEtcdOpsError(files, 'IDENTITY_MISSING')) {
-      const opens = async (key: Identities): Promise<boolean> => !isEtcdOpsError(await orError(() => fetchHostFiles(store, entry, key)), 'IDENTITY_MISSING');
+      const opens = async (key: Identities): Promise<boolean> =>
+        !isEtcdOpsError(await orError(() => fetchHostFiles(store, entry, key)), 'IDENTITY_MISSING');
       const key = await (this.#recoveryKey ??= this.#context.obtainRecoveryKey?.(opens));
       files = await orError(() => fetchHostFiles(store, entry, key));
     }
@@ -102,13 +122,23 @@ export class BlankHosts {
 }
 
 /** The version that was in use at the cutoff comes first, then older ones, and then newer ones. */
-export function orderVersions<Entry extends Pick<HostFilesEntry, 'changedAtMs'>>(entries: readonly Entry[], cutoffMs: number): Entry[] {
-  const versions = [...new Map(entries.map((entry) => [entry.changedAtMs, entry])).values()].toSorted((left, right) => left.changedAtMs! - right.changedAtMs!);
+export function orderVersions<Entry extends Pick<HostFilesEntry, 'changedAtMs'>>(
+  entries: readonly Entry[],
+  cutoffMs: number,
+): Entry[] {
+  const versions = [...new Map(entries.map((entry) => [entry.changedAtMs, entry])).values()].toSorted(
+    (left, right) => left.changedAtMs! - right.changedAtMs!,
+  );
   const earlier = versions.filter(({ changedAtMs }) => changedAtMs! <= cutoffMs);
   return [...earlier.toReversed(), ...versions.slice(earlier.length)];
 }
 
-async function requirePrepared(shell: HostShell, { etcd, hostname }: HostFacts, { lacking }: Placement, signal: AbortSignal): Promise<void> {
+async function requirePrepared(
+  shell: HostShell,
+  { etcd, hostname }: HostFacts,
+  { lacking }: Placement,
+  signal: AbortSignal,
+): Promise<void> {
   const found = (await fetchParts(shell, INSPECT, { signal }))('host');
   if (!found.get('kubelet')?.includes('LoadState=loaded')) {
     throw failedOn(shell, { en: 'kubelet.service is not installed', zh: '未安装 kubelet.service' });
@@ -152,7 +182,10 @@ function otherHostname(hostname: string, entries: readonly HostFilesEntry[]): Lo
 
 function needsRecoveryKey({ host }: HostFilesEntry): EtcdOpsError {
   return new EtcdOpsError('IDENTITY_MISSING', {
-    message: { en: `${host} is blank, and only the recovery key opens its files`, zh: `${host} 是空白主机，只有恢复密钥能打开它的文件` },
+    message: {
+      en: `${host} is blank, and only the recovery key opens its files`,
+      zh: `${host} 是空白主机，只有恢复密钥能打开它的文件`,
+    },
     remedy: {
       en: 'Add --identity-file with the recovery key. Files from before a rotation need the earlier one. Nothing was changed.',
       zh: '请加上 --identity-file 与恢复密钥。轮换之前的文件需要先前的密钥。未改动任何内容。',
