@@ -45,14 +45,14 @@ export async function readEtcdFacts(
   return { cluster: assessCluster(seen), rights, clocks, namespaced: namespaced.flat() };
 }
 
-/** A learner refuses the question; other faults have findings of their own. */
+/** Reports an endpoint that serves only a namespace of the keys. Other errors are ignored, because other checks report them. */
 async function findNamespace(endpoint: string, access: EtcdAccess, signal: AbortSignal): Promise<EndpointFacts[]> {
   using member = new EtcdMember(endpoint, access);
   const failure = await orError(async () => await member.requireWholeKeySpace({ signal }));
   return isEtcdOpsError(failure, 'ETCD_NAMESPACED') ? [{ endpoint, failure }] : [];
 }
 
-/** The TLS files cannot be read, so nothing was asked. */
+/** Builds the facts for a cluster that was never contacted, because the TLS files cannot be read. */
 function unusable({ endpoints }: EtcdAccess, failure: EtcdOpsError): ClusterFacts {
   return {
     atMs: Date.now(),

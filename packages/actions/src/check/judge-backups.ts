@@ -62,7 +62,7 @@ export function judgeBackups(facts: BackupFacts, context: RepositoryContext): Ch
   });
 }
 
-/** What a check has seen, and how that counts while it causes no problem. */
+/** The result of one check, with the level that it has unless a problem overrides it. */
 interface Observation {
   level: typeof ok;
   why: LocalizedText;
@@ -158,7 +158,7 @@ export function unknownBackups(error: EtcdOpsError): CheckFinding {
   return skip({ id: 'backup.full', what: { en: 'backups', zh: '备份' }, why });
 }
 
-/** With `--deletions`, an alarm fails the check for as long as its pin stands, because the store knows no more of it. */
+/** Fails `check --deletions` for each deletion alarm that still has a pin. The pin is the only record of an alarm in the store. */
 export function judgeDeletions(pins: readonly AlarmPin[]): CheckFinding[] {
   const about = { id: 'backup.deletion', what: { en: 'deletions', zh: '删除告警' } };
   if (pins.length === 0) return [ok({ ...about, why: { en: 'no alarm has a pin', zh: '没有告警所建的固定点' } })];

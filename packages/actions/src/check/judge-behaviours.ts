@@ -12,9 +12,9 @@ export interface BehaviourFacts {
 
 interface BehaviourTexts {
   what: LocalizedText;
-  /** What happens in a store without it. */
+  /** Describes what breaks in a store that lacks this behaviour. */
   breaks: LocalizedText;
-  /** Set where backups are sound without it, so that a "no" is only a warning. */
+  /** Only optional behaviours have advice, and a store that lacks one gets only a warning. */
   advice?: LocalizedText;
 }
 

@@ -15,7 +15,7 @@ export interface ProbeFacts {
   remove?: true | EtcdOpsError;
   /** The object that could not be deleted has a lock. */
   isLocked?: boolean;
-  /** From the modification time that the store gave the object. */
+  /** The clock skew is derived from the modification time of the probe object. */
   clockAheadMs?: number;
 }
 
@@ -24,11 +24,11 @@ export interface StoreFacts {
   /** The key prefix of the repository in the bucket, including the folder of the store. */
   prefix: string;
   list: true | EtcdOpsError;
-  /** Undefined: the probe was not requested. `locked-today`: the store keeps an earlier probe of the last day locked. */
+  /** It is undefined if no probe was requested, and `locked-today` if a probe object of the last day is still locked. */
   probe?: ProbeFacts | 'locked-today' | undefined;
   behaviours?: BehaviourFacts | undefined;
   bucket?: BucketFacts | EtcdOpsError | undefined;
-  /** Only for a local store. */
+  /** Free space is known only for a local store. */
   freeBytes?: number | undefined;
   /** The largest of the newest objects, as an estimate for the next one. */
   newestFullBytes?: number | undefined;

@@ -5,7 +5,7 @@ const PROBE_AGE_MS_MIN = 15 * 60_000;
 const DAY_MS = 86_400_000;
 const DELETIONS_AT_ONCE = 100;
 
-/** Every key that `check` writes begins like this. Readers of a repository ignore such keys. */
+/** Returns the prefix of all objects that `check` writes. Readers of a repository ignore such keys. */
 export function probePrefix(cluster: string): string {
   return `${clusterPrefix(cluster)}check-`;
 }

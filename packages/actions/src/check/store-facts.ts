@@ -112,7 +112,7 @@ async function honoursConditions(store: ObjectStore, key: string): Promise<boole
     await store.put(other, Buffer.from('probe'), { ifAbsent: true });
     return store.capabilities.conditionalPut;
   } finally {
-    // A refusal is no fault of the conditional put: the deletion of the first object reports it.
+    // A refused deletion is ignored here, because the deletion of the first probe object reports it.
     await store.delete([other]).catch(() => undefined);
   }
 }
@@ -123,7 +123,7 @@ function aheadOf(modifiedAtMs: number, startedMs: number, endedMs: number): numb
   return modifiedAtMs + 1000 < startedMs ? modifiedAtMs + 1000 - startedMs : 0;
 }
 
-/** Free space beside the reserve of the file system that holds the folder, or will hold it. */
+/** Returns the free bytes, minus the reserve, of the file system that holds the folder or will hold it. */
 async function readFreeBytes(directory: string): Promise<number | undefined> {
   for (let path = directory; ; path = dirname(path)) {
     try {

@@ -42,7 +42,7 @@ export async function applyCompaction(
   };
 }
 
-/** Compacting again at the same revision would give the same rows. */
+/** Throws NOTHING_TO_DO if the newest full is already compacted that far, because the result would have the same rows. */
 function requireWork({ full, deltas, revision, cluster }: RestorePlan, compactAt: number): void {
   if (deltas.length > 0 || full.revision !== revision || full.manifest.compactRevision < compactAt) return;
   throw new EtcdOpsError('NOTHING_TO_DO', {

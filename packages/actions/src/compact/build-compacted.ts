@@ -53,7 +53,7 @@ export async function buildCompacted(options: BuildOptions): Promise<BuiltStore>
 async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltStore> {
   const { store, inventory, plan, compactAt, identities, scratch, signal, onProgress } = options;
   const [dataDir, path] = [join(scratch, 'restored'), join(scratch, 'compacted.db')];
-  // Left by an attempt that met damage.
+  // An earlier attempt that met a damaged object may have left these files.
   for (const left of [dataDir, path]) await rm(left, { recursive: true, force: true });
   const { plan: used, lower } = await restoreAround({
     store,

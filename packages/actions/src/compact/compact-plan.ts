@@ -13,7 +13,7 @@ import { parseDuration } from '@etcd-ops/texts/parse';
 import { compactRequestSchema, type CompactRequest } from './compact-request.ts';
 
 export interface CompactPlan {
-  /** Without the fulls that hold too little history. */
+  /** This inventory omits the fulls that hold too little history. */
   inventory: Inventory;
   plan: RestorePlan;
   /** Every revision from this one on can be restored from the new full. */

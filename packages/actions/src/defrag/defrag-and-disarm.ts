@@ -16,7 +16,7 @@ export async function defragAndDisarm(cluster: EtcdCluster, options: DefragOptio
     report = await defragCluster(cluster, options);
   } catch (error) {
     if (!isEtcdOpsError(error, 'DEFRAG_REFUSED')) throw error;
-    // Nothing was freed. Without the alarm the next run would find a full cluster in order, so the room must be proved.
+    // Nothing was freed, so free space must be proven. Once the alarm is disarmed, the next run would take a full cluster for healthy.
     if (!(await disarmIfRoom(cluster, { ...options, isProofNeeded: true }))) throw error;
     logger.info('Space was freed, and the NOSPACE alarm disarmed');
     return await defragCluster(cluster, options);
@@ -46,14 +46,14 @@ async function disarmIfRoom(cluster: EtcdCluster, options: RoomOptions): Promise
 }
 
 /**
- * A member without room would raise the alarm again at its next write. Unless proof is needed, one that does not answer, or its quota, is
- * left to that check.
+ * Checks that every member is far enough below its quota to disarm NOSPACE. An unknown size or quota passes unless `isProofNeeded` is set,
+ * because a member that is full raises the alarm again at its next write.
  */
 async function hasRoom(cluster: EtcdCluster, { signal, isProofNeeded }: RoomOptions): Promise<boolean> {
   const { members } = await readMembers(cluster, { signal, hash: 'never' });
   return members.every(({ status, quotaBytes }) => {
     if (status === undefined || quotaBytes === undefined) return isProofNeeded !== true;
-    // A quota below 0 is none.
+    // A negative quota means that there is no limit.
     return quotaBytes <= 0 || quotaBytes - status.dbBytes >= NOSPACE_RECLAIM_BYTES_MIN;
   });
 }

@@ -150,7 +150,7 @@ class DefragRun {
     this.#options.logger.info({ from: shown(from), to: shown(to) }, 'Leadership moved');
   }
 
-  /** The gate after each step: continues only when every member is healthy. */
+  /** Waits until every member is healthy and the condition holds. It runs after each step of a defragmentation. */
   async #untilWell(when: string, holds: (view: ClusterView) => boolean): Promise<ClusterView> {
     const { clock, recoveryTimeoutMs, limits, signal } = this.#options;
     const deadlineMs = clock.now() + recoveryTimeoutMs;
@@ -165,7 +165,7 @@ class DefragRun {
     }
   }
 
-  /** A cluster that does not answer counts as unhealthy; it may recover in a moment. */
+  /** Reads the cluster and lists its health problems. A retriable error becomes a problem, because the cluster may recover in a moment. */
   async #judge(lagEntriesMax: number): Promise<{ view?: ClusterView; problems: string[] }> {
     try {
       const view = await observeCluster(this.#reader, this.#options.signal);

@@ -49,7 +49,10 @@ export async function deletionToUndo(
 
 type FoundById = FoundDeletions & { deletion: ListedDeletion; located: LocatedDeletion };
 
-/** A loop that ran up to the newest backup may have removed more since. A namespace or definition is undone as a whole anyway. */
+/**
+ * Returns whether the deletion may have continued after the newest backup. That does not matter for a namespace or a CRD, because those are
+ * undone as a whole.
+ */
 async function mayGoOn(request: UndeleteRequest, { deletion, located, history }: FoundById): Promise<boolean> {
   if (partOfAccidentId(request.deletion!) !== undefined) return await mayHaveMoreParts(located, history);
   if (deletion.kind !== 'series') return false;
@@ -173,7 +176,7 @@ function unknownId(id: string): EtcdOpsError {
   });
 }
 
-/** A reader that has only the repository knows an alarm by its pin, which does not say that it was raised for a scaling. */
+/** Builds the error for an alarm that has a pin but no deletion. A scale-down may have raised it, which the pin does not record. */
 function onlyPinned(id: string, revision: number): EtcdOpsError {
   const [diff, rollback] = [
     `etcd-ops diff ${revision} ${revision + 1}`,

@@ -18,7 +18,7 @@ interface Surroundings {
   all: readonly ListedDeletion[];
   accidents: readonly AccidentParts[];
   unread: DeletedList['gaps'];
-  /** The present one. */
+  /** This is the cluster's current timeline. */
   timeline: number;
   restorable: readonly { from: number; to: number }[];
   pins: readonly PinRecord[];

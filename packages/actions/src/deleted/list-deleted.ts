@@ -18,8 +18,8 @@ export interface DeletedContext extends Pick<SearchContext, 'encryption' | 'sign
 }
 
 /**
- * Lists what was deleted, newest first. Reads summaries and deltas; a full only for labels, for kinds that no deleted key tells, and to
- * tell an empty list from a misspelt name.
+ * Lists what was deleted, newest first, from summaries and deltas. A full is read only to resolve labels and kinds, and to distinguish an
+ * empty list from a misspelt name.
  * @throws EtcdOpsError NO_BACKUP, IDENTITY_MISSING, LIMIT_EXCEEDED, STORE_FAILED, CANCELLED; SelectionError.
  */
 export async function listDeleted(

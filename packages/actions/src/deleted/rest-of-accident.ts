@@ -110,8 +110,8 @@ export function describeAccidents(
 }
 
 /**
- * A provisioner removes the object of a volume after it has deleted the disk, seconds after the claim went. That looks like a part of the
- * accident, but the object would only hide that the data is lost. So it merely tells about its claim.
+ * Leaves out the PersistentVolumes that a provisioner removed after their claims were deleted. Their disks are already gone, so restoring
+ * these objects would only hide the loss of data.
  */
 export function withoutProvisionedVolumes(keys: readonly DecodedKey[]): DecodedKey[] {
   const field = ({ stored }: DecodedKey, ...path: string[]): string =>

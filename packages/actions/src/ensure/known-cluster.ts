@@ -17,7 +17,7 @@ export function knownClusters(
   let newest: bigint | undefined;
   for (const { record, fulls } of inventory.timelines) {
     for (const id of [record?.clusterId, ...fulls.map(({ manifest }) => manifest.clusterId)]) {
-      // 0: an import without a known id.
+      // An import records the cluster id 0 if it does not know the real one.
       if (id === undefined || id === '0') continue;
       newest = BigInt(`0x${id}`);
       recorded.add(newest);
@@ -26,7 +26,7 @@ export function knownClusters(
   return { recorded, configured: computeMembership(options.initialCluster, options.token).clusterId, newest };
 }
 
-/** Without any record, data cannot be attributed to another cluster. */
+/** Returns whether the id is that of another cluster. If no ids are recorded, no cluster counts as foreign. */
 export function isForeign(clusterId: bigint, known: KnownClusters): boolean {
   return known.recorded.size > 0 && !known.recorded.has(clusterId) && known.configured !== clusterId;
 }

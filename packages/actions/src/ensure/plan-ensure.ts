@@ -146,7 +146,7 @@ async function nextStep(
   }
 }
 
-/** An intact directory may be that of the etcd that came back empty. */
+/** Warns of each unresolved data loss, because an intact directory may belong to the etcd that restarted empty. */
 function lossWarnings(inventory: Inventory): LocalizedText[] {
   return openLosses(inventory).map(({ before: { timeline } }) => ({
     en: `etcd once came back without its data. To return to the lost state, move this directory away and give --timeline ${timeline}.`,
@@ -163,7 +163,10 @@ export function inventoryOf(backups: Repository): Inventory {
   return backups.kind === 'foreign' ? backups.repository.inventory : backups.inventory;
 }
 
-/** An intact etcd may start even if backups are missing; a restore checks again. */
+/**
+ * Finds the newest restorable state. Missing backups are tolerated here, because an intact etcd may start without them and a restore checks
+ * again.
+ */
 async function newestBackup(backups: Repository, signal: AbortSignal): Promise<NewestBackup | undefined> {
   const inventory = inventoryOf(backups);
   // The names show how far the backups of another tool reach; reading them all would delay the start of etcd.
@@ -201,7 +204,7 @@ function refusal({ code, reason, remedy }: Extract<Decision, { action: 'refuse' 
   });
 }
 
-/** Without a backup, only the state of a cluster's only member is restored here. */
+/** Builds the error for a broken data directory that has no backup. A member of a larger cluster is pointed to the other members' data. */
 function nothingToRestore({ dataDir, reason, members }: EnsureRestore, notes: readonly LocalizedText[]): EtcdOpsError {
   const others = members.initialCluster.length > 1 ? RECOVER_FROM_DIRECTORIES : { en: '', zh: '' };
   return new EtcdOpsError('DATA_DIR_BROKEN', {

@@ -59,7 +59,7 @@ const REBUILD = runCommand(['recover', 'quorum'], {
   zh: `若多数成员已无法恢复，请重建集群${WITH_SSH.zh}`,
 });
 
-/** For a cluster of which no endpoint answers. */
+/** This advice applies when no endpoint of the cluster answers. */
 export const NO_ANSWER: WayOut = {
   manual: manual('check-hosts', {
     en: 'Check the endpoints, the network and whether etcd runs. If it has stopped on a full disk, make room and start it.',
@@ -189,7 +189,7 @@ export interface JoinFacts {
   isForeign?: boolean;
 }
 
-/** The verdict of every command on a learner. By default etcd accepts only one (`--max-learners`), so a dead one blocks the next join. */
+/** Diagnoses a learner for all commands. By default etcd accepts only one (`--max-learners`), so a dead one blocks the next join. */
 export function diagnoseJoin({ member, peerUrl, isRunning, isWanted, isForeign }: JoinFacts): Diagnosis {
   if (isRunning) {
     return {
@@ -236,7 +236,7 @@ export interface AddressFacts {
   actualPeerUrls: string[];
 }
 
-/** The verdict of every command on a member that is listed at a wrong peer URL. */
+/** Diagnoses a member that the cluster lists at a wrong peer URL. */
 export function diagnoseAddress({ member, peerUrl, actualPeerUrls }: AddressFacts): Diagnosis {
   const actual = actualPeerUrls.join(',');
   return {

@@ -71,7 +71,7 @@ export interface PeerCluster {
   clusterId: bigint;
   /** The cluster had a quorum once, so it may have taken writes. */
   hadQuorum: boolean;
-  /** Of its members. */
+  /** These are the names of the cluster's members. */
   names: string[];
 }
 

@@ -88,7 +88,7 @@ const no = (reason: LocalizedText): UndatedFact => ({ value: 'no', reason });
 const unknown = (reason: LocalizedText): UndatedFact => ({ value: 'unknown', reason });
 const NOT_LISTED = unknown({ en: 'the members are not known', zh: '成员列表未知' });
 
-/** What is true of each side alone is not true of the cluster. */
+/** Overrides the cluster-wide facts during a split brain, because each side may look healthy on its own. */
 function splitVerdict(split: Fact): Pick<Assessment, 'listed' | 'leader' | 'equal' | 'writable'> {
   return { listed: split, leader: split, equal: split, writable: { ...split, value: 'unknown' } };
 }
@@ -98,7 +98,7 @@ function judgeList({ listFailure }: ClusterFacts): UndatedFact {
   return unknown({ en: listFailure.message, zh: `无法获得成员列表：${failureLine(listFailure).zh}` });
 }
 
-/** A member without a leader shows only that it is in no quorum itself: the members that cannot be asked may have one. */
+/** Decides whether the cluster has a quorum. One member without a leader does not rule it out, because unreachable members may form one. */
 function judgeQuorum({ endpoints, members }: ClusterFacts): UndatedFact {
   const served = [...endpoints, ...members].find(({ readRevision }) => readRevision !== undefined);
   if (served !== undefined) {
@@ -127,7 +127,7 @@ function judgeQuorum({ endpoints, members }: ClusterFacts): UndatedFact {
       });
 }
 
-/** Its host refuses connections to the peer port, and nothing has answered on the client port. */
+/** A member counts as stopped if its host refuses connections to the peer port and its client port has not answered. */
 export function isStopped({ status, peer, failure }: MemberFacts): boolean {
   return status === undefined && peer === 'refuses' && (failure === undefined || failure.code === 'ETCD_UNREACHABLE');
 }

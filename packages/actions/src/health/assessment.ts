@@ -23,10 +23,10 @@ export const MEMBER_STATES = ['healthy', 'waiting', 'cut-off', 'behind', 'unreac
 export type MemberState = (typeof MEMBER_STATES)[number];
 
 export interface AssessedMember extends MemberFacts {
-  /** Its name in commands: the id where it has no name, or shares it. */
+  /** Commands identify the member by this word, which is its id if its name is empty or not unique. */
   word: string;
   state: MemberState;
-  /** It holds the data of a majority. */
+  /** Tells whether the member has the same data as a majority. */
   sound: Fact;
   /** Raft entries that it still has to apply. */
   lag?: number;
@@ -64,9 +64,9 @@ export interface Assessment extends ClusterVerdict {
 export interface Votes {
   /** Voting members, including stopped ones; learners do not count. */
   voters: number;
-  /** Those that answer, are not known to differ and, if there is a quorum, are up to date. */
+  /** Counts the members that answer, are not known to differ and, if there is a quorum, are up to date. */
   healthy: number;
-  /** Those that cannot be asked from here. */
+  /** Counts the members that cannot be reached from here. */
   unknown: number;
   /** Votes required for a write. */
   needed: number;

@@ -98,7 +98,7 @@ export function sidesOf(links: readonly ListingLink[]): FoundSides {
   return { sides: [], removed: [...new Map(removed.map((one) => [one.id, one])).values()].toSorted(byName) };
 }
 
-/** A side still lists the members that have left it. They belong to the side on which they answer. */
+/** Describes one side of a split brain. Its member list may be stale, so members that answer on another side are left out. */
 function sideOf(group: readonly ListingLink[], all: readonly (readonly ListingLink[])[]): Side {
   const [link] = group as [ListingLink];
   const others = all.filter((other) => other !== group).flat();

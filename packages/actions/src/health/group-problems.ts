@@ -34,7 +34,9 @@ export function groupOf(problem: HealthProblem, stores: Stores = {}): ProblemGro
   return { key: `${id}/${words.digest('hex').slice(0, 12)}`, isOneCause: id === 'not-stored' && failure === undefined };
 }
 
-/** A copy uses two stores. Its failure is that of the destination, unless the cluster's own store fails in the same way. */
+/**
+ * Returns the store that a failure is about. A failed copy is blamed on its destination, unless the cluster's own store has the same error.
+ */
 function failedStore({ code, of = '' }: { code: string; of?: string }, stores: Stores): StoreLocation | undefined {
   const { store, storeOutage, destinations, failures = [] } = stores;
   const [kind, destination] = of.split(/[. ]/);

@@ -29,7 +29,7 @@ export function hashRange({ revision, compactRevision }: HashKv): string {
   return `${revision} ${compactRevision}`;
 }
 
-/** One member after another, so that a quorum keeps serving writes. The first answer decides the revision. */
+/** Hashes the members one at a time, so that a quorum keeps serving writes. The first answer decides the revision. */
 async function hashRound(members: readonly MemberFacts[], options: HashOptions): Promise<MemberFacts[]> {
   const answers = new Map<bigint, HashKv | EtcdOpsError>();
   let revision: number | undefined;

@@ -132,7 +132,7 @@ export type MembersResult = z.infer<typeof membersResultSchema>;
 
 export interface ResultOptions {
   nowMs: number;
-  /** As for `describeWayOut`. */
+  /** These flags are added to the advised commands. */
   flags?: readonly string[];
   language?: Language;
 }

@@ -104,7 +104,10 @@ function reportedEvidence(id: InvariantId, { repository, durable }: ClusterRepor
   return truth === 'yes' && (restorable?.timeline ?? Infinity) < (durable?.timeline ?? 0) ? 'unknown' : truth;
 }
 
-/** A watcher compares the rows of its last revision whenever it begins, so what it captures is this etcd's history. */
+/**
+ * Decides whether the backups hold the history of the running etcd. A running capture is evidence, because the watcher checks for a fork
+ * whenever it resumes.
+ */
 function capturedHistory({ report }: HealthFacts, nowMs: number): Truth {
   const storedMs = report && restorableMs(report);
   if (report === undefined || storedMs === undefined) return 'unknown';

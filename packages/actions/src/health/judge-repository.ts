@@ -90,7 +90,10 @@ function olderThan(timeMs: number, limitMs: number, nowMs: number): { since?: st
   return ageMs > limitMs ? { since: new Date(timeMs).toISOString() } : undefined;
 }
 
-/** The store does not show when a missing change was made, so without the services only a given limit makes backups late. */
+/**
+ * Checks the age of the backups against the user's limits. There is no default, because the store does not show when a missing change was
+ * made.
+ */
 function judgeAges({ newestFull, end }: BackupFacts, { nowMs, live, limits = {} }: RepositoryContext): HealthProblem[] {
   const { maxAgeMs, maxDeltaAgeMs } = limits;
   const problems: HealthProblem[] = [];

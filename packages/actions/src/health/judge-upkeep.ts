@@ -43,7 +43,7 @@ function judgeRetention(report: ClusterReport, nowMs: number): HealthProblem[] {
   return since === undefined ? [] : [{ id: 'retention-stands', since, facts: {} }];
 }
 
-/** A copy that fails is reported with its cause instead. */
+/** Reports destinations whose copy is overdue. Those with a recorded failure are skipped, because that failure is reported instead. */
 function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
   const { destinations = [], failures } = report;
   return destinations.flatMap(({ name, periodMs, copiedAt }): HealthProblem[] => {
@@ -54,7 +54,7 @@ function judgeCopies(report: ClusterReport, nowMs: number): HealthProblem[] {
   });
 }
 
-/** Work that became due while the daemon was stopped has waited only since its start. */
+/** Returns since when work has been due, if that is before `limitMs`. The time before the daemon started does not count. */
 function lateSince({ watchedSince }: ClusterReport, dueMs: number, limitMs: number): string | undefined {
   const sinceMs = Math.max(dueMs, msOf(watchedSince));
   return sinceMs < limitMs ? new Date(sinceMs).toISOString() : undefined;

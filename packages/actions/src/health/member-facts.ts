@@ -49,7 +49,7 @@ export interface Side {
   listed: readonly MemberInfo[];
   revision: number;
   hasQuorum: boolean;
-  /** Absent: the histories were not compared. */
+  /** It is absent if the histories were not compared. */
   writes?: SideWrites;
 }
 
@@ -87,7 +87,7 @@ export interface ClusterFacts {
   failure?: EtcdOpsError;
 }
 
-/** A member has no name until its first start. */
+/** Returns the name of a member, or its hexadecimal id, because a member has no name until its first start. */
 export function memberName({ name, id }: Pick<MemberInfo, 'name' | 'id'>): string {
   return name === '' ? id.toString(16) : name;
 }

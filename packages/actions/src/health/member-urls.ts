@@ -35,7 +35,7 @@ export function ownClientUrls(member: MemberInfo, all: readonly MemberInfo[]): s
   return member.clientUrls.map(plainEndpoint).filter((url) => !others.includes(url));
 }
 
-/** An endpoint may be given without its scheme. */
+/** Returns whether the endpoint is one of the URLs. The endpoint may lack its scheme. */
 export function isAmong(endpoint: string, urls: readonly string[]): boolean {
   const plain = plainEndpoint(endpoint);
   return urls.map(plainEndpoint).some((url) => url === plain || url.endsWith(`://${plain}`));

@@ -11,7 +11,7 @@ export function wayOutOf({ advice }: Assessment, ...problems: Problem[]): WayOut
   return advice.find(({ problem }) => problems.includes(problem)) ?? {};
 }
 
-/** The failure of every action on members that have split: none may pick a side. */
+/** Builds the error with which every member action refuses a split brain, because only the user may choose a side. */
 export function splitRefusal(sides: readonly Side[]): AdvisedError {
   const wayOut = splitAdvice(sides);
   const { en, zh } = wayOut.message;

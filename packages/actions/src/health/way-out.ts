@@ -30,7 +30,7 @@ export interface AdvisedErrorDetails {
   cause?: unknown;
 }
 
-/** A failure that knows its way out, so that the caller can add the user's flags to the command. */
+/** An error that carries its remedy as a command, so that the caller can add the user's flags to it. */
 export class AdvisedError extends EtcdOpsError {
   readonly details: AdvisedErrorDetails;
 

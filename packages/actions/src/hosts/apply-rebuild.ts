@@ -182,7 +182,7 @@ async function fetchKeptData(run: Run, copying: Copying): Promise<void> {
   });
 }
 
-/** A host that had no data stays stopped, because its etcd would begin an empty cluster. */
+/** Returns the steps that put the old data back. A host that had no data stays stopped, because its etcd would begin an empty cluster. */
 function workOfUndo(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
   const { plan, record, wait } = run;
   const started = new Set<MemberHost>();
@@ -231,7 +231,7 @@ function workOfUndo(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
   };
 }
 
-/** Without a host that has failed, the others may never get a quorum, so its failure ends all waits. */
+/** Waits until all hosts have joined the new cluster. The first failure ends all waits, because the others may never get a quorum. */
 async function awaitMembers({ plan, record, wait }: Run): Promise<void> {
   const ended = new AbortController();
   const shared = { ...wait, signal: AbortSignal.any([wait.signal, ended.signal]) };

@@ -20,7 +20,7 @@ import type { MemberHost } from './member-host.ts';
 export interface BuiltData {
   database: string;
   bytes: number;
-  /** As `cksum` prints it. */
+  /** The checksum has the format of `cksum`. */
   checksum: string;
   receipt: string;
   target: EtcdTarget;
@@ -99,7 +99,7 @@ export function currentFolders({ dataDir, logDir }: MemberHost): MemberFolders {
   return { member: `${dataDir}/member`, wal: logDir ?? `${dataDir}/member/wal` };
 }
 
-/** Where the recovery with that token has put the old data. */
+/** Returns the folders to which the recovery with this token has moved the old data. */
 export function keptFolders({ dataDir, logDir }: MemberHost, token: string): MemberFolders {
   const member = `${dataDir}/member.lost-${token}`;
   return { member, wal: logDir === undefined ? `${member}/wal` : `${logDir}.lost-${token}` };

@@ -41,7 +41,7 @@ export async function findHosts(
       ...(isAhead ? record.members : []),
       ...site.hosts.flatMap(({ running }) => running?.members ?? []),
       ...(known.recorded?.members ?? []),
-      // After a loss, the backups may have recorded a member that has started anew and alone.
+      // After a data loss, the backups may list only a member that restarted empty.
       ...(hasOpenLoss ? (known.recorded?.former ?? []) : []),
     ].filter(({ name }) => name !== '');
   };

@@ -78,7 +78,7 @@ export function previousClusterId({ previousId }: Pick<HostRecord, 'previousId'>
   return previousId === undefined ? undefined : BigInt(`0x${previousId}`);
 }
 
-/** The cluster whose data that recovery has left in place. */
+/** Returns the id of the cluster whose data is on the hosts after the recorded step of a recovery. */
 export function currentClusterId(record: HostRecord): bigint | undefined {
   return record.action !== 'undo' && hasSwapped(record.step) ? newClusterId(record) : previousClusterId(record);
 }
@@ -101,7 +101,7 @@ export function hasServed({ step }: HostRecord): boolean {
   return ['start-kubernetes', 'compare', 'await-backups', 'done'].includes(step);
 }
 
-/** An hour is also how long a rollback continues by itself. */
+/** Returns whether the record was updated within an hour. An interrupted rollback is resumed within the same limit. */
 export function isRecent({ updatedAt = '' }: HostRecord, nowMs: number): boolean {
   return Math.abs(nowMs - Date.parse(updatedAt)) < 3_600_000;
 }

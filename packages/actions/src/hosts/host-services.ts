@@ -12,7 +12,7 @@ export interface Wait {
 }
 
 const API_SERVER = 'kube-apiserver';
-/** In the order of their start. */
+/** The components are listed in the order in which they start. */
 const KUBERNETES = [API_SERVER, 'kube-controller-manager', 'kube-scheduler'];
 /** Linux keeps this many characters of a program's name. */
 const COMM_LENGTH = 15;

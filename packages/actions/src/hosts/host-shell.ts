@@ -45,7 +45,7 @@ const ERROR_CHARACTERS_MAX = 2_000;
 /** The exit status of ssh for its own failures. */
 const SSH_FAILED = 255;
 
-/** This machine, with the rights of this process. */
+/** Returns a shell that runs commands on this machine, with the rights of this process. */
 export function localShell(): HostShell {
   return { label: 'localhost', sudo: [], spawn: ([program, ...words]) => spawn(program!, words) };
 }

@@ -127,7 +127,7 @@ export class HostSite implements AsyncDisposable {
     }
   }
 
-  /** From now on, each member is reached through its host, and those without one through the first host. */
+  /** Routes later connections to each member through its own host. Members without a known host are reached through the first host. */
   async route(others: readonly (MemberSpec & { clientUrls?: readonly string[] })[]): Promise<void> {
     const ports = new Map<string, Port>();
     const add = (urls: readonly string[], port: (url: string) => Port): void =>

@@ -38,7 +38,7 @@ const OBSERVE = ['compare', 'await-backups'] as const;
 const ORDERS = {
   /** The moment is fixed, so the slow steps come before the outage. */
   cluster: ['build', 'prepare', 'restore-files', ...STOP, 'swap', ...START, ...OBSERVE],
-  /** Only a disk whose etcd has stopped shows its last write. */
+  /** The disks are read after the stop, because a running etcd may still write. */
   quorum: [...STOP, 'read-disks', 'build', 'prepare', 'swap', ...START, ...OBSERVE],
   undo: [...STOP, 'put-back', ...START],
 } as const satisfies Record<string, readonly StepName[]>;

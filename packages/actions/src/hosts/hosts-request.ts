@@ -43,9 +43,9 @@ export interface HostsContext extends BackupsContext, Pick<MemberContext, 'onPro
   confirmStopped?: ((risk: LocalizedText) => Promise<boolean>) | undefined;
   /** The user of etcd, and a certificate that replaces those of the hosts. */
   credentials: Pick<EtcdAccess, 'auth' | 'maintenanceAuth' | 'tls'>;
-  /** Is called once, if the keys of the backups do not open the files of a blank host. */
+  /** This is called once, if the keys of the backups do not decrypt the files of a blank host. */
   obtainRecoveryKey?: (opens: (key: Identities) => Promise<boolean>) => Promise<Identities | undefined>;
-  /** Is called when all hosts have recorded a step, or the end. */
+  /** This is called when all hosts have recorded a step or the end. */
   onRecord?: ((record: HostRecord) => Promise<void>) | undefined;
   onRestoreProgress?: OnRestoreProgress | undefined;
 }

@@ -99,7 +99,10 @@ ExecStart=${command}
 `;
 }
 
-/** The token and the key are secrets, so the user's own commands make them. */
+/**
+ * Returns the instructions for `kubeadm join` on a blank host. The user creates the token and the certificate key, because they are
+ * secrets.
+ */
 export function kubeadmSteps({ name, peerUrls }: MemberSpec, sound: MemberHost): LocalizedText {
   const commands = `  kubectl --kubeconfig /etc/kubernetes/admin.conf delete node ${shellWord(name)} --ignore-not-found
   kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"`;

@@ -20,7 +20,7 @@ export interface KnownBackups {
   backups: RestoreBackups | EtcdOpsError;
   inventory: Inventory | undefined;
   recorded: RecordedCluster | undefined;
-  /** Of all timelines, the newest last. */
+  /** Lists the cluster ids of all timelines, with the newest last. */
   clusterIds: bigint[];
   writers: WriterEntry[];
 }
@@ -35,7 +35,7 @@ export async function readKnownBackups({ openBackups, signal }: HostsContext): P
   return { backups, inventory, recorded: recordedCluster(writers), clusterIds: clusterIdsOf(inventory), writers };
 }
 
-/** An import that does not know its cluster has the id 0. */
+/** Returns the cluster ids of all fulls. It leaves out 0, which an import records when the id is unknown. */
 export function clusterIdsOf({ timelines }: Pick<Inventory, 'timelines'>): bigint[] {
   return timelines
     .flatMap(({ fulls }) => fulls.map(({ manifest }) => BigInt(`0x${manifest.clusterId}`)))

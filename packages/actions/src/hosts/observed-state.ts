@@ -45,8 +45,8 @@ export async function fetchStatuses(site: HostSite, signal: AbortSignal): Promis
 }
 
 /**
- * A member that has started anew leads a cluster of its own, so most of all known members must have one member list, and a leader. A status
- * may be missing only because the member is slow, or asks for a user.
+ * Checks that a majority of all known members share one member list and have a leader. A leader alone proves nothing, because a member that
+ * restarted empty leads its own cluster. A member without a status is probed, because it may only be slow or require a login.
  */
 export async function probeQuorum({ site: { hosts }, absent, statuses }: ObservedState): Promise<boolean> {
   const isMajority = ({ length }: readonly unknown[]): boolean => 2 * length > hosts.length + absent.length;

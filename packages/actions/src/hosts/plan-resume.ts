@@ -58,7 +58,7 @@ export function planResume({ site: { record, hosts } }: ObservedState): StepPlan
     : undefined;
 }
 
-/** Whether clients may have used the cluster of that recovery, also if its command did not live to see that. */
+/** Returns whether clients may have used the recovered cluster, even if the command was interrupted before it recorded the start. */
 export function wasInUse(observed: ObservedState, record: HostRecord): boolean {
   const hasWritten = (observed.liveRevision ?? 0) > (record.raisedTo ?? Infinity);
   return hasServed(record) || (hasSwapped(record.step) && hasWritten && !isHalted(observed));
@@ -73,7 +73,10 @@ function isHalted({ site: { hosts } }: ObservedState): boolean {
   );
 }
 
-/** Without a revision to compare, only a cluster whose start has failed counts as unchanged. */
+/**
+ * Returns whether the cluster may have taken writes since the record was made. If its revision is unknown, only a failed start rules that
+ * out.
+ */
 function mayHaveWritten({ liveRevision, site: { hosts } }: ObservedState, record: HostRecord): boolean {
   if (liveRevision !== undefined) {
     return liveRevision !== (hasSwapped(record.step) ? record.raisedTo : record.liveRevision);

@@ -36,7 +36,7 @@ export async function requireUser(
   });
 }
 
-/** Whether etcd will not take the host's certificate for a user with the role root. It reads one only with --client-cert-auth. */
+/** Checks whether etcd refuses the host's client certificate as a login with the role root. Such a login needs --client-cert-auth. */
 async function probeRejection({ site }: ObservedState, signal: AbortSignal): Promise<boolean> {
   const host = site.hosts.find(({ running }) => running !== undefined) ?? site.hosts[0]!;
   if (!/^[1t]/i.test(host.etcd.flags.get('client-cert-auth') ?? '')) return true;

@@ -15,8 +15,8 @@ export interface StandIns {
 }
 
 /**
- * A new host replaces the recorded member of its name, or the one that `--ssh member=host` names. New hosts whose own settings mention no
- * recorded member replace them all.
+ * Matches new hosts to the members that they replace. A new host replaces the recorded member of its name, or the one that `--ssh
+ * member=host` names. New hosts whose own settings mention no recorded member replace them all.
  */
 export function findStandIns(
   site: Pick<HostSite, 'hosts' | 'record'>,
@@ -24,7 +24,7 @@ export function findStandIns(
   { action, ssh }: Pick<RebuildRequest, 'action' | 'ssh'>,
 ): StandIns {
   const members = recorded?.members ?? [];
-  // After a loss, the backups may list only a member that has started anew, and have the others as former ones.
+  // After a data loss, the backups may list only a member that restarted empty, and have the others as former ones.
   const isRecorded = (one: MemberSpec): boolean =>
     [...members, ...(recorded?.former ?? [])].some((member) => isSameMember(member, one));
   const hosts = site.hosts.filter(

@@ -28,7 +28,7 @@ export async function deletedVersions(etcd: LiveEtcd, key: Buffer, head: number)
   return entries.toReversed();
 }
 
-/** etcd tells where it has compacted only to watchers, so this searches with reads. */
+/** Finds the oldest readable revision by binary search, because etcd reports its compaction revision only to watchers. */
 async function oldestRevision(etcd: LiveEtcd, key: Buffer, head: number): Promise<number> {
   let [low, high] = [1, head];
   while (low < high) {

@@ -12,7 +12,7 @@ import { watchKeys } from './live-watch.ts';
 import { LiveWrites } from './live-writes.ts';
 
 export interface LiveClusterOptions extends LiveEtcdOptions {
-  /** With which `recover` and `members` reach the cluster and its store. They take a backup before a change. */
+  /** These flags let `recover` and `members` reach the cluster and its store, because they take a backup before a change. */
   repairFlags?: readonly string[];
 }
 
@@ -22,7 +22,7 @@ export class LiveCluster implements Live, AsyncDisposable {
   readonly writes: LiveWrites;
   readonly leases: LeaseAdmin;
   readonly users: UserAdmin;
-  /** With which a command reaches this cluster. */
+  /** These flags let a printed command reach this cluster. */
   readonly flags: readonly string[];
   readonly #etcd: LiveEtcd;
   readonly #backups: OwnBackups | undefined;

@@ -35,7 +35,7 @@ export class LiveEtcd implements AsyncDisposable {
     this.user = (options.read.auth ?? options.read.maintenanceAuth)?.username;
   }
 
-  /** For reading. */
+  /** Returns the connection settings that are used for reads. */
   get access(): EtcdAccess {
     return this.#options.read;
   }

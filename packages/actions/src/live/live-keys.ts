@@ -130,7 +130,7 @@ export class LiveKeys {
   }
 }
 
-/** Like the tree of a backup, that of a cluster shows one Kubernetes: the usual one, or else OpenShift with both of its prefixes. */
+/** Chooses the registry prefixes for the key tree: the default one, or else both of OpenShift. The tree of a backup does the same. */
 function shownRegistries(found: readonly string[]): readonly string[] {
   return found.length === 0 || found.includes(REGISTRY_PREFIX) ? [REGISTRY_PREFIX] : OPENSHIFT_PREFIXES;
 }

@@ -55,7 +55,7 @@ export class LeaseAdmin {
     const found: LiveLeases['leases'] = [];
     for (const { ID } of leases.slice(0, LEASES_MAX)) {
       const { TTL, grantedTTL, keys } = await this.#facts(ID);
-      // It ended after it was listed.
+      // The lease expired after it was listed.
       if (Number(TTL) < 0) continue;
       const examples = keys.slice(0, EXAMPLES_MAX).map(keyText);
       found.push({ id: hexOf(ID), ttl: Number(TTL), granted: Number(grantedTTL), keys: keys.length, examples });

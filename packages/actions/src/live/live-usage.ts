@@ -3,9 +3,9 @@ import type { Usage } from '../browse/schemas/usage.ts';
 import type { LevelPart, UsageLevel } from '../browse/keys/usage-level.ts';
 import { EvenSample } from './even-sample.ts';
 
-/** Values that are read at most. etcd tells the size of a value only with the value, and reading all would burden it. */
+/** At most this many values are sampled, because etcd reports a value's size only by sending it. */
 const VALUES_READ_MAX = 6_000;
-/** Of each part, however many there are. */
+/** At least this many values are sampled from each part, however many parts there are. */
 const VALUES_OF_PART_MIN = 4;
 const SAMPLE_OF_PART_MAX = 1_000;
 /** Keys in the samples of all parts, which are in memory: with many parts, each has a smaller sample. */

@@ -87,7 +87,7 @@ async function applyTo(auth: Auth, action: Action, options: CallOptions): Promis
   }
 }
 
-/** etcd writes "no end" as one zero byte, and "only this key" as nothing. */
+/** Converts a permission to etcd's key range. An open range ends with one zero byte, and a single key has an empty `range_end`. */
 function rangeOf({ key, kind, end }: Pick<LivePermission, 'key' | 'kind' | 'end'>): { key: Buffer; range_end: Buffer } {
   const bytes = keyBytes(key);
   const from = bytes.length === 0 ? NO_END : bytes;

@@ -34,7 +34,7 @@ export interface Live {
   members(flags?: readonly string[]): Promise<LiveMembers>;
   /** Yields the changes below a prefix as they happen. */
   watch(start: WatchStart): AsyncIterable<ChangesEvent>;
-  /** For comparisons with its backups. */
+  /** Reads the live keys for comparisons with the backups. */
   readonly running: RunningKeys;
   /**
    * Returns how undelete and rollback reach the cluster, until `opened` is disposed.

@@ -98,7 +98,10 @@ function mayGetName({ members }: Assessment, word: string): boolean {
   return (found === undefined ? members : [found]).some(({ name, isLearner }) => name === '' && isLearner);
 }
 
-/** A new member needs a sound leader at any cost; a backup is protected as far as that is quick. */
+/**
+ * Decides whether to compare hashes before a change. Adding a learner needs them however long they take, because it copies the leader's
+ * data. A leader transfer or a backup uses the requested mode.
+ */
 function hashFor(
   { hash, backup }: SettledChangeRequest,
   steps: readonly ChangeStep[],
@@ -109,7 +112,7 @@ function hashFor(
   return steps.some((step) => step.kind === 'move-leader' || (backup && changesVotes(step))) ? hash : 'never';
 }
 
-/** Such a change may cost the quorum if something else fails meanwhile. A learner has no vote. */
+/** Returns whether a step affects a voting member. Such a step may cost the quorum if another member fails meanwhile. */
 function changesVotes(step: ChangeStep): boolean {
   return step.kind === 'promote' || ('member' in step && !step.member.isLearner);
 }

@@ -30,7 +30,7 @@ export const ADDS_WITH_QUORUM: Fix = { 5: 30, 6: 11 };
 /** Before it, etcd lists a learner as a voter after its peer URLs were changed (`UpdateRaftAttributes` in membership/cluster.go). */
 const UPDATES_LEARNERS: Fix = { 5: 31, 6: 12 };
 
-/** True when all members that answer have the change. */
+/** Returns whether all members that answer run a version of etcd that has this bug fix. */
 export function hasFix({ members }: Assessment, fix: Fix): boolean {
   return members.every(({ status }) => {
     if (status === undefined) return true;
@@ -99,7 +99,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
 }
 
 /**
- * A new member connects to the others at their listed peer URLs.
+ * Refuses a join while a listed peer URL is wrong, because the new member connects to the others at those URLs.
  * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when one of those cannot lead there.
  */
 export function needReachablePeers(cluster: Assessment, peerUrls: readonly string[]): void {
@@ -220,7 +220,7 @@ export function weighRemoval(cluster: Assessment, members: readonly AssessedMemb
   return weigh(cluster, { voters: -voters.length, healthy: -voters.filter(hasVote).length }, what);
 }
 
-/** A wrong URL disconnects the member, so the others must have a quorum without it. */
+/** Plans a change of peer URLs. A wrong URL disconnects the member, so the others must have a quorum without it. */
 function planUpdate(cluster: Assessment, member: AssessedMember, peerUrls: readonly string[]): ChangeSteps {
   const name = memberName(member);
   if (hasUrls(member, peerUrls)) return done({ en: `${name} has this address`, zh: `${name} 已使用该地址` });

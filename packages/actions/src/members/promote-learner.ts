@@ -102,7 +102,8 @@ async function compareLearner(
       throw uncompared(learner, cluster);
     }
     if (!isCopying && hash === undefined && (hashFailure === undefined || hashFailure.code === 'ETCD_UNREACHABLE')) {
-      // Its peer URL is closed to us. It has copied a leader, so it is sound if all voters are; it is compared once it votes.
+      // The learner's peer URL is unreachable from here. It has copied a leader, so its data is right if all voters agree. It is compared
+      // after its promotion.
       if (isSourceSound || cluster.equal.value === 'yes') return cluster;
       if (cluster.equal.value === 'no' || ++count >= COMPARISONS_MAX) throw uncompared(learner, cluster);
     }

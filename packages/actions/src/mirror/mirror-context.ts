@@ -44,7 +44,7 @@ export interface MirrorSource {
 export interface MirrorContext {
   name: string;
   keys: EtcdKeys;
-  /** Of the target. */
+  /** These are the endpoints of the target cluster. */
   endpoints: readonly string[];
   source: MirrorSource;
   /** How long to wait for the backups to have a revision, and for the mirror to arrive. */
@@ -56,7 +56,7 @@ export interface MirrorContext {
 /** A mirror whose checkpoint and orders were read. */
 export interface LoadedMirror extends MirrorContext {
   target: MirrorTarget;
-  /** At which they were read. */
+  /** The mirror's state was read at this revision of the target. */
   targetRevision: number;
 }
 

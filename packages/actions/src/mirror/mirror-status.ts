@@ -45,7 +45,10 @@ export function mirrorPosition({ source, prefix, toPrefix, revision, observedMs,
   return { ...source, prefix, toPrefix, revision, observedAt, part };
 }
 
-/** A checkpoint only says where a mirror was. That it follows needs a process that runs, and makes progress. */
+/**
+ * Determines the state of a mirror. A checkpoint shows only its last position, so "following" also needs a running process that makes
+ * progress.
+ */
 async function observeState(
   mirror: LoadedMirror,
 ): Promise<Pick<MirrorStatus, 'state' | 'reason' | 'failure' | 'isRunning'>> {
@@ -59,7 +62,7 @@ async function observeState(
   if (orders.paused === true) return { state: 'paused', isRunning };
   if (isRunning === undefined) return { state: 'unknown', reason: 'older-version' };
   if (!isRunning) {
-    // Only an explanation, for which the user of the target may lack the right.
+    // The alarms only refine the reason, so a user without the right to list them is not an error.
     const alarms = await keys.alarms().catch(() => []);
     const reason = alarms.some(({ kind }) => kind === 'NOSPACE') ? 'target-full' : 'not-running';
     return { state: 'stopped', reason, isRunning };

@@ -15,7 +15,7 @@ export type MirrorOrderPlan = { kind: 'pause' | 'resume' | 'take-back' | 'repair
 
 export interface MirrorOrderResult {
   status: MirrorStatus;
-  /** Where the order does less than it says. */
+  /** These notes warn where the order can be carried out only in part. */
   notes: LocalizedText[];
 }
 

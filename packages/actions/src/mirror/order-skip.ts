@@ -28,7 +28,7 @@ function noteOfLateness(skip: Skip, checkpoint: Checkpoint): LocalizedText | und
   };
 }
 
-/** A revision that is too large for one transaction is written in parts, and an order can come between them. */
+/** Warns if the revision to skip is already partly written. A revision that is too large for one transaction is written in parts. */
 function noteOfPart(skip: Skip, { revision, part, source }: Checkpoint): LocalizedText | undefined {
   const begun = revision + 1;
   const isOther =

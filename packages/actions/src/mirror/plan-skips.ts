@@ -29,12 +29,12 @@ export interface SkipPlan {
 export interface Way {
   checkpoint: Checkpoint;
   live: SourceHead | undefined;
-  /** Undefined: no backups can be read. */
+  /** It is undefined if no backups can be read. */
   timelines: readonly StoredTimeline[] | undefined;
 }
 
 /**
- * A mirror can leave out only changes that it gets one by one. Where it writes the difference of two states, that includes them.
+ * Plans which changes a mirror skips. That works only while it replays single changes, because a diff of two states already includes them.
  * @throws EtcdOpsError USAGE when the order would have no effect.
  */
 export async function planSkips(
@@ -92,7 +92,10 @@ function newestTimeline({ checkpoint, live, timelines }: Way): number {
   return Math.max(checkpoint.source.timeline, live?.timeline ?? 0, timelines?.at(-1)?.timeline ?? 0);
 }
 
-/** Up to here, changes have to come from deltas. A full snapshot can be ahead of them, while the event stream has what lies between. */
+/**
+ * Returns the revision up to which changes must come from stored backups. On the live timeline only deltas count, because the event stream
+ * has the changes between them and a newer full.
+ */
 function replayedEnd(stored: StoredTimeline, { live }: Way): number {
   return storedEnd(live?.timeline === stored.timeline ? { fulls: [], deltas: stored.deltas } : stored);
 }

@@ -42,7 +42,7 @@ export interface DiffResult extends ReadResult {
    * @throws EtcdOpsError KUBERNETES_FAILED if an API server has refused to show some of the selected objects.
    */
   assertComplete?: (() => void) | undefined;
-  /** Is there if the request asked for values. */
+  /** This function exists only if the request asked for values. */
   readValues?: ((change: KeyChange) => Promise<ValuesOfChange>) | undefined;
 }
 

@@ -23,7 +23,7 @@ export async function readUsage(request: UsageReadRequest, context: ReadContext)
   return { report, facts: moment.facts, since: earlier?.facts.revision, explainMissing };
 }
 
-/** A revision is looked for on the timeline of the measured moment first. */
+/** Opens the earlier moment of a usage comparison. A revision is looked for on the timeline of the measured moment first. */
 async function openEarlier(
   word: BackupWord & { timeline?: number },
   moment: StoredMoment,

@@ -7,9 +7,9 @@ export interface Restorers {
   cluster: string;
   /** The restorer names this user in the audit trail of a write. */
   user?: string | undefined;
-  /** Is called while the restorer opens the backups. */
+  /** This is called while the restorer opens the backups. */
   onOpening?: ((phase: string, bytesDone: number, bytesTotal: number) => void) | undefined;
-  /** Is called when the restorer has answered, so that a caller can remove its display of the progress. */
+  /** This is called when the restorer has answered, so that the caller can clear its progress display. */
   onAnswer?: (() => void) | undefined;
 }
 

@@ -36,7 +36,7 @@ export class ServedSide {
     this.#context = context;
   }
 
-  /** An object that is as the other side has it gets the bytes of that side, so the two compare as equal. */
+  /** Opens the running cluster as a moment. Unchanged objects reuse the bytes that they have in `other`, so that they compare as equal. */
   async open(other: Moment): Promise<Moment> {
     const { registryPrefix, namespace: namespaces } = this.#request;
     this.#served = await ServedCluster.open(this.#api, other, { registryPrefix, namespaces });
@@ -91,7 +91,7 @@ export class ServedSide {
     if (then === undefined) return value;
     const { stored } = openValue(key, Buffer.from(then.value), this.#context.encryption);
     const listed = objectIn(parseJson(value));
-    // The revision tells this also of an encrypted object, and of one to which a newer server adds defaults.
+    // An equal modRevision proves an object unchanged, even if it is encrypted or a newer server adds defaults to it.
     const isSameLife = !('object' in stored) || factsOf(stored.object).uid === factsOf(listed).uid;
     if (isSameLife && then.modRevision === modRevision) return then.value;
     if (!('object' in stored)) return value;
@@ -106,7 +106,7 @@ export class ServedSide {
   }
 }
 
-/** API servers keep their heartbeats and their tables of addresses in keys that are no objects. */
+/** Returns whether a key is internal to the API servers, such as their heartbeats and address allocations. */
 function isOwnKey(name: string, root: string): boolean {
   const location = locateObject(name, root);
   return isProtectedKey(name) || name === `${root}/health` || (location !== undefined && isRestless(location));

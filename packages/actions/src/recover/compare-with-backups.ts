@@ -14,7 +14,7 @@ import type { RestoreBackups } from '../restore/restore-request.ts';
 export interface BackupsContext {
   signal: AbortSignal;
   openBackups: () => Promise<RestoreBackups>;
-  /** For the database that a comparison builds from the backups. */
+  /** A comparison builds a database from the backups in this folder. */
   tempDir?: string | undefined;
 }
 

@@ -157,7 +157,7 @@ export class DirectoryStates implements AsyncDisposable {
   }
 }
 
-/** The keys decide, and the users where the keys are the same. */
+/** Compares a data directory with the end of the backups by revision, and by auth state if the revisions are equal. */
 export function isNewerThanBackups(state: DirectoryState, end: BackupsEnd | undefined): boolean {
   return (
     end === undefined || state.revision > end.revision || (state.revision === end.revision && hasNewerUsers(state, end))

@@ -10,7 +10,7 @@ export interface RestoredMember {
   member: MemberSpec;
   /** Where the new data is: on this host, or on that of the member. */
   made: string;
-  /** Where etcd expects it; undefined: as the host's settings say. */
+  /** etcd expects the data at this path. If it is undefined, the host's settings decide. */
   place: string | undefined;
 }
 
@@ -114,7 +114,7 @@ export function nextSteps(scripts: readonly string[]): LocalizedText {
   };
 }
 
-/** For members whose new data was deleted here. It may have been copied to their hosts before. */
+/** Returns instructions for members whose restored data was deleted on this machine. Their hosts may still have a copy. */
 export function stepsWithoutData(members: readonly string[]): LocalizedText {
   const names = members.join(', ');
   return {

@@ -32,7 +32,7 @@ export async function readLastState(access: EtcdAccess, signal: AbortSignal): Pr
     const isRefused = cluster.code === 'ETCD_WRONG_CLUSTER' || isAccessFailure(cluster);
     // TLS files that cannot be read fail also where nothing listens.
     if (isRefused && (await findListeningAddresses(access.endpoints)).length > 0) throw cluster;
-    // That none answers is what the user has come for, so only another cause is named.
+    // Unreachable members are expected in a recovery, so only other errors are reported in detail.
     if (cluster.code === 'ETCD_UNREACHABLE') {
       return { cluster, backup: { en: 'no old member answers', zh: '没有旧成员应答' } };
     }
@@ -92,7 +92,7 @@ function withoutUser(access: EtcdAccess): EtcdAccess {
   return others;
 }
 
-/** Without a quorum etcd accepts no password, but still a client certificate. */
+/** Assesses the old members. If the login fails, it retries with the client certificate, which etcd accepts even without a quorum. */
 async function askOldMembers(
   access: EtcdAccess,
   signal: AbortSignal,

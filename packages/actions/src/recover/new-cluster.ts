@@ -27,7 +27,10 @@ export function newClusterOf(record: QuorumRecord): NewCluster {
   return { clusterId: clusterIdOf(record), members: parseInitialCluster(initialCluster), startRevision };
 }
 
-/** The new members serve clients where the old ones did, and the given endpoint may be that of a host which does not return. */
+/**
+ * Returns the connection settings for the new cluster. They keep the recorded addresses of its members, because the given endpoint may be a
+ * lost host.
+ */
 function accessTo({ clusterId, members }: NewCluster, { recorded, ...access }: EtcdAccess): EtcdAccess {
   if (recorded === undefined) return access;
   const kept = recorded.members.filter((old) => members.some((member) => sharesPeerUrl(old, member)));
@@ -48,7 +51,7 @@ export async function findNewCluster(
   if (!isEtcdOpsError(found)) return found;
   const state = await stateByPeers(wanted, access.tls);
   if (state !== 'over') return state;
-  // Its first quorum may be a moment old: members answer clients from then on.
+  // The new cluster may have reached its first quorum just now, so its client URLs are tried again.
   const again = await stateByClients(wanted, access, signal);
   if (!isEtcdOpsError(again)) return again;
   // Members run, and refuse the user or the certificates.
@@ -96,7 +99,7 @@ async function stateByPeers(
   return known.some(({ hadQuorum }) => hadQuorum) ? 'over' : 'starting';
 }
 
-/** Without a quorum etcd checks no password, but answers a request for its status without one. */
+/** Reads the status of each endpoint without logging in, because etcd cannot check a password without a quorum. */
 async function readStatuses(access: EtcdAccess, signal: AbortSignal): Promise<MemberStatus[]> {
   const { auth: _, maintenanceAuth: __, ...anonymous } = access;
   const statuses = await Promise.all(
@@ -189,7 +192,10 @@ function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
   });
 }
 
-/** The list of an old member names also those that are stopped, or belong to the new cluster by now. */
+/**
+ * Builds the error for old members that run again. It prefers those that answer, because their member list also has stopped and replaced
+ * ones.
+ */
 function oldRuns(members: readonly MemberFacts[]): EtcdOpsError {
   const answering = members.filter(({ status }) => status !== undefined);
   const endpoints = (answering.length === 0 ? members : answering).flatMap(({ endpoint }) => endpoint ?? []);

@@ -75,15 +75,18 @@ export async function newestDataDir(search: DataDirSearch, signal: AbortSignal):
   return { notes: [...notes, ...lostBeyond(newest!.revision), TEXTS.noDirectory(newest!.revision)] };
 }
 
-/** A database without a log may not know its term. All of its entries are committed, so its index alone places it. */
+/**
+ * Orders data directories by raft term, index and revision. A database without a log may have no term, but its entries are all committed,
+ * so its index is enough.
+ */
 function newestFirst(left: DirectoryState, right: DirectoryState): number {
   const terms = left.end.term === undefined || right.end.term === undefined ? 0 : right.end.term - left.end.term;
   return terms || right.end.index - left.end.index || right.revision - left.revision;
 }
 
 /**
- * An etcd that has started on an empty disk can have the old cluster id, and any term. It shows in a log that ranks first, although it lacks
- * committed entries of another one. Backups and an intact database hold no other entries.
+ * Detects that the top-ranked directory is from an etcd that restarted on an empty disk, which can have the old cluster id and any term.
+ * Its log then lacks committed entries of another directory. Entries in backups or in an intact database are always committed.
  */
 async function hasBegunAnew(
   first: DirectoryState,

@@ -20,7 +20,7 @@ export interface OldCluster {
   unsaved: EtcdOpsError | undefined;
   /** The members that could not be asked may have a quorum. */
   mayHaveQuorum: boolean;
-  /** What the operator vouches for: names of members that are off, and URLs at which something else listens. */
+  /** The user declares that these members are stopped, or that something other than etcd listens at these URLs. */
   stopped: readonly string[];
 }
 

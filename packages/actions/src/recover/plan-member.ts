@@ -29,7 +29,7 @@ export type MemberStep = (typeof MEMBER_STEPS)[number];
 export interface Rejoin {
   name: string;
   peerUrls: readonly string[];
-  /** Undefined: port 2379 of its peer host. */
+  /** The default is port 2379 on the host of the peer URL. */
   clientUrls: readonly string[] | undefined;
   /** Its entry in the member list; undefined after its removal. */
   member: AssessedMember | undefined;
@@ -43,7 +43,7 @@ export interface MemberSteps {
   rejoins: Rejoin[];
   /** Other lost voters, which etcd wants removed before it adds a member. */
   alsoRemoved: Rejoin[];
-  /** Of all of them, each once. */
+  /** Lists the steps of all members, without duplicates. */
   steps: MemberStep[];
   why: LocalizedText;
 }
@@ -229,7 +229,7 @@ function stepsOf(
   return { steps: [], why: { en: `${name} is healthy`, zh: `${name} 是健康的` } };
 }
 
-/** The operator's word counts only where the other members do not contradict it. */
+/** Returns whether the user has declared this member stopped, and neither the member nor its peers show that it runs. */
 function isVouchedOff(member: AssessedMember, { stopped = [] }: Wanted): boolean {
   const isNamed = stopped.some((word) => findMember([member], word) !== undefined);
   return isNamed && member.state === 'unreachable' && member.status === undefined && member.isConnected !== true;

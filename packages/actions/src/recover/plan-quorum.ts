@@ -184,7 +184,7 @@ async function inspectOldCluster(
   const isForgotten = clientUrls === undefined && known?.join() !== ofRecord?.join();
   return {
     newMembers: { members, clientUrls: clientUrls ?? known, isBegun: (await readRecord(stateDir)) !== undefined },
-    // 0: an import without a known id.
+    // An import records the cluster id 0 if it does not know the real one.
     clusterId: id === undefined || id === '0' ? undefined : BigInt(`0x${id}`),
     old: {
       members,
@@ -209,7 +209,7 @@ function clientUrlsOf(members: readonly MemberSpec[], old: readonly RecordedMemb
   return urls.every((one) => one !== undefined) ? urls.flat() : undefined;
 }
 
-/** The record may be older than a change of members, so it is only offered. */
+/** Builds the error that asks for the new members. The recorded members are only suggested, because the record may be stale. */
 function unnamed(recorded: readonly MemberSpec[]): EtcdOpsError {
   const message = {
     en: 'No old member answers from here, so the members of the new cluster have to be named',

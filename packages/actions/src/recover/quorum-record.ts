@@ -8,7 +8,7 @@ import { pathForMember } from './host-commands.ts';
 
 const recordSchema = z.object({
   version: z.literal(1),
-  /** Of the new cluster. All its members need the same one. */
+  /** All members of the new cluster need this same initial cluster token. */
   token: z.string(),
   initialCluster: z.string(),
   /** The state that is restored. */
@@ -18,7 +18,7 @@ const recordSchema = z.object({
   isOnHosts: z.boolean(),
   /** The state is that of an old data directory, which was newer than the backups. */
   isFromDataDir: z.boolean().optional(),
-  /** Where they are made; `{name}` is the member. */
+  /** The data directories are created at this path, in which `{name}` stands for the member. */
   dataDir: z.string(),
   /** Revision with which the members begin. Set once all directories are complete. */
   startRevision: z.number().optional(),
@@ -63,7 +63,7 @@ export function scriptsDirectory(stateDir: string): string {
   return resolve(stateDir, 'recover-quorum');
 }
 
-/** Where the new data of a member is: on this host, or on its own. */
+/** Returns the path of a member's restored data, which is either on this machine or on the member's host. */
 export function madeFor({ isOnHosts, dataDir }: Pick<QuorumRecord, 'isOnHosts' | 'dataDir'>, member: string): string {
   return isOnHosts ? pathForMember(dataDir, member) : placeFor(dataDir, member, true);
 }

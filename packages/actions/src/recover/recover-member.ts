@@ -167,7 +167,7 @@ class MemberRun {
   async #removeLost(lost: readonly Rejoin[]): Promise<void> {
     const { rejoins, alsoRemoved } = this.#plan;
     const removed = [...rejoins.filter(({ steps }) => steps.includes('remove')), ...alsoRemoved];
-    // The backup may have taken long.
+    // A lost member may have returned while the backup was taken.
     const back = lost.find(
       ({ member }) => this.#find(member!.id)?.state === 'healthy' || this.#find(member!.id)?.isConnected,
     );
@@ -250,7 +250,7 @@ class MemberRun {
     const client = this.#session.reader.clientOf(member);
     const backups = openBackups === undefined ? undefined : await orError(openBackups);
     if (isEtcdOpsError(backups) && backups.code !== 'NO_BACKUP') throw backups;
-    // By number, the newest revision may be answered from etcd's cache of hashes.
+    // The newest revision is requested as 0, because etcd may answer an explicit number from its cache of hashes.
     const hashAt = (revision: number) => client.hashKV(revision === member.status?.revision ? 0 : revision, { signal });
     const { value, reason } =
       backups === undefined || isEtcdOpsError(backups)

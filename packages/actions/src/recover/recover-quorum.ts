@@ -41,7 +41,7 @@ export interface MadeCluster {
 }
 
 export interface QuorumApplyContext extends QuorumContext {
-  /** Is called when the data is complete, before the wait for the members, which may take long. */
+  /** This is called when the data is complete, before the long wait for the members. */
   onMade?: ((made: MadeCluster) => Promise<void>) | undefined;
 }
 

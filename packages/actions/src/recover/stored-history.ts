@@ -37,7 +37,7 @@ export function storedHistory(
   };
 }
 
-/** An import may not know the id of its cluster, and then records 0. */
+/** Returns whether a full may be from this cluster. An import may not know the id of its cluster, and then records 0. */
 export function isOfCluster({ manifest }: FullEntry, clusterId: bigint | undefined): boolean {
   return clusterId === undefined || [0n, clusterId].includes(BigInt(`0x${manifest.clusterId}`));
 }

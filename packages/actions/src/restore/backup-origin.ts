@@ -55,7 +55,7 @@ export function originOf(
   return { clusterId, ...names, endpoints, host, lastSeen };
 }
 
-/** `cluster cdf818194e3a8c32, members a and b, last seen 2026-12-20 10:56:17Z from the host db-1`. */
+/** Returns a text such as `cluster cdf818194e3a8c32, members a and b, last seen 2026-12-20 10:56:17Z from the host db-1`. */
 export function describeOrigin(
   { clusterId, members = [], host, lastSeen }: BackupOrigin,
   language: Language = 'en',

@@ -2,7 +2,7 @@ import type { RestoreChosen } from '@etcd-ops/bus';
 import type { DatabaseOutcome, SafeBump } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 
-/** The moment that was chosen where the request left it open, for answers and results. */
+/** Returns the result fields that report what the plan has chosen where the request left it open. */
 export function describeChosen({
   latestObservedMs,
   beforeDelete,

@@ -13,7 +13,7 @@ export interface ForecastRestore extends Pick<
 interface ForecastRestoreOptions {
   isExact?: boolean;
   tempDir?: string | undefined;
-  /** Those that this host would write: their disks are checked for room. */
+  /** The disks of these members, whose data this host would write, are checked for free space. */
   members?: readonly { dataDir: string }[] | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -64,7 +64,9 @@ export async function forecastRestore(
   };
 }
 
-/** The restore itself warns, too, and reports objects that cannot be read. */
+/**
+ * Warns of namespaces that are terminating in the restored state. Read errors are ignored here, because the restore itself reports them.
+ */
 async function terminatingWarnings({ readTerminating }: PlannedRestore): Promise<Warning[]> {
   try {
     const names = (await readTerminating?.()) ?? [];

@@ -140,7 +140,7 @@ async function inRepository(
   };
 }
 
-/** The revision of the plan, whatever damage is bypassed later. A full snapshot that was named has no replacement. */
+/** Fixes the target at the planned revision, so that bypassing a damaged object cannot change it. A named snapshot stays the target. */
 function fixed(target: RestoreTarget, { revision, timeline }: RestorePlan): RestoreTarget {
   return target.kind === 'snapshot' ? target : { kind: 'revision', revision, timeline };
 }

@@ -37,7 +37,7 @@ export function settleChanges(wanted: WantedChanges, say: SayChange = asField): 
     leases: { leases: wanted.leases ?? 'renew' },
     leaseUnknownTtlSeconds: unknownTtl(wanted, say),
     bumpRevision: { bumpRevision: bump(wanted, say) },
-    // Part of every bump.
+    // Every bump already marks the older revisions as compacted.
     markCompacted: {},
     safeBump: { safeBump: wanted.safeBump ?? false },
     clearAlarms: { clearAlarms: wanted.clearAlarms ?? false },
@@ -170,7 +170,9 @@ function prefixes(
   return { onlyPrefix: onlyPrefix.map(keyBytes) };
 }
 
-/** Source: etcd server/storage/quota.go, NewBackendQuota. */
+/**
+ * Reads a quota as etcd does: 0 is the default, and a negative value is unlimited. Source: etcd server/storage/quota.go, NewBackendQuota.
+ */
 function quota({ quotaBackendBytes: bytes }: WantedChanges): Pick<StateChanges, 'quotaBackendBytes'> {
   if (bytes === undefined) return {};
   return { quotaBackendBytes: bytes < 0 ? Infinity : bytes === 0 ? DEFAULT_QUOTA_BYTES : bytes };

@@ -3,7 +3,7 @@ import type { BackupRepository } from '../reads/read-context.ts';
 import { waitMsOf, type LocalRollbackContext, type RollbackRequest } from './rollback-request.ts';
 
 const POLL_MS = 500;
-/** Without deltas, only a daemon that has just started can be at work: this is a little more than its default period. */
+/** If there are no deltas yet, a daemon may have just started. This wait is a little longer than its default delta period. */
 const FIRST_DELTA_MS = 25_000;
 
 export interface BackupsEnd {

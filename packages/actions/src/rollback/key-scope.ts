@@ -2,7 +2,7 @@ import { EtcdOpsError, keyAfter, prefixRange, type Moment } from '@etcd-ops/core
 import type { LiveKey, RangeSelection } from '@etcd-ops/undo/undelete';
 import type { LocalRollbackContext } from './rollback-request.ts';
 
-/** As for the keys of the moment: all values are held in memory. */
+/** The live values are limited because all are held in memory, like those of the moment. */
 const LIVE_BYTES_MAX = 1024 ** 3;
 const KEY_MEMORY = 300;
 const NAMES_A_PART = 1_000;

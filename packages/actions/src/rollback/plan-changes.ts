@@ -163,8 +163,8 @@ async function describeChanges(
 }
 
 /**
- * Covers the moment, what is created, and the present content of each object that is reverted or deleted. So a new status does not outdate
- * a plan. Other keys are told by their revisions, as for undelete.
+ * Hashes the moment, what is created, and the current content of each object that is reverted or deleted. A status update therefore does
+ * not invalidate the plan. Changes to other keys are detected by their revisions, as for undelete.
  */
 async function hashOf(
   { steps, removals }: Writes,

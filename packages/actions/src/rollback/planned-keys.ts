@@ -27,7 +27,7 @@ export function plannedKeys(
     const isLargePart = keys.length >= Math.max(SCANNED_KEYS_MIN, scopeKeysMax / NAME_COST);
     if (prefix === undefined || !isLargePart) return await store.read(keys);
     const [start, wanted] = [prefix.toString('latin1'), new Set(keys.map((key) => key.toString('latin1')))];
-    // Objects that go with a selected one may lie elsewhere.
+    // Objects that depend on a selected one may be outside the prefix.
     const outside = [...wanted].filter((name) => !name.startsWith(start));
     const live = await store.read(outside.map((name) => Buffer.from(name, 'latin1')));
     for await (const page of store.scan(prefix, { keysOnly })) {

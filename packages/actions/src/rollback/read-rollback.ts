@@ -103,7 +103,7 @@ async function readAt(
   return { scope, saved: await withLaterFacts(saved, request, searchContextOf(context)), live, unknown };
 }
 
-/** The backups are seconds behind the cluster. A moment in those seconds is awaited, because an older one would undo too much. */
+/** Opens the requested moment. If the backups have not reached it yet, this waits for them, because an older moment would undo too much. */
 async function openNamed(
   request: RollbackRequest,
   followed: BackupsEnd | undefined,
@@ -123,7 +123,7 @@ async function openNamed(
 }
 
 /**
- * Returns the key as it was before its newest deletion, with the objects that went with it.
+ * Returns the key as it was before its newest deletion, together with the objects that were deleted with it.
  * @param revision Of an interrupted rollback; the result is undefined unless that one undid this deletion.
  */
 async function beforeDeletion(

@@ -17,7 +17,7 @@ import { selectionFieldsOf, type LocalRollbackContext, type RollbackRequest } fr
 import type { UndoPoint } from './rollback-result.ts';
 
 const PIN_SECONDS = 7 * 86_400;
-/** For this long, the same request continues an interrupted rollback. Later, `--time 10m` means what it says again. */
+/** Within this time, the same request resumes an interrupted rollback. Afterwards `--time 10m` is resolved anew. */
 const UNFINISHED_MS = 3_600_000;
 
 /**
@@ -152,7 +152,9 @@ async function backedUpPresent(
   throw notBackedUp(end.revision, head.revision);
 }
 
-/** Without the events and heartbeats of Kubernetes, which never rest, unless the request rolls them back. */
+/**
+ * Removes Kubernetes events and heartbeats from the scope, because they change all the time. They stay if the request may roll them back.
+ */
 async function lastingPart(scope: KeyScope, { generated, kind, keys }: RollbackRequest): Promise<KeyScope> {
   if (generated === true || (kind ?? keys) !== undefined) return scope;
   const isLasting = (name: string): boolean => {

@@ -26,7 +26,9 @@ export interface LocalRollbackContext extends UndoContext<RollbackResult> {
 /** The same with an API server in place of etcd. */
 export type ApiRollbackContext = Omit<LocalRollbackContext, 'cluster'> & { api: ObjectApi };
 
-/** Only etcd can tell what has happened since the newest backup. */
+/**
+ * Returns the context for a search of the history. An API server is left out, because only etcd has the changes since the newest backup.
+ */
 export function searchContextOf(context: LocalRollbackContext): ReadKeysContext {
   return { ...context, cluster: 'served' in context.cluster ? undefined : context.cluster };
 }

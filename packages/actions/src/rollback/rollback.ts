@@ -61,7 +61,10 @@ export async function applyRollback(
   return await SEQUENCE.apply(plan, context);
 }
 
-/** The moment of the request is in no backup yet. The newest one is seconds older, and has the same claims. */
+/**
+ * Plans against the newest backup while the requested moment is not stored yet. That backup is seconds older, and has the same volume
+ * claims.
+ */
 async function planAtOnce(
   request: RollbackRequest,
   context: HereContext,

@@ -126,7 +126,10 @@ function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
   return step.action !== 'delete';
 }
 
-/** A key goes back to a lease that its holder still renews; with a new one, it would expire. Another TTL shows that the id was granted again. */
+/**
+ * Returns the old leases that still exist. Keys are attached to them again, because no client would renew a new lease. A different TTL
+ * shows that the id was reused.
+ */
 async function leasesThatLive({ steps, saved }: PlannedChanges, cluster: TargetCluster): Promise<bigint[]> {
   const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));
   const alive: bigint[] = [];

@@ -9,7 +9,7 @@ import { isInAny, type KeySource } from './key-sources.ts';
 import { SelectionError } from './selection-error.ts';
 
 /**
- * Call it when a selection of objects was empty.
+ * Checks whether a wrong registry prefix is the reason why a selection of objects was empty.
  * @throws SelectionError when the sources have no namespace below these prefixes, but have those of an API server below another one.
  */
 export async function requireRegistry(

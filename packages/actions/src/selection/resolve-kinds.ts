@@ -101,7 +101,7 @@ function wordOf({ plural, group }: Pick<CustomKind, 'plural' | 'group'>): string
   return group === '' ? plural : `${plural}.${group}`;
 }
 
-/** A group that is written in full is not also the beginning of a longer one. */
+/** Returns the kinds that match a word. An exact match of the API group wins over groups that only begin with it. */
 function meantKinds(kinds: readonly CustomKind[], word: KindWord): CustomKind[] {
   const meant = kinds.filter((kind) => isMeant(kind, word));
   const exact = meant.filter(({ group }) => group === word.group);

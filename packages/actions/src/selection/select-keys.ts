@@ -8,7 +8,7 @@ import { SelectionError } from './selection-error.ts';
 /** The words that select keys, named like the flags and the fields of requests. Without any, all keys are selected. */
 export interface KeysRequest {
   key?: string | undefined;
-  /** With `key`: the key before which the range ends. */
+  /** This is the exclusive end of the range that begins at `key`. */
   end?: string | undefined;
   fromKey?: boolean | undefined;
   prefix?: string | undefined;

@@ -46,7 +46,7 @@ export function carrySettings(planned: PlannedStart, { learned, config, given }:
   if (settings.has('auto-compaction-retention') && !settings.has('auto-compaction-mode')) {
     settings.set('auto-compaction-mode', 'periodic');
   }
-  // What a configuration leaves out has its default, unless it is elsewhere.
+  // A setting that is not listed has its default, unless a separate configuration file may set it.
   const isComplete = config !== undefined && !config.flags.has('config-file');
   const sources: SettingSources = {
     learned: [...ofCluster.spelled.keys()],
@@ -118,12 +118,12 @@ export function isSecure(urls: readonly string[]): boolean {
   return urls.some((url) => /^(?:https|unixs):/.test(url));
 }
 
-/** A backup is a file, too, and may hold anything. */
+/** Checks that a setting has a value of its type, because settings from a backup are untrusted input. */
 function isValid([name, value]: [string, string]): boolean {
   return typedValue(ETCD_SETTINGS.get(name)?.type ?? 'text', value) !== undefined;
 }
 
-/** A quota of 0 means the default, which the cluster reports in bytes. */
+/** Compares two values of an etcd setting. A quota of 0 means the default, which the cluster reports in bytes. */
 function isSame(name: string, inFile: string, written: string): boolean {
   const { type } = ETCD_SETTINGS.get(name)!;
   const meant = name === 'quota-backend-bytes' && inFile === '0' ? String(2 ** 31) : inFile;

@@ -88,7 +88,7 @@ function parseYaml(text: string): unknown {
     const { document, faults } = readYaml(text, YAML_OPTIONS);
     return faults.length === 0 ? document.toJS() : undefined;
   } catch {
-    // An alias without an anchor, or too many of them.
+    // The YAML has an alias without an anchor, or too many aliases.
     return undefined;
   }
 }

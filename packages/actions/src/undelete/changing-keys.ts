@@ -4,7 +4,7 @@ import type { TargetCluster } from './target-cluster.ts';
 
 /** How long keys are observed before they are overwritten. */
 const OBSERVED_MS = 1_000;
-/** A key that was written this often since the moment has a writer that goes on. */
+/** A key that was written this often since the moment is assumed to have an active writer. */
 const HEARTBEAT_WRITES = 3;
 
 export type GuardedKey = Pick<UndeleteStep, 'key' | 'expectedModRevision'>;

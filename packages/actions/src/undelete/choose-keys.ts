@@ -43,8 +43,8 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
 }
 
 /**
- * An API server has no history, and the newest deletion in the backups may be an older one than the user means. So this waits while they
- * end with objects that the cluster has lost. Returns that end to a caller that cannot wait, for whom it shows the endangered volumes.
+ * Waits while the newest backup still has objects that the cluster has lost. An API server has no history, so an older deletion could
+ * otherwise be undone by mistake. A caller that cannot wait gets that newest state, which shows the volumes at risk.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE when the backups of this cluster do not go on.
  */
 async function awaitLoss(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
@@ -86,13 +86,16 @@ async function readEnd(request: UndeleteRequest, context: ChoosingContext): Prom
   }
 }
 
-/** A selection of objects always includes their namespace, which alone does not answer it. */
+/** Returns the keys that the user asked for, without those that were added to the selection, such as the objects' Namespace. */
 function askedKeys({ keys }: SavedKeys, { namespace, kind, objectName, selector }: UndeleteRequest): DecodedKey[] {
   const isNarrowed = namespace !== undefined && (kind ?? objectName ?? selector) !== undefined;
   return keys.filter(({ role, location }) => role === undefined && !(isNarrowed && location?.kind === 'Namespace'));
 }
 
-/** A key that was created again counts as lost, so that a second run chooses the same moment as the first. */
+/**
+ * Returns whether the newest backup has selected keys that the cluster has lost. A key that was created again counts as lost, so that a
+ * second run chooses the same moment as the first.
+ */
 async function predatesLoss(
   end: SavedKeys,
   request: UndeleteRequest,

@@ -10,8 +10,8 @@ const HASH_DIGITS = 48;
 const REVISION_DIGITS = 16;
 
 /**
- * The present values of the keys to overwrite are not hashed, because one key that is renewed every few seconds would outdate every plan.
- * The revision in the confirmation tells which of them have changed since.
+ * Hashes a plan for its confirmation. The present values of the keys to overwrite are not hashed, because one key that is renewed every few
+ * seconds would outdate every plan. The revision in the confirmation tells which of them have changed since.
  */
 export function confirmationOf(
   { request, saved, steps }: Pick<EtcdPlan, 'request' | 'saved' | 'steps'>,

@@ -5,9 +5,9 @@ import type { SearchContext } from './search-deletions.ts';
 import { clusterIdsOf } from './undelete-backups.ts';
 
 interface ChangeReader {
-  /** As latin1 text. The reader is also told of the keys between them. */
+  /** The keys are latin1 text. `onChange` is also called for keys between them. */
   keys: readonly string[];
-  /** It may also be told of changes before the moment. */
+  /** This may also be called for changes before the moment. */
   onChange: Parameters<HistorySegment['changes']>[1];
   isDone?: () => boolean;
 }

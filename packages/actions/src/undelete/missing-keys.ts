@@ -106,7 +106,7 @@ export function namespaceFailure(result: Awaiting, code: IncompleteCode): EtcdOp
   return new EtcdOpsError(code, { message, remedy });
 }
 
-/** No further run brings a disk back, so its loss has a message of its own. */
+/** Builds the error for claims whose disks are gone. It has its own message, because running the command again cannot help. */
 function lostDataFailure(
   { claims = [] }: Pick<UndeleteResult, 'claims'>,
   code: IncompleteCode,
@@ -126,7 +126,7 @@ function lostDataFailure(
   });
 }
 
-/** Running the same command again helps in neither case. */
+/** Builds the error for claims that were recreated without their disks, or volumes that had been released. A second run fixes neither. */
 function diskFailure(
   { volumes = [], replacedClaims = [] }: Pick<UndeleteResult, 'volumes' | 'replacedClaims'>,
   code: IncompleteCode,

@@ -3,7 +3,7 @@ import { mayHaveReferences, referencesOf, type ObjectLocation } from '@etcd-ops/
 import { openValue, type TargetStore, type UndeleteOptions } from '@etcd-ops/undo/undelete';
 import type { UndeleteResult } from './undelete-result.ts';
 
-/** They travel in one message. */
+/** The list is limited because it must fit into one NATS message. */
 const LISTED_MAX = 200;
 
 interface Written {

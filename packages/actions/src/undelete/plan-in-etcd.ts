@@ -34,7 +34,7 @@ export async function planInEtcd(
 ): Promise<EtcdPlan> {
   const { store } = cluster;
   const { registryPrefixes, moment } = saved;
-  // Before the keys are read: whatever changes later has a higher revision.
+  // The head is read before the keys, so that every later change has a higher revision.
   const head = 'head' in cluster ? await cluster.head() : undefined;
   const options = { ...plannerOptions(request, registryPrefixes), encryption };
   const { keys, ...moved } = await relocate(request, saved, store, options);

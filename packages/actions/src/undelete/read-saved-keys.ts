@@ -250,7 +250,7 @@ export async function readSelected(
   };
 }
 
-/** Returns what went with the resources of a selected definition, if that is gone. */
+/** Returns the objects that were garbage-collected with the custom resources of a deleted CRD. */
 async function ownedByResources(
   keys: readonly DecodedKey[],
   { moment, selection: { registryPrefixes } }: { moment: Moment; selection: Pick<RangeSelection, 'registryPrefixes'> },
@@ -322,7 +322,7 @@ class DeletedKeysReader {
     this.#context = context;
   }
 
-  /** A later moment usually contains the earlier ones, so ask for it first. */
+  /** Opens a revision, and reuses an open moment whose history contains it. Callers should therefore ask for the latest revision first. */
   async momentAt(revision: number): Promise<Moment> {
     const { history } = this.#found;
     const timeline = history.timelineOf(revision);
@@ -366,7 +366,7 @@ class DeletedKeysReader {
     await this.#addKeys(others(deletions.flatMap((one) => one.hiddenDependents ?? [])), 'suspected');
   }
 
-  /** Adds what the objects refer to, where it went in the same accident. */
+  /** Adds the referenced objects that were deleted in the same accident. */
   async addReferences(accidents: readonly LocatedDeletion[]): Promise<void> {
     const began = new Map(accidents.flatMap(removalsIn).map(({ removal, root }) => [removal.key, root.began]));
     while (began.size > 0) {
@@ -470,7 +470,7 @@ function withRole(one: DecodedKey, role: DecodedKey['role']): DecodedKey {
   return role === undefined ? one : { ...one, role };
 }
 
-/** The live cluster is asked only for the values of selected objects. */
+/** Narrows the selection to one range per selected key, so that the live cluster sends no other values. */
 async function keyByKey(moment: Moment, selection: RangeSelection): Promise<RangeSelection> {
   const ranges: RangeSelection['ranges'][number][] = [];
   for (const range of selection.ranges) {
@@ -485,7 +485,7 @@ function rangeOfKey(key: Buffer): { from: Buffer; to: Buffer } {
   return { from: key, to: keyAfter(key) };
 }
 
-/** Of objects, only events and heartbeats have leases, and these are seldom written. */
+/** Returns the leases of the keys. Those of Kubernetes events are left out unless the request restores generated objects. */
 function leasesOf(keys: readonly DecodedKey[], request: UndeleteRequest): Set<bigint> {
   const leased = keys.filter(
     ({ lease, location }) => lease !== 0n && (location?.kind !== 'Event' || wantsGenerated(request)),
@@ -493,7 +493,10 @@ function leasesOf(keys: readonly DecodedKey[], request: UndeleteRequest): Set<bi
   return new Set(leased.map(({ lease }) => lease));
 }
 
-/** The records come first: a cached moment may have the leases of a later revision, whose ids may have been granted again. */
+/**
+ * Looks up the missing TTLs. Lease records win over the moment, because a cached moment may have the leases of a later revision, with
+ * reused ids.
+ */
 async function addTtls(
   ttls: Map<bigint, number>,
   leases: ReadonlySet<bigint>,

@@ -81,7 +81,7 @@ export async function searchDeletions(
 
 interface Search {
   found: FoundDeletions;
-  /** Newer backups would give a better answer. `missing`: a key that went in a deletion of which nothing is known. */
+  /** It is set if newer backups would give a better answer. `missing` is a key whose deletion is in no backup yet. */
   unsettled?: { missing?: Buffer } | undefined;
 }
 
@@ -104,7 +104,7 @@ async function searchOnce(
   const everHeld = repositorySource(() => Promise.resolve(repository), { timeline, signal });
   const selected = await resolveSearchSelection(request, () => history.registries(), {
     sources: { moments: [latest], history: everHeld },
-    // What is deleted is in no moment, so its labels are those that it had last.
+    // A deleted object is matched by the last labels that it had.
     labels: { sources: [everHeld], counts: 'last', decrypt: decryptionOf(encryption) },
   });
   const scope = { ...scopeOf(selected), encryption };

@@ -17,7 +17,7 @@ export interface SentKeys {
     lease: string;
     role?: DecodedKey['role'];
   }[];
-  /** By lease; absent where no backup has the TTL. */
+  /** Maps each lease to its TTL, if a backup has recorded it. */
   ttlSeconds: Record<string, number | undefined>;
   /** Restorers of 0.2 send none of these. */
   registryPrefixes?: readonly string[];

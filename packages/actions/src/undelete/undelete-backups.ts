@@ -3,7 +3,7 @@ import type { BackupRepository, MomentPoint } from '../reads/read-context.ts';
 
 /** The backups of one cluster, as an undelete or a rollback reads them. The caller closes all that was opened when the request has ended. */
 export interface UndeleteBackups {
-  /** They are one snapshot file or data directory. */
+  /** It is true if the backups are a single snapshot file or data directory. */
   readonly isFile?: boolean;
   open(point: MomentPoint): Promise<Moment>;
   /**

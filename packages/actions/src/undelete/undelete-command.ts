@@ -47,7 +47,7 @@ export function wordsOfFields<Request>(
   });
 }
 
-/** `toNamespace: 'a'` is `--to-namespace a`, a switch has no value, and a list has commas. */
+/** Converts a request field to a flag. `toNamespace: 'a'` is `--to-namespace a`, a switch has no value, and a list has commas. */
 function regularFlag(field: string, value: unknown): string[] {
   const flag = `--${field.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
   if (typeof value === 'boolean') return value ? [flag] : [];

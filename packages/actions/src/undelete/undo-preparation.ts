@@ -71,7 +71,7 @@ export class UndoPreparation<
     return 'refresh' in plan ? plan.refresh() : this.#plan(plan.request);
   }
 
-  /** A restorer cannot be asked to pause, so the volumes are kept while it waits for the backups. */
+  /** Plans on a restorer. A restorer cannot be paused, so the volumes are protected in parallel while it waits for the backups. */
   async #planOnRestorer(request: Request): Promise<UndoPlan<Request, Result>> {
     let keeping: Promise<boolean> | undefined;
     const onProgress: OnUndeleteProgress = (progress) => {
@@ -113,7 +113,7 @@ export class UndoPreparation<
     return keys > 0;
   }
 
-  /** A namespace that is stuck does not hold up the others. */
+  /** Decides whether to wait for terminating namespaces. A namespace that is stuck does not hold up the others. */
   #awaitsNamespaces({ terminating, skipsTerminating, heldNamespaces = [], registryPrefixes }: Result): boolean {
     if (terminating === undefined) return false;
     const stuckAfterMs = this.#dialog.waitMs > USUAL_WAIT_MS ? this.#dialog.waitMs : STUCK_AFTER_MS;

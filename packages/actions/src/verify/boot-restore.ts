@@ -9,7 +9,7 @@ import { awaitRead } from './rehearse-recovery.ts';
 import { reserveAddress, SCRATCH_MEMBER, spawnScratchEtcd, type ScratchAddress } from './scratch-etcd.ts';
 
 export interface BootOptions {
-  /** At least one. */
+  /** The list must not be empty. */
   etcds: readonly Binary[];
   /** A private directory for the data. The caller removes it. */
   directory: string;

@@ -7,7 +7,7 @@ import { askVersion, findBinaries, type Binary } from '@etcd-ops/local-servers';
  */
 export function findEtcds(named: string | undefined): Binary[] {
   const paths = named === undefined ? findBinaries('etcd', { withBuilt: true }).map(({ path }) => path) : [named];
-  // Asked anew each time, because a service outlives upgrades of etcd.
+  // The version is not cached, because etcd may be upgraded while the service runs.
   const found = paths.flatMap((path) => {
     const version = askVersion('etcd', path);
     return version === undefined ? [] : [{ path, version }];

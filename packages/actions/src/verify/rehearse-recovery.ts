@@ -27,7 +27,7 @@ const REQUEST_TIMEOUT_MS = 60_000;
 const PROBLEM_LENGTH_MAX = 1_000;
 
 export interface RehearsalOptions {
-  /** At least one. */
+  /** The list must not be empty. */
   etcds: readonly Binary[];
   /** The backed-up cluster serves all without TLS or password, so the restored one may, too. */
   isOpen: boolean;
@@ -90,7 +90,9 @@ async function rehearse(
   }
 }
 
-/** A database above a quota that is only assumed comes from a cluster with a larger one. */
+/**
+ * Returns the quota for the test etcd, or -1 for none. A database above the assumed default must come from a cluster with a larger quota.
+ */
 function quotaToStartWith({ quotaBytes, quotaSource, overQuota }: DatabaseOutcome): number {
   return quotaBytes === undefined || (quotaSource === 'default' && overQuota !== undefined) ? -1 : quotaBytes;
 }
@@ -106,7 +108,7 @@ export async function awaitRead(
     try {
       // A new connection each time: one that was refused waits a second before it tries again.
       using member = new EtcdMember(access.endpoints[0]!, access);
-      // Above it if leases have already expired.
+      // The served revision may be higher, because leases may already have expired.
       const { revision: served } = await member.linearizableRead({ signal });
       return served >= revision ? undefined : `serves revision ${served} instead of ${revision}`;
     } catch (error) {

@@ -7,7 +7,7 @@ import { pointedAtEtcd } from './etcd-variables.ts';
 
 /** An operator's own check of a restored cluster. */
 export interface Check {
-  /** For `sh -c`. */
+  /** The command is run with `sh -c`. */
   command: string;
   /** Receives its standard output and error. */
   onOutput?: ((chunk: Buffer) => void) | undefined;

@@ -65,7 +65,7 @@ function laterState(state: PastState): LocalizedText {
   };
 }
 
-/** With milliseconds: backups may have been written in the very second in which the changes began. */
+/** Formats the time with milliseconds, because a backup may have been written in the same second in which the changes began. */
 function timeOf({ asOfMs }: PastState): string {
   return new Date(asOfMs).toISOString();
 }

@@ -35,7 +35,7 @@ export function isoOf(timeMs: number | undefined): string | undefined {
   return timeMs === undefined ? undefined : new Date(timeMs).toISOString();
 }
 
-/** `protect -o json`. */
+/** Describes the output of `protect -o json`. */
 export const protectResultSchema = z.object({
   cluster: z.string(),
   plan: z.boolean().describe('true: nothing was changed'),

@@ -35,7 +35,7 @@ export type ProtectRequest = z.infer<typeof protectRequestSchema>;
 
 export interface ProtectContext {
   store: ObjectStore;
-  /** Only to find the revision of a time inside an encrypted delta. */
+  /** The keys are needed only to find the revision of a time inside an encrypted delta. */
   identities?: Identities | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((done: number, total: number) => void) | undefined;

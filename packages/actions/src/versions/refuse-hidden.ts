@@ -37,13 +37,15 @@ const OTHER_TIME = {
   remedy: { en: 'Give another --store-as-of, or none.', zh: '请换一个 --store-as-of，或不指定。' },
 };
 
-/** Policies written for earlier releases do not allow the listing. The record that every repository begins with still tells. */
+/**
+ * Decides by the cluster's record whether a repository ever existed, because bucket policies for earlier releases forbid listing versions.
+ */
 async function withoutListing(
   { store, cluster }: VersionsContext,
   { error, versioning }: Extract<VersionsView, { kind: 'unreadable' }>,
 ): Promise<LocalizedText[]> {
   const record = clusterRecordKey(cluster);
-  // Where the store tells nothing of a delete marker, only a bucket that is not known to have versions gets the benefit of the doubt.
+  // If the store cannot report delete markers, the record counts as hidden in any bucket that is known to be versioned.
   const isHidden = async (): Promise<boolean> => (await store.versions?.isHidden(record)) ?? versioning !== undefined;
   const isNew = error.code === 'STORE_DENIED' && (await store.stat(record)) === undefined && !(await isHidden());
   if (isNew) {

@@ -9,7 +9,7 @@ const CHANGES_SHOWN = 5;
 
 interface HistoryPage {
   timeline: number;
-  /** Only versions below this revision. */
+  /** The page has only versions below this revision. */
   before?: number | undefined;
   limit?: number | undefined;
 }

@@ -8,7 +8,7 @@ export class KeptAnswers<Answer> {
     this.#max = max;
   }
 
-  /** Whether `to` would answer at once. */
+  /** Returns whether the answer to this question is cached and complete. */
   has(question: string): boolean {
     const answer = this.#answers.get(question);
     return answer !== undefined && this.#complete.has(answer);

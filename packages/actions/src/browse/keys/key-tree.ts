@@ -22,7 +22,7 @@ export const NO_COUNTS: Counts = { keys: 0, gone: 0, changed: 0, added: 0 };
 
 export interface TreeOptions {
   prefix: Buffer;
-  /** What ends the names of folders: one character of ASCII; default: a slash. */
+  /** The ASCII character that separates folders. The default is a slash. */
   separator?: string | undefined;
   /** Last item of the previous page. */
   after: Buffer | undefined;
@@ -114,7 +114,7 @@ export function childOf(key: Buffer, prefixLength: number, separator = SLASH): C
   return { start: Buffer.from(start), isFolder, ...NO_COUNTS };
 }
 
-/** `/registry/` is one part: its first slash separates nothing. */
+/** Cuts a key after the first separator that follows the prefix. A leading separator does not count, so `/registry/` is one folder. */
 function startOf(key: Buffer, prefixLength: number, separator: string): { start: Buffer; isFolder: boolean } {
   const end = key.indexOf(separator.charCodeAt(0), Math.max(prefixLength, 1));
   return end === -1 ? { start: key, isFolder: false } : { start: key.subarray(0, end + 1), isFolder: true };

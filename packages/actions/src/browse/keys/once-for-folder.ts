@@ -1,8 +1,7 @@
 const SLASH = 0x2f;
 
 /**
- * All objects of Kubernetes in one folder have the same kind and namespace. For keys in order, this asks only for the first of each folder,
- * which takes most of the time away.
+ * Wraps `find` so that it runs once for consecutive keys of one folder. All Kubernetes objects in a folder share their kind and namespace.
  */
 export function onceForFolder<Found>(find: (key: Buffer) => Found): (key: Buffer) => Found {
   let folder = Buffer.alloc(0);

@@ -26,7 +26,7 @@ const SOON_MS = 100;
 export class OpenedMoments implements AsyncDisposable {
   readonly #cache: MomentCacheOptions;
   readonly #cancel = new AbortController();
-  /** By cluster and moment; the most recently used one is last. */
+  /** The map is keyed by cluster and moment, and the most recently used entry is last. */
   readonly #opened = new Map<string, Opened>();
   #queue: Promise<unknown> = Promise.resolve();
 

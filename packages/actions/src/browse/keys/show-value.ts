@@ -81,7 +81,7 @@ function formOf(value: Uint8Array): Form {
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 const CONTROL = /(?![\n\r\t])\p{Cc}/u;
 
-/** Also returns text that a terminal must not print, such as marks of direction and carriage returns: the page makes them visible. */
+/** Decodes a value as text for the console. It accepts direction marks and carriage returns, because the page makes them visible. */
 function shownText(value: Uint8Array): string | undefined {
   const text = asText(value);
   if (text !== undefined) return text;

@@ -137,7 +137,7 @@ function namesIn(node: string): string[] {
     const names = JSON.parse(node) as unknown;
     if (Array.isArray(names) && names.length <= 2 && names.every((name) => typeof name === 'string')) return names;
   } catch {
-    // Not JSON: refused below.
+    // Invalid JSON is refused below.
   }
   throw new EtcdOpsError('USAGE', {
     message: {

@@ -97,7 +97,7 @@ export const searchQuerySchema = z.object({
 });
 export type SearchQuery = z.infer<typeof searchQuerySchema>;
 
-/** What a reader of backups is asked; the server of the pages fills `secrets` in. */
+/** The HTTP server sets `secrets`, so a browser cannot choose it. */
 export const valueSearchQuerySchema = searchQuerySchema.extend({
   secrets: z.boolean().default(false).describe('Also looks into Secrets'),
 });

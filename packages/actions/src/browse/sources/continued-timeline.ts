@@ -30,7 +30,7 @@ async function findLastChange(source: Source, newest: StateId): Promise<HistoryE
   if (known?.id === id) return await known.change;
   const change = readLastChange(source, newest);
   lastChanges.set(source, { id, change });
-  // The next request reads it again.
+  // A failed read is not cached, so the next request retries it.
   change.catch(() => lastChanges.delete(source));
   return await change;
 }

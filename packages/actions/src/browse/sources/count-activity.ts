@@ -13,7 +13,7 @@ type DeltaEntry = Timeline['deltas'][number];
  */
 const READ_BYTES_MAX = 32 * 1024 * 1024;
 
-/** One for the process, because a restorer opens its repositories anew each minute. */
+/** The whole process shares this cache, because a restorer reopens its repositories each minute. */
 const DELTA_COUNTS = new DeltaCounts();
 
 /** Puts and deletions in each step of a time span. */
@@ -81,7 +81,7 @@ function spansOf(deltas: readonly DeltaEntry[], fromMs: number, toMs: number): S
   return spans;
 }
 
-/** The part of a span that lies between two times, if its revisions came evenly. */
+/** Returns the fraction of a span that lies between two times, assuming that its revisions were written at an even rate. */
 function shareIn({ beginsMs, delta: { lastObservedMs: endsMs } }: Span, fromMs: number, toMs: number): number {
   if (endsMs === beginsMs) return fromMs <= endsMs && endsMs < toMs ? 1 : 0;
   return Math.max(0, Math.min(endsMs, toMs) - Math.max(beginsMs, fromMs)) / (endsMs - beginsMs);

@@ -2,7 +2,7 @@ import type { ObjectStore } from '@etcd-ops/core';
 import { RecentlyUsed } from './recently-used.ts';
 
 const READS = new RecentlyUsed<Uint8Array>(16 * 1024 * 1024);
-/** What an entry costs beside its bytes. */
+/** Each cache entry is assumed to take this much memory in addition to its content. */
 const ENTRY_BYTES = 512;
 
 /** Returns a store that answers a repeated `get` from memory. Only for objects that never change, such as deltas and their summaries. */

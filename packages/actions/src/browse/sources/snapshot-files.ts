@@ -8,9 +8,9 @@ import { parseMomentId, type ClusterSource } from './cluster-source.ts';
 
 export interface WantedSnapshot {
   source: ClusterSource;
-  /** `48210377@2` */
+  /** A moment is written as revision and timeline, such as `48210377@2`. */
   moment: string;
-  /** Its revisions continue above all that clients may have seen. */
+  /** If true, the snapshot's revision is bumped above any that clients may have seen. */
   safeBump: boolean;
 }
 
@@ -24,7 +24,7 @@ interface Entry {
   progress: Omit<Extract<SnapshotState, { state: 'writing' }>, 'state'>;
   ready: SnapshotFile | undefined;
   file: Promise<SnapshotFile>;
-  /** Removes the file. */
+  /** This timer deletes the file. */
   expiry?: NodeJS.Timeout;
 }
 
@@ -122,7 +122,7 @@ export class SnapshotFiles implements AsyncDisposable {
     entry.expiry = setTimeout(() => this.#remove(name, entry), KEPT_MS).unref();
   }
 
-  /** A download that is under way still has the file open. */
+  /** Deletes a finished snapshot file. A download in progress is not affected, because it has the file open. */
   #remove(name: string, entry: Entry): void {
     if (this.#files.get(name) !== entry || entry.ready === undefined) return;
     this.#files.delete(name);
@@ -145,7 +145,7 @@ function snapshotCacheKey({ source, moment, safeBump }: WantedSnapshot): string 
   return JSON.stringify([source.facts.name, moment, safeBump]);
 }
 
-/** `prod-48210377.db` */
+/** Returns the name of the download, such as `prod-48210377.db`. */
 function fileName({ source, moment }: WantedSnapshot): string {
   return `${source.facts.name.replaceAll(/[^\w.-]+/g, '_')}-${parseMomentId(moment).revision}.db`;
 }

@@ -7,7 +7,7 @@ export interface ProblemRule {
   breaks?: InvariantId;
   /** The invariant that it explains if that is false. It may also concern only older backups. */
   explains?: InvariantId;
-  /** The invariants that cannot be called true while it stands. */
+  /** These invariants cannot be reported as true while the problem lasts. */
   obscures?: readonly InvariantId[];
   /** How long its alert is pending before it fires. */
   delayMs: number;
@@ -28,7 +28,7 @@ type FailureClass = 'outage' | 'store' | 'access' | 'rival' | 'other';
 /** `on` has what differs when the problem carries a failure of some class. */
 type Row = ProblemRule & { on?: Partial<Record<FailureClass, Partial<ProblemRule>>> };
 
-/** It outlasts an election or the restart of a lone member, and leaves half of a minute for detection and delivery. */
+/** This delay outlasts an election or the restart of a single member, and leaves 30 seconds for detection and delivery. */
 const ELECTION = 25_000;
 /** The event that reports such a problem has more fields, so it gets the time to arrive first. */
 const AFTER_EVENT = 20_000;

@@ -8,7 +8,7 @@ export interface RecoveryFacts {
   /** The flags that lead to the hosts. */
   hostFlags: string[];
   step: string;
-  /** What it keeps stopped. `starting`: it has started etcd, and has not seen it run yet. */
+  /** Names what the recovery keeps stopped. `starting` means that etcd was started but has not answered yet. */
   stopped: 'etcd' | 'kubernetes' | 'starting' | 'nothing';
 }
 

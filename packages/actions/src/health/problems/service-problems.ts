@@ -42,7 +42,10 @@ const QUEUED = {
   zh: `它们正在 NATS 中等待。可能是存储缓慢或 uploader 不足，详见 uploader 与 scheduler 的日志。${DETAILS.zh}`,
 };
 
-/** For problems without a reported cause: a NATS that takes no writes also keeps the services from reporting that. */
+/**
+ * Prepends advice about a full NATS disk to a problem without a known cause. The services cannot report that cause while NATS refuses
+ * writes.
+ */
 function afterNatsDisk({ en, zh }: LocalizedText): LocalizedText {
   return {
     en: `If the disk of a fleet's NATS was full, make room and restart nats-server. ${en}`,

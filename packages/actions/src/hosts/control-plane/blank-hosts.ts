@@ -96,7 +96,9 @@ export class BlankHosts {
     return undefined;
   }
 
-  /** An earlier state needs the encryption keys of its own time. */
+  /**
+   * Returns the time of the state to restore, or Infinity for the latest. An earlier state needs the encryption keys that were in use then.
+   */
   async #findCutoff(backups: Repository): Promise<number> {
     const { wanted } = this.#request;
     if (wanted.to.kind === 'latest' && wanted.to.timeline === undefined && wanted.allowOlder !== true) {

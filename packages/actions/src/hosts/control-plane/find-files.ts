@@ -58,7 +58,10 @@ export async function findControlPlaneFiles(
   return { paths: [...normalize(paths), ...missing], isRecovering: services.some(({ isDisabled }) => isDisabled) };
 }
 
-/** Their CAs and keys are inside etcd, encrypted with the token. Source: https://docs.k3s.io/datastore/backup-restore */
+/**
+ * Lists the files of k3s or RKE2 to back up. Their CAs and keys are inside etcd, encrypted with the token. Source:
+ * https://docs.k3s.io/datastore/backup-restore
+ */
 function findRancherFiles(
   way: 'k3s' | 'rke2',
   root: string,
@@ -84,7 +87,7 @@ function definitionsOf({ kind, id, text, variables }: HostService): string[] {
   return kind === 'pod' ? [id] : [...ofUnit, ...ofVariables];
 }
 
-/** An archive may have no entry inside a link, so links on the way are resolved. Paths inside a listed folder are dropped. */
+/** Resolves symbolic links, because an archive may have no entry below a link. It also drops paths inside a listed folder. */
 function normalize(paths: readonly string[]): string[] {
   const resolve = (path: string): string[] => [join(realpathSync(dirname(path)), basename(path)), realpathSync(path)];
   const resolved = [...new Set(paths.filter((path) => existsSync(path)).flatMap(resolve))];
@@ -95,7 +98,7 @@ function isFile(path: string): boolean {
   return existsSync(path) && statSync(path).isFile();
 }
 
-/** A file that cannot be read is reported when it is backed up. */
+/** Returns an empty text for a file that is unreadable or too large. A read error is reported later, when the file is backed up. */
 function readText(path: string): string {
   try {
     return isFile(path) && statSync(path).size <= TEXT_BYTES_MAX ? readFileSync(path, 'utf8') : '';

@@ -11,7 +11,7 @@ export interface PlacedFile extends Pick<HostFile, 'type' | 'mode' | 'uid' | 'gi
   content: Buffer;
   /** The folder of Kubernetes that it lies in. Without one, it is written only where the host has no such file. */
   place: string | undefined;
-  /** It starts etcd or Kubernetes, which must wait for the data. */
+  /** A file that would start etcd or Kubernetes is parked until the data is in place. */
   isParked: boolean;
 }
 

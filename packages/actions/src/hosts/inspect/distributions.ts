@@ -14,7 +14,10 @@ const files = (caFile: string, pair: string): ClientTls => ({
   keyFile: `${pair}.key`,
 });
 
-/** Source: `ETCDServerCA` and `ClientETCDCert` in k3s, whose code RKE2 runs, too. */
+/**
+ * Describes where k3s or RKE2 keeps etcd's data and certificates. Source: `ETCDServerCA` and `ClientETCDCert` in k3s, whose code RKE2 runs,
+ * too.
+ */
 function ofRancher(way: 'k3s' | 'rke2'): Distribution {
   const server = `/var/lib/rancher/${way}/server`;
   return {
@@ -53,7 +56,7 @@ const K3S_MEMBER = '/var/lib/rancher/k3s/server/db/etcd/member';
 
 export const MARKERS = [...DISTRIBUTIONS.map(({ marker }) => marker), ...TRACES.keys(), K3S_SQLITE, K3S_MEMBER];
 
-/** k3s creates `db/etcd` also when it keeps its data in SQLite (k3s-io/k3s, issue 13728). Then none of its paths shows an etcd. */
+/** Drops the paths of a k3s that uses SQLite, because it creates `db/etcd` even without etcd (k3s-io/k3s, issue 13728). */
 export function markersOfEtcd(existing: readonly string[]): Set<string> {
   const usesSqlite = existing.includes(K3S_SQLITE) && !existing.includes(K3S_MEMBER);
   return new Set(existing.filter((path) => !(usesSqlite && path.includes('/rancher/k3s'))));

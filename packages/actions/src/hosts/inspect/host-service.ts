@@ -10,7 +10,7 @@ export interface HostService {
   text: string;
   /** A recovery has stopped it, and it stays stopped when the host boots. */
   isDisabled: boolean;
-  /** It neither runs, nor starts with the host. */
+  /** An idle service is neither running nor enabled at boot. */
   isIdle: boolean;
   user?: string | undefined;
   group?: string | undefined;

@@ -31,10 +31,10 @@ export interface HostEtcd {
   name: string;
   dataDir: string | undefined;
   walDir: string | undefined;
-  /** As advertised. */
+  /** These are the URLs that the member advertises. */
   peerUrls: string[];
   clientUrls: string[];
-  /** Where the host itself reaches them. */
+  /** The host itself reaches etcd at these URLs. */
   listenPeerUrls: string[];
   listenClientUrls: string[];
   tls: { server: ClientTls; peer: ClientTls };
@@ -79,7 +79,10 @@ export async function inspectHost(
   return { ...host, way, etcd, ...(client.endpoints.length > 0 && { client }) };
 }
 
-/** kubeasz serves plain HTTP on loopback, and advertises TLS. A client that follows the member list then needs the certificates, too. */
+/**
+ * Chooses the client endpoints and TLS files of a host. kubeasz serves plain HTTP on loopback, and advertises TLS. A client that follows
+ * the member list then needs the certificates, too.
+ */
 export async function findClientAccess(
   shell: HostShell,
   { listenClientUrls, clientUrls, tls: files }: HostEtcd,
@@ -94,7 +97,10 @@ export async function findClientAccess(
   return isFirst || isUsable ? { endpoints: secure, tls } : { endpoints: plain };
 }
 
-/** A running process says more than a unit that is not in use, one of the host comes before one in a container, and `etcd` before `etcd-events`. */
+/**
+ * Ranks the services that may be the host's etcd; the lowest wins. A running process beats an idle unit, a process on the host beats one in
+ * a container, and `etcd` beats `etcd-events`.
+ */
 function rankOf({ kind, id, text, isIdle }: HostService): number {
   if (isIdle) return 4;
   return kind === 'process' ? 2 + Number(CONTAINERS.test(text)) : Number(posix.parse(id).name !== 'etcd');

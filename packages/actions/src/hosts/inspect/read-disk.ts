@@ -15,7 +15,7 @@ export interface HostDisk {
   stagedBytes: number;
   isWritable: boolean;
   hasSnapshot: boolean;
-  /** As chown takes it. */
+  /** The owner has the format that chown takes. */
   owner: string;
   /** The program of a unit; a script hides what it starts. */
   program: 'binary' | 'script' | 'missing';

@@ -81,7 +81,7 @@ async function openSsh(label: string, destination: string, given: readonly strin
   return { ...shellWith('ControlMaster=no', 'BatchMode=yes'), [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** An ssh that fails here fails again when it connects, and says why. */
+/** Returns the output of `ssh -G`. Errors are ignored, because the connection that follows fails too and reports the cause. */
 function readSshSettings(destination: string, signal: AbortSignal): Promise<string> {
   return new Promise((resolve) => {
     execFile('ssh', ['-G', '--', destination], { signal }, (_, output) => resolve(output));

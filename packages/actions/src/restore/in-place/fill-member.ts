@@ -53,7 +53,10 @@ async function prepare(directory: string, staged: string): Promise<void> {
   await mkdir(staged, { mode: 0o700 });
 }
 
-/** For root: the owner of the old data, or of the nearest folder above it. Other users keep their files. */
+/**
+ * Returns the owner of the old data, or of the nearest folder above it. Returns undefined unless this process is root, which alone may
+ * chown.
+ */
 async function ownerOf(dataDir: string): Promise<Owner | undefined> {
   if (process.geteuid?.() !== 0) return undefined;
   let path = join(dataDir, 'member');

@@ -21,7 +21,7 @@ export function asideName(id: string): string {
   return `before-restore-${id}`;
 }
 
-/** In the staged folder of the data directory: all new files are whole, and have their owner. */
+/** This marker in the staged folder says that all new files are complete and have their owner. */
 export const FILLED = 'filled';
-/** In the staged folder: the new files, laid out as in the directory itself. */
+/** This subfolder of the staged folder holds the new files, laid out as in the data directory. */
 export const CONTENT = 'new';

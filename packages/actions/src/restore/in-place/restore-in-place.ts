@@ -134,7 +134,10 @@ function keptMembership(
   return { clusterId, members: [member] };
 }
 
-/** The old data counts, too, because the backups may not have seen the bump of an earlier restore. */
+/**
+ * Chooses the revision after the bump. It must also exceed that of the old data, because the backups may have missed the bump of an earlier
+ * restore.
+ */
 function raisedRevision({ plan: { revision }, captured, bumped }: PlannedRestore, old: StoppedMember): number {
   const reached = old.revision ?? 0;
   if (bumped !== undefined && bumped.revision <= reached) {

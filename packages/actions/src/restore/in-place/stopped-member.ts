@@ -23,12 +23,12 @@ type Directories = Omit<InPlace, 'id'>;
 /** The data that a restore is going to replace. Each fact is absent where the data is missing or damaged. */
 export interface StoppedMember extends Directories {
   hasData: boolean;
-  /** Absent unless this process is root, whose files would otherwise be closed to etcd. */
+  /** It is set only if this process is root, because etcd could not read files that root owns. */
   owner: Owner | undefined;
   members?: Membership['members'] | undefined;
   clusterId?: bigint | undefined;
   revision?: number | undefined;
-  /** Only a preview goes on beside a running etcd. */
+  /** It is set if etcd still runs on the directory, which only a preview tolerates. */
   inUse?: EtcdOpsError | undefined;
 }
 
@@ -68,7 +68,9 @@ export async function openStoppedMember(
   return { dataDir, walDir, hasData, owner, inUse, ...facts, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** A restore into a mistyped path would succeed, and etcd would then start with its old data. */
+/**
+ * Refuses a path that is not a data directory. A restore into a mistyped path would succeed, and etcd would then start with its old data.
+ */
 function requireDataDirectory(dataDir: string): void {
   const names = statSync(dataDir, { throwIfNoEntry: false })?.isDirectory()
     ? readdirSync(dataDir).filter((name) => occupies(name) && !STAGED.test(name) && !ASIDE.test(name))
@@ -90,7 +92,7 @@ function requireDataDirectory(dataDir: string): void {
   });
 }
 
-/** A restore that was killed during its swap has already moved the folder aside. */
+/** Finds the old `member` folder, also where a restore that was killed during its swap has moved it. */
 function findMemberFolder(dataDir: string): string | undefined {
   const asides = readdirSync(dataDir)
     .flatMap((name) => STAGED.exec(name)?.[1] ?? [])

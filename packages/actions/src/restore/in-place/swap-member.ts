@@ -27,7 +27,7 @@ export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void
   if (hasWork && (await findLockHolder([join(dataDir, 'member', 'snap', 'db')])) !== undefined) {
     throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd is running on ${dataDir}` });
   }
-  // The log first, because the staged folder of the data tells whether there is work left.
+  // The WAL is swapped first, because the staged data folder is what marks a swap as unfinished.
   if (walDir !== undefined) await swap(walDir, id, OF_WAL);
   await swap(dataDir, id, OF_DATA);
   const beside = dirname(dataDir);

@@ -16,7 +16,7 @@ import { isAsManifest } from '../../undelete/api-server/same-manifest.ts';
 
 interface Circumstances {
   orphans: boolean;
-  /** Of the objects that the rollback deletes. */
+  /** These are the uids of the objects that the rollback deletes. */
   removedUids: ReadonlySet<string>;
   /** People write the status of this kind like any other field. */
   withStatus: boolean;
@@ -39,7 +39,7 @@ export function compareServed(one: PortableObject, today: JsonObject, circumstan
   return { manifest: withStatus ? { ...manifest, status: old['status'] ?? null } : manifest, takesOwners };
 }
 
-/** The spec describes a disk, so only labels, annotations and owners go back. */
+/** Compares two versions of a PersistentVolume. Only labels, annotations and owners are rolled back, because the spec describes a disk. */
 function compareVolume(old: JsonObject, today: JsonObject, takesOwners: boolean): ServedComparison {
   const former = formerPolicyOf(old) === undefined ? formerPolicyOf(today) : undefined;
   const own = former === undefined ? today : objectIn(parseJson(withPolicies(jsonValue(today), returning(former))));

@@ -43,7 +43,7 @@ export async function planThroughApi(
   const otherCluster = await otherClusterAt(api, { moment: saved.moment, root, encryption });
   const isObject = ({ key, location }: DecodedKey): boolean =>
     location !== undefined && key.toString('latin1').startsWith(`${root}/`);
-  // The revision tells this also without the key of an encrypted object.
+  // The modRevision shows that an encrypted object is unchanged, without decrypting it.
   const isUnchanged = ({ key, stored, modRevision }: DecodedKey): boolean =>
     stored?.form === 'encrypted' &&
     otherCluster === undefined &&
@@ -89,7 +89,7 @@ export async function planThroughApi(
   };
 }
 
-/** Of a kind that the user may not list, it is unknown whether it has new objects. */
+/** Reports what the API server refused to list as left out, because new objects of those kinds cannot be detected. */
 function unlisted(
   request: RollbackRequest,
   served: ServedCluster,
@@ -122,7 +122,7 @@ function rollbackStepOf({
     ...objectIn(manifest['metadata']),
     ownerReferences:
       today === undefined || takesOwners === true ? ownerReferences : (today.metadata['ownerReferences'] ?? []),
-    // They tell which addresses of a Service a user chose.
+    // `managedFields` shows which addresses of a Service a user chose.
     managedFields: fieldAt(source.stored.object, 'metadata', 'managedFields') ?? [],
   };
   const modRevision = Number(today?.metadata.resourceVersion ?? 0);

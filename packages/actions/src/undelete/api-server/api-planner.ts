@@ -63,14 +63,14 @@ export interface ApiStep extends PortableObject {
   takesOwners?: boolean;
   /** Owners have lower stages than what they own. */
   stage: number;
-  /** Of a claim: the released volume that still names the deleted claim's uid. */
+  /** For a claim, this is the released volume that still names the deleted claim's uid. */
   volume?: ServedObject | undefined;
 }
 
 /** The writes that bring saved objects back through an API server. */
 export interface PlannedObjects {
   steps: readonly ApiStep[];
-  /** By their old uids: the uids of the objects that exist. */
+  /** Maps the old uid of each existing object to its current uid. */
   uids: ReadonlyMap<string, string>;
   facts: Omit<UndeletePlan, 'steps'>;
 }
@@ -188,7 +188,7 @@ class ApiPlanner {
       : [one];
   }
 
-  /** Another cluster may lack the definitions of custom resources. They are created if they are missing, without their other resources. */
+  /** Reads the CRDs of the selected custom resources from the backups, because another cluster may lack them. */
   async #definitionsOf(objects: readonly PortableObject[]): Promise<DecodedKey[]> {
     const { moment, registryPrefixes } = this.#saved;
     const names = new Set(objects.flatMap(({ location }) => definitionKeyOf(location) ?? []));
@@ -298,7 +298,7 @@ class ApiPlanner {
     return volume !== undefined && fieldAt(today, 'spec', 'volumeName') !== volume && !(await this.#isCopy());
   }
 
-  /** A copy is expected to start without data. */
+  /** Returns whether the objects go to another namespace or cluster. Such a copy is expected to start with empty volumes. */
   async #isCopy(): Promise<boolean> {
     if (this.#options.toNamespace !== undefined) return true;
     const [{ api, encryption }, { moment, registryPrefixes }] = [this.#context, this.#saved];
@@ -343,7 +343,7 @@ class ApiPlanner {
     return isReleased ? volume : undefined;
   }
 
-  /** An owner that is not restored counts if the cluster has an object of its kind and name. */
+  /** Looks up the owners that are not being restored. An object of the same kind and name in the cluster counts as that owner. */
   async #findOtherOwners(wanted: readonly Wanted[]): Promise<void> {
     const returning = new Set(wanted.map(oldUidOf));
     const others = new Map(

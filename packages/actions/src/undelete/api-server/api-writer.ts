@@ -23,7 +23,7 @@ import { asStored, isAsManifest, isSameButForStatus } from './same-manifest.ts';
 /** An API server serves a kind a moment after its definition was created, and sheds load with 429. */
 const PATIENCE_MS = 30_000;
 const RETRY_MS = 500;
-/** As for a write to etcd: the garbage collector acts on a watch event. */
+/** This delay gives Kubernetes' garbage collector time to act on the watch event of a write. */
 const SETTLED_MS = 3_000;
 /** Each conflict means that a controller wrote the status at the same time. */
 const CONFLICTS_MAX = 8;
@@ -41,7 +41,7 @@ type ApiOutcome = Required<
  * KUBERNETES_FAILED with some objects written.
  */
 export class ApiWriter {
-  /** As the API server has taken them. */
+  /** Holds the written objects as the API server has returned them. */
   readonly #written = new Map<ApiStep, ServedObject>();
   readonly #changedMeanwhile: string[] = [];
   readonly #refused: ApiOutcome['refused'] = [];
@@ -156,7 +156,7 @@ export class ApiWriter {
     });
   }
 
-  /** The object is back even if this is refused, as it is for a user who may create but not patch. */
+  /** Restores `managedFields`. A refusal is only recorded, because the object already exists and the user may lack the right to patch. */
   async #restoreManagers(step: ApiStep): Promise<void> {
     const managers = managersPatch(step);
     if (managers === undefined) return;
@@ -197,7 +197,7 @@ export class ApiWriter {
         namespace: undefined,
         name: textIn(volume.metadata['name']),
       });
-      // It stays reserved for a claim of this name. The revision makes this fail if another claim has taken it.
+      // The volume stays reserved for a claim of this name. The resourceVersion makes the patch fail if another claim has taken it.
       const today = await api.get<ServedObject>(path);
       const isUntaken = today !== undefined && fieldAt(today, 'spec', 'claimRef', 'uid') === oldUidOf(step);
       const { resourceVersion } = (isUntaken ? today : volume).metadata;

@@ -9,14 +9,17 @@ export const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
  */
 export function managersPatch({ source }: PortableObject): JsonObject | undefined {
   const entries = fieldAt(source.stored.object, 'metadata', 'managedFields');
-  // The status does not return.
+  // The status is not restored, so its managers are dropped.
   const managedFields = Array.isArray(entries)
     ? entries.filter((one) => objectIn(one)['subresource'] !== 'status')
     : [];
   return managedFields.length === 0 ? undefined : { metadata: { managedFields } };
 }
 
-/** `kubectl apply --server-side` takes over the fields of a client-side apply only if this annotation lists them. A copy has another name. */
+/**
+ * Restores the last-applied annotation, which `kubectl apply --server-side` needs to take over fields from a client-side apply. A copy
+ * under another key does not get it.
+ */
 export function withLastApplied(manifest: JsonObject, { source, key }: PortableObject): JsonObject {
   const applied = fieldAt(source.stored.object, 'metadata', 'annotations', LAST_APPLIED);
   if (applied === undefined || !key.equals(source.key)) return manifest;

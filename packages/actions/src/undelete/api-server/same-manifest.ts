@@ -27,7 +27,7 @@ export function isSameButForStatus(left: JsonObject, right: JsonObject): boolean
   return isDeepStrictEqual(one, other) && isAsManifest(left, cleanManifest(right));
 }
 
-/** Whether an object that an API server has is a stored one in all fields. */
+/** Returns whether the object from the API server equals the stored object in all fields. */
 export function isAsStored(served: JsonObject, stored: JsonObject): boolean {
   const [left, right] = [served, toServedVersion(structuredClone(stored))].map((object) => pruned(asStored(object)));
   return isDeepStrictEqual(left, right);
@@ -45,7 +45,10 @@ export function asStored(object: JsonObject): JsonObject {
   return { ...object, metadata, spec: { ...spec, volumeClaimTemplates } };
 }
 
-/** A manifest has only the addresses that a user chose, and no managedFields, so cleaning it again drops those. */
+/**
+ * Removes the cluster IPs and node ports from a Service's spec. Without managedFields, cleaning a manifest again drops even those that a
+ * user chose, so they are compared separately.
+ */
 function withoutAddresses({
   clusterIP,
   clusterIPs: _all,
@@ -64,7 +67,10 @@ function hasChosenAddresses(served: JsonObject, manifest: JsonObject): boolean {
   return chosen!.every((address) => present!.includes(address));
 }
 
-/** An API server prints an empty message as null, as {} or not at all. An empty selector stays, because it selects everything. */
+/**
+ * Drops null and empty fields. An API server prints an empty message as null, as {} or not at all. An empty selector stays, because it
+ * selects everything.
+ */
 function pruned(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return value.map(pruned);
   if (typeof value !== 'object' || value === null) return typeof value === 'bigint' ? Number(value) : value;

@@ -47,7 +47,7 @@ export class ServedCluster {
   readonly root: string;
   readonly #discovery: Discovery;
   readonly #reach: Reach;
-  /** By the prefix or key that is hidden. */
+  /** Maps each key or prefix that the API server refused to show to its message. */
   readonly #refusals: Map<string, string>;
   /** By revision and prefix. */
   readonly #listings = new Map<string, ReadonlyMap<string, ServedPair>>();
@@ -78,7 +78,7 @@ export class ServedCluster {
     return new ServedCluster(this.api, this.root, this.#discovery, { isStrict: true });
   }
 
-  /** False for a key of which it is unknown whether it exists: it is no object, or was refused in a read so far. */
+  /** Returns whether the API server can tell if this key exists. It cannot for a key that is not an object, or whose read was refused. */
   shows(name: string): boolean {
     return this.isObject(name) && ![...this.#refusals.keys()].some((hidden) => covers(hidden, name));
   }

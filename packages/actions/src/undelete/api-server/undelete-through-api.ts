@@ -64,7 +64,9 @@ export async function applyThroughApi(plan: ApiPlan, context: ApiContext): Promi
   return { ...plan.result, leftOut: [...plan.result.leftOut, ...leftOut], ...outcome };
 }
 
-/** A new status of an object with a generation outdates no plan. */
+/**
+ * Hashes a plan for its confirmation. It prefers `generation` to `resourceVersion`, so that a status update does not invalidate the plan.
+ */
 function confirmationOf({ steps, facts }: PlannedObjects, server: string): string {
   const hash = createHash('sha256').update(server);
   for (const { key, source, today, isOrphaned } of steps) {

@@ -5,7 +5,7 @@ import type { SavedKeys } from '../read-saved-keys.ts';
 import type { VolumeReport } from './keep-volumes.ts';
 import { SavedRelations } from './saved-relations.ts';
 
-/** These lists travel in one message. */
+/** These lists are limited because they must fit into one NATS message. */
 const [OWNERS_MAX, REPLACED_MAX] = [50, 200];
 
 interface Planned extends Pick<UndeletePlan, 'volumes' | 'pendingDeletions' | 'replacedClaims'> {

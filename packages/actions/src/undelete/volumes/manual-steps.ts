@@ -69,7 +69,7 @@ export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: 
 }
 
 /**
- * Returns the way from claims that were created anew back to their old disks.
+ * Returns the manual steps that reattach recreated claims to their old disks.
  * @param flags The flags with which `undelete` reaches the backups and the cluster.
  */
 export function oldDiskSteps(

@@ -20,7 +20,7 @@ export class SavedRelations {
     for (const one of saved.keys) this.#add(one);
   }
 
-  /** Also finds the workloads that were not selected. */
+  /** Returns the workloads that use a volume claim, including those that were not selected. */
   async usersOf(claim: string): Promise<string[]> {
     const { moment, registryPrefixes } = this.#saved;
     for (const plural of USER_FOLDERS) {

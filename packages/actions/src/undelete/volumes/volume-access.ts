@@ -68,7 +68,7 @@ export function volumesThroughApi(api: ObjectApi): VolumeAccess {
         const patch = { metadata: { ...metadata, resourceVersion: object.metadata.resourceVersion }, spec };
         return await api.patch(path, patch).then(() => true, unless(false));
       },
-      // No API server takes a deletionTimestamp away.
+      // The Kubernetes API cannot remove a deletionTimestamp.
       cancelDeletion: () => Promise.resolve(false),
     };
   };
