@@ -101,7 +101,9 @@ export function deadSubject(kind: TaskKind | 'unreadable', cluster: string): str
   return `etcdops.dead.${kind}.${clusterToken(cluster)}`;
 }
 
-/** `undelete` and `rollback` are no tasks: a restorer does them at once, and records them like one. */
+/**
+ * Returns the subject of task results. `undelete` and `rollback` are not queued as tasks, but their results are recorded in the same way.
+ */
 export function doneSubject(kind: TaskKind | 'undelete' | 'rollback', cluster: string): string {
   return `etcdops.done.${kind}.${clusterToken(cluster)}`;
 }
@@ -139,7 +141,7 @@ export function noticesKey(cluster: string | undefined): string {
   return `${NOTICES_PREFIX}${cluster === undefined ? 'fleet' : `cluster.${clusterToken(cluster)}`}`;
 }
 
-/** KV keys. */
+/** Returns the KV key of a cluster. */
 export function clusterKey(cluster: string): string {
   return clusterToken(cluster);
 }
@@ -152,7 +154,7 @@ export function watcherKey(watcher: string): string {
   return `${WATCHERS_PREFIX}${clusterToken(watcher)}`;
 }
 
-/** The subject of a key of the state, for what the client's KV cannot do. */
+/** Returns the NATS subject behind a key of the state bucket, for operations that the client's KV API lacks. */
 export function stateSubject(key: string): string {
   return `$KV.${STATE_BUCKET}.${key}`;
 }
@@ -164,7 +166,7 @@ export function positionKey(cluster: string): string {
   return `position.${clusterToken(cluster)}`;
 }
 
-/** Below the position's key, because the NATS rights of every version let uploaders write there. */
+/** This key lies below the position's key, because the NATS rights of every version let uploaders write there. */
 export function deletionWatchKey(cluster: string): string {
   return `${positionKey(cluster)}.deletions`;
 }

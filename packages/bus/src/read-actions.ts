@@ -22,7 +22,7 @@ export async function readActions(
         );
         return data === undefined ? [] : [{ ...data, sequence }];
       } catch (error) {
-        // It has just expired, or is no line of ours.
+        // The message has just expired, or is not an audit line.
         if (isApiError(error, API_ERROR.messageNotFound) || error instanceof SyntaxError) return [];
         throw error;
       }

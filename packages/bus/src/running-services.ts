@@ -52,7 +52,7 @@ async function poll(find: () => Promise<RunningServices>): Promise<RunningServic
   }
 }
 
-/** Only the scheduler follows the whole history. */
+/** Detects a running scheduler by its consumer, which is the only one that follows all task results. */
 async function findScheduler(bus: Bus): Promise<RunningServices> {
   const { consumers, isComplete } = await listConsumers(bus, HISTORY_STREAM);
   const scheduler = consumers.some((one) => one.config.filter_subject === DONE_SUBJECTS && one.num_waiting > 0);

@@ -24,7 +24,10 @@ export function tlsOfFiles(files: BusTlsFiles, servers: readonly string[] = []):
   return options as TlsOptions;
 }
 
-/** The client gives Node no name for a server that is named by its address, and Node then expects `localhost` (`startTLS` in nats 2.29). */
+/**
+ * Returns a TLS host name check that also tries the servers' IP addresses. The client gives Node no name for a server that is named by its
+ * address, and Node then expects `localhost` (`startTLS` in nats 2.29).
+ */
 function identityCheck(servers: readonly string[]) {
   const hosts = servers.map(
     (server) => URL.parse(server.includes('://') ? server : `nats://${server}`)?.hostname ?? '',

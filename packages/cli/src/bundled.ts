@@ -51,7 +51,9 @@ function sourceOf(name: string): string {
   return `(function (exports, require, module, __filename, __dirname) {${readFileSync(join(HOME, name), 'latin1')}\n})`;
 }
 
-/** Another version may have run from a folder of the same name. The first chunk tells, because it names the others by their hashes. */
+/**
+ * Opens the code cache only if it belongs to this build. Comparing the first chunk is enough, because it names the others by their hashes.
+ */
 function openCurrentPack(path: string): CodePack | undefined {
   const found = openCodePack(path);
   return found?.read('./start.js')?.source === sourceOf('./start.js') ? found : undefined;

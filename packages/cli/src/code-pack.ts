@@ -26,7 +26,9 @@ export interface CodePack {
 
 const INDEX_BYTES_MAX = 1024 * 1024;
 
-/** The file stays open, so another process may replace it. Undefined when it is missing or not whole. */
+/**
+ * Opens a code cache, or returns undefined if it is missing or truncated. The file stays open, so another process can safely replace it.
+ */
 export function openCodePack(path: string): CodePack | undefined {
   let file: number | undefined;
   try {

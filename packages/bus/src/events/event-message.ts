@@ -54,7 +54,7 @@ export interface EventHeaders {
   epoch: string;
   timeline: number;
   clusterId: bigint;
-  /** For a start: revision + 1. */
+  /** A start event has no rows, so its `first` is its revision plus 1. */
   first: Revision;
   /** Rows are captured up to this revision, this message included. For a start: its revision. */
   last: Revision;

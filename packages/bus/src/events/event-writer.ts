@@ -265,7 +265,10 @@ export class EventWriter {
     return this.#unknown(error instanceof Error ? error.message : String(error), error);
   }
 
-  /** The server would refuse it as if the stream were full, for ever, because half a message cannot be trimmed. */
+  /**
+   * Builds the error for a message that exceeds the stream's limit. The server would report a full stream for ever, because half a message
+   * cannot be trimmed.
+   */
   #tooLarge(bytes: number): EtcdOpsError {
     return new EtcdOpsError('BUS_FAILED', {
       message: `A message of ${bytes} bytes does not fit into ${this.#stream} with its limit of ${this.#streamBytesMax}`,

@@ -74,7 +74,7 @@ async function judge(
   return { follower, events };
 }
 
-/** The newest message that counts; undefined when the stream holds none. */
+/** Returns the newest message that readers accept, or undefined if the stream has none. */
 export async function lastEvent(bus: Bus, cluster: string): Promise<LastEvent | undefined> {
   return (await tailState(bus, cluster)).last;
 }

@@ -37,7 +37,7 @@ function directSubject(cluster: string): string {
   return `$JS.API.DIRECT.GET.${eventsStream(cluster)}`;
 }
 
-/** The client supports direct gets, but its types do not list them. */
+/** Sends a JetStream direct get as a raw request, because the client's types do not list that call. */
 async function directGet(bus: Bus, cluster: string, subject: string, body: string): Promise<StoredEvent | undefined> {
   let message: Msg;
   try {

@@ -87,7 +87,10 @@ export async function connectStream(
   return { ...connection, seen: { known, firstSequence, first, last, expected } };
 }
 
-/** The server reuses sequences only from the end of a stream: if a message is unchanged, so are all before it. */
+/**
+ * Checks whether the messages that were read earlier are still in the stream. The server reuses sequences only from the end of a stream: if
+ * a message is unchanged, so are all before it.
+ */
 async function isStillThere(
   bus: Bus,
   cluster: string,

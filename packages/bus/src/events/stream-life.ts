@@ -43,7 +43,10 @@ export async function withEventStream<T>(
   return written;
 }
 
-/** A spec that is merely absent does not count: NATS may have lost it, or it is about to be written. */
+/**
+ * Returns whether the cluster's spec was explicitly deleted. A spec that is merely absent does not count: NATS may have lost it, or it is
+ * about to be written.
+ */
 function isRemovedCluster(bus: Bus, cluster: string): Promise<boolean> {
   return clusterSpecs(bus).wasDeleted(clusterKey(cluster));
 }

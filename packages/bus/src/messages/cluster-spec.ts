@@ -119,11 +119,11 @@ const proofSchema = z.strictObject({
   scratchBytesMax: bytesSchema.default(64 * 1024 * 1024 * 1024),
 });
 
-/** Merging of small deltas into larger ones, so that a long chain is read from few objects. */
 function isWholeMultiple(larger: number, smaller: number): boolean {
   return larger > smaller && larger % smaller === 0;
 }
 
+/** Small deltas are merged into larger ones, so that a long chain is read from few objects. */
 const mergingSchema = z.strictObject({
   enabled: z.boolean().default(true),
   periodMs: periodMsSchema.default(300_000),

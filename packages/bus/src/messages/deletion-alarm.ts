@@ -97,7 +97,7 @@ export const standingAlarmsSchema = z.object({
 });
 export type StandingAlarms = z.infer<typeof standingAlarmsSchema>;
 
-/** Keys that went since `revision`. They are counted in the cluster again when there are `checkAt` of them. */
+/** Counts the keys that were deleted since `revision`. The count is checked against the cluster when it reaches `checkAt`. */
 const lossSchema = z.object({
   id: deletionIdSchema,
   revision: revisionSchema,

@@ -40,7 +40,7 @@ async function readOrUndefined(path: string): Promise<string | undefined> {
   }
 }
 
-/** For systems without /proc. */
+/** Reads a field of a process with `ps`, on systems without /proc. */
 async function psField(pid: number, field: string): Promise<string | undefined> {
   if (process.platform === 'linux') return undefined;
   try {

@@ -134,7 +134,10 @@ function pathsBelow(stateDir: string): Paths {
   };
 }
 
-/** Only settings that nats-server 2.9 knows, because an unknown one prevents the start. max_payload keeps its default of 1 MB. */
+/**
+ * Renders the server's configuration. It uses only settings that nats-server 2.9 knows, because an unknown one prevents the start.
+ * max_payload keeps its default of 1 MB.
+ */
 function config(paths: Paths, token: string): string {
   return [
     'listen: "127.0.0.1:-1"',

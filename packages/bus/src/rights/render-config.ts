@@ -108,7 +108,7 @@ export interface ServerOptions {
     tls?: TlsFiles;
     /** Of the user `ROUTES_OWNER`. A node sees all accounts, so without this or TLS anyone who reaches the port has all rights. */
     password?: string | undefined;
-    /** False needs nats-server 2.10. Default: true. */
+    /** Route pooling is on by default, and turning it off needs nats-server 2.10. */
     hasPool?: boolean;
   };
 }

@@ -2,9 +2,9 @@ import { nkeys } from 'nats';
 
 /** A user's nkey. The seed stays with the user; the server knows only the public key. */
 export interface UserKey {
-  /** `SU...`, secret. */
+  /** The secret seed begins with `SU`. */
   seed: string;
-  /** `U...`. */
+  /** The public key begins with `U`. */
   publicKey: string;
 }
 

@@ -100,7 +100,7 @@ export async function serveApi(bus: Bus, options: ServeApiOptions): Promise<Serv
   return { stop, [Symbol.asyncDispose]: stop };
 }
 
-/** Shown by `nats micro info`: request and answer as JSON Schema. */
+/** Returns the metadata that `nats micro info` shows, with the request and the answer as JSON Schema. */
 function metadataOf({ description, request, answer: schema }: ApiEndpoint): Record<string, string> {
   const jsonSchema = (of: z.ZodType, io: 'input' | 'output'): string =>
     JSON.stringify(z.toJSONSchema(of, { io, unrepresentable: 'any' }));

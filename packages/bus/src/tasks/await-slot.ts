@@ -85,7 +85,7 @@ export async function awaitSlot(
   }
 }
 
-/** Each worker has at most one open pull request. */
+/** Checks whether another worker is waiting for tasks, by counting the open pull requests. Each worker has at most one. */
 async function findsOtherWorker(bus: Bus, { kind, pool }: Task): Promise<boolean> {
   const jsm = await bus.jsm();
   return (await jsm.consumers.info(TASKS_STREAM, taskDurable(kind, pool))).num_waiting > 1;

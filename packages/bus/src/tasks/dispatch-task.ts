@@ -44,7 +44,7 @@ function defaultMessageId(task: Task): string {
   return `${task.kind}/${task.cluster}${destination}/${task.tick}`;
 }
 
-/** The server uses the same code when the whole queue is full, which does not show whether this cluster has a task. */
+/** Detects that a task is already queued on this subject. It matches the error text, because a full queue has the same error code. */
 function isSubjectOccupied(error: unknown): boolean {
   return isApiError(error, API_ERROR.storeFailed) && /per subject/.test(apiErrorText(error));
 }

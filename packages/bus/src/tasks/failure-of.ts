@@ -18,7 +18,7 @@ export function failureOf(error: unknown): Failure {
   return { code: 'INTERNAL', message: `Unexpected ${name}; the log of the worker has the details.` };
 }
 
-/** JSON turns a number that is not finite into null, which would make the whole record unreadable. */
+/** Truncates long texts and drops numbers that are not finite. JSON would turn those into null, which makes the whole record unreadable. */
 function sendable(facts: FailureFacts): Record<string, string | number> {
   const sent: Record<string, string | number> = {};
   for (const [name, value] of Object.entries(facts)) {

@@ -53,7 +53,7 @@ export class UnreportedWork {
     }
   }
 
-  /** The result was reported, or the work failed. */
+  /** Forgets a task after its result was reported or its work has failed. */
   forget(task: Task): void {
     this.#byTask.delete(keyOf(task));
   }

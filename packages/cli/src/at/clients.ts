@@ -84,7 +84,7 @@ export const REMOVED_NAMES = 'KUBERNETES_MASTER|KUBERNETES_SERVICE_|HELM_KUBE|HE
 export const NAMES_CLUSTER =
   '--(kubeconfig|kube-apiserver|server|endpoints|discovery-srv)[= ]|(KUBECONFIG|ETCDCTL_ENDPOINTS)=';
 
-/** bash hands exported functions to scripts in variables. */
+/** Detects an exported bash function that wraps a client or names a cluster. bash passes such functions in `BASH_FUNC_*` variables. */
 function isClientFunction(variable: string, body = ''): boolean {
   const name = /^BASH_FUNC_(.+)%%$/.exec(variable)?.[1];
   return name !== undefined && (CLIENTS.has(name) || new RegExp(NAMES_CLUSTER).test(body));

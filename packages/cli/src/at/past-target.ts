@@ -1,7 +1,7 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 import { processEnvironment } from '@etcd-ops/service-kit';
 
-/** `at` names its own servers in these. They are no settings, so they lack the prefix of those. */
+/** `at` exports the addresses of its servers in these variables. They are not settings, so they lack the prefix `ETCD_OPS_`. */
 export const PAST_VARIABLES = { endpoint: 'ETCDOPS_PAST_ENDPOINT', kubeconfig: 'ETCDOPS_PAST_KUBECONFIG' } as const;
 
 /** @throws EtcdOpsError USAGE if a command would write to a server of `at`, where it would change nothing and report success. */

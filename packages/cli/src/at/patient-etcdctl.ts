@@ -44,7 +44,7 @@ export async function whileBooting<Started>(directory: string, boot: () => Promi
   }
 }
 
-/** Whether a command line or its script names etcdctl. It may do so by a path, which the one on PATH cannot help. */
+/** Returns whether a command line or its script mentions etcdctl. A call by its full path would bypass the wrapper on PATH. */
 export async function mentionsEtcdctl(words: readonly string[]): Promise<boolean> {
   const scripts = await Promise.all(words.slice(0, 3).map((word) => beginningOf(word).catch(() => '')));
   return [...words, ...scripts].some((text) => /\betcdctl\b/i.test(text));

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** `init -o json`. */
+/** Describes the output of `init -o json`. */
 export const initResultSchema = z.object({
   applied: z.boolean().describe('false with --plan'),
   role: z.enum(['host', 'workstation']),

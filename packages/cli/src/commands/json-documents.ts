@@ -96,7 +96,7 @@ const filesPlanSchema = z.object({
   ),
 });
 
-/** `verify -o json`. */
+/** Describes the output of `verify -o json`. */
 const verifySchema = z.object({
   restorable: z.array(z.object({ timeline: z.int(), from: z.int(), to: z.int() })),
   cluster: z.string(),
@@ -123,7 +123,7 @@ const verifySchema = z.object({
   durationMs: z.number(),
 });
 
-/** `check -o json`. */
+/** Describes the output of `check -o json`. */
 const checkSchema = z.object({
   cluster: z.string(),
   counts: z.object({ ok: z.int(), skip: z.int(), warn: z.int(), fail: z.int() }),
@@ -142,7 +142,7 @@ const checkSchema = z.object({
   invariants: invariantsSchema,
 });
 
-/** `copy -o json`. */
+/** Describes the output of `copy -o json`. */
 const copySchema = z.object({
   cluster: z.string(),
   planned: z.object({ objects: z.int(), bytes: z.int() }),
@@ -173,10 +173,10 @@ const snapshotSchema = z.object({
   ),
 });
 
-/** `hash -o json`. */
+/** Describes the output of `hash -o json`. */
 const hashSchema = z.object({ path: z.string(), hash: z.int(), revision: z.int(), compactRevision: z.int() });
 
-/** `merge -o json`. */
+/** Describes the output of `merge -o json`. */
 const mergeSchema = z.object({
   dryRun: z.boolean(),
   windows: z.array(
@@ -194,7 +194,7 @@ const mergeSchema = z.object({
   ),
 });
 
-/** `notify test -o json`. */
+/** Describes the output of `notify test -o json`. */
 const notifySchema = z.object({
   channels: z.array(
     z.object({
@@ -206,7 +206,7 @@ const notifySchema = z.object({
   on: z.array(z.string()).describe('the events that these receivers get'),
 });
 
-/** `setup -o json`. */
+/** Describes the output of `setup -o json`. */
 const setupSchema = z.object({
   programs: z.array(z.object({ name: z.string(), version: z.string(), path: z.string() })),
 });
@@ -217,7 +217,7 @@ const fleetCheckSchema = z.object({
   warnings: z.array(z.string()),
 });
 
-/** `v2 migrate -o json`. */
+/** Describes the output of `v2 migrate -o json`. */
 const v2MigratedSchema = z.object({
   isPlan: z.boolean(),
   written: z.int(),
@@ -226,7 +226,7 @@ const v2MigratedSchema = z.object({
   expired: z.int(),
 });
 
-/** `v2 export -o json`. */
+/** Describes the output of `v2 export -o json`. */
 const v2ExportedSchema = z.object({
   keys: z.array(z.object({ key: z.string(), value: z.string(), expiresAt: z.string().optional() })),
 });

@@ -16,7 +16,10 @@ function forQuorum<Value>({ section: _section, en, zh, ...flag }: Flag<Value>): 
   return { ...flag, en: `quorum, cluster: ${en}`, zh: `quorum、cluster：${zh}` };
 }
 
-/** A variable or a file that serves `restore` must not choose the state of a running cluster. */
+/**
+ * Restricts a flag of `recover cluster` to the command line. A variable or file meant for `restore` must not choose the state of a running
+ * cluster.
+ */
 function forCluster<Value>({ en, zh, ...flag }: Flag<Value>): Flag<Value> {
   return { ...flag, section: 'point', lineOnly: true, en: `cluster: ${en}`, zh: `cluster：${zh}` };
 }

@@ -46,7 +46,7 @@ export async function runCompact(options: CompactOptions): Promise<void> {
   else emitTable(result, planned.plan.warnings);
 }
 
-/** Next to the repositories, so that the new full can be renamed into place instead of copied. */
+/** Chooses the scratch folder. For a local store it is next to the repositories, so that the new full can be renamed instead of copied. */
 function scratchRoot(options: CompactOptions): string {
   const local = options.storageProvider.toLowerCase() === 'local';
   return options.tempDir ?? (local ? stateDirectory(options) : tmpdir());

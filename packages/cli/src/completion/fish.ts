@@ -13,7 +13,7 @@ const FIRST_WORD_FUNCTION = `function __etcd_ops_first_word
   test -z "$argv[1]"
 end`;
 
-/** To be saved as ~/.config/fish/completions/etcd-ops.fish, or sourced. */
+/** Returns the completion script for fish. */
 export function fishCompletion(commands: readonly Command[]): string {
   return [
     '# fish completion of etcd-ops; save it as ~/.config/fish/completions/etcd-ops.fish',

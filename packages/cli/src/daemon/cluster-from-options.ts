@@ -102,7 +102,7 @@ function compactionOf({ etcdKeepHistory, etcdKeepRevisions }: ClusterOptions): P
   };
 }
 
-/** Absent without any of the flags, so that the services of older versions know the whole spec. */
+/** Builds `deletionAlarm` from its flags. Without any of them the field is omitted, because older services do not know it. */
 function alarmOf(options: AlarmOptions): Pick<ClusterSpecInput, 'deletionAlarm'> {
   const { deletionAlarm: isOn = true, alarmKeys, alarmPercent, alarmIgnore, alarmPin } = options;
   const deletionAlarm = {

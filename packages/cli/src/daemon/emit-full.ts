@@ -10,7 +10,7 @@ interface FullAudience {
   progress: ProgressLine;
 }
 
-/** One line on a terminal, with the place of the backup; a table for scripts that read it. */
+/** Prints the result of a full snapshot as JSON, as one line on a terminal, or as a table for scripts. */
 export function emitFull(
   { name: cluster, store }: ClusterSpec,
   { summary }: Pick<LastDone, 'summary'>,

@@ -49,7 +49,7 @@ export async function withEtcdctlVariables<Options extends Reach & ChosenStoreOp
 ): Promise<Options> {
   const found = variablesFor(options, environment, withUser);
   if (Object.keys(found).length === 0) return options;
-  // They name the default endpoint and nothing else: a daemon must also start while its store is unreachable.
+  // The store is not read if the variables name only the default endpoint, because a daemon must start while its store is unreachable.
   if (isDefault(found)) return { ...options, ...found };
   // With --destination, --store-as-of is meant for that store, and this one may keep no versions.
   const store = await openGivenStore(storeSpec(options), options.destination === undefined ? options : {});

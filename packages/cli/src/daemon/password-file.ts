@@ -8,7 +8,7 @@ import { askHidden, type Conversation } from '../output/ask-hidden.ts';
 const OWNER_ONLY = 0o600;
 
 interface PasswordOptions {
-  /** Also `name:password`, as in etcdctl's --user. */
+  /** It may also be `name:password`, as in etcdctl's --user. */
   etcdUsername?: string;
   etcdPassword?: string;
   etcdPasswordFile?: string;

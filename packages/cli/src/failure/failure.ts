@@ -65,7 +65,7 @@ function withKnownCause(thrown: unknown): unknown {
   return !(thrown instanceof EtcdOpsError) && isCancelBySignal(thrown) ? cancelled() : thrown;
 }
 
-/** Node throws this wherever a relative path is resolved. */
+/** Detects the error that Node throws when it resolves a relative path after the working directory was deleted. */
 function lacksWorkingDirectory(error: unknown): boolean {
   const { code, syscall } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
   return code === 'ENOENT' && syscall === 'uv_cwd';

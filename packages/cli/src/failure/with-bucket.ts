@@ -30,7 +30,10 @@ export async function withBucket(error: unknown, options: Options): Promise<unkn
   }
 }
 
-/** The name is right where the versions show that its backups were deleted, or where its record has led to a destination. */
+/**
+ * Returns whether a wrong cluster name could explain NO_BACKUP. The name is right if object versions show deleted backups, or if a copy
+ * destination was found under it.
+ */
 function mayBeMisnamed(error: unknown, { destination }: Options): error is EtcdOpsError {
   return isEtcdOpsError(error, 'NO_BACKUP') && error.facts['versions'] !== 'changed' && destination === undefined;
 }

@@ -62,7 +62,7 @@ export async function clusterToChange<Options extends ClusterOptions>(
   return { cluster, options, isConfigured: stored !== undefined, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** The policy of a bucket may refuse an upload without the encryption that the daemon asks the server for. */
+/** Adds the daemon's server-side encryption setting, because the bucket's policy may refuse uploads without it. */
 function withRecordedSse(place: ClusterSpec['store'], stored: ClusterSpec | undefined): ClusterSpec['store'] {
   if (stored === undefined || !isSamePlace(stored.store, place) || !('sse' in stored.store)) return place;
   return { sse: stored.store.sse, ...place } as ClusterSpec['store'];
@@ -85,7 +85,7 @@ async function managedSpec(options: ClusterOptions): Promise<ClusterSpec> {
 }
 
 async function recordedSpec(place: ClusterSpec['store'], options: ClusterOptions): Promise<ClusterSpec | undefined> {
-  // As of --store-as-of: the record may have been forged since, and it names the endpoints.
+  // The record is read as of --store-as-of, because it names the endpoints and may have been forged since.
   const store = await openGivenStore(place, options);
   try {
     const spec = (await readStoredSpec(store, options.clusterName))?.spec;
@@ -95,7 +95,7 @@ async function recordedSpec(place: ClusterSpec['store'], options: ClusterOptions
   }
 }
 
-/** A password that was typed, or a file of another host, is not here: etcd then says whether it needs a user at all. */
+/** Drops the logins whose password files are not on this host. If etcd needs a user, its own error then says so. */
 function withoutLostPasswords({ auth, maintenanceAuth, ...spec }: ClusterSpec): ClusterSpec {
   const isHere = (one: ClusterSpec['auth']): boolean => one !== undefined && existsSync(one.passwordFile);
   return {

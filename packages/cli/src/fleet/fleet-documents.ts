@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** `apply -o json`. */
+/** Describes the output of `apply -o json`. */
 export const applySchema = z.object({
   added: z.array(z.string()),
   changed: z.array(z.string()),
@@ -23,7 +23,7 @@ export const applySchema = z.object({
   warnings: z.array(z.string()),
 });
 
-/** `cluster list -o json`. */
+/** Describes the output of `cluster list -o json`. */
 export const clusterListSchema = z.object({
   clusters: z.array(
     z.object({
@@ -36,7 +36,7 @@ export const clusterListSchema = z.object({
   ),
 });
 
-/** `cluster show -o json`. */
+/** Describes the output of `cluster show -o json`. */
 export const clusterShownSchema = z.object({
   name: z.string(),
   revision: z.int().describe('of the configuration, for --revision'),
@@ -58,7 +58,7 @@ export const clusterChangesSchema = z.object({
   ),
 });
 
-/** `fleet rebuild -o json`. */
+/** Describes the output of `fleet rebuild -o json`. */
 export const rebuildSchema = z.object({
   dryRun: z.boolean(),
   clusters: z.array(

@@ -46,13 +46,13 @@ export function section(heading: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [heading, ...lines];
 }
 
-/** By default the meanings keep more than half of a narrow line. */
+/** Renders two columns. By default the right one, with the descriptions, gets more than half of the width. */
 export function table(rows: readonly TwoColumnRow[], options: { width: number; leftMax?: number }): string[] {
   const { width, leftMax = Math.min(38, Math.floor(width * 0.4)) } = options;
   return rows.length === 0 ? [] : twoColumns(rows, { width, leftMax });
 }
 
-/** `etcd-ops get <key> [flags]` */
+/** Returns the usage line, such as `etcd-ops get <key> [flags]`. */
 export function usageOf({ name, argument, runsProgram }: Command, language: Language): string {
   const words = argument === undefined ? [] : [argument.required ? `<${argument.name}>` : `[${argument.name}]`];
   return [

@@ -77,7 +77,10 @@ export async function chooseHostFiles(
   return [...found.paths, ...withFiles];
 }
 
-/** The service may not read the files, so root encrypts them for it. The unit that does so runs only where this file exists. */
+/**
+ * Plans the file in which root stores the encrypted control-plane files, which the service may not read itself. Root's unit runs only if
+ * that file exists.
+ */
 export function planSealedFiles(draft: SettingsDraft): void {
   const path = draft.secretPath('sealedFiles');
   draft.set('sealedFiles', path);

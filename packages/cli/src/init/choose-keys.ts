@@ -160,7 +160,7 @@ async function readDroppedEncryption(
   return parseRecordedSpec(dropped?.before)?.encryption;
 }
 
-/** After a takeover by a host that lacks one of the recorded recipients, the key in the safe might not open the new backups. */
+/** Requires this host to encrypt to all recorded recipients. Otherwise the recovery key might not open its backups after a takeover. */
 function requireRecordedRecipients({ given, draft }: InitContext, recorded: readonly string[]): void {
   const own = draft.values.get('encryptionRecipients');
   if (own === undefined || draft.has('encryptionRecipientsFile')) return;

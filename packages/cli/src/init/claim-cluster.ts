@@ -54,7 +54,7 @@ export async function claimCluster(plan: InitPlan, { signal }: InitContext): Pro
   throw new ClaimLost(cluster);
 }
 
-/** In a folder, all that root creates here must belong to the user of the service. */
+/** Creates the cluster's record if there is none. In a local store, all files that root creates must belong to the user of the service. */
 async function createRecord({ store, name, service }: InitPlan, body: Buffer, signal: AbortSignal): Promise<string> {
   const key = clusterRecordKey(name);
   const path = store.localPath?.(key);

@@ -5,7 +5,7 @@ import { hasReceiver } from './shared-secrets.ts';
 const QUESTION = { en: 'Has the test message arrived?', zh: '测试消息是否已送达？' };
 
 /**
- * A receiver may accept a message and then show nothing, which only a person can see.
+ * Asks the user whether the test notification has arrived, because a receiver may accept a message and never show it.
  * @throws EtcdOpsError NOTIFICATION_REFUSED
  */
 export async function confirmDelivery({ draft, ask }: Pick<InitContext, 'draft' | 'ask'>): Promise<void> {

@@ -20,7 +20,7 @@ export async function inheritedSettings(recorded: ClusterSpec): Promise<Settings
   return settings;
 }
 
-/** The opposite of `clusterFromOptions`. */
+/** Converts a cluster's spec back into flag settings, as the inverse of `clusterFromOptions`. */
 function settingsOf(spec: ClusterSpec): Settings {
   const { snapshots, defrag, proof, merging, deletionAlarm, retention, store } = spec;
   const plain = Object.entries(FLAGS_OF_FIELDS)

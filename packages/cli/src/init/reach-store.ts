@@ -105,7 +105,7 @@ function keepCredentials({ draft, warnings }: InitContext, found: StoreEnvironme
   else draft.setDefault('storeProfile', found.profile);
 }
 
-/** The daemon lacks this shell's AWS_PROFILE, and would take other keys from the same file. */
+/** Saves the credentials of this shell's AWS_PROFILE. The daemon lacks that variable, and would take other keys from the same file. */
 async function keepSelectedProfile({ given, draft, environment }: InitContext): Promise<void> {
   const file = environment['AWS_PROFILE'] && given.storeCredentialsFile;
   const selected = file && (await readSelectedProfile(file, environment));

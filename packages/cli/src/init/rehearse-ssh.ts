@@ -66,7 +66,9 @@ export async function rehearseSsh(
   return hosts;
 }
 
-/** A failure does not end the set-up, because after a disaster the hosts may be gone. */
+/**
+ * Asks for ssh hosts and rehearses a recovery on them. A failure does not end the set-up, because after a disaster the hosts may be gone.
+ */
 async function askAndRehearse(
   { ask }: InitContext,
   rehearse: (ssh: string[]) => Promise<Rehearsal>,

@@ -153,7 +153,7 @@ export function renderPlan(
   );
 }
 
-/** `config` is the `--config` flag for the printed commands, and is empty for a default file. */
+/** Renders the summary at the end of `init`. `config` is the `--config` flag for the printed commands, and is empty for a default file. */
 export function renderOutcome(
   plan: InitPlan,
   result: InitResult,

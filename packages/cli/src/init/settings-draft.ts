@@ -39,7 +39,7 @@ export class SettingsDraft {
     return this.values.get(key)?.[0];
   }
 
-  /** Also removes the settings that exclude this one. */
+  /** Sets a value, and removes the settings that conflict with it. */
   set(key: string, value: string | readonly string[]): void {
     const excludes = (one: string, other: string) => snapshotCommand.flags[one]?.conflicts?.includes(flagName(other));
     for (const other of this.values.keys()) if (excludes(key, other) || excludes(other, key)) this.values.delete(other);

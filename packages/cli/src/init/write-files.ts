@@ -8,7 +8,7 @@ import type { InitContext } from './init-context.ts';
 import type { InitPlan } from './plan-init.ts';
 import { renderSettings } from './settings-file.ts';
 
-/** In the private folder: a link to its original for each copy that deploy/systemd/etcd-ops-files.service renews. */
+/** This folder holds a link to the original of each copy that deploy/systemd/etcd-ops-files.service renews. */
 const ORIGINALS = 'originals';
 
 /**

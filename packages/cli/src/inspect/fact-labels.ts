@@ -108,7 +108,7 @@ const KINDS_ZH: Readonly<Record<string, string>> = {
   'lease object': '租约对象',
 };
 
-/** `firstRevision` -> `first revision`. */
+/** Turns a field name such as `firstRevision` into a label such as `first revision`. */
 export function factLabel(name: string): string {
   const en = name
     .replace('hashKv', 'HashKV')

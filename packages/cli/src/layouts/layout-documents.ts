@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** `export -o json`. */
+/** Describes the output of `export -o json`. */
 export const exportSchema = z.object({
   keys: z.array(z.string()),
   fulls: z.int(),
@@ -39,7 +39,7 @@ export const importPlanSchema = z.object({
   ),
 });
 
-/** `import -o json`. */
+/** Describes the output of `import -o json`. */
 export const importSchema = z.object({
   fulls: z.int(),
   deltas: z.int(),

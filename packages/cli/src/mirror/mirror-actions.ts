@@ -57,7 +57,7 @@ export async function runMirrorCommand(
   if (comparison.differences.length > 0) throw differs(comparison.differences.length);
 }
 
-/** Where no cluster is named, the only mirror of the target is meant. */
+/** Returns the mirror's name. If the user named no cluster and the target has only one mirror, that one is used. */
 async function mirrorOfCluster(cluster: string, keys: MirrorContext['keys']): Promise<string> {
   if (cluster !== DEFAULT_CLUSTER) return cluster;
   const [only = cluster, ...others] = await listMirrors(keys);

@@ -40,7 +40,7 @@ export function readOrder(given: Given, action: MirrorAction, words: readonly st
 }
 
 /**
- * `147,148` is one number, unless the mirror has neither 147 nor 148 yet: then it can be both.
+ * Refuses an ambiguous argument. `147,148` is read as one number, but could mean two revisions if the mirror has reached neither.
  * @param position Reads the revision at which the mirror is.
  * @throws UsageError
  */

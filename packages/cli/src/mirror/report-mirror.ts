@@ -12,7 +12,7 @@ const REPORT_MS = 5_000;
 const TARGET_LENGTH_MAX = 2_048;
 
 export interface ReportedMirror {
-  /** Of the mirror, and of its source. */
+  /** These name the mirror and its source cluster. */
   name: string;
   cluster: string;
   endpoints: readonly string[];
@@ -100,7 +100,9 @@ export async function forgetMirror(options: MirrorCommandOptions, name: string):
   await removeReport({ events: async () => await source.bus(), cluster: options.clusterName, name });
 }
 
-/** A mirror is often promoted because the site of its source is lost, so NATS need not answer. */
+/**
+ * Removes the mirror's report from NATS if possible. Errors are ignored, because a promotion often follows the loss of the source's site.
+ */
 async function removeReport({
   events,
   cluster,

@@ -129,7 +129,7 @@ function comparedRows({ compared }: MirrorStatus, texts: MirrorTexts): Row[] {
   return rows;
 }
 
-/** A later version may store further kinds. */
+/** Translates the kind of a difference. Unknown kinds are shown as they are, because a later version may store new ones. */
 function differenceWord(kind: string, { differences }: MirrorTexts): string {
   return (differences as Record<string, string>)[kind] ?? kind;
 }

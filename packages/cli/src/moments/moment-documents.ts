@@ -14,7 +14,7 @@ const counts = z.object({
 
 const side = z.object({ revision: z.int(), timeline: z.int().optional(), reached: z.string().optional() });
 
-/** `usage -o json`. */
+/** Describes the output of `usage -o json`. */
 export const usageSchema = z.object({
   revision: z.int(),
   timeline: z.int().optional(),
@@ -49,7 +49,7 @@ export const getSchema = z.object({
   count: z.int().describe('of all keys in the range'),
 });
 
-/** `history -o json`. */
+/** Describes the output of `history -o json`. */
 export const historySchema = z.object({
   cluster: z.string(),
   timeline: z.int(),
@@ -74,7 +74,7 @@ export const historySchema = z.object({
   ),
 });
 
-/** `diff -o json`. */
+/** Describes the output of `diff -o json`. */
 export const diffSchema = z.object({
   from: side,
   to: side,

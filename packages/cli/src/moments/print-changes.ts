@@ -70,7 +70,7 @@ function changeLine({ key, change, revision, timeline }: KeyChange, words: Chang
   return `${MARKS[change]} ${words[change]}  ${at.padStart(13)}  ${keyText(key)}${only}\n`;
 }
 
-/** Written by hand, because `JSON.stringify` of a hundred thousand objects takes longer than finding what changed. */
+/** Builds the JSON of a change by concatenation, because `JSON.stringify` of 100,000 objects takes longer than finding the changes. */
 function changeDocument(
   { key, change, revision, storedBytes, timeline }: KeyChange,
   values: ValuesOfChange | undefined,
@@ -82,7 +82,7 @@ function changeDocument(
   return `{"key":${quoted(keyText(key))},"change":"${change}"${at}${only},"bytes":${storedBytes}${before}${after}}`;
 }
 
-/** The text of a key has no control characters. */
+/** Quotes a key for JSON. Only quotes and backslashes need escaping, because the text of a key has no control characters. */
 function quoted(text: string): string {
   return /["\\]/.test(text) ? JSON.stringify(text) : `"${text}"`;
 }

@@ -90,7 +90,7 @@ class LastValues {
   }
 }
 
-/** `<` marks a time at which the revision already existed, possibly for long. */
+/** Formats one line of the history. `<` marks a time that is only an upper bound for the revision. */
 function entryLine({ revision, key, put, storedBytes, reachedMs, isTimeClose }: HistoryEntry): string {
   const time =
     reachedMs === undefined ? '' : `${isTimeClose ? ' ' : '<'}${formatTime(new Date(reachedMs).toISOString())}`;

@@ -35,7 +35,7 @@ function simplePrinter({ keysOnly, printValueOnly, hex, isTerminal }: PrintOptio
   return {
     begin: () => '',
     pair: ({ key, value }) => [
-      // In the form in which every command takes a key.
+      // Keys are escaped in the form that every command accepts as input.
       ...(printValueOnly ? [] : [shown(key, keyText), '\n']),
       ...(keysOnly ? [] : [shown(value, forTerminal)]),
       '\n',

@@ -57,7 +57,10 @@ export async function runDiff(typed: DiffOptions, first: string | undefined, mor
   compared.assertComplete?.();
 }
 
-/** The second argument is the later moment, unless it is none and can be a key or a kind: `diff 10m /app/ --prefix`, `diff 10m cm -A`. */
+/**
+ * Splits the remaining arguments into the later moment and the selection. That moment is `latest` if a key or a kind comes first, as in
+ * `diff 10m /app/ --prefix` or `diff 10m cm -A`.
+ */
 function splitArguments(options: DiffOptions, more: readonly string[]): [to: string, words: readonly string[]] {
   const [second, ...rest] = more;
   if (second === undefined) return ['latest', []];

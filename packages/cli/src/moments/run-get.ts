@@ -52,7 +52,7 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
 
 type PairFormat = Exclude<GetOptions['output'], 'wide'>;
 
-/** Only whole objects have tables. Scripts read the pairs of `simple` from a pipe or a file, so there only `wide` gives tables. */
+/** Chooses between key-value pairs and tables of objects. Outside a terminal only `wide` gives tables, because scripts parse the pairs. */
 function formatOf(options: GetOptions, isObjects: boolean): PairFormat | 'tables' {
   const { output, outputText, keysOnly, printValueOnly, hex } = options;
   if (output !== 'simple' && output !== 'wide') return output;
@@ -121,7 +121,7 @@ async function* pairsOf(moment: KeysResult['moment'], options: GetOptions): Asyn
   }
 }
 
-/** Nothing but the keys is printed. */
+/** Returns whether the output is only a list of keys in key order. */
 function isBare({ keysOnly, output, sortBy }: GetOptions): boolean {
   return keysOnly && output === 'simple' && sortBy === 'KEY';
 }

@@ -43,14 +43,14 @@ export async function settleWords<Options extends WordOptions>(
   return { options: withObjects(options, joinedAtCommas(words)), keys: [] };
 }
 
-/** A shell splits `deploy, svc` into two words. */
+/** Rejoins a list such as `deploy, svc`, which the shell has split into two words. */
 function joinedAtCommas(words: readonly string[]): string[] {
   const joined: string[] = [];
   for (const word of words) joined.push(/[,，、]$/.test(joined.at(-1) ?? '') ? `${joined.pop()}${word}` : word);
   return joined;
 }
 
-/** `KEY --prefix`, `KEY --prefix=true` and `KEY --prefix=false`. Without a key, `true` is a prefix like any other. */
+/** Accepts `--prefix` as a switch after a key, as etcdctl does. Without a key, `true` is a prefix like any other. */
 function withPrefixSwitch<Options extends WordOptions>(
   options: Options,
   words: readonly string[],
@@ -61,7 +61,7 @@ function withPrefixSwitch<Options extends WordOptions>(
   return { options: { ...options, prefix: words[0] }, keys: words.slice(1) };
 }
 
-/** `--object-name deploy/web` says its kind, too. */
+/** Treats `--object-name deploy/web` as a selection of both kind and name. */
 function withPairsAsKinds<Options extends WordOptions>(options: Options): Options {
   const { objectName, ...others } = options;
   const isPairs = options.kind === undefined && objectName?.every((name) => name.includes('/')) === true;
@@ -83,7 +83,9 @@ function withObjects<Options extends WordOptions>(options: Options, words: reado
   );
 }
 
-/** A word like `pods` stays a key wherever such a key exists, or no API server keeps its objects. */
+/**
+ * Decides whether a word such as `pods` means a Kubernetes kind. It means a key if that key exists, or if etcd holds no Kubernetes objects.
+ */
 async function meansObjects(word: string, { registryPrefix }: WordOptions, moment: KeySource): Promise<boolean> {
   const { builtInKind, parseKindWord, selectObjects } = await import('@etcd-ops/kubernetes/objects');
   if (!parseList(word).every((kind) => kind === 'all' || builtInKind(parseKindWord(kind)) !== undefined)) return false;

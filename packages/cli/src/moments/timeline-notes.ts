@@ -10,7 +10,7 @@ export function noteDroppedChanges(count: number, timeline: number): void {
   });
 }
 
-/** A history has only those revisions of earlier timelines that the cluster has inherited. */
+/** Points the user to the earlier timeline, because a history omits the revisions that a restore has dropped. */
 export function noteEarlierTimeline(timeline: number, earlier: number | undefined): void {
   if (earlier === undefined) return;
   note({

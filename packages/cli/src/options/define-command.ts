@@ -114,12 +114,12 @@ export function defineCommand<const F extends Flags>(spec: CommandSpec<F>): Runn
   return { ...spec, run: (options, argument, more) => spec.run(options as OptionsOf<F>, argument, more) };
 }
 
-/** `dataDir` -> `data-dir`. */
+/** Converts an option such as `dataDir` to its flag name, `data-dir`. */
 export function flagName(key: string): string {
   return key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-/** `data-dir` -> `ETCD_OPS_DATA_DIR`. */
+/** Converts a flag name such as `data-dir` to its variable, `ETCD_OPS_DATA_DIR`. */
 export function variableName(name: string): string {
   return `ETCD_OPS_${name.toUpperCase().replaceAll('-', '_')}`;
 }

@@ -56,7 +56,7 @@ function tlsOf(options: EtcdReach): Pick<EtcdSpec, 'tls'> {
   return Object.keys(tls).length === 0 ? {} : { tls };
 }
 
-/** One user for everything, or one with read access for capture and one with the role root for maintenance. */
+/** Returns the etcd logins. One user may do everything, or capture has a read-only user and maintenance has one with the role root. */
 function authOf(options: EtcdReach): Pick<EtcdSpec, 'auth' | 'maintenanceAuth'> {
   const auth = credential(options.etcdUsername, options.etcdPasswordFile, '--etcd-password-file');
   const maintenanceAuth = credential(

@@ -53,7 +53,10 @@ export function respell(args: readonly string[], isOurs: (name: string) => boole
   ]);
 }
 
-/** etcdctl and kubectl take flags before the command. A word after a flag may be its value, so one that follows none is preferred. */
+/**
+ * Moves the command to the front, because etcdctl and kubectl allow flags before it. A word that follows a flag may be its value, so other
+ * words are preferred.
+ */
 function withCommandFirst(args: readonly string[], isOurs: (name: string) => boolean): Respelt {
   if (/^(?:-[hv]|--help|--help-all|--version)$/.test(args[0]!)) return { args };
   const commands = [...args.keys()].filter((index) => isOurs(args[index]!) || args[index] === 'member');

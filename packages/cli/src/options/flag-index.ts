@@ -6,7 +6,7 @@ import { configFlag, verboseFlags } from './general-flags.ts';
 export interface NamedFlag {
   /** Key in the command's options: `dataDir`. */
   readonly key: string;
-  /** `data-dir`. */
+  /** The name has no leading dashes, as in `data-dir`. */
   readonly name: string;
   readonly flag: Flag;
 }

@@ -72,7 +72,7 @@ export interface Flag<Value = unknown> extends FlagSpec {
   readonly defaultValue?: Value;
   /** @throws ValueError that describes a valid value. */
   parse(text: string): Value;
-  /** Of a time: returns it with the zone that it was read in. */
+  /** A time flag has this function, which also returns the zone in which the time was read. */
   readonly readTime?: (text: string) => TypedTime;
   /** The option that also gets the value as it was typed. */
   readonly textOption?: string;
@@ -119,7 +119,7 @@ export function directory(spec: FlagSpec): Flag<string | undefined> {
   return flagOf<string | undefined>({ value: 'path', completes: 'directory', ...spec }, 'value', parsePath);
 }
 
-/** Location of repositories; `settlePlaces` evaluates it together with the provider. */
+/** Defines a flag for the location of repositories. `settlePlaces` evaluates it together with the provider. */
 export function place(spec: Defaulted<string>): Flag<string>;
 export function place(spec: FlagSpec): Flag<string | undefined>;
 export function place(spec: FlagSpec): Flag<string | undefined> {
@@ -132,14 +132,14 @@ export function count(spec: FlagSpec): Flag<number | undefined> {
   return flagOf<number | undefined>({ value: 'count', form: 'ascii', ...spec }, 'value', parseCount);
 }
 
-/** Value in bytes. */
+/** Defines a flag for a size, which is parsed into bytes. */
 export function bytes(spec: Defaulted<number>): Flag<number>;
 export function bytes(spec: FlagSpec): Flag<number | undefined>;
 export function bytes(spec: FlagSpec): Flag<number | undefined> {
   return flagOf<number | undefined>({ value: 'bytes', form: 'ascii', ...spec }, 'value', parseBytes);
 }
 
-/** Value in milliseconds; the default is written in the notation of users. */
+/** Defines a flag for a duration, which is parsed into milliseconds. The default is written as users write it, such as `10s`. */
 export function duration(spec: Defaulted<string>): Flag<number>;
 export function duration(spec: FlagSpec): Flag<number | undefined>;
 export function duration(spec: FlagSpec & { readonly default?: string }): Flag<number | undefined> {
@@ -149,7 +149,7 @@ export function duration(spec: FlagSpec & { readonly default?: string }): Flag<n
   return flagOf<number | undefined>({ value: 'duration', form: 'ascii', ...rest, ...shown }, 'value', parseDuration);
 }
 
-/** Value in milliseconds since the epoch. `direction`: where `10m` and `14:03` lie; by default in the past. */
+/** Defines a flag for a time in milliseconds since the epoch. `10m` and `14:03` lie in the past, unless `direction` says otherwise. */
 export function time({ direction, ...spec }: FlagSpec & Pick<TimeContext, 'direction'>): Flag<number | undefined> {
   const read = (given: string): TypedTime => parseTime(given, { nowMs: Date.now(), direction });
   const parse = (given: string): number => read(given).timeMs;
@@ -182,7 +182,7 @@ export function choice<const Choice extends string>(
   };
 }
 
-/** Comma separated, and repeatable. */
+/** Defines a repeatable flag with comma-separated values. */
 export function list(spec: Defaulted<string[]>): Flag<string[]>;
 export function list(spec: FlagSpec): Flag<string[] | undefined>;
 export function list(spec: FlagSpec): Flag<string[] | undefined> {
@@ -200,12 +200,12 @@ export function files(spec: FlagSpec): Flag<string[] | undefined> {
   return flagOf<string[] | undefined>({ value: 'files', ...spec }, 'list', parse);
 }
 
-/** Repeatable; each value is used as written, because values may contain commas. */
+/** Defines a repeatable flag whose values are not split, because they may contain commas. */
 export function texts(spec: FlagSpec): Flag<string[] | undefined> {
   return flagOf<string[] | undefined>({ value: 'text', form: 'verbatim', ...spec }, 'list', (given) => [given]);
 }
 
-/** `--flag`, `--flag true`, `--flag=false`, `--no-flag`; default false. */
+/** Defines a switch that is off by default. It accepts `--flag`, `--flag true`, `--flag=false` and `--no-flag`. */
 export function boolean(spec: FlagSpec & { readonly default?: boolean }): Flag<boolean> {
   return flagOf<boolean>({ default: false, form: 'ascii', ...spec }, 'boolean', parseBoolean);
 }

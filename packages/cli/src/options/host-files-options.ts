@@ -55,7 +55,7 @@ export const withFilesFlags = {
   ...hostFlag,
 };
 
-/** Restores these files. */
+/** These flags restore the files of a host. */
 export const filesToFlags = {
   filesTo: directory({
     section: 'files',

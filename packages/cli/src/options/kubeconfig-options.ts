@@ -6,7 +6,7 @@ export interface KubeconfigOptions {
   context?: string;
 }
 
-/** For the commands that can reach the running cluster through its API server. */
+/** Returns the flags of commands that can reach the running cluster through its API server. */
 export function kubeconfigFlags(kubeconfig: LocalizedText & Pick<FlagSpec, 'conflicts'>) {
   return {
     kubeconfig: file({ lineOnly: true, ...kubeconfig }),

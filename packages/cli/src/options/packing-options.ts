@@ -69,7 +69,7 @@ export async function identitiesOf({
   return await core.Identities.from({ files: identityFile, command: identityCommand });
 }
 
-/** Undefined: no encryption. */
+/** Returns the encryption recipients, or undefined if backups are not to be encrypted. */
 export function recipientsSpecOf(
   options: Pick<PackingOptions, 'encryptionRecipients' | 'encryptionRecipientsFile'>,
 ): { recipients?: string[]; recipientsFile?: string } | undefined {

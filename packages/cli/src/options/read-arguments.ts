@@ -185,7 +185,7 @@ class ArgumentReader implements ReadArguments {
     const [next] = this.#rest;
     const isBoolean = named.flag.kind === 'boolean';
     if (inline !== undefined) {
-      // kubectl says where its dry run takes place.
+      // kubectl's `--dry-run=client` and `--dry-run=server` both count as true.
       const isDryRun = isBoolean && spelling === '--dry-run' && /^(?:client|server)$/.test(inline);
       this.given.push({ named, spelling, text: isDryRun ? 'true' : inline });
     } else if (isBoolean && !(next !== undefined && SWITCH_WORD.test(next))) {

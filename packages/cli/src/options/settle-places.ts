@@ -68,7 +68,10 @@ function meantBucket(options: ResolvedOptions['options'], text: string, store: s
   return intendedBucket(text, { endpoint: of('Endpoint'), region: of('Region'), account: of('Account'), credentials });
 }
 
-/** `store` begins the names of the options for that store. @throws ValueError if they name another account. */
+/**
+ * Copies the account and endpoint of a location into the options. `store` is the prefix of the options' names.
+ * @throws ValueError if they name another account.
+ */
 function settleAccount(options: ResolvedOptions['options'], { account, endpoint }: Place, store: string): void {
   if (account === undefined) return;
   const given = options[`${store}Account`];

@@ -21,7 +21,7 @@ export class ByteOutput {
     return !this.add(part) || (await this.flush());
   }
 
-  /** As `write`, without a promise for each of very many parts. Returns true when it is time to `flush`. */
+  /** Buffers a part synchronously, which saves the promise that `write` creates. Returns true when it is time to `flush`. */
   add(part: string | Uint8Array): boolean {
     if (typeof part === 'string') this.#text += part;
     else {

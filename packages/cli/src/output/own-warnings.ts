@@ -12,7 +12,7 @@ export function noteRows(warnings: readonly (Warning | string)[]): string[][] {
   return ownWarnings(warnings).map((warning) => [ownText({ en: 'note', zh: '注意' }), warning]);
 }
 
-/** For JSON, in which warnings are always English. */
+/** Keeps only the English text of each warning, because JSON output is not translated. */
 export function withEnglishWarnings<Item extends { warnings: readonly LocalizedText[] }>(
   item: Item,
 ): Omit<Item, 'warnings'> & { warnings: string[] } {

@@ -47,7 +47,7 @@ export class ProgressLine {
     else this.#output.write(CLEAR_LINE + progressText(facts).slice(0, (this.#output.columns ?? 80) - 1));
   }
 
-  /** Output for other lines, such as a log: each begins on a new line. */
+  /** Returns a writer for other output, such as a log. It clears the progress line before each write. */
   aside(): { write(text: string): void } {
     return {
       write: (text) => {
@@ -102,7 +102,7 @@ export function progressText({ phase, bytesDone, bytesTotal, bytesPerSecond, eta
   return `${phase}: ${formatBytes(bytesDone)}${share}, ${formatBytes(bytesPerSecond)}/s${left}`;
 }
 
-/** 75 -> '1:15'; 3675 -> '1:01:15'. */
+/** Formats 75 seconds as `1:15`, and 3675 as `1:01:15`. */
 function formatClock(seconds: number): string {
   const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
   const shown = parts[0] === 0 ? parts.slice(1) : parts;

@@ -46,7 +46,7 @@ export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
 };
 /** Elsewhere, --prefix is an old name of --cluster-name. */
 export const WITH_KEY_PREFIX = ['deleted', 'diff', 'get', 'history', 'mirror', 'rollback', 'undelete', 'usage'];
-/** What a daemon advises is pasted on other hosts, too, where its files and its own endpoint mean nothing. */
+/** A daemon's advice keeps only these flags, because it is also pasted on hosts that lack its files and its endpoint. */
 const OF_ANY_HOST = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
 /** The commands that a sentence may name, and that need no further word. */
 const NAMED_IN_TEXT =
@@ -92,7 +92,7 @@ export function reachFlags(advised: readonly string[] = [], args: readonly strin
     const { name = '', flag } = known.get(spelling) ?? {};
     if (flag === undefined || flag.secret === 'whole' || advised.includes(`--${name}`)) return [];
     if (isDaemon && !OF_ANY_HOST.test(name)) return [];
-    // It needs no user, and would fail with one whose password is left out.
+    // `recover undo` needs no etcd user, and would fail with one whose password is left out.
     if (command === 'recover' && action === 'undo' && /^etcd-(?:username|password-file)$/.test(name)) return [];
     if (flag.kind === 'boolean') return [argument];
     const value = attached ?? args[index + 1] ?? '';

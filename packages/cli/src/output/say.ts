@@ -10,7 +10,7 @@ export function tell(said: LocalizedText): void {
   writeStderr(`${said[terminalLanguage()]}\n`);
 }
 
-/** The same, after the name of the program. */
+/** Prints a message as `tell` does, with `etcd-ops:` in front. */
 export function say({ en, zh }: LocalizedText): void {
   tell({ en: `etcd-ops: ${en}`, zh: `etcd-ops: ${zh}` });
 }

@@ -48,7 +48,7 @@ export type HostsOptions = RecoverOptions &
     resume: boolean;
   };
 
-/** `recover cluster`, `quorum` and `undo` with --ssh. */
+/** Runs `recover cluster`, `recover quorum` or `recover undo` with --ssh. */
 export async function runRebuild(action: HostAction, options: HostsOptions): Promise<void> {
   const { ssh, timeline, allowOlder, skipHashCheck, yes } = options;
   const isJson = options.output === 'json';
@@ -94,7 +94,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
   });
 }
 
-/** `recover member` with --ssh. */
+/** Runs `recover member` with --ssh. */
 export async function runReplacement(members: readonly string[], options: HostsOptions): Promise<void> {
   const isJson = options.output === 'json';
   await withHosts(options, async (context) => {
@@ -167,7 +167,10 @@ const TARGET_FLAGS = [
   'skipHashCheck',
 ] as const;
 
-/** A time counts as it was typed, because `10m` is another moment in each call of the same command. */
+/**
+ * Returns the flags that select the state to restore. A time is kept as typed, because `10m` resolves differently when the command is
+ * repeated.
+ */
 function targetFlagsOf(options: HostsOptions, args: readonly string[] = process.argv): string[] {
   const words = TARGET_FLAGS.flatMap((key) => {
     const value = options[key] ?? false;

@@ -41,7 +41,7 @@ export interface RecoverOptions
 }
 
 export interface Recovery {
-  /** With --nats, those for the repository come from the fleet. */
+  /** With --nats, the repository options come from the fleet. */
   options: RecoverOptions;
   cluster: ClusterSpec;
   context: MemberRecoveryContext & QuorumContext;

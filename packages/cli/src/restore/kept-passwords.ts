@@ -28,7 +28,7 @@ export async function readKeptPasswords(values: readonly string[]): Promise<Reco
   return await hashPasswords(await Promise.all(users.map(readUser)));
 }
 
-/** No login tests this password, so a stray space would show only when everybody is locked out. */
+/** Reads a user's password and refuses stray whitespace. No login tests it, so a mistake would lock the user out after the restore. */
 async function readUser({ username, passwordFile }: { username: string; passwordFile: string }): Promise<EtcdAuth> {
   const password = (await readPassword({ username, passwordFile })).replace(/[\r\n]\s*$/, '');
   if (/^\s|\s$|[\r\n]/.test(password)) {

@@ -16,7 +16,7 @@ const proof = z.object({
   problem: z.string().optional(),
 });
 
-/** `list -o json`. */
+/** Describes the output of `list -o json`. */
 export const listSchema = z.object({
   cluster: z.string(),
   formerCluster: z.string().describe('original name, if the folder was copied or renamed').optional(),

@@ -213,7 +213,7 @@ const KEPT_BY: Record<DatabaseOutcome['keptBy'], LocalizedText> = {
   request: { en: 'as requested', zh: '按要求保留' },
 };
 
-/** The quota and the history of a database, for below its size. */
+/** Returns the report's rows about the quota and the kept history of the database. */
 export function outcomeRows(database: DatabaseOutcome | undefined): string[][] {
   if (database === undefined) return [];
   const { quotaBytes, quotaSource, compactRevision, keptBy } = database;
@@ -256,7 +256,7 @@ function memberRows(
   ];
 }
 
-/** A file has no deltas: anything beyond its own data comes from the log next to it. */
+/** Describes what was restored. A file has no deltas: anything beyond its own data comes from the log next to it. */
 function sourceOf({ cluster, full: { key }, deltas }: RestoreAroundReport): LocalizedText | string {
   if (cluster !== FILE_CLUSTER) {
     return { en: `${key} and ${formatNumberOf(deltas, 'delta')}`, zh: `${key} 及 ${formatCount(deltas)} 个增量备份` };

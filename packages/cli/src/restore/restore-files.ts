@@ -84,7 +84,7 @@ export async function runRestoreFiles(options: RestoreFilesOptions): Promise<voi
   );
 }
 
-/** Without control characters: anyone who can write to the store can name the files. */
+/** Escapes control characters in a path, because anyone who can write to the store can choose the file names. */
 function shown(path: string): string {
   return keyText(Buffer.from(path));
 }

@@ -27,7 +27,7 @@ const NEXT = {
   zh: '下一步：照常启动 etcd。旧数据不再需要时即可删除。',
 };
 
-/** `restore --replace`. It asks no question, because the flag is the request and the old data is kept. */
+/** Runs `restore --replace`. It asks no question, because the flag is the request and the old data is kept. */
 export async function runInPlace(options: RestoreOptions): Promise<void> {
   const { output, verbose, tempDir, plan: isPreview = false } = options;
   const owner = options.owner === undefined ? undefined : parseOwner(options.owner);

@@ -77,7 +77,7 @@ function holdsAnything({ timelines, incomplete, damaged, foreign }: Inventory): 
   return timelines.length + incomplete.length + damaged.length + foreign.length > 0;
 }
 
-/** The names guarantee only one revision of each full, although it may hold more history. */
+/** Returns the note above a list of another tool's backups. Their object names show only one revision of each full. */
 function foreignLines({ layout }: ForeignRepository): string[] {
   return [
     ownText({

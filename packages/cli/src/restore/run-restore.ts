@@ -84,7 +84,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   if (output === 'table') emitText(`\n${ownText(nextStep(members.members, startFiles.length > 0))}`);
 }
 
-/** A mirror of this name continues from the restored state. */
+/** Returns the keys that a restore writes last, so that a mirror of this name can continue from the restored state. */
 async function lastKeysFor(
   name: string,
   { plan }: PlannedRestore,
@@ -118,7 +118,7 @@ function withWordForOthers(planned: PlannedRestore, directories: MemberPlan, opt
   return { ...plan, warnings: [...warnings, ...word] };
 }
 
-/** A plan also succeeds where its restore would not, such as beside the data that is still in use, so the refusal is a warning. */
+/** Adds to a preview, as a warning, why the restore itself would be refused. A preview must also work while the old data is in use. */
 async function withRefusal(planned: PlannedRestore, members: MemberPlan): Promise<PlannedRestore> {
   // A directory that this user cannot read is no obstacle to a plan.
   const refusal = await checkRestore(planned, members, { directories: true, identity: false, bump: false }).catch(

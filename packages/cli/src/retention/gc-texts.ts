@@ -33,7 +33,7 @@ export function describeReason({ code, reason }: RetentionDecision): string {
   return ownText({ en: reason, zh: REASONS_ZH[code] });
 }
 
-/** `3 fulls`. */
+/** Returns a text such as `3 fulls`. */
 export function countOfKind(count: number, kind: RetentionDecision['kind']): LocalizedText {
   const { en, zh } = KINDS[kind];
   return { en: `${formatCount(count)} ${en}${count === 1 ? '' : 's'}`, zh: `${formatCount(count)} 个${zh}` };

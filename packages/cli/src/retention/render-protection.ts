@@ -51,12 +51,12 @@ export function protectionLines(protection: Protection): string[] {
   ];
 }
 
-/** A few hours are the usual distance between a full and its deltas. */
+/** Returns whether protection ends over a day earlier than it could. A few hours are normal, because a full is older than its deltas. */
 function endsEarly({ untilMs = Date.now(), couldBeMs = 0 }: ProtectedRange): boolean {
   return couldBeMs - untilMs > DAY_MS;
 }
 
-/** Each full has its own time, so neighbours that end on the same day become one row, with the earlier end. */
+/** Merges adjacent ranges whose protection ends on the same day, and keeps the earlier end. */
 function byDay(ranges: readonly ProtectedRange[]): ProtectedRange[] {
   const dayOf = ({ untilMs = 0 }: ProtectedRange): number => Math.floor(untilMs / DAY_MS);
   const joined: ProtectedRange[] = [];

@@ -305,7 +305,7 @@ function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : [title, ...lines, ''];
 }
 
-/** `full 184,467 of 2026-11-20 06:00:00Z, timeline 1`. */
+/** Returns a label such as `full 184,467 of 2026-11-20 06:00:00Z, timeline 1`. */
 function decisionLabel({ keys, kind }: RetentionDecision): string {
   const parsed = parseObjectKey(keys.at(-1)!);
   if (kind === 'full' && parsed?.kind === 'full') {
@@ -356,7 +356,7 @@ function totalOf(decisions: readonly RetentionDecision[]): { things: number; obj
   return { things: decisions.length, objects, bytes: sum(decisions) };
 }
 
-/** `3 fulls and 12 deltas (1.2 GB)`. */
+/** Returns a text such as `3 fulls and 12 deltas (1.2 GB)`. */
 function countObjects(decisions: readonly RetentionDecision[]): LocalizedText {
   const kinds = Map.groupBy(decisions, ({ kind }) => kind);
   const counts = [...kinds].map(([kind, group]) => countOfKind(group.length, kind));
@@ -367,7 +367,7 @@ function countObjects(decisions: readonly RetentionDecision[]): LocalizedText {
   };
 }
 
-/** `1 full (2 MB) is`, `3 deltas (1 MB) are`, `nothing is`. */
+/** Returns a text such as `1 full (2 MB) is`, `3 deltas (1 MB) are` or `nothing is`. */
 function withVerb(decisions: readonly RetentionDecision[], singular: string, plural: string): string {
   return `${countObjects(decisions).en} ${decisions.length > 1 ? plural : singular}`;
 }

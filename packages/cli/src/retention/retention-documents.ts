@@ -38,7 +38,7 @@ export const listedPinSchema = z.object({
   until: z.string().optional(),
 });
 
-/** `gc plan -o json`. */
+/** Describes the output of `gc plan -o json`. */
 export const gcPlanSchema = z.object({
   cluster: z.string(),
   policy: z.object({
@@ -75,7 +75,7 @@ export const gcPlanSchema = z.object({
   ...losses,
 });
 
-/** `gc apply -o json`. */
+/** Describes the output of `gc apply -o json`. */
 export const gcAppliedSchema = z.object({
   cluster: z.string(),
   marked: total.extend({ keys: z.array(z.string()) }).describe('now, to be removed by a later run'),
@@ -90,7 +90,7 @@ export const gcAppliedSchema = z.object({
   ...losses,
 });
 
-/** `pin -o json`. */
+/** Describes the output of `pin -o json`. */
 export const pinSchema = listedPinSchema.extend({
   cluster: z.string(),
   deltas: z.int(),
@@ -98,5 +98,5 @@ export const pinSchema = listedPinSchema.extend({
   warnings: z.array(z.string()),
 });
 
-/** `unpin -o json`. */
+/** Describes the output of `unpin -o json`. */
 export const unpinSchema = z.object({ timeline: z.int().optional(), revision: z.int().optional(), id: z.string() });

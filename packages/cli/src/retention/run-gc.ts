@@ -56,7 +56,7 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   const report = await applyCollection(collection, collecting);
   emitApplied(collection, report, { settings, output: options.output });
   const refusals = [...report.refused, ...report.recordsRefused];
-  // As the service does. Summaries name deleted keys, so they must not outlast their backups.
+  // Summaries name deleted keys, so they are removed with their backups, as the garbage collector does.
   await removeObsoleteEvidence(store, collection.inventory, { signal: cancel.signal }).catch((error: unknown) => {
     if (refusals.length === 0) throw error;
   });

@@ -63,7 +63,7 @@ export function renderRollbackOutcome(result: RollbackResult, style: ReportStyle
   ]);
 }
 
-/** Of the hints, those for flags that rollback lacks are left out. */
+/** Builds the report of an undelete, without the hints that do not apply to a rollback. */
 function rollbackReportOf(result: RollbackResult, style: ReportStyle): Report {
   const report = reportOf(result, style);
   const { generated: _generated, ...hints } = report.texts.hints;

@@ -74,7 +74,7 @@ async function rollBack(
   });
 }
 
-/** A snapshot file is a moment by itself. */
+/** Defaults to the last revision of a snapshot file if the user has named no moment. */
 async function withEndOfFile(options: RollbackCommandOptions, signal: AbortSignal): Promise<RollbackCommandOptions> {
   const isNamed = options.lastChange || options.beforeDelete !== undefined || namesMoment(momentFields(options));
   if (isNamed || !namesFile(options)) return options;

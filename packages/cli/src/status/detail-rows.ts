@@ -92,7 +92,7 @@ export class DetailRows {
     return [state, [captured, texts.captured({ revision, timeline, behind, ago })]];
   }
 
-  /** The stream keeps its last message even after that is stored. */
+  /** Describes the backlog of the event stream. Its size alone would mislead, because it keeps its last message after that is stored. */
   #waiting(): string {
     const { backlog, events } = this.#cluster;
     if (backlog === undefined || backlog.messages === 0) return this.#texts.nothing;

@@ -11,7 +11,7 @@ const REPOSITORIES_MAX = 20;
 
 export interface FoundRepositories {
   readings: RepositoryReading[];
-  /** They were not named, but are those of the daemon or fleet. */
+  /** It is true if the repositories were taken from the daemon or fleet, and not named by the user. */
   isImplied: boolean;
   /** Names the clusters of the bucket, where the readings are not all of them or the given name is none of them. */
   others?: LocalizedText | undefined;

@@ -38,7 +38,7 @@ export interface RenderOptions {
 }
 
 const DEFAULT_SCREEN: Screen = { rows: 24, columns: 80 };
-/** So few clusters are shown one by one on any screen. */
+/** Up to this many clusters are shown one by one on any screen. */
 const FEW_CLUSTERS = 3;
 
 /**
@@ -181,7 +181,10 @@ function summarize(cluster: ShownCluster, { nowMs, language }: RenderOptions): {
   };
 }
 
-/** The services know that a quiet cluster has not changed since its last backup. The repository knows what exists, so it has the last word. */
+/**
+ * Describes up to when the cluster is restorable. The repository decides what exists, and the services add that an idle cluster has not
+ * changed since.
+ */
 function describeRestorable({ status, facts }: ShownCluster, texts: StatusTexts, at: (time: string) => string): string {
   const { report, backups } = facts;
   const storedMs = report && restorableMs(report);

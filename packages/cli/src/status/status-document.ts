@@ -2,7 +2,7 @@ import { describedProblemSchema, invariantsSchema, verdictResultSchema } from '@
 import { standingAlarmsSchema } from '@etcd-ops/bus';
 import { z } from 'zod';
 
-/** `status -o json`. */
+/** Describes the output of `status -o json`. */
 export const statusSchema = z.object({
   daemon: z.object({
     running: z

@@ -15,7 +15,7 @@ export function specsOfStateDir(stateDir: string): ClusterSpec[] {
   });
 }
 
-/** The paths of a pod or of another host may not exist here. Without them, the variables of the user count. */
+/** Drops the paths of a spec that do not exist on this host, so that the user's environment variables apply instead. */
 export function withFilesOfHere({ tls, ...spec }: ClusterSpec): ClusterSpec {
   const store = withStoreOfHere(spec.store);
   if (tls === undefined || areHere(tls.caFile, tls.certFile, tls.keyFile)) {

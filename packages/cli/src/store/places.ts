@@ -25,7 +25,7 @@ export function holdsRepository(bucket: string, cluster: string): boolean {
   }
 }
 
-/** `/var/backups/etcd`, `s3://backups/etcd`. */
+/** Returns a location such as `/var/backups/etcd` or `s3://backups/etcd`. */
 export function describeStore({ storageProvider, bucket, storeFolder }: Options): string {
   if (storageProvider === 'Local') return resolve(String(bucket));
   const folder = typeof storeFolder === 'string' ? `/${storeFolder.replace(/\/$/, '')}` : '';

@@ -41,7 +41,7 @@ function parseWord(typed: string): MomentWord {
   }
 }
 
-/** Infinity where no repository of etcd-ops is read here: a number then stays a revision. */
+/** Returns the highest stored revision. Without a repository to read, it returns Infinity, so that any number is taken as a revision. */
 async function newestRevision(options: MomentWordOptions): Promise<number> {
   if ((options.nats ?? options.fromFile ?? options.dataDir) !== undefined) return Infinity;
   const store = await openChosenStore(options);

@@ -10,7 +10,7 @@ import { describeStore, repositoriesIn, type Options } from './places.ts';
 /** A repository in a bucket. */
 export interface StoredCluster {
   name: string;
-  /** Set where it is not directly in the place that was named: the options that differ. */
+  /** If the cluster is not directly in the named location, these options lead to it. */
   store?: Options;
 }
 

@@ -52,7 +52,7 @@ export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlac
   );
 }
 
-/** The key that a cluster names for its restorers also serves a command that sees their files. */
+/** Returns the identity file of the cluster's restorers if this process can read it. */
 function readableKeyOf({ identityFile }: ClusterSpec): string[] | undefined {
   if (identityFile === undefined) return undefined;
   try {

@@ -83,7 +83,7 @@ function namesOtherBackups({ options, used }: Line, saved: Options): boolean {
   );
 }
 
-/** Nobody has asked for the file, so a setting of it yields to a flag that excludes it. */
+/** Returns whether a given flag conflicts with a setting of the default file. The flag wins, because the user did not ask for that file. */
 function isOverruled({ key, name = '' }: FileValue, { flags }: Command, { used }: Line): boolean {
   if (key === 'storeFolder' && used.has('bucket')) return true;
   return [...used.values()].some(

@@ -22,7 +22,7 @@ export interface Call {
 
 export interface Found {
   cluster?: KnownCluster | undefined;
-  /** Where only the name is known. */
+  /** It is set if only the cluster's name is known. */
   name?: string | undefined;
   /** Corrects a bucket that names the folder of the cluster itself. */
   store?: Options | undefined;
@@ -155,7 +155,7 @@ async function amongKnown(call: Call, { wanted, hasStore, hasStored }: Wanted, h
   return {};
 }
 
-/** Given endpoints name a cluster, too. The backups of a known one are not paired with another etcd. */
+/** Narrows the known clusters by --endpoints, so that the backups of one cluster are not paired with another etcd. */
 async function byEndpoints(clusters: KnownCluster[], { options, uses }: Call, host: Host): Promise<KnownCluster[]> {
   const endpoints = options['endpoints'] as string[] | undefined;
   if (endpoints === undefined || uses.etcd === undefined || clusters.length === 0) return clusters;
@@ -180,7 +180,7 @@ export async function findByEtcd(call: Call, host: Host): Promise<Found> {
   return (await repositoriesOf(etcd, located, host))[0]?.one ?? {};
 }
 
-/** The command itself asks the fleet or daemon that the options name. A daemon that stands by has no NATS to ask for its endpoints. */
+/** Returns whether the command finds its cluster by asking the fleet or daemon itself. A standby daemon has no NATS and cannot be asked. */
 export function isLeftToFleet({ options: { nats, stateDir }, uses }: Omit<Call, 'isSet'>): boolean {
   if (uses.fleet === undefined) return false;
   if (nats !== undefined) return true;
@@ -201,7 +201,7 @@ async function knownFor({ options, isSet }: Call, host: Host, scope: { withFleet
   return { clusters: await askFleet(isSet('nats') ? { options } : { stateDir }), isComplete: true };
 }
 
-/** A failure is left to the command, whose own request meets it again and knows what it means. */
+/** Returns the name of the fleet's only cluster. Errors are ignored, because the command's own request reports them with more context. */
 async function onlyOfFleet({ options, uses }: Call): Promise<Found> {
   const { clustersOfFleet, namesOfFleet } = await import('./ask-fleet.ts');
   try {

@@ -14,9 +14,9 @@ export interface KnownCluster {
   store: Options;
   /** Endpoints, certificates and users. */
   etcd: Options;
-  /** Of a daemon with a private NATS. */
+  /** It is set for a daemon with a private NATS. */
   stateDir?: string | undefined;
-  /** Of a daemon that was given a NATS: the flags that lead there. */
+  /** For a daemon with an external NATS, these options connect to it. */
   nats?: Options | undefined;
   identityFile?: readonly string[] | undefined;
   /** Variables that the SDK of its store needs. */
@@ -27,7 +27,7 @@ export function knownBySpec(spec: ClusterSpec, about: Omit<KnownCluster, 'name' 
   return { ...about, name: spec.name, store: optionsOfStore(spec.store), etcd: optionsOfEtcd(spec) };
 }
 
-/** Two services may have buckets of one name, and the credentials of one must not go to the other. */
+/** Compares endpoint and account as well as the bucket, so that credentials never go to another service with a bucket of the same name. */
 export function isSameStore(known: Options, given: Options): boolean {
   const isOpenOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
   return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isOpenOrSame);

@@ -6,8 +6,8 @@ import { storeSpec } from '../store/store-spec.ts';
 import { COMMAND_USES, type Options } from './command-uses.ts';
 
 /**
- * The file that `init` writes for a workstation leads to the backups, but has neither their recipients nor their retention. Returns the
- * options with which a command stores no plain text among encrypted backups: a single backup takes the recorded settings.
+ * Keeps a command from storing plain text among encrypted backups. The file that `init` writes for a workstation has neither recipients nor
+ * retention, so a single backup takes the recorded settings.
  * @throws EtcdOpsError USAGE for a daemon or an import; that of the store.
  */
 export async function withoutPlainText({ name }: Command, options: Options): Promise<Options> {

@@ -57,7 +57,7 @@ export async function openFleet(options: FleetOptions, opened: AsyncDisposableSt
   const named = natsAccess(asked);
   const stateDir = named === undefined ? await daemonDirectory(options) : undefined;
   if (named === undefined && stateDir === undefined) return undefined;
-  // It says why a daemon cannot be asked.
+  // This call throws an error that explains why the daemon cannot be reached.
   if (named === undefined) await localDaemon(stateDir!);
   const role = inboxRole(asked, 'gateway');
   const prefix = role === undefined ? {} : { inboxPrefix: inboxPrefix(role) };
@@ -110,7 +110,10 @@ function clustersOfDaemon(options: FleetOptions, { bus, stateDir }: { bus: Bus; 
   });
 }
 
-/** Only a folder that holds the state directory leads to the daemon's settings. Paths are absolute, because the command may run elsewhere. */
+/**
+ * Returns the flags with which a printed command finds this daemon. --bucket is enough if it contains the state directory. Paths are
+ * absolute, because the command may run elsewhere.
+ */
 function daemonFlags({ storageProvider, bucket }: FleetOptions, stateDir: string): string[] {
   const isInside = storageProvider === 'Local' && resolve(stateDir).startsWith(`${resolve(bucket)}/`);
   return isInside ? ['--bucket', resolve(bucket)] : ['--state-dir', resolve(stateDir)];

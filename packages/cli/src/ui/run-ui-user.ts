@@ -171,7 +171,7 @@ async function askPassword(user: string): Promise<string> {
   ]);
 }
 
-/** Ctrl+C and Ctrl+D answer nothing. */
+/** Asks without echo. Ctrl+C and Ctrl+D give an empty answer. */
 async function askHidden(question: string): Promise<string> {
   return await promptHidden(question, { input: process.stdin, output: process.stderr }).catch(() => '');
 }

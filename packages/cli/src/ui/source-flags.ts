@@ -57,7 +57,7 @@ export function etcdFlagsOf(options: object, flags: Flags = { ...READER_FLAGS, .
   return flagsOf({ ...given, etcdUsername: reader, ...writer }, flags);
 }
 
-/** The same for a repair: only the commands that write keys know a user for writing. */
+/** Returns the etcd flags for a repair command. They omit the user for writing, which only commands that write keys accept. */
 export function repairEtcdFlagsOf(options: object): string[] {
   return etcdFlagsOf(options, READER_FLAGS);
 }

@@ -36,7 +36,10 @@ export async function serveConsoleOf(
   });
 }
 
-/** Enter prints no further link here, because the shell stops a daemon in the background that reads its terminal. */
+/**
+ * Prints the console's one-time link. It does not wait for Enter to print another, because a background process that reads its terminal is
+ * stopped.
+ */
 function printLink(link: string, flags: readonly string[] | undefined): void {
   process.stdout.write(`\n  ${link}\n\n`);
   if (flags === undefined) return;

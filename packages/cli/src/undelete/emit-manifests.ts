@@ -77,7 +77,7 @@ export async function emitManifests(saved: readonly DecodedKey[], options: { gen
     }
   };
   process.stdout.write(joinYaml(manifests.map(renderYaml)));
-  // Events would bury the rest.
+  // Omitted events are only counted, because listing them would hide the other objects.
   const events = omitted.filter(({ object, reason }) => object?.kind === 'Event' && reason === 'generated');
   if (events.length > 0) writeStderr(`etcd-ops: ${omittedEvents(events.length)[language]}\n`);
   tell(

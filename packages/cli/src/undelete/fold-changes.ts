@@ -52,7 +52,7 @@ export function foldedLines(
   return [renderTable(HEADINGS[language], rows), LISTS_ALL[language]];
 }
 
-/** Plain keys have no kinds, so their list is cut off instead. */
+/** Returns whether a long list of objects is summarised by kind. Plain keys have no kinds, so their list is cut off instead. */
 export function isFolded(changes: readonly Pick<Change, 'name'>[], { showAll }: { showAll: boolean }): boolean {
   return !showAll && changes.length > UNFOLDED_ROWS_MAX && changes.every(({ name }) => name !== undefined);
 }

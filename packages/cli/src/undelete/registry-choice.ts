@@ -12,7 +12,7 @@ type Planned = Pick<UndeleteResult, 'otherRegistries' | 'deletions'>;
 /** The options as they were typed, where the prefix may be missing. */
 export type WithoutRegistry<Options> = Omit<Options, 'registryPrefix'> & { registryPrefix?: string[] };
 
-/** Is awaited with each plan. `hasWork`: the plan would write something. */
+/** This is awaited for each plan. `hasWork` tells whether the plan would write anything. */
 export type CheckRegistry = (planned: Planned, hasWork: boolean) => Promise<void>;
 
 class OtherRegistryChosen extends Error {

@@ -27,7 +27,7 @@ export interface ReportStyle {
 const ROWS_MAX = 40;
 const EXAMPLES_MAX = 3;
 const DELETIONS_MAX = 5;
-/** By reason for leaving a key out: the value of --accept that has it written. */
+/** Maps each reason for leaving a key out to the value of --accept that overrides it. */
 const RISKS: Readonly<Record<string, string>> = {
   'encryption-key': 'encryption-key',
   'api-version': 'api-version',
@@ -39,7 +39,7 @@ type LeftOut = UndeleteResult['leftOut'][number];
 
 export interface Report extends ReportStyle {
   texts: UndeleteTexts;
-  /** `deployments/web` */
+  /** Returns a short name such as `deployments/web`. */
   nameOf: (key: string) => string;
   /** `deployments/web -n shop` */
   fullNameOf: (key: string) => string;
@@ -276,7 +276,7 @@ function claimLines({ claims = [], replacedClaims = [] }: Guards, report: Report
   return [texts.claims, renderTable([claim, volume, data], rows)];
 }
 
-/** A newer restorer may know more reasons. */
+/** Translates why a key was left out. Unknown reasons are shown as they are, because a newer restorer may send new ones. */
 function because(reason: string, texts: UndeleteTexts): string {
   return Object.hasOwn(texts.because, reason) ? texts.because[reason as LeftOutReason] : reason;
 }

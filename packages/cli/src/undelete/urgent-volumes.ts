@@ -23,7 +23,7 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
     this.#options = options;
   }
 
-  /** The volumes have a question of their own, because the time in which the user reads a long plan may cost a disk. */
+  /** Asks about endangered volumes first, because a disk may be deleted while the user reads a long plan. */
   async askToKeep(planned: Planned): Promise<{ allowOtherCluster: boolean; cancelDeletion: boolean }> {
     const options = this.#options;
     const report = namingOf(planned);
@@ -49,7 +49,7 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
     const options = this.#options;
     const open =
       planned.pendingDeletions?.filter(({ lostOwner }) => lostOwner === undefined || options.orphans === true) ?? [];
-    // No API server takes a deletionTimestamp away.
+    // The Kubernetes API cannot remove a deletionTimestamp.
     if (options.kubeconfig !== undefined) return false;
     if (open.length === 0 || options.plan || options.cancelDeletion === true || !canAsk(options)) return false;
     const names = open.map(({ key }) => namingOf(planned).fullNameOf(key)).join(', ');

@@ -105,7 +105,7 @@ export async function runVerify(given: VerifyOptions): Promise<void> {
   }
 }
 
-/** Proving all chains takes long, and is not what one who asks for a boot waits for. */
+/** Sets the options that --boot and --then imply. By default only the newest chain is proven, because proving all takes long. */
 function withImplied(options: VerifyOptions): VerifyOptions {
   if (!options.boot && options.then === undefined) return options;
   if (options.then?.trim() === '') {

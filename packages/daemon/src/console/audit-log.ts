@@ -4,7 +4,7 @@ import { createLogger, type Logger } from '@etcd-ops/service-kit';
 
 export interface AuditLogOptions {
   hasUsers: boolean;
-  /** Of a fleet: lines are also stored there. */
+  /** In a fleet, audit lines are also stored in this NATS. */
   bus?: Bus | undefined;
   /** Default: a logger on standard error. */
   logger?: Logger;
@@ -44,8 +44,8 @@ export function auditLog({ hasUsers, bus, logger }: AuditLogOptions): Audit {
 }
 
 /**
- * Anyone who reaches the console can cause any number of refusals. The stream keeps only its newest lines, so they would push out what users
- * did. Attempts to sign in are limited.
+ * Keeps anonymous refusals out of the audit stream, where a flood of them would evict users' actions. Failed sign-ins are kept, because
+ * they are rate-limited.
  */
 function isStored({ user, outcome }: AuditLine): boolean {
   return user !== undefined || outcome === 'SIGN_IN_REFUSED';

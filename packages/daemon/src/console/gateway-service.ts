@@ -33,7 +33,7 @@ export async function runGateway(): Promise<never> {
     name: 'gateway',
     settings: gatewaySettings,
     create: createGatewayService,
-    // Its user sees clusters only through restorers.
+    // The gateway's NATS user can see clusters only through restorers.
     readsClusters: false,
   });
 }

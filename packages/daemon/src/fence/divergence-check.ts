@@ -87,7 +87,10 @@ export class DivergenceCheck {
     return isProven ? 'same' : 'unknown';
   }
 
-  /** The revision of one etcd never goes back, so the writer cannot see a lower one after this host has seen a higher one. */
+  /**
+   * Detects that this host saw a higher revision before the writer saw a lower one. That proves two etcds, because revisions never
+   * decrease.
+   */
   #isAhead({ seenAt, headRevision = Infinity }: Writer, end: StoredEnd): boolean {
     const seenMs = Math.min(Date.parse(seenAt), this.#samples.at(-1)!.atMs);
     const skewMs = SKEW_MS[headRevision === end.revision ? 'idle' : 'busy'];

@@ -26,7 +26,10 @@ const fencingSchema = z.object({
 });
 export type Fencing = z.infer<typeof fencingSchema>;
 
-/** What a state directory knows of its right to write to one repository. Under another name or in another store, it begins anew. */
+/**
+ * The files in the state directory that record whether this daemon may write to a repository. Each pair of store and cluster name has its
+ * own.
+ */
 export class FenceFiles {
   /** While this file exists, nothing is written to the repository. An administrator may remove it at any time. */
   readonly fencePath: string;

@@ -57,7 +57,7 @@ export async function readFleetFile(
   return withEtcdConfigRefused(name, text, () => readerOf(text, place).read({ mayBeEmpty }));
 }
 
-/** Like readFleetFile, for a text. */
+/** Parses the text of a fleet file, as `readFleetFile` does. */
 export function parseFleet(text: string, place: Place): Fleet {
   return readerOf(text, place).read();
 }

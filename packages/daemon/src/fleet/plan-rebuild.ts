@@ -20,7 +20,7 @@ export interface RebuildOptions extends NatsOptions, OpsOptions {
   /** Whether the clusters store where their records were found, whatever those say. */
   thisStore: boolean;
   dryRun: boolean;
-  /** For new streams only. Absent: the copies that the fleet has. */
+  /** This applies only to new streams. The default is the fleet's current number of replicas. */
   replicas?: number;
 }
 

@@ -36,7 +36,7 @@ export function readWrittenSpec(
   const faults = [...places.faults, ...others];
   const read = readSpecOrFaults(schema, value);
   if (faults.length === 0) return read;
-  // A location that was refused leaves its store without a provider, which is no mistake of its own.
+  // A refused location leaves its store without a provider, which must not be reported as a second error.
   const providers = places.faults.map(({ path }) => [...path.slice(0, -1), 'provider']);
   const reported = new Set([...faults.map(({ path }) => path), ...providers].map((path) => path.join('.')));
   const isUnreported = ({ path }: { path: Path }): boolean => !reported.has(path.join('.'));
@@ -139,7 +139,7 @@ function typedValue(issue: z.core.$ZodIssue, text: string): unknown {
   }
 }
 
-/** Field names end in their unit. */
+/** Parses a count, a duration or a size, according to the unit in the field's name. */
 function numberOf(key: string, text: string): number {
   if (/^\d+$/.test(text)) return parseCount(text);
   if (/Ms$|^windowsMs$/.test(key)) return parseDuration(text);

@@ -21,7 +21,7 @@ export interface NatsSecrets {
   refusalOf(owner: string, error: unknown): LocalizedText | undefined;
 }
 
-/** One folder for each owner, so that each can be a volume of its own. */
+/** Keeps the NATS secrets in one folder per owner, so that each can be mounted as its own volume. */
 export function secretsInFolder(directory: string): NatsSecrets {
   const placeOf = (owner: string): string => join(directory, owner);
   return {

@@ -49,7 +49,7 @@ export async function backupFirst(
       const captured = await storedByServices(bus, cluster, full.revision, signal);
       return { ...full, place: placeOfObject(cluster.store, full.key), captured };
     }
-    // Its failure is thrown with the cause; log lines would hide the steps of the command.
+    // The backup logs nothing, because that would hide the command's steps. A failure is thrown with its cause.
     const logger = createLogger({ level: 'silent', name: 'etcd-ops' });
     const once: OnceOptions = { stateDir, progress, signal, cluster, nats: undefined, logger };
     try {
@@ -83,7 +83,10 @@ async function isWrittenByOther({ cluster: { name: cluster, store: place }, sign
   }
 }
 
-/** The writer of the repository may follow the very member that is to be repaired, so its refusal must not block the repair. */
+/**
+ * Takes the safety backup into the state directory instead of the repository. The writer of the repository may follow the very member that
+ * is to be repaired, so its refusal must not block the repair.
+ */
 async function keepLocally(once: OnceOptions, { onKeptLocally }: BackupFirstOptions): Promise<TakenFull> {
   const bucket = resolve(once.stateDir, 'safety-backups');
   const snapshots = { ...once.cluster.snapshots, deltaPeriodMs: 0 };

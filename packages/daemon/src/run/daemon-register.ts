@@ -10,7 +10,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export interface RegisteredDaemon {
   pid: number;
   stateDir: string;
-  /** Absent: the private server of the state directory. */
+  /** It is absent if the daemon runs a private nats-server. */
   nats?: NatsAccess | undefined;
   identityFiles?: readonly string[] | undefined;
 }
@@ -25,7 +25,7 @@ interface Entry extends RegisteredDaemon {
 export interface DaemonRecord extends RegisteredDaemon {
   /** The specs with which it started. They may be of another version, so a reader checks them. */
   clusters: unknown[];
-  /** False also where that is unknown, because its process is in another container. */
+  /** It is also false if the process is in another container, where it cannot be checked. */
   hasEnded: boolean;
 }
 
@@ -82,7 +82,7 @@ export function readDaemonRecord(stateDir: string): DaemonRecord | undefined {
   return { ...entry, clusters: entry.clusters, hasEnded: entry.place === placeOfPids() && !isRunning(entry) };
 }
 
-/** Source: XDG Base Directory Specification. The home of a system user may not exist, and is not created. */
+/** Returns the folder in which daemons register, following the XDG Base Directory Specification. A missing home is not created. */
 function registerDirectory({ XDG_STATE_HOME: state, HOME: home }: Environment): string | undefined {
   if (state !== undefined && isAbsolute(state)) return join(state, 'etcd-ops', 'daemons');
   return home !== undefined && existsSync(home) ? join(home, '.local', 'state', 'etcd-ops', 'daemons') : undefined;

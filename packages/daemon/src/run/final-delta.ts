@@ -57,7 +57,7 @@ export async function flush(bus: Bus, cluster: string): Promise<void> {
     if (performance.now() > deadline) {
       throw new Error(`sequence ${lastSequence} was not stored within ${FLUSH_TIMEOUT_MS} ms`);
     }
-    // Busy: an earlier cut is running; ours follows it.
+    // While an earlier delta task runs, the request is refused and repeated.
     asked ||= (await requestDelta(bus, cluster, { id, cutSequence: lastSequence })) === 'accepted';
     await delay(POLL_PAUSE_MS);
   }

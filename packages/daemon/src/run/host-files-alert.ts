@@ -38,7 +38,7 @@ export class HostFilesAlert {
     metrics.onScrape(() => Promise.resolve(failing.set({ cluster: this.#cluster }, this.#isRaised ? 1 : 0)));
   };
 
-  /** Never throws: the log and the metric report the failure where the state directory cannot be written. */
+  /** Records the failure in the state directory. A write error is ignored, because the log and the metric report the failure too. */
   async raise(error: unknown): Promise<void> {
     this.#isRaised = true;
     const failure: StandingFailure = { of: 'host files', at: new Date().toISOString(), ...failureOf(error) };

@@ -26,7 +26,7 @@ import { readSealedFiles, sealFiles, type SealedFiles } from './sealed-files.ts'
 const POLL_PERIOD_MS = 30_000;
 /** While there is no full yet: the first one follows soon. */
 const FIRST_POLLS_MS = 2_000;
-/** As for names of hosts in Linux. */
+/** Linux has the same limit for host names. */
 const HOST_BYTES_MAX = 64;
 
 /** Named like the flags of `snapshot`. */
@@ -178,7 +178,8 @@ export class HostFilesBackup {
 }
 
 /**
- * The files open the whole control plane, so no service may hold a key for them: restorers hold the keys of the backup.
+ * Reads the recipients for the host files. They are separate from those of the backups, whose keys restorers hold, because the files give
+ * access to the whole control plane.
  * @throws EtcdOpsError CONFIG_INVALID
  */
 async function ownRecipients(

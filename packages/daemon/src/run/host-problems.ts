@@ -88,7 +88,7 @@ export class HostProblems {
     };
   }
 
-  /** While the store is away, the last comparison stands. */
+  /** Checks that this host encrypts to all recorded recipients. While the store is unreachable, the last result is kept. */
   async #compareRecipients(): Promise<HealthProblem[]> {
     const { cluster, writers, clock } = this.#options;
     if (clock.now() >= this.#recipientsDueMs) {

@@ -8,7 +8,7 @@ export interface OpsOptions {
   natsOpsCreds?: string;
 }
 
-/** Undefined: NATS has a single account. */
+/** Returns the login for the OPS account, or undefined if NATS has a single account. */
 export function opsOptions(options: OpsOptions): NatsOptions | undefined {
   const { natsOpsUser, natsOpsPasswordFile, natsOpsNkey, natsOpsCreds } = options;
   if ([natsOpsUser, natsOpsNkey, natsOpsCreds].every((value) => value === undefined)) return undefined;

@@ -32,7 +32,7 @@ export async function runUntilSignal(
     },
     onForce: (_, exitCode) => exitProcess(exitCode),
   });
-  // Only after the listeners are set: a script may wait for this line and send the signal at once.
+  // This is logged after the signal handlers are set, because a script may wait for it and send a signal at once.
   logger.info({ ...announce, httpPort: daemon.httpPort }, 'Backing up');
   try {
     await daemon.ended;

@@ -93,7 +93,7 @@ export interface Daemon extends AsyncDisposable {
   stop(): Promise<void>;
 }
 
-/** All six services in this process, over a private nats-server: the same code and subjects as a fleet. */
+/** Starts the services in this process, by default over a private nats-server. They use the same code and subjects as in a fleet. */
 export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   const { logger, stateDir } = options;
   await using starting = new AsyncDisposableStack();
@@ -183,7 +183,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   };
 }
 
-/** In the order of the data flow. They are stopped in reverse, so that no service waits for one that has ended. */
+/** Creates the services in the order of the data flow. They are stopped in reverse, so that no service waits for one that has ended. */
 async function servicesOf(context: ServiceContext, finalDelta: Service, options: DaemonOptions): Promise<Service[]> {
   const { services = 'all', restoreRoots, identityFiles = [] } = options;
   const settings = uploaderSettings.parse({});

@@ -2,8 +2,8 @@ import { join, resolve } from 'node:path';
 import { encodeClusterName } from '@etcd-ops/core';
 
 /**
- * Next to the repositories: users need one flag fewer, a stale directory is found again, and a full can be renamed from the spool into the
- * repository instead of copied.
+ * Returns the default state directory. For a local store it is next to the repositories, so that it needs no flag and a full can be renamed
+ * into place instead of copied.
  */
 export function stateDirectory(
   options: { storageProvider: string; bucket: string; clusterName: string },
