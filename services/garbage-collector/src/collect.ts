@@ -47,7 +47,7 @@ export interface CollectReport {
   lost: { timeline: number; from: number; to: number; fromTime?: string; toTime?: string }[];
   /** Temporary files and partial uploads of crashed writers. */
   swept: number;
-  /** With `retention.extendLocks`. */
+  /** It is set only with `retention.extendLocks`. */
   locksExtended?: number;
   /** True when the run changed the repository. */
   changed: boolean;

@@ -47,7 +47,7 @@ export interface RemoteReadsOptions {
 /** Reads backups through the restorers of a fleet, which have the stores and the keys. */
 export class RemoteReads implements Reads {
   readonly #options: RemoteReadsOptions;
-  /** By cluster: the restorer that has its moments open. */
+  /** Maps each cluster to the restorer that has its moments open. */
   readonly #readers = new Map<string, string>();
 
   constructor(options: RemoteReadsOptions) {
@@ -109,7 +109,10 @@ export class RemoteReads implements Reads {
     return await this.#ask({ cluster, view: 'history', query });
   }
 
-  /** The watcher of the cluster has compared it with the backups. A cluster that is behind them is another one, such as a restored copy. */
+  /**
+   * Returns the timeline that the watcher has found the cluster to continue. A cluster behind its backups, such as a restored copy, has
+   * none.
+   */
   async continuedTimeline(cluster: string, running: RunningKeys): Promise<number | undefined> {
     const { clusters } = await this.#options.lines.read();
     const { capture, durable } = clusters.find((line) => line.cluster === cluster) ?? {};
@@ -165,7 +168,7 @@ export class RemoteReads implements Reads {
     return newest === undefined ? undefined : `${newest.revision}@${newest.timeline}`;
   }
 
-  /** The HTTP API checks the answer. */
+  /** Sends a read to a restorer. The answer is only cast here, because the HTTP API validates it. */
   async #ask<Answer>(request: ViewRequest): Promise<Answer> {
     return (await unpack(await this.#packed(request))) as Answer;
   }

@@ -31,7 +31,7 @@ export function revisionAt({ fulls, deltas }: TimelineInventory, timeMs: number)
     ...fulls.map((full) => ({ revision: full.revision, atMs: seenMsOf(full) ?? 0 })),
     ...deltas.map(({ last, lastObservedMs }) => ({ revision: last, atMs: lastObservedMs })),
   ];
-  // 0: unknown.
+  // A time of 0 means that it is unknown.
   const before = seen.filter(({ atMs }) => atMs > 0 && atMs <= timeMs);
   return before.reduce<number | undefined>((newest, { revision }) => Math.max(newest ?? 0, revision), undefined);
 }
@@ -71,8 +71,8 @@ export async function compactHistory(
 }
 
 /**
- * After a restore of the cluster, the store's revisions belong to another history, and nothing is compacted until it is captured again.
- * Without deltas, a restore shows by another cluster id, or by a head below the newest full.
+ * Returns the newest stored revision of this cluster's history. After a restore there is none, so nothing is compacted until capture
+ * resumes. Without deltas, a restore shows by another cluster id, or by a head below the newest full.
  */
 async function storedRevision(
   { member, head, clusterId }: { member: EtcdMember; head: number; clusterId: string },

@@ -11,7 +11,7 @@ export type WitnessPlan =
 export interface WitnessPlanInput {
   members: readonly MemberView[];
   compactRevision: number;
-  /** C of the newest witness; -1 when there is none. */
+  /** This is the compaction revision of the newest witness, or -1 if there is none. */
   lastCompactRevision: number;
   /** When a member last had to read all its rows; undefined: never. */
   lastScanMs: number | undefined;

@@ -198,7 +198,7 @@ async function checkHistory(
 }
 
 interface LastWitnesses {
-  /** C of the newest witness; -1 for none. */
+  /** This is the compaction revision of the newest witness, or -1 if there is none. */
   compactRevision: number;
   scanMs: number | undefined;
 }
@@ -216,7 +216,7 @@ async function readLastWitnesses(
   const record = await readWitness(store, newest.key, [], { signal });
   const lastMs = Math.max(...entries.map(({ askedAtMs }) => askedAtMs));
   if (record === undefined) return { compactRevision: -1, scanMs: lastMs };
-  // A witness of a compaction was asked at C itself.
+  // A witness of a compaction was taken at the compaction revision itself.
   return { compactRevision: record.source === 'compaction' ? record.revision : record.compactRevision, scanMs: lastMs };
 }
 

@@ -44,7 +44,7 @@ export async function writeDifferences(
     }
     if (batch.length > 0 && failure === undefined) await start(batch);
   } finally {
-    // Also when reading failed: a write of this state must not follow those of the next one.
+    // Writes are awaited even after a failed read, so that none of them follows a write of the next state.
     await Promise.all(running);
   }
   if (failure !== undefined) throw failure.error;

@@ -15,7 +15,7 @@ const UNCLAIMED_MAX = 10_000;
 export interface ForeignWrite {
   key: Buffer;
   revision: number;
-  /** Of this key: etcd also deletes keys, when their lease runs out. */
+  /** A deletion may also come from etcd itself, when the key's lease expires. */
   isDeletion: boolean;
 }
 
@@ -34,7 +34,7 @@ export class ForeignWrites implements Disposable {
   readonly #own = new Set<number>();
   /** Keys of repeated transactions, by the revision of the last attempt: an earlier attempt may have succeeded, too. */
   readonly #repeated = new Map<number, ReadonlySet<string>>();
-  /** By revision: the first key of each that no own transaction is known for, or the first that was put. */
+  /** Holds one key for each revision that is not known to be this mirror's. A put is preferred to a deletion. */
   readonly #unclaimed = new Map<number, ForeignWrite>();
   /** The first revision whose events have not all arrived. */
   #next: number;
@@ -64,7 +64,7 @@ export class ForeignWrites implements Disposable {
     this.#stop.abort();
   }
 
-  /** The revision belongs to a transaction of this mirror that wrote to the range. `repeated`: its keys, after an earlier attempt. */
+  /** Marks a revision as written by this mirror. `repeated` lists the keys that an earlier attempt may have written, too. */
   claim(revision: number, repeated: readonly Uint8Array[] = []): void {
     this.#unclaimed.delete(revision);
     if (revision >= this.#next) this.#own.add(revision);
@@ -114,8 +114,8 @@ export class ForeignWrites implements Disposable {
   }
 
   /**
-   * The events since the last own transaction are compacted. The keys still show what was put since then; what was deleted is found only by
-   * a comparison with the source.
+   * Finds foreign puts by their modRevision, because the events since the mirror's last transaction are compacted. Only a comparison with
+   * the source finds foreign deletions.
    */
   async #readPast(): Promise<void> {
     for await (const page of this.#keys.scan(this.#mapping.toPrefix, { keysOnly: true, revision: this.#head })) {
@@ -139,7 +139,7 @@ export class ForeignWrites implements Disposable {
         },
         // The header's revision is that of the store, which can be ahead of the events.
         batch: () => this.#passed(this.#seen),
-        // Before etcd 3.4.25 and 3.5.8 it may overtake events, so it proves nothing about own transactions.
+        // Before etcd 3.4.25 and 3.5.8, a progress notification may overtake events, so it proves nothing about the mirror's transactions.
         progress: (headerRevision) => {
           if (answersToIgnore-- > 0) return;
           this.#reached = Math.max(this.#reached, headerRevision);
@@ -153,7 +153,7 @@ export class ForeignWrites implements Disposable {
     if (revision < this.#next || this.#own.has(revision)) return;
     const known = this.#unclaimed.get(revision);
     if (known !== undefined && (isDeletion || !known.isDeletion)) return;
-    // Many leases that ran out must not hide a client.
+    // Deletions may fill only half of the map, so that expired leases cannot hide another client's put.
     if (this.#unclaimed.size >= (isDeletion ? UNCLAIMED_MAX / 2 : UNCLAIMED_MAX)) return;
     const key = keyOf();
     if (!this.#mapping.contains(key) || this.#isRepeated(revision, key)) return;

@@ -14,9 +14,9 @@ const FAILURE_LENGTH_MAX = 500;
 const REVOKE_MS_MAX = 2_000;
 
 export interface HeartbeatOptions {
-  /** Of the mirror. */
+  /** This is the mirror's name. */
   name: string;
-  /** The target. */
+  /** This client reaches the target cluster. */
   keys: Pick<EtcdKeys, 'grantLease' | 'renewLease' | 'revokeLease' | 'write'>;
   /** Time between two checks of the backups. */
   pollMs: number;
@@ -51,7 +51,7 @@ export class Heartbeat implements AsyncDisposable {
     await first;
   }
 
-  /** The mirror wrote changes, or has seen that none are due. */
+  /** Records that the mirror has written changes, or has seen that none are due. */
   progress(): void {
     this.#progressMs = this.#options.clock.now();
     this.#failure = undefined;

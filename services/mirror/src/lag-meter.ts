@@ -22,13 +22,13 @@ export class LagMeter {
     this.#clock = clock;
   }
 
-  /** The target has what the source had at this time. */
+  /** Records that the target has the source's state of this time. */
   reached(timeMs: number): void {
     this.#reachedMs = timeMs;
     this.#isCaughtUp = false;
   }
 
-  /** Nothing of the source waits. */
+  /** Records that the target has all changes of the source. */
   caughtUp(): void {
     this.reached(this.#clock.now());
     this.#isCaughtUp = true;

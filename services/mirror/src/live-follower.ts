@@ -74,7 +74,7 @@ export async function followLive(options: LiveFollowerOptions): Promise<'behind'
     while (!signal.aborted) {
       if (await mustEnd()) return 'changed';
       const { arrival } = writer;
-      // As of this step: while it waits, more revisions can arrive, the last ones among them.
+      // The flags are copied first, because more revisions, including the last one, can arrive during the step.
       const wasBehind = isBehind;
       const hasAll = reached >= last || (isAtEnd && until === 'latest');
       const outcome = await writer.step({ isLast: wasBehind || hasAll });

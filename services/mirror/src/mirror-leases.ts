@@ -68,7 +68,7 @@ export class MirrorLeases {
     for (const lease of await retry(() => readLeaseRecords(this.#keys, name), retries)) {
       const known = this.#bySource.get(lease.source);
       if (known?.id === lease.id) continue;
-      // Both granted one: the keys that have this process's own are compared with the source.
+      // Two processes have each granted a lease. Ours counts as lost, so that its keys are compared with the source.
       if (known !== undefined) {
         this.#lost++;
         this.#moving.delete(known);
@@ -188,7 +188,7 @@ export class MirrorLeases {
     const before = lease.before!.id;
     const names = await this.#keys.keysOfLease(before);
     for (let start = 0, count = MOVED_KEYS_MAX; start < names.length;) {
-      // Neither must run out, and take its keys with it.
+      // Both leases are renewed, because an expiry during the move would delete keys.
       await Promise.all([this.#keys.renewLease(before), this.#keys.renewLease(lease.id)]);
       const found = await this.#keys.read(names.slice(start, start + count));
       const writes = found
@@ -231,7 +231,7 @@ export class MirrorLeases {
     await retry(() => this.#keys.write([], [recordOf(name, lease)]), { signal, clock });
   }
 
-  /** Whether a key at the target has the lease that belongs to that of the source. */
+  /** Returns whether a lease at the target is the one that mirrors this lease of the source. */
   isSame(source: bigint, target: bigint): boolean {
     if (source === 0n || this.#options.mode === 'none') return target === 0n;
     return this.#bySource.get(source)?.id === target;
@@ -259,7 +259,7 @@ export class MirrorLeases {
     const ttlSeconds = await this.#keys.renewLease(lease.id);
     const { before } = lease;
     if (before !== undefined && (await this.#keys.renewLease(before.id)) === 0 && lease.before !== undefined) {
-      // Keys that were not moved yet went with it.
+      // The old lease has expired, and deleted the keys that were not moved yet.
       this.#lost++;
       await this.#endMove(lease);
     }

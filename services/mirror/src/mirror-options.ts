@@ -14,9 +14,9 @@ export interface MirrorOptions {
   /** Name of the source, as in its repository and on NATS. */
   cluster: string;
   mapping: KeyMapping;
-  /** The target. */
+  /** This client reaches the target cluster. */
   keys: EtcdKeys;
-  /** Undefined: states come from the running source. */
+  /** Without a repository, states are read from the running source. */
   repository: RepositorySource | undefined;
   /** The running source, where neither backups nor the event stream are read. */
   live?: LiveSource | undefined;

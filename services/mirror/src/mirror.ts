@@ -41,7 +41,7 @@ export class Mirror implements Disposable {
   readonly #need: ComparisonNeed;
   readonly #ttls: SourceTtls;
   readonly #survey: SourceSurvey;
-  /** Only with a repository. */
+  /** It exists only if the mirror has a repository. */
   readonly #backups: RepositoryFollower | undefined;
   readonly #states: Pick<RepositoryFollower, 'catchUp' | 'compareAgain'>;
   /** The target's revision when the checkpoint was read. */
@@ -94,7 +94,7 @@ export class Mirror implements Disposable {
     this.#states = live === undefined ? this.#backups! : new ClusterFollower(live, { ...options, ...parts });
   }
 
-  /** Position at the target. */
+  /** Returns the mirror's position, as stored at the target. */
   get checkpoint(): Checkpoint | undefined {
     return this.#target.checkpoint;
   }
@@ -210,7 +210,10 @@ export class Mirror implements Disposable {
     return origin === undefined ? 'wait' : 'again';
   }
 
-  /** A watch tells no times, so the head of a running source says which deletions an order means. Returns whether orders changed. */
+  /**
+   * Limits each order to skip deletions to the source's current revision, because watch events carry no time. Returns whether orders
+   * changed.
+   */
   async #boundSkips(): Promise<boolean> {
     const { live } = this.#options;
     const { orders, checkpoint } = this.#target;
@@ -269,7 +272,7 @@ export class Mirror implements Disposable {
     return (this.#target.checkpoint?.leases ?? leases) !== leases;
   }
 
-  /** What the changes come from; undefined while there are only backups. */
+  /** Returns the source of live changes, or undefined while there are only backups. */
   async #origin(): Promise<LiveSource | Bus | undefined> {
     return this.#options.live ?? (await this.#options.events?.());
   }

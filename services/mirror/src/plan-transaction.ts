@@ -21,7 +21,7 @@ const CHANGE_OVERHEAD_BYTES = 32;
 
 export interface PlannedTransaction {
   changes: SourceChange[];
-  /** Where the target is after it. */
+  /** The target has this position after the transaction. */
   position: Position;
   observedMs: number;
   /** Number of revisions at the beginning of the queue that are then done. */

@@ -10,7 +10,7 @@ const CONFIRMING_ANSWERS = 5;
  * overtake events, so one alone proves nothing.
  */
 export class QuietRange {
-  /** Since the last event. */
+  /** Holds the answers that have arrived since the last event. */
   #answers: SourceRevision[] = [];
   #confirmed = 0;
 

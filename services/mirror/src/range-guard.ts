@@ -41,7 +41,7 @@ export class RangeGuard implements Disposable {
     this.#foreign?.[Symbol.dispose]();
   }
 
-  /** The revision belongs to a transaction of this mirror. `repeated`: keys that an earlier attempt may have written, too. */
+  /** Marks a revision as written by this mirror. `repeated` lists the keys that an earlier attempt may have written, too. */
   claim(revision: number, repeated?: readonly Uint8Array[]): void {
     this.#foreign?.claim(revision, repeated);
   }
@@ -91,14 +91,14 @@ export class RangeGuard implements Disposable {
     throw rangeChanged(checkpoint.changedKey);
   }
 
-  /** Whether another run of this mirror wrote before the last `reload`, and this was not asked since. */
+  /** Returns and clears the flag that another run of this mirror wrote before the last `reload`. */
   takeTakeover(): boolean {
     const isTakenOver = this.#isTakenOver;
     this.#isTakenOver = false;
     return isTakenOver;
   }
 
-  /** Like `judgeUpTo`, up to the last own transaction: a watch that lags must not let the mirror write on unwarned. */
+  /** Checks for foreign writes up to the mirror's last transaction, so that a lagging watch cannot hide them. */
   async judge({ isDue = false } = {}): Promise<'equal' | 'changed'> {
     return await this.judgeUpTo(this.#target.othersRevision, { isDue });
   }

@@ -13,7 +13,7 @@ import {
 const COMPARED_KEYS = 100;
 
 export interface CopiedOnto {
-  /** Of the mirror, and of its source. */
+  /** These name the mirror and its source cluster. */
   name: string;
   cluster: string;
   mapping: KeyMapping;
@@ -33,7 +33,7 @@ export async function refuseSource(state: SourceState, opened: ReadableState, on
   const key = checkpointKey(name);
   const checkpoint = await unlessDenied(() => opened.get(key));
   if (checkpoint !== undefined && target.isOwnCheckpoint(key, checkpoint.value)) throw copiesItself(mapping);
-  // The first copy was allowed.
+  // A checkpoint shows that the first copy has passed this check.
   if (target.checkpoint !== undefined || isOtherCluster || !(await mayBeSource(state, opened, onto))) return;
   throw new EtcdOpsError('MIRROR_ONTO_SOURCE', {
     message: `The target has keys that were created at the same revisions as those of ${cluster}: it can be the source itself, which would lose what it wrote since`,
@@ -91,7 +91,7 @@ export async function unlessDenied<Result>(read: () => Promise<Result>): Promise
   }
 }
 
-/** The target is the source itself, and both ranges overlap. */
+/** Builds the error for a target that is the source itself, with overlapping prefixes. */
 export function copiesItself({ toPrefix }: KeyMapping): EtcdOpsError {
   return new EtcdOpsError('MIRROR_ONTO_SOURCE', {
     message: {

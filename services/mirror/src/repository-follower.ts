@@ -139,7 +139,10 @@ export class RepositoryFollower {
     await copyWhole(repository.stateOf(point), { ...this.#options, base: base && repository.stateOf(base) }, lacking);
   }
 
-  /** The state that shows what was skipped so far. A repair, and a return to an earlier state, make the target equal to the source. */
+  /**
+   * Returns the source state against which skipped changes are found. There is none for a repair or a return to an earlier state, which
+   * make both sides equal.
+   */
   async #baseOfCopy({ plan }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, orders } = this.#target;
     if (checkpoint === undefined || this.#need.isDue || (orders.skips ?? []).length === 0) return undefined;
@@ -159,7 +162,7 @@ export class RepositoryFollower {
     }
   }
 
-  /** The state before the first revision up to a point that is to be skipped, and that the target has not passed. */
+  /** Returns the source state just before the first pending skip at or below this point. */
   async #beforeFirstSkip({ plan: { timeline, revision } }: SourcePoint): Promise<SourcePoint | undefined> {
     const { checkpoint, orders } = this.#target;
     if (checkpoint === undefined) return undefined;

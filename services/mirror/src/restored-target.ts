@@ -9,7 +9,7 @@ import {
   recordOf,
 } from '@etcd-ops/etcd-client/mirror-records';
 
-/** Of the ID of a mirror. */
+/** A mirror's id has this many digits. */
 const ID_DIGITS = 16;
 const DELETIONS_MAX = 100;
 

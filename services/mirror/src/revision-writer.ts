@@ -119,7 +119,10 @@ export class RevisionWriter {
     return 'done';
   }
 
-  /** The server's `--max-txn-ops` or `--max-request-bytes` is below etcd's default, or a value fills a request. */
+  /**
+   * Halves the transaction limits after etcd has refused a request. The server's `--max-txn-ops` or `--max-request-bytes` is below etcd's
+   * default, or a value fills a request.
+   */
   #lowerLimits({ changes }: PlannedTransaction, writes: readonly KeyWrite[]): void {
     if (changes.length <= 1) throw tooLarge(writes[0]!);
     const bytes = changes.reduce((sum, change) => sum + sizeOf(change), 0);

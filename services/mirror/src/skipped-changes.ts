@@ -4,11 +4,11 @@ import { comparePages, type Difference } from '@etcd-ops/etcd-client/mirror-reco
 type Comparison = Pick<Parameters<typeof comparePages>[0], 'moment' | 'keys' | 'mapping' | 'signal'>;
 
 /**
- * What skips have kept from the target: its differences from the state of the source at its checkpoint. A copy of a later state leaves such a
- * key alone, unless the source has changed it since.
+ * The keys in which the target differs from the source because changes were skipped. A copy of a later state leaves them alone, unless the
+ * source has changed them since.
  */
 export class SkippedChanges {
-  /** By key: a digest of the value that the source had; '' for none. */
+  /** Maps each key to a digest of its value at the source, or to '' if the source lacked it. */
   readonly #values = new Map<string, string>();
 
   static async find(comparison: Comparison): Promise<SkippedChanges> {

@@ -16,7 +16,7 @@ const OTHER_KEYS_MAX = 1_000;
 export class SourceSurvey {
   readonly #mapping: KeyMapping;
   readonly #logger: Logger;
-  /** Until it has warned once. */
+  /** The search ends after the first warning. */
   #searchesForBound: boolean;
 
   constructor(mapping: KeyMapping, logger: Logger) {

@@ -51,12 +51,12 @@ export class SourceTtls {
       const ttlSeconds = await live?.leaseTtlSeconds(lease);
       if (ttlSeconds !== undefined) onLearned?.(lease, ttlSeconds);
     } catch {
-      // Asked again with the next renewal.
+      // The TTL is requested again at the next renewal.
     }
   }
 
   /**
-   * The answer to a watcher's question about a new lease can follow its first key.
+   * Returns the TTL of a lease. It may wait briefly, because the watcher can publish the TTL after the lease's first key.
    * @param arrivedMs when that key arrived from the event stream: the waits for a backlog must not add up. Absent: no answer can follow.
    */
   async of(lease: bigint, arrivedMs = -Infinity): Promise<number> {

@@ -33,7 +33,7 @@ export class OrdersChanged extends EtcdOpsError {
 }
 
 export interface StateCopierOptions {
-  /** Of the mirror. */
+  /** This is the mirror's name. */
   name: string;
   cluster: string;
   mapping: KeyMapping;
@@ -115,7 +115,7 @@ export class StateCopier {
     return await SkippedChanges.find({ moment, keys, mapping, signal });
   }
 
-  /** The folder of a repository can hold another cluster than before; a new timeline is a new history of the same one. */
+  /** Refuses a source whose cluster id has changed within one timeline, which means that the repository now holds another cluster. */
   #refuseOther({ timeline, clusterId }: SourceState): void {
     const source = this.#options.target.checkpoint?.source;
     if (source === undefined || source.timeline !== timeline || source.clusterId === clusterId) return;
@@ -132,14 +132,19 @@ export class StateCopier {
     });
   }
 
-  /** Whether the target has another state. The backup of its own one can lack a TTL that was learned later. */
+  /**
+   * Returns whether the target is at a state other than this one. The backup of its current state may lack a TTL that was learned later.
+   */
   #hasOther({ timeline, revision }: SourceState): boolean {
     const known = this.#options.target.checkpoint;
     if (known === undefined || known.copying === true) return true;
     return known.source.timeline !== timeline || known.revision !== revision;
   }
 
-  /** The source may have granted an ID again, with another TTL, in changes that are not replayed. A running source is asked anyway. */
+  /**
+   * Updates the lease TTLs from the opened state, because the source may have reused an id with another TTL in changes that are not
+   * replayed.
+   */
   async #renewTtls(opened: ReadableState): Promise<void> {
     const { leases, target } = this.#options;
     for (const source of leases.sources) {
@@ -181,7 +186,7 @@ export class StateCopier {
     const sentMs = performance.now();
     pace.sending();
     const { outcome, revision } = await target.write(writes);
-    // The records of new leases are no writes of other clients.
+    // The revisions of the mirror's own lease records are subtracted, so that they do not count as other clients' writes.
     const pauseMs = pace.answered(revision - leases.grants, performance.now() - sentMs);
     if (pauseMs > 0) await systemClock.sleep(pauseMs, signal);
     if (outcome === 'done') return;

@@ -13,7 +13,7 @@ export interface Operator {
   api: KubernetesApi;
   context: ServiceContext;
   settings: OperatorSettings;
-  /** Of the server from which Jobs read backups (PEM). */
+  /** This is the PEM certificate of the server from which Jobs read backups. */
   certificate: string;
   /** Aborted when this replica stops leading. */
   signal: AbortSignal;
@@ -24,5 +24,5 @@ export interface Operator {
   events: EventRecorder;
 }
 
-/** On all objects that the operator makes. */
+/** Every object that the operator creates has these labels. */
 export const OWN_LABELS = { 'app.kubernetes.io/managed-by': 'etcd-ops-operator' };

@@ -78,7 +78,7 @@ function taskBase(spec: ClusterSpec, { clock }: ServiceContext, id: string = ran
   return { version: 1 as const, id, cluster: spec.name, createdAt };
 }
 
-/** Recorded before it is queued, so that a returned id can always be looked up. */
+/** Records a job and then queues its task, so that a returned id can always be looked up. */
 export async function queue(
   task: TaskInput,
   { bus, ops, signal }: { bus: Bus; ops: Bus; signal: AbortSignal },

@@ -18,7 +18,7 @@ export function durableState(position: Position | undefined, lastFull: LastDone 
   return order > 0 ? full : recorded;
 }
 
-/** A full has every change before it began, and its key has that time. */
+/** Derives the durable state from the last full. It contains every change before its start, and its key records that time. */
 function stateOfFull(done: LastDone | undefined): DurableState | undefined {
   const { key, timeline, revision } = done?.summary ?? {};
   if (done?.ok !== true || typeof timeline !== 'number' || typeof revision !== 'number') return undefined;

@@ -45,7 +45,7 @@ async function mergeChain(options: InterimTaskOptions): Promise<Record<string, u
   const cluster = spec.name;
   // Keeping the keys away from the services is the recommended set-up, so it is no reason for a warning.
   if (packing.recipients !== undefined && identities === undefined) return { reason: 'the backups are encrypted' };
-  // Before the listing, so that retention does not remove what is read.
+  // The hold is taken before the listing, so that retention cannot remove what is about to be read.
   await using _hold = await holdObjects(store, { cluster, purpose: 'compact' });
   const inventory = await readInventory(store, cluster, { signal });
   const plan = planRestore(inventory, { kind: 'latest' });

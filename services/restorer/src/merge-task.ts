@@ -27,7 +27,7 @@ export interface MergeTaskOptions {
   recipients?: Recipients | undefined;
   logger: Logger;
   metrics: ProofMetrics;
-  /** Outlives the tasks. */
+  /** Failed merges are remembered from one task to the next. */
   failed: FailedMerges;
   clock: Clock;
   context: Pick<TaskContext, 'signal' | 'progress'>;
@@ -113,7 +113,7 @@ async function mergeOne(
 ): Promise<MergedDelta | undefined> {
   const { cluster, first, last } = job;
   try {
-    // First, because a window whose deltas are merged is not planned again.
+    // Summaries are merged first, because a window whose deltas are merged is not planned again.
     const window = { ...job, identities, recipients, signal: context.signal };
     if (summaries !== undefined) await mergeSummaries(store, summaries, window);
     const merged = await mergeDeltas(job, { store, scratchDir, identities, recipients, signal: context.signal });

@@ -8,7 +8,7 @@ const summarySchema = z.object({
   refused: z.object({ count: z.number().min(1), problems: z.array(z.object({ problem: z.string() })) }),
 });
 
-/** A collection goes on when the store refuses a deletion, and ends as done; the repository still grows until that is resolved. */
+/** Reports the deletions that the store refused. Garbage collection still counts as successful, but the repository keeps growing. */
 export function refusedDeletions(of: string, summary: unknown, at: string): StandingFailure[] {
   const { count, problems } = summarySchema.safeParse(summary).data?.refused ?? {};
   if (count === undefined) return [];

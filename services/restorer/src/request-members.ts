@@ -12,7 +12,7 @@ const DEFAULT_CLUSTER = 'default=http://localhost:2380';
 const DEFAULT_TOKEN = 'etcd-cluster';
 const ID_CHARACTERS = 8;
 
-/** What `allMembers` takes where the request is silent. */
+/** The defaults for a request with `allMembers`. */
 export interface MemberDefaults {
   /** The members that the backups record; absent before they are read. */
   recorded?: readonly RecordedMember[] | undefined;

@@ -112,7 +112,7 @@ function describeNext(task: RestoreTask, { members, hasOtherMembers }: TaskPlan)
   return steps.join(' ');
 }
 
-/** Undefined for a restore of data directories. */
+/** Returns the path of the snapshot file to write, or undefined for a restore of data directories. */
 function snapshotFileOf(task: RestoreTask, [first]: readonly Target[]): string | undefined {
   return task.snapshotFile === true && first !== undefined ? join(first.dataDir, SNAPSHOT_NAME) : undefined;
 }

@@ -177,7 +177,7 @@ function readsApi(
   return [...createReadsApi(reads), ...writing];
 }
 
-/** Undefined when the settings refuse reads. */
+/** Returns undefined if the settings disable reads. */
 function openReads(context: ServiceContext, settings: RestorerSettings): ReadSessions | undefined {
   const { readConcurrencyMax: concurrencyMax } = settings;
   if (concurrencyMax === 0) return undefined;

@@ -23,7 +23,7 @@ export interface VerifyTaskOptions {
   scratchDir: string;
   /** Keys for encrypted backups; without them, only the outside is checked. */
   identities?: Identities | undefined;
-  /** Absent: no etcd is started. */
+  /** Without it, the verification starts no etcd. */
   rehearse?: Rehearsal | undefined;
   logger: Logger;
   metrics: ProofMetrics;

@@ -74,7 +74,7 @@ export class ChainGrowths {
     }
   }
 
-  /** Undefined for a cluster without a full in the history. */
+  /** Returns undefined for a cluster without a full in the task history. */
   of(cluster: string): Readonly<Growth> | undefined {
     return this.#growths.get(cluster);
   }

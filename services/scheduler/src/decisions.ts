@@ -15,10 +15,7 @@ export interface StreamState {
   storedAt?: string;
 }
 
-/**
- * Why a delta of the stream is due: its period is over, or many bytes wait. Undefined when it is not. Whether the head has moved since the
- * last delta is checked separately, and only then.
- */
+/** Returns why a delta is due, or undefined if none is. Only then does the caller check whether the stream has new events. */
 export function dueDelta(
   { headSequence, bytes }: StreamState,
   options: { periodIsOver: boolean; bytesMax: number },

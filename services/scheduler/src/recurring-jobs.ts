@@ -124,7 +124,7 @@ function merges(options: ClusterScheduleOptions): RecurringJob[] {
   return [job];
 }
 
-/** Each of these tasks also compacts the history that the cluster does not keep. */
+/** Returns the job that records HashKV witnesses. Its tasks also compact etcd's history, if that is configured. */
 function witnesses(options: ClusterScheduleOptions): RecurringJob[] {
   const { proof, compaction } = options.spec;
   if (proof.witnesses === 'off' && compaction === undefined) return [];

@@ -59,7 +59,7 @@ export function busPort(bus: Bus): SchedulerPort {
   };
 }
 
-/** Also exposes each check of a stream as metrics. */
+/** Wraps the port so that each read of a stream's state also updates the metrics. */
 export function measuredPort(port: SchedulerPort, metrics: SchedulerMetrics): SchedulerPort {
   return {
     ...port,

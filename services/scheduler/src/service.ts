@@ -112,7 +112,7 @@ class SchedulerService implements Service {
     await runMonitoring({ bus, clock, logger, metrics }, { ...this.#monitoring, settings }, signal);
   }
 
-  /** A full that does not match the deltas before it leads to another full, which decides. */
+  /** Requests another full if the last one does not match the deltas before it, to find out which side is wrong. */
   #requestTiebreaker(result: TaskResult, dispatcher: TickDispatcher, signal: AbortSignal): void {
     const { cluster, taskId } = result;
     if (!needsTiebreaker(result) || this.#context.clusters.get(cluster) === undefined) return;
@@ -130,7 +130,7 @@ class SchedulerService implements Service {
     });
   }
 
-  /** A chain that has grown too long gets a new base, whatever the schedule. */
+  /** Requests a full outside the schedule whenever a chain of deltas has grown too long. */
   async #watchChains(dispatcher: TickDispatcher, signal: AbortSignal): Promise<void> {
     const { bus, clock, clusters, metrics } = this.#context;
     const logger = this.#context.logger.child({ service: NAME });

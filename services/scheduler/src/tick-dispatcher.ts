@@ -17,11 +17,11 @@ export interface TaskOrder<K extends DispatchedKind> {
   tickMs?: number | undefined;
   /** Part of the message id, with kind and cluster: the same occasion seen by two schedulers is one task. */
   occasion?: string;
-  /** For copies. */
+  /** Only copy tasks have a destination. */
   destination?: string | undefined;
-  /** For deltas. */
+  /** Only delta tasks have this sequence. */
   cutSequence?: number;
-  /** For fulls and merges: the task shortens a long chain. */
+  /** It marks a full or a merge that was requested to shorten a long chain. */
   isInterim?: boolean;
   /** The task before it was given up. */
   isRepeated?: boolean;
@@ -100,7 +100,7 @@ export class TickDispatcher {
     }
   }
 
-  /** The queue admits any number of proofs, because users may request several. It limits the other kinds by itself. */
+  /** Queues a task. Only `verify` needs a check for duplicates, because the queue admits several of those for users' requests. */
   async #queue(task: TaskInput, messageId: string): Promise<DispatchOutcome> {
     if (task.kind === 'verify' && (await this.#port.isQueued(task.kind, task.cluster))) return 'busy';
     return await this.#port.dispatch(task, messageId);

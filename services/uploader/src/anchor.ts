@@ -5,9 +5,9 @@ import { clusterIdOfTimeline } from './repository-records.ts';
 /** The known history that a full snapshot must belong to. */
 export interface HistoryAnchor {
   timeline: number;
-  /** L: the full must contain it. */
+  /** This is the last captured revision, which the full must contain. */
   revision: Revision;
-  /** RevisionDigest of the rows of L, possibly sealed; null when unknown. */
+  /** This is the RevisionDigest of that revision's rows, possibly sealed, or null if it is unknown. */
   digest: string | null;
   clusterId: bigint | undefined;
 }
@@ -41,7 +41,7 @@ async function durableAnchor(bus: Bus, store: ObjectStore, cluster: string): Pro
   return { timeline, revision, digest, clusterId: await clusterIdOfTimeline(store, cluster, timeline) };
 }
 
-/** The first one when both are equal. */
+/** Returns the newer anchor, or the first one if both are equal. */
 function newer(one: HistoryAnchor | undefined, other: HistoryAnchor | undefined): HistoryAnchor | undefined {
   if (one === undefined || other === undefined) return one ?? other;
   const isOther = one.timeline === other.timeline ? other.revision > one.revision : other.timeline > one.timeline;

@@ -29,7 +29,7 @@ export interface FullCheckOptions {
 
 export interface CheckedFull {
   info: StoreInfo;
-  /** True when the rows of L in the file were compared with the recorded ones. */
+  /** It is true if the file's rows of the last captured revision were compared with the recorded ones. */
   compared: boolean;
 }
 
@@ -83,7 +83,7 @@ export function checkFullAgain(
 
 /** Returns true when there was a digest to compare. */
 function assertHolds(file: BoltFile, info: StoreInfo, cluster: string, anchor: HistoryAnchor): boolean {
-  // At or below C, missing rows are normal.
+  // Rows at or below the compaction revision may be missing.
   if (anchor.digest === null || info.compactRevision >= anchor.revision) return false;
   const found = digestOfRevision(file, anchor.revision);
   if (found === null) throw forked(cluster, anchor, 'it has no rows of that revision');

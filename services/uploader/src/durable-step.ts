@@ -13,7 +13,7 @@ export interface StepOptions {
 
 const STORED = Buffer.alloc(0);
 
-/** False for a gap, or a point from which a watcher continued: both are within a timeline. */
+/** Returns whether a start event begins a timeline. A gap or a resumed capture stays within one. */
 export function beginsTimeline({ cause }: StartEvent): boolean {
   return cause === 'first' || cause === 'fork';
 }
@@ -36,8 +36,8 @@ export async function makeDurable(step: CutStep, cluster: string, options: StepO
 }
 
 /**
- * An uploader that crashed between object and position leaves an object with the same name and rows, but possibly fewer lease records after
- * them. If that object were refused, an idle cluster would be stuck until its next write.
+ * Stores a delta, and accepts an existing object with the same name and rows, even with fewer lease records. An uploader leaves one if it
+ * crashes before saving its position, and refusing it would block an idle cluster until its next write.
  */
 async function storeDelta(
   step: CutStep & { kind: 'delta' },

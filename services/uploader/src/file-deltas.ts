@@ -17,14 +17,14 @@ import { randomBytes } from 'node:crypto';
 import type { DeletionReview } from './deletions/deletion-review.ts';
 
 export interface FileDeltasOptions {
-  /** A checked database file whose C is at or below `after`: above it, every row is present. */
+  /** The database file was checked, and is not compacted beyond `after`, so it has every later row. */
   path: string;
   /** Lower-case hex; it identifies the writer of the rows, as an epoch does for rows from the stream. */
   fileSha256: string;
   cluster: string;
   timeline: number;
   clusterId: bigint;
-  /** L. */
+  /** This is the last captured revision. */
   after: Revision;
   /** Every row of the file is at least as old. */
   beganMs: number;
@@ -38,7 +38,7 @@ export interface FileDeltasOptions {
 export interface StoredFileDeltas {
   keys: string[];
   bytes: number;
-  /** S; `after` when the file contains no later revision. */
+  /** This is the snapshot's revision, or `after` if the file contains no later one. */
   revision: Revision;
 }
 

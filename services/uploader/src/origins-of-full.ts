@@ -17,7 +17,7 @@ import type { FullBefore } from './lost-keys.ts';
 const TRACE_MS_MAX = 30_000;
 
 export interface FoundOrigins {
-  /** For the manifest. Undefined: it could not be found out whether this is a restored cluster. */
+  /** The manifest records these restores. They are undefined if it is unknown whether the cluster was restored. */
   origins: Origin[] | undefined;
   /** Set when this is the first full after a restore. */
   restored?: Origin | undefined;
@@ -27,7 +27,7 @@ interface OriginOptions {
   store: ObjectStore;
   cluster: string;
   logger: Logger;
-  /** For the fulls that are compared. */
+  /** Earlier fulls are unpacked here for the comparison. */
   scratchDir: string;
   signal: AbortSignal;
 }

@@ -32,7 +32,7 @@ export interface GuardedFull {
 /** How the full compares with the recorded history. */
 export interface FullAgainstHistory {
   timeline: number;
-  /** S. */
+  /** This is the revision of the snapshot. */
   revision: number;
   anchor: HistoryAnchor | undefined;
   /** True when the file contains the rows recorded for the anchor. */

@@ -58,7 +58,7 @@ function isAlive(pid: number, startedMs: number, self: SpoolOwner): boolean {
   }
 }
 
-/** A system without /proc has no containers, so all processes of a host see each other. */
+/** Returns an id for this boot and PID namespace. A system without /proc has no containers, so all processes of a host see each other. */
 async function namespaceOfThis(): Promise<string> {
   const parts = await Promise.all([
     readFile('/proc/sys/kernel/random/boot_id', 'utf8').catch(() => hostname()),

@@ -100,7 +100,7 @@ function hashBehind(content: Hash, held: Buffer, blob: Buffer): Buffer {
   return Buffer.concat([held.subarray(ofHeld), blob.subarray(ready - ofHeld)]);
 }
 
-/** Another snapshot may be intact, so a retry is worthwhile. */
+/** Builds a retriable error for a damaged snapshot, because the next one may be intact. */
 function damaged(rule: string): EtcdOpsError {
   const cause = new EtcdOpsError('SNAPSHOT_HASH_MISMATCH', { message: `The snapshot is damaged: ${rule}` });
   return new EtcdOpsError('SNAPSHOT_INCOMPLETE', { message: `The snapshot was received incompletely: ${rule}`, cause });

@@ -32,7 +32,7 @@ export class HealthMetrics {
     this.#certificates.set(cluster, ends);
   }
 
-  /** This process no longer looks at the cluster. */
+  /** Removes the series of a cluster that this process no longer watches. */
   forget(cluster: string): void {
     this.#health.delete(cluster);
     this.#certificates.delete(cluster);

@@ -19,7 +19,7 @@ const oidcSchema = z.strictObject({
   clientId: z.string().min(1),
   /** Absent for a public client, which PKCE alone protects. */
   clientSecretFile: z.string().min(1).exactOptional(),
-  /** On the sign-in button. */
+  /** The sign-in button shows this name. */
   name: z.string().min(1).max(60).default('OpenID Connect'),
   /** Default: `openid profile email`, and `groups` where grants name groups and the provider offers that scope. */
   scopes: z.string().exactOptional(),
@@ -39,7 +39,7 @@ export const accessConfigSchema = z
         rule({ en: 'must be an address and a port, such as 0.0.0.0:8443', zh: '必须是地址加端口，如 0.0.0.0:8443' }),
       )
       .default('127.0.0.1:8080'),
-    /** As browsers reach this server. */
+    /** Browsers reach this server at this URL. */
     url: z.url({ protocol: /^https?$/ }).exactOptional(),
     tls: z.strictObject({ certFile: z.string().min(1), keyFile: z.string().min(1) }).exactOptional(),
     /** Addresses or networks whose X-Forwarded headers are believed. */

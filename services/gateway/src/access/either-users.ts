@@ -1,6 +1,6 @@
 import type { User, Users } from './users.ts';
 
-/** The users of two places. Where both have a name, the first one counts; changes go to it. */
+/** Combines two user stores. The first one wins for a name that both have, and receives saved users. */
 export class EitherUsers implements Users {
   readonly #first: Users;
   readonly #second: Users;

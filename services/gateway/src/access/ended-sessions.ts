@@ -1,4 +1,4 @@
-/** What ended before it expired: one session, or all of a user that began until now. */
+/** The revocation of one session, or of all sessions that a user has begun so far. */
 export interface Ending {
   key: string;
   atMs: number;
@@ -16,7 +16,7 @@ export class EndedInMemory implements EndedSessions {
   readonly #endings = new Map<string, number>();
   readonly #keptMs: number;
 
-  /** `keptMs`: the longest life of a session. */
+  /** `keptMs` is the maximum lifetime of a session. */
   constructor(keptMs: number) {
     this.#keptMs = keptMs;
   }

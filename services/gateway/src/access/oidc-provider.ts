@@ -77,7 +77,7 @@ export class OidcProvider {
     const email = claims['email_verified'] === true ? claims['email'] : undefined;
     const name = [claims[userClaim], email].find((one): one is string => typeof one === 'string' && one !== '');
     const groups = [claims[groupsClaim] ?? []].flat();
-    // Only groups with a grant: some users have hundreds, and a cookie holds 4 KiB.
+    // Only groups with a grant are kept, because some users have hundreds and a cookie holds 4 KiB.
     const named = new Set(grants.flatMap((grant) => grant.groups ?? []));
     // Microsoft Entra sends a pointer to its own API in place of more than 200 groups: "Configure group claims for applications" in its manual.
     const isElsewhere = Object.hasOwn(claims['_claim_names'] ?? {}, groupsClaim) || claims['hasgroups'] !== undefined;
@@ -99,7 +99,7 @@ export class OidcProvider {
       }));
   }
 
-  /** Dex sends groups only with this scope, and other providers refuse a scope that they do not list. */
+  /** Chooses the OIDC scopes. Dex sends groups only with the scope `groups`, and other providers refuse a scope that they do not list. */
   #scopes(configuration: Configuration): string {
     const { scopes, grants } = this.#config;
     const isOffered =
@@ -107,7 +107,10 @@ export class OidcProvider {
     return scopes ?? (isOffered && grants.some(({ groups }) => groups !== undefined) ? `${SCOPES} groups` : SCOPES);
   }
 
-  /** A provider that offers both ways to send the secret may hold a client to the one that it was registered with. */
+  /**
+   * Exchanges the authorization code for tokens. A provider that lists both methods of client authentication may accept only the registered
+   * one.
+   */
   async #redeem(query: string, { state, nonce, verifier }: SignInSecrets) {
     const { authorizationCodeGrant } = await import('openid-client');
     const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true };
@@ -149,7 +152,7 @@ export class OidcProvider {
       clientId,
       {},
       secret === undefined ? None() : authenticate,
-      // Without TLS only on this machine.
+      // Plain HTTP is allowed only for a provider on this machine.
       {
         timeout: TIMEOUT_S,
         [customFetch]: proxiedFetch as CustomFetch,

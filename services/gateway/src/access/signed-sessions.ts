@@ -61,7 +61,7 @@ export class SignedSessions implements Disposable {
     return encode({ ...identity, id: randomBytes(16).toString('base64url'), beganMs: nowMs, seenMs: nowMs });
   }
 
-  /** `content` is that of a cookie with a valid signature. `renewed` replaces it, because the idle time starts anew. */
+  /** Returns the session of a cookie whose signature was verified. `renewed` is a replacement cookie that restarts the idle timeout. */
   async find(content: string): Promise<{ session: Session; claims: Claims; renewed?: string } | undefined> {
     const claims = decode(content);
     const nowMs = this.#now();
@@ -85,7 +85,7 @@ export class SignedSessions implements Disposable {
   /** Ends the live views of sessions that are over or have other rights now. */
   async checkLive(): Promise<void> {
     for (const { claims, grants } of this.#live.values()) {
-      // Live views of a user store that cannot be read go on until it can.
+      // While the user store cannot be read, live views keep their last known grants.
       const current = await this.#currentGrants(claims).catch(() => grants);
       if (!isDeepStrictEqual(current, grants)) this.#stop(claims.id);
     }
@@ -131,7 +131,9 @@ export class SignedSessions implements Disposable {
   }
 }
 
-/** A user of the provider may have the name of a local one. The hash fits into names of NATS. */
+/**
+ * Returns a key for a user that is valid in NATS. It includes the sign-in method, because an OIDC user and a local one may share a name.
+ */
 function userKey({ way, user }: Claims): string {
   return createHash('sha256').update(`${way} ${user}`).digest('hex');
 }
@@ -144,7 +146,7 @@ function decode(content: string): Claims | undefined {
   try {
     return claimsSchema.parse(JSON.parse(Buffer.from(content, 'base64url').toString()));
   } catch {
-    // Signed by another version.
+    // Another version has written this cookie.
     return undefined;
   }
 }

@@ -10,7 +10,7 @@ export const userNameSchema = z
   .transform((name) => name.normalize('NFC'));
 
 export const userSchema = z.object({
-  /** Of `hashPassword`. */
+  /** This is the hash that `hashPassword` returns. */
   password: z.string(),
   /** Sessions that began before it are over. */
   passwordChangedAt: z.iso.datetime(),

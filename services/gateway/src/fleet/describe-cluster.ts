@@ -67,7 +67,7 @@ function describeMirror(report: MirrorReport, nowMs: number): ClusterMirror {
   };
 }
 
-/** The last report of a task comes shortly before its result. */
+/** A task has ended if a result of its kind is at least as new as its last progress report. */
 function hasEnded({ kind, at }: Progress, { last }: ClusterReport): boolean {
   const done = last[kind];
   return done !== undefined && Date.parse(done.at) >= Date.parse(at);

@@ -33,7 +33,7 @@ interface Known {
 }
 
 const KNOWN_MAX = 1_000;
-/** By schedule. Most clusters of a fleet share one, and finding its next tick takes a millisecond. */
+/** The next tick is cached per schedule, because most clusters share one and computing it takes a millisecond. */
 const known = new Map<string, Known>();
 
 /** Returns when the next full is due; undefined if never. */
@@ -60,7 +60,7 @@ export interface Wording {
 
 const STATE_ORDER = Object.keys(CLUSTER_STATES);
 
-/** After this many clusters, other requests have their turn: that for the code of the page comes at the same time. */
+/** The event loop is released after this many clusters, because the browser requests the page's scripts at the same time. */
 const CLUSTERS_IN_TURN = 100;
 
 export async function describeFleet({ atMs, clusters, services }: FleetLinesAnswer, wording: Wording): Promise<Fleet> {
@@ -86,14 +86,14 @@ export function describeServices(
   return { problems: problems.map((problem) => describeProblem(problem, { language, flags: () => flags })) };
 }
 
-/** The problem of a deletion has its alarm as facts. Restorers up to 0.3 send only the newest one. */
+/** Finds the alarm behind a deletion problem, whose facts are that alarm. Restorers up to 0.3 send only the newest one. */
 function alarmOf({ deletions }: ClusterReport, facts: object): Pick<ClusterProblem, 'deletion'> {
   const alarms = deletions?.alarms?.filter((alarm) => alarm === facts) ?? [];
   const deletion = facts === deletions?.newest ? deletions.newest : summarizeAlarms(alarms)?.newest;
   return deletion === undefined ? {} : { deletion };
 }
 
-/** An accident is no state of the cluster or its backups, which may be fine. It needs a person all the same. */
+/** Adds the open deletion alarm. It is separate from the state, because cluster and backups may be healthy after an accidental deletion. */
 function withDeletion(cluster: FleetCluster, { deletions }: ClusterReport): FleetCluster {
   if (deletions === undefined) return cluster;
   return { ...cluster, deletion: { ...deletions.newest, others: deletions.open - 1 } };
@@ -153,7 +153,10 @@ export function describeLine(line: ClusterReport, nowMs: number, { describe, lan
   };
 }
 
-/** Many problems have no state, and the state of a warning may come before that of a critical problem. */
+/**
+ * Derives the urgency from the first problem. The cluster's state cannot be used, because it may reflect a warning and miss a critical
+ * problem.
+ */
 function urgencyOf([first]: FleetCluster['problems']): FleetCluster['urgency'] {
   if (first === undefined) return 'fine';
   return first.severity === 'critical' ? 'bad' : 'look';

@@ -21,7 +21,7 @@ interface Listing {
   answer: FleetLinesAnswer;
 }
 
-/** The lines of all clusters, as restorers read them. */
+/** Fetches the reports of all clusters from the restorers, and caches them briefly. */
 export class FleetLines {
   readonly #bus: Bus;
   #confirmedMs = -Infinity;

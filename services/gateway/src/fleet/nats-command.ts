@@ -27,13 +27,13 @@ export function natsCommand(subject: string, request: object, reach: NatsReach):
     tlscert: reach.cert,
     tlskey: reach.key,
     'inbox-prefix': role && inboxPrefix(role),
-    // Its default of 5 s is less than a restorer waits for an election in NATS.
+    // The default timeout of `nats`, 5 s, is shorter than a restorer's wait for an election in NATS.
     timeout: '60s',
   }).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
   const words = ['nats', ...options, 'req', subject, JSON.stringify(request)];
   const secretFile = passwordFile ?? tokenFile;
   if (secretFile === undefined) return words;
-  // It reads neither from a file, and takes a token as the user. In a variable, the secret stays out of the list of processes.
+  // `nats` reads no password or token from a file, and takes a token as the user. A variable keeps the secret out of the process list.
   const variable = passwordFile === undefined ? 'NATS_USER' : 'NATS_PASSWORD';
   return ['sh', '-c', `${variable}=$(cat "$0") "$@"`, secretFile, ...words];
 }

@@ -5,12 +5,12 @@ import { restoreCommandWords } from '@etcd-ops/texts';
 import { EtcdOpsError, issueTexts, joinTexts } from '@etcd-ops/core';
 import { natsCommand, type NatsReach } from './nats-command.ts';
 
-/** The cluster id follows from the token and the members. With the old id, a member that still runs would join the restored cluster. */
+/** Returns a new initial cluster token, which gives the restored cluster a new id. With the old id, a surviving member would join it. */
 export function newClusterToken(): string {
   return `restored-${randomBytes(4).toString('hex')}`;
 }
 
-/** The request to a restorer for the choices on the page. */
+/** Converts the console's restore form into a request to a restorer. */
 export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanRequest, 'passwordHashes'> {
   const { revision, timeline, members, asFile, isWatched: safeBump, token = newClusterToken() } = order;
   return {
@@ -44,7 +44,7 @@ export function changesOf({ changes = {} }: Pick<RestoreOrder, 'changes'>): Rest
 /** How a printed command reaches the backups of a cluster. */
 export interface CommandReach {
   flags: readonly string[];
-  /** Present when only the restorers of a fleet reach them. */
+  /** It is set if only the restorers of a fleet can reach the backups. */
   nats?: NatsReach | undefined;
 }
 
@@ -86,7 +86,7 @@ export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<
   };
 }
 
-/** A fleet is asked over NATS, as the page does; beside a daemon, the command reads its repository. */
+/** Returns the equivalent command line: a NATS request for a fleet, or `etcd-ops restore` on the repository of a daemon. */
 export function commandOf(request: Parameters<typeof restoreCommandWords>[1], { flags, nats }: CommandReach): string[] {
   if (nats !== undefined) return natsCommand('etcdops.restore', request, nats);
   // A restorer writes a snapshot file into a new directory; the command writes it where it runs.

@@ -107,7 +107,7 @@ export class RemoteLive implements Live {
     return (await this.keys.state()).revision;
   }
 
-  /** The HTTP API checks the answer. */
+  /** Sends a call to a restorer. The answer is only cast here, because the HTTP API validates it. */
   async #ask<Answer>(call: LiveCall, query: object = {}): Promise<Answer> {
     const { writer } = this.#options;
     const request = { cluster: this.#cluster, call, query };

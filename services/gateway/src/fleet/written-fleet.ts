@@ -21,13 +21,13 @@ interface Reading {
 export interface WrittenFleetOptions {
   /** Which clusters the reader may see. */
   maySee: (name: string) => boolean;
-  /** With gzip. */
+  /** If true, the body is compressed with gzip. */
   isCompressed: boolean;
 }
 
 /**
- * The list of clusters as it is sent. Many readers ask for the same one every few seconds, and a thousand clusters take a tenth of a second
- * to describe and half a megabyte to send: each reading is written and compressed once, and all answers share the bytes.
+ * Caches the serialised and compressed list of clusters for all readers. They poll every few seconds, and a thousand clusters take 0.1 s to
+ * describe and 0.5 MB to send.
  */
 export class WrittenFleet {
   readonly #readings = new WeakMap<FleetLinesAnswer, Reading>();

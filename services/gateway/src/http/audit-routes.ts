@@ -11,7 +11,7 @@ interface AuditTrail {
   page(before: number | undefined): Promise<AuditPage>;
 }
 
-/** The stream of a fleet, which has the actions of all consoles. */
+/** Returns the audit trail in the fleet's stream, which has the actions of all consoles. */
 export function storedActions(bus: Bus): AuditTrail {
   return { page: async (before) => ({ ...(await readActions(bus, { before, limit: PAGE })), isStored: true }) };
 }

@@ -6,7 +6,7 @@ export type AuditFacts = Readonly<Record<string, string | number | readonly stri
 
 /** What a user did, and how it ended. It never contains a value. */
 export interface AuditLine {
-  /** Absent: the loopback link, or an attempt to sign in without a known user. */
+  /** It is absent for the loopback link, and for a sign-in attempt with an unknown user. */
   user?: string;
   /** The highest role that the user has for the cluster. */
   role?: Role;
@@ -33,7 +33,7 @@ declare module 'fastify' {
     problemCode: string | undefined;
     /** What was recorded when the answer began. */
     auditLine: AuditLine | undefined;
-    /** Records how work ended that went on after the answer had begun. */
+    /** Records the outcome of work that continued after the response had begun. */
     recordEnd(outcome: string, facts: AuditFacts): void;
   }
 }
@@ -51,7 +51,7 @@ export function recordActions(app: FastifyInstance, audit: Audit): void {
     const { auditLine: begun } = this;
     if (begun !== undefined) audit({ ...begun, about: { ...begun.about, ...facts }, outcome });
   });
-  // Before the answer is sent, because a live view may stay open for an hour.
+  // The line is recorded before the answer is sent, because a live view may stay open for an hour.
   app.addHook('onSend', async (request, reply) => {
     const { session, routeOptions, ip, auditFacts, problemCode } = request;
     const { needs = 'nothing', isAudited = needs !== 'nothing' && needs !== 'see' } = routeOptions.config;

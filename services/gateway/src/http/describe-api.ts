@@ -48,7 +48,7 @@ export async function describeApi(app: FastifyInstance, version: string): Promis
   app.get('/api/v1/openapi.json', { config: { needs: 'see' }, schema: { hide: true } }, () => app.swagger());
 }
 
-/** The schemas of routes do not name the media type of their problems. */
+/** Sets the media type of error responses in the OpenAPI document, because route schemas cannot name it. */
 function asProblem({ responses = {} }: Operation): void {
   const { default: problem } = responses;
   const schema = problem?.content?.['application/json'];

@@ -24,7 +24,7 @@ export interface FleetConnection {
   flags: readonly string[];
   /** The same for other programs; absent: the NATS is a daemon's own. */
   nats?: NatsReach | undefined;
-  /** Beside a daemon. */
+  /** It is set if the console runs on the same host as a daemon. */
   nearby?: NearbyClusters | undefined;
 }
 
@@ -63,7 +63,7 @@ export function fleetRoutes(options: FleetRoutesOptions): FastifyPluginAsyncZod 
           isCompressed,
         });
         if (isCompressed) void reply.header('content-encoding', 'gzip');
-        // Already JSON, as the schema says.
+        // The body is already serialised JSON that matches the schema.
         return await reply.type('application/json').send(body as unknown as Fleet);
       },
     );

@@ -35,7 +35,7 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
         },
       },
       async ({ params: { cluster }, body: order }) => {
-        // One for each host, because each finds out whether its restorer is there.
+        // Each host gets its own plan request, which also shows whether its restorer runs.
         const plans = order.hosts.map(async (host) => {
           const request = hostPlanRequest(cluster, order, host);
           return await callApi(bus, 'plan', request, { answer: planAnswerSchema, timeoutMs: planTimeoutMs });

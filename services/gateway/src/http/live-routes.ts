@@ -128,7 +128,7 @@ function historyRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTime
   };
 }
 
-/** Without access to the cluster, the pages show its backups, and what would allow more. */
+/** Returns what the console may do with the live cluster. `hindrance` explains why it cannot read or write. */
 async function stateIn(
   clusters: LiveClusters,
   request: Pick<FastifyRequest, 'problemOf'> & { params: { cluster: string } },

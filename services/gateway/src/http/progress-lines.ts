@@ -27,7 +27,7 @@ export async function answerWithProgress(
   request.auditFacts = facts;
   const lines = new PassThrough();
   const begun = Promise.withResolvers<void>();
-  // It goes on when the browser leaves: half of a namespace would be worse than all of it.
+  // The write continues if the browser disconnects, so that no namespace is left half restored.
   const work = begin((progress) => {
     send(lines, progress);
     begun.resolve();

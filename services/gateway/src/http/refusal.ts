@@ -196,7 +196,7 @@ export class HttpProblem extends Error {
   }
 }
 
-/** For `catch`: replaces errors with this code, whose general description is about commands, by a refusal. */
+/** Returns a `catch` handler that turns one error code into an HTTP problem, because its usual text is written for the command line. */
 export function refuseFor(errorCode: ErrorCode, code: RefusalCode): (error: unknown) => never {
   return (error) => {
     throw isEtcdOpsError(error, errorCode) ? new HttpProblem(code) : error;

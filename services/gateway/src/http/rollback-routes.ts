@@ -102,7 +102,7 @@ function rollbackRequestAt(place: MomentPlace, body: RollbackPlanRequest): Rollb
   return body.lastChange === true ? withoutMoment : request;
 }
 
-/** Also returns the flags with which a command reaches the same backups and the same cluster. */
+/** Opens the cluster and backups for a rollback, and returns the flags with which a command reaches both. */
 async function openContext(
   clusters: LiveClusters,
   place: MomentPlace,

@@ -205,7 +205,7 @@ function wholeRoutes(reads: Reads): FastifyPluginAsyncZod {
   };
 }
 
-/** The list names keys and has no values. */
+/** Serves the list of deletions. The right `see` is enough, because the list has keys but no values. */
 function deletedRoutes(reads: Reads): FastifyPluginAsyncZod {
   return async (app) => {
     app.get(

@@ -27,7 +27,7 @@ export async function servePages(
   const preloads = first
     .map((path) => `<${base === '' ? '.' : base}${path}>; rel=preload; as=fetch; crossorigin`)
     .join(', ');
-  /** By path. To compress the code takes longer than all else that a new page asks for, so it is done once. */
+  /** Compressed files are cached by path, because compression is the slowest part of loading a page. */
   const compressed = new Map<string, Promise<Buffer>>();
   const readCompressed = async (file: ReadStream): Promise<Buffer> => {
     const path = String(file.path);
@@ -36,7 +36,7 @@ export async function servePages(
     if (known !== undefined) file.destroy();
     const content = known ?? buffer(file).then(async (plain) => await compress(plain));
     compressed.set(path, content);
-    // The next request reads it again.
+    // A failed read is not cached, so the next request retries it.
     content.catch(() => compressed.delete(path));
     return await content;
   };

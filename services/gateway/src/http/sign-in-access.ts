@@ -20,7 +20,7 @@ import { describeSession } from './session-routes.ts';
 
 export interface SignInOptions {
   config: AccessConfig;
-  /** Absent: only the provider signs users in. */
+  /** Without local users, only the OIDC provider signs users in. */
   users?: Users | undefined;
   /** Default: in memory, for a single replica. */
   ended?: EndedSessions | undefined;
@@ -75,14 +75,14 @@ export class SignInAccess implements Access {
     const { ended, config } = options;
     const { sessionKeyFile } = config;
     const secret =
-      // Only a new key ends the sessions whose end was known to this process alone.
+      // Unless revocations are shared, each start needs a new key. Otherwise a restart would make revoked sessions valid again.
       sessionKeyFile === undefined || ended === undefined
         ? randomBytes(KEY_LENGTH_MIN).toString('base64')
         : await readSecretFile(sessionKeyFile, KEY_LENGTH_MIN);
     return new SignInAccess(options, secret);
   }
 
-  /** The pages hold no data, and one signs in on them. */
+  /** The static pages are public, because they hold no data and include the sign-in form. */
   isPublic(): boolean {
     return true;
   }
@@ -259,7 +259,7 @@ function secretsOf(request: FastifyRequest, name: string): SignInSecrets | undef
   return data === undefined || data.expiresMs < Date.now() ? undefined : data;
 }
 
-/** Plain HTTP is for this machine only, whose own traffic no network carries. */
+/** Requires HTTPS, except for loopback hosts, whose traffic crosses no network. */
 function checkEncrypted({ protocol, host }: FastifyRequest): void {
   if (protocol !== 'https' && !LOOPBACK.test(host)) throw new HttpProblem('TLS_NEEDED');
 }
@@ -274,7 +274,7 @@ async function orRefusal<Result>(request: FastifyRequest, step: Promise<Result>)
   }
 }
 
-/** Only messages, which the library has written: other fields may hold the answer of the provider. */
+/** Joins the messages of an error and its causes. Other fields are left out, because they may hold the provider's response. */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown';
   return error.cause instanceof Error ? `${error.message}: ${reasonOf(error.cause)}` : error.message;

@@ -2,11 +2,11 @@ import { createHash, hash } from 'node:crypto';
 
 /** What is compared of a key. */
 export interface KeyDigest {
-  /** At the target. */
+  /** This is the key's name at the target. */
   key: Buffer;
   /** Hash of its value. */
   value: string;
-  /** At the target; 0n: none. */
+  /** This is the lease id at the target, or 0n for none. */
   lease: bigint;
 }
 
@@ -19,7 +19,7 @@ export interface RangeHash {
 
 /** A range whose contents differ, with what the other side has in it. */
 export interface UnequalRange {
-  /** Undefined: from the first key. */
+  /** If it is undefined, the range begins at the first key. */
   from: Buffer | undefined;
   end: Buffer | undefined;
   found: KeyDigest[];

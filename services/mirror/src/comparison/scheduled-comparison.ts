@@ -33,7 +33,7 @@ export interface ScheduledComparisonOptions {
   /** Name of the mirror at the target. */
   name: string;
   mapping: KeyMapping;
-  /** The target. */
+  /** This client reaches the target cluster. */
   keys: EtcdKeys;
   source: ComparedSource;
   /** Time from one comparison to the next. */
@@ -158,7 +158,7 @@ export class ScheduledComparison {
     }
   }
 
-  /** A running source has compacted the revision: the checkpoint stays there while the mirror is paused. */
+  /** Warns once that the comparison must wait, because the source has compacted the revision of the checkpoint. */
   #tellWait(revision: number): undefined {
     if (this.#isWaitTold) return;
     this.#isWaitTold = true;

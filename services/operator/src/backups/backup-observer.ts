@@ -41,7 +41,7 @@ interface Observed {
   listed?: { atMs: number; mark: string; range: NonNullable<BackupFacts['listed']>['range']; problem?: string };
   /** The mark of a listing that waits, runs or is being retried. */
   listing?: string | undefined;
-  /** Those of the last status that this replica wrote. */
+  /** These are the problems in the last status that this replica wrote. */
   problems?: BackupProblem[] | undefined;
   /** The time of the full after which a proof was asked for. */
   proofAskedFor?: string | undefined;
@@ -231,7 +231,7 @@ export class BackupObserver {
   }
 }
 
-/** What `kubectl wait` can see of a status. */
+/** Summarises the parts of a status that `kubectl wait` can wait for. */
 function outline(status: BackupStatus | undefined): string {
   // A fleet that starts would otherwise write each status once more, when its evidence comes.
   const conditions = (status?.conditions ?? [])

@@ -16,7 +16,7 @@ import type { SecretGrants } from './secret-grants.ts';
 import { allows, storeIdentity, storeNameOf } from './store-of.ts';
 
 const CONCURRENCY_MAX = 8;
-/** Secrets are not watched, so each backup is looked at again: after this time, and in a large fleet three of them a second. */
+/** Secrets are not watched, so each EtcdBackup is resynced after this time. A large fleet is resynced at three per second. */
 const AGAIN_MS_MIN = 30_000;
 const AGAIN_MS_EACH = 333;
 /** A Secret that is applied with its backup may come a moment later, and one of cert-manager some seconds later. */
@@ -45,7 +45,7 @@ export class BackupRegistrar {
     this.#grants = grants;
   }
 
-  /** Undefined until this generation has been looked at. */
+  /** Returns undefined until this generation of the resource has been reconciled. */
   acceptanceOf({ metadata }: EtcdBackup): Acceptance | undefined {
     const found = this.#acceptances.get(keyOf(metadata));
     return found?.uid === metadata.uid && found.generation === metadata.generation ? found : undefined;
@@ -144,7 +144,7 @@ export class BackupRegistrar {
     const { namespace } = backup.metadata;
     const store = this.#allowedStore(backup);
     if (store === undefined) {
-      // One answer for both, so that nobody can find out which stores others have.
+      // A missing store and a forbidden one get the same error, so that tenants cannot discover each other's stores.
       const name = keyOf(storeNameOf(backup, settings.operatorNamespace));
       throw new ConditionError(
         'StoreUnavailable',
@@ -200,10 +200,7 @@ export class BackupRegistrar {
     return isChanged;
   }
 
-  /**
-   * A typing error stops no backup, but the last spec may only go on in a store that still allows it, and with endpoints that are still
-   * allowed. Returns whether it does.
-   */
+  /** Keeps the last valid spec running after an invalid edit, if its store and endpoints are still allowed. Returns whether it was kept. */
   async #keepOrUnregister(backup: EtcdBackup, { reason }: ConditionError): Promise<boolean> {
     const { context, stores } = this.#operator;
     const { namespace } = backup.metadata;
@@ -224,7 +221,10 @@ export class BackupRegistrar {
     return false;
   }
 
-  /** An uploader then stores the last changes and removes the event stream. A backup that is declared again resumes from its repository. */
+  /**
+   * Removes the cluster from the fleet. An uploader then stores the last changes and removes the event stream. A backup that is declared
+   * again resumes from its repository.
+   */
   async #unregister(name: string): Promise<void> {
     const specs = clusterSpecs(this.#operator.context.bus);
     const stored = await specs.get(clusterKey(name));
@@ -235,7 +235,10 @@ export class BackupRegistrar {
   }
 }
 
-/** In another place, the backups so far would be out of reach for tasks and for retention. @throws ConditionError */
+/**
+ * Refuses a changed store location unless an annotation confirms it, because tasks and retention would lose the existing backups.
+ * @throws ConditionError
+ */
 function checkStore({ metadata: { namespace, name, annotations }, status }: EtcdBackup, place: string): void {
   const { store: before = place } = status ?? {};
   if (before === place || annotations?.[NEW_STORE]?.trim() === place) return;

@@ -24,11 +24,13 @@ export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: numb
     lastFullAt: last?.['full']?.ok === true ? timeOf(last['full'].at) : undefined,
     conditions: conditionsOf(findings, { before: backup.status?.conditions, generation, nowMs }),
   };
-  // As the API server returns it, so that both can be compared.
+  // The JSON round trip drops undefined fields, so that the status compares equal to the stored one.
   return JSON.parse(JSON.stringify(status)) as BackupStatus;
 }
 
-/** A place counts once it holds a backup, so a typing error in a new store can be corrected without consent. */
+/**
+ * Returns the location for `status.store`. It is recorded only once it holds a backup, so a typo can be corrected without the annotation.
+ */
 function storeOf({ status }: EtcdBackup, { accepted, listed }: BackupFacts): string | undefined {
   return (listed?.isCurrent === true && listed.range !== undefined ? accepted.store : undefined) ?? status?.store;
 }
@@ -51,7 +53,7 @@ function proofOf(line: ClusterReport | undefined): Finding {
   };
 }
 
-/** Only a listing shows a range: the stored position may lie behind a gap, whose full has not been reported yet. */
+/** Takes the restorable range from a listing of the repository. The stored position may follow a gap whose full is not reported yet. */
 function restorableOf({ listed, line }: BackupFacts): BackupStatus['restorable'] {
   if (listed?.range === undefined || line === undefined) return undefined;
   const { timeline, from, to, fromTime, toTime } = listed.range;
@@ -78,7 +80,7 @@ function lagOf({ line, storedUntilMs }: BackupFacts, nowMs: number): Pick<Backup
   };
 }
 
-/** Coarse, as kubectl shows ages: a status is written whenever this text changes. */
+/** Formats a duration as coarsely as kubectl shows ages, because each change of the text causes a status update. */
 export function durationOf(ms: number): string {
   if (ms > 0 && ms < 1_000) return `${Math.ceil(ms)}ms`;
   if (ms < 10_000) return `${Math.round(ms / 100) / 10}s`;

@@ -43,7 +43,10 @@ export async function checkEndpoints(urls: readonly string[], namespace: string,
   for (const url of urls) await checkHost(new URL(url).hostname, namespace, rules);
 }
 
-/** The resolver of a pod first completes a name by `<own namespace>.svc` and by `svc`, unless it ends with a dot. */
+/**
+ * Refuses a host that the endpoint rules forbid for this namespace. The resolver of a pod first completes a name by `<own namespace>.svc`
+ * and by `svc`, unless it ends with a dot.
+ */
 async function checkHost(host: string, namespace: string, rules: EndpointRules): Promise<void> {
   const refuse = (why: string) => new ConditionError('EndpointNotAllowed', `etcd.endpoints: ${host} ${why}`);
   const namespaces = [...host.matchAll(IN_CLUSTER)].map(([, name]) => name);

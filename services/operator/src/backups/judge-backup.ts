@@ -17,7 +17,7 @@ import { explains, type Repair } from './running-repair.ts';
 /** What the operator knows of a backup. */
 export interface BackupFacts {
   accepted: Finding & { changedAtMs?: number | undefined; store?: string | undefined };
-  /** Absent: the restorers do not know the cluster, or do not answer. */
+  /** It is absent if the restorers do not know the cluster, or do not answer. */
   line?: ClusterReport | undefined;
   /** Why the restorers give no answer. */
   fleetProblem?: string | undefined;
@@ -59,7 +59,7 @@ export interface BackupProblem {
 interface Judgement {
   ready: Finding;
   healthy: Finding;
-  /** Those that no task explains. Absent: unknown. */
+  /** Lists the problems that no running task explains. It is absent if they are unknown. */
   problems?: BackupProblem[];
 }
 
@@ -126,7 +126,7 @@ function obstacleOf({ accepted, fleetProblem }: BackupFacts): Finding | undefine
     : { status: 'Unknown', reason: 'FleetUnreachable', message: fleetProblem };
 }
 
-/** The states keep their released reasons. The invariants add what only the repository shows. */
+/** Derives the Ready condition. Each cluster state keeps its released reason, and the invariants add what only the repository shows. */
 function verdictOf(
   state: ClusterState,
   problems: readonly HealthProblem[],
@@ -199,7 +199,7 @@ function reasonOf(id: string): string {
   return id.replaceAll(/(?:^|-)(\w)/g, (_, first: string) => first.toUpperCase());
 }
 
-/** A problem is new whenever its alert would be sent again. */
+/** Returns a key for a problem that changes whenever its alert would be sent again. */
 function keyOf(problem: HealthProblem): string {
   const { per = '', extent = '' } = ruleOf(problem);
   const task = problem.id === 'task-fails' ? problem.facts.failure.of : undefined;

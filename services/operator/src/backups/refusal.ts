@@ -1,4 +1,4 @@
-/** Why a resource cannot be put into force. `reason` is that of its condition. */
+/** An error that keeps a resource from taking effect. `reason` becomes the reason of its status condition. */
 export class ConditionError extends Error {
   override readonly name = 'ConditionError';
   readonly reason: string;

@@ -141,7 +141,10 @@ function acceptance(pin: string | undefined, { backup }: RemedyContext): string 
   return pin === undefined ? '' : ` If it was meant: ${taskCommand(backup.metadata, { unpin: { pin } })}.`;
 }
 
-/** Where no member shows its pod, charts mostly name the StatefulSet like the Service. The plan of the task checks that. */
+/**
+ * Returns the command that creates a restore task. The StatefulSet's name is guessed from a pod or else the Service, and the task's plan
+ * checks it.
+ */
 function restoreCommand({ backup, members }: RemedyContext, to?: { timeline: number; revision: number }): string {
   const pod = members.map(podOf).find((name) => name !== undefined);
   const statefulSetName = POD.exec(pod ?? '')?.[1] ?? backup.spec.etcd.service?.name ?? 'STATEFULSET';

@@ -120,12 +120,12 @@ export class SecretGrants {
     }
   }
 
-  /** One that an earlier version has made lacks the owner, and is written again. */
+  /** Checks the owner reference. Objects of earlier versions lack it, and are written again. */
   #isOwned({ metadata: { ownerReferences = [] } }: Granted): boolean {
     return this.#owner === undefined || ownerReferences.some(({ uid }) => uid === this.#owner?.uid);
   }
 
-  /** One write at a time for a place; each writes what is needed when its turn has come. */
+  /** Updates the Role and RoleBinding for one namespace and use. Writes are serialised, and each applies the latest needs. */
   #write(place: string): Promise<void> {
     const grant = this.#grantAt(place);
     const written = grant.writing.then(async () => {
@@ -160,7 +160,7 @@ export class SecretGrants {
   }
 }
 
-/** A served namespace may have been deleted, and an installation without the chart has no owner. */
+/** Ignores a 403 response. A served namespace may have been deleted, and an installation without the chart has no owner. */
 function unlessForbidden(error: unknown): undefined {
   if (isKubernetesError(error, 403)) return undefined;
   throw error;

@@ -11,7 +11,7 @@ import { storeSpecOf } from './store-of.ts';
 
 const CONCURRENCY_MAX = 4;
 const READY_AGAIN_MS = 5 * 60_000;
-/** A failure is looked at again after half its age. */
+/** A failed check is retried after half the time for which it has been failing. */
 const AGAIN_MS_MIN = 2_000;
 const TIMEOUT_MS = 10_000;
 /** No repository has this name, so the answer is empty in a bucket of any size. */

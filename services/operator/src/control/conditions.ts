@@ -49,7 +49,7 @@ export function describeFailure({ code, message, remedy = '' }: Failure): string
   return `${code}: ${oneLine(message).replace(/\.?$/, '.')} ${advice}`.trimEnd();
 }
 
-/** Only our own messages and those of the API server: others may quote a secret. */
+/** Describes an error for a condition. Only our own messages and those of the API server are shown, because others may quote a secret. */
 export function describeThrown(error: unknown): string {
   return isKubernetesError(error) ? error.message : describeFailure(failureOf(error));
 }

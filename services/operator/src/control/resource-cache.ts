@@ -10,7 +10,10 @@ const RESTART_MS = 2_000;
 export class ResourceCache<One extends Resource<unknown, unknown>> {
   readonly #kind: Kind;
   readonly #tools: LoopTools;
-  /** By namespace; undefined stands for all. The library's type of an object has dates where JSON has texts. */
+  /**
+   * There is one informer per namespace, or one for all under `undefined`. They are untyped, because the library expects Date where JSON
+   * has text.
+   */
   readonly #informers: Map<string | undefined, ListWatch<never>>;
 
   constructor(kind: Kind, namespaces: readonly (string | undefined)[], tools: LoopTools) {
@@ -44,7 +47,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
       void clock.sleep(RESTART_MS, signal).then(begin, () => undefined);
     };
     informer.on('error', restart);
-    // They are larger than the rest, and nothing here reads them.
+    // `managedFields` is dropped, because it is larger than the rest of a resource and is never read.
     informer.on(
       'change',
       (one: { metadata: { managedFields?: unknown } }) => void (one.metadata.managedFields = undefined),
@@ -77,7 +80,7 @@ export class ResourceCache<One extends Resource<unknown, unknown>> {
     for (const informer of this.#informers.values()) informer.on('delete', listener);
   }
 
-  /** As `follow`, without changes of the status or of labels. */
+  /** Works like `follow`, but ignores updates that keep `metadata.generation`, such as those of the status or labels. */
   followSpecs(listener: (resource: One) => void): void {
     const generations = new Map<string, number | undefined>();
     this.follow((one) => {

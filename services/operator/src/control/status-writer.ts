@@ -7,7 +7,7 @@ import type { LoopTools } from './loop-tools.ts';
 const PAUSE_MS = 250;
 const IDLE_MS = 100;
 
-/** In the order in which they are served. */
+/** Status updates are written in this order of priority. */
 const URGENCIES = ['task', 'condition', 'figures'] as const;
 export type Urgency = (typeof URGENCIES)[number];
 
@@ -16,7 +16,7 @@ interface Waiting {
   abandon?: () => void;
 }
 
-/** The one way by which statuses reach the API server. */
+/** Queues all status updates for the API server by their urgency. */
 export class StatusWriter {
   readonly #tools: LoopTools;
   readonly #waiting: Record<Urgency, Map<string | symbol, Waiting>> = {

@@ -4,7 +4,7 @@ import type { LoopTools } from './loop-tools.ts';
 const RETRY = { delayMs: 500, delayMsMax: 30_000 };
 
 export interface WorkQueueOptions extends Pick<LoopTools, 'logger' | 'signal'> {
-  /** What the keys name, for the log. */
+  /** The log uses this word for the kind of thing that the keys name. */
   of: string;
   concurrencyMax: number;
   /** Returns the time after which the key is due again, if it is. A failure is retried after growing pauses. */

@@ -58,7 +58,7 @@ function structuralSchema(schema: z.ZodType): object {
     override: ({ jsonSchema }) => {
       // The API server knows the format, and zod's pattern for it fills a screen.
       if (jsonSchema.format === 'date-time') delete jsonSchema.pattern;
-      // `textMatching` has made a rule of it.
+      // `textMatching` has turned the pattern into a CEL rule.
       if ('x-kubernetes-validations' in jsonSchema) delete jsonSchema.pattern;
       // The API server drops an empty map. The file would then differ from the stored definition, which Helm 4 takes for a conflict.
       if (Object.keys(jsonSchema.properties ?? {}).length === 0) delete jsonSchema.properties;

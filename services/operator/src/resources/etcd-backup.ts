@@ -21,7 +21,7 @@ import {
   type Resource,
 } from './fields.ts';
 
-/** The annotation that lets a backup go on in another place than `status.store`. Its value is the new place. */
+/** This annotation allows backups to move away from `status.store`. Its value is the new location. */
 export const NEW_STORE = `${GROUP}/new-store`;
 
 const scheduleSchema = textMatching(

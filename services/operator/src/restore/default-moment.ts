@@ -1,7 +1,7 @@
 import type { ListAnswer } from '@etcd-ops/bus';
 import type { Moment } from '../resources/etcd-task.ts';
 
-/** An etcd that began anew longer ago than this has probably been kept on purpose. */
+/** An etcd that restarted empty longer ago than this has probably been kept on purpose. */
 const ACCIDENT_MS_MAX = 86_400_000;
 
 export interface DefaultMoment {

@@ -19,7 +19,7 @@ export class MemberPods {
     this.#names = members.map(({ pod }) => pod);
   }
 
-  /** A pod exists until its kubelet has seen its containers end. */
+  /** Returns the pods that exist. A pod exists until its kubelet has seen its containers end. */
   async existing(): Promise<Pod[]> {
     const pods = await Promise.all(this.#names.map((name) => this.#api.get<Pod>(`${this.#path}/${name}`)));
     return pods.filter((pod) => pod !== undefined);

@@ -51,7 +51,7 @@ export async function serveRepositories(options: ServerOptions): Promise<AsyncDi
   };
 }
 
-/** The first replica makes it; the other one is refused, and reads it at its next attempt. */
+/** Reads or creates the TLS certificate that all replicas share. A replica that loses the race reads it at its next attempt. */
 async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ certificate: string; key: string }> {
   const { operatorNamespace: namespace } = settings;
   const { values } = (await readSecret(api, { namespace, name: TLS_SECRET })) ?? {};
@@ -67,7 +67,10 @@ async function sharedCertificate({ api, settings }: ServerOptions): Promise<{ ce
 
 type Admit = (task: { namespace: string; name: string }, token: string) => Promise<ClusterSpec | undefined>;
 
-/** A token opens the repository of its task's backup, which is in the same namespace, and only while that task probes or fills. */
+/**
+ * Returns the check of a Job's token. A token grants access to the repository of its task's EtcdBackup, and only in the steps Probe and
+ * Fill.
+ */
 function admitter({ api, context }: ServerOptions): Admit {
   const admitted = new Map<string, ClusterSpec>();
   const hashOf = (token: string | Buffer): Buffer => createHash('sha256').update(token).digest();
@@ -117,7 +120,7 @@ async function answer(
   const closed = new AbortController();
   response.once('close', () => closed.abort());
   const parts = partsOf(store, call === 'list', searchParams, closed.signal);
-  // Before the status is sent, so that a missing object is reported as such.
+  // The first part is read before the HTTP status is sent, so that a missing object is reported as such.
   const first = await parts.next();
   if (first.done === true) return void response.end();
   response.write(first.value);

@@ -20,7 +20,7 @@ export async function accessToOther(run: TaskRun, target: Target): Promise<Clust
   return { ...source, endpoints, ...(tls && usesTls(run, target) && { tls }) };
 }
 
-/** True if the check could not sign in to that StatefulSet unless the certificates of the task's backup fit it. */
+/** Returns whether the target uses TLS and has no EtcdBackup of its own to take certificates from. */
 export async function lacksCertificates(run: TaskRun, target: Target): Promise<boolean> {
   return usesTls(run, target) && (await ownCluster(run, target)) === undefined;
 }
@@ -38,7 +38,10 @@ function usesTls(run: TaskRun, target: Target): boolean {
   return clientUrl(run, target, target.members[0]!.pod)?.protocol === 'https:';
 }
 
-/** A certificate names the advertised host. That is used only if it is the pod's own name, because a tenant can advertise any host. */
+/**
+ * Returns the client URLs of the pods. TLS needs the advertised host, which is used only if it is the pod's own name, because a tenant can
+ * advertise any host.
+ */
 function podEndpoints(run: TaskRun, target: Target): string[] {
   const { metadata: set, spec } = target.set;
   return target.pods.flatMap(({ metadata: { name }, status: { podIP } = {} }) => {

@@ -15,7 +15,7 @@ import { corePath, type Pod, type StatefulSet } from './stateful-set.ts';
 type Step = JobSettings['jobStep'];
 
 const TASK_LABEL = `${GROUP}/task`;
-/** Also ends a Job whose pod never starts, while etcd is stopped. */
+/** These deadlines also end a Job whose pod never starts, which would keep etcd stopped. */
 const JOB_SECONDS_MAX = { probe: 1_800, fill: 2 * 3_600, swap: 600, join: 600 };
 const ATTEMPTS = { probe: 1, fill: 3, swap: 3, join: 3 };
 const RESOURCES = { requests: { cpu: '100m', memory: '128Mi' }, limits: { cpu: '2', memory: '1Gi' } };
@@ -107,7 +107,7 @@ export class VolumeJobs {
     for (const index of this.#members.keys()) await this.remove(this.#nameOf(step, index));
   }
 
-  /** Their pods go with them: a finished pod would keep its claim from being deleted. */
+  /** Deletes all Jobs with their pods and their Secret. A finished pod would keep its claim from being deleted. */
   async removeAll(): Promise<void> {
     for (const step of ['probe', 'fill', 'swap'] as const) await this.removeStep(step);
     await this.#run.operator.api.delete(this.#accessPath);

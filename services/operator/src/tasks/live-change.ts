@@ -120,7 +120,10 @@ async function ask(run: TaskRun, change: LiveChange, approved: string | undefine
   }
 }
 
-/** A restorer goes on writing when the operator ends, and records the outcome in the audit trail. */
+/**
+ * Finishes the task if its result is already recorded. A restorer goes on writing when the operator ends, and records the outcome in the
+ * audit trail.
+ */
 async function finishIfRecorded(run: TaskRun, { kind }: LiveChange): Promise<boolean> {
   const last = await lastResult(run.operator.context.ops, doneSubject(kind, run.cluster().name));
   if (last?.ok !== true || last.summary['user'] !== userOf(run)) return false;

@@ -40,7 +40,7 @@ export async function fetchPin(run: TaskRun, wanted: string): Promise<PinRecord>
   throw new TaskFailure(`The EtcdBackup ${run.task.spec.backupName} has no pin ${wanted}. ${known}`);
 }
 
-/** As `planMoment`, for a task that means the present also after a loss, where the restorers ask for a timeline. */
+/** Works like `planMoment`, but picks the newest timeline if the restorers demand one after a data loss. */
 export async function planDespiteLoss(run: TaskRun, request: MomentFields): Promise<PlanAnswer> {
   try {
     return await planMoment(run, request);
@@ -56,8 +56,7 @@ export async function planMoment(run: TaskRun, request: Omit<PlanRequest, 'clust
 }
 
 /**
- * Has the captured changes that wait in NATS stored now, so that the newest moment in the store is the present. Returns false if that did
- * not happen in time: a task goes on with what is stored, and says so.
+ * Flushes the captured changes from NATS to the store. Returns false on a timeout, after which the task uses what is stored and says so.
  */
 export async function storeWaitingChanges(run: TaskRun): Promise<boolean> {
   const { context, signal } = run.operator;

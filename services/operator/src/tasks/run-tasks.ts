@@ -29,7 +29,7 @@ import { UNDELETE } from './undelete-task.ts';
 import { advanceUnpin } from './unpin-task.ts';
 
 const CONCURRENCY_MAX = 16;
-/** A task that waits is looked at again after a tenth of its age. */
+/** A waiting task is requeued after a tenth of its age. */
 const WAIT_MS_MIN = 1_000;
 const WAIT_MS_MAX = 15_000;
 /** A timer of Node.js fires at once for more than 24 days. */
@@ -80,7 +80,7 @@ export async function runTasks(
   };
 
   const work = async (key: string): Promise<number | undefined> => {
-    // Not from the cache, which may not show the last step yet.
+    // The task is read from the API server, because the informer's cache may lack its last step.
     const task = await api.get<EtcdTask>(pathOf(TASKS, splitResourceKey(key)));
     let run: TaskRun | undefined;
     try {
@@ -152,7 +152,7 @@ async function advance(run: TaskRun): Promise<number | undefined> {
   }
   if (!isFinished(run.task) && (!isDeleted || run.status.phase === 'Running')) {
     try {
-      // A running task knows best where it can stop.
+      // A running task handles its own cancellation, because only some steps can stop safely.
       if (run.status.phase !== 'Running' && run.cancellation !== undefined) {
         const waited = run.status.phase === 'AwaitingApproval' ? 'Its plan was not carried out.' : run.status.message;
         throw new TaskFailure(`${run.cancellation} ${waited ?? ''}`.trim());

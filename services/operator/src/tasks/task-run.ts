@@ -40,7 +40,7 @@ export class TaskWaits extends Error {
   override readonly name = 'TaskWaits';
 }
 
-/** Does the next step of a task. Returns the time after which to go on; undefined when only a change of the task can. */
+/** Runs the next step of a task. Returns the delay until it is requeued, or undefined to wait for a change of the task. */
 export type Advance = (run: TaskRun) => Promise<number | undefined>;
 
 export function typeOf({ spec }: EtcdTask): TaskType {

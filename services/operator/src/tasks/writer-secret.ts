@@ -37,7 +37,7 @@ export async function withWriterSecret<Result>(run: TaskRun, use: () => Promise<
     const shouldRetry = (error: unknown): boolean => isEtcdOpsError(error, 'SECRET_UNREADABLE');
     return await retry(use, { ...PERMISSION, shouldRetry, signal: operator.signal });
   } finally {
-    // What cannot be removed now goes with the task, which owns it.
+    // If this fails, Kubernetes deletes the objects together with the task that owns them.
     await Promise.allSettled([operator.api.delete(path), access.withdraw()]);
     LENT.delete(cluster.name);
   }

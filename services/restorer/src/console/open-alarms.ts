@@ -16,7 +16,7 @@ interface PinReading {
   released: ReadonlySet<string>;
 }
 
-/** The alarms that still need a person. One ends when its keys are back, after a day, or with its pin: then the deletion was meant. */
+/** Tracks the open deletion alarms. An alarm ends when its keys are back, after a day, or when a user releases its pin. */
 export class OpenAlarms {
   readonly #pinsOf: (cluster: string) => Promise<readonly string[]>;
   readonly #readings = new Map<string, PinReading>();
@@ -62,7 +62,7 @@ export class OpenAlarms {
     return alarms.filter(({ pin }) => pin === undefined || released?.has(pin) !== true);
   }
 
-  /** A pin is stored before its alarm, so the store has every pin of these alarms that nobody released. */
+  /** Finds the alarms whose pins were released. A pin is stored before its alarm, so a missing one cannot still be on its way. */
   async #readPins(cluster: string, alarms: readonly DeletionAlarm[], nowMs: number): Promise<void> {
     const reading: PinReading = { atMs: nowMs, released: this.#readings.get(cluster)?.released ?? new Set() };
     this.#readings.set(cluster, reading);

@@ -102,7 +102,10 @@ export class RepositoryReader implements RepositorySource {
     return found;
   }
 
-  /** That state may last for months, so it must not cost a whole reading each minute. */
+  /**
+   * Returns whether the repository is only waiting for its first proof. That may last for months, so it must not cause a complete read each
+   * minute.
+   */
   async #awaitsOnlyProof(
     spec: ClusterSpec,
     { problems, at }: RepositoryReading,

@@ -99,7 +99,7 @@ export class RepositoryReadings {
       .filter(({ cluster }) => which === true || cluster === which)
       .slice(0, CONFIRM.clusters);
     const probe = async (line: ClusterReport): Promise<void> => {
-      // What runs already may have listed the store before this request.
+      // A reading in progress may have listed the store before this request, so a new one follows it.
       await this.#of(line).running;
       await this.#run(line, 'probe', nowMs);
     };

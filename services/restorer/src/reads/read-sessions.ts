@@ -118,7 +118,7 @@ export class ReadSessions implements AsyncDisposable {
   }
 }
 
-/** Undefined when it takes longer. */
+/** Waits for a page, and returns undefined after ANSWER_WITHIN_MS. */
 async function withinAnswerTime(page: Promise<NumberedPage>): Promise<NumberedPage | undefined> {
   const answered = new AbortController();
   const late = systemClock.sleep(ANSWER_WITHIN_MS, answered.signal).then(

@@ -62,7 +62,7 @@ export class ChannelQueue {
     return this.#failure;
   }
 
-  /** It is false during the pause after a failed call. */
+  /** Returns false during the backoff after a failed call. */
   get isReady(): boolean {
     return this.#options.clock.now() >= this.#pausedUntilMs;
   }
@@ -182,7 +182,7 @@ function isPermanent(error: unknown): boolean {
   return error instanceof DeliveryError && !error.isTransient;
 }
 
-/** Four pauses after a rate limit outlast the ten minutes for which DingTalk blocks a robot. */
+/** Returns the backoff after a rate limit. Four such pauses outlast the ten minutes for which DingTalk blocks a robot. */
 function rateLimitPauseMs(error: unknown, attempt: number): number | undefined {
   const limitedMs = error instanceof DeliveryError ? error.limitedMs : undefined;
   return limitedMs === undefined

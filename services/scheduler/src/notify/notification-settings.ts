@@ -49,7 +49,7 @@ export function hasReceiver({ webhook, command }: Notifications): boolean {
   return (webhook ?? command) !== undefined;
 }
 
-/** The first receivers of JSON knew no event `deletion`, so by default an alarm reaches them as a problem. */
+/** Returns the event kinds to send. Older JSON receivers do not know `deletion`, so by default they get an alarm as a problem. */
 export function eventsWanted({ on, webhook }: Notifications): NotifiedEventKind[] {
   const isChat = CHAT_FORMATS.some((name) => name === webhook?.format);
   return on ?? NOTIFIED_EVENTS.filter((kind) => isChat || kind !== 'deletion');

@@ -5,7 +5,7 @@ import { cut } from './chat-messages.ts';
 
 const SUMMARY_BYTES_MAX = 1_024;
 
-/** Other paths of these hosts belong to integrations that have formats of their own. */
+/** Recognises the URL of PagerDuty's Events API v2. Other paths of these hosts belong to integrations that have formats of their own. */
 export function isPagerDuty({ hostname, pathname }: URL): boolean {
   return /^events(?:\.eu)?\.pagerduty\.com$/.test(hostname) && /^\/v2\/enqueue\/?$/.test(pathname);
 }

@@ -259,7 +259,7 @@ function isNewOrWorse(scope: Scope, alert: LoggedAlert | undefined): boolean {
   return alert === undefined || alert.endedAt !== undefined || exceeds(scope, alertScope(alert));
 }
 
-/** A chat shows only the first messages of a call. */
+/** Ranks critical alerts above warnings, and those above resolved alerts, because a chat shows only the first messages of a call. */
 function urgency({ endedAt, severity }: LoggedAlert): number {
   return endedAt === undefined ? 1 + Number(severity === 'critical') : 0;
 }

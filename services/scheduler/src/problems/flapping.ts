@@ -72,7 +72,7 @@ export class FlapDetector {
   }
 }
 
-/** A rolling restart takes one member down after the other, so each member has a series of its own. */
+/** Returns the key under which flapping is counted. Each member has its own, so that a rolling restart does not count as flapping. */
 function seriesName(finding: Finding): string {
   const { cluster, problem } = finding;
   if (OUTAGE_IDS.includes(problem.id)) return causeKey(cluster, 'outage');

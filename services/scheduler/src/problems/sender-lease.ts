@@ -19,7 +19,7 @@ export class SenderLease {
     this.#bus = bus;
   }
 
-  /** It changes each time that this scheduler takes the lease, and is undefined while another one has it. */
+  /** Returns a number that changes each time this scheduler takes the lease, or undefined while it does not hold it. */
   get term(): number | undefined {
     return this.#isHeld ? this.#terms : undefined;
   }

@@ -27,7 +27,7 @@ export interface Accident
   awaitedKeys: string[];
   /** The prefix of its API server. */
   registry?: string;
-  /** What undoes it, if that is no undelete. */
+  /** This command undoes the accident, where `undelete` does not. */
   command?: string[];
   /** The garbage collector did it, after another deletion. */
   isConsequence?: boolean;

@@ -84,7 +84,10 @@ export class DeletionReview {
     this.#times.push({ revision: last, observedMs: Math.max(observedMs, this.#times.at(-1)?.observedMs ?? 0) });
   }
 
-  /** Call it when the delta of the added rows is stored, and before its position is: a task that dies in between does this again. */
+  /**
+   * Reviews a delta for deletions. Call it after the delta is stored and before its position is, so that a crash in between repeats the
+   * review.
+   */
   async review(facts: FinishedDelta['facts']): Promise<void> {
     const { spec, context } = this.#options;
     try {
@@ -170,7 +173,7 @@ export class DeletionReview {
     }
   }
 
-  /** A document of another version counts as none. */
+  /** Reads the stored state of deletion detection. A document that this version cannot decode counts as absent. */
   async #read(): Promise<Stored<DeletionWatch> | undefined> {
     try {
       return await deletionWatches(this.#options.context.bus).get(deletionWatchKey(this.#options.spec.name));

@@ -83,7 +83,7 @@ function unexplained(events: readonly KeyEvent[], { registries, terminating }: E
       if (write === undefined) containers.delete(key);
       else if (write.lifecycle !== undefined) containers.add(key);
     } else if (write === undefined && !isKnown && !isRoutineObject(location, false)) {
-      // The resources of a definition are asked about, because their uids show what went with them in other kinds.
+      // The custom resources of a CRD are read, because their uids identify the dependents that were deleted with them.
       const isContent = containers.has(`${registry}/namespaces/${location.namespace}`);
       if (!isContent) found.push({ folder: location.kindPrefix, events: [event], location });
     }
@@ -155,7 +155,7 @@ async function forgetLiveLeases(
   for (const { write } of writes.values()) if (live.has(write!.lease)) write!.lease = 0n;
 }
 
-/** Returns writes for the keys that were not read, where their neighbours went with a lease. */
+/** Infers leases for the keys that were not read, if the sampled keys of their folder all had one. */
 function likelyExpiries(plain: readonly Unexplained[], writes: ReadonlyMap<KeyEvent, KeyEvent>): KeyEvent[] {
   return [...Map.groupBy(plain, ({ folder }) => folder).values()].flatMap((own) => {
     const read = own.flatMap((one) => leaseOf(one, writes) ?? []);

@@ -314,7 +314,10 @@ function byPrefix(lost: readonly SummaryRemoval[]): Map<string, SummaryRemoval[]
   return found;
 }
 
-/** Of an object: its registry, its kind, and its kind in its namespace. Of a plain key: its folders, or its first word. */
+/**
+ * Returns the prefixes of a removed key. For an object they are its registry, kind and namespace; for a plain key, its folders or first
+ * word.
+ */
 function prefixesOf({ removal: { key, object }, registry }: SummaryRemoval): string[] {
   if (object !== undefined) {
     const { kindPrefix, namespace } = object.location;

@@ -142,7 +142,7 @@ async function readMountedClaims(
   return mounted;
 }
 
-/** A provisioner deletes a volume after its claim, so only one whose claim stays counts. */
+/** Returns the deleted volumes whose claims were still live. It is normal for a provisioner to delete a volume after its claim. */
 async function findBoundVolumes(
   volumes: readonly LossWithObject[],
   { cluster, ignored }: Search,

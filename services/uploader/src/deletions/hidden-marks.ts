@@ -41,7 +41,7 @@ export interface HiddenMarks {
 }
 
 /**
- * An encrypted namespace or definition hides its deletionTimestamp. This recognises the write that set it by what follows.
+ * Infers which write has set the deletionTimestamp of an encrypted namespace or CRD, from the changes that follow it.
  * @param earlier The writes before those of the delta, as the cluster told them.
  */
 export function findHiddenMarks(

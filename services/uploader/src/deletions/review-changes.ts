@@ -48,7 +48,7 @@ export interface ReviewedDelta {
 
 export interface Review {
   watch: DeletionWatch;
-  /** To be stored before `watch`. */
+  /** The summary must be stored before `watch`. */
   summary: ChangeSummary | undefined;
   accidents: Accident[];
   deletions: ListedDeletion[];

@@ -11,7 +11,7 @@ const NODES_MAX = 20;
 const SETTINGS_MAX = 50;
 
 interface Lost {
-  /** Without the content of namespaces and definitions. */
+  /** These removals exclude the content of deleted namespaces and CRDs. */
   removals: readonly SummaryRemoval[];
   vital: readonly VitalLoss[];
   /** They are only searched for if nothing else is worth an alarm. */
@@ -67,7 +67,7 @@ export async function weighAccident(
   };
 }
 
-/** The controller has not begun to empty a namespace when its mark is seen, so its content is read from the cluster. */
+/** Reads a terminating namespace's content from the cluster, because the delta with its deletionTimestamp precedes the removals. */
 async function readContent(
   cluster: ClusterReads,
   { registry, name, revision }: { registry: string; name: string; revision: number },

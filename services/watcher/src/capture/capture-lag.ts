@@ -36,7 +36,7 @@ export class CaptureLag {
     else this.#heads.push({ revision, seenMs: nowMs });
   }
 
-  /** Undefined until something has been captured. */
+  /** Returns the lag at this time, or undefined until something has been captured. */
   at(nowMs: number): ObservedLag | undefined {
     if (this.#captured === undefined) return undefined;
     const [oldest] = this.#heads;

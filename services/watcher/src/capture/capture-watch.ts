@@ -91,7 +91,7 @@ export class CaptureWatch implements WatchSink {
     return this.#end;
   }
 
-  /** Set when this side ended the watch, not etcd. */
+  /** Returns why the watcher itself cancelled the watch, if it did. */
   get givenUp(): CancelReason | undefined {
     return this.#givenUp;
   }

@@ -96,7 +96,7 @@ export class FrameGatherer implements RevisionTarget {
     for (let row = 0; row < whole; row++) this.#builder.appendEncoded(block.key(row), block.value(row));
   }
 
-  /** The end of one response: complete revisions may be sent. */
+  /** Marks the end of a watch response, after which complete revisions may be sent. */
   endBatch(): void {
     if (this.#last !== 0) this.#observedMs = this.#now();
     // Never pauses while only part of a revision has arrived: its rest must come before anything can be sent.

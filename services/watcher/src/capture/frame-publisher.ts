@@ -15,7 +15,7 @@ import { LINGER_MS_DEFAULT } from '../settings.ts';
 const BURST_FRAMES = 200;
 const BUSY_LINGER_MS = 50;
 
-/** Fewer frames take less CPU of watcher, NATS and uploader. An interval that was set below the default stays short. */
+/** Returns how long to batch rows under load, because fewer frames cost less CPU. A linger time below the default stays short. */
 export function busyLingerOf(lingerMs: number): number {
   return lingerMs < LINGER_MS_DEFAULT ? 4 * lingerMs : BUSY_LINGER_MS;
 }

@@ -36,7 +36,7 @@ export class OverlapCheck {
   #outcome: OverlapOutcome | undefined;
   #seen: RevisionMark | null = null;
 
-  /** `recorded`: the RevisionDigest recorded for the anchor, plain or sealed; null when there is none. */
+  /** `recorded` is the plain or sealed RevisionDigest of the anchor, or null if there is none. */
   constructor(anchor: Revision, recorded: string | null) {
     this.anchor = anchor;
     this.#recorded = recorded;
@@ -70,7 +70,7 @@ export class OverlapCheck {
     return true;
   }
 
-  /** The end of one response. `complete`: the last revision in it is complete. */
+  /** Marks the end of a watch response. `complete` tells whether its last revision is complete. */
   endBatch(complete: boolean): void {
     if (this.#outcome === undefined && complete && this.#digest.rowCount > 0) this.#settle();
   }

@@ -27,7 +27,7 @@ export class RevisionAssembler {
   /** Number of events at or below the last complete revision, which some versions repeat: they are skipped. */
   droppedCount = 0;
 
-  /** `after`: the last revision that was already captured. */
+  /** `after` is the last revision that was already captured. */
   constructor(after: Revision, target: RevisionTarget) {
     this.#last = after;
     this.#target = target;
@@ -37,7 +37,7 @@ export class RevisionAssembler {
     return this.#last;
   }
 
-  /** Set once a revision was skipped: no event is accepted after that. */
+  /** Returns the revisions that the watch has skipped, if any. No event is accepted after that. */
   get hole(): RevisionHole | undefined {
     return this.#hole;
   }
@@ -47,12 +47,12 @@ export class RevisionAssembler {
     this.#target.row(main, this.#sub++, tombstone, value);
   }
 
-  /** The end of one response. */
+  /** Marks the end of a watch response. */
   endBatch(complete: boolean): void {
     if (complete) this.#complete();
   }
 
-  /** The watch ended: rows of an incomplete revision are withdrawn. */
+  /** Withdraws the rows of an incomplete revision when the watch ends. */
   cut(): void {
     if (this.#open !== 0) this.#target.abandon();
     this.#open = 0;

@@ -53,7 +53,7 @@ export class FairShare {
     this.#acquiring.delete(cluster);
   }
 
-  /** Another watcher owns it. */
+  /** Records that another watcher owns the cluster. */
   noteOwnedElsewhere(cluster: string): void {
     this.#skippedSinceMs.delete(cluster);
   }
@@ -68,7 +68,7 @@ export class FairShare {
     this.#owned.delete(cluster);
   }
 
-  /** Call regularly as an owner. After true, the cluster MUST be given up. */
+  /** Returns whether this watcher should release a cluster now. Owners call it regularly, and MUST release theirs if it returns true. */
   mustYield(): boolean {
     const now = this.#monotonicMs();
     const surplus = this.#owned.size - this.#limit();

@@ -39,7 +39,7 @@ export class FleetView {
     return this.#lastSeenMs.size;
   }
 
-  /** A new snapshot of the bucket begins. */
+  /** Resets the view for a new snapshot of the bucket. */
   begin(): void {
     this.#owners.clear();
     this.#freeSinceMs.clear();
@@ -107,7 +107,7 @@ export class FleetView {
     return nowMs > expiresMs ? expiresMs : undefined;
   }
 
-  /** How many other watchers precede this one for a free cluster. All that know the same watchers agree. */
+  /** Returns how many watchers precede this one as candidates for a cluster. Watchers with the same view agree on the order. */
   rank(key: string): number {
     return rankOf(key, this.#own, this.#lastSeenMs.keys());
   }

@@ -30,7 +30,7 @@ export class AdaptiveLimit {
   /** Lowest mean latency of a round in this generation. */
   #normalMs = Infinity;
 
-  /** `now`: a monotonic clock. */
+  /** `now` must be a monotonic clock. */
   constructor(max: number, now: () => number = () => performance.now()) {
     this.#max = max;
     this.#now = now;
@@ -41,7 +41,7 @@ export class AdaptiveLimit {
     return Math.max(1, Math.floor(this.#limit));
   }
 
-  /** Pause after an answer with this latency. */
+  /** Returns how long to pause after a response with this latency. */
   delayMs(latencyMs: number): number {
     return this.#limit >= 1 ? 0 : Math.min(PAUSE_MS_MAX, latencyMs * (1 / this.#limit - 1));
   }

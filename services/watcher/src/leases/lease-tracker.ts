@@ -119,7 +119,7 @@ export class LeaseTracker {
     void this.#listAll();
   }
 
-  /** Hot path: a put of this revision names this lease. */
+  /** Records that a put at this revision uses the lease. This is on the hot path. */
   observe(id: bigint, revision: Revision = 0): void {
     const known = this.#known.get(id);
     if (known !== undefined) {
@@ -141,7 +141,7 @@ export class LeaseTracker {
     this.#askNext();
   }
 
-  /** Hot path: a key was deleted, so leases may have ended. */
+  /** Records that a key was deleted, so leases may have ended. This is on the hot path. */
   tombstone(): void {
     this.#tombstonesSeen = true;
     this.#deletions++;

@@ -13,7 +13,7 @@ export class RequestRateLimit {
   #pausedUntilMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `atOnceMax`: maximum number of open requests. `onAgain`: called when requests are allowed again after a refusal. */
+  /** `atOnceMax` limits the requests in flight. `onAgain` is called when requests are allowed again after a refusal. */
   constructor(options: { perSecondMax: number; atOnceMax: number; now: () => number; onAgain: () => void }) {
     const { perSecondMax, atOnceMax, now, onAgain } = options;
     this.#perSecondMax = perSecondMax;

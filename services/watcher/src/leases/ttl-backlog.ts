@@ -20,7 +20,7 @@ export class TtlBacklog {
     this.#published = this.#published.filter(({ sequence }) => sequence > throughSequence);
   }
 
-  /** Published, but not known to be stored. */
+  /** Returns the number of TTLs that are published but not known to be stored. */
   get waiting(): number {
     return this.#published.reduce((sum, { records }) => sum + records, 0);
   }

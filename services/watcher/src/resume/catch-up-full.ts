@@ -73,7 +73,7 @@ export async function catchUpByFull(
   });
 }
 
-/** A busy queue or an unreachable bus must not block the session forever: the next one decides anew. */
+/** Runs the work with a timeout, so that a busy queue or an unreachable NATS cannot block the session for ever. */
 async function withinLimit<T>(
   limitMs: number,
   signal: AbortSignal,

@@ -53,7 +53,7 @@ export function chooseWay(facts: BacklogFacts, limits: CatchUpLimits): CatchUpWa
   return { way: 'snapshot', reason: bytesBehind > limits.segmentsBytesMax ? 'bytes' : 'revisions' };
 }
 
-/** No backlog is larger than the database that holds it. */
+/** Estimates the bytes of the backlog, which cannot exceed the size of the database. */
 export function bytesOfBacklog(
   { revisionsBehind, revisionBytes, dbBytes }: BacklogFacts,
   { revisionBytesGuess }: CatchUpLimits,
@@ -61,7 +61,7 @@ export function bytesOfBacklog(
   return Math.min(Math.max(0, revisionsBehind) * (revisionBytes ?? revisionBytesGuess), dbBytes ?? Infinity);
 }
 
-/** As many segments as fit into memory. */
+/** Chooses as many concurrent segments as fit into the memory limit. */
 function segments(revisionBytes: number, limits: CatchUpLimits): CatchUpWay {
   const segmentBytes = Math.max(1, revisionBytes * limits.segmentRevisions);
   const fitting = Math.floor(limits.segmentsWaitingBytesMax / segmentBytes);

@@ -101,7 +101,7 @@ export class ClusterClaim {
     return this.#claim?.isHeld === true;
   }
 
-  /** etcd answered with this revision. */
+  /** Records the revision that etcd has just reported. */
   noteSeen(headRevision: number): void {
     this.#seenHead = { headRevision };
     this.#seenAtMs = this.#options.context.clock.now();
@@ -228,7 +228,7 @@ export class ClusterClaim {
     }
   }
 
-  /** `isLast`: the fleet stops in good order, and another writer may take over at once. */
+  /** Releases the claim. `isLast` means that the whole fleet is shutting down, so that another writer may take over. */
   async leave({ isLast }: { isLast: boolean }): Promise<void> {
     const claim = this.#claim;
     if (claim?.isHeld !== true) return;
@@ -281,7 +281,10 @@ export class ClusterClaim {
     };
   }
 
-  /** A member that was started with `--force-new-cluster` continues the history, but its list must not replace a majority that still runs. */
+  /**
+   * Updates the recorded member list. A member that was started with `--force-new-cluster` continues the history, but its list must not
+   * replace a majority that still runs.
+   */
   async #reconcileMembers(): Promise<void> {
     const listed = this.#listed;
     if (listed === undefined && this.#hasReadOwnRecord && this.#hasEntered) return;

@@ -20,7 +20,7 @@ export interface StreamTail {
 
 /** Where capture continues, and the facts behind it. */
 export interface CaptureEnd {
-  /** Undefined: nothing was captured yet. */
+  /** It is undefined if nothing was captured yet. */
   resume: ResumePoint | undefined;
   /** The position that the uploader recorded. */
   state: CapturedPoint | undefined;
@@ -48,8 +48,8 @@ export async function findCaptureEnd(tail: StreamTail, tools: Tools): Promise<Ca
 }
 
 /**
- * The common case, with few requests: the stream continues the recorded position, and the repository holds nothing beyond its end, or
- * cannot be read. Undefined in all other cases.
+ * Finds the end of the capture from object names alone, which takes few requests. Returns undefined unless the stream continues the
+ * recorded position, and the repository has nothing newer or cannot be read.
  */
 async function findByNames({ last, beginning, all }: StreamTail, tools: Tools): Promise<CaptureEnd | undefined> {
   const { context, telemetry, memory, signal } = tools;

@@ -99,7 +99,10 @@ async function chooseWayFrom(
   return chooseWay({ ...facts, isCompacted: (await member.readAt(revision)) === 'compacted' }, settings);
 }
 
-/** Where capture continues after a full; undefined when only the watch from L can tell whether the cluster forked. */
+/**
+ * Catches up with a full, and returns where capture continues. Returns undefined if only a watch from the last captured revision can detect
+ * a fork.
+ */
 async function catchUpBySnapshot(
   point: ResumePoint,
   reason: string,
@@ -144,7 +147,7 @@ async function checkBeforeWatch(
   const { clusterId, memberId, revision } = isProof ? known : await member.linearizableRead();
   const identity = resume.clusterId === undefined || resume.clusterId === clusterId ? 'same' : 'other';
   const head = revision >= resume.revision ? 'reached' : 'below';
-  // After the linearizable read, so that the member has applied what it is compared with.
+  // The status is read after the linearizable read, so that the member has applied what it is compared with.
   const status = await member.status().catch((error: unknown) => {
     // etcd 3.5.30 gives its status only to the role root.
     if (isEtcdOpsError(error, 'ETCD_AUTH')) return undefined;

@@ -18,7 +18,7 @@ export interface SessionTools {
   telemetry: CaptureTelemetry;
   memory: CaptureMemory;
   claim: ClusterClaim;
-  /** For work that can wait until other captures are open. */
+  /** Paces work that can wait until other captures have started. */
   later: Pace;
   /** All requests of a session go to one member: a proof about one member says nothing about another. */
   member: EtcdMember;

@@ -49,7 +49,7 @@ export class BackgroundWork {
     this.#running.push(work(this.#stop.signal));
   }
 
-  /** For work that can wait until rows are being captured. */
+  /** Runs work that can wait until rows are being captured. */
   later(work: () => Promise<void>): void {
     const { later, telemetry } = this.#options;
     const { signal } = this.#stop;

@@ -42,7 +42,7 @@ export interface SessionOptions {
   member: EtcdMember;
   /** Header of the linearizable read that chose the member. */
   head: ResponseHeader;
-  /** For work that can wait until other captures are open. */
+  /** Paces work that can wait until other captures have started. */
   later: Pace;
   /** Called when the member does not continue what was captured. Throws to end the session before a new history begins. */
   beforeNewHistory: () => Promise<void>;

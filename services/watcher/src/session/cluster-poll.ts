@@ -80,7 +80,7 @@ export class ClusterPoll {
     if (before !== undefined && before !== this.#fingerprint && !signal.aborted) this.#beginReading();
   }
 
-  /** A frozen member makes a reading slow, so the ticks go on beside it. */
+  /** Starts reading all members in the background, because a frozen member would delay the status polls. */
   #beginReading(): void {
     this.#reading ??= this.#read();
   }
@@ -107,7 +107,7 @@ export class ClusterPoll {
     this.#next = undefined;
   }
 
-  /** The random part spreads the clusters of a watcher that takes over a hundred of them at once. */
+  /** Returns the next due time with jitter, which spreads the polls when a watcher takes over many clusters at once. */
   #after(pauseMs: number): number {
     return this.#options.clock.now() + pauseMs * (1 + Math.random());
   }

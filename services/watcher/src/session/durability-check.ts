@@ -63,7 +63,7 @@ export class DurabilityCheck {
     }
   }
 
-  /** Nothing was captured since a poll that found all of it durable. */
+  /** Returns whether the poll found everything durable, and nothing was captured since. */
   #isAtRest({ durable }: Poll): boolean {
     const { publisher, ttls } = this.#options;
     const { timeline, revision } = publisher.point;
@@ -81,7 +81,7 @@ export class DurabilityCheck {
     return { captured, durable, cut: delta?.value.ok === true ? delta.value.finishedAt : undefined };
   }
 
-  /** NATS may come back without its newest messages, or without any. The next event would show that, but a quiet cluster has none. */
+  /** Checks after a reconnect whether NATS has lost its newest messages. The next event would show that, but an idle cluster has none. */
   async #hasLostTail(): Promise<boolean> {
     const { context, telemetry, writer } = this.#options;
     const { disconnects } = context.bus;

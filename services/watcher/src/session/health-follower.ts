@@ -48,13 +48,13 @@ export class HealthFollower implements Disposable {
     this.#options.metrics.forget(this.#options.spec.name);
   }
 
-  /** Never rejects. */
+  /** Reads the state of all members and publishes it. The promise never rejects. */
   async read(): Promise<Reading> {
     const { spec, context, logger, metrics, members, signal, onDiverged, watched } = this.#options;
     const { clock, etcd, clusters } = context;
     const startedAt = new Date(clock.now()).toISOString();
     try {
-      // These come first, because no member can be asked once they have expired.
+      // Certificates are read first, because no member can be reached once they have expired.
       await this.#readCertificates(this.#own, (access) => certificateEnds(access, signal));
       await using loan = await etcd.borrow(spec, { signal });
       const cluster = await members.read(loan.cluster, signal);
@@ -79,7 +79,9 @@ export class HealthFollower implements Disposable {
     }
   }
 
-  /** The watch of a frozen etcd stays open for a while, so the capture alone would report it late. */
+  /**
+   * Records since when etcd has not answered. The watch of a frozen etcd stays open for a while, so the capture alone would report it late.
+   */
   #noteFailure(error: unknown, at: string): void {
     if (this.#facts === undefined) return;
     const { silentSince = at, problemsSince: _, ...facts } = this.#facts;
@@ -119,7 +121,7 @@ export class HealthFollower implements Disposable {
   }
 }
 
-/** When the members have split, the capture stays with its side: a person chooses the one to keep. */
+/** Returns the endpoints that capture must avoid. In a split brain it stays with its current side, because only the user may choose one. */
 export function divergedEndpoints({ members, facts }: Assessment, watched: string | undefined): string[] {
   const others = facts.sides?.filter((side) => !side.members.some(({ endpoint }) => endpoint === watched));
   const diverged = others?.flatMap((side) => side.members) ?? members.filter(({ sound }) => sound.value === 'no');
