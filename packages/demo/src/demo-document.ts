@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** `demo -o json`. */
+/** Describes the output of `demo -o json`. */
 export const demoSchema = z.object({
   etcdVersion: z.string(),
   seed: z.int(),

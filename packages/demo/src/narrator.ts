@@ -14,7 +14,7 @@ export class Narrator {
     return performance.now() - this.#startedAtMs;
   }
 
-  /** A heading between steps. */
+  /** Prints a heading between steps. */
   chapter(title: LocalizedText): void {
     this.#output.write(`\n${ownText(title)}\n`);
   }

@@ -29,7 +29,7 @@ export class Operator {
     this.#cluster = cluster;
   }
 
-  /** `nats req etcdops.snapshot '{"kind":"full"}'`. */
+  /** Takes a full, like `nats req etcdops.snapshot '{"kind":"full"}'`. */
   async takeFull(): Promise<TaskResult> {
     return await this.#follow('full', async () => {
       for (;;) {
@@ -77,7 +77,7 @@ export class Operator {
     }
   }
 
-  /** `nats req etcdops.restore`. */
+  /** Requests a restore, like `nats req etcdops.restore`. */
   async restore(request: {
     revision?: number;
     dataDir: string;

@@ -47,7 +47,7 @@ export async function askInTurn<Asked, Answer>(
   }
 }
 
-/** Undefined when none of them settles in time. */
+/** Races the promises, and returns undefined if none settles in time. */
 async function firstWithin<Result>(ms: number, promises: readonly Promise<Result>[]): Promise<Result | undefined> {
   if (ms === Infinity) return await Promise.race(promises);
   let timer: NodeJS.Timeout | undefined;

@@ -44,7 +44,7 @@ export async function peerCertificateEnds(
     .map((end) => (end.certificate === 'server' ? { ...end, certificate: 'peer' } : end));
 }
 
-/** Only shakes hands, and without verifying: an expired certificate has to be read, too. */
+/** Reads the expiry dates of the server's certificates. The handshake skips verification, so that expired ones can be read too. */
 async function servedEnds(address: EtcdAddress, material: TlsMaterial, signal: AbortSignal): Promise<CertificateEnd[]> {
   const { endpoint } = address;
   const socket = openTls(address, { material, verify: false });

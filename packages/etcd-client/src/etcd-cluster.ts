@@ -78,7 +78,7 @@ export class EtcdCluster implements AsyncDisposable {
     for (const member of this.#members) member[Symbol.dispose]();
   }
 
-  /** One per endpoint, in the given order. */
+  /** Returns one client per endpoint, in the given order. */
   members(): EtcdMember[] {
     return [...this.#members];
   }

@@ -83,7 +83,7 @@ export class EtcdMember implements Disposable {
   #clusterId: bigint | undefined;
   #clusterKnownFrom = '';
 
-  /** `files`: TLS files shared by the members of one cluster. */
+  /** The members of one cluster share their TLS `files`. */
   constructor(endpoint: string, access: EtcdAccess, files?: TlsFiles) {
     this.endpoint = endpoint;
     this.#access = access;

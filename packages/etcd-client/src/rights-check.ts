@@ -84,7 +84,7 @@ export async function checkRights(member: EtcdMember, options: CallOptions = {})
   return missing;
 }
 
-/** Only a watch shows whether it may read the whole key space. One that starts above every revision costs nothing. */
+/** Checks that the user may watch the whole key space. The watch starts above every revision, so it costs nothing. */
 async function tryWatch(member: EtcdMember, { signal }: CallOptions): Promise<void> {
   let created = false;
   const watch = member.watch({

@@ -55,7 +55,7 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /**
-   * `await using loan = await connections.borrow(spec)`
+   * Lends the shared connection to a cluster. Callers return it with `await using`.
    * @throws EtcdOpsError ETCD_* when no member can be reached; the next call tries again.
    */
   async borrow(spec: ClusterSpec, options: { signal?: AbortSignal } = {}): Promise<EtcdLoan> {
@@ -216,7 +216,7 @@ function warnOnce(logger: Logger): (error: EtcdOpsError) => void {
   };
 }
 
-/** Loaded with the first cluster: a scheduler never connects to etcd, and gRPC takes tens of megabytes. */
+/** Imports the etcd client at its first use, because gRPC takes tens of megabytes and a scheduler never needs it. */
 async function connectLazily(access: EtcdAccess): Promise<EtcdCluster> {
   const client = await import('@etcd-ops/etcd-client');
   return client.EtcdCluster.connect(access);

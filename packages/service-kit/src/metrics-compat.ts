@@ -110,7 +110,7 @@ class CompatPage {
     this.#write(deltaRevisions, 'gauge', 'Revisions in deltas since the newest full.', revisions);
   }
 
-  /** A full also covers the deltas before it. */
+  /** Reports for each kind of snapshot whether etcd has revisions that it lacks. A full also covers the deltas before it. */
   #required(): Sample[] {
     return this.#clusters().flatMap((cluster) => {
       const one = (own: string, labels: LabelMap = {}): number =>
@@ -184,7 +184,7 @@ class CompatPage {
     return this.#source.clusters;
   }
 
-  /** Without a cluster: the total. */
+  /** Builds a sample. It has the label `cluster` only if there are several clusters and it is not their total. */
   #sample(cluster: string | undefined, labels: LabelMap, value: number): Sample {
     const isNamed = cluster !== undefined && this.#clusters().length > 1;
     return { suffix: '', labels: { ...labels, ...(isNamed ? { cluster } : {}) }, value };

@@ -54,7 +54,10 @@ function repositoryId({ name }: ClusterSpec, { description }: ObjectStore): stri
   return `${description}\n${name}`;
 }
 
-/** The record of a timeline also shows that the disk is there, so a deleted full can be replaced. */
+/**
+ * Finds an object whose presence shows that the repository's disk is mounted. A timeline record counts too, so that a deleted full can be
+ * replaced.
+ */
 async function findLastingKey(store: ObjectStore, cluster: string): Promise<string | undefined> {
   let newest: string | undefined;
   for await (const { key } of store.list(clusterPrefix(cluster))) {

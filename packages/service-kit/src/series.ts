@@ -80,7 +80,7 @@ export class Series {
     }
   }
 
-  /** For readers of the registry: everything at once. */
+  /** Returns all samples at once, as readers of the registry expect. */
   async get(): Promise<MetricObjectWithValues<MetricValue<string>>> {
     const { name, help, type } = this;
     const values = [...this.#groups.values()].flatMap((group) =>

@@ -32,7 +32,7 @@ export interface NotedChange {
   moreFields?: number | undefined;
 }
 
-/** `spec.replicas 3 -> 0, by kubectl-edit`; empty when nothing is known. */
+/** Returns a line such as `spec.replicas 3 -> 0, by kubectl-edit`, or an empty one if nothing is known. */
 export function changeLine({ managers = [], fields = [], moreFields = 0 }: NotedChange, language: Language): string {
   const texts = TEXTS[language];
   const valueOf = (text: string | undefined): string => {

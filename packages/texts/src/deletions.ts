@@ -21,7 +21,7 @@ export function accidentInWords(parts: number): LocalizedText {
   return { en: `${formatCount(parts)} deletions in a row`, zh: `接连发生的 ${formatCount(parts)} 次删除` };
 }
 
-/** `namespace shop`, `CRD widgets.example.com`, `400 keys below /config/`. */
+/** Names what was deleted, such as `namespace shop`, `CRD widgets.example.com` or `400 keys below /config/`. */
 export function deletionInWords(deletion: NamedDeletion): LocalizedText {
   const { release, moreDeletions: more } = deletion;
   const { en, zh } = oneInWords(release === undefined ? deletion : { ...deletion, ...release, what: 'release' });

@@ -61,7 +61,7 @@ function lastCell(
   return [first, ...more.map((text) => ({ text, own: false }))];
 }
 
-/** 1234567 -> '1.2 MB'. */
+/** Formats a size in decimal units, so 1234567 becomes `1.2 MB`. */
 export function formatBytes(bytes: number): string {
   const units = ['B', 'kB', 'MB', 'GB', 'TB'];
   let value = bytes;
@@ -82,12 +82,12 @@ export function formatCount(count: number): string {
   return count < 0 ? `-${text}` : text;
 }
 
-/** 1, 'delta' -> '1 delta'; 2, 'delta' -> '2 deltas'. */
+/** Returns a count with its noun, such as `1 delta` or `2 deltas`. */
 export function formatNumberOf(count: number, what: string): string {
   return `${formatCount(count)} ${what}${count === 1 ? '' : 's'}`;
 }
 
-/** 1500 -> '1.5 s'; 12 -> '12 ms'. */
+/** Formats a duration as `12 ms` or `1.5 s`. */
 export function formatDuration(ms: number): string {
   return ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 }

@@ -22,7 +22,7 @@ export function isInFuture(timeMs: number, nowMs: number): boolean {
   return timeMs - nowMs > SKEW_MS_MAX;
 }
 
-/** `34 s ago`, `5 min ago`, `3 h ago`, `2 days ago`; `2 days IN THE FUTURE`. */
+/** Formats an age as `5 min ago`, or as `2 days IN THE FUTURE`. */
 export function formatAgo(iso: string, nowMs: number, language: Language = 'en'): string {
   if (isInFuture(Date.parse(iso), nowMs)) {
     const ahead = formatSpan(Date.parse(iso) - nowMs, language);
@@ -32,7 +32,7 @@ export function formatAgo(iso: string, nowMs: number, language: Language = 'en')
   return { en: `${span} ago`, zh: `${span}前` }[language];
 }
 
-/** `in 34 s`. */
+/** Formats a future time as `in 34 s`. */
 export function formatAhead(iso: string, nowMs: number, language: Language = 'en'): string {
   const span = formatSpan(Date.parse(iso) - nowMs, language);
   return { en: `in ${span}`, zh: `${span}后` }[language];

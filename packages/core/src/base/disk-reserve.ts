@@ -89,7 +89,7 @@ export async function guardReserve<Result>(
   }
 }
 
-/** A property of the host, not of a cluster or command: every store and spool of the process has the same. */
+/** Reads the disk reserve from the environment. It belongs to the host, so all stores and spools of the process share it. */
 function configuredReserve(): number | undefined {
   // oxlint-disable-next-line node/no-process-env -- stores are opened from specs, which travel between hosts
   const text = process.env[RESERVE_VARIABLE]?.trim() ?? '';

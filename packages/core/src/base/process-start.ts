@@ -60,7 +60,7 @@ export function placeOfPids(): string {
 /** A system without /proc has no containers, so all processes of a machine see each other. */
 let placeWithoutProc: string | undefined;
 
-/** Many Macs have the same name, and none has a machine-id. */
+/** Returns the boot session id on macOS, which has no machine-id and often no unique host name. */
 function bootOfMac(): string {
   if (process.platform !== 'darwin') return '';
   const { spawnSync } = process.getBuiltinModule('node:child_process');

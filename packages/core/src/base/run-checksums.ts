@@ -24,7 +24,7 @@ export class RunSummer {
   #sum = 0;
   #filled = 0;
 
-  /** `runBytes`: a power of two; tests use smaller runs. */
+  /** `runBytes` must be a power of two. Tests use smaller runs. */
   constructor(runBytes = RUN_BYTES_MIN) {
     this.#runBytes = runBytes;
   }

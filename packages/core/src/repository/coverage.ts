@@ -42,7 +42,7 @@ export interface Gap {
 export class DeltaCoverage {
   readonly runs: { from: number; to: number }[] = [];
 
-  /** `deltas` by ascending first revision. */
+  /** `deltas` must be sorted by their first revision. */
   constructor(deltas: readonly Pick<DeltaEntry, 'first' | 'last'>[]) {
     for (const { first, last } of deltas) {
       const run = this.runs.at(-1);
@@ -64,7 +64,7 @@ export function chains(timeline: TimelineInventory): Chain[] {
   return timeline.fulls.map((full) => ({ full, from: lowestRevision(full), to: coverage.reachFrom(full.revision) }));
 }
 
-/** C, but at least 1: a full that was never compacted is complete from the first revision on. */
+/** Returns the lowest revision that a full can restore, which is its compaction revision or else 1. */
 export function lowestRevision(full: FullEntry): number {
   return Math.max(full.manifest.compactRevision, 1);
 }

@@ -25,17 +25,17 @@ export interface WitnessKeyFacts {
 
 export type ParsedEvidenceKey = ({ kind: 'proof' } & ProofKeyFacts) | ({ kind: 'witness' } & WitnessKeyFacts);
 
-/** `<cluster>/proof/`: the proofs of all timelines, in one listing. */
+/** Returns `<cluster>/proof/`, under which one listing finds the proofs of all timelines. */
 export function proofPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/proof/`;
 }
 
-/** `<cluster>/witness/`. */
+/** Returns `<cluster>/witness/`. */
 export function witnessPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/witness/`;
 }
 
-/** `<cluster>/proof/t<timeline>-<S>-<ms of the full>-<ms of the proof>-<edge|chain>-<ok|failed|open>.json`. */
+/** Returns `<cluster>/proof/t<timeline>-<S>-<ms of the full>-<ms of the proof>-<edge|chain>-<ok|failed|open>.json`. */
 export function proofKey(facts: ProofKeyFacts): string {
   const name = [
     positionSegment(facts),
@@ -47,7 +47,7 @@ export function proofKey(facts: ProofKeyFacts): string {
   return `${proofPrefix(facts.cluster)}${name}.json`;
 }
 
-/** `<cluster>/witness/t<timeline>-<revision>-<ms when asked>-<member id>.json`. */
+/** Returns `<cluster>/witness/t<timeline>-<revision>-<ms when asked>-<member id>.json`. */
 export function witnessKey(facts: WitnessKeyFacts): string {
   return `${witnessPrefix(facts.cluster)}${positionSegment(facts)}-${digits(facts.askedAtMs, TIME_DIGITS)}-${facts.memberId}.json`;
 }

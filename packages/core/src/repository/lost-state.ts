@@ -123,7 +123,7 @@ function beganAnew(begun: TimelineInventory, { timelines }: Inventory): boolean 
   return isTraced || compactRevision === -1 || 2 * start < end;
 }
 
-/** Each revision takes a raft entry, and only a restore begins the log anew. */
+/** Detects a restore by a raft index below the revision. Each revision takes a raft entry, and only a restore begins the log anew. */
 function wasRestored({ raftIndex, revision }: FullManifest): boolean {
   return raftIndex !== undefined && raftIndex + 1 < revision;
 }

@@ -127,7 +127,7 @@ export function timeNotRestorable(
   });
 }
 
-/** Language-independent: `1-120, 200-340`. */
+/** Formats ranges as `1-120, 200-340`, which needs no translation. */
 function shortRanges(ranges: readonly RestorableRange[]): string {
   return ranges
     .slice(-RANGES_NAMED_MAX)

@@ -64,12 +64,12 @@ export type ParsedKey =
   | RetentionKeyFacts
   | WriterKeyFacts;
 
-/** `<cluster>/`, the folder with everything about one cluster. */
+/** Returns `<cluster>/`, the folder with everything about one cluster. */
 export function clusterPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/`;
 }
 
-/** `<cluster>/t<8 digits>/`. */
+/** Returns `<cluster>/t<8 digits>/`. */
 export function timelinePrefix(cluster: string, timeline: number): string {
   assert(timeline > 0, 'timelines are counted from 1');
   return `${clusterPrefix(cluster)}t${digits(timeline, TIMELINE_DIGITS)}/`;
@@ -83,7 +83,7 @@ export function timelineRecordKey(cluster: string, timeline: number): string {
   return `${timelinePrefix(cluster, timeline)}timeline.json`;
 }
 
-/** `<cluster>/t<timeline>/full/<S 20 digits>-<ms 13 digits>.db[.gz|.zz|.zst][.age]`. */
+/** Returns `<cluster>/t<timeline>/full/<S 20 digits>-<ms 13 digits>.db[.gz|.zz|.zst][.age]`. */
 export function fullKey({ cluster, timeline, revision, createdAtMs, codec, encryption }: FullKeyFacts): string {
   const name = `${digits(revision, REVISION_DIGITS)}-${digits(createdAtMs, TIME_DIGITS)}`;
   return `${timelinePrefix(cluster, timeline)}full/${name}.db${codecSuffix(codec)}${encryptionSuffix(encryption)}`;
@@ -94,7 +94,7 @@ export function manifestKey(key: string): string {
   return `${key}${MANIFEST_SUFFIX}`;
 }
 
-/** `<cluster>/t<timeline>/delta/<first 20 digits>-<last 20 digits>-<ms of the last row 13 digits>.delta[.age]`. */
+/** Returns `<cluster>/t<timeline>/delta/<first 20 digits>-<last 20 digits>-<ms of the last row 13 digits>.delta[.age]`. */
 export function deltaKey({ cluster, timeline, first, last, lastObservedMs, encryption }: DeltaKeyFacts): string {
   assert(first > 0 && first <= last, 'a delta holds at least one revision');
   const name = [
@@ -105,7 +105,7 @@ export function deltaKey({ cluster, timeline, first, last, lastObservedMs, encry
   return `${timelinePrefix(cluster, timeline)}delta/${name}.delta${encryptionSuffix(encryption)}`;
 }
 
-/** `<cluster>/t<timeline>/lease/<revision 20 digits>-<ms 13 digits>-<tag 8 hex>.leases[.age]`. */
+/** Returns `<cluster>/t<timeline>/lease/<revision 20 digits>-<ms 13 digits>-<tag 8 hex>.leases[.age]`. */
 export function leaseObjectKey(facts: LeaseObjectKeyFacts): string {
   const { cluster, timeline, revision, observedMs, tag, encryption } = facts;
   const name = [digits(revision, REVISION_DIGITS), digits(observedMs, TIME_DIGITS), tag].join('-');

@@ -139,7 +139,7 @@ export async function packChunks(
   return { path: target, bytes, sha256: hash.digest('hex'), ...(hasCrc ? { crc32: crc32Hex(sum) } : {}) };
 }
 
-/** Encryption keeps the end of a chunk until the next one has come. */
+/** Copies each chunk, because encryption keeps the end of one until the next has arrived. */
 async function* copiesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   for await (const chunk of chunks) yield Buffer.from(chunk);
 }

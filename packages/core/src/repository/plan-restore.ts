@@ -112,7 +112,7 @@ function roundDoubts(inventory: Inventory, plan: RestorePlan, { isFixed }: { isF
   return { ...plan, warnings: [...plan.warnings, ...warnings] };
 }
 
-/** `inventory`: includes the objects to avoid. */
+/** Plans from the objects in `usable`. `inventory` also has those that must be avoided. */
 function planOf(
   usable: Inventory,
   target: RestoreTarget,

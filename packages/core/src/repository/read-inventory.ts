@@ -274,7 +274,7 @@ class InventoryBuilder {
     };
   }
 
-  /** Undefined, and recorded, when the object is damaged or was removed since it was listed. */
+  /** Returns undefined for an object that was removed since the listing, or that is damaged. Damage is recorded. */
   async #decoded<T>(key: string, decode: () => Promise<T>): Promise<T | undefined> {
     try {
       return await decode();

@@ -268,7 +268,7 @@ async function readRecord<T extends { cluster: string; timeline: number }>(
   return undefined;
 }
 
-/** For the proofs of one kind, the newest of each full. `entries`: newest first. */
+/** Returns the newest proof of this kind for each full. `entries` must be sorted newest first. */
 export function newestOfEachFull(entries: readonly ProofEntry[], proof: ProofEntry['proof']): ProofEntry[] {
   const newest = new Map<string, ProofEntry>();
   for (const entry of entries) {

@@ -17,7 +17,7 @@ export function retentionRecordId(nowMs: number, random: string): string {
   return `${digits(nowMs, TIME_DIGITS)}-${random}`;
 }
 
-/** `<cluster>/<pin|hold|mark>/<id>.json`. */
+/** Returns `<cluster>/<pin|hold|mark>/<id>.json`. */
 export function retentionRecordKey({ kind, cluster, id }: RetentionKeyFacts): string {
   return `${encodeClusterName(cluster)}/${kind}/${id}.json`;
 }

@@ -21,7 +21,7 @@ export type ParsedSummaryKey = { kind: 'summary'; cluster: string } & SummaryNam
 
 const SUMMARY = /^([^/]+)\/t(\d{8})\/deleted\/(\d{20})-(\d{20})(\.empty)?\.summary(\.age)?$/;
 
-/** `<cluster>/t<timeline>/deleted/<first>-<last>[.empty].summary[.age]`. */
+/** Returns `<cluster>/t<timeline>/deleted/<first>-<last>[.empty].summary[.age]`. */
 export function summaryKey(cluster: string, { timeline, first, last, isEmpty, isEncrypted }: SummaryName): string {
   const folder = `${encodeClusterName(cluster)}/t${digits(timeline, TIMELINE_DIGITS)}/deleted`;
   const range = `${digits(first, REVISION_DIGITS)}-${digits(last, REVISION_DIGITS)}`;

@@ -94,7 +94,7 @@ export interface WriterKeyFacts {
   writer: string;
 }
 
-/** `<cluster>/writer/<16 hex>.json`. */
+/** Returns `<cluster>/writer/<16 hex>.json`. */
 export function writerKey({ cluster, writer }: Omit<WriterKeyFacts, 'kind'>): string {
   return `${writerPrefix(cluster)}${writer}.json`;
 }

@@ -66,7 +66,7 @@ export class ClientLogin implements Disposable {
   }
 }
 
-/** Only etcd's own words: the caller adds the call and the user. */
+/** Returns only etcd's own message, because the caller adds the call and the user. */
 function refusalOf(error: unknown): [status, string] {
   if (!isEtcdOpsError(error, 'ETCD_AUTH')) return [status.UNAVAILABLE, describeError(error)];
   return [status.UNAUTHENTICATED, String(error.facts['etcdSaid'] ?? describeError(error))];

@@ -15,7 +15,7 @@ export interface TlsSocketOptions {
   verify: boolean;
 }
 
-/** Ready at the event `connect`. */
+/** The socket is ready when it emits `connect`. */
 export function openTcp(address: EtcdAddress): Socket {
   if (address.socketPath !== undefined) return connectTcp(address.socketPath);
   return connectTcp({ ...hostAndPort(address), autoSelectFamilyAttemptTimeout: ATTEMPT_TIMEOUT_MS }).setNoDelay(true);

@@ -77,7 +77,7 @@ export class TlsFiles {
     }
   }
 
-  /** Cheap: uses the files' metadata, not their contents. */
+  /** Detects changed files by their metadata, which is cheaper than reading them. */
   #signatureOfFiles(): string {
     const { caFile, certFile, keyFile } = this.#tls;
     const facts = [caFile, certFile, keyFile].map((path) => {

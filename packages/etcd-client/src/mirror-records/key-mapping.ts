@@ -54,7 +54,7 @@ export class KeyMapping {
 }
 
 /**
- * For a prefix that no key has. With a wildcard, it was meant as a pattern.
+ * Refuses a prefix with a wildcard. Call it only if no key has that prefix, which shows that it was meant as a pattern.
  * @throws EtcdOpsError USAGE
  */
 export function refusePattern(prefix: string, flag: string): void {

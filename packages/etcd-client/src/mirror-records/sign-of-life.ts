@@ -28,7 +28,7 @@ export async function readSignsOfLife(keys: EtcdKeys, name: string): Promise<Sig
   return signs;
 }
 
-/** A sign of a later version still shows that its process runs. */
+/** Decodes a heartbeat. One that this version cannot read still shows that its process runs. */
 function decode(value: Buffer): SignOfLife {
   try {
     return signSchema.parse(JSON.parse(value.toString()));

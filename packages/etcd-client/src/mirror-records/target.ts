@@ -59,12 +59,12 @@ export class MirrorTarget {
     this.#options = options;
   }
 
-  /** As of the last `load` or write; undefined: nothing was mirrored yet. */
+  /** Returns the checkpoint of the last `load` or write, or undefined if nothing was mirrored yet. */
   get checkpoint(): Checkpoint | undefined {
     return this.#checkpoint;
   }
 
-  /** As of the last `load`. */
+  /** Returns the cluster id that the last `load` has read. */
   get clusterId(): bigint {
     return this.#clusterId;
   }
@@ -78,7 +78,10 @@ export class MirrorTarget {
     return this.#checkpointRevision;
   }
 
-  /** Last revision of the target between two own checkpoints: it can be a write of another client to the range. 0: none. */
+  /**
+   * Returns the last revision between two of the mirror's checkpoints, or 0 if there is none. It may be another client's write to the
+   * range.
+   */
   get othersRevision(): number {
     return this.#othersRevision;
   }

@@ -102,7 +102,7 @@ export class ByteReader {
     return length;
   }
 
-  /** A view, not a copy. */
+  /** Returns the field's bytes without copying them. */
   view(): Buffer {
     const length = this.length();
     const start = this.position;

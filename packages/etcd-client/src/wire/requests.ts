@@ -82,7 +82,7 @@ export function encodeMoveLeader(targetId: bigint): Buffer {
 /** AlarmRequest with action GET (0) and no member: every alarm. */
 export const ALARM_LIST_REQUEST = EMPTY_REQUEST;
 
-/** `keys`: those need separate rights and can be many. */
+/** The attached keys are requested only with `keys`, because they need separate rights and can be many. */
 export function encodeLeaseTimeToLive(id: bigint, { keys = false } = {}): Buffer {
   return new ByteWriter().integer(1, id).integer(2, keys).finish();
 }

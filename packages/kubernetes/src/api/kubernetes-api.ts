@@ -136,7 +136,7 @@ export class KubernetesApi implements Disposable {
     return await this.#send('PUT', path, object);
   }
 
-  /** A merge patch (RFC 7386). */
+  /** Sends a JSON merge patch (RFC 7386). */
   async patch<T>(path: string, patch: object): Promise<T> {
     return await this.#send('PATCH', path, patch, 'application/merge-patch+json');
   }

@@ -52,7 +52,10 @@ export function timestampOf(timeMs: number): string {
   return new Date(timeMs).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-/** A pod that runs nowhere has none. Source: CheckGracefulDelete in kubernetes/pkg/registry/core/pod/strategy.go. */
+/**
+ * Returns a pod's grace period, which is 0 if it is finished or unscheduled. Source: CheckGracefulDelete in
+ * kubernetes/pkg/registry/core/pod/strategy.go.
+ */
 function graceSecondsOf(pod: JsonObject): number {
   const hasEnded = ['Succeeded', 'Failed'].includes(textIn(fieldAt(pod, 'status', 'phase')));
   if (hasEnded || textIn(fieldAt(pod, 'spec', 'nodeName')) === '') return 0;

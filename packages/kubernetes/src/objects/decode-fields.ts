@@ -124,9 +124,8 @@ function readEntry(bytes: Uint8Array, type: string, place: Place): [name: string
 }
 
 /**
- * Shown under its number, since nothing may be dropped in silence. Zeros of removed fields say nothing, though: Kubernetes writes every
- * field that is no pointer, so all objects that were stored before 1.25 have an empty `clusterName`, which was removed then. In a newer
- * field a zero can be a setting, such as an explicit `false`.
+ * Keeps an unknown protobuf field under its number. Zeros of removed fields are dropped, because Kubernetes writes every field that is not
+ * a pointer, such as the empty `clusterName` before 1.25. In a newer field a zero can be a setting, such as an explicit `false`.
  */
 function keepUnknown(
   object: JsonObject,

@@ -12,7 +12,10 @@ export interface Envelope {
   message: Uint8Array;
 }
 
-/** Undefined for values of another form. @throws EtcdOpsError for damaged ones. */
+/**
+ * Decodes the protobuf envelope of a Kubernetes object, or returns undefined for any other value.
+ * @throws EtcdOpsError for damaged ones.
+ */
 export function readEnvelope(value: Uint8Array): Envelope | undefined {
   if (!MAGIC.every((byte, index) => value[index] === byte)) return undefined;
   const envelope: Envelope = { apiVersion: '', kind: '', message: new Uint8Array() };

@@ -20,7 +20,7 @@ export function parseJson(bytes: Uint8Array): JsonValue {
   return JSON.parse(text, keepExact) as JsonValue;
 }
 
-/** Before anything recursive sees it. */
+/** Refuses deeply nested JSON before recursive code can overflow the stack on it. */
 function checkDepth(bytes: Uint8Array): void {
   let depth = 0;
   let isText = false;

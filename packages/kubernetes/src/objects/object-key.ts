@@ -55,7 +55,7 @@ export function locateIn(key: string, prefixes: readonly string[]): ObjectLocati
   return prefix === undefined ? undefined : locateObject(key, prefix);
 }
 
-/** `deployments/web`, `certificates.cert-manager.io/web`: short, and what kubectl takes. */
+/** Returns a short name that kubectl accepts, such as `deployments/web` or `certificates.cert-manager.io/web`. */
 export function describeLocation({ plural, group, kind, name }: ObjectLocation): string {
   return `${kind === undefined && group !== '' ? `${plural}.${group}` : plural}/${name}`;
 }

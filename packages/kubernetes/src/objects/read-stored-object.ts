@@ -37,7 +37,7 @@ export function readStoredObject(value: Uint8Array): StoredObject {
   }
 }
 
-/** Undefined for values in plain text. */
+/** Reads the header of a value that is encrypted at rest, or returns undefined for a plain one. */
 export function readEncryption(value: Uint8Array): EncryptionAtRest | undefined {
   if (value[0] !== 0x6b || value[3] !== 0x3a) return undefined;
   const head = Buffer.from(value.buffer, value.byteOffset, Math.min(value.length, ENCRYPTION_HEADER_MAX));

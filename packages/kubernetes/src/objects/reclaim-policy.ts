@@ -135,7 +135,7 @@ export function isReleased(volume: JsonObject): boolean {
   return ['Released', 'Failed'].includes(textIn(fieldAt(volume, 'status', 'phase')));
 }
 
-/** A content has no phase: it belongs to the uid that it names. */
+/** A VolumeSnapshotContent has no phase, so it always counts as bound. */
 export function isBound(volume: JsonObject): boolean {
   return namesIn(volume) === OF_SNAPSHOTS || fieldAt(volume, 'status', 'phase') === 'Bound';
 }

@@ -101,7 +101,10 @@ function pullSecretsIn(holder: JsonObject): Named[] {
   return objectsIn(holder['imagePullSecrets']).map((one) => selectedBy(one, 'secrets'));
 }
 
-/** A claim that has a volume needs no provisioner, and the class of a volume that was made by hand often does not exist. */
+/**
+ * Returns a claim's reference to its StorageClass. It is optional once the claim has a volume, because the class of a static volume often
+ * does not exist.
+ */
 function inClaim(claim: JsonObject): Named {
   const { storageClassName: name, volumeName } = objectIn(claim['spec']);
   return { plural: 'storageclasses', name, isOptional: textIn(volumeName) !== '' };

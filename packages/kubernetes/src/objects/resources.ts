@@ -111,7 +111,7 @@ export function pluralsOf(word: string): readonly string[] {
   return short === undefined ? [name, pluralOf(name)] : [short];
 }
 
-/** meta.UnsafeGuessKindToResource of k8s.io/apimachinery. */
+/** Guesses the plural of a kind, as meta.UnsafeGuessKindToResource in k8s.io/apimachinery does. */
 export function pluralOf(kind: string): string {
   if (kind === 'endpoints') return kind;
   if (kind.endsWith('s')) return `${kind}es`;

@@ -64,7 +64,7 @@ function isOfKind(object: ObjectLocation, { plurals, builtIn, group, name }: Kin
   return object.kind === undefined && plurals.includes(object.plural) && (group ?? object.group) === object.group;
 }
 
-/** A built-in kind has one place; a custom one lies below a group that its plural does not tell. */
+/** Returns the key prefixes to scan. A custom kind without a group needs the whole registry, because its keys begin with the group. */
 function prefixesOf(registry: string, kinds: readonly KindMatcher[] | undefined, withNamespaces: boolean): string[] {
   const paths = kinds?.map(({ builtIn, group }) => builtIn?.path ?? (group === '' ? undefined : group));
   if (paths === undefined || paths.includes(undefined)) return [`${registry}/`];

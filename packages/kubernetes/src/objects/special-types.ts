@@ -46,7 +46,7 @@ function textsOf(bytes: Uint8Array): JsonValue {
   return texts;
 }
 
-/** By field number; the last of each counts. */
+/** Reads the fields of a message by their number. If a field is repeated, its last value wins. */
 function scalarsOf(bytes: Uint8Array): Map<number, bigint | Uint8Array> {
   const scanner = new ProtoScanner(bytes);
   const fields = new Map<number, bigint | Uint8Array>();

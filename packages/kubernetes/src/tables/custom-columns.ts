@@ -26,7 +26,7 @@ export function customColumns(version: Fields): [heading: string, column: Column
   });
 }
 
-/** A value of another type than its column is no value. */
+/** Converts a value to a table cell. The cell is empty if the value does not fit the column's type. */
 function cellOf(value: JsonValue | undefined, type: string, nowMs: number | undefined): Cell {
   if (value === undefined || value === null) return null;
   if (type === 'string') return typeof value === 'object' ? formatJson(value) : String(value);

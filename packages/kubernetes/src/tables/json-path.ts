@@ -41,7 +41,7 @@ function withDescendants(value: JsonValue): JsonValue[] {
   return [value, ...childrenOf(value).flatMap(withDescendants)];
 }
 
-/** `[0]`, `[-1]`, `[1:3]`, `[*]`, `['name']`, and several of these with commas. */
+/** Compiles a subscript such as `[0]`, `[-1]`, `[1:3]`, `[*]` or `['name']`, or a comma-separated list of these. */
 function bracketStep(content: string): JsonPath {
   const parts = content.split(',').map((written): JsonPath => {
     const part = written.trim();

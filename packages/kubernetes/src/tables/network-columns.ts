@@ -75,7 +75,7 @@ function addressesOf(subset: Fields): string[] {
   return ports.flatMap((port) => ips.map((ip) => `${ip.includes(':') ? `[${ip}]` : ip}:${port}`));
 }
 
-/** An API server counts rules without a host among the further ones. */
+/** Lists the hosts of an Ingress. As in the API server, "+ N more" also counts rules without a host. */
 function describeHosts(ingress: Fields): string {
   const hosts = ingress.texts('spec.rules', 'host');
   const shown = hosts.filter(Boolean).slice(0, HOSTS_SHOWN_MAX);

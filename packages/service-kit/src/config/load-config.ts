@@ -56,7 +56,7 @@ export function unknownVariables(environment: Environment, schema: z.ZodObject, 
     .map((name) => unknownName(name, known));
 }
 
-/** `deltaPeriodMs` -> `ETCD_OPS_DELTA_PERIOD_MS`. */
+/** Converts a setting such as `deltaPeriodMs` to its variable, `ETCD_OPS_DELTA_PERIOD_MS`. */
 export function environmentName(key: string): string {
   return ENVIRONMENT_PREFIX + key.replaceAll(/([a-z0-9])([A-Z])/g, '$1_$2').toUpperCase();
 }

@@ -174,7 +174,7 @@ function holdsCredentials(): ValueError {
   return new ValueError(said, { isSecret: true });
 }
 
-/** `folder`: the text as written, if a local folder can have that name. */
+/** Builds the error for a server address in place of a bucket. `folder` is the text as written, if it could name a local folder. */
 function notABucket(address: string, folder?: string): ValueError {
   if (/[?#@]/.test(address)) return holdsCredentials();
   const intended = intendedLocation(address);

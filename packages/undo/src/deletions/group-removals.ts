@@ -142,7 +142,7 @@ export class DeletionBuilder {
   }
 }
 
-/** Undefined when the recorded times do not tell. */
+/** Returns whether two revisions are close enough to be one deletion, or undefined if their recorded times are too coarse. */
 function isCloseInTime(earlier: RevisionTime | undefined, later: RevisionTime | undefined): boolean | undefined {
   if (later === undefined || earlier === undefined) return undefined;
   if ((later.earliestMs ?? 0) - earlier.ms > DELETION_GAP_MS) return false;

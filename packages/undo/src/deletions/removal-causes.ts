@@ -33,14 +33,17 @@ export class RemovalCauses {
     return this.#known.get(removal);
   }
 
-  /** A namespace or definition stays until its content is gone. */
+  /** Finds the removal of the namespace or CRD that caused this one. Such a container exists until its content is gone. */
   #containerOf({ object, began }: Removal): Removal | undefined {
     return containerKeys(object!.location, this.#registryPrefixes)
       .flatMap((key) => this.#containers.get(key) ?? [])
       .find((container) => container.began < began && began < (container.ended ?? Infinity));
   }
 
-  /** Helm marks its record first and deletes it last, however long hooks and `--wait` take in between. */
+  /**
+   * Finds the `helm uninstall` that caused this removal. Helm marks its record first and deletes it last, however long hooks and `--wait`
+   * take in between.
+   */
   #uninstallOf({ object, began }: Removal): Removal | undefined {
     const { location, release, fitsAnyRelease = false } = object!;
     return this.#releaseRecords
@@ -51,7 +54,10 @@ export class RemovalCauses {
       );
   }
 
-  /** The garbage collector waits for the last owner. Undelete keeps uids, so an owner's removal counts only within the object's life. */
+  /**
+   * Finds the owner whose removal caused this one. The garbage collector waits for the last owner. Undelete keeps uids, so an owner's
+   * removal counts only within the object's life.
+   */
   #ownerOf({ object, began, created }: Removal): Removal | undefined {
     const owners = object!.ownerUids.map((uid) =>
       this.#owners.get(uid)?.find((owner) => created < owner.began && owner.began < began),

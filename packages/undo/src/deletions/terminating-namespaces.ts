@@ -28,8 +28,8 @@ export async function terminatingNamespaces(path: string, signal?: AbortSignal):
 }
 
 /**
- * The same for a restore that is only planned. Of large backups it reads the newest deltas alone: Kubernetes writes to a namespace while it
- * empties it, so only one that has been stuck for long is missed.
+ * Finds terminating namespaces for a restore that is only planned. For large backups it reads only the newest deltas. Kubernetes updates a
+ * namespace while it empties it, so only one that has been stuck for long is missed.
  * @throws EtcdOpsError IDENTITY_MISSING, DamagedObjectError, STORE_FAILED, CANCELLED.
  */
 export async function terminatingInPlan(

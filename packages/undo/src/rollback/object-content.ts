@@ -42,7 +42,7 @@ export function hasOwnStatus(location: ObjectLocation, definition: StoredObject 
   return places.every((place) => fieldAt(place, 'subresources', 'status') === undefined);
 }
 
-/** They have no status, so an encrypted value can be replaced or removed without the API server's keys. */
+/** Secrets and ConfigMaps have no status, so an encrypted one can be replaced or removed without the API server's keys. */
 export function isPlainData({ kind }: ObjectLocation): boolean {
   return kind === 'Secret' || kind === 'ConfigMap';
 }

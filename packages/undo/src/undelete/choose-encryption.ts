@@ -30,7 +30,10 @@ export function chooseSealing(
   return form === PLAIN ? PLAIN : (saved.decrypted?.key ?? 'as-it-is');
 }
 
-/** The file may be outdated, as one that is kept for its retired key: what the cluster stores counts more than the order of the keys. */
+/**
+ * Chooses the encryption key for a restored object. What the cluster stores wins over the order in the configuration, which may be an old
+ * file that was kept for a retired key.
+ */
 function configuredSealing(
   saved: SavedObject,
   live: LiveForms | undefined,

@@ -65,7 +65,7 @@ export async function* relatedKeys(
   }
 }
 
-/** A workload that returned without its claims would start on empty disks. */
+/** Returns the claims of the selected workloads, which would otherwise be restored onto empty disks. */
 function claimsOfWorkloads(selected: readonly SavedObject[]): Set<string> {
   return new Set(
     selected.flatMap(({ location, stored }) =>

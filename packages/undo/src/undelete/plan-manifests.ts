@@ -105,7 +105,7 @@ function isBareDefaultAccount({ location, stored }: SavedObject): boolean {
   return Object.keys({ ...settings, ...marks }).length === 0;
 }
 
-/** A volume with the policy Delete went with its claim. A claim that names a missing volume would stay Pending for ever. */
+/** Removes `volumeName` from a claim whose volume was deleted with it, because the claim would otherwise stay Pending for ever. */
 function adjustClaim(
   claim: SavedObject,
   manifest: JsonObject,

@@ -157,7 +157,10 @@ function storedForm(one: PortableObject, to: string, nowMs: number): Buffer {
   return jsonValue({ ...manifest, spec: { finalizers: ['kubernetes'] }, status: { phase: 'Active' } });
 }
 
-/** Derived, so that a second run finds the owners that the first has written. Has the form of a UUID of version 8 (RFC 9562). */
+/**
+ * Derives the uid of a copy as a UUID of version 8 (RFC 9562). It is deterministic, so that a second run finds the owners that the first
+ * has written.
+ */
 function uidOfCopy(uid: string, namespace: string): string {
   const digits = createHash('sha256').update(`${uid} ${namespace}`).digest('hex');
   return digits.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5');

@@ -14,7 +14,7 @@ export function snapshotContentKeyOf({
   return name === '' ? undefined : `${kindPrefix.slice(0, -'s/'.length)}contents/${name}`;
 }
 
-/** A content belongs to one uid, so a snapshot that is made from its manifest never gets it back. */
+/** A VolumeSnapshotContent is bound to one uid, so a snapshot that is recreated from its manifest cannot get it back. */
 export function needsItsIdentity(saved: SavedObject): boolean {
   return snapshotContentKeyOf(saved) !== undefined || isErasingContent(saved);
 }

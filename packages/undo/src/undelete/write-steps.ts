@@ -91,7 +91,10 @@ export async function writeSteps(steps: readonly WriteStep[], options: WriteOpti
   }
 }
 
-/** In order, never across a stage, each as large as the pace allows then. A value above the limit gets a transaction of its own. */
+/**
+ * Groups the steps in order into transactions of the size that the pace allows. No batch spans two stages, and an oversized value gets its
+ * own.
+ */
 function* batchesOf(
   steps: readonly WriteStep[],
   pace: Pick<WritePace, 'share'>,

@@ -54,7 +54,7 @@ async function send(path: string, query: Query, body: object | undefined, method
   return answer;
 }
 
-/** A proxy in front of the server refuses with pages of its own. */
+/** Converts a failed response to an error. The body may be the error page of a proxy instead of our JSON. */
 export async function failureOf(answer: Response): Promise<Error> {
   const problem = (await answer.json().catch(() => undefined)) as Partial<Problem> | null | undefined;
   if (typeof problem?.code === 'string' && typeof problem.remedy === 'string') {

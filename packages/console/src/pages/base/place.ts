@@ -101,7 +101,7 @@ function subscribe(listener: () => void): () => void {
   return () => removeEventListener('hashchange', onChange);
 }
 
-/** A page with unsaved text stays until the reader has answered. */
+/** Returns the URL hash to render. A page with unsaved text stays until the user confirms leaving it. */
 function shownHash(): string {
   return unsavedHash() ?? location.hash;
 }

@@ -32,7 +32,7 @@ export function zonedTime(timeMs: number, language: Language): string {
   return `${shortTime(timeMs, language)} ${zoneName(timeMs)}`;
 }
 
-/** `GMT+1`, `UTC`. */
+/** Returns the local time zone, such as `GMT+1` or `UTC`. */
 export function zoneName(timeMs: number): string {
   const minutes = -new Date(timeMs).getTimezoneOffset();
   if (minutes === 0) return 'UTC';
@@ -40,7 +40,7 @@ export function zoneName(timeMs: number): string {
   return `GMT${minutes > 0 ? '+' : '-'}${hours}${rest === 0 ? '' : `:${two(rest)}`}`;
 }
 
-/** `Sunday 20 December, 02:12`. */
+/** Formats a time as `Sunday 20 December, 02:12`. */
 export function longTime(timeMs: number, language: Language): string {
   const options = { weekday: 'long', day: 'numeric', month: 'long' } as const;
   const day = new Date(timeMs).toLocaleDateString(LOCALES[language], options);
@@ -48,20 +48,20 @@ export function longTime(timeMs: number, language: Language): string {
   return { en: `${day}, ${clock}`, zh: `${day} ${clock}` }[language];
 }
 
-/** `02:58`. */
+/** Formats a time as `02:58`. */
 export function clockTime(timeMs: number): string {
   const time = new Date(timeMs);
   return `${two(time.getHours())}:${two(time.getMinutes())}`;
 }
 
-/** `14 Dec`. */
+/** Formats a date as `14 Dec`. */
 export function dayTime(timeMs: number, language: Language): string {
   const time = new Date(timeMs);
   const [day, month] = [time.getDate(), time.getMonth()];
   return { en: `${day} ${MONTHS[month]}`, zh: `${month + 1}月${day}日` }[language];
 }
 
-/** `2026-12-20 02:58:40`, in the reader's zone: the format for input. */
+/** Formats a local time for an input field, as `2026-12-20 02:58:40`. */
 export function typedTime(timeMs: number): string {
   const time = new Date(timeMs);
   const day = [time.getFullYear(), two(time.getMonth() + 1), two(time.getDate())].join('-');

@@ -39,7 +39,7 @@ export function mayLeave(): boolean {
   return true;
 }
 
-/** The text is saved, or must leave the page in any case. */
+/** Stops guarding unsaved text, after it was saved or must be discarded. */
 export function forgetUnsaved(): void {
   unsaved = undefined;
 }

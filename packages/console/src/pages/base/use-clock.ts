@@ -6,7 +6,7 @@ let nowMs = Date.now();
 let timer: ReturnType<typeof setInterval> | undefined;
 const listeners = new Set<() => void>();
 
-/** All ages on the page count on together: one timer, and one rendering a second. */
+/** All ages on the page share one timer, so the page renders once a second. */
 function subscribe(listener: () => void): () => void {
   listeners.add(listener);
   timer ??= setInterval(() => {

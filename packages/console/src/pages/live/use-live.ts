@@ -23,7 +23,7 @@ export function useLive(cluster: string): Repeated<LiveState> {
   return useRepeated(query);
 }
 
-/** What is shown of the running cluster is old now: reads it again. */
+/** Invalidates all cached queries about the running cluster. */
 export function refreshLive(queries: QueryClient): void {
   void queries.invalidateQueries({ predicate: ({ queryKey }) => String(queryKey[0]).startsWith('live') });
 }

@@ -82,7 +82,7 @@ export function useWrites(cluster: string): Writes {
   return { notice, setNotice, error, isBusy, revision, write, wrote, undo };
 }
 
-/** What undoes a write after a reload. The browser must store no value, so it names the revision at which etcd has it. */
+/** Replaces the values of an undo by the revision at which etcd has them, because the browser must not store values. */
 function withoutValues(undo: readonly LiveChange[], writtenAt: number): LiveChange[] {
   return undo.map((change) => (change.put === undefined ? change : { ...change, put: { revision: writtenAt - 1 } }));
 }

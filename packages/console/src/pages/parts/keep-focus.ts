@@ -57,7 +57,7 @@ function partsAround(element: Element): Element[] {
   return parts;
 }
 
-/** A dialog that has opened meanwhile comes first. */
+/** Finds the heading to focus, and prefers that of an open dialog. */
 function headingNear(around: readonly Element[]): HTMLElement | undefined {
   const dialog = document.querySelector<HTMLElement>('dialog[open] h2');
   if (dialog !== null) return dialog;

@@ -63,7 +63,10 @@ export function useHostRestores(cluster: string, members: RestoreOrder, isReady:
   return { order, pools, setPool, plan, begin, begun, again };
 }
 
-/** JSON keeps only the problem of an error. A request that had no answer before the reload will not get one. */
+/**
+ * Rebuilds the errors of restores after a page reload. JSON keeps only the problem of an error. A request that had no answer before the
+ * reload will not get one.
+ */
 function revived(begun: Begun): Begun {
   const starts = begun.starts.map((start): HostStart => {
     if (start.id !== undefined) return start;

@@ -96,7 +96,7 @@ const STEPS_MS = [
 ];
 const MARKS_MAX = 7;
 
-/** Round times in the reader's zone. */
+/** Returns the tick marks of the axis, at round local times. */
 export function marksOf({ fromMs, toMs }: View): number[] {
   const step = STEPS_MS.find((one) => (toMs - fromMs) / one <= MARKS_MAX) ?? STEPS_MS.at(-1)!;
   const zoneMs = new Date(toMs).getTimezoneOffset() * 60_000;

@@ -6,7 +6,7 @@ export function growthOf({ bytes, bytesBefore = bytes }: UsageAmounts): number {
   return bytes - bytesBefore;
 }
 
-/** `+1.2 MB`, `−300 kB`. */
+/** Formats a change of size as `+1.2 MB` or `−300 kB`. */
 export function signedBytes(bytes: number): string {
   return bytes === 0 ? '0' : `${bytes > 0 ? '+' : '−'}${formatBytes(Math.abs(bytes))}`;
 }

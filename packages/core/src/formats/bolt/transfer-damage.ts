@@ -13,8 +13,8 @@ const AGAIN = {
 };
 
 /**
- * Why a file can be no snapshot any more, where it shows at once: it is empty, was cut off, or was copied as text. Undefined for a whole
- * file, with or without the hash that `etcdctl snapshot save` appends, and for everything that was never one. `name`: for the message.
+ * Detects a snapshot that is empty, truncated or was copied as text. Returns undefined for a complete one, with or without the hash of
+ * `etcdctl snapshot save`, and for a file that never was a snapshot. The error calls the file `name`.
  */
 export function transferDamage(path: string, name = path): EtcdOpsError | undefined {
   const { size } = statSync(path);
@@ -49,7 +49,7 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
   }
 }
 
-/** UTF-16, in which each byte of a database became a letter. */
+/** Detects a database that a shell redirection has re-encoded as UTF-16. */
 function isTextOfShell(head: Buffer): boolean {
   return head.length > 64 && head[0] === 0xff && head[1] === 0xfe && head[3] === 0 && head[5] === 0;
 }

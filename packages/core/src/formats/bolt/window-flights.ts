@@ -54,7 +54,7 @@ export class WindowFlights {
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  /** For a reader, or a commit, that cannot wait. */
+  /** Writes all windows in flight synchronously, for a read or commit that cannot wait. */
   landNow(): void {
     for (const flight of this.#flights.keys()) {
       if (this.#landed.has(flight)) continue;

@@ -63,7 +63,7 @@ export class DeltaEncoder {
   #headerCrc = 0;
   #finished = false;
 
-  /** `hashesContent`: keeps `contentSha256` available although a sink takes the bytes. */
+  /** With `hashesContent`, `contentSha256` stays available although a sink takes the bytes. */
   constructor(identity: DeltaIdentity, options: { sink?: DeltaSink; hashesContent?: boolean } = {}) {
     this.#hashesContent = options.hashesContent ?? false;
     this.#sink = options.sink ?? ((part) => void this.#parts.push(part));

@@ -65,7 +65,7 @@ export function readStoreInfo(file: BoltFile): StoreInfo {
 }
 
 /**
- * Only the revisions.
+ * Reads the current revision and the compaction revisions of a database.
  * @throws EtcdOpsError like `readStoreInfo`
  */
 export function readStoreRevisions(file: BoltFile): StoreRevisions {

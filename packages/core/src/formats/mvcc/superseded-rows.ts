@@ -11,7 +11,7 @@ export class SupersededRows {
   #bits = new Uint8Array(1024);
   #marked = 0;
 
-  /** `ordinal`: the row's place among all rows of the file, from 0. */
+  /** `ordinal` is the row's zero-based position among all rows of the file. */
   has(ordinal: number): boolean {
     return (this.#bits[ordinal >>> 3]! & (1 << (ordinal & 7))) !== 0;
   }

@@ -229,7 +229,7 @@ export class RevisionDigest {
   }
 }
 
-/** Not `Buffer.compare`: neighbours differ within a few bytes, and a native call costs ten times that. */
+/** This avoids `Buffer.compare`, because adjacent keys differ within a few bytes and a native call costs ten times as much. */
 function compareRevisions(data: Buffer, left: number, right: number): number {
   return compareBytes(data, left, left + REVISION_KEY_BYTES, data, right, right + REVISION_KEY_BYTES);
 }

@@ -205,7 +205,7 @@ async function compareWithLog(
   }
 }
 
-/** Undefined for a log that this version cannot apply: etcd may be able to. */
+/** Replays the WAL, or returns undefined if this version cannot. That is not damage, because etcd may still be able to. */
 async function replayIfPossible(
   file: BoltFile,
   segments: readonly WalSegment[],

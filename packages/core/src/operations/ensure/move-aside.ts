@@ -40,7 +40,7 @@ async function moveAll(names: readonly string[], from: string, to: string): Prom
   await syncDirectory(from);
 }
 
-/** EBUSY: it is a mount point here. Another device or a refusal: we may not change the parent directory. */
+/** Returns whether a rename failed because the directory is a mount point, or because its parent may not be changed. */
 function isMountPoint(error: unknown): boolean {
   return (
     error instanceof Error &&

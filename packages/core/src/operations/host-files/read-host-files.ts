@@ -190,7 +190,7 @@ function tooMuch(path: Buffer, why: string): Error {
   return refusedFile(shown(path), { problem: 'size', why, remedy });
 }
 
-/** For a path that the user named. */
+/** Builds the error for a path that the user named and that is missing or unreadable. */
 function missingOr(path: Buffer, error: unknown): Error {
   if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unreadable(path, error);
   return refusedFile(shown(path), { problem: 'missing', why: 'it does not exist' });

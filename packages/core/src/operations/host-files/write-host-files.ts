@@ -117,7 +117,7 @@ class Tree {
     this.#keepOwners = keepOwners;
   }
 
-  /** `same`: a file or link with this content. */
+  /** Reports what exists at the file's path. `same` means a file or link with equal content. */
   async find({ path, type, content, target }: HostFile): Promise<'none' | 'same' | 'folder' | 'other'> {
     const parent = await this.#parent(path, false);
     if (parent === undefined) return 'none';

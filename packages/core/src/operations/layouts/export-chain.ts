@@ -149,7 +149,7 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
   return key;
 }
 
-/** Empty callback: the reader at the end of the pipeline gets the error. */
+/** The callback is empty, because the reader at the end of the pipeline gets the error. */
 function told(): void {}
 
 async function exportDeltas(link: ExportLink, options: ExportOptions, report: ExportReport): Promise<void> {

@@ -81,7 +81,7 @@ class ChangedKeys {
     }
   }
 
-  /** One at a time: a list of all would take several times the memory of the keys. */
+  /** Yields the changes one at a time, because a list would take several times the memory of the keys. */
   *list(): Generator<KeyChange, void, undefined> {
     this.#keys.forgetSlots();
     const { doubles, words } = this.#keys;

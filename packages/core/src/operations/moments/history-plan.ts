@@ -38,7 +38,7 @@ export function planHistory(
   return steps;
 }
 
-/** Of the fulls that reach further, the one with the lowest compact revision. */
+/** Returns the full with the most history among those above the reached revision. */
 function nextFull(fulls: readonly FullEntry[], reached: Revision): FullEntry | undefined {
   const further = fulls.filter(({ revision }) => revision > reached);
   return further.toSorted((left, right) => lowestRevision(left) - lowestRevision(right))[0];

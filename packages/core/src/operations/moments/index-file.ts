@@ -151,7 +151,7 @@ export class IndexFile implements Disposable {
     return compareBytes(stored, 0, stored.length, key, 0, key.length) < 0;
   }
 
-  /** A view, valid until the next call. */
+  /** Returns a view of the key, which is valid until the next call. */
   #keyAt(position: number): Buffer {
     const offset = this.#recordsOffset + position * KEY_BYTES;
     const { view } = this.#window(offset);

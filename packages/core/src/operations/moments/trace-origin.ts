@@ -65,7 +65,10 @@ export async function traceOrigin(
   return asRaise(origin, restored, ownShared);
 }
 
-/** An origin in an earlier timeline would say that this timeline began there, so a later restore from there has it as its `source`. */
+/**
+ * Describes a restore within the current timeline. The restored state goes into `source`, because an origin in an earlier timeline would
+ * mean that this one began there.
+ */
 function asRaise(
   { timeline, revision, startsAt, isLowerBound }: Origin,
   restored: RestoredFile,

@@ -71,7 +71,7 @@ export class Keyspace {
     return found;
   }
 
-  /** In the order in which etcd deletes them. */
+  /** Returns the keys of a lease in the order in which etcd deletes them. */
   keysOfLease(lease: bigint): string[] {
     return [...(this.#keysOfLease.get(lease) ?? [])].sort(byBytes);
   }

@@ -13,7 +13,7 @@ export class WantedKeys {
   readonly #spans: KeySpan[] = [];
   #merged: KeySpan[] | undefined;
 
-  /** `withLeases`: for stores with authentication, where the keys of a lease decide who may use it. */
+  /** `withLeases` is for stores with authentication, where the keys of a lease decide who may use it. */
   add(request: RaftRequest | RequestOp, withLeases: boolean): void {
     switch (request.kind) {
       case 'put':

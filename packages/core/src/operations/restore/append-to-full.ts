@@ -10,8 +10,8 @@ import { fetchDeltas } from './fetch-deltas.ts';
 import { bytesOfDeltas, finishRows, settling, syncBehind, type RowsJob, type WrittenRows } from './written-rows.ts';
 
 /**
- * The way of a short chain: the full becomes the database file, and its rows are brought to the plan's revision. Those above it are removed,
- * or those of the deltas are appended at the right edge of the bucket `key`, while the full may still be copied.
+ * Restores a short chain by using the full as the database file. Rows above the plan's revision are removed, or those of the deltas are
+ * appended to the bucket `key`, possibly while the full is still being copied.
  */
 export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
   const { options, settings, phases, path, opened } = job;

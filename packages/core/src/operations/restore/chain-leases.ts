@@ -18,7 +18,7 @@ export class ChainLeases {
   readonly #ofFull: ReadonlyMap<bigint, unknown>;
   #objectsTaken = 0;
 
-  /** `ofFull`: the leases in the full. */
+  /** `ofFull` holds the leases of the full snapshot. */
   constructor(source: Source, ofFull: ReadonlyMap<bigint, unknown>) {
     this.#source = source;
     this.#ofFull = ofFull;

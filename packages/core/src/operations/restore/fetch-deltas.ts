@@ -188,7 +188,7 @@ async function* ofSize(chunks: AsyncIterable<Buffer>, entry: DeltaEntry): AsyncG
   if (bytes !== entry.bytes) throw wrongSize(entry, bytes);
 }
 
-/** `sha256`: hash of its bytes, if it was computed. */
+/** Opens a delta, and checks it against its name and, if `sha256` was computed, against that hash. */
 async function checkedReader(entry: DeltaEntry, source: DeltaSource, sha256: string | undefined): Promise<DeltaReader> {
   const reader = await DeltaReader.open(source);
   const { facts } = reader;

@@ -35,7 +35,7 @@ export class MemberStages {
   }
 
   /**
-   * `request`: the id that `isBeingRestored` looks for.
+   * Creates the staging directories of all members. `request` is the id that `isBeingRestored` looks for.
    * @throws EtcdOpsError TARGET_OCCUPIED
    */
   static async prepare(

@@ -110,7 +110,10 @@ function pointsOf(timeline: TimelineInventory): Point[] {
   return points.sort((left, right) => left.revision - right.revision || left.timeMs - right.timeMs);
 }
 
-/** 0: unknown. The fulls of other tools may result from a compaction; their time is then that of the compaction. */
+/**
+ * Returns when the cluster was observed at this full, or 0 if that is unknown. Another tool's full may carry the time of a later
+ * compaction.
+ */
 function sightMsOf(full: FullEntry): number {
   const isSight = isOfCluster(full) || full.manifest.seenAt !== undefined;
   return isSight ? (seenMsOf(full) ?? 0) : 0;

@@ -63,7 +63,7 @@ export class Claim implements Disposable {
     return [MARKER, beatOf(this.id)];
   }
 
-  /** `note`: the facts of the previous owner, until they have been dealt with. */
+  /** Takes ownership and starts the heartbeat. `note` keeps the previous owner's facts until they have been handled. */
   async take(note?: StageMarker['note']): Promise<void> {
     const beat = join(this.#work, beatOf(this.id));
     await writeFile(beat, '');

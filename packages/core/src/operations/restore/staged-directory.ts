@@ -172,7 +172,7 @@ export class StagedDirectory {
     }
   }
 
-  /** Also undoes `publish`. */
+  /** Removes the staged files, even if they were already published. */
   async discard(): Promise<void> {
     try {
       if (this.#published !== undefined && !(await this.isLost())) {

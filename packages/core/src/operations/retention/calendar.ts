@@ -16,7 +16,7 @@ export class Calendar {
     this.#offsets = timeZone === 'UTC' ? () => 0 : offsetsOf(timeZone);
   }
 
-  /** `timeMs`: milliseconds since the epoch. */
+  /** Returns the sequence number of the calendar period that contains this time. */
   numberOf(timeMs: number, period: CalendarPeriod): number {
     const offsetMs = this.#offsets(timeMs);
     // The hour that a clock shows twice when it is set back counts as two hours, so only the fractional hour of the offset matters.

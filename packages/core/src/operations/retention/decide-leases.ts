@@ -40,7 +40,7 @@ export function decideLeases(timeline: TimelineInventory, context: LeaseContext)
   });
 }
 
-/** Both are sorted by revision: of the deltas that begin at or below an entry, only the farthest end matters. */
+/** Returns the lease objects whose records a delta already contains. Both lists must be sorted by revision. */
 function foldedLeases(leases: readonly LeaseEntry[], deltas: readonly DeltaEntry[]): LeaseEntry[] {
   let next = 0;
   let reach = 0;

@@ -69,7 +69,7 @@ interface Held {
   hosts: ReadonlyMap<string, readonly string[]>;
 }
 
-/** The hosts whose newest files are beside a full, by its key. A host may be down for longer than the policy keeps fulls. */
+/** Maps each full to the hosts whose newest files are stored with it. A host may be down for longer than the policy keeps fulls. */
 function newestHostFiles(fulls: readonly FullEntry[]): Map<string, string[]> {
   const newest = new Map(fulls.flatMap(({ key, hostFiles = [] }) => hostFiles.map(({ host }) => [host, key] as const)));
   const hosts = new Map<string, string[]>();

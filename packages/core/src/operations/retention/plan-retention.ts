@@ -52,7 +52,7 @@ function removed(decided: ReadonlyMap<string, ObjectDecision>, { locked }: Reten
   return [...decided].filter(([, one]) => goes(one)).map(([key]) => key);
 }
 
-/** Every full, by the key of its data, and every delta. */
+/** Decides for every full and delta whether it is kept. The result is indexed by object key. */
 function decideObjects(
   whole: Inventory,
   policy: RetentionPolicy,

@@ -121,7 +121,7 @@ const UNITS: readonly [string, number][] = [
   ['s', 1_000],
 ];
 
-/** 90,000,000 -> `1d1h`. */
+/** Formats a duration such as 90,000,000 ms as `1d1h`. */
 export function describeDuration(durationMs: number): string {
   let rest = durationMs;
   let text = '';

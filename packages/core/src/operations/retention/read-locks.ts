@@ -45,7 +45,7 @@ async function readLock(store: ObjectStore, key: string): Promise<ObjectLock | '
   }
 }
 
-/** Undefined when the protection has ended. */
+/** Describes an object lock, or returns undefined if it has expired. */
 function describeLock({ retainUntilMs, mode, legalHold }: ObjectLock, nowMs: number): string | undefined {
   if (legalHold) return 'under legal hold';
   if (retainUntilMs === undefined || retainUntilMs <= nowMs) return undefined;

@@ -90,7 +90,7 @@ function retryTimes({ marks }: RetentionRecords): Map<string, number> {
   return retry;
 }
 
-/** Undefined when any of the times is: a full is marked completely or not at all. Objects that are already gone do not count. */
+/** Returns the latest time, or undefined if any is missing, because all remaining objects of a full must be marked. */
 function latest(times: readonly (number | undefined)[]): number | undefined {
   let last = 0;
   for (const time of times) {

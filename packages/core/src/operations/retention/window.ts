@@ -93,7 +93,7 @@ function bordersOf(
   return { ...(entry === undefined ? {} : { entry }), ...(before === undefined ? {} : { before }) };
 }
 
-/** Infinity when nothing is in the window. Revisions that are not known to be older may all belong to it. */
+/** Returns the revision at which the window begins, or Infinity if it is empty. Revisions of unknown age count as inside it. */
 function beginOf(entry: Point | undefined, before: Point | undefined): number {
   if (before === undefined) return entry === undefined ? Infinity : 0;
   return Math.min(before.revision, (entry?.delta?.first ?? Infinity) - 1);

@@ -224,7 +224,7 @@ function noteLeases(newest: Map<bigint, LeaseRecord>, records: readonly LeaseRec
   }
 }
 
-/** A lease that was granted again with the same id may correctly have another TTL, so this is a note and not a verdict. */
+/** Counts the leases whose TTL differs from their record. That does not fail a proof, because an id may be reused with another TTL. */
 function differingLeases(file: BoltFile, newest: ReadonlyMap<bigint, LeaseRecord>, revision: number): number {
   let differing = 0;
   for (const [id, { ttlSeconds }] of readLeases(file)) {

@@ -61,7 +61,7 @@ async function listTimeline({ store, full, signal }: ProveStoredEdgeOptions): Pr
   return { fullKeys: fullKeys.toSorted(), deltas };
 }
 
-/** Only manifests show the origin of a full; mostly the first one read is from the cluster. */
+/** Finds the newest full that was taken from the cluster and not derived. Only manifests show that, and usually the first one matches. */
 async function newestOfCluster(
   fullKeys: readonly string[],
   { store, signal }: ProveStoredEdgeOptions,

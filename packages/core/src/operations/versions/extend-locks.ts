@@ -189,7 +189,7 @@ export async function extendLocks(
   return report;
 }
 
-/** What the store shows afterwards counts: a refusal because another process has just locked it for longer is no failure. */
+/** Extends a lock and reads it back. A refusal is not a failure if another process has already locked the object for longer. */
 async function extendOne(
   store: ObjectStore,
   { key, retainUntilMs, mode }: LockChange,

@@ -117,7 +117,7 @@ export async function readProtection(
   }
 }
 
-/** 0 for no lock, or one that has ended. */
+/** Returns when a lock expires, or 0 if there is no active lock. */
 export function endOf(lock: ObjectLock | undefined, nowMs: number): number {
   const untilMs = lock?.retainUntilMs ?? 0;
   return untilMs > nowMs ? untilMs : 0;

@@ -71,7 +71,10 @@ export class CredentialFiles {
     });
   }
 
-  /** These values are sent in a header of HTTP, where any other letter fails the request like a broken network. */
+  /**
+   * Refuses credentials that are not printable ASCII. They go into an HTTP header, where such a character would look like a network
+   * failure.
+   */
   #refuseOddLetters(values: CredentialValues): void {
     for (const name of ['accessKeyID', 'sessionToken', 'securityToken']) {
       const code = /[^\x20-\x7e]/u.exec(values[name] ?? '')?.[0].codePointAt(0);

@@ -28,7 +28,7 @@ export function proxyEnvironment(endpoint: string, env: Environment): Record<str
   return {};
 }
 
-/** A refusal would stop the backups of hosts that have always connected directly. The command prints the notice. */
+/** Publishes a notice that no proxy is used. An error would stop the backups of hosts that have always connected directly. */
 function noteDirect({ host, protocol }: URL, why: LocalizedText): void {
   const variable = protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
   channel('etcd-ops:notice').publish({

@@ -177,7 +177,7 @@ class PastStore implements ObjectStore {
   }
 }
 
-/** Whole seconds, as in the listing of objects. */
+/** Rounds the time down to whole seconds, as a listing of objects does. */
 function infoOf(key: string, { bytes, createdAtMs }: ObjectVersion): ObjectInfo {
   return { key, bytes, modifiedAtMs: Math.floor(createdAtMs / 1000) * 1000 };
 }

@@ -307,7 +307,7 @@ export class GcsBucket implements RemoteBucket {
     return `${this.#path}/o/${encodeURIComponent(key)}`;
   }
 
-  /** A request that names no existing object can only miss its bucket. */
+  /** Throws for a missing bucket, which is the only meaning of a 404 for a request that needs no existing object. */
   #inBucket<Result>(action: string, result: Result | 'no bucket'): Result {
     if (result !== 'no bucket') return result;
     throw this.#connection.http.failure(action, { reason: 'NoSuchBucket', status: 404, detail: 'it was not found' });

@@ -76,7 +76,7 @@ function clip(range: RemoteRange, bytes: number): { start: number; end: number }
   return { start, end: Math.max(start, Math.min(range.to ?? bytes, bytes)) };
 }
 
-/** `bytes 10-29/100` */
+/** Parses a header such as `bytes 10-29/100`. */
 function parseContentRange(text: string | string[] | undefined): { from: number; bytes: number } | undefined {
   const [, from, bytes] = /^bytes (\d+)-\d+\/(\d+)$/.exec(String(text)) ?? [];
   return from === undefined || bytes === undefined ? undefined : { from: Number(from), bytes: Number(bytes) };

@@ -35,7 +35,7 @@ export function detectingTls(inner: RemoteBucket, endpoint: string | undefined):
   });
 }
 
-/** Nothing is sent after the handshake, so the certificate need not be trusted. */
+/** Checks whether the port speaks TLS. Nothing is sent after the handshake, so the certificate need not be trusted. */
 async function shakesHands({ hostname, port }: URL): Promise<boolean> {
   const socket = connect({
     host: hostname.replaceAll(/[[\]]/g, ''),

@@ -84,7 +84,7 @@ function oldestFirst({ key, versions }: KeyHistory): KeyHistory {
   return { key, versions: versions.toReversed().toSorted(order) };
 }
 
-/** A listing that passes for complete although it is not would show a wrong past. */
+/** Builds the error for an inconsistent listing of versions, which would otherwise give a wrong past state of the bucket. */
 function disorder(bucket: RemoteBucket, prefix: string, what: string): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: `Listing the versions below ${prefix} failed at ${bucket.description}: the list ${what}`,

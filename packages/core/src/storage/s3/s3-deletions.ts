@@ -22,7 +22,7 @@ export async function deleteMany(
   return deleteFailuresOf(answer);
 }
 
-/** For servers without support for the checksum that a deletion of several keys requires. */
+/** Deletes a single key, for servers that lack the checksum that a batch deletion requires. */
 export async function deleteOne(
   connection: S3Connection,
   { Bucket, Key }: { Bucket: string; Key: string },

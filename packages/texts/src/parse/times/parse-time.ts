@@ -56,7 +56,7 @@ export function parseTime(typed: string, context: TimeContext): TypedTime {
   return time;
 }
 
-/** `2026-11-20 14:00:00 +08:00 (Asia/Shanghai, 2026-11-20T06:00:00Z)`, or `2026-11-20 06:00:00 UTC`. */
+/** Formats a time as `2026-11-20 14:00:00 +08:00 (Asia/Shanghai, 2026-11-20T06:00:00Z)`, or `2026-11-20 06:00:00 UTC`. */
 export function describeTime({ timeMs, zone }: Pick<TypedTime, 'timeMs' | 'zone'>): string {
   const offsetMs = zone.offsetMs(timeMs);
   if (offsetMs === 0) return `${formatWall(timeMs)} UTC`;

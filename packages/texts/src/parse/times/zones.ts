@@ -171,7 +171,7 @@ export function instantOf(wallMs: number, zone: Zone): number {
   );
 }
 
-/** `2026-11-20 14:00:00`, with milliseconds if there are any. */
+/** Formats a local time as `2026-11-20 14:00:00`, with milliseconds if there are any. */
 export function formatWall(wallMs: number): string {
   return new Date(wallMs)
     .toISOString()
@@ -179,7 +179,7 @@ export function formatWall(wallMs: number): string {
     .replace(/(?:\.000)?Z$/, '');
 }
 
-/** `+08:00`. */
+/** Formats an offset from UTC as `+08:00`. */
 export function formatOffset(offsetMs: number): string {
   return `${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
 }

@@ -7,7 +7,10 @@ import type { DatabaseOutcome } from './keep-history.ts';
 /** etcd refuses a write when its file and the request together reach the quota, and its start alone adds some pages. */
 const FIRST_WRITE_BYTES = 64 * 1024;
 
-/** `compaction`: undefined when the deltas were appended to the full. */
+/**
+ * Reports the size of the restored database, the history that it keeps, and whether it exceeds the quota. `compaction` is undefined if the
+ * deltas were appended to the full.
+ */
 export function outcomeOf(
   bytes: number,
   compaction: Omit<Compaction, 'survivors'> | undefined,
@@ -31,7 +34,7 @@ export function outcomeOf(
   };
 }
 
-/** Says what was dropped that the cluster may still have had, and when etcd would refuse writes. */
+/** Warns if history was dropped that the cluster may still have had, or if etcd would refuse writes because of its quota. */
 export function outcomeWarnings(outcome: DatabaseOutcome): Warning[] {
   const { bytes, quotaBytes = 0, compactRevision: revision, keptBy, dropped, liveBytes = bytes, overQuota } = outcome;
   const warnings: Warning[] = [];
@@ -45,7 +48,7 @@ export function outcomeWarnings(outcome: DatabaseOutcome): Warning[] {
   return [...warnings, new Warning(id, { bytes: overQuota === 'history' ? bytes : liveBytes, ...facts })];
 }
 
-/** A quota with room to grow: the next power of two that is at least half as much again. */
+/** Suggests a quota: the next power of two that is at least 1.5 times the size. */
 function quotaFor(bytes: number): number {
   return 2 ** Math.ceil(Math.log2(bytes * 1.5));
 }

@@ -10,7 +10,7 @@ export function fileBytesMax(entryBytes: number): number {
   return Math.ceil((entryBytes / (1 - DENSE_SLACK_SHARE)) * (1 + TREE_SHARE)) + FIXED_BYTES;
 }
 
-/** What such a tree usually takes: on average a leaf has half of the permitted slack. */
+/** Estimates the usual file size, assuming that a leaf has half of the permitted slack. */
 export function fileBytesExpected(entryBytes: number): number {
   return Math.ceil((entryBytes / (1 - DENSE_SLACK_SHARE / 2)) * (1 + TREE_SHARE / 2));
 }
