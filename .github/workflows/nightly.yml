@@ -28,6 +28,9 @@ jobs:
           - bin/nightly problems
           - bin/nightly admin
           - bin/nightly hosts
+          - bin/nightly first-day
+          - bin/nightly new-hosts
+          - bin/nightly blank-hosts
           - bin/nightly fuzz
           - bin/mutate retention
           - bin/mutate operator mirror selection
@@ -56,6 +59,6 @@ jobs:
           echo /opt/tools/bin >>"$GITHUB_PATH"
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Mount the cgroups of version 1 that systemd uses in the hosts of the drill
-        if: matrix.command == 'bin/nightly hosts'
+        if: startsWith(matrix.command, 'bin/nightly') && (endsWith(matrix.command, 'hosts') || endsWith(matrix.command, 'first-day'))
         run: mount --mkdir -t cgroup -o none,name=systemd cgroup /sys/fs/cgroup/systemd
       - run: ${{ matrix.command }}
