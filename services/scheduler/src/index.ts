@@ -24,7 +24,7 @@ export { eventsWanted, hasReceiver, notificationsSchema, type Notifications } fr
 export { isPagerDuty } from './notify/pagerduty-events.ts';
 export { AmbiguousUrlError, parseUrlFile } from './notify/url-file.ts';
 export { sendTestNotification } from './notify/test-notification.ts';
-export { readAddress, readWebhook } from './notify/webhook.ts';
+export { readAddress, readUrlWarnings, readWebhook } from './notify/webhook.ts';
 export { createSchedulerMetrics } from './metrics.ts';
 export { ChainGrowths, dueBase } from './chain-growth.ts';
 export type { CommandContext } from './notify/wording.ts';

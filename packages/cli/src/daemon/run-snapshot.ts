@@ -6,6 +6,7 @@ import {
   type Metrics,
   type MetricsCompat,
 } from '@etcd-ops/service-kit';
+import { readUrlWarnings } from '@etcd-ops/scheduler';
 import type { NotifyOptions } from '../options/alarm-options.ts';
 import type { WithFilesOptions } from '../options/host-files-options.ts';
 import { type IdentityOptions } from '../options/packing-options.ts';
@@ -89,6 +90,9 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
   const notifications = await notificationsFromOptions(options, ({ message }) =>
     logger.warn({ reason: message }, 'A receiver cannot be called until its file is corrected'),
   );
+  for (const { en: reason } of notifications === undefined ? [] : await readUrlWarnings(notifications)) {
+    logger.warn({ reason }, 'Several lines of a file are read as one URL');
+  }
   const waitsFor = await checkEtcd(cluster);
   if (waitsFor !== undefined) {
     logger.warn({ error: waitsFor }, 'etcd cannot be backed up yet; the daemon starts and retries until it can');

@@ -4,6 +4,7 @@ import { ownText } from '@etcd-ops/texts';
 import {
   eventsWanted,
   hasReceiver,
+  readUrlWarnings,
   schedulerSettings,
   sendTestNotification,
   type Notifications,
@@ -13,6 +14,7 @@ import { noReceiver, notificationsFromOptions } from '../daemon/notifications-fr
 import type { NotifyOptions } from '../options/alarm-options.ts';
 import { cancelOnSignal } from '../output/cancel-on-signal.ts';
 import { emitJson, emitText } from '../output/emit.ts';
+import { say } from '../output/say.ts';
 
 const VARIABLE = 'ETCD_OPS_SCHEDULER_NOTIFICATIONS';
 
@@ -26,6 +28,9 @@ export async function runNotify(options: NotifyCommandOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const settings = await settingsOf(options);
   if (settings === undefined) throw noReceiver();
+  for (const warning of await readUrlWarnings(settings)) {
+    say(warning);
+  }
   const channels = await sendTestNotification(settings, { clock: systemClock, signal: cancel.signal });
   const on = hasReceiver(settings) ? eventsWanted(settings) : [];
   const refused = channels.filter(({ isDelivered }) => !isDelivered);

@@ -106,6 +106,13 @@ export const TASK_EVENTS = {
     'Keep one URL in the file. It is read again for each call.',
     'delivery',
   ],
+  'notify-url-joined': ['warn', 'Several lines of a file are read as one URL', 'Keep one URL on one line.', 'delivery'],
+  'notify-web-page': [
+    'warn',
+    'A receiver answers with a web page',
+    'The call is not repeated. Check that it has arrived, because the page may be that of a proxy or a sign-in.',
+    'delivery',
+  ],
   'heartbeat-failed': ['warn', 'The heartbeat failed', 'It is called again every 30 s.', 'heartbeat'],
   'notify-reopened': [
     'warn',

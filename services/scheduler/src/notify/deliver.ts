@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { Notification } from '@etcd-ops/bus';
-import { processEnvironment, type Clock } from '@etcd-ops/service-kit';
+import { processEnvironment, type Clock, type Logger } from '@etcd-ops/service-kit';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
 import type { Notifications } from './notification-settings.ts';
 import { Webhook } from './webhook.ts';
@@ -8,11 +8,11 @@ import { Webhook } from './webhook.ts';
 export type Channel = (notification: Notification, signal: AbortSignal) => Promise<void>;
 
 /** The configured notification channels. Each throws DeliveryError, or EtcdOpsError CONFIG_INVALID for an unreadable file. */
-export function channelsOf(settings: Notifications, clock: Clock): { name: string; send: Channel }[] {
+export function channelsOf(settings: Notifications, clock: Clock, logger?: Logger): { name: string; send: Channel }[] {
   const { webhook, command, timeoutMs } = settings;
   const channels: { name: string; send: Channel }[] = [];
   if (webhook !== undefined) {
-    const hook = new Webhook(webhook, settings, clock);
+    const hook = new Webhook(webhook, settings, clock, logger);
     channels.push({ name: 'webhook', send: async (notification, signal) => await hook.send(notification, signal) });
   }
   if (command !== undefined) {

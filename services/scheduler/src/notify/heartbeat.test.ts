@@ -40,5 +40,6 @@ test('the heartbeat is a GET every 30 s, and each series of failures is logged o
     expect.stringContaining('answers 404'),
     expect.stringContaining('web page'),
   ]);
+  expect(heartbeat.refusals).toEqual([]);
   expect(lines.join()).not.toContain('s3cret');
 });

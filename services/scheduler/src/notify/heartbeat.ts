@@ -26,6 +26,7 @@ export class Heartbeat {
   readonly #options: HeartbeatOptions;
   #dueMs = -Infinity;
   #isFailing = false;
+  #wasPage = false;
   #refusals: RejectedCalls = [];
 
   constructor(address: Address, options: HeartbeatOptions) {
@@ -48,7 +49,11 @@ export class Heartbeat {
     if (!this.isDue) return;
     this.#dueMs = clock.now() + INTERVAL_MS;
     try {
-      await callHeartbeat(this.#address, timeoutMs, signal);
+      const { isPage } = await callHeartbeat(this.#address, timeoutMs, signal);
+      if (isPage && !this.#wasPage) {
+        logger.warn({ channel: HEARTBEAT_CHANNEL }, 'A receiver answers with a web page');
+      }
+      this.#wasPage = isPage;
       this.#isFailing = false;
       this.#refusals = [];
     } catch (error) {
@@ -66,7 +71,11 @@ export class Heartbeat {
  * Sends a GET, which is all that older versions of Uptime Kuma take (`/api/push/:pushToken` in server/routers/api-router.js).
  * @throws DeliveryError; EtcdOpsError CONFIG_INVALID for an unreadable file.
  */
-export async function callHeartbeat(address: Address, timeoutMs: number, stop: AbortSignal): Promise<void> {
+export async function callHeartbeat(
+  address: Address,
+  timeoutMs: number,
+  stop: AbortSignal,
+): Promise<{ isPage: boolean }> {
   const url = await readAddress(address);
   let response: Response;
   let answer: string;
@@ -82,9 +91,7 @@ export async function callHeartbeat(address: Address, timeoutMs: number, stop: A
       !PERMANENT_STATUSES.includes(response.status),
     );
   }
-  if (isWebPage(answer)) {
-    throw new DeliveryError('The heartbeat address answers with a web page, which is no acknowledgement', false);
-  }
   // Healthchecks answers 200 also for a UUID that it does not know (healthchecks.io/docs/http_api).
   if (answer.startsWith('OK (not found)')) throw new DeliveryError('The heartbeat address names no check', false);
+  return { isPage: isWebPage(answer) };
 }

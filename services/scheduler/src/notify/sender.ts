@@ -10,7 +10,7 @@ export class Sender {
   readonly #queues: ReadonlyMap<string, ChannelQueue>;
   #counter: SchedulerMetrics['notifications'] | undefined;
 
-  constructor(options: QueueOptions, channels = channelsOf(options.settings, options.clock)) {
+  constructor(options: QueueOptions, channels = channelsOf(options.settings, options.clock, options.logger)) {
     this.#options = options;
     this.#queues = new Map(channels.map(({ name, send }) => [name, new ChannelQueue(name, send, options)]));
   }

@@ -33,7 +33,12 @@ export async function sendTestNotification(
   const channels = channelsOf(settings, clock);
   const { heartbeat, timeoutMs } = settings;
   if (heartbeat !== undefined) {
-    channels.push({ name: 'heartbeat', send: () => callHeartbeat(heartbeat, timeoutMs, signal) });
+    const send = async (): Promise<void> => {
+      if ((await callHeartbeat(heartbeat, timeoutMs, signal)).isPage) {
+        throw new DeliveryError('The heartbeat address answers with a web page, which is no acknowledgement', false);
+      }
+    };
+    channels.push({ name: 'heartbeat', send });
   }
   for (const { name: channel, send } of channels) {
     try {

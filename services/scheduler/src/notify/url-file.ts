@@ -1,4 +1,4 @@
-import { EtcdOpsError, plainValue } from '@etcd-ops/core';
+import { EtcdOpsError, type LocalizedText, plainValue } from '@etcd-ops/core';
 
 /** A URL is followed by further text. Versions up to 0.5 joined the two, so a daemon still starts with such a file. */
 export class AmbiguousUrlError extends EtcdOpsError {
@@ -13,15 +13,27 @@ export class AmbiguousUrlError extends EtcdOpsError {
   }
 }
 
+/** The rest of a wrapped URL has no blanks, and is neither another URL nor a secret of DingTalk. */
+const CONTINUATION = /^(?!\W?https?:\/\/|SEC)[!-~]+$/;
+
 /**
  * Returns the one URL in the text of a file. No message quotes the text, which is a secret.
+ * @param warn Is called if several lines are read as one URL, because a stray word looks like the rest of a wrapped one.
  * @throws EtcdOpsError CONFIG_INVALID
  */
-export function parseUrlFile(text: string, path: string): URL {
+export function parseUrlFile(text: string, path: string, warn?: (warning: LocalizedText) => void): URL {
   const lines = text
     .split('\n')
     .map((line, index) => ({ number: index + 1, value: unwrap(line) }))
     .filter(({ value }) => value !== '');
+  const joined = lines.length > 1 ? joinLines(text) : undefined;
+  if (joined !== undefined) {
+    warn?.({
+      en: `${path} has several lines, which are read as one URL up to the first comment. Keep one URL on one line.`,
+      zh: `${path} 有多行，第一条注释之前的各行被连成一个 URL。请只保留一个 URL 并写在一行内。`,
+    });
+    return joined;
+  }
   const found = lines.find(({ value }) => /^https?:/i.test(value) && URL.canParse(value));
   if (found === undefined) {
     throw new EtcdOpsError('CONFIG_INVALID', {
@@ -34,6 +46,14 @@ export function parseUrlFile(text: string, path: string): URL {
     throw new AmbiguousUrlError(path, extra.number);
   }
   return new URL(found.value);
+}
+
+/** Such files have worked since 0.5, in which a comment and all after it became the fragment of the URL. */
+function joinLines(text: string): URL | undefined {
+  const [first = '', ...rest] = plainValue(text).split('\n#', 1)[0]!.split('\n').map(plainValue).filter(Boolean);
+  const whole = first + rest.join('');
+  const isWrapped = /^https?:\S*$/i.test(first) && rest.every((line) => CONTINUATION.test(line));
+  return isWrapped && URL.canParse(whole) ? new URL(whole) : undefined;
 }
 
 /** Removes a comment, the name of a variable, quotes, the brackets of a mail, and the backslashes that zsh adds to a pasted URL. */

@@ -5,11 +5,13 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import type { Notification } from '@etcd-ops/bus';
-import { systemClock, type Clock } from '@etcd-ops/service-kit';
+import { createLogger, systemClock, type Clock } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { channelsOf } from './deliver.ts';
 import { chatFormatOf } from './chat-formats.ts';
 import { eventsWanted, notificationsSchema } from './notification-settings.ts';
+import { sendTestNotification } from './test-notification.ts';
 import { Webhook } from './webhook.ts';
 
 const BEGINS_MS = 1_795_000_000_123;
@@ -43,6 +45,7 @@ async function robot(format: string | undefined, answers: string[], { isSigned =
   const hook = new Webhook(settings.webhook!, settings, clock);
   return {
     calls,
+    settings,
     hook,
     send: (...texts: string[]) => hook.send(notificationOf(texts), signal),
     [Symbol.asyncDispose]: async () => {
@@ -232,3 +235,18 @@ test.each(['json', 'slack', 'teams', 'discord', 'pagerduty'])(
     expect(chat.calls).toHaveLength(2);
   },
 );
+
+test.each([
+  ['OK', true],
+  ['<html><body><h1>200 OK</h1></body></html>', true],
+  ['<html><title>Alerts</title><p>Thank you', false],
+])('a daemon takes the answer %j, and a test of it passes: %s', async (answer, isDelivered) => {
+  await using receiver = await robot('json', [answer]);
+  const lines: string[] = [];
+  const logger = createLogger({ level: 'warn', name: 'test', stream: { write: (line) => void lines.push(line) } });
+  await channelsOf(receiver.settings, systemClock, logger)[0]!.send(notificationOf(['hello']), signal);
+  expect(lines).toEqual(isDelivered ? [] : [expect.stringContaining('notify-web-page')]);
+  expect(await sendTestNotification(receiver.settings, { clock: systemClock, signal })).toMatchObject([
+    { isDelivered },
+  ]);
+});

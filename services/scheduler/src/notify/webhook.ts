@@ -1,6 +1,14 @@
 import type { Notification } from '@etcd-ops/bus';
-import { decodeLines, EtcdOpsError, type LocalizedText, proxiedFetch, readBounded, readValue } from '@etcd-ops/core';
-import type { Clock } from '@etcd-ops/service-kit';
+import {
+  decodeLines,
+  EtcdOpsError,
+  type LocalizedText,
+  orError,
+  proxiedFetch,
+  readBounded,
+  readValue,
+} from '@etcd-ops/core';
+import type { Clock, Logger } from '@etcd-ops/service-kit';
 import { chatFormatOf, CHATS, type ChatFormat } from './chat-formats.ts';
 import { chatMessages } from './chat-messages.ts';
 import { DeliveryError, reasonOf } from './delivery-error.ts';
@@ -19,13 +27,16 @@ type Call = ReturnType<ChatFormat['request']>;
 export class Webhook {
   readonly #settings: WebhookSettings & Pick<Notifications, 'timeoutMs' | 'language'>;
   readonly #clock: Clock;
+  readonly #logger: Logger | undefined;
   #lastMs = -Infinity;
   /** A retry goes on with the first message that was not taken. */
   #progress = { id: '', messages: 0 };
 
-  constructor(webhook: WebhookSettings, { timeoutMs, language }: Notifications, clock: Clock) {
+  /** @param logger Gets a warning if a receiver answers with a web page. Without it, as for a test message, such a call fails. */
+  constructor(webhook: WebhookSettings, { timeoutMs, language }: Notifications, clock: Clock, logger?: Logger) {
     this.#settings = { ...webhook, timeoutMs, ...(language && { language }) };
     this.#clock = clock;
+    this.#logger = logger;
   }
 
   /** @throws DeliveryError; EtcdOpsError CONFIG_INVALID for an unreadable file. */
@@ -98,18 +109,25 @@ export class Webhook {
     if (chat !== undefined) {
       requireAccepted(answer, chat);
     }
-    if (isWebPage(answer)) {
-      // It may be the page of a gateway during maintenance, so the call is retried.
-      throw new DeliveryError('The webhook answers with a web page, which is no acknowledgement', true);
+    if (!isWebPage(answer)) {
+      return;
     }
+    // Users write their own receivers for these formats. One that works may answer with a page, and a retry would be a duplicate.
+    if (this.#logger !== undefined && (format === 'json' || format === 'slack')) {
+      this.#logger.warn({ channel: 'webhook' }, 'A receiver answers with a web page');
+      return;
+    }
+    // It may be the page of a gateway during maintenance, so the call is retried.
+    throw new DeliveryError('The webhook answers with a web page, which is no acknowledgement', true);
   }
 }
 
-/** The body decides, because many frameworks label even a plain `ok` as text/html. */
+/** The body decides, because many frameworks label even a plain `ok` as text/html. Others wrap that word in tags. */
 export function isWebPage(answer: string): boolean {
   return (
     answer.trimStart().startsWith('<') &&
-    /<(?:!doctype\s+html|html|head|body|title|meta|script|form)[\s>]/i.test(answer)
+    /<(?:!doctype\s+html|html|head|body|title|meta|script|form)[\s>]/i.test(answer) &&
+    !/^(?:(?:20\d|ok|success|accepted|received)[\s.!]*)+$/i.test(answer.replaceAll(/<[^<>]*>/g, '').trim())
   );
 }
 
@@ -186,6 +204,15 @@ export async function readWebhook({
 /** @throws EtcdOpsError CONFIG_INVALID */
 export async function readAddress({ url, urlFile }: Pick<WebhookSettings, 'url' | 'urlFile'>): Promise<URL> {
   return url === undefined ? parseUrlFile(await readSmall(urlFile!), urlFile!) : new URL(url);
+}
+
+/** Returns a warning for each file whose lines are joined. A file that cannot be used is reported by its calls. */
+export async function readUrlWarnings({ webhook, heartbeat }: Notifications): Promise<LocalizedText[]> {
+  const warnings: LocalizedText[] = [];
+  for (const path of [webhook?.urlFile, heartbeat?.urlFile].filter((one) => one !== undefined)) {
+    await orError(async () => parseUrlFile(await readSmall(path), path, (warning) => warnings.push(warning)));
+  }
+  return warnings;
 }
 
 function headersIn(text: string, path: string): [string, string][] {
