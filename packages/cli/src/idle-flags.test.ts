@@ -1,3 +1,4 @@
+import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test, vi } from 'vitest';
 import { forkedBackups } from './command-line/testing/forked-backups.ts';
 import { COMMANDS } from './commands/command-list.ts';
@@ -66,4 +67,18 @@ test('a call names the flags that it ignores, and still succeeds', async () => {
   ]);
   // No rule names this flag, but the command never reads it.
   expect(await notesOf('restore --to-file DIR.db --timeline 2 --verify sha256')).toEqual(['--verify']);
+  expect(await notesOf(`${ensure} -o json`)).toEqual(['--revision, --timeline']);
+});
+
+test.each([
+  ['restore --cert c --bucket DIR --data-dir DIR/data -o json', { error: { code: 'NO_BACKUP' } }],
+  ['restore --cert c --bucket DIR --data-dir DIR/data --progress json', { event: 'flag-ignored' }],
+  ['up --ui-port 1 --config DIR/missing', { event: 'flag-ignored', reason: expect.stringContaining('--ui-port') }],
+])('`%s` puts no plain note among its JSON', async (line, expected) => {
+  await using scratch = tempDir();
+  const written: string[] = [];
+  const output = { write: (text: string) => written.push(text) };
+  const environment = { HOME: scratch.path, ETCD_OPS_SYSTEM_ROOT: scratch.path };
+  await runProgram(line.replaceAll('DIR', scratch.path).split(' '), { environment, stdout: output, stderr: output });
+  expect(JSON.parse(written[0]!)).toMatchObject(expected);
 });

@@ -82,7 +82,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
 function hostOf({ environment, stderr, service = serviceFolders(environment) }: ProgramContext): TargetHost {
   const tell = (note: LocalizedText): void =>
     void stderr.write(`etcd-ops: ${visible(note[languageOf(environment)])}\n`);
-  return { environment, service, tell, isTerminal: stderr.isTTY === true };
+  return { environment, service, tell, stderr, isTerminal: stderr.isTTY === true };
 }
 
 async function readCall(command: Command, args: readonly string[], host: TargetHost): Promise<CommandLine> {

@@ -18,6 +18,12 @@ export interface IdleFlags {
   because: LocalizedText;
 }
 
+export interface IdleNotes {
+  tell: (note: LocalizedText) => void;
+  /** The notes are told only after the command has succeeded. */
+  isDeferred?: boolean;
+}
+
 type Options = Readonly<Record<string, unknown>>;
 
 /** These choose the cluster or shape the output before the command runs, so it need not read them. */
@@ -32,15 +38,16 @@ const reporters = new WeakMap<object, IdleFlagReporter>();
 export class IdleFlagReporter {
   readonly #unreported: Set<UsedFlag>;
   readonly #unread = new Set<string>();
-  readonly #tell: (note: LocalizedText) => void;
+  readonly #notes: IdleNotes;
+  readonly #pending: LocalizedText[] = [];
 
-  constructor(used: ReadonlyMap<string, UsedFlag>, tell: (note: LocalizedText) => void) {
+  constructor(used: ReadonlyMap<string, UsedFlag>, notes: IdleNotes) {
     // The parser has already named the flags that are accepted only for other tools.
     const typed = [...used.values()].filter(
       ({ origin, named }) => origin.startsWith('-') && named.flag.kind !== 'unneeded',
     );
     this.#unreported = new Set(typed);
-    this.#tell = tell;
+    this.#notes = notes;
   }
 
   report({ sections = [], options = [], because }: IdleFlags): void {
@@ -52,10 +59,13 @@ export class IdleFlagReporter {
     }
     for (const flag of idle) this.#unreported.delete(flag);
     const names = idle.map(({ origin }) => origin);
-    this.#tell({
+    this.#pending.push({
       en: `${names.join(', ')} ${names.length === 1 ? 'has' : 'have'} no effect: ${because.en}.`,
       zh: `${names.join('、')} 不起作用：${because.zh}。`,
     });
+    if (this.#notes.isDeferred !== true) {
+      this.#flush();
+    }
   }
 
   /** Returns the options for the command, which record whether it reads the typed ones. */
@@ -86,6 +96,13 @@ export class IdleFlagReporter {
 
   reportUnread(): void {
     this.report({ options: [...this.#unread], because: UNREAD });
+    this.#flush();
+  }
+
+  #flush(): void {
+    for (const note of this.#pending.splice(0)) {
+      this.#notes.tell(note);
+    }
   }
 }
 

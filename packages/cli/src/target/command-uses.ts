@@ -346,6 +346,7 @@ export const COMMAND_USES: Readonly<Record<string, (options: Options, words: rea
   }),
   undelete: (options) => undo(options, ['allowOtherCluster']),
   unpin: changesBackups,
+  up: (options) => ({ logs: !isOn(options, 'check') }),
   usage: (options) => readsMoments(options),
   v2: (options, [action]) => {
     if (action === 'migrate') return { etcd: 'alone', writes: when(!isOn(options, 'plan'), 'etcd') };

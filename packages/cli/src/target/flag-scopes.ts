@@ -7,10 +7,12 @@ type Scope = Omit<IdleFlags, 'because'> & ({ actions: readonly string[] } | { ne
 
 const DEFAULT_ACTIONS: Readonly<Record<string, string>> = { members: 'list', mirror: 'run' };
 const KUBE_CONTEXT = { options: ['context'], needs: ['kubeconfig'] };
+const POD_IMAGE = { options: ['etcdImage'], needs: ['startFiles'] };
 const CONSOLE: Scope = { options: ['uiPort', 'uiAccessFile', 'allowWrites', 'writeClusters'], needs: ['ui'] };
 
 /** By the name of the command. A test compares this with what the help of each flag says. */
 const SCOPES: Readonly<Record<string, readonly Scope[]>> = {
+  check: [{ options: ['changesSince'], needs: ['versions'] }],
   cluster: [
     { sections: ['etcd', 'upload', 'schedule', 'retention', 'alarm', 'compression', 'encryption'], actions: ['add'] },
     { options: ['file', 'check'], actions: ['add', 'edit'] },
@@ -27,6 +29,7 @@ const SCOPES: Readonly<Record<string, readonly Scope[]>> = {
     { options: ['timeout'], actions: ['promote'] },
     { options: ['backup'], actions: ['promote', 'remove', 'update'] },
     { options: ['plan'], actions: ['add', 'promote', 'remove', 'update', 'move-leader'] },
+    POD_IMAGE,
   ],
   mirror: [
     { options: ['wait'], actions: ['promote', 'compare'] },
@@ -42,6 +45,7 @@ const SCOPES: Readonly<Record<string, readonly Scope[]>> = {
     },
     { options: ['initialCluster'], actions: ['quorum', 'cluster', 'undo'] },
     { options: ['sudoPasswordFile', 'allowOlder'], needs: ['ssh'] },
+    POD_IMAGE,
   ],
   restore: [
     { options: ['startDataDir', 'clientUrls', 'etcdImage', 'cacert', 'cert', 'key'], needs: ['startFiles'] },

@@ -28,6 +28,7 @@ import { describeTarget, preamble } from './describe-target.ts';
 import { findByEtcd, findCluster, isLeftToFleet, needsEndpoints, type Call, type Found } from './find-cluster.ts';
 import { ownsEndpoints, type KnownCluster } from './known-cluster.ts';
 import { flagsOutOfScope } from './flag-scopes.ts';
+import { openIdleNotes } from './idle-notes.ts';
 import type { Host } from './list-known.ts';
 import { hasStoreKeys, offerStoreVariables } from './store-env.ts';
 import { systemPath } from './service-folders.ts';
@@ -40,6 +41,7 @@ export interface GivenCall {
 
 export interface TargetHost extends Host {
   isTerminal: boolean;
+  stderr?: { write(text: string): unknown };
 }
 
 /** The options of a call. Its password file may be temporary, so they end with the scope. */
@@ -66,7 +68,7 @@ const ETCD_GROUPS = [
 export async function resolveTarget(command: Command, given: GivenCall, host: TargetHost): Promise<Target> {
   const uses = COMMAND_USES[command.name]?.(given.options, given.words) ?? {};
   refusePastOfFleet(uses, given);
-  const idleFlags = new IdleFlagReporter(given.used, host.tell);
+  const idleFlags = new IdleFlagReporter(given.used, await openIdleNotes(given.options, uses, host));
   for (const idle of [...(uses.idle ?? []), ...flagsOutOfScope(command, given.options, given.words)]) {
     idleFlags.report(idle);
   }

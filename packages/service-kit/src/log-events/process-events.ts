@@ -60,6 +60,7 @@ export const PROCESS_EVENTS = {
     'Could not record the address for the health check',
     'The container may be shown as unhealthy. Make /dev/shm writable.',
   ],
+  'flag-ignored': ['warn', 'A flag has no effect', 'The field `reason` names it. Remove it from the command line.'],
   'nats-awaited': ['warn', 'Waiting for NATS', 'Retried until it succeeds.'],
   'clusters-awaited': ['warn', 'Waiting for the cluster specs', 'The buckets do not exist yet, or have no leader.'],
   'secret-changed': ['info', 'A Secret has changed'],

@@ -1,0 +1,29 @@
+import type { LogLevel } from '@etcd-ops/service-kit';
+import type { LocalizedText } from '@etcd-ops/texts';
+import type { IdleNotes } from '../options/idle-flags.ts';
+import type { Options, Uses } from './command-uses.ts';
+
+interface NoteHost {
+  isTerminal: boolean;
+  tell: (note: LocalizedText) => void;
+  stderr?: { write(text: string): unknown };
+}
+
+/** Chooses how flags without effect are named, so that a program can still parse standard error. */
+export async function openIdleNotes(options: Options, { logs }: Uses, host: NoteHost): Promise<IdleNotes> {
+  const { isTerminal, tell, stderr: stream = process.stderr } = host;
+  if (isTerminal) {
+    return { tell };
+  }
+  // With -o json, a failure is one line, and so the notes wait for a success.
+  const isDeferred = logs !== true && options['output'] === 'json';
+  if (logs !== true && options['progress'] !== 'json') {
+    return { tell, isDeferred };
+  }
+  const { createLogger } = await import('@etcd-ops/service-kit');
+  const level = (options['logLevel'] as LogLevel | undefined) ?? 'warn';
+  // A logger folds the repeats of a warning, so each note gets its own.
+  const log = ({ en: reason }: LocalizedText): void =>
+    createLogger({ level, name: 'etcd-ops', stream }).warn({ reason }, 'A flag has no effect');
+  return { tell: log, isDeferred };
+}
