@@ -115,6 +115,13 @@ describe('a host of kubeadm', skipFor(missingHostPrograms()), () => {
     );
   });
 
+  test('a copied manifest of the API server is only a warning', async () => {
+    const original = host.manifest.replace('etcd.yaml', 'api.yaml');
+    copyFileSync(original, `${original}.bak`);
+    await using planned = await plan('cluster', true).finally(() => rmSync(`${original}.bak`));
+    expect(planned.notes).toMatchObject([{ en: expect.stringContaining('api.yaml.bak define the same pod') }]);
+  });
+
   test('etcd does not count as stopped while its database is locked', async () => {
     using _ = lockDatabase(host.dataDir);
     using lock = await lockHost(host.shell);

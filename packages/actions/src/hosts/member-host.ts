@@ -182,19 +182,33 @@ export function combineFailures(failures: readonly EtcdOpsError[]): EtcdOpsError
   });
 }
 
+/**
+ * Checks hosts whose etcd is going to be stopped. A copied manifest of Kubernetes is parked with its original, so it only gets a warning.
+ * @throws EtcdOpsError HOST_FAILED for a copy of the manifest of etcd, which would keep it running.
+ */
+export function checkManifests(hosts: readonly MemberHost[]): LocalizedText[] {
+  const copiesOf = (programs: RegExp): EtcdOpsError[] =>
+    hosts.flatMap(({ shell, facts }) => {
+      const paths = findDuplicateManifests(facts.services, programs);
+      const text = {
+        en: `${paths.join(' and ')} define the same pod, and the kubelet reads every file there; move the copy out of that folder`,
+        zh: `${paths.join(' 与 ')} 定义了同一个 Pod，而 kubelet 会读取该目录中的所有文件；请把副本移出该目录`,
+      };
+      return paths.length === 0 ? [] : failedOn(shell, text);
+    });
+  const failures = copiesOf(/^etcd$/);
+  if (failures.length > 0) {
+    throw combineFailures(failures);
+  }
+  return copiesOf(/^kube-(?:apiserver|controller-manager|scheduler)$/).map((one) => failureTexts(one).message);
+}
+
 function obstacleOf(facts: HostFacts, disk: HostDisk, given: EtcdTlsAccess | undefined): LocalizedText | undefined {
   const { service, flags, dataDir, tls } = facts.etcd!;
   if (facts.way === 'pod' && !facts.isKubeletRunning) {
     return {
       en: 'the kubelet does not run, so nothing would stop or start etcd',
       zh: 'kubelet 未运行，因此无法停止或启动 etcd',
-    };
-  }
-  const duplicates = findDuplicateManifests(facts.services);
-  if (duplicates.length > 0) {
-    return {
-      en: `${duplicates.join(' and ')} define the same pod, and the kubelet reads every file there; move the copy out of that folder`,
-      zh: `${duplicates.join(' 与 ')} 定义了同一个 Pod，而 kubelet 会读取该目录中的所有文件；请把副本移出该目录`,
     };
   }
   if (disk.program === 'missing') return { en: `${service.words[0]} is missing`, zh: `缺少 ${service.words[0]}` };

@@ -17,7 +17,7 @@ import { HostSite } from './host-site.ts';
 import { hasSwapped, stepsLeft } from './host-steps.ts';
 import type { HostsContext, HostsResult, RebuildRequest } from './hosts-request.ts';
 import { clusterIdsOf, readKnownBackups, refuseOtherCluster } from './known-backups.ts';
-import { failedOn, isSameMember, type MemberHost } from './member-host.ts';
+import { checkManifests, failedOn, isSameMember, type MemberHost } from './member-host.ts';
 import { fetchStatuses, probeQuorum, type ObservedState, type StepPlan } from './observed-state.ts';
 import { judgeUnfinished, planResume, wasInUse } from './plan-resume.ts';
 import { planUndo } from './plan-undo.ts';
@@ -43,6 +43,7 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
   const known = await readKnownBackups(context);
   await site.enter(known.recorded?.members ?? [], new BlankHosts(known, request, context));
   const absent = await findHosts(site, known, request, context.confirmStopped);
+  const ofManifests = checkManifests(site.hosts);
   await site.route(site.hosts.flatMap(({ running }) => running?.members ?? []));
   const statuses = await fetchStatuses(site, context.signal);
   const liveRevision = statuses.length === 0 ? undefined : Math.max(...statuses.map(({ revision }) => revision));
@@ -72,8 +73,18 @@ export async function planRebuild(request: RebuildRequest, context: HostsContext
     .filter((step) => hasKubernetes || !step.endsWith('-kubernetes'))
     .filter((step) => hosts.some(({ restoredFiles }) => restoredFiles) || step !== 'restore-files')
     .filter((step) => planned.record.hadDaemon || step !== 'await-backups');
+  const notes = [...(planned.notes ?? []), ...ofManifests];
   const kept = opened.move();
-  return { ...observed, ...planned, ...kubernetes, hosts, steps, v2, [Symbol.asyncDispose]: () => kept.disposeAsync() };
+  return {
+    ...observed,
+    ...planned,
+    ...kubernetes,
+    notes,
+    hosts,
+    steps,
+    v2,
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  };
 }
 
 export function describeRebuild({

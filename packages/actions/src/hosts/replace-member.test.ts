@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from 'node:fs';
+import { copyFileSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { skipFor, tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
@@ -39,10 +39,14 @@ test(
     };
     etcd.onCall = observe;
 
-    await using plan = await planReplacement(
-      { ssh: ['m1'], members: ['m3'], hash: 'auto', timeoutMs: 60_000 },
-      context,
-    );
+    const request = { ssh: ['m1'], members: ['m3'], hash: 'auto' as const, timeoutMs: 60_000 };
+    // A copied manifest matters only on the host whose etcd is stopped.
+    for (const host of [sound, lost]) {
+      copyFileSync(host.manifest, `${host.manifest}.bak`);
+    }
+    await expect(planReplacement({ ...request, isPreview: true }, context)).rejects.toThrow(/^m3: .* the same pod/);
+    rmSync(`${lost.manifest}.bak`);
+    await using plan = await planReplacement(request, context);
     await applyReplacement(plan, context);
     observe('end');
     expect(seen).toEqual([

@@ -21,6 +21,7 @@ import type { HostsContext, HostsRequest } from './hosts-request.ts';
 import { joinHost, kubeadmSteps } from './join-host.ts';
 import { readKnownBackups, refuseOtherCluster, type KnownBackups } from './known-backups.ts';
 import {
+  checkManifests,
   fetchMemberList,
   failedOn,
   isSameMember,
@@ -75,6 +76,7 @@ export async function planReplacement(request: ReplaceRequest, context: HostsCon
     const target = await findTarget(word, site, known, request);
     if (!targets.some((other) => isSameMember(other, target))) targets.push(target);
   }
+  checkManifests(targets.flatMap(({ host }) => host ?? []));
   const sound = healthyHosts(site, targets, request);
   const cluster = sound[0]!.running!;
   for (const { host } of targets) {

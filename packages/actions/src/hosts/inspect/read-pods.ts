@@ -41,14 +41,12 @@ export function readPods(parts: Parts): HostService[] {
 }
 
 /**
- * Returns manifests that define the same pod of the control plane, such as etcd.yaml and etcd.yaml.bak. The kubelet reads every file whose
- * name does not begin with a dot, so the copy would restart a pod that a recovery has stopped.
+ * Returns manifests that define the same pod of these programs, such as etcd.yaml and etcd.yaml.bak. The kubelet reads every file whose
+ * name does not begin with a dot.
  */
-export function findDuplicateManifests(services: readonly HostService[]): string[] {
+export function findDuplicateManifests(services: readonly HostService[], programs: RegExp): string[] {
   const pods = services
-    .filter(
-      (one) => one.kind === 'pod' && /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))$/.test(programOf(one)),
-    )
+    .filter((one) => one.kind === 'pod' && programs.test(programOf(one)))
     .map((one) => ({ ...one, name: namedSchema.safeParse(parseManifest(one.text)).data?.metadata.name }));
   for (const { id, name, words } of pods.filter(({ isDisabled }) => !isDisabled)) {
     const same = pods.filter(
