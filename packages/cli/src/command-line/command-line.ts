@@ -43,6 +43,8 @@ export type CommandLine =
       readonly more: readonly string[];
       /** The options that a flag, a variable or the file sets. */
       readonly used: ResolvedOptions['used'];
+      /** The values of the file, also those that a flag or a variable overrules. */
+      readonly file: OptionSources['file'];
       /** Notes for the user before the command starts: one line each, for standard error. */
       readonly notes: readonly string[];
     };
@@ -101,6 +103,7 @@ export async function readCommandLine(
     argument,
     more: program ?? positional.slice(1),
     used: resolved.used,
+    file,
     isOfWorkstation: config?.isOfWorkstation,
     notes: [
       ...(config?.warning === undefined ? [] : [config.warning[languageOf(environment)]]),

@@ -7,6 +7,7 @@ import { withoutForeignHosts } from './saved-hosts.ts';
 
 test.each([
   ['member m3', ['saved']],
+  ['member m3 --endpoints https://own.invalid:2379', ['saved']],
   ['member m3 --endpoints https://other.invalid:2379', undefined],
   ['member m3 --endpoints https://other.invalid:2379 --ssh typed', ['typed']],
 ])('`recover %s` works on the hosts %j', async (typed, expected) => {

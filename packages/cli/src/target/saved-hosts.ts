@@ -8,14 +8,15 @@ type Line = Extract<CommandLine, { kind: 'run' }>;
 
 /** Drops the `ssh` of a file from a call whose own endpoints are not known to be members of the file's cluster. */
 export async function withoutForeignHosts(line: Line, host: Host): Promise<Line> {
-  const { options, used } = line;
+  const { options, used, file } = line;
   const isGiven = (key: string): boolean => /^(?:-|[A-Z_]+$)/.test(used.get(key)?.origin ?? '');
   if (isGiven('ssh') || !isGiven('endpoints')) return line;
   const recorded = await fromStore(options, host, (store) => readRecordedEtcd(store, String(options['clusterName'])));
   const endpoints = options['endpoints'] as string[];
   // On this machine, a loopback address may be a tunnel to any cluster.
   const members = recorded?.endpoints.filter((endpoint) => !isLoopback(endpoint));
-  if (ownsEndpoints({ etcd: { endpoints: members } }, endpoints)) {
+  const saved = file.findLast(({ key }) => key === 'endpoints')?.texts.flatMap((text) => text.split(',')) ?? [];
+  if (ownsEndpoints({ etcd: { endpoints: [...saved, ...(members ?? [])] } }, endpoints)) {
     return line;
   }
   const { origin } = used.get('ssh')!;
