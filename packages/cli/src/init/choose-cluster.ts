@@ -38,7 +38,8 @@ export async function chooseCluster(context: InitContext, reached: ReachedStore)
   const named = draft.get('clusterName');
   const hasBackups = reached.clusters.some(({ cluster }) => named === undefined || cluster === named);
   if (role === 'workstation') return await chooseStoredCluster(context, reached);
-  const found = role === 'host' && draft.has('endpoints') ? undefined : await findEtcd(context);
+  const found =
+    role === 'host' && draft.has('endpoints') ? undefined : await findEtcd(context, role === undefined && hasBackups);
   const way = found?.way ?? 'none';
   const mayBeNew = reached.clusters.length === 0 || (draft.has('endpoints') && !hasBackups);
   if (role === undefined && way === 'none' && !mayBeNew) return await chooseStoredCluster(context, reached);

@@ -37,3 +37,13 @@ test("a single cluster needs no answer, and without one the host's own etcd come
   expect(await chosen(TWO, { id: 'etcd.service' })).toBeUndefined();
   expect(await chosen(TWO, { id: 'etcd.service', ask: LAST })).toBe('milvus');
 });
+
+test.each([
+  { port: 2, mayOnlyRead: false, name: 'milvus' },
+  { port: 3, mayOnlyRead: true, name: undefined },
+])('without a question, the usual port $port leads to $name, with a warning', async ({ port, mayOnlyRead, name }) => {
+  const context = { draft: new SettingsDraft('/config.yaml', new Map(), ''), ask: NON_INTERACTIVE, warnings: [] };
+  const host = { client: { endpoints: [`http://localhost:${port}`] } };
+  expect((await chooseContainer(context, host, TWO, mayOnlyRead))?.name).toBe(name);
+  expect(context.warnings).toMatchObject([{ en: expect.stringContaining('Several containers') }]);
+});

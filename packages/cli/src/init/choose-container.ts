@@ -7,22 +7,24 @@ const PAGE = { en: 'docs/operations/compose.md', zh: 'docs/zh/operations/compose
 
 /**
  * Returns the container whose etcd is backed up, or undefined for an etcd outside of them.
+ * @param mayOnlyRead The machine can become a workstation, so containers that cannot be used are no failure.
  * @throws EtcdOpsError USAGE if there are several and none is chosen, or if the host cannot reach the chosen one.
  */
 export async function chooseContainer(
   { draft, ask, warnings }: Pick<InitContext, 'draft' | 'ask' | 'warnings'>,
   host: Pick<HostFacts, 'etcd' | 'client'>,
   containers: readonly EtcdContainer[],
+  mayOnlyRead = false,
 ): Promise<EtcdContainer | undefined> {
   const given = draft.values.get('endpoints')?.flatMap((text) => text.split(',').map(addressOf));
   const chosen =
     given === undefined
-      ? await askWhich(ask, host, containers)
+      ? await askWhich({ ask, warnings }, host, containers, mayOnlyRead)
       : containers.find(
           ({ address, client }) =>
             address !== 'guessed' && client?.endpoints.some((url) => given.includes(addressOf(url))),
         );
-  if (chosen === undefined) {
+  if (chosen === undefined || (mayOnlyRead && containers.length === 1 && chosen.client === undefined)) {
     return undefined;
   }
   const { name, address, client } = chosen;
@@ -54,9 +56,10 @@ export async function chooseContainer(
 }
 
 async function askWhich(
-  ask: InitContext['ask'],
+  { ask, warnings }: Pick<InitContext, 'ask' | 'warnings'>,
   { etcd, client }: Pick<HostFacts, 'etcd' | 'client'>,
   containers: readonly EtcdContainer[],
+  mayOnlyRead: boolean,
 ): Promise<EtcdContainer | undefined> {
   const isOutside = etcd?.service.isIdle === false && !containers.some(({ process }) => process === etcd.service.id);
   if (containers.length === 0 || (!isOutside && (containers.length === 1 || isOneCluster(containers)))) {
@@ -71,6 +74,18 @@ async function askWhich(
   // Without a question, the etcd of the host itself is meant.
   if (answer !== undefined || isOutside) {
     return containers.find((container) => labelOf(container) === answer);
+  }
+  // Scripts rely on getting the etcd that this host serves at the port on which the first one listens.
+  const usual = client?.endpoints[0];
+  const served = containers.find((one) =>
+    one.client?.endpoints.some((url) => addressOf(url) === addressOf(usual ?? '')),
+  );
+  if (usual !== undefined && (served !== undefined || mayOnlyRead)) {
+    warnings.push({
+      en: `Several containers run etcd here: ${labels.join(', ')}. Without --endpoints, ${usual} is meant.`,
+      zh: `本机有多个容器在运行 etcd：${labels.join('、')}。未给出 --endpoints 时，使用 ${usual}。`,
+    });
+    return served?.address === 'guessed' ? undefined : served;
   }
   throw new EtcdOpsError('USAGE', {
     message: {

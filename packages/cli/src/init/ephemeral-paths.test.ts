@@ -12,10 +12,11 @@ test.for([
   { marker: IMAGE, mount: '/volumes/keys/_data ext4', outcome: 'accepted' },
   { marker: IMAGE, mount: `/volumes/${'a'.repeat(64)}/_data ext4`, outcome: 'refused' },
   { marker: IMAGE, mount: '/ tmpfs', outcome: 'refused' },
-  { marker: IMAGE, mount: '/srv ext4', config: 'my keys-not', outcome: 'refused' },
+  { marker: IMAGE, mount: '/srv ext4', config: 'my keys-not', outcome: 'warned of' },
+  { marker: IMAGE, mount: '/ tmpfs', command: 'sleep\0infinity\0', outcome: 'warned of' },
   { marker: '.dockerenv', mount: '/ tmpfs', outcome: 'warned of' },
   { marker: 'no-container', mount: '/ tmpfs', outcome: 'accepted' },
-])('with $marker, keys in $mount are $outcome', async ({ marker, mount, config = 'my keys', outcome }) => {
+])('with $marker, keys in $mount are $outcome', async ({ marker, mount, config = 'my keys', command, outcome }) => {
   await using scratch = tempDir();
   const root = realpathSync(scratch.path);
   const [source, type] = mount.split(' ');
@@ -24,6 +25,8 @@ test.for([
     mkdirSync(dirname(join(root, name)), { recursive: true });
     writeFileSync(join(root, name), text);
   }
+  mkdirSync(join(root, 'proc/1'));
+  writeFileSync(join(root, 'proc/1/cmdline'), command ?? '/sbin/docker-init\0--\0etcd-ops\0init\0--yes\0');
   const draft = new SettingsDraft(join(root, config, 'config.yaml'), new Map(), root);
   draft.setSecret('identityFile', 'key');
   const context = { draft, environment: { ETCD_OPS_SYSTEM_ROOT: root }, warnings: [] };

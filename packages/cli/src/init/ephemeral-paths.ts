@@ -41,10 +41,18 @@ export function refuseEphemeralPaths(
     en: `Keep keys and backups in folders of the host or in named volumes. For the keys, mount one at /keys and add ${FLAGS}`,
     zh: `请把密钥和备份放在主机目录或具名卷中。对于密钥，可挂载到 /keys 并加上 ${FLAGS}`,
   };
-  if (marker === IMAGE_MARKER && newRecoveryKey !== undefined) {
+  // The recovery key opens the backups without the key of the daemon.
+  const isFatal = newRecoveryKey !== undefined && lost.some((path) => path !== daemonKey);
+  if (marker === IMAGE_MARKER && isFatal && endsContainer(environment)) {
     throw new EtcdOpsError('USAGE', { message, remedy });
   }
   warnings.push({ en: `${message.en}. ${remedy.en}`, zh: `${message.zh}。${remedy.zh}` });
+}
+
+/** After `docker exec`, or within a script, the container runs on, and the keys can still be copied out. */
+function endsContainer(environment: InitContext['environment']): boolean {
+  const path = systemPath('/proc/1/cmdline', environment);
+  return process.pid === 1 || !existsSync(path) || readFileSync(path, 'utf8').split('\0').includes('init', 1);
 }
 
 /** Returns the mounts with the deepest last. A line is `id parent device root point options... - type ...`, with blanks in octal. */

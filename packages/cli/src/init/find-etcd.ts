@@ -31,9 +31,9 @@ interface FoundEtcd {
 }
 
 /** Returns how etcd runs on this machine. The draft gets its endpoint and certificates, unless the user has given endpoints. */
-export async function findEtcd(context: InitContext): Promise<FoundEtcd> {
+export async function findEtcd(context: InitContext, mayOnlyRead = false): Promise<FoundEtcd> {
   const { draft } = context;
-  const facts = await inspectMachine(context);
+  const facts = await inspectMachine(context, mayOnlyRead);
   if (facts.client === undefined || draft.has('endpoints')) return facts;
   const { endpoints, tls } = facts.client;
   draft.set('endpoints', endpoints.slice(0, 1));
@@ -45,14 +45,14 @@ export async function findEtcd(context: InitContext): Promise<FoundEtcd> {
   return facts;
 }
 
-async function inspectMachine(context: InitContext): Promise<FoundEtcd> {
+async function inspectMachine(context: InitContext, mayOnlyRead: boolean): Promise<FoundEtcd> {
   const { signal } = context;
   const host = await inspectHost(localShell(), { signal });
   // A distribution has its own etcd, whatever else runs beside it.
   if (host.etcd === undefined && host.way !== 'container') {
     return host;
   }
-  const container = await chooseContainer(context, host, await inspectContainers(localShell(), signal));
+  const container = await chooseContainer(context, host, await inspectContainers(localShell(), signal), mayOnlyRead);
   return container === undefined ? host : { way: 'container', client: container.client, container: container.name };
 }
 
