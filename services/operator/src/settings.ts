@@ -27,6 +27,10 @@ export const operatorSettings = z.object({
   operatorEventBytesMax: integerSetting({ min: 1024 * 1024, max: 2 ** 40, default: 256 * 1024 * 1024 }).describe(
     'Bytes of events that may wait in NATS for each backup. JetStream reserves them.',
   ),
+  // The kubelet evicts a pod that exceeds the limit of its emptyDir, which the pod cannot see. The manifests of 0.5 allow 64 MiB.
+  operatorScratchBytesMax: integerSetting({ min: 0, max: 2 ** 40, default: 48 * 1024 * 1024 }).describe(
+    'The largest full snapshot that it unpacks in /tmp to check the passwords of a restore.',
+  ),
   operatorLeaseSeconds: integerSetting({ min: 2, max: 600, default: 15 }).describe(
     'Time after the last sign of life of the leading replica before another one takes over.',
   ),

@@ -372,6 +372,13 @@ test('an operator for named namespaces has its rights only there', NO_HELM, () =
 });
 
 /** A pod without what a release sets itself. */
+test('the operator unpacks large snapshots only without a limit on its ephemeral storage', NO_HELM, () => {
+  const textOf = (operator: object): string =>
+    JSON.stringify(render({ store: { bucket: 'backups', existingSecret: 'mine' }, operator }));
+  expect(textOf({})).toContain('SCRATCH_BYTES_MAX","value":"8589934592"');
+  expect(textOf({ resources: { limits: { 'ephemeral-storage': '100Mi' } } })).not.toContain('SCRATCH_BYTES_MAX');
+});
+
 function podOf({ spec }: Rendered): PodSpec {
   const { containers, ...rest } = spec.template.spec;
   return {

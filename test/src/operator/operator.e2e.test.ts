@@ -448,10 +448,10 @@ describe('the operator, installed by the chart', skipFor(missing), () => {
       task('locked', { restore }),
       task('regret', { restore: { ...restore, keepPassword: true } }),
     );
-    await chart.approve(taskAt('locked'));
-    expect((await chart.untilPhase(taskAt('locked'), 'Failed')).message).toMatch(
-      /another password.*has not stopped etcd/,
+    expect((await chart.untilPhase(taskAt('locked'), 'AwaitingApproval')).message).toMatch(
+      /another password.*keepPassword.*If you approve/,
     );
+    await chart.kubectl('shop', 'delete', 'etcdtask', 'locked');
     expect((await chart.approve(taskAt('regret'))).plan).toMatchObject({
       timeline: 1,
       revision,

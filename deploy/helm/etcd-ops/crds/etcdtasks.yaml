@@ -520,7 +520,7 @@ spec:
                       description: Replaces the data of the StatefulSet although it is not the etcd that the backup is taken from.
                       type: boolean
                     keepPassword:
-                      description: "true: the users that the EtcdBackup names keep the passwords of its Secrets. false: they get those of the restored state. Default: the task fails before it stops etcd if these differ."
+                      description: "true: the users that the EtcdBackup names keep the passwords of its Secrets. false: they get those of the restored state. Default: the same, and the summary of the plan warns if they differ."
                       type: boolean
                     jobs:
                       description: The resources and the placement of the Jobs that write the volumes.

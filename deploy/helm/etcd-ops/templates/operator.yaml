@@ -60,6 +60,9 @@ spec:
             - { name: ETCD_OPS_OPERATOR_IMAGE, value: {{ include "etcd-ops.image" . | quote }} }
             - { name: ETCD_OPS_OPERATOR_URL, value: "https://operator.{{ .Release.Namespace }}.svc:9443" }
             - { name: ETCD_OPS_OPERATOR_OUTSIDE_ENDPOINTS, value: "{{ dig "outsideEndpoints" true $values }}" }
+            {{- if not (get (default dict (default dict $values.resources).limits) "ephemeral-storage") }}
+            - { name: ETCD_OPS_OPERATOR_SCRATCH_BYTES_MAX, value: "{{ mul 8 1024 1024 1024 }}" }
+            {{- end }}
             - name: ETCD_OPS_OPERATOR_ETCD_READERS
               value: {{ $account | default "etcd-ops-watcher,etcd-ops-uploader,etcd-ops-maintainer" }}
             - name: ETCD_OPS_OPERATOR_STORE_READERS

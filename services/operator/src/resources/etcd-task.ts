@@ -146,7 +146,7 @@ const restoreSchema = z.object({
     .boolean()
     .optional()
     .describe(
-      'true: the users that the EtcdBackup names keep the passwords of its Secrets. false: they get those of the restored state. Default: the task fails before it stops etcd if these differ.',
+      'true: the users that the EtcdBackup names keep the passwords of its Secrets. false: they get those of the restored state. Default: the same, and the summary of the plan warns if they differ.',
     ),
   jobs: jobsSchema.optional().describe('The resources and the placement of the Jobs that write the volumes.'),
   replicas: z

@@ -9,7 +9,7 @@ import { planMoment, storeWaitingChanges } from '../tasks/moments.ts';
 import { pinOnce } from '../tasks/pin-task.ts';
 import { goTo, stepMs } from '../tasks/steps.ts';
 import { TaskFailure, TaskWaits, type Advance, type TaskRun } from '../tasks/task-run.ts';
-import { checkPasswords } from './check-passwords.ts';
+import { checkPasswords, plannedLockout } from './check-passwords.ts';
 import { examineOldMembers } from './examine-old-members.ts';
 import { MemberPods } from './member-pods.ts';
 import { planMembers } from './plan-members.ts';
@@ -84,11 +84,13 @@ export async function advanceRestore(run: TaskRun): Promise<number | undefined> 
 async function begin(run: TaskRun): Promise<number> {
   run.cluster();
   run.takeTurn();
-  // The Secret may have changed since the plan, for better or worse.
-  const { timeline = 1, revision = 1 } = run.status.plan ?? {};
-  const { lockout } = await checkPasswords(run, { timeline, revision });
-  if (lockout !== undefined) {
-    throw new TaskFailure(`${lockout} ${NOT_STOPPED}`);
+  if (run.task.spec.restore!.keepPassword === true) {
+    // The backup may name other users since the plan.
+    const { timeline = 1, revision = 1 } = run.status.plan ?? {};
+    const { lockout, isRefused } = await checkPasswords(run, { timeline, revision });
+    if (isRefused === true) {
+      throw new TaskFailure(`${lockout} ${NOT_STOPPED}`);
+    }
   }
   await run.setFinalizer(true);
   await run.begin({ step: 'Probe', progress: 'Probe', stepStartedAt: run.now(), message: PROBING });
@@ -259,7 +261,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
     return await run.finish('Succeeded', message, { timeline: plan?.timeline, revision: plan?.revision });
   }
   if (stepMs(run) > CHECK_MS_MAX) return await fail(`The restored etcd did not pass its check. ${why}`);
-  await run.showProgress('Check', `Waiting for the members. ${why}`);
+  await run.showProgress('Check', `Waiting for the members. ${why}${plannedLockout(run)}`);
   return POLL_MS;
 }
 

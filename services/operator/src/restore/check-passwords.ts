@@ -3,10 +3,9 @@ import { Identities, isEtcdOpsError, readInventory, type PasswordMatch } from '@
 import { describeThrown } from '../control/conditions.ts';
 import { taskCommand } from '../control/task-command.ts';
 import { planMoment } from '../tasks/moments.ts';
-import type { TaskRun } from '../tasks/task-run.ts';
+import { TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 
-/** The largest database that etcd recommends. The chart gives /tmp room for one, so fulls are fetched one at a time. */
-const FULL_BYTES_MAX = 8 * 1024 ** 3;
+/** /tmp has room for one full, so they are fetched one at a time. */
 let lastComparison: Promise<unknown> = Promise.resolve();
 
 export interface PasswordCheck {
@@ -14,6 +13,8 @@ export interface PasswordCheck {
   kept: string[];
   /** Why the restore would lock the backup's users out. */
   lockout?: string | undefined;
+  /** The task asks to keep a password that cannot be kept. Otherwise the approval decides, because the Secret can still be changed. */
+  isRefused?: boolean;
   warnings: string[];
 }
 
@@ -40,13 +41,22 @@ export async function checkPasswords(run: TaskRun, moment: Moment): Promise<Pass
     );
     return judgePasswords(await comparison, keepPassword, keeping);
   } catch (error) {
-    if (!isEtcdOpsError(error) || error.retriable || run.operator.signal.aborted) {
+    if (error instanceof TaskWaits || (isEtcdOpsError(error) && error.retriable) || run.operator.signal.aborted) {
       throw error;
     }
-    // The restore may get around a damaged full.
+    // The restore may get around a damaged full, and needs no /tmp in this pod.
     const kept = keepPassword === true ? [...new Set(names)] : [];
     return { kept, warnings: [`The passwords of this state were not checked. ${describeThrown(error)}`] };
   }
+}
+
+const LOCKED_OUT = 'would be locked out';
+
+/** Returns advice for members that are not ready, if the approved plan has warned of their password. */
+export function plannedLockout({ status }: TaskRun): string {
+  return status.plan?.warnings?.some((warning) => warning.includes(LOCKED_OUT)) === true
+    ? ' The plan found another password than that of the Secret. Put the old one there, or replace this task by one with restore.keepPassword: true.'
+    : '';
 }
 
 const NO_USER = 'restore.keepPassword has no effect, because the EtcdBackup names no user.';
@@ -75,7 +85,7 @@ export function judgePasswords(
   const [cause, remedy] =
     absent === ''
       ? [
-          `This state has another password for ${other} than the Secret, so probes and clients that use the Secret would be locked out.`,
+          `This state has another password for ${other} than the Secret, so probes and clients that use the Secret ${LOCKED_OUT}.`,
           `To keep the password of the Secret, set restore.keepPassword: ${keeping}.`,
         ]
       : [
@@ -85,8 +95,12 @@ export function judgePasswords(
   if (keepPassword === false) {
     return { kept, warnings: [`${cause} Correct the credentials while etcd is stopped.`, ...warnings] };
   }
-  const lockout = `${cause} ${remedy} With restore.keepPassword: false, the users are restored as they were.`;
-  return { kept, lockout, warnings: [lockout, ...warnings] };
+  const isRefused = keepPassword === true;
+  const outcome = isRefused
+    ? 'As it is, the task would fail at its approval.'
+    : 'If you approve this task instead, correct the credentials while etcd is stopped.';
+  const lockout = `${cause} ${remedy}`;
+  return { kept, lockout, isRefused, warnings: [`${lockout} ${outcome}`, ...warnings] };
 }
 
 /** Returns the hashes that the Jobs of an approved plan write. */
@@ -101,14 +115,14 @@ async function fetchUsers(run: TaskRun) {
 }
 
 async function compareWithFull(run: TaskRun, moment: Moment): Promise<Map<string, PasswordMatch> | undefined> {
-  const { context, signal } = run.operator;
+  const { context, settings, signal } = run.operator;
   const { name, store: place, identityFile } = run.cluster();
   const users = await fetchUsers(run);
   const { full: key } = await planMoment(run, moment);
   const store = await context.openStore(place);
   const { timelines } = await readInventory(store, name, { signal });
   const full = timelines.flatMap(({ fulls }) => fulls).find((one) => one.key === key);
-  if (full === undefined || full.manifest.plainBytes > FULL_BYTES_MAX) {
+  if (full === undefined || full.manifest.plainBytes > settings.operatorScratchBytesMax) {
     return new Map(users.map(({ username }) => [username, 'unknown']));
   }
   const identities =

@@ -78,7 +78,7 @@ export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const owners = pauseFirst(set);
   const reached = latestObserved === undefined ? '' : `, reached by ${latestObserved}`;
   return {
-    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${sentence} All later changes are undone, and etcd is down meanwhile.${lockout === undefined ? '' : ` As it is, the task would fail at its approval. ${lockout}`}`,
+    summary: `Replaces the data of ${name} by revision ${revision} of timeline ${timeline}${reached}. ${sentence} All later changes are undone, and etcd is down meanwhile.${lockout === undefined ? '' : ` ${ofPasswords[0]}`}`,
     timeline,
     revision,
     changes: [
