@@ -12,6 +12,8 @@ import { didYouMean, unknownKey } from '../options/unknown-names.ts';
 const FILE_BYTES_MAX = 1024 * 1024;
 /** Each unknown key costs a search for a similar one, and a file with more mistakes is probably another file. */
 const PROBLEMS_MAX = 50;
+/** There are far fewer settings, so the part up to this key already has enough mistakes. Parsing the rest would take seconds. */
+const TOP_KEYS_MAX = 2_000;
 
 export interface ConfigFile {
   readonly values: readonly FileValue[];
@@ -37,7 +39,9 @@ const NO_SETTINGS: ConfigFile = { values: [], problems: [], valuesOf: () => [] }
  */
 export async function readConfigFile(path: string, command: Command): Promise<ConfigFile> {
   const { COMMANDS } = await import('../commands/command-list.ts');
-  const text = await readConfigText(path);
+  const whole = await readConfigText(path);
+  const excess = [...whole.matchAll(/^\w[\w.-]*: /gm)][TOP_KEYS_MAX];
+  const text = whole.slice(0, excess?.index);
   // An empty device means that no file is wanted.
   if (text.trim() === '' && path !== '/dev/null') {
     const warning = {

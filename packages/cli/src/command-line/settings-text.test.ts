@@ -36,3 +36,8 @@ test('an empty device means that no file is wanted', async () => {
     valuesOf: expect.any(Function),
   });
 });
+
+test('a file with thousands of unknown keys is refused without parsing its end', async () => {
+  const keys = Array.from({ length: 3_000 }, (_, at) => `k${at}: 1\n`);
+  expect((await read(Buffer.from(`${keys.join('')}]`))).problems).toHaveLength(50);
+});
