@@ -45,6 +45,8 @@ export interface CheckRequest {
   cluster: string;
   /** How to reach the running cluster. Without it, etcd is not asked. */
   etcd: ClusterSpec | undefined;
+  /** etcd is left out for lack of an address, and not at the user's request. */
+  lacksEndpoints?: boolean;
   store: ObjectStore;
   storeSpec: StoreSpec;
   identities: Identities | undefined;
@@ -76,6 +78,10 @@ export interface CheckResult {
 }
 
 const NOT_ASKED = { id: 'etcd', what: 'etcd', why: { en: 'not asked (--no-etcd)', zh: '未检查（--no-etcd）' } };
+const NO_ENDPOINTS = {
+  ...NOT_ASKED,
+  why: { en: 'not asked without --endpoints', zh: '未给出 --endpoints，因此未检查' },
+};
 
 /**
  * Probes etcd and the store, reads the repository, and judges their health.
@@ -87,7 +93,7 @@ export async function checkCluster(request: CheckRequest): Promise<CheckResult> 
   const etcd = request.etcd && (await readEtcdFacts(request.etcd, recorded, signal));
   const stored = await checkStore(request, etcd && liveHead(etcd.cluster));
   const findings = [
-    ...(etcd === undefined ? [skip(NOT_ASKED)] : judgeEtcd(etcd)),
+    ...(etcd === undefined ? [skip(request.lacksEndpoints === true ? NO_ENDPOINTS : NOT_ASKED)] : judgeEtcd(etcd)),
     ...stored.findings,
     ...(request.moreFindings ?? []),
   ];

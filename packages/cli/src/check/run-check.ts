@@ -96,6 +96,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
     return await checkCluster({
       cluster: options.clusterName,
       etcd,
+      lacksEndpoints: options.etcd && etcd === undefined,
       store,
       storeSpec: spec,
       identities,
