@@ -1,5 +1,5 @@
 import { ONLY_VOLUMES } from '@etcd-ops/bus';
-import { systemClock } from '@etcd-ops/core';
+import { isEtcdOpsError, systemClock } from '@etcd-ops/core';
 import { keeping, policyPatch, type JsonObject } from '@etcd-ops/kubernetes/objects';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
@@ -158,7 +158,11 @@ test('no destructive step begins early, whichever part is late or fails', async 
     expect(calls).toBe(0);
 
     const confirmation = obstacle === 'volumes only' ? ONLY_VOLUMES : obstacle === 'outdated' ? 'earlier' : 'current';
-    const outcome = await scheduler.waitFor(sequence.apply({ request, confirmation }, {}).catch(() => undefined));
+    const requireRefusal = (error: unknown): undefined => {
+      const isInjected = calls > failing && String(error).includes('no answer');
+      expect(isInjected || (obstacle !== 'none' && isEtcdOpsError(error)), String(error)).toBe(true);
+    };
+    const outcome = await scheduler.waitFor(sequence.apply({ request, confirmation }, {}).catch(requireRefusal));
     expect(scene.faults).toEqual([]);
     if (obstacle !== 'none') expect(scene.keys).toBe('untouched');
     if (['outdated', 'other cluster', 'early plan', 'no destination'].includes(obstacle)) expect(calls).toBe(0);

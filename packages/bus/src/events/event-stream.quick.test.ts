@@ -95,6 +95,8 @@ describe('an event stream drops nothing that is not stored elsewhere', skipFor(m
       await positions(bus).put(positionKey(cluster), { version: 1, ...place, updatedAt: new Date().toISOString() });
     }
     await releaseStream(bus, cluster);
-    expect(await revisionsIn(cluster).catch(() => 'removed')).toEqual(row.stays ? [1, 2, 3] : 'removed');
+    expect(await revisionsIn(cluster).catch(String)).toEqual(
+      row.stays ? [1, 2, 3] : expect.stringContaining('stream not found'),
+    );
   });
 });

@@ -427,7 +427,9 @@ describe('for any repository, interrupted at any point', () => {
           const given = { source: one.source, cluster: SAMPLE_CLUSTER, parallel };
           const whole = await readInventory(one.source, SAMPLE_CLUSTER);
           for (const cut of cuts) {
-            await copyRepository({ ...given, target: failingAfter(one.target, cut) }).catch(() => undefined);
+            await copyRepository({ ...given, target: failingAfter(one.target, cut) }).catch((error: unknown) =>
+              expect(error).toMatchObject({ code: 'STORE_UNREACHABLE' }),
+            );
             assertSound(await readInventory(one.target, SAMPLE_CLUSTER), whole);
           }
           await copyRepository({ ...given, target: one.target });
