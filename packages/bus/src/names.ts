@@ -65,7 +65,7 @@ export interface TaskAddress {
 
 /** `etcdops.task.<kind>.<pool>.<cluster>[.<id>|.<destination>]`: the work queue holds one message per subject. */
 export function taskSubject(task: TaskAddress): string {
-  return `etcdops.task.${task.kind}.${clusterToken(task.pool)}.${clusterToken(task.cluster)}${laneOf(task)}`;
+  return `etcdops.task.${task.kind}.${clusterToken(task.pool)}.${clusterToken(task.cluster)}${subjectSuffix(task)}`;
 }
 
 /** Matches the tasks of a kind for one cluster, and for one destination, whatever their ids are. */
@@ -75,7 +75,7 @@ export function laneFilter(lane: Omit<TaskAddress, 'id'>): string {
 }
 
 /** Last part of the subject, which separates tasks of one kind and cluster that may wait at the same time. */
-function laneOf({ kind, id, destination }: Omit<TaskAddress, 'pool' | 'cluster'>): string {
+function subjectSuffix({ kind, id, destination }: Omit<TaskAddress, 'pool' | 'cluster'>): string {
   // A restore may name a destination as well, as its source.
   if (KINDS_WITH_ID.includes(kind)) return `.${clusterToken(id)}`;
   return destination === undefined ? '' : `.${clusterToken(destination)}`;
@@ -188,7 +188,7 @@ export function lastDoneKey(kind: TaskKind, cluster: string, destination?: strin
 
 /** Attempts are counted per task for kinds with several waiting tasks per cluster, and per destination for copies. */
 export function attemptKey(task: TaskAddress): string {
-  return `attempt.${task.kind}.${clusterToken(task.cluster)}${laneOf(task)}`;
+  return `attempt.${task.kind}.${clusterToken(task.cluster)}${subjectSuffix(task)}`;
 }
 
 export function cancellationKey({ kind, id }: { kind: string; id: string }): string {

@@ -22,7 +22,7 @@ export async function certificateEnds(access: EtcdAccess, signal: AbortSignal): 
     const { cert } = readTlsFiles(tls);
     const material = new TlsFiles(tls).newest;
     const limited = AbortSignal.any([signal, responseTimeout(connectTimeoutMs)]);
-    const served = (await Promise.all(secure.map((address) => servedEnds(address, material, limited)))).flat();
+    const served = (await Promise.all(secure.map((address) => fetchServerExpiries(address, material, limited)))).flat();
     if (cert === undefined) return served;
     return [{ certificate: 'client', endpoint: '', endMs: endOf(new X509Certificate(cert)) }, ...served];
   } catch (error) {
@@ -45,7 +45,11 @@ export async function peerCertificateEnds(
 }
 
 /** Reads the expiry dates of the server's certificates. The handshake skips verification, so that expired ones can be read too. */
-async function servedEnds(address: EtcdAddress, material: TlsMaterial, signal: AbortSignal): Promise<CertificateEnd[]> {
+async function fetchServerExpiries(
+  address: EtcdAddress,
+  material: TlsMaterial,
+  signal: AbortSignal,
+): Promise<CertificateEnd[]> {
   const { endpoint } = address;
   const socket = openTls(address, { material, verify: false });
   try {

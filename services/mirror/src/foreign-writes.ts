@@ -105,7 +105,7 @@ export class ForeignWrites implements Disposable {
       this.#watch = watch;
       const end = await watch.closed;
       if (end.kind === 'canceled' && end.compactRevision !== undefined) {
-        if (this.#seen === 0) await this.#readPast().catch(() => undefined);
+        if (this.#seen === 0) await this.#scanForForeignPuts().catch(() => undefined);
         this.#next = Math.max(this.#next, end.compactRevision + 1);
         continue;
       }
@@ -117,7 +117,7 @@ export class ForeignWrites implements Disposable {
    * Finds foreign puts by their modRevision, because the events since the mirror's last transaction are compacted. Only a comparison with
    * the source finds foreign deletions.
    */
-  async #readPast(): Promise<void> {
+  async #scanForForeignPuts(): Promise<void> {
     for await (const page of this.#keys.scan(this.#mapping.toPrefix, { keysOnly: true, revision: this.#head })) {
       for (const { key, modRevision } of page) if (modRevision > this.#since) this.#see(modRevision, false, () => key);
     }

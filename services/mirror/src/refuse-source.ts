@@ -32,7 +32,7 @@ export async function refuseSource(state: SourceState, opened: ReadableState, on
   const { name, cluster, mapping, target, isOtherCluster } = onto;
   const key = checkpointKey(name);
   const checkpoint = await unlessDenied(() => opened.get(key));
-  if (checkpoint !== undefined && target.isOwnCheckpoint(key, checkpoint.value)) throw copiesItself(mapping);
+  if (checkpoint !== undefined && target.isOwnCheckpoint(key, checkpoint.value)) throw selfMirrorError(mapping);
   // A checkpoint shows that the first copy has passed this check.
   if (target.checkpoint !== undefined || isOtherCluster || !(await mayBeSource(state, opened, onto))) return;
   throw new EtcdOpsError('MIRROR_ONTO_SOURCE', {
@@ -92,7 +92,7 @@ export async function unlessDenied<Result>(read: () => Promise<Result>): Promise
 }
 
 /** Builds the error for a target that is the source itself, with overlapping prefixes. */
-export function copiesItself({ toPrefix }: KeyMapping): EtcdOpsError {
+export function selfMirrorError({ toPrefix }: KeyMapping): EtcdOpsError {
   return new EtcdOpsError('MIRROR_ONTO_SOURCE', {
     message: {
       en: 'The target is the source itself, and the mirror would copy its own copies',

@@ -1,6 +1,6 @@
 import { scanKeyValue, type RowBlock } from '@etcd-ops/core';
 import { isReserved, type KeyMapping, type MirrorTarget } from '@etcd-ops/etcd-client/mirror-records';
-import { copiesItself } from './refuse-source.ts';
+import { selfMirrorError } from './refuse-source.ts';
 
 /** One row of the source: a put, or, without a value, a deletion. */
 export interface SourceChange {
@@ -71,7 +71,7 @@ export class RevisionReader {
     );
     // Also where the key is mirrored: below another prefix it is no longer a reserved one.
     if (this.#target !== undefined && isReserved(pair.key) && this.#target.isOwnCheckpoint(pair.key, pair.value)) {
-      throw copiesItself(this.#mapping);
+      throw selfMirrorError(this.#mapping);
     }
     const key = this.#mapping.toTarget(pair.key);
     if (key === undefined) return undefined;

@@ -16,7 +16,7 @@ import { CopyPace } from './copy-pace.ts';
 import { writeDifferences } from './copy-state.ts';
 import type { MirrorLeases } from './mirror-leases.ts';
 import { LIMITS_DEFAULT, type TransactionLimits } from './plan-transaction.ts';
-import { copiesItself, refuseSource, unlessDenied } from './refuse-source.ts';
+import { selfMirrorError, refuseSource, unlessDenied } from './refuse-source.ts';
 import { SkippedChanges } from './skipped-changes.ts';
 
 /** Another process changed the orders or the checkpoint: both have to be read again. */
@@ -174,7 +174,7 @@ export class StateCopier {
     // Left there, it would look like that of an allowed copy, which a run with backups continues.
     if (before === undefined) await retry(() => keys.write([], [{ key, value: undefined, lease: 0n }]), { signal });
     else await target.advance([], before);
-    throw copiesItself(mapping);
+    throw selfMirrorError(mapping);
   }
 
   async #write(batch: readonly Difference[], state: ReadableState, pace: CopyPace): Promise<void> {

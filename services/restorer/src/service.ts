@@ -241,7 +241,7 @@ function createVerifyLoop(
     attemptsMax: settings.restoreAttemptsMax,
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
-      const work = await ownWork(context, settings, { cluster: task.cluster, metrics, taskContext });
+      const work = await prepareTask(context, settings, { cluster: task.cluster, metrics, taskContext });
       const rehearse = task.depth === 'prove' ? scheduledRehearsal(settings) : undefined;
       return await inScratch(work, (scratch) => runVerifyTask(task, { ...work, ...scratch, rehearse }));
     },
@@ -265,7 +265,7 @@ function createMergeLoop(
     attemptsMax: settings.restoreAttemptsMax,
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
-      const work = await ownWork(context, settings, { cluster: task.cluster, metrics, taskContext });
+      const work = await prepareTask(context, settings, { cluster: task.cluster, metrics, taskContext });
       const packing = await packingOf(work.spec);
       return await inScratch(work, (scratch) =>
         task.interim === true
@@ -279,7 +279,7 @@ function createMergeLoop(
 /**
  * Common to verifying and merging: opens the store and a scratch directory. Leftovers of a killed process are removed with the next task.
  */
-async function ownWork<Context>(
+async function prepareTask<Context>(
   context: ServiceContext,
   settings: RestorerSettings,
   { cluster, metrics, taskContext }: { cluster: string; metrics: ProofMetrics; taskContext: Context },

@@ -13,7 +13,7 @@ import {
 import type { Logger } from '@etcd-ops/service-kit';
 import type { FullBefore } from './lost-keys.ts';
 
-/** The first full of a restored cluster must not wait long for its origin: readers find what is not recorded. */
+/** The first full of a restored cluster must not wait long. If its origin is not recorded, readers trace it themselves. */
 const TRACE_MS_MAX = 30_000;
 
 export interface FoundOrigins {
@@ -33,7 +33,7 @@ interface OriginOptions {
 }
 
 /**
- * Returns the restores of a timeline up to a new full. Each manifest repeats them, so that they outlast the first full. Reads the
+ * Finds the states from which the cluster was restored on this timeline. Each manifest repeats them, so that they outlast the first full. Reads the
  * repository only for the first full of a new timeline, or after a bump.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */

@@ -29,7 +29,7 @@ const OLD_NAME = /^uploader-\d+-\d+-[0-9a-f-]+$/;
 
 export async function thisOwner(): Promise<SpoolOwner> {
   const startedMs = Math.round(performance.timeOrigin);
-  return { namespace: await namespaceOfThis(), pid: process.pid, startedMs };
+  return { namespace: await readPidNamespaceId(), pid: process.pid, startedMs };
 }
 
 export function directoryName({ namespace, pid, startedMs }: SpoolOwner, id: string): string {
@@ -59,7 +59,7 @@ function isAlive(pid: number, startedMs: number, self: SpoolOwner): boolean {
 }
 
 /** Returns an id for this boot and PID namespace. A system without /proc has no containers, so all processes of a host see each other. */
-async function namespaceOfThis(): Promise<string> {
+async function readPidNamespaceId(): Promise<string> {
   const parts = await Promise.all([
     readFile('/proc/sys/kernel/random/boot_id', 'utf8').catch(() => hostname()),
     readlink('/proc/self/ns/pid').catch(() => ''),

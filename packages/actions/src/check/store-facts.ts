@@ -35,13 +35,13 @@ export async function readStoreFacts(
   const facts = { description: store.description, prefix: keyPrefix(spec) + clusterPrefix(cluster) };
   const old = await orError(async () => await listOldProbes(store, cluster, signal));
   if (!Array.isArray(old)) return { ...facts, list: old };
-  const isPiling = probe && (await removeOldProbes(store, old)) && options.fullProbe !== true;
+  const hasLockedProbe = probe && (await removeOldProbes(store, old)) && options.fullProbe !== true;
   const key = probePrefix(cluster) + randomBytes(8).toString('hex');
-  const probed = probe && !isPiling ? await tryObject(store, key) : undefined;
+  const probed = probe && !hasLockedProbe ? await tryObject(store, key) : undefined;
   return {
     ...facts,
     list: true,
-    probe: isPiling ? 'locked-today' : probed,
+    probe: hasLockedProbe ? 'locked-today' : probed,
     behaviours: options.fullProbe === true && probed?.write === true ? await tryBehaviours(store, options) : undefined,
     bucket: await orError(async () => await store.bucketFacts?.({ signal })),
     freeBytes: spec.provider === 'Local' ? await readFreeBytes(spec.bucket) : undefined,
@@ -82,7 +82,7 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
     probe.list = await orError(async () => {
       for await (const found of store.list(key.slice(0, key.lastIndexOf('/') + 1))) {
         if (found.key !== key) continue;
-        const aheadMs = aheadOf(found.modifiedAtMs, startedMs, endedMs);
+        const aheadMs = clockSkewMs(found.modifiedAtMs, startedMs, endedMs);
         probe.clockAheadMs = aheadMs;
         return true;
       }
@@ -118,7 +118,7 @@ async function honoursConditions(store: ObjectStore, key: string): Promise<boole
 }
 
 /** Stores report whole seconds. */
-function aheadOf(modifiedAtMs: number, startedMs: number, endedMs: number): number {
+function clockSkewMs(modifiedAtMs: number, startedMs: number, endedMs: number): number {
   if (modifiedAtMs > endedMs) return modifiedAtMs - endedMs;
   return modifiedAtMs + 1000 < startedMs ? modifiedAtMs + 1000 - startedMs : 0;
 }

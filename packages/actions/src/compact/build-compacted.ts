@@ -76,9 +76,9 @@ async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltSt
   // Compacted at its head, a store holds exactly the rows that HashKV counts: the copy has hashed those of the source, and the check of the
   // new file hashes its own.
   const isAtHead = compactAt === revision;
-  const expected = isAtHead ? report.hash : await hashOf(restored, range, lower);
+  const expected = isAtHead ? report.hash : await computeHash(restored, range, lower);
   using file = BoltFile.open(path);
-  const found = isAtHead ? await checkAndHashRows(file, { signal }) : await hashOf(path, range);
+  const found = isAtHead ? await checkAndHashRows(file, { signal }) : await computeHash(path, range);
   if (found !== expected) {
     throw new EtcdOpsError('PROOF_FAILED', {
       message: `The compacted database hashes to ${found} at revision ${revision}, the restored rows to ${expected}; nothing was stored`,
@@ -89,7 +89,11 @@ async function build(options: BuildOptions, isLayered: boolean): Promise<BuiltSt
   return { path, plan: used, report, hash: { hash: found, revision, compactRevision: compactAt } };
 }
 
-async function hashOf(path: string, options: HashKVOptions, lower?: RestoreAroundReport['lower']): Promise<number> {
+async function computeHash(
+  path: string,
+  options: HashKVOptions,
+  lower?: RestoreAroundReport['lower'],
+): Promise<number> {
   using file = BoltFile.open(path, { lower });
   return (await hashKV(file, options)).hash;
 }

@@ -33,18 +33,18 @@ export function nextDefragStep(view: ClusterView, done: ReadonlySet<bigint>, lim
 
   const isFull = hasNoSpace(view);
   const open = view.members.filter((member) => !done.has(member.id));
-  const wanted = open.filter((member) => refusalOf(member, isFull, limits) === undefined);
+  const wanted = open.filter((member) => skipReason(member, isFull, limits) === undefined);
   if (wanted.length === 0) {
     if (isFull && done.size === 0) return { kind: 'refuse', reasons: [noSpaceReason(view)], isFull };
     return {
       kind: 'finished',
-      left: open.map((member) => ({ member, reason: refusalOf(member, isFull, limits) ?? '' })),
+      left: open.map((member) => ({ member, reason: skipReason(member, isFull, limits) ?? '' })),
     };
   }
   const follower = wanted.find((member) => member.status?.isLeader === false);
   if (follower !== undefined) return { kind: 'defragment', member: follower, reclaimBytes: reclaimableBytes(follower) };
   const leader = wanted[0]!;
-  const heir = heirOf(view, leader);
+  const heir = chooseNextLeader(view, leader);
   if (heir !== undefined) return { kind: 'move-leader', from: leader, to: heir };
   return { kind: 'defragment', member: leader, reclaimBytes: reclaimableBytes(leader) };
 }
@@ -95,7 +95,7 @@ function shownId(id: bigint): string {
 }
 
 /** Why a member is skipped; undefined when defragmentation would free enough. */
-function refusalOf(member: MemberView, isFull: boolean, limits: DefragLimits): string | undefined {
+function skipReason(member: MemberView, isFull: boolean, limits: DefragLimits): string | undefined {
   const bytes = reclaimableBytes(member);
   const bytesMin = isFull ? Math.min(NOSPACE_RECLAIM_BYTES_MIN, limits.reclaimBytesMin) : limits.reclaimBytesMin;
   if (bytes < bytesMin) return `would gain ${bytes} bytes, less than ${bytesMin}`;
@@ -107,7 +107,7 @@ function refusalOf(member: MemberView, isFull: boolean, limits: DefragLimits): s
 }
 
 /** The best candidate for leadership: the voter that has applied the most entries. */
-function heirOf(view: ClusterView, leader: MemberView): MemberView | undefined {
+function chooseNextLeader(view: ClusterView, leader: MemberView): MemberView | undefined {
   const applied = (member: MemberView): bigint => member.status?.raftAppliedIndex ?? 0n;
   return view.members
     .filter((member) => member.id !== leader.id && !member.isLearner && member.status?.isLearner !== true)

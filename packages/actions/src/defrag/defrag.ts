@@ -72,7 +72,7 @@ class DefragRun {
       if (this.#options.signal.aborted) {
         throw new EtcdOpsError('CANCELLED', { message: `Defragmentation was cancelled; ${this.#soFar()}` });
       }
-      const { view, problems } = await this.#judge(this.#options.limits.lagEntriesMax);
+      const { view, problems } = await this.#checkHealth(this.#options.limits.lagEntriesMax);
       if (view === undefined) throw this.#refused(problems);
       const step = nextDefragStep(view, this.#done, this.#options.limits);
       if ((step.kind === 'defragment' || step.kind === 'move-leader') && this.#isOver()) {
@@ -117,7 +117,7 @@ class DefragRun {
     );
     const durationMs = clock.now() - startedMs;
     this.#done.add(member.id);
-    const view = await this.#untilWell(`after defragmenting ${shown(member)}`, () => true);
+    const view = await this.#awaitHealthy(`after defragmenting ${shown(member)}`, () => true);
     const bytesAfter = view.members.find(({ id }) => id === member.id)?.status?.dbBytes ?? 0;
     const result: MemberResult = {
       ...identity(member),
@@ -144,18 +144,18 @@ class DefragRun {
       signal: this.#options.signal,
     });
     this.#leaderMoves.push({ from: shown(from), to: shown(to) });
-    await this.#untilWell('after the leadership was moved', (view) =>
+    await this.#awaitHealthy('after the leadership was moved', (view) =>
       view.members.some(({ id, status }) => status?.isLeader === true && id !== from.id),
     );
     this.#options.logger.info({ from: shown(from), to: shown(to) }, 'Leadership moved');
   }
 
   /** Waits until every member is healthy and the condition holds. It runs after each step of a defragmentation. */
-  async #untilWell(when: string, holds: (view: ClusterView) => boolean): Promise<ClusterView> {
+  async #awaitHealthy(when: string, holds: (view: ClusterView) => boolean): Promise<ClusterView> {
     const { clock, recoveryTimeoutMs, limits, signal } = this.#options;
     const deadlineMs = clock.now() + recoveryTimeoutMs;
     for (;;) {
-      const { view, problems } = await this.#judge(limits.lagEntriesMax);
+      const { view, problems } = await this.#checkHealth(limits.lagEntriesMax);
       if (view !== undefined && problems.length === 0 && holds(view)) return view;
       if (clock.now() >= deadlineMs) {
         const shownProblems = problems.length === 0 ? ['the leadership did not move'] : problems;
@@ -166,7 +166,7 @@ class DefragRun {
   }
 
   /** Reads the cluster and lists its health problems. A retriable error becomes a problem, because the cluster may recover in a moment. */
-  async #judge(lagEntriesMax: number): Promise<{ view?: ClusterView; problems: string[] }> {
+  async #checkHealth(lagEntriesMax: number): Promise<{ view?: ClusterView; problems: string[] }> {
     try {
       const view = await observeCluster(this.#reader, this.#options.signal);
       return { view, problems: healthProblems(view, lagEntriesMax) };

@@ -41,7 +41,7 @@ export async function deletionToUndo(
     head.revision > history.newest &&
     repository.inventory.timelines.at(-1)?.timeline === timeline &&
     clusterIdsOf(repository, timeline).includes(head.clusterId);
-  if (isBehind && (await mayGoOn(request, found)) && (await backupsReach(head.revision, found, context))) {
+  if (isBehind && (await mayHaveContinued(request, found)) && (await backupsReach(head.revision, found, context))) {
     found = await findById(request, context, opened);
   }
   return found;
@@ -53,7 +53,7 @@ type FoundById = FoundDeletions & { deletion: ListedDeletion; located: LocatedDe
  * Returns whether the deletion may have continued after the newest backup. That does not matter for a namespace or a CRD, because those are
  * undone as a whole.
  */
-async function mayGoOn(request: UndeleteRequest, { deletion, located, history }: FoundById): Promise<boolean> {
+async function mayHaveContinued(request: UndeleteRequest, { deletion, located, history }: FoundById): Promise<boolean> {
   if (partOfAccidentId(request.deletion!) !== undefined) return await mayHaveMoreParts(located, history);
   if (deletion.kind !== 'series') return false;
   const [ended, newest] = [await history.timeOf(deletion.lastRevision), await history.timeOf(history.newest)];
@@ -82,7 +82,7 @@ async function findById(
   const located = await findDeletionById(store, inventory, part ?? id, options);
   if (located === undefined) {
     const pin = inventory.retention?.pins.find(({ record }) => record.deletion === (part ?? id));
-    throw pin === undefined ? unknownId(id) : onlyPinned(id, pin.record.revision);
+    throw pin === undefined ? unknownId(id) : onlyPinnedError(id, pin.record.revision);
   }
   const { timeline } = located;
   const deletion = part === undefined ? located.deletion : joinParts(located.accident);
@@ -177,7 +177,7 @@ function unknownId(id: string): EtcdOpsError {
 }
 
 /** Builds the error for an alarm that has a pin but no deletion. A scale-down may have raised it, which the pin does not record. */
-function onlyPinned(id: string, revision: number): EtcdOpsError {
+function onlyPinnedError(id: string, revision: number): EtcdOpsError {
   const [diff, rollback] = [
     `etcd-ops diff ${revision} ${revision + 1}`,
     `etcd-ops rollback sts/NAME -n NAMESPACE --revision ${revision}`,

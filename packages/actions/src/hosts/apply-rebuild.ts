@@ -63,7 +63,7 @@ export async function applyRebuild(plan: RebuildPlan, context: HostsContext): Pr
   await cleanUpPrevious(plan);
   await runSteps(steps, {
     hosts,
-    work: record.action === 'undo' ? workOfUndo(run) : workOfRecovery(run),
+    work: record.action === 'undo' ? undoSteps(run) : workOfRecovery(run),
     record: (host, step) => writeRecord(host, recordAt(step)),
     async onStep(step) {
       await context.onRecord?.(recordAt(step));
@@ -183,7 +183,7 @@ async function fetchKeptData(run: Run, copying: Copying): Promise<void> {
 }
 
 /** Returns the steps that put the old data back. A host that had no data stays stopped, because its etcd would begin an empty cluster. */
-function workOfUndo(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
+function undoSteps(run: Run): Partial<Record<StepName, StepWork<MemberHost>>> {
   const { plan, record, wait } = run;
   const started = new Set<MemberHost>();
   const hasMajority = (): boolean => 2 * started.size > record.members.length + record.absent.length;

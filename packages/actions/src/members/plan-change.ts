@@ -94,7 +94,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
     };
     throw refused(message, wayOutOf(cluster, 'member-lost'));
   }
-  needReachablePeers(cluster, peerUrls);
+  requireReachablePeers(cluster, peerUrls);
   return { steps: [...planSoundLeader(cluster), { kind: 'add-learner', name, peerUrls }], why };
 }
 
@@ -102,7 +102,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
  * Refuses a join while a listed peer URL is wrong, because the new member connects to the others at those URLs.
  * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when one of those cannot lead there.
  */
-export function needReachablePeers(cluster: Assessment, peerUrls: readonly string[]): void {
+export function requireReachablePeers(cluster: Assessment, peerUrls: readonly string[]): void {
   const wrong = cluster.advice.find(({ problem }) => problem === 'member-address');
   if (wrong !== undefined) {
     throw refused({ en: wrong.message.en.slice(0, -1), zh: wrong.message.zh.slice(0, -1) }, wrong);
@@ -161,7 +161,7 @@ export function planSoundLeader(cluster: Assessment): ChangeStep[] {
   const sound = facts.isHashed ? majority.filter((member) => member.sound.value === 'yes') : majority;
   const from = leaderOf(cluster);
   if (from !== undefined && sound.includes(from)) return [];
-  const to = heirOf(sound, from);
+  const to = chooseNextLeader(sound, from);
   if (from?.status !== undefined && to !== undefined) return [{ kind: 'move-leader', from, to }];
   const denied = members.map(({ hashFailure }) => hashFailure).find(isAccessFailure);
   if (denied !== undefined) throw denied;
@@ -207,7 +207,7 @@ function planRemove(cluster: Assessment, member: AssessedMember): ChangeSteps {
     throw refused({ en: `${name} is the last voting member`, zh: `${name} 是最后一个投票成员` });
   }
   const why = weighRemoval(cluster, [member]);
-  const heir = member.status?.isLeader === true ? heirOf(cluster.members, member) : undefined;
+  const heir = member.status?.isLeader === true ? chooseNextLeader(cluster.members, member) : undefined;
   // Moving the leadership first avoids an election, during which the cluster takes no writes.
   return { steps: heir === undefined ? steps : [{ kind: 'move-leader', from: member, to: heir }, ...steps], why };
 }
@@ -284,7 +284,7 @@ function planMoveLeader(cluster: Assessment, word: string | undefined): ChangeSt
   if (from?.status === undefined) {
     throw refused({ en: 'The leader does not answer here', zh: '无法访问 leader' }, { manual: GIVE_ENDPOINTS });
   }
-  const to = word === undefined ? heirOf(members, from) : requireMember(members, word);
+  const to = word === undefined ? chooseNextLeader(members, from) : requireMember(members, word);
   if (to === from) return done({ en: `${memberName(from)} leads`, zh: `${memberName(from)} 已是 leader` });
   if (to === undefined) {
     throw refused({
@@ -307,7 +307,7 @@ function planMoveLeader(cluster: Assessment, word: string | undefined): ChangeSt
 }
 
 /** Returns the healthy voting member that has applied the most entries, and is not known to differ. */
-export function heirOf(
+export function chooseNextLeader(
   members: readonly AssessedMember[],
   leader: AssessedMember | undefined,
 ): AssessedMember | undefined {

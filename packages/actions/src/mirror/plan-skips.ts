@@ -48,7 +48,7 @@ export async function planSkips(
     order.kind === 'skip'
       ? order.revisions.map((named) => skipOfRevision(named, way))
       : [skipOfDeletions(order.prefix, beforeMs, way)];
-  if (mirror.source.backups === undefined && !(await watchesOn(mirror, way))) throw notReplayed();
+  if (mirror.source.backups === undefined && !(await canResumeWatch(mirror, way))) throw notReplayed();
   const notes = order.kind === 'skip' ? notesOfFuture(order.revisions, way) : await notesOfPrefix(order.prefix, mirror);
   if (way.live === undefined && (way.timelines?.length ?? 0) === 0) notes.push(unchecked(checkpoint.source.timeline));
   return { kind: 'skip', skips, notes };
@@ -101,7 +101,7 @@ function replayedEnd(stored: StoredTimeline, { live }: Way): number {
 }
 
 /** Whether a mirror of a running cluster continues with a watch, and not with a copy of its newest state. */
-async function watchesOn({ source, target }: LoadedMirror, { checkpoint, live }: Way): Promise<boolean> {
+async function canResumeWatch({ source, target }: LoadedMirror, { checkpoint, live }: Way): Promise<boolean> {
   if (checkpoint.mustCompare === true || isRepairOrdered(target)) return false;
   if (live === undefined) return true;
   await using state = await source.open(checkpoint);

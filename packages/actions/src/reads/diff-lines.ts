@@ -14,11 +14,11 @@ export function diffLines(old: string[], fresh: string[]): string[] {
 
 /** Single-line JSON is formatted, so that one changed field is one changed line. */
 export function linesOfText(text: string): string[] {
-  return (laidOut(text) ?? text).replace(/\n$/, '').split('\n');
+  return (indentJson(text) ?? text).replace(/\n$/, '').split('\n');
 }
 
 /** Only inserts line breaks between values: numbers beyond 2^53 and duplicate names stay unchanged. */
-function laidOut(text: string): string | undefined {
+function indentJson(text: string): string | undefined {
   if (!/^\s*[[{]/.test(text) || text.trimEnd().includes('\n')) return undefined;
   try {
     JSON.parse(text);

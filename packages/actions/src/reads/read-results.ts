@@ -9,7 +9,7 @@ export interface ReadResult {
   explainMissing: (read: { isEmpty: boolean }) => Promise<void>;
 }
 
-/** The selected keys of a moment. Those that restorers send can be read once, and only as the request asked for them. */
+/** The selected keys of a moment. If a restorer streams them, they can be iterated only once, and only for the requested selection. */
 export interface KeysResult extends ReadResult {
   moment: Pick<Moment, 'facts' | 'keys' | 'range'>;
   count: () => Promise<number>;

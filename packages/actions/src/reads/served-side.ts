@@ -11,7 +11,7 @@ import {
   toServedVersion,
 } from '@etcd-ops/kubernetes/objects';
 import { formatCount } from '@etcd-ops/texts';
-import { isRestless } from '@etcd-ops/undo/rollback';
+import { isVolatile } from '@etcd-ops/undo/rollback';
 import { isProtectedKey, openValue } from '@etcd-ops/undo/undelete';
 import { objectPath, refusalInPlan, type ServedObject } from '../undelete/api-server/object-paths.ts';
 import { asStored, isAsStored } from '../undelete/api-server/same-manifest.ts';
@@ -109,5 +109,5 @@ export class ServedSide {
 /** Returns whether a key is internal to the API servers, such as their heartbeats and address allocations. */
 function isOwnKey(name: string, root: string): boolean {
   const location = locateObject(name, root);
-  return isProtectedKey(name) || name === `${root}/health` || (location !== undefined && isRestless(location));
+  return isProtectedKey(name) || name === `${root}/health` || (location !== undefined && isVolatile(location));
 }

@@ -47,12 +47,12 @@ export async function findNewCluster(
   signal: AbortSignal,
 ): Promise<NewClusterState> {
   const access = accessTo(wanted, given);
-  const found = await stateByClients(wanted, access, signal);
+  const found = await probeClientUrls(wanted, access, signal);
   if (!isEtcdOpsError(found)) return found;
-  const state = await stateByPeers(wanted, access.tls);
+  const state = await probePeerUrls(wanted, access.tls);
   if (state !== 'over') return state;
   // The new cluster may have reached its first quorum just now, so its client URLs are tried again.
-  const again = await stateByClients(wanted, access, signal);
+  const again = await probeClientUrls(wanted, access, signal);
   if (!isEtcdOpsError(again)) return again;
   // Members run, and refuse the user or the certificates.
   if (!again.retriable) throw again;
@@ -63,7 +63,7 @@ export async function findNewCluster(
  * Returns the failure when no member answers a request for its status.
  * @throws EtcdOpsError DATA_DIR_IN_USE
  */
-async function stateByClients(
+async function probeClientUrls(
   { clusterId, startRevision }: NewCluster,
   access: EtcdAccess,
   signal: AbortSignal,
@@ -86,7 +86,7 @@ async function stateByClients(
 }
 
 /** An etcd older than 3.6 that has found no quorum since its start answers no client, and can be recognised only on its peer URL. */
-async function stateByPeers(
+async function probePeerUrls(
   { clusterId, members }: NewCluster,
   tls: EtcdTlsAccess | undefined,
 ): Promise<NewClusterState> {
@@ -129,7 +129,7 @@ export async function compareNewMembers(
     const end = await until<true | EtcdOpsError>(timeoutMs, signal, async () => {
       const cluster = await read('never');
       const { members, facts, quorum } = cluster;
-      if (facts.clusterId !== clusterId) return oldRuns(members);
+      if (facts.clusterId !== clusterId) return oldMembersRunningError(members);
       const old = facts.endpoints.find(({ failure }) => failure?.code === 'ETCD_WRONG_CLUSTER');
       if (old !== undefined) return old.failure;
       // One that has started and is connected to the others runs, even if its client URL cannot be reached from here.
@@ -196,7 +196,7 @@ function ofUnknownCluster(peerUrls: readonly string[]): EtcdOpsError {
  * Builds the error for old members that run again. It prefers those that answer, because their member list also has stopped and replaced
  * ones.
  */
-function oldRuns(members: readonly MemberFacts[]): EtcdOpsError {
+function oldMembersRunningError(members: readonly MemberFacts[]): EtcdOpsError {
   const answering = members.filter(({ status }) => status !== undefined);
   const endpoints = (answering.length === 0 ? members : answering).flatMap(({ endpoint }) => endpoint ?? []);
   return new EtcdOpsError('DATA_DIR_IN_USE', {

@@ -48,7 +48,7 @@ export async function newestDataDir(search: DataDirSearch, signal: AbortSignal):
     doubted !== undefined && doubted.revision > used ? [TEXTS.onlyThere(doubted.dataDir, used, doubted.revision)] : [];
   for (let candidate = candidates[0], tried = 0; candidate !== undefined; candidate = candidates[tried]) {
     if (!isNewerThanBackups(candidate, newest)) {
-      if (await hasBegunAnew(candidate, candidates.slice(tried + 1), search)) {
+      if (await hasRestartedEmpty(candidate, candidates.slice(tried + 1), search)) {
         candidates.push(...candidates.splice(tried, 1));
         continue;
       }
@@ -88,7 +88,7 @@ function newestFirst(left: DirectoryState, right: DirectoryState): number {
  * Detects that the top-ranked directory is from an etcd that restarted on an empty disk, which can have the old cluster id and any term.
  * Its log then lacks committed entries of another directory. Entries in backups or in an intact database are always committed.
  */
-async function hasBegunAnew(
+async function hasRestartedEmpty(
   first: DirectoryState,
   others: readonly DirectoryState[],
   { states, newest }: DataDirSearch,

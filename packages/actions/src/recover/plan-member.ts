@@ -14,7 +14,7 @@ import {
   hasFix,
   learnerInTheWay,
   needChangeable,
-  needReachablePeers,
+  requireReachablePeers,
   planSoundLeader,
   refused,
   weighRemoval,
@@ -95,7 +95,7 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
   const learner = cluster.members.find((one) => one.isLearner && !rejoins.some(({ member }) => member === one));
   if (isAdded && learner !== undefined) throw learnerInTheWay(learner, cluster);
   if (isAdded && rejoins.every(({ member }) => member?.actualPeerUrls === undefined)) {
-    needReachablePeers(
+    requireReachablePeers(
       cluster,
       rejoins.flatMap(({ peerUrls }) => peerUrls),
     );
@@ -205,7 +205,7 @@ function stepsOf(
       why: { en: `${name} holds other data than the majority`, zh: `${name} 的数据与多数成员不同` },
     };
   }
-  if (state === 'lost' || isVouchedOff(member, wanted)) return { steps: anew, why: lost(name) };
+  if (state === 'lost' || isDeclaredStopped(member, wanted)) return { steps: anew, why: lost(name) };
   if (isLearner) return { steps: ['promote'], why: { en: `${name} is a learner`, zh: `${name} 是 learner` } };
   if (state === 'unreachable') throw isAccessFailure(failure) ? failure : notKnownLost(member);
   if (state !== 'healthy') {
@@ -230,7 +230,7 @@ function stepsOf(
 }
 
 /** Returns whether the user has declared this member stopped, and neither the member nor its peers show that it runs. */
-function isVouchedOff(member: AssessedMember, { stopped = [] }: Wanted): boolean {
+function isDeclaredStopped(member: AssessedMember, { stopped = [] }: Wanted): boolean {
   const isNamed = stopped.some((word) => findMember([member], word) !== undefined);
   return isNamed && member.state === 'unreachable' && member.status === undefined && member.isConnected !== true;
 }
@@ -259,7 +259,9 @@ function othersToRemove(cluster: Assessment, removed: readonly AssessedMember[],
   const left = cluster.members.filter((member) => !member.isLearner && !removed.includes(member));
   const isEnough = left.filter(hasVote).length >= votesNeeded(left.length + 1);
   if (hasFix(cluster, ADDS_WITH_QUORUM) && isEnough) return [];
-  const known = left.filter((member) => disconnectedVoters(cluster).includes(member) || isVouchedOff(member, wanted));
+  const known = left.filter(
+    (member) => disconnectedVoters(cluster).includes(member) || isDeclaredStopped(member, wanted),
+  );
   const open = left.find((member) => member.state === 'unreachable' && !hasVote(member) && !known.includes(member));
   if (open !== undefined) throw isAccessFailure(open.failure) ? open.failure : notKnownLost(open);
   return known;

@@ -166,7 +166,7 @@ async function inspectOldCluster(
   const specsOf = (some: typeof listed): MemberSpec[] =>
     some.map(({ id, peerUrls }) => ({ name: wordOf(id), peerUrls }));
   const voters = specsOf(listed.filter(({ name, isLearner }) => name !== '' && !isLearner));
-  if (initialCluster === undefined && (listed === recorded || voters.length === 0)) throw unnamed(voters);
+  if (initialCluster === undefined && (listed === recorded || voters.length === 0)) throw membersUnknownError(voters);
   const answering = [...(live?.members ?? []), ...(live?.members.length === 0 ? live.facts.endpoints : [])];
   const restored = inventoryOf(backups)?.timelines.findLast((one) => one.timeline === (timeline ?? one.timeline));
   const id = restored?.fulls.at(-1)?.manifest.clusterId ?? record?.clusterId.toString(16);
@@ -210,7 +210,7 @@ function clientUrlsOf(members: readonly MemberSpec[], old: readonly RecordedMemb
 }
 
 /** Builds the error that asks for the new members. The recorded members are only suggested, because the record may be stale. */
-function unnamed(recorded: readonly MemberSpec[]): EtcdOpsError {
+function membersUnknownError(recorded: readonly MemberSpec[]): EtcdOpsError {
   const message = {
     en: 'No old member answers from here, so the members of the new cluster have to be named',
     zh: '从本机得不到任何旧成员的响应，因此需要给出新集群的成员',

@@ -5,7 +5,7 @@ import type { Assessment } from '../health/assessment.ts';
 import { AdvisedError } from '../health/way-out.ts';
 import { ClusterSession, until, type MemberContext } from '../members/member-context.ts';
 import { memberAt, performStep } from '../members/perform-step.ts';
-import { heirOf, leaderOf, planChange, refused, type ChangeStep } from '../members/plan-change.ts';
+import { chooseNextLeader, leaderOf, planChange, refused, type ChangeStep } from '../members/plan-change.ts';
 import { newMember, planJoin } from '../members/plan-join.ts';
 import { promoteLearner } from '../members/promote-learner.ts';
 import { learnSettings, type LearnedSettings } from '../start-files/learn-settings.ts';
@@ -228,7 +228,7 @@ class MemberRun {
     const soundIds = this.#soundIds;
     const from = leaderOf(this.#cluster);
     if (soundIds === undefined || from === undefined || soundIds.includes(from.id)) return false;
-    const to = heirOf(
+    const to = chooseNextLeader(
       this.#cluster.members.filter(({ id }) => soundIds.includes(id)),
       from,
     );
@@ -291,7 +291,7 @@ class MemberRun {
     });
     const { equal, facts, members } = this.#cluster;
     if (equal.value !== 'yes') throw stillCorrupt(this.#cluster);
-    const client = this.#session.reader.clientOf(heirOf(members, undefined) ?? members[0]!);
+    const client = this.#session.reader.clientOf(chooseNextLeader(members, undefined) ?? members[0]!);
     await disarm(client, 'CORRUPT', facts.alarms, { signal });
     if (facts.alarms.some(({ kind }) => kind === 'NOSPACE')) {
       const text = { en: 'the alarm CORRUPT is disarmed; for NOSPACE', zh: '已解除 CORRUPT 告警；处理 NOSPACE 请执行' };

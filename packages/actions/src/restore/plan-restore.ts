@@ -135,13 +135,13 @@ async function inRepository(
     checkOptions: (options) => void checkRestoreOptions({ ...options, store, plan }),
     checkIdentity: () => requireIdentity(store, plan, { identities, signal }),
     run: (options) =>
-      restoreAround({ ...options, store, inventory, identities, safeBump, restoreTo: fixed(restoreTo, plan) }),
+      restoreAround({ ...options, store, inventory, identities, safeBump, restoreTo: fixedTarget(restoreTo, plan) }),
     [Symbol.asyncDispose]: nothing,
   };
 }
 
 /** Fixes the target at the planned revision, so that bypassing a damaged object cannot change it. A named snapshot stays the target. */
-function fixed(target: RestoreTarget, { revision, timeline }: RestorePlan): RestoreTarget {
+function fixedTarget(target: RestoreTarget, { revision, timeline }: RestorePlan): RestoreTarget {
   return target.kind === 'snapshot' ? target : { kind: 'revision', revision, timeline };
 }
 
@@ -186,7 +186,7 @@ async function inForeign(
           ...bump,
           store,
           inventory,
-          restoreTo: fixed(restoreTo, plan),
+          restoreTo: fixedTarget(restoreTo, plan),
         });
         const full = { ...report.full, key: adopted.foreignKeyOf(report.full.key) };
         return { ...report, full, damaged: [...damaged, ...report.damaged] };

@@ -104,7 +104,7 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
     ...(await heldNamespaces(plan.terminatingNamespaces, saved, objectsInEtcd(store, encryption))),
   };
   const confirmation = confirmationFrom(
-    await hashOf({ steps, removals }, saved.moment.facts.revision, context),
+    await hashPlan({ steps, removals }, saved.moment.facts.revision, context),
     'served' in cluster ? 0 : head.revision,
   );
   return { request, scope, scopeKeysMax, saved, unfinished, steps, removals, objects, result, confirmation };
@@ -166,7 +166,7 @@ async function describeChanges(
  * Hashes the moment, what is created, and the current content of each object that is reverted or deleted. A status update therefore does
  * not invalidate the plan. Changes to other keys are detected by their revisions, as for undelete.
  */
-async function hashOf(
+async function hashPlan(
   { steps, removals }: Writes,
   revision: number,
   { encryption }: LocalRollbackContext,

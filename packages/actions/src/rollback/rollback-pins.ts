@@ -8,7 +8,7 @@ import {
   type PinRecord,
 } from '@etcd-ops/core';
 import { locateIn } from '@etcd-ops/kubernetes/objects';
-import { isRestless } from '@etcd-ops/undo/rollback';
+import { isVolatile } from '@etcd-ops/undo/rollback';
 import { isProtectedKey } from '@etcd-ops/undo/undelete';
 import type { BackupRepository } from '../reads/read-context.ts';
 import { awaitBackups, endOfBackups } from './await-backups.ts';
@@ -134,7 +134,7 @@ async function backedUpPresent(
   context: LocalRollbackContext,
 ): Promise<{ revision: number; timeline: number }> {
   const { backups, cluster } = context;
-  const lasting = await lastingPart(scope, request);
+  const lasting = await withoutVolatileKeys(scope, request);
   const head = await cluster.head();
   const live = await liveVersions(cluster, lasting, head.revision);
   const has = async (point: { revision: number; timeline: number }, wanted: KeyVersions): Promise<boolean> => {
@@ -155,11 +155,11 @@ async function backedUpPresent(
 /**
  * Removes Kubernetes events and heartbeats from the scope, because they change all the time. They stay if the request may roll them back.
  */
-async function lastingPart(scope: KeyScope, { generated, kind, keys }: RollbackRequest): Promise<KeyScope> {
+async function withoutVolatileKeys(scope: KeyScope, { generated, kind, keys }: RollbackRequest): Promise<KeyScope> {
   if (generated === true || (kind ?? keys) !== undefined) return scope;
   const isLasting = (name: string): boolean => {
     const object = locateIn(name, scope.registryPrefixes);
-    return !isProtectedKey(name) && (object === undefined || !isRestless(object));
+    return !isProtectedKey(name) && (object === undefined || !isVolatile(object));
   };
   return { ...scope, isSelected: (name) => scope.isSelected?.(name) !== false && isLasting(name) };
 }

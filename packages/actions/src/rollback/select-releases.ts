@@ -1,6 +1,6 @@
 import type { Moment } from '@etcd-ops/core';
 import { locateIn, releaseOf, releaseRecordOf, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
-import { isRestless } from '@etcd-ops/undo/rollback';
+import { isVolatile } from '@etcd-ops/undo/rollback';
 import { openValue, type LeftOutKey } from '@etcd-ops/undo/undelete';
 import { liveVersions, readNamed, versionsIn, type KeyScope } from './key-scope.ts';
 import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
@@ -28,7 +28,7 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   const locate = (name: string): ObjectLocation | undefined => locateIn(name, scope.registryPrefixes);
   const isHome = ({ namespace }: ObjectLocation): boolean => namespace !== undefined && namespaces.includes(namespace);
   const isCandidate = (object: ObjectLocation | undefined): boolean => {
-    if (object === undefined || isRestless(object)) return false;
+    if (object === undefined || isVolatile(object)) return false;
     if (isHome(object) || object.namespace === undefined) return true;
     return release !== undefined && object.kind !== 'Pod' && object.kind !== 'EndpointSlice';
   };

@@ -68,7 +68,7 @@ async function writeToEtcd(
     ttlOf: ttlsOf(request, saved),
     beforeStage: async (stage, skipped) =>
       stage === deletionStage && endangeredAmong(skipped) !== undefined ? 'stop' : await awaitCollector(stage),
-    liveLeases: await leasesThatLive(plan, cluster),
+    liveLeases: await findLiveLeases(plan, cluster),
     rebase: (key, today) => {
       const step = rebaseStep(byKey.get(key)!, today, { encryption, nowMs: Date.now() });
       return typeof step === 'object' ? toWrite(step) : step;
@@ -130,7 +130,7 @@ function isPut(step: RollbackStep): step is RollbackStep & UndeleteStep {
  * Returns the old leases that still exist. Keys are attached to them again, because no client would renew a new lease. A different TTL
  * shows that the id was reused.
  */
-async function leasesThatLive({ steps, saved }: PlannedChanges, cluster: TargetCluster): Promise<bigint[]> {
+async function findLiveLeases({ steps, saved }: PlannedChanges, cluster: TargetCluster): Promise<bigint[]> {
   const attached = new Set(steps.flatMap(({ lease, today }) => (lease === today?.lease ? [lease] : [])));
   const alive: bigint[] = [];
   for (const lease of new Set(steps.map((step) => step.lease))) {

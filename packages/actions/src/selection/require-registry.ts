@@ -19,7 +19,7 @@ export async function requireRegistry(
   const { selectObjects } = await import('@etcd-ops/kubernetes/objects');
   if (await isInAny(sources, selectionOfObjects(selectObjects({ kinds: ['namespaces'], registryPrefixes })))) return;
   const given = registryPrefixes?.map((prefix) => prefix.replace(/\/$/, '')) ?? [];
-  const clusters = [...(await registriesIn(sources))].map(prefixesOfCluster);
+  const clusters = [...(await findRegistries(sources))].map(prefixesOfCluster);
   // OpenShift's second prefix has no namespaces, and may be named alone.
   if (clusters.length === 0 || clusters.flat().some((prefix) => given.includes(prefix))) return;
   const flag = `--registry-prefix ${shellWord(clusters[0]!.join(','))}`;
@@ -32,7 +32,7 @@ export async function requireRegistry(
   );
 }
 
-async function registriesIn(sources: readonly KeySource[]): Promise<Set<string>> {
+async function findRegistries(sources: readonly KeySource[]): Promise<Set<string>> {
   const prefixes = new Set<string>();
   for (const source of sources) {
     for await (const { key, value } of source({ ranges: [{}], isSelected: (one) => one.endsWith(REGISTRY_WITNESS) })) {

@@ -417,7 +417,7 @@ class DeletedKeysReader {
   async #addWhole(revision: number, selection: RangeSelection, role?: DecodedKey['role']): Promise<void> {
     const moment = await this.momentAt(revision);
     const isLive = revision > this.#found.history.newest && this.#found.selected.by === 'objects';
-    const collected = await this.#collect(moment, isLive ? await keyByKey(moment, selection) : selection);
+    const collected = await this.#collect(moment, isLive ? await narrowToSelectedKeys(moment, selection) : selection);
     for (const one of collected) {
       const name = one.key.toString('latin1');
       if (one.role !== undefined) this.#addRelated(name, one);
@@ -471,7 +471,7 @@ function withRole(one: DecodedKey, role: DecodedKey['role']): DecodedKey {
 }
 
 /** Narrows the selection to one range per selected key, so that the live cluster sends no other values. */
-async function keyByKey(moment: Moment, selection: RangeSelection): Promise<RangeSelection> {
+async function narrowToSelectedKeys(moment: Moment, selection: RangeSelection): Promise<RangeSelection> {
   const ranges: RangeSelection['ranges'][number][] = [];
   for (const range of selection.ranges) {
     for await (const { key } of moment.keys(range)) {

@@ -21,7 +21,7 @@ const MISSING_OR_DAMAGED: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /** Returns whether the versions of a bucket may explain this failure, and have not done so yet. */
-export function mayLieInVersions(error: unknown): error is EtcdOpsError {
+export function mayBeExplainedByVersions(error: unknown): error is EtcdOpsError {
   return isEtcdOpsError(error) && MISSING_OR_DAMAGED.has(error.code) && error.facts['versions'] === undefined;
 }
 
@@ -33,7 +33,7 @@ export interface VersionsContext {
 
 /** Adds to a failure about missing or damaged backups what the bucket's versions show. The code of the failure stays. */
 export async function explainByVersions(error: unknown, { store, cluster, signal }: VersionsContext): Promise<unknown> {
-  if (!mayLieInVersions(error)) return error;
+  if (!mayBeExplainedByVersions(error)) return error;
   const view = await readVersionsView(store, { cluster, nowMs: Date.now(), signal });
   if (view.kind === 'unreadable' && view.versioning !== undefined) {
     const what = {

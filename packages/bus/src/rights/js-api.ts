@@ -52,7 +52,7 @@ export function writesBucket(bucket: string, prefix?: string): string {
 }
 
 /** Permissions to pull and settle the tasks of one kind. A worker may recreate its own consumer, when that has lost track of tasks. */
-export function worksOff(kind: TaskKind): string[] {
+export function workerRights(kind: TaskKind): string[] {
   const durable = taskDurable(kind, ANY_POOL);
   return [
     `${API}.STREAM.INFO.${TASKS_STREAM}`,
@@ -74,7 +74,7 @@ export function cancels(kind: TaskKind): string {
 }
 
 /** Permission to queue tasks of a kind for the default pool. */
-export function asksFor(kind: TaskKind): string {
+export function enqueueRight(kind: TaskKind): string {
   return taskFilter(kind, ANY_POOL);
 }
 

@@ -12,7 +12,7 @@ import {
   type TaskKind,
 } from '../names.ts';
 import {
-  asksFor,
+  enqueueRight,
   cancels,
   keepsOffSharedStreams,
   READS_STREAM_INFO,
@@ -25,7 +25,7 @@ import {
   REMOVES_EVENTS,
   REMOVES_FIXED_STREAMS,
   TRIMS_EVENTS,
-  worksOff,
+  workerRights,
   writesBucket,
   READS_AUDIT,
 } from './js-api.ts';
@@ -78,7 +78,7 @@ export const ROLES: readonly Role[] = [
     account: 'CORE',
     does: 'queues tasks, reads the history and the state of the fleet, sends notifications',
     publish: [
-      ...(['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'copy'] as const).map(asksFor),
+      ...(['full', 'delta', 'gc', 'merge', 'verify', 'witness', 'defrag', 'copy'] as const).map(enqueueRight),
       READS_STREAM_INFO,
       ...READS_HISTORY,
       ...NOTIFIES,
@@ -97,8 +97,8 @@ export const ROLES: readonly Role[] = [
     does: 'writes events, queues fulls and deltas',
     publish: [
       'etcdops.events.*',
-      asksFor('full'),
-      asksFor('delta'),
+      enqueueRight('full'),
+      enqueueRight('delta'),
       ...READS_EVENTS,
       ...readsBucket(CLUSTERS_BUCKET),
       ...readsBucket(OWNERS_BUCKET),
@@ -119,8 +119,8 @@ export const ROLES: readonly Role[] = [
       ...readsBucket(CLUSTERS_BUCKET),
       ...readsBucket(STATE_BUCKET),
       writesBucket(STATE_BUCKET, 'position'),
-      ...worksOff('full'),
-      ...worksOff('delta'),
+      ...workerRights('full'),
+      ...workerRights('delta'),
       ...(['full', 'delta'] as const).map(cancels),
     ],
     publishDeny: [...keepsOffSharedStreams(['full', 'delta']), ...REMOVES_FIXED_STREAMS],
@@ -139,10 +139,10 @@ export const ROLES: readonly Role[] = [
       ...readsBucket(CLUSTERS_BUCKET),
       ...readsBucket(OWNERS_BUCKET),
       ...readsBucket(STATE_BUCKET),
-      ...(['full', 'delta', 'verify'] as const).map(asksFor),
+      ...(['full', 'delta', 'verify'] as const).map(enqueueRight),
       ...(['full', 'delta', 'verify'] as const).map(cancels),
-      ...worksOff('verify'),
-      ...worksOff('merge'),
+      ...workerRights('verify'),
+      ...workerRights('merge'),
     ],
     subscribe: [own('restorer')],
   },
@@ -187,7 +187,7 @@ export const ROLES: readonly Role[] = [
       ...readsBucket(JOBS_BUCKET),
       writesBucket(JOBS_BUCKET),
       cancels('restore'),
-      ...worksOffEveryPool('restore'),
+      ...workerRightsInAllPools('restore'),
     ],
     subscribe: [own('restorer-ops'), ...ASKS, ...READS, ...ORDERS, FINDS_SERVICES, PROGRESS],
     answers: true,
@@ -255,7 +255,7 @@ function worker(name: string, kinds: readonly TaskKind[], does: string): Role {
     name,
     account: 'CORE',
     does,
-    publish: [...readsBucket(CLUSTERS_BUCKET), ...readsBucket(STATE_BUCKET), ...kinds.flatMap(worksOff)],
+    publish: [...readsBucket(CLUSTERS_BUCKET), ...readsBucket(STATE_BUCKET), ...kinds.flatMap(workerRights)],
     subscribe: [own(name)],
   };
 }
@@ -264,10 +264,12 @@ function worker(name: string, kinds: readonly TaskKind[], does: string): Role {
  * Pool consumers are named after hosts, so their names cannot be listed here. The wildcard is safe because the queue of OPS contains only
  * restores.
  */
-function worksOffEveryPool(kind: 'restore'): string[] {
+function workerRightsInAllPools(kind: 'restore'): string[] {
   const api = (verb: string): string => `$JS.API.CONSUMER.${verb}.${TASKS_STREAM}.*`;
   return [
-    ...worksOff(kind).filter((subject) => !subject.startsWith('$JS.API.CONSUMER.') && !subject.startsWith('$JS.ACK.')),
+    ...workerRights(kind).filter(
+      (subject) => !subject.startsWith('$JS.API.CONSUMER.') && !subject.startsWith('$JS.ACK.'),
+    ),
     api('INFO'),
     `${api('CREATE')}.etcdops.task.${kind}.>`,
     api('DELETE'),

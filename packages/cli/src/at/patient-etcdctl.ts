@@ -46,11 +46,11 @@ export async function whileBooting<Started>(directory: string, boot: () => Promi
 
 /** Returns whether a command line or its script mentions etcdctl. A call by its full path would bypass the wrapper on PATH. */
 export async function mentionsEtcdctl(words: readonly string[]): Promise<boolean> {
-  const scripts = await Promise.all(words.slice(0, 3).map((word) => beginningOf(word).catch(() => '')));
+  const scripts = await Promise.all(words.slice(0, 3).map((word) => readFileStart(word).catch(() => '')));
   return [...words, ...scripts].some((text) => /\betcdctl\b/i.test(text));
 }
 
-async function beginningOf(path: string): Promise<string> {
+async function readFileStart(path: string): Promise<string> {
   if (!(await isFile(path))) return '';
   await using file = await open(path);
   const { buffer, bytesRead } = await file.read(Buffer.alloc(SCRIPT_BYTES_MAX), { position: 0 });

@@ -1,16 +1,16 @@
-import { explainByVersions, mayLieInVersions } from '@etcd-ops/actions/versions';
+import { explainByVersions, mayBeExplainedByVersions } from '@etcd-ops/actions/versions';
 import { EtcdOpsError, isEtcdOpsError, type ObjectStore } from '@etcd-ops/core';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import type { Options } from '../store/places.ts';
 import { clustersIn, severalStored } from '../store/stored-clusters.ts';
 
 /**
- * Adds to a failure about missing or damaged backups what a remote bucket shows: its versions, and the clusters that it does have.
- * `explainFailure` names the clusters of a folder.
+ * Extends an error about missing or damaged backups with the remote bucket's object versions, or the names of its clusters.
+ * `explainFailure` lists the clusters of a local folder.
  */
 export async function withBucket(error: unknown, options: Options): Promise<unknown> {
   const { storageProvider = 'Local', clusterName: cluster, fromFile, versions } = options;
-  const readsVersions = mayLieInVersions(error) && versions !== false;
+  const readsVersions = mayBeExplainedByVersions(error) && versions !== false;
   if (!readsVersions && !mayBeMisnamed(error, options)) return error;
   if (storageProvider === 'Local' || typeof cluster !== 'string' || fromFile !== undefined) return error;
   let explained: unknown = error;
@@ -20,7 +20,7 @@ export async function withBucket(error: unknown, options: Options): Promise<unkn
     const store = await openChosenStore(options as ChosenStoreOptions);
     try {
       if (readsVersions) explained = await explainByVersions(error, { store, cluster });
-      return mayBeMisnamed(explained, options) ? await withClusters(explained, store, options) : explained;
+      return mayBeMisnamed(explained, options) ? await withStoredClusterNames(explained, store, options) : explained;
     } finally {
       await store.close?.();
     }
@@ -38,7 +38,11 @@ function mayBeMisnamed(error: unknown, { destination }: Options): error is EtcdO
   return isEtcdOpsError(error, 'NO_BACKUP') && error.facts['versions'] !== 'changed' && destination === undefined;
 }
 
-async function withClusters(error: EtcdOpsError, bucket: ObjectStore, options: Options): Promise<EtcdOpsError> {
+async function withStoredClusterNames(
+  error: EtcdOpsError,
+  bucket: ObjectStore,
+  options: Options,
+): Promise<EtcdOpsError> {
   const stored = await clustersIn(bucket, options);
   const isThere = stored.some(({ name, store }) => name === options['clusterName'] && store === undefined);
   if (stored.length === 0 || isThere) return error;

@@ -10,7 +10,7 @@ import type { RepositoryOptions } from '../options/repository-options.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
 import { storeSpec } from '../store/store-spec.ts';
-import { withFilesOfHere } from '../store/daemon-specs.ts';
+import { withoutMissingFiles } from '../store/daemon-specs.ts';
 import { connectFleet, readFleetSpec, type NatsOptions } from '@etcd-ops/daemon';
 import { isSamePlace, readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 
@@ -89,14 +89,14 @@ async function recordedSpec(place: ClusterSpec['store'], options: ClusterOptions
   const store = await openGivenStore(place, options);
   try {
     const spec = (await readStoredSpec(store, options.clusterName))?.spec;
-    return spec && withoutLostPasswords(withFilesOfHere(spec));
+    return spec && withoutUnavailableLogins(withoutMissingFiles(spec));
   } finally {
     await store.close?.();
   }
 }
 
 /** Drops the logins whose password files are not on this host. If etcd needs a user, its own error then says so. */
-function withoutLostPasswords({ auth, maintenanceAuth, ...spec }: ClusterSpec): ClusterSpec {
+function withoutUnavailableLogins({ auth, maintenanceAuth, ...spec }: ClusterSpec): ClusterSpec {
   const isHere = (one: ClusterSpec['auth']): boolean => one !== undefined && existsSync(one.passwordFile);
   return {
     ...spec,

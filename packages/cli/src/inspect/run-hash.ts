@@ -29,7 +29,7 @@ export interface HashOptions extends IdentityOptions {
 /** @throws EtcdOpsError USAGE, REVISION_NOT_RESTORABLE, BOLT_DAMAGED, MVCC_DAMAGED, STORE_NOT_FOUND, DATA_DIR_IN_USE. */
 export async function runHash(options: HashOptions, file: string): Promise<void> {
   using cancel = cancelOnSignal();
-  const path = await databaseOf(resolve(file), cancel.signal);
+  const path = await findDatabase(resolve(file), cancel.signal);
   const line = new ProgressLine(process.stderr, options.progress);
   try {
     const result = await hashOf(path, options, cancel.signal, line);
@@ -69,7 +69,7 @@ async function hashOf(
 }
 
 /** The database of a data directory is read only while no etcd writes to it. */
-async function databaseOf(path: string, signal: AbortSignal): Promise<string> {
+async function findDatabase(path: string, signal: AbortSignal): Promise<string> {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return path;
   const database = join(path, 'member', 'snap', 'db');
   if (!existsSync(database)) {

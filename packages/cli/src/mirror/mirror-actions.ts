@@ -17,7 +17,7 @@ import { describeChanges } from './client-changes.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
 import { mirrorSource } from './mirror-source.ts';
 import { openTarget } from './open-target.ts';
-import { readOrder, refuseTwoReadings } from './read-order.ts';
+import { readOrder, refuseAmbiguousRevisions } from './read-order.ts';
 import { refuseStrayFlags } from './refuse-stray-flags.ts';
 import { forgetMirror } from './report-mirror.ts';
 import { runMirror } from './run-mirror.ts';
@@ -42,7 +42,9 @@ export async function runMirrorCommand(
   const source = mirrorSource(options, { opened, line, signal });
   const context: MirrorContext = { name, keys, endpoints, source, waitMs: options.wait, signal, onProgress: say };
   if (order !== undefined) {
-    if (order.kind === 'skip') await refuseTwoReadings(words, async () => (await readMirrorStatus(context)).revision);
+    if (order.kind === 'skip') {
+      await refuseAmbiguousRevisions(words, async () => (await readMirrorStatus(context)).revision);
+    }
     const { status, notes } = await applyMirrorOrder(await planMirrorOrder(order, context), context);
     emitMirror(status, output);
     if (order.kind === 'promote') await forgetMirror(options, name);

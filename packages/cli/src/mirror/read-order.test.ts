@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readOrder, refuseTwoReadings } from './read-order.ts';
+import { readOrder, refuseAmbiguousRevisions } from './read-order.ts';
 
 const NO_FLAGS = { repair: false, replace: false };
 
@@ -44,7 +44,9 @@ test('a promotion takes one revision, and other actions none', () => {
 });
 
 test('refuses a number with commas only while its parts can be revisions to skip, too', async () => {
-  await expect(refuseTwoReadings(['147,148'], async () => 140)).rejects.toThrow('can be one revision or several');
-  await expect(refuseTwoReadings(['147,148'], async () => 147_000)).resolves.toBeUndefined();
-  await expect(refuseTwoReadings(['147,048', '47,48'], async () => 1)).resolves.toBeUndefined();
+  await expect(refuseAmbiguousRevisions(['147,148'], async () => 140)).rejects.toThrow(
+    'can be one revision or several',
+  );
+  await expect(refuseAmbiguousRevisions(['147,148'], async () => 147_000)).resolves.toBeUndefined();
+  await expect(refuseAmbiguousRevisions(['147,048', '47,48'], async () => 1)).resolves.toBeUndefined();
 });

@@ -44,7 +44,7 @@ export function readOrder(given: Given, action: MirrorAction, words: readonly st
  * @param position Reads the revision at which the mirror is.
  * @throws UsageError
  */
-export async function refuseTwoReadings(
+export async function refuseAmbiguousRevisions(
   words: readonly string[],
   position: () => Promise<number | undefined>,
 ): Promise<void> {

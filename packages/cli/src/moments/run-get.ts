@@ -31,7 +31,7 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
   const found = await readKeys({ ...request, ...moment, ...readFields(options) }, context);
   const output = new ByteOutput(process.stdout);
   const decrypt = (pair: KeyValue): KeyValue => decryption?.pair(pair) ?? pair;
-  const format = formatOf(options, namesObjects(request));
+  const format = chooseFormat(options, namesObjects(request));
   let printed: number | undefined;
   if (options.countOnly && (format === 'simple' || format === 'tables')) await output.write(`${await found.count()}\n`);
   else if (format === 'tables') {
@@ -39,7 +39,7 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
     const job = { options, request, asked: moment, facts: found.moment.facts, context, decrypt, output };
     printed = await printTables(pairsOf(found.moment, options), job);
   } else {
-    const plain = await printerOf(options, format, namesObjects(request));
+    const plain = await choosePrinter(options, format, namesObjects(request));
     const printer: PairPrinter = { ...plain, pair: (pair, isFirst) => plain.pair(decrypt(pair), isFirst) };
     printed = await printPairs(found, { options, output, printer });
   }
@@ -53,7 +53,7 @@ export async function runGet(options: GetOptions, words: readonly string[]): Pro
 type PairFormat = Exclude<GetOptions['output'], 'wide'>;
 
 /** Chooses between key-value pairs and tables of objects. Outside a terminal only `wide` gives tables, because scripts parse the pairs. */
-function formatOf(options: GetOptions, isObjects: boolean): PairFormat | 'tables' {
+function chooseFormat(options: GetOptions, isObjects: boolean): PairFormat | 'tables' {
   const { output, outputText, keysOnly, printValueOnly, hex } = options;
   if (output !== 'simple' && output !== 'wide') return output;
   const wantsTables = output === 'wide' || (outputText?.toLowerCase() !== 'simple' && process.stdout.isTTY);
@@ -66,7 +66,7 @@ function readFields(options: GetOptions): object {
   return given({
     live,
     destination,
-    keysOnly: isBare(options) || undefined,
+    keysOnly: printsOnlyKeys(options) || undefined,
     countOnly: countOnly || undefined,
     limit: limit > 0 && sortBy === 'KEY' && !countOnly ? limit : undefined,
     order: sortBy === 'KEY' ? order : undefined,
@@ -82,7 +82,7 @@ function sayNone(request: KeysRequest, revision: number): void {
 }
 
 /** yaml always prints objects; json does so only if the keys were selected as objects. */
-async function printerOf(options: GetOptions, format: PairFormat, isObjects: boolean): Promise<PairPrinter> {
+async function choosePrinter(options: GetOptions, format: PairFormat, isObjects: boolean): Promise<PairPrinter> {
   if (format === 'yaml' || (format === 'json' && isObjects)) {
     const { objectPrinter } = await import('./print-objects.ts');
     return objectPrinter(format, say);
@@ -115,13 +115,13 @@ async function printPairs(
 async function* pairsOf(moment: KeysResult['moment'], options: GetOptions): AsyncGenerator<KeyValue, void, undefined> {
   const { sortBy, order } = options;
   const descending = order === 'DESCEND';
-  if (!isBare(options)) return yield* sortedRange(moment, {}, { sortBy, descending });
+  if (!printsOnlyKeys(options)) return yield* sortedRange(moment, {}, { sortBy, descending });
   for await (const { key, modRevision } of moment.keys({ descending })) {
     yield { key, modRevision, createRevision: 0, version: 0, value: NOTHING, lease: 0n };
   }
 }
 
 /** Returns whether the output is only a list of keys in key order. */
-function isBare({ keysOnly, output, sortBy }: GetOptions): boolean {
+function printsOnlyKeys({ keysOnly, output, sortBy }: GetOptions): boolean {
   return keysOnly && output === 'simple' && sortBy === 'KEY';
 }

@@ -7,7 +7,7 @@ import { readDaemonRecord } from '@etcd-ops/daemon';
 export function specsOfStateDir(stateDir: string): ClusterSpec[] {
   return (readDaemonRecord(stateDir)?.clusters ?? []).flatMap((written) => {
     try {
-      return [withFilesOfHere(readTolerantly(clusterSpecSchema, written, 'its configuration').value)];
+      return [withoutMissingFiles(readTolerantly(clusterSpecSchema, written, 'its configuration').value)];
     } catch (error) {
       if (isEtcdOpsError(error)) return [];
       throw error;
@@ -16,7 +16,7 @@ export function specsOfStateDir(stateDir: string): ClusterSpec[] {
 }
 
 /** Drops the paths of a spec that do not exist on this host, so that the user's environment variables apply instead. */
-export function withFilesOfHere({ tls, ...spec }: ClusterSpec): ClusterSpec {
+export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec {
   const store = withStoreOfHere(spec.store);
   if (tls === undefined || areHere(tls.caFile, tls.certFile, tls.keyFile)) {
     return { ...spec, store, ...(tls && { tls }) };

@@ -4,7 +4,7 @@ import { readRecordedCluster, type ObjectStore } from '@etcd-ops/core';
 import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import { addressOf } from '../options/etcd-spec.ts';
 import type { Options } from './places.ts';
-import { withFilesOfHere } from './daemon-specs.ts';
+import { withoutMissingFiles } from './daemon-specs.ts';
 
 /** What a repository records of its running cluster. */
 export interface RecordedEtcd {
@@ -58,7 +58,7 @@ export function reachOfRecord({ spec, endpoints }: RecordedEtcd, given: Options)
   // A loopback address is that of the daemon's host.
   const remote = allowed.filter((one) => !isLoopback(one));
   if (allowed.length === 0) return undefined;
-  const { caFile: cacert, certFile: cert, keyFile: key } = (hasOwn ? undefined : withFilesOfHere(spec).tls) ?? {};
+  const { caFile: cacert, certFile: cert, keyFile: key } = (hasOwn ? undefined : withoutMissingFiles(spec).tls) ?? {};
   return { ...(cacert && { cacert }), ...(cert && { cert, key }), endpoints: remote.length > 0 ? remote : allowed };
 }
 

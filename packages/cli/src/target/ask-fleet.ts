@@ -11,7 +11,7 @@ import {
   readSpecs,
 } from '@etcd-ops/daemon';
 import { connectReader, type RemoteOptions } from '../moments/remote-reads.ts';
-import { specsOfStateDir, withFilesOfHere } from '../store/daemon-specs.ts';
+import { specsOfStateDir, withoutMissingFiles } from '../store/daemon-specs.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
 
 /** One of these leads to a NATS. */
@@ -45,7 +45,7 @@ export async function clustersOfFleet({ options, stateDir, ...given }: FleetPlac
   const about = { source, identityFile: identityFile?.length === 0 ? undefined : identityFile, ...reach };
   const specs = isEtcdOpsError(asked) ? specsOfStateDir(stateDir!) : asked;
   return specs.map((spec) =>
-    knownBySpec(record === undefined ? spec : withFilesOfHere(spec), {
+    knownBySpec(record === undefined ? spec : withoutMissingFiles(spec), {
       ...about,
       identityFile: about.identityFile ?? readableKeyOf(spec),
     }),

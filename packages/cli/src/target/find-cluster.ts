@@ -40,7 +40,9 @@ export async function findCluster(call: Call, host: Host): Promise<Found> {
   const { options, uses, isSet } = call;
   const name = isSet('clusterName') ? String(options['clusterName']) : undefined;
   if (uses.repository === 'creates' || (uses.repository === 'named' && name === undefined)) return {};
-  if (isLeftToFleet(call)) return name === undefined && uses.fleet !== 'all-clusters' ? await onlyOfFleet(call) : {};
+  if (isLeftToFleet(call)) {
+    return name === undefined && uses.fleet !== 'all-clusters' ? await findOnlyFleetCluster(call) : {};
+  }
 
   const isLocal = (options['storageProvider'] ?? 'Local') === 'Local';
   const isHere = isLocal && holdsRepository(String(options['bucket']), name ?? DEFAULT_CLUSTER);
@@ -127,7 +129,7 @@ async function amongKnown(call: Call, { wanted, hasStore, hasStored }: Wanted, h
   const { clusters, isComplete } = await knownFor(call, host, { withFleet: !hasStore && (needsStore || needsEtcd) });
   const inStore = clusters.filter(({ store }) => !hasStore || isSameStore(store, options));
   const choose = async (among: KnownCluster[]): Promise<KnownCluster[]> =>
-    wanted === undefined ? await byEndpoints(among, call, host) : among.filter((one) => one.name === wanted);
+    wanted === undefined ? await filterByEndpoints(among, call, host) : among.filter((one) => one.name === wanted);
   const candidates = await choose(inStore);
   const [first] = candidates;
   if (first === undefined) {
@@ -156,7 +158,11 @@ async function amongKnown(call: Call, { wanted, hasStore, hasStored }: Wanted, h
 }
 
 /** Narrows the known clusters by --endpoints, so that the backups of one cluster are not paired with another etcd. */
-async function byEndpoints(clusters: KnownCluster[], { options, uses }: Call, host: Host): Promise<KnownCluster[]> {
+async function filterByEndpoints(
+  clusters: KnownCluster[],
+  { options, uses }: Call,
+  host: Host,
+): Promise<KnownCluster[]> {
   const endpoints = options['endpoints'] as string[] | undefined;
   if (endpoints === undefined || uses.etcd === undefined || clusters.length === 0) return clusters;
   const same = await (await import('./same-etcd.ts')).repositoriesOf({ endpoints }, clusters, host);
@@ -202,7 +208,7 @@ async function knownFor({ options, isSet }: Call, host: Host, scope: { withFleet
 }
 
 /** Returns the name of the fleet's only cluster. Errors are ignored, because the command's own request reports them with more context. */
-async function onlyOfFleet({ options, uses }: Call): Promise<Found> {
+async function findOnlyFleetCluster({ options, uses }: Call): Promise<Found> {
   const { clustersOfFleet, namesOfFleet } = await import('./ask-fleet.ts');
   try {
     const names =

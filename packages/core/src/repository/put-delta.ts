@@ -44,7 +44,7 @@ export async function putDelta(
 ): Promise<StoredDelta> {
   const { recipients, signal, settle = false } = options;
   const stored =
-    recipients === undefined ? delta.bytes : await encryptBuffer(delta.bytes, recipients, await clearFactsOf(delta));
+    recipients === undefined ? delta.bytes : await encryptBuffer(delta.bytes, recipients, await readClearFacts(delta));
   const cancel = signal === undefined ? {} : { signal };
   if ((await store.put(key, stored, { ifAbsent: true, ...cancel })) === 'created') {
     return { outcome: 'created', key, storedBytes: stored.length };
@@ -85,7 +85,7 @@ async function putBeside(
   throw refused;
 }
 
-async function clearFactsOf({ bytes, facts, contentSha256 }: FinishedDelta): Promise<ClearDeltaFacts> {
+async function readClearFacts({ bytes, facts, contentSha256 }: FinishedDelta): Promise<ClearDeltaFacts> {
   return {
     clusterId: facts.clusterId.toString(16),
     timeline: facts.timeline,

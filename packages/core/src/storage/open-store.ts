@@ -31,7 +31,7 @@ export async function openStore(spec: StoreSpec, options: OpenStoreOptions = {})
 export async function checkCredentials(spec: RemoteStoreSpec): Promise<void> {
   const { directory, file } = spec.credentials ?? {};
   const place = directory === undefined ? (file === undefined ? undefined : { file }) : { directory };
-  if (place !== undefined) await (await adapterOf(spec)).checkCredentials(place, spec);
+  if (place !== undefined) await (await loadAdapter(spec)).checkCredentials(place, spec);
 }
 
 async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<ObjectStore> {
@@ -39,11 +39,11 @@ async function openPlain(spec: StoreSpec, options: OpenStoreOptions): Promise<Ob
     const { LocalStore } = await import('./local/local-store.ts');
     return new LocalStore(spec.bucket, { keepsReserve: true });
   }
-  const [adapter, { remoteStoreOf }] = await Promise.all([adapterOf(spec), import('./remote/open-remote.ts')]);
+  const [adapter, { remoteStoreOf }] = await Promise.all([loadAdapter(spec), import('./remote/open-remote.ts')]);
   return remoteStoreOf(await adapter.open(spec), spec, options);
 }
 
-async function adapterOf({ provider }: RemoteStoreSpec): Promise<Adapter<RemoteStoreSpec>> {
+async function loadAdapter({ provider }: RemoteStoreSpec): Promise<Adapter<RemoteStoreSpec>> {
   if (Object.hasOwn(ADAPTERS, provider)) return await ADAPTERS[provider]();
   throw new EtcdOpsError('CONFIG_INVALID', {
     message: {

@@ -6,7 +6,7 @@ import { NoPlainValue, plainValue, readSettingsText, readYaml } from '@etcd-ops/
 import { type LocalizedText, UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { isNode, type Document, type LineCounter } from 'yaml';
 import type { z } from 'zod';
-import { plainSettings, readWrittenSpec } from './written-spec.ts';
+import { coerceSettings, readWrittenSpec } from './written-spec.ts';
 import { isPlain, withFleetDefaults } from './fleet-defaults.ts';
 import { emptyFleetFileSchema, fleetFileSchema, type FleetFile } from './fleet-schema.ts';
 import { resolveSettings } from './resolve-settings.ts';
@@ -138,7 +138,7 @@ class FleetReader {
 
   read({ mayBeEmpty = false } = {}): Fleet {
     const schema = mayBeEmpty ? emptyFleetFileSchema : fleetFileSchema;
-    const { value, faults } = plainSettings(schema, withoutExtensions(this.#plain()));
+    const { value, faults } = coerceSettings(schema, withoutExtensions(this.#plain()));
     for (const { path, message } of faults) this.#add(path, named(path.map(String).join('.'), message), CORRECT);
     const parsed = schema.safeParse(value);
     // Clusters are checked even if another setting is wrong, so that all mistakes are reported together.

@@ -15,7 +15,7 @@ import { type ReadSpec, readSpecOrFaults, type SpecFault } from '../run/spec-fau
 import { mapTexts, type Path, valueAt, withValueAt } from './value-paths.ts';
 import { withPlaces } from './written-places.ts';
 
-/** Free text, in which blanks and quotes may be intended; and in a whole file, the parts that are read cluster by cluster. */
+/** These fields are not normalised. Labels and notifications are free text, and `clusters` and `defaults` are parsed per cluster. */
 const VERBATIM = /^(?:labels|notifications|clusters|defaults)(?:\.|$)/;
 /** Fields that name files and folders of the hosts. */
 const PATHS = /(?:File|Files|Dir|Roots)(?:\.\d+)?$|credentials\.(?:file|directory)$/;
@@ -32,7 +32,7 @@ export function readWrittenSpec(
 ): ReadSpec {
   const places = withPlaces(written, directory);
   // Existing clusters keep their names, even if only earlier versions allowed them.
-  const { value, faults: others } = plainSettings(schema, places.value, isNew ? { name: parseName } : {});
+  const { value, faults: others } = coerceSettings(schema, places.value, isNew ? { name: parseName } : {});
   const faults = [...places.faults, ...others];
   const read = readSpecOrFaults(schema, value);
   if (faults.length === 0) return read;
@@ -56,17 +56,17 @@ function parseName(text: string): string {
   }
 }
 
-export interface PlainSettings {
+export interface CoercedSettings {
   value: unknown;
   faults: SpecFault[];
 }
 
 /** Converts settings to the types of their schema, each with the parser of the corresponding flag. */
-export function plainSettings(
+export function coerceSettings(
   schema: z.ZodType,
   written: unknown,
   parsers: Readonly<Record<string, (text: string) => unknown>> = {},
-): PlainSettings {
+): CoercedSettings {
   const faults: SpecFault[] = [];
   const attempt = (path: Path, text: string, parse: (text: string) => unknown): unknown => {
     try {
@@ -96,10 +96,13 @@ export function plainSettings(
     }
     if (value === before) break;
   }
-  return { value, faults: faults.filter((one, index) => faults.findIndex((other) => isSame(one, other)) === index) };
+  return {
+    value,
+    faults: faults.filter((one, index) => faults.findIndex((other) => hasSamePath(one, other)) === index),
+  };
 }
 
-function isSame(one: SpecFault, other: SpecFault): boolean {
+function hasSamePath(one: SpecFault, other: SpecFault): boolean {
   return one.path.join('.') === other.path.join('.');
 }
 
@@ -128,25 +131,25 @@ function typedValue(issue: z.core.$ZodIssue, text: string): unknown {
   switch (issue.code) {
     case 'invalid_type':
       if (issue.expected === 'boolean') return parseBoolean(text);
-      return ['number', 'int'].includes(issue.expected) ? numberOf(key, text) : undefined;
+      return ['number', 'int'].includes(issue.expected) ? parseByFieldUnit(key, text) : undefined;
     case 'invalid_value':
-      return sameWord(issue.values, text);
+      return findIgnoringCase(issue.values, text);
     case 'invalid_union':
-      if (key === 'provider') return sameWord(STORE_PROVIDERS, text);
-      return key.endsWith('Ms') ? numberOf(key, text) : undefined;
+      if (key === 'provider') return findIgnoringCase(STORE_PROVIDERS, text);
+      return key.endsWith('Ms') ? parseByFieldUnit(key, text) : undefined;
     default:
       return undefined;
   }
 }
 
 /** Parses a count, a duration or a size, according to the unit in the field's name. */
-function numberOf(key: string, text: string): number {
+function parseByFieldUnit(key: string, text: string): number {
   if (/^\d+$/.test(text)) return parseCount(text);
   if (/Ms$|^windowsMs$/.test(key)) return parseDuration(text);
   return /bytes/i.test(key) ? parseBytes(text) : parseCount(text);
 }
 
 /** Ignores case, as flags do. */
-function sameWord(words: readonly unknown[], text: string): unknown {
+function findIgnoringCase(words: readonly unknown[], text: string): unknown {
   return words.find((word) => typeof word === 'string' && word.toLowerCase() === text.toLowerCase());
 }

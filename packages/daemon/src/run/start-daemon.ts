@@ -136,7 +136,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
   // On an existing server, several processes share the writer's id by design.
   const fenced = server === undefined ? context : withFences(context, { ...fencing, writer: await fleetId(bus) });
   const finalDelta = createFinalDelta({ bus, clusters: () => (isOutdated ? [] : known()), logger });
-  const services = await servicesOf(fenced, finalDelta, options);
+  const services = await createServices(fenced, finalDelta, options);
   let hasLostServer = false;
   if (server !== undefined && !isSingleBackup) {
     const onLost = (): void => void (hasLostServer = true);
@@ -184,7 +184,11 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 }
 
 /** Creates the services in the order of the data flow. They are stopped in reverse, so that no service waits for one that has ended. */
-async function servicesOf(context: ServiceContext, finalDelta: Service, options: DaemonOptions): Promise<Service[]> {
+async function createServices(
+  context: ServiceContext,
+  finalDelta: Service,
+  options: DaemonOptions,
+): Promise<Service[]> {
   const { services = 'all', restoreRoots, identityFiles = [] } = options;
   const settings = uploaderSettings.parse({});
   // `--once` is interactive: report the failure after one retry.

@@ -23,4 +23,4 @@ export {
   type RollbackStep,
   type RollbackSteps,
 } from './rollback-types.ts';
-export { isRestless } from './untouched-keys.ts';
+export { isVolatile } from './untouched-keys.ts';

@@ -25,7 +25,7 @@ export function untouchedReason(
 }
 
 /** True for the objects that running processes write all the time, and that a rollback leaves alone unless they are named. */
-export function isRestless(location: ObjectLocation): boolean {
+export function isVolatile(location: ObjectLocation): boolean {
   const { kind } = location;
   return kind === 'Event' || kind === 'Lease' || INFRASTRUCTURE.has(kind) || internalReason(location) !== undefined;
 }

@@ -32,14 +32,14 @@ function isDecoded({ location }: SavedObject, apiVersion: string, { evidence, ve
   if (versions !== undefined) return versions === 'unknown' || versions.includes(apiVersion);
   if (ALWAYS_DECODED.has(apiVersion) || evidence.servedVersions.has(apiVersion)) return true;
   if (evidence.formsByKind.get(location.kindPrefix)?.apiVersions.has(apiVersion) === true) return true;
-  return [...evidence.servedVersions].some((served) => succeeds(served, apiVersion));
+  return [...evidence.servedVersions].some((served) => isLaterVersion(served, apiVersion));
 }
 
 /**
  * A stored version need not be served: 1.34 stores resource.k8s.io/v1beta2 and serves v1. An API server keeps decoding the beta and stable
  * versions before those that it serves (Kubernetes Deprecation Policy, note to rule 4a); alpha versions are removed.
  */
-function succeeds(served: string, stored: string): boolean {
+function isLaterVersion(served: string, stored: string): boolean {
   const [newer, older] = [splitApiVersion(served), splitApiVersion(stored)];
   const [high, low] = [rankOf(newer.version), rankOf(older.version)];
   return newer.group === older.group && high !== undefined && low !== undefined && high > low;

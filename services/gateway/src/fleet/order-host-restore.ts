@@ -1,6 +1,12 @@
 import { hostRestoreRequest, type PlanAnswer } from '@etcd-ops/bus';
 import type { HostRestoreOrder, HostRestorePlan, HostRestoreStart, RestoreHost } from '@etcd-ops/http-api';
-import { changesOf, commandOf, factsOf, newClusterToken, type CommandReach } from './order-restore.ts';
+import {
+  parseRestoreChanges,
+  equivalentCommand,
+  summarizePlan,
+  newClusterToken,
+  type CommandReach,
+} from './order-restore.ts';
 
 /** The request for the plan of one member. It is refused if no restorer serves the pool. */
 export function hostPlanRequest(
@@ -12,7 +18,7 @@ export function hostPlanRequest(
   return {
     cluster,
     pool,
-    ...changesOf(order),
+    ...parseRestoreChanges(order),
     initialCluster,
     dataDirs: [{ member, dataDir }],
     ...(revision === undefined ? {} : { revision }),
@@ -28,7 +34,11 @@ export function hostStartRequest(cluster: string, start: HostRestoreStart): Retu
   const bumped = continuesAt === undefined ? {} : { bumped: { by: continuesAt - revision, revision: continuesAt } };
   // The cluster id follows from it. Members with other data get another id, and etcd refuses them.
   const token = [planned, timeline, revision, continuesAt ?? revision].join('-');
-  return hostRestoreRequest({ ...state, ...bumped }, host, { initialCluster, token, changes: changesOf(start) });
+  return hostRestoreRequest({ ...state, ...bumped }, host, {
+    initialCluster,
+    token,
+    changes: parseRestoreChanges(start),
+  });
 }
 
 interface PlanContext extends CommandReach {
@@ -42,7 +52,7 @@ export function describeHostRestore(plan: PlanAnswer, context: PlanContext): Hos
   const { cluster, order, restoreMs, ...reach } = context;
   const { initialCluster, hosts } = order;
   // The hosts work at the same time.
-  const facts = factsOf(plan, restoreMs);
+  const facts = summarizePlan(plan, restoreMs);
   const { revision, timeline, continuesAt } = facts;
   const token = newClusterToken();
   const state = {
@@ -52,6 +62,8 @@ export function describeHostRestore(plan: PlanAnswer, context: PlanContext): Hos
     changes: order.changes ?? {},
     ...(continuesAt === undefined ? {} : { continuesAt }),
   };
-  const commands = hosts.map((host) => commandOf(hostStartRequest(cluster, { ...state, initialCluster, host }), reach));
+  const commands = hosts.map((host) =>
+    equivalentCommand(hostStartRequest(cluster, { ...state, initialCluster, host }), reach),
+  );
   return { ...facts, token, commands };
 }

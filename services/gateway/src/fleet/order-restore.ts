@@ -16,7 +16,7 @@ export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanR
   return {
     cluster,
     token,
-    ...changesOf(order),
+    ...parseRestoreChanges(order),
     ...(revision === undefined ? {} : { revision }),
     ...(timeline === undefined ? {} : { timeline }),
     initialCluster: initialCluster(order),
@@ -28,7 +28,7 @@ export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanR
 }
 
 /** @throws EtcdOpsError USAGE for anything but a change to the restored state. */
-export function changesOf({ changes = {} }: Pick<RestoreOrder, 'changes'>): RestoreChanges {
+export function parseRestoreChanges({ changes = {} }: Pick<RestoreOrder, 'changes'>): RestoreChanges {
   const { data, error } = restoreChangesSchema.safeParse(changes);
   if (data !== undefined) return data;
   const problems = issueTexts(error.issues, (path) => ['changes', ...path].join('.'));
@@ -60,13 +60,16 @@ export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, .
   const { token = newClusterToken() } = order;
   return {
     token,
-    ...factsOf(plan, restoreMs === undefined ? undefined : restoreMs * order.members.length),
+    ...summarizePlan(plan, restoreMs === undefined ? undefined : restoreMs * order.members.length),
     // The revision is fixed, so that the command means the same tomorrow.
-    command: commandOf(restoreRequest(cluster, { ...order, revision, timeline, token }), reach),
+    command: equivalentCommand(restoreRequest(cluster, { ...order, revision, timeline, token }), reach),
   };
 }
 
-export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<RestorePlan, 'command' | 'token'> {
+export function summarizePlan(
+  plan: PlanAnswer,
+  expectedMs: number | undefined,
+): Omit<RestorePlan, 'command' | 'token'> {
   const { revision, timeline, deltas, bytesToFetch, expectedDbBytes, latestObserved, bumped } = plan;
   // The page shows the members as its own fields, whereas these warnings advise fields of a request.
   const isShown = (_: unknown, index: number): boolean =>
@@ -87,7 +90,10 @@ export function factsOf(plan: PlanAnswer, expectedMs: number | undefined): Omit<
 }
 
 /** Returns the equivalent command line: a NATS request for a fleet, or `etcd-ops restore` on the repository of a daemon. */
-export function commandOf(request: Parameters<typeof restoreCommandWords>[1], { flags, nats }: CommandReach): string[] {
+export function equivalentCommand(
+  request: Parameters<typeof restoreCommandWords>[1],
+  { flags, nats }: CommandReach,
+): string[] {
   if (nats !== undefined) return natsCommand('etcdops.restore', request, nats);
   // A restorer writes a snapshot file into a new directory; the command writes it where it runs.
   const file = request['snapshotFile'] === true ? { toFile: `${request.cluster}-${request.revision}.db` } : {};

@@ -55,7 +55,7 @@ export function liveRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continued
         config: { needs: 'see' },
         schema: clusterAnswer('The running cluster, if this server reaches it', liveStateSchema),
       },
-      async (request) => await stateIn(clusters, request),
+      async (request) => await fetchLiveState(clusters, request),
     );
     app.get(
       '/tree',
@@ -129,7 +129,7 @@ function historyRoutes(clusters: LiveClusters, reads: Pick<Reads, 'continuedTime
 }
 
 /** Returns what the console may do with the live cluster. `hindrance` explains why it cannot read or write. */
-async function stateIn(
+async function fetchLiveState(
   clusters: LiveClusters,
   request: Pick<FastifyRequest, 'problemOf'> & { params: { cluster: string } },
 ): Promise<LiveState> {

@@ -73,7 +73,7 @@ type Found = Pick<Compared, 'keys' | 'differences' | 'named'>;
 export class ScheduledComparison {
   readonly #options: ScheduledComparisonOptions;
   /** Whether the log says why there is no comparison. */
-  #isWaitTold = false;
+  #hasWarnedOfWait = false;
 
   constructor(options: ScheduledComparisonOptions) {
     this.#options = options;
@@ -109,7 +109,7 @@ export class ScheduledComparison {
     if (compared === undefined) return undefined;
     await writeCompared(keys, name, compared);
     metrics.compared(compared);
-    this.#isWaitTold = false;
+    this.#hasWarnedOfWait = false;
     const { revision, keys: count, differences, named } = compared;
     if (differences === 0) logger.info({ revision, keys: count }, 'The contents of both sides are equal');
     else logger.warn({ revision, differences, first: named[0] }, 'Keys of the target differ from the source');
@@ -149,7 +149,7 @@ export class ScheduledComparison {
     for (let pollMs = STORED_POLL_MS; ; pollMs = Math.min(pollMs * 2, STORED_POLL_MS_MAX)) {
       try {
         const point = await states.find(wanted, { signal });
-        if (point === undefined) return this.#tellWait(revision);
+        if (point === undefined) return this.#warnOfWait(revision);
         return { checkpoint, targetRevision, point, leases, skips: skipsOn(source.timeline, orders) };
       } catch (error) {
         if (!isEtcdOpsError(error, 'REVISION_NOT_RESTORABLE') || clock.now() > deadline) throw error;
@@ -159,9 +159,9 @@ export class ScheduledComparison {
   }
 
   /** Warns once that the comparison must wait, because the source has compacted the revision of the checkpoint. */
-  #tellWait(revision: number): undefined {
-    if (this.#isWaitTold) return;
-    this.#isWaitTold = true;
+  #warnOfWait(revision: number): undefined {
+    if (this.#hasWarnedOfWait) return;
+    this.#hasWarnedOfWait = true;
     this.#options.logger.warn(
       { revision },
       'The source compacted the revision that the target has; both sides are compared after the next change',

@@ -86,7 +86,7 @@ async function resolveTls(declaration: Declaration): Promise<object | undefined>
   const { tls } = declaration.backup.spec.etcd;
   if (tls === undefined) return undefined;
   const { secretName } = tls;
-  const keys = secretName === undefined ? [] : await keysIn(secretName, declaration);
+  const keys = secretName === undefined ? [] : await readSecretKeys(secretName, declaration);
   const usual = (key: string, isThere = keys.includes(key)) =>
     isThere && secretName !== undefined ? { secretName, key } : undefined;
   // Half a pair is a mistake, and is reported as the missing key.
@@ -106,13 +106,13 @@ async function resolveTls(declaration: Declaration): Promise<object | undefined>
 }
 
 async function secretFile({ secretName: name, key }: SecretValue, declaration: Declaration): Promise<string> {
-  if (!(await keysIn(name, declaration)).includes(key)) {
+  if (!(await readSecretKeys(name, declaration)).includes(key)) {
     throw new ConditionError('SecretMissing', `The Secret ${name} has no value for the key ${key}.`);
   }
   return secretPath({ namespace: declaration.backup.metadata.namespace, name, key });
 }
 
-async function keysIn(secretName: string, { keysOf }: Declaration): Promise<readonly string[]> {
+async function readSecretKeys(secretName: string, { keysOf }: Declaration): Promise<readonly string[]> {
   const keys = await keysOf(secretName);
   if (keys === undefined) {
     throw new ConditionError('SecretMissing', `There is no Secret ${secretName} in this namespace.`);

@@ -33,7 +33,7 @@ export async function serveRepositories(options: ServerOptions): Promise<AsyncDi
     shouldRetry: (error) => isKubernetesError(error),
     onRetry: ({ error, delayMs }) => context.logger.warn({ error, delayMs }, 'Waiting for the API server'),
   });
-  const admit = admitter(options);
+  const admit = createTokenCheck(options);
   const server = createServer({ cert: certificate, key }, (request, response) => {
     answer(request, response, admit, options).catch((error: unknown) => {
       if (response.headersSent) return void response.destroy();
@@ -71,7 +71,7 @@ type Admit = (task: { namespace: string; name: string }, token: string) => Promi
  * Returns the check of a Job's token. A token grants access to the repository of its task's EtcdBackup, and only in the steps Probe and
  * Fill.
  */
-function admitter({ api, context }: ServerOptions): Admit {
+function createTokenCheck({ api, context }: ServerOptions): Admit {
   const admitted = new Map<string, ClusterSpec>();
   const hashOf = (token: string | Buffer): Buffer => createHash('sha256').update(token).digest();
   return async ({ namespace, name }, token) => {

@@ -18,7 +18,7 @@ const PLAIN_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
  */
 export async function writerAccess(cluster: string, directory: string | undefined): Promise<EtcdAccess> {
   if (directory === undefined) throw notAllowed(cluster, credentialsFolder(cluster, '$ETCD_OPS_UNDELETE_AUTH_DIR'));
-  return await accessIn(credentialsFolder(cluster, directory), cluster);
+  return await readAccess(credentialsFolder(cluster, directory), cluster);
 }
 
 export function credentialsFolder(cluster: string, directory: string): string {
@@ -38,7 +38,7 @@ export async function writerAccessOf(
     const reference = secretPath({ ...writerSecretOf(backup), key: 'endpoints' });
     try {
       const file = await service.secrets.resolve(reference, { isFresh: true, isTransient: true });
-      return await accessIn(dirname(file), spec.name);
+      return await readAccess(dirname(file), spec.name);
     } catch (error) {
       if (credentials === undefined || !isEtcdOpsError(error, 'SECRET_UNREADABLE')) throw error;
     }
@@ -46,7 +46,7 @@ export async function writerAccessOf(
   return await writerAccess(spec.name, credentials);
 }
 
-async function accessIn(own: string, cluster: string): Promise<EtcdAccess> {
+async function readAccess(own: string, cluster: string): Promise<EtcdAccess> {
   const pathOf = async (name: string): Promise<string | undefined> => {
     const path = join(own, name);
     return access(path, constants.R_OK).then(

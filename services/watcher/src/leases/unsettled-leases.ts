@@ -1,8 +1,8 @@
 import type { Revision } from '@etcd-ops/core';
 
 /**
- * Tracks the revision up to which all leases named by rows were asked about and the answers passed on. The next watcher reads it beside the
- * rows and asks again about later ones; otherwise an answer that was lost with its watcher would be missing for ever.
+ * Tracks the revision up to which all leases are settled, which means that their TTLs were fetched and published. The next
+ * watcher reads it from the event stream and fetches the TTLs of later leases again, so that none is lost with a crashed watcher.
  */
 export class UnsettledLeases {
   /** The revision at which each lease was first seen, in ascending order. */
@@ -19,7 +19,7 @@ export class UnsettledLeases {
   settled(id: bigint): void {
     this.#firstSeen.delete(id);
     this.#older.delete(id);
-    this.#release();
+    this.#clearFloorIfSettled();
   }
 
   /** Rows above `floor` may name leases that were not asked about: they have to be found. */
@@ -32,15 +32,16 @@ export class UnsettledLeases {
   found(ids: Iterable<bigint>): void {
     for (const id of ids) this.#older.add(id);
     this.#isSearching = false;
-    this.#release();
+    this.#clearFloorIfSettled();
   }
 
+  /** Returns the highest revision, at most `last`, up to which all leases are settled. */
   upTo(last: Revision): Revision {
     const [first] = this.#firstSeen.values();
     return Math.max(0, Math.min(last, this.#floor ?? Infinity, first === undefined ? Infinity : first - 1));
   }
 
-  #release(): void {
+  #clearFloorIfSettled(): void {
     if (!this.#isSearching && this.#older.size === 0) this.#floor = undefined;
   }
 }

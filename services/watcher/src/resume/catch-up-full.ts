@@ -57,7 +57,7 @@ export async function catchUpByFull(
   const isStored = async (): Promise<boolean> => (found = await pollWhenDone()) !== undefined;
   const request = { bus: context.bus, cause: 'catch-up', after: point.revision, isStored } as const;
   const limitMs = spec.timeouts.snapshotMs + settings.catchUpGraceMs;
-  const taskId = await withinLimit(limitMs, signal, (limited) =>
+  const taskId = await withTimeout(limitMs, signal, (limited) =>
     requestFull({ ...request, telemetry, clock: context.clock, delayMs, signal: limited }),
   );
   const deadlineMs = context.clock.now() + limitMs;
@@ -74,7 +74,7 @@ export async function catchUpByFull(
 }
 
 /** Runs the work with a timeout, so that a busy queue or an unreachable NATS cannot block the session for ever. */
-async function withinLimit<T>(
+async function withTimeout<T>(
   limitMs: number,
   signal: AbortSignal,
   work: (limited: AbortSignal) => Promise<T>,

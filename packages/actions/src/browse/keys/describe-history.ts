@@ -42,9 +42,13 @@ export async function describeHistory(
     ];
     const managers = object === undefined || (isChange && old === undefined) ? [] : managersOf(old, object);
     // Only those who may read a Secret get its history, so its values are not left out.
-    const isPlain = old === undefined || object === undefined || isSecret;
+    const comparesAllFields = old === undefined || object === undefined || isSecret;
     const changes =
-      !isChange || previous === undefined ? [] : isPlain ? fieldChanges(previous, fields) : changedFields(old, object);
+      !isChange || previous === undefined
+        ? []
+        : comparesAllFields
+          ? fieldChanges(previous, fields)
+          : changedFields(old, object);
     versions.push({
       revision,
       timeline: earlier ?? timeline,

@@ -46,7 +46,7 @@ const QUEUED = {
  * Prepends advice about a full NATS disk to a problem without a known cause. The services cannot report that cause while NATS refuses
  * writes.
  */
-function afterNatsDisk({ en, zh }: LocalizedText): LocalizedText {
+function withNatsDiskAdvice({ en, zh }: LocalizedText): LocalizedText {
   return {
     en: `If the disk of a fleet's NATS was full, make room and restart nats-server. ${en}`,
     zh: `若多集群服务的 NATS 磁盘曾写满，请释放空间并重启 nats-server。${zh}`,
@@ -107,7 +107,7 @@ export const SERVICE_PROBLEMS = {
           zh: 'NATS 中没有这套服务的数据，因此新的变更没有备份。',
         },
         // A server that starts on a full disk cannot load its streams, and looks empty.
-        advice: afterNatsDisk({
+        advice: withNatsDiskAdvice({
           en: `The stored backups do not need NATS. Run \`etcd-ops apply\` with the fleet's file again. Without that file, rebuild the fleet from its store${store.en}; add --replicas 3 for three NATS nodes:`,
           zh: `已保存的备份不依赖 NATS。请用集群配置文件重新执行 \`etcd-ops apply\`。若没有该文件，可从存储${store.zh}重建；三节点 NATS 请加上 --replicas 3：`,
         }),
@@ -170,7 +170,7 @@ export const SERVICE_PROBLEMS = {
       failure === undefined
         ? {
             message: { en: 'No watcher captures the changes of this cluster.', zh: '没有 watcher 捕获该集群的变更。' },
-            advice: afterNatsDisk({
+            advice: withNatsDiskAdvice({
               en: 'A watcher takes it within seconds, if one runs. See which services run:',
               zh: '只要有 watcher 在运行，几秒内就会接手。查看哪些服务在运行：',
             }),
@@ -195,7 +195,7 @@ export const SERVICE_PROBLEMS = {
       if (failure !== undefined) return withCause(late, failure);
       return {
         message: { en: `${late.en}.`, zh: `${late.zh}。` },
-        advice: isQueued ? QUEUED : afterNatsDisk(DETAILS),
+        advice: isQueued ? QUEUED : withNatsDiskAdvice(DETAILS),
         command: ['status', '--verbose'],
       };
     },
@@ -217,7 +217,7 @@ export const SERVICE_PROBLEMS = {
         en: 'The watcher of this cluster does not report, so its present state is unknown.',
         zh: '该集群的 watcher 没有报告，其当前状态未知。',
       },
-      advice: afterNatsDisk(CHECK),
+      advice: withNatsDiskAdvice(CHECK),
       command: ['check'],
     }),
   }),

@@ -20,7 +20,7 @@ export async function fillMember<Result>(
   const { id, dataDir, walDir } = place;
   const stagedIn = (directory: string): string => join(directory, stagedName(id));
   const directories = walDir === undefined ? [dataDir] : [dataDir, walDir];
-  const owner = place.owner ?? (await ownerOf(dataDir));
+  const owner = place.owner ?? (await findOwner(dataDir));
   const parents = missingParents(directories.map(stagedIn));
   for (const directory of directories) await prepare(directory, stagedIn(directory));
   try {
@@ -57,7 +57,7 @@ async function prepare(directory: string, staged: string): Promise<void> {
  * Returns the owner of the old data, or of the nearest folder above it. Returns undefined unless this process is root, which alone may
  * chown.
  */
-async function ownerOf(dataDir: string): Promise<Owner | undefined> {
+async function findOwner(dataDir: string): Promise<Owner | undefined> {
   if (process.geteuid?.() !== 0) return undefined;
   let path = join(dataDir, 'member');
   while (!existsSync(path)) path = dirname(path);

@@ -1,7 +1,7 @@
 import { definitionKeyOf, fieldAt, jsonValue, objectIn, type ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import {
   hasOwnStatus,
-  isRestless,
+  isVolatile,
   planRollback,
   type PlannedWrites,
   type RollbackInput,
@@ -97,7 +97,7 @@ function unlisted(
 ): LeftOutKey[] {
   return served
     .refusalsAmong(request)
-    .filter(({ location }) => generated || !isRestless(location))
+    .filter(({ location }) => generated || !isVolatile(location))
     .map(({ key, location, message }) => ({
       key: Buffer.from(key, 'latin1'),
       object: location,

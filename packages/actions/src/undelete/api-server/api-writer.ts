@@ -102,7 +102,7 @@ export class ApiWriter {
     await eachOf([...this.#written], async ([step, ours]) => {
       const key = keyText(step.key);
       try {
-        const served = await this.#patiently(step, () => api.get<ServedObject>(this.#pathOf(step)));
+        const served = await this.#withRetries(step, () => api.get<ServedObject>(this.#pathOf(step)));
         if (served?.metadata.uid !== ours.metadata.uid || factsOf(served).isBeingDeleted) {
           vanished.push({ key, reason: step.ownerReferences.length > 0 ? 'owner' : 'deleted' });
         } else if (checksContent && step.today !== undefined && !isAsManifest(served, cleanManifest(ours))) {
@@ -134,7 +134,7 @@ export class ApiWriter {
     const manifest = today === undefined || step.takesOwners === true ? this.#withOwners(step) : step.manifest;
     if (manifest === undefined) return;
     try {
-      const served = await this.#patiently(step, () =>
+      const served = await this.#withRetries(step, () =>
         today === undefined ? this.#create(step, manifest) : this.#replace({ ...step, manifest }, today),
       );
       if (served === undefined) return void this.#changedMeanwhile.push(keyText(key));
@@ -161,7 +161,7 @@ export class ApiWriter {
     const managers = managersPatch(step);
     if (managers === undefined) return;
     try {
-      await this.#patiently(step, () => this.#context.api.patch(this.#pathOf(step), managers));
+      await this.#withRetries(step, () => this.#context.api.patch(this.#pathOf(step), managers));
     } catch (error) {
       this.#withoutManagers.push({ key: keyText(step.key), message: refusalIn(error).message });
     }
@@ -247,7 +247,7 @@ export class ApiWriter {
     return undefined;
   }
 
-  async #patiently<Result>({ location }: ApiStep, send: () => Promise<Result>): Promise<Result> {
+  async #withRetries<Result>({ location }: ApiStep, send: () => Promise<Result>): Promise<Result> {
     const passing = this.#newGroups.has(location.group) ? [404, 429] : [429];
     for (const endsMs = Date.now() + PATIENCE_MS; ; await systemClock.sleep(RETRY_MS, this.#context.signal)) {
       try {

@@ -61,7 +61,7 @@ export class ServedCluster {
     backup: Pick<Moment, 'get' | 'keys'>,
     { registryPrefix, ...reach }: Reach & { registryPrefix?: readonly string[] | undefined },
   ): Promise<ServedCluster> {
-    const root = await rootIn(backup, registryPrefix);
+    const root = await findRegistryRoot(backup, registryPrefix);
     return new ServedCluster(api, root, await discoverKinds(api, { root, backup }), reach);
   }
 
@@ -322,7 +322,7 @@ function endOf(prefix: string): string {
   return `${prefix.slice(0, -1)}0`;
 }
 
-async function rootIn(
+async function findRegistryRoot(
   backup: Pick<Moment, 'get' | 'keys'>,
   given: readonly string[] = [REGISTRY_PREFIX],
 ): Promise<string> {

@@ -25,7 +25,7 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
   try {
     const head = Buffer.alloc(Math.min(size, HEAD_BYTES));
     const read = head.subarray(0, readSync(descriptor, head, 0, head.length, 0));
-    if (isTextOfShell(read)) {
+    if (isUtf16Encoded(read)) {
       return damaged("was written as text, as PowerShell's `>` does", {
         en: 'Save it again, with the name of the file as argument.',
         zh: '请重新保存，并把文件名作为参数给出。',
@@ -50,7 +50,7 @@ export function transferDamage(path: string, name = path): EtcdOpsError | undefi
 }
 
 /** Detects a database that a shell redirection has re-encoded as UTF-16. */
-function isTextOfShell(head: Buffer): boolean {
+function isUtf16Encoded(head: Buffer): boolean {
   return head.length > 64 && head[0] === 0xff && head[1] === 0xfe && head[3] === 0 && head[5] === 0;
 }
 

@@ -127,7 +127,7 @@ export async function copyRepository(options: CopyOptions): Promise<CopyReport> 
     warnings,
     ...(hold?.problem === undefined ? {} : { holdProblem: hold.problem }),
   };
-  if (!dryRun) await runAround(new CopyRun(plan, report, { ...options, clock }), sides, planning);
+  if (!dryRun) await copyAroundDamage(new CopyRun(plan, report, { ...options, clock }), sides, planning);
   return report;
 }
 
@@ -141,7 +141,7 @@ function warningsOfNewest(inventory: Inventory, scope: CopyScope): Warning[] {
 }
 
 /** Small deltas are skipped in favour of a larger one that has not been read yet. If that one proves damaged, they are copied after all. */
-async function runAround(run: CopyRun, sides: CopySides, planning: CopyPlanOptions): Promise<void> {
+async function copyAroundDamage(run: CopyRun, sides: CopySides, planning: CopyPlanOptions): Promise<void> {
   let known = 0;
   for (await run.run(); run.leftBehind.size > known; await run.runMore(planCopy(sides, planning))) {
     known = run.leftBehind.size;

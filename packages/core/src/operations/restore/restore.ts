@@ -9,7 +9,7 @@ import { checkDatabase, writeLastKeys, writeStoreBuckets } from './build-databas
 import { cloneOrCopy, syncFile } from '../../base/file-copy/clone-file.ts';
 import { blaming } from '../../base/damaged-object.ts';
 import { appendToFull } from './append-to-full.ts';
-import { outcomeOf, outcomeWarnings } from './history/database-outcome.ts';
+import { describeDatabase, outcomeWarnings } from './history/database-outcome.ts';
 import { forecastDatabase } from './history/forecast-database.ts';
 import { roomOf } from './history/history-limits.ts';
 import type { DatabaseOutcome, Quota } from './history/keep-history.ts';
@@ -153,7 +153,7 @@ async function buildDatabase(
     if (options.isDurable !== false) await syncFile(path);
     return fileBytes;
   });
-  const database = outcomeOf(bytes, compaction, history.limits, options);
+  const database = describeDatabase(bytes, compaction, history.limits, options);
   const prefixes = options.onlyPrefix?.map(keyText);
   if (prefixes !== undefined) {
     warnings.push(new Warning('onlyPrefixes', { prefixes, count: compaction!.survivors.length }));

@@ -104,7 +104,7 @@ function explain(bump: Omit<SafeBump, 'explanation'>, latestMs: number): string 
 /** Revisions with their observation times, from names and manifests. */
 function pointsOf(timeline: TimelineInventory): Point[] {
   const points = [
-    ...timeline.fulls.map((full) => ({ revision: full.revision, timeMs: sightMsOf(full) })),
+    ...timeline.fulls.map((full) => ({ revision: full.revision, timeMs: observedAtMs(full) })),
     ...timeline.deltas.map(({ last, lastObservedMs }) => ({ revision: last, timeMs: lastObservedMs })),
   ];
   return points.sort((left, right) => left.revision - right.revision || left.timeMs - right.timeMs);
@@ -114,9 +114,9 @@ function pointsOf(timeline: TimelineInventory): Point[] {
  * Returns when the cluster was observed at this full, or 0 if that is unknown. Another tool's full may carry the time of a later
  * compaction.
  */
-function sightMsOf(full: FullEntry): number {
-  const isSight = isOfCluster(full) || full.manifest.seenAt !== undefined;
-  return isSight ? (seenMsOf(full) ?? 0) : 0;
+function observedAtMs(full: FullEntry): number {
+  const isObserved = isOfCluster(full) || full.manifest.seenAt !== undefined;
+  return isObserved ? (seenMsOf(full) ?? 0) : 0;
 }
 
 /** The start time of an imported timeline comes from its files. */

@@ -46,7 +46,7 @@ export class CredentialFiles {
   /** @throws EtcdOpsError STORE_CREDENTIALS when a file cannot be read. The message never contains its contents. */
   async read(): Promise<CredentialValues> {
     try {
-      const paths = 'directory' in this.#place ? await filesOf(this.#place.directory) : [this.#place.file];
+      const paths = 'directory' in this.#place ? await listCredentialFiles(this.#place.directory) : [this.#place.file];
       const version = await versionOf(paths);
       if (this.#known?.version !== version) {
         const values =
@@ -64,7 +64,7 @@ export class CredentialFiles {
   /** @throws EtcdOpsError STORE_CREDENTIALS naming the values that are missing. */
   require(values: CredentialValues, names: readonly string[]): void {
     const missing = names.filter((name) => values[name] === undefined || values[name] === '');
-    if (missing.length === 0) return this.#refuseOddLetters(values);
+    if (missing.length === 0) return this.#refuseNonAscii(values);
     throw new EtcdOpsError('STORE_CREDENTIALS', {
       message: `In ${this.path}, ${missing.join(' and ')} ${missing.length === 1 ? 'is' : 'are'} missing`,
       remedy: { en: `It must hold ${names.join(', ')}.`, zh: `其中必须包含 ${names.join('、')}。` },
@@ -75,7 +75,7 @@ export class CredentialFiles {
    * Refuses credentials that are not printable ASCII. They go into an HTTP header, where such a character would look like a network
    * failure.
    */
-  #refuseOddLetters(values: CredentialValues): void {
+  #refuseNonAscii(values: CredentialValues): void {
     for (const name of ['accessKeyID', 'sessionToken', 'securityToken']) {
       const code = /[^\x20-\x7e]/u.exec(values[name] ?? '')?.[0].codePointAt(0);
       if (code === undefined) continue;
@@ -114,7 +114,7 @@ function unreadable(error: unknown, path: string): EtcdOpsError {
 const VALUE_NAME = /^([A-Za-z][A-Za-z0-9]{0,63})(?:\.txt|\.TXT)?$/;
 
 /** Mounted Kubernetes secrets also contain hidden folders (`..data`). */
-async function filesOf(directory: string): Promise<string[]> {
+async function listCredentialFiles(directory: string): Promise<string[]> {
   const names = (await readdir(directory)).filter((name) => VALUE_NAME.test(name)).toSorted();
   return names.slice(0, FILES_MAX).map((name) => join(directory, name));
 }

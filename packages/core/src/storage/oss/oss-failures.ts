@@ -67,7 +67,7 @@ export function ossFailure(
     });
   }
   const refusal = refusalOf(answer);
-  const elsewhere = wrongPlace(refusal, { bucket, endpoint, action: common.action });
+  const elsewhere = wrongRegionError(refusal, { bucket, endpoint, action: common.action });
   if (elsewhere !== undefined) return elsewhere;
   return storeFailure({
     ...common,
@@ -80,7 +80,7 @@ export function ossFailure(
 }
 
 /** OSS has no specific error for a bucket in another region: it denies access, or reports an invalid argument. */
-function wrongPlace(
+function wrongRegionError(
   { code, message: words, requestId, endpoint: right }: OssRejection,
   { bucket, endpoint, action }: { bucket: string; endpoint: OssEndpoint; action: string },
 ): EtcdOpsError | undefined {

@@ -22,7 +22,7 @@ export function detectingTls(inner: RemoteBucket, endpoint: string | undefined):
       return result;
     } catch (error) {
       if (!SYMPTOMS.some((code) => isEtcdOpsError(error, code))) throw error;
-      if (!(await (isTls ??= shakesHands(new URL(endpoint))))) throw error;
+      if (!(await (isTls ??= probeTls(new URL(endpoint))))) throw error;
       const secure = endpoint.replace('http://', 'https://');
       throw new EtcdOpsError('STORE_TLS', {
         message: {
@@ -36,7 +36,7 @@ export function detectingTls(inner: RemoteBucket, endpoint: string | undefined):
 }
 
 /** Checks whether the port speaks TLS. Nothing is sent after the handshake, so the certificate need not be trusted. */
-async function shakesHands({ hostname, port }: URL): Promise<boolean> {
+async function probeTls({ hostname, port }: URL): Promise<boolean> {
   const socket = connect({
     host: hostname.replaceAll(/[[\]]/g, ''),
     port: Number(port || 80),

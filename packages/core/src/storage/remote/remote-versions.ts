@@ -56,10 +56,10 @@ async function* listHistories(
   do {
     throwIfAborted(signal, 'Listing', prefix);
     const page = await bucket.listVersionsPage!(prefix, { next, signal });
-    if (page.next !== undefined && page.next === next) throw disorder(bucket, prefix, 'repeats a page');
+    if (page.next !== undefined && page.next === next) throw badListingError(bucket, prefix, 'repeats a page');
     for (const { key, ...version } of page.versions.toSorted(byKey)) {
       if (open !== undefined && open.key !== key) {
-        if (byKey(open, { key }) > 0) throw disorder(bucket, prefix, 'is not in the order of the keys');
+        if (byKey(open, { key }) > 0) throw badListingError(bucket, prefix, 'is not in the order of the keys');
         yield oldestFirst(open);
         open = undefined;
       }
@@ -85,7 +85,7 @@ function oldestFirst({ key, versions }: KeyHistory): KeyHistory {
 }
 
 /** Builds the error for an inconsistent listing of versions, which would otherwise give a wrong past state of the bucket. */
-function disorder(bucket: RemoteBucket, prefix: string, what: string): EtcdOpsError {
+function badListingError(bucket: RemoteBucket, prefix: string, what: string): EtcdOpsError {
   return new EtcdOpsError('STORE_REFUSED', {
     message: `Listing the versions below ${prefix} failed at ${bucket.description}: the list ${what}`,
     remedy: {

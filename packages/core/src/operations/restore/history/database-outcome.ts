@@ -11,7 +11,7 @@ const FIRST_WRITE_BYTES = 64 * 1024;
  * Reports the size of the restored database, the history that it keeps, and whether it exceeds the quota. `compaction` is undefined if the
  * deltas were appended to the full.
  */
-export function outcomeOf(
+export function describeDatabase(
   bytes: number,
   compaction: Omit<Compaction, 'survivors'> | undefined,
   limits: HistoryLimits,
@@ -44,11 +44,11 @@ export function outcomeWarnings(outcome: DatabaseOutcome): Warning[] {
   }
   if (overQuota === undefined) return warnings;
   const id = overQuota === 'history' ? 'historyOverQuota' : 'liveKeysOverQuota';
-  const facts = { quotaBytes, isQuotaAssumed: outcome.quotaSource === 'default', neededBytes: quotaFor(bytes) };
+  const facts = { quotaBytes, isQuotaAssumed: outcome.quotaSource === 'default', neededBytes: suggestedQuota(bytes) };
   return [...warnings, new Warning(id, { bytes: overQuota === 'history' ? bytes : liveBytes, ...facts })];
 }
 
 /** Suggests a quota: the next power of two that is at least 1.5 times the size. */
-function quotaFor(bytes: number): number {
+function suggestedQuota(bytes: number): number {
   return 2 ** Math.ceil(Math.log2(bytes * 1.5));
 }

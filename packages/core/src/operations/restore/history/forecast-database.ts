@@ -4,7 +4,7 @@ import { makeScratch } from '../../../base/scratch-directory.ts';
 import type { Warning } from '../../../base/warnings.ts';
 import { isStoredPlain } from '../fetch-full.ts';
 import { FETCHERS_DEFAULT, type RestoreOptions } from '../restore-options.ts';
-import { outcomeOf, outcomeWarnings } from './database-outcome.ts';
+import { describeDatabase, outcomeWarnings } from './database-outcome.ts';
 import { fileBytesExpected } from './file-size.ts';
 import type { HistoryOptions } from './history-limits.ts';
 import type { DatabaseOutcome } from './keep-history.ts';
@@ -30,7 +30,7 @@ export type DatabaseForecast = DatabaseOutcome & { warnings: Warning[] };
 export async function forecastDatabase(options: ForecastOptions): Promise<DatabaseForecast> {
   const history = await planHistory(options);
   const outcome = history.isAppended
-    ? outcomeOf(await appendedBytesOf(history, options), undefined, history.limits, options)
+    ? describeDatabase(await appendedBytesOf(history, options), undefined, history.limits, options)
     : await (options.exact === undefined ? estimate : scan)(history, options);
   const { store, plan } = options;
   const isInPlace = isStoredPlain(plan.full) && store.localPath?.(plan.full.key) !== undefined;
@@ -58,5 +58,5 @@ async function scan({ limits, sizes }: HistoryPlan, options: ForecastOptions): P
     },
   );
   const compaction = await scanChain(chain, limits, options);
-  return outcomeOf(fileBytesExpected(compaction.entryBytes), compaction, limits, options);
+  return describeDatabase(fileBytesExpected(compaction.entryBytes), compaction, limits, options);
 }
