@@ -32,11 +32,11 @@ export interface RestoreSource {
   identities?: Identities | undefined;
 }
 
-/** What a task adds to the plan of its moment. */
+/** The members, warnings and start files of a restore task. */
 export interface TaskPlan {
   members: MemberPlan;
   warnings: Warning[];
-  /** The members are not those that the cluster had. */
+  /** It is true if the requested members differ from those that the backups record. */
   hasOtherMembers: boolean;
   /** For each member, the texts of its start files by their names; empty where none are wanted. */
   startTexts: Record<string, string>[];
@@ -61,7 +61,7 @@ export async function planMoment(
 
 /**
  * Completes the plan with the checks, warnings and start files of the command. The first reply, `etcdops.plan` and the worker all call it.
- * @param isHere The directories and keys of this process are those of the restore.
+ * @param isHere It is true if the restore uses the directories and decryption keys of this process, so that they can be checked.
  */
 export async function planTask(
   task: RestoreTask,
@@ -91,7 +91,7 @@ export async function planTask(
 }
 
 /**
- * Refuses a task whose targets hold something. It needs no store.
+ * Refuses a task whose target files or directories already hold data. It needs no store.
  * @throws EtcdOpsError TARGET_OCCUPIED
  */
 export async function refuseTakenTargets(task: RestoreTask): Promise<void> {

@@ -105,7 +105,10 @@ export async function examineHost(
   };
 }
 
-/** The connection does not leave the host, whose key ssh has checked. Its certificate need not name the address at which it listens. */
+/**
+ * Describes a port of the host's own etcd. The server certificate is not verified: it need not name the listen address, and the connection
+ * stays on a host whose key ssh has checked.
+ */
 export function ownPort(
   shell: HostShell,
   url: string,

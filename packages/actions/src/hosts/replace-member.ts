@@ -201,7 +201,7 @@ function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], {
   });
 }
 
-/** An interrupted call has given it the data of a listed member, and has not started everything again. */
+/** Returns whether an interrupted call has given this host the data of a listed member, and has left some of its services stopped. */
 function isJoining({ facts, disk: { identity } }: MemberHost, { members }: RunningCluster): boolean {
   return facts.services.some(({ isDisabled }) => isDisabled) && members.some(({ id }) => id === identity?.memberId);
 }
@@ -269,7 +269,7 @@ const KEEP = `umask 077; mkdir -p "$root${RECORD_FOLDER}"; file=$root${SNAPSHOT_
 [ "$(df -Pk "$root${RECORD_FOLDER}" | awk 'NR == 2 { print $4 }')" -gt "$kib" ] || { echo "no room for $file" >&2; exit 1; }
 cat >"$file"; sync "$file"`;
 
-/** The snapshot stays on a sound host until the member is back, because a workstation may have no right to write to the bucket. */
+/** Saves a snapshot on a healthy host until the member is back, because a workstation may have no right to write to the bucket. */
 async function keepSnapshot(
   { site, sound }: Replacement,
   { endpoints }: WantedFull,

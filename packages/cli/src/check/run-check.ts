@@ -90,7 +90,7 @@ async function check(options: CheckOptions, signal: AbortSignal): Promise<CheckR
   const etcd = options.etcd && (!isRehearsed || options.endpoints !== undefined) ? etcdSpec(options) : undefined;
   const identities = await identitiesOf(options);
   const store = await openGivenStore(spec, options);
-  // Nothing can be written to the past of a bucket, and the changes since then are the reason for reading it.
+  // With --store-as-of the bucket is read-only, and later changes to it are expected.
   const isPresent = options.storeAsOf === undefined;
   try {
     return await checkCluster({
@@ -153,7 +153,7 @@ function checkDocument(cluster: string, result: CheckResult): object {
   };
 }
 
-/** The problems come last, where a reader of the long table ends. They have the remedies. */
+/** Renders the result of `check`. The problems and their remedies come last, so that they stay on the screen after the long table. */
 function renderCheck(cluster: string, result: CheckResult, language: Language): string {
   const { findings, problems } = result;
   const { columns, invariant, withHint } = TEXTS[language];

@@ -163,7 +163,7 @@ function readPositional(command: Command, positional: readonly string[], problem
   return first;
 }
 
-/** `a key`, `an action`: by the letter, which holds for the names of all arguments. */
+/** Prepends "a" or "an" by the first letter, which is correct for the names of all arguments. */
 function withArticle(noun: string): string {
   return `${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}`;
 }

@@ -99,7 +99,7 @@ export async function runSnapshot(options: SnapshotOptions, beside = ALONE): Pro
   }
   using _announcement = announceDefaultStorage([cluster], logger);
   const alert = new HostFilesAlert(cluster.name, stateDir);
-  // An earlier daemon may have left one.
+  // An earlier daemon may have left an alert behind.
   await alert.clear();
   void hostFiles?.follow(alert);
   const addMetrics = hostFiles === undefined ? undefined : alert.addTo;

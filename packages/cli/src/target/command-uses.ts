@@ -61,7 +61,7 @@ const without = (flag: string, sections: readonly SectionName[] = ['etcd']): Idl
   },
 });
 
-/** For the commands that read moments from a repository, a file or the restorers of a fleet. */
+/** Describes what a command uses when it reads moments from a repository, a file or the restorers of a fleet. */
 function readsMoments(options: Options, uses: Uses = {}): Uses {
   const isFile = isOn(options, 'fromFile', 'dataDir');
   const isRemote = isOn(options, 'nats');

@@ -110,7 +110,7 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   return { options, idleFlags, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
 
-/** On a machine without an etcd, the default address leads nowhere, whereas the repository knows the members. */
+/** Takes the endpoints from the repository's record if nothing listens on etcd's default port on this machine. */
 async function withRecordedEtcd(call: Call, host: Host): Promise<Options> {
   const { options, uses, isSet } = call;
   // The repairs read the record themselves.
@@ -131,7 +131,7 @@ async function withRecordedEtcd(call: Call, host: Host): Promise<Options> {
   return { ...options, ...reach };
 }
 
-/** The services of a fleet read the store as it is, and their answer would pass for that of the past. */
+/** Refuses --store-as-of with a daemon or fleet, because their services can read only the current state of the store. */
 function refusePastOfFleet({ fleet }: Uses, { options }: GivenCall): void {
   const isAsked = options['nats'] !== undefined || (fleet === 'all-clusters' && options['stateDir'] !== undefined);
   if (options['storeAsOf'] === undefined || fleet === undefined || !isAsked) return;
@@ -229,7 +229,7 @@ function withKnownEtcd(options: Options, known: KnownCluster | undefined, { uses
   return { ...options, ...Object.fromEntries(taken), endpoints };
 }
 
-/** From here on the password is a file, and the name of the user is only a name. */
+/** Moves the etcd password into a file, so that later code sees only a user name and a password file. */
 async function withPasswordFile(options: Options, { isWriter }: { isWriter: boolean }): Promise<Target> {
   if (options['etcdUsername'] === undefined) return { options, [Symbol.asyncDispose]: async () => undefined };
   const { passwordFileOf } = await import('../daemon/password-file.ts');

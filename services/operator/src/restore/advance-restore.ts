@@ -26,7 +26,7 @@ const POLL_MS = 1_000;
 const PIN_MS = 30 * 86_400_000;
 /** A pod on a node that is gone never ends by itself. */
 const STOP_MS_MAX = 10 * 60_000;
-/** As for `verify --boot`: etcd reads all rows before it serves. */
+/** The limit is as long as that of `verify --boot`, because etcd reads all rows before it serves. */
 const CHECK_MS_MAX = 30 * 60_000;
 /** Members that cannot be reached from here may only be starting. */
 const UNREACHED_MS_MAX = 30_000;
@@ -150,7 +150,10 @@ async function save(run: TaskRun): Promise<number | undefined> {
   return await goTo(run, 'Stop', { message: 'Stopping the members.' });
 }
 
-/** The backup may name another etcd by now, and a plan of version 0.3 has not judged its target at all. */
+/**
+ * Checks again whether the StatefulSet runs another cluster. The EtcdBackup may have changed since the plan, and plans of 0.3 did not
+ * check.
+ */
 async function isUnplannedOther(run: TaskRun, set: StatefulSet): Promise<boolean> {
   const { target, members = [] } = run.status.plan ?? {};
   if (target === 'OtherCluster') return false;
@@ -179,7 +182,7 @@ async function stop(run: TaskRun): Promise<number> {
   });
 }
 
-/** Damage among the newest objects may be the very reason for this restore. */
+/** Pins the state that the restore replaces. A permanent error is ignored, because damaged backups may be the reason for this restore. */
 async function pinLastState(run: TaskRun) {
   return await pin(run, 'replaced by', { timeline: undefined, revision: undefined }).catch((error: unknown) => {
     if (isEtcdOpsError(error) && !error.retriable) return undefined;
@@ -198,7 +201,7 @@ async function fill(run: TaskRun): Promise<number> {
   return await goTo(run, 'Swap', { message: 'Moving the old data aside.' });
 }
 
-/** Some members may have the new data already, so none may run until all have it. */
+/** Swaps in the restored data on all volumes. No member may run until all have it. */
 async function swap(run: TaskRun): Promise<number | undefined> {
   const set = await findStatefulSet(run);
   if (set === undefined) {

@@ -134,7 +134,7 @@ async function planTarget(run: TaskRun, found: Target) {
   return { target, sentence: `It is NOT the etcd of the backup ${backupName}.`, warnings };
 }
 
-/** The name of a pod resolves only while it is ready, unless its Service says otherwise. */
+/** Warns if members could not resolve each other, because a pod has no DNS record until it is ready without `publishNotReadyAddresses`. */
 async function peerWarnings(
   { task, operator }: TaskRun,
   set: StatefulSet,

@@ -32,7 +32,7 @@ export class Sender {
     return read?.chat === undefined ? [] : ['webhook'];
   }
 
-  /** A daemon has new metrics after each restart of its services. */
+  /** Replaces the counter, because a daemon has new metrics after each restart of its services. */
   countIn(counter: SchedulerMetrics['notifications']): void {
     this.#counter = counter;
   }

@@ -1,4 +1,4 @@
-/** Caches the most recently used answers about moments, which never change. */
+/** An LRU cache of query results. Entries never become stale, because a past state of the cluster cannot change. */
 export class KeptAnswers<Answer> {
   readonly #max: number;
   readonly #answers = new Map<string, Promise<Answer>>();
@@ -14,7 +14,7 @@ export class KeptAnswers<Answer> {
     return answer !== undefined && this.#complete.has(answer);
   }
 
-  /** Returns the known answer to a question, or finds it. */
+  /** Returns the cached result, or computes it with `find`. Concurrent callers share one call, and a failure is not cached. */
   async to(question: string, find: () => Promise<Answer>): Promise<Answer> {
     const answer = this.#answers.get(question) ?? find();
     this.#answers.delete(question);

@@ -4,18 +4,18 @@ import type { Texts } from '../base/texts-en.ts';
 
 /** A row of the tree: a folder, a key, or a row that loads the rest of a long folder. */
 export interface TreeRow extends Omit<TreeItem, 'keys'> {
-  /** Undefined: not counted yet. */
+  /** The count is undefined until the server has counted the folder. */
   keys: number | undefined;
   /** Set for a row that loads the rest of its folder. */
   more?: { parent: string; after: string };
 }
 
 export interface TreeSource {
-  /** Path in the API below which the keys are: of a moment, or of the running cluster. */
+  /** This API path serves the keys of a moment, or those of the running cluster. */
   path: string;
-  /** Only of the running cluster. */
+  /** Only the running cluster takes a revision. */
   revision?: number | undefined;
-  /** Undefined: no comparison. */
+  /** The keys are compared with this moment, if it is set. */
   since: string | undefined;
   by: 'object' | 'key';
   separator: string;
@@ -37,7 +37,7 @@ export interface TreePart {
 
 /**
  * Reads a page of a folder.
- * @returns `isUncounted`: its folders are large, and have their numbers only in a read with `counts: 'always'`.
+ * @returns `isUncounted` is true if counting the keys of its folders would be slow, and needs another read with `counts: 'always'`.
  */
 export async function loadRows(
   { path, revision, since, by, separator, onlyDifferences }: TreeSource,
