@@ -23,7 +23,9 @@ export async function openIdleNotes(options: Options, { logs }: Uses, host: Note
   const { createLogger } = await import('@etcd-ops/service-kit');
   const level = (options['logLevel'] as LogLevel | undefined) ?? 'warn';
   // A logger folds the repeats of a warning, so each note gets its own.
-  const log = ({ en: reason }: LocalizedText): void =>
-    createLogger({ level, name: 'etcd-ops', stream }).warn({ reason }, 'A flag has no effect');
+  const log = ({ en: reason }: LocalizedText): void => {
+    const logger = createLogger({ level, name: 'etcd-ops', stream });
+    logger.warn({ reason }, 'A flag has no effect');
+  };
   return { tell: log, isDeferred };
 }
