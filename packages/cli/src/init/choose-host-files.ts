@@ -1,7 +1,17 @@
 import { existsSync } from 'node:fs';
 import { findControlPlaneFiles } from '@etcd-ops/actions/hosts';
-import { checkRecipients, EtcdOpsError, readClusterRecord, type ObjectStore } from '@etcd-ops/core';
+import {
+  checkRecipients,
+  EtcdOpsError,
+  isEtcdOpsError,
+  isExcludedHostFile,
+  orError,
+  readClusterRecord,
+  readHostFiles,
+  type ObjectStore,
+} from '@etcd-ops/core';
 import type { LocalizedText } from '@etcd-ops/texts';
+import { failureLine } from '@etcd-ops/texts/failures';
 import { identitiesOf } from '../options/packing-options.ts';
 import type { ChosenCluster } from './choose-cluster.ts';
 import type { InitContext } from './init-context.ts';
@@ -41,7 +51,7 @@ export async function chooseHostFiles(
   { name, stored, isKubernetes }: ChosenCluster,
 ): Promise<string[]> {
   const { given, draft, ask, environment, warnings } = context;
-  const { controlPlaneFiles: configured, withFiles = [] } = await draft.options();
+  const { controlPlaneFiles: configured, withFiles = [], filesExclude = [] } = await draft.options();
   const chosen = given.controlPlaneFiles ?? (draft.has('controlPlaneFiles') ? configured : undefined);
   // A user who backs up files with --with-files has made a choice already.
   if (chosen === undefined && (isKubernetes !== true || withFiles.length > 0)) {
@@ -69,8 +79,16 @@ export async function chooseHostFiles(
     return without(REMEDIES.noKey);
   }
   const isDefault = !draft.earlier.has('standby') && (stored === undefined || recorded !== undefined);
-  if (!(chosen ?? (given.plan ? undefined : await ask.yesOrNo(QUESTION, isDefault)) ?? isDefault)) {
+  const wanted = chosen ?? (given.plan ? undefined : await ask.yesOrNo(QUESTION, isDefault));
+  if (!(wanted ?? isDefault)) {
     return without(REMEDIES.off);
+  }
+  // Files that nobody has asked for must not fail the set-up of the backups.
+  const paths = found.paths.filter((path) => !isExcludedHostFile(path, filesExclude));
+  const failure = wanted === undefined ? await orError(() => readHostFiles(paths, filesExclude)) : undefined;
+  if (isEtcdOpsError(failure)) {
+    const { en, zh } = failureLine(failure);
+    return without({ en: `${REMEDIES.off.en} First correct this: ${en}`, zh: `${REMEDIES.off.zh}请先解决：${zh}` });
   }
   draft.set('controlPlaneFiles', 'true');
   draft.set('filesRecipients', recipients);
