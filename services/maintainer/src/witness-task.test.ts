@@ -53,9 +53,9 @@ async function witness(members: Member[]) {
     const { keys } = historyWith(isRestored ? 'restored' : 'captured');
     client.watch = (options) => keys.watch(options);
     client.readAt = async (revision) => (revision < COMPACTED ? 'compacted' : 'ok');
-    client.hashKV = async (revision) => {
+    client.hashKV = async (revision?: number) => {
       if (forksMeanwhile) position = { ...position, timeline: 2 };
-      return { hash: data, revision, compactRevision, memberId: BigInt(index + 1) };
+      return { hash: data, revision: revision ?? 0, compactRevision, memberId: BigInt(index + 1) };
     };
   }
   const metrics = createMetrics('test');
