@@ -1,9 +1,12 @@
 // Keeps tests away from the clusters, settings and credentials of the person who runs them.
 
+/** The network of a test node has no way out, so the servers on its default ports are the test's own. */
+const PORT_GUARDS = process.env['ETCD_OPS_TEST_OWN_NETWORK'] === '1' ? [] : ['refuse-default-ports.ts'];
+
 /** A deprecated call becomes an error in a later Node, so it fails the tests today. */
 export const GUARD_NODE_FLAGS: readonly string[] = [
   '--throw-deprecation',
-  ...['allow-url-parse.ts', 'refuse-default-ports.ts'].map((file) => `--import=${new URL(file, import.meta.url).href}`),
+  ...['allow-url-parse.ts', ...PORT_GUARDS].map((file) => `--import=${new URL(file, import.meta.url).href}`),
 ];
 
 /** The variables of each process of the test runner. */

@@ -57,6 +57,7 @@ export const NODE_ENVIRONMENT = {
   HOME: `${OWN_FOLDER}/home`,
   KUBECONFIG: '/etc/kubernetes/admin.conf',
   ETCD_OPS_TEST_NODE: INSTANCE,
+  ETCD_OPS_TEST_OWN_NETWORK: '1',
 };
 
 /**
