@@ -24,7 +24,7 @@ export interface SnapshotChoice {
   safeBump: boolean;
 }
 
-/** What an undelete of a page reads. */
+/** The backups for an undelete that was requested in the console. */
 export interface PageBackups {
   /** The backups, or the selected keys that a restorer has read from them. */
   backups: UndeleteBackups | SavedKeys;
@@ -50,9 +50,9 @@ export interface Reads extends AsyncDisposable {
   /** Starts opening the moment, and returns the progress. Other reads wait until it is open. */
   open(place: MomentPlace): Promise<Opening>;
   tree(place: MomentPlace, query: TreeQuery): Promise<TreePage>;
-  /** The same as JSON that is compressed with gzip, from sources that have it so. */
+  /** Returns the result of `tree` as gzipped JSON. Only sources that already have that form implement it. */
   packedTree?(place: MomentPlace, query: TreeQuery): Promise<Buffer>;
-  /** What takes the space, by kind, namespace or prefix. */
+  /** Returns the space used by kind, namespace or prefix. */
   usage(place: MomentPlace, query: UsageQuery): Promise<Usage>;
   search(place: MomentPlace, query: SearchQuery): Promise<SearchPage>;
   /** Finds keys by a text in their values. */

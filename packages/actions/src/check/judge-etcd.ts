@@ -22,6 +22,7 @@ export interface EtcdFacts {
 const NEEDED_CALLS = ['Range', 'Watch', 'Snapshot'];
 const OLDEST_VERSION = [3, 4];
 
+/** Returns the findings of `etcd-ops check` about the running etcd, such as its endpoints, quorum, space, alarms and clocks. */
 export function judgeEtcd({ cluster, rights, clocks, namespaced = [] }: EtcdFacts): CheckFinding[] {
   const { endpoints } = cluster.facts;
   const isReached = endpoints.some(({ status }) => status !== undefined);

@@ -34,6 +34,7 @@ export interface StoreFacts {
   newestFullBytes?: number | undefined;
 }
 
+/** Returns the findings of `etcd-ops check` about the backup store: access, probes, free space, bucket settings and clock. */
 export function judgeStore(facts: StoreFacts): CheckFinding[] {
   const { description, list, probe, bucket } = facts;
   const reach =

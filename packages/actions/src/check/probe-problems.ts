@@ -38,7 +38,7 @@ export function probeProblems(findings: readonly CheckFinding[], problems: reado
   });
 }
 
-/** `check` warns of backups that were never proven, but that is no problem: the first proof may be a day away. */
+/** Returns whether a finding only warns that backups are unproven. That is no health problem: the first proof may be a day away. */
 export function isOnlyHint({ id, level }: CheckFinding): boolean {
   return id === 'backup.proof' && level === 'warn';
 }

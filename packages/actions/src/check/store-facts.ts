@@ -103,8 +103,8 @@ async function tryObject(store: ObjectStore, key: string): Promise<ProbeFacts> {
 }
 
 /**
- * For a store without conditional puts, the adapter checks for the object first and gives the same answer for an existing key. Only the put
- * of a new key shows whether the store honours the condition.
+ * Tests whether the store supports conditional puts. For a store without conditional puts, the adapter checks for the object first
+ * and gives the same answer for an existing key. Only the put of a new key shows whether the store honours the condition.
  */
 async function honoursConditions(store: ObjectStore, key: string): Promise<boolean> {
   const other = `${key}-2`;
@@ -117,7 +117,7 @@ async function honoursConditions(store: ObjectStore, key: string): Promise<boole
   }
 }
 
-/** Stores report whole seconds. */
+/** Estimates how far the store's clock is ahead, from an object's modification time. Stores report whole seconds. */
 function clockSkewMs(modifiedAtMs: number, startedMs: number, endedMs: number): number {
   if (modifiedAtMs > endedMs) return modifiedAtMs - endedMs;
   return modifiedAtMs + 1000 < startedMs ? modifiedAtMs + 1000 - startedMs : 0;

@@ -45,7 +45,10 @@ export interface BuiltStore {
 /** The member that the scratch restore is made for. It never runs: only its database is used, and every restore writes a new membership. */
 const SCRATCH_CLUSTER = [{ name: 'compact', peerUrls: ['http://localhost:2380'] }];
 
-/** @throws EtcdOpsError of restore and compaction; PROOF_FAILED when the new file does not hash as the restored rows do. */
+/**
+ * Restores a plan in scratch space, and writes a compacted copy of its database, from which a new full is made.
+ * @throws EtcdOpsError of restore and compaction; PROOF_FAILED when the new file does not hash as the restored rows do.
+ */
 export async function buildCompacted(options: BuildOptions): Promise<BuiltStore> {
   return await layeredIfSound((isLayered) => build(options, isLayered));
 }

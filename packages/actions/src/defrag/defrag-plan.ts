@@ -84,6 +84,7 @@ export function hasNoSpace(view: ClusterView): boolean {
   return view.alarms.some(({ kind }) => kind === 'NOSPACE');
 }
 
+/** Returns a member's name and endpoint for messages. */
 export function shown({ id, name, endpoint }: MemberView): string {
   return [name === '' ? `member ${shownId(id)}` : name, ...(endpoint === undefined ? [] : [`at ${endpoint}`])].join(
     ' ',

@@ -24,6 +24,7 @@ interface Surroundings {
   pins: readonly PinRecord[];
 }
 
+/** Builds the entries that `etcd-ops deleted` lists: what each deletion removed, how much of it is back, and its accident, if any. */
 export async function describeDeletions(
   shown: readonly ListedDeletion[],
   { all, accidents, unread, timeline, restorable, pins }: Surroundings,

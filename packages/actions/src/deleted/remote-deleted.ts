@@ -1,7 +1,7 @@
 import { deletedAnswerSchema, readPages, type Bus, type DeletedList, type DeletedRequest } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 
-/** Has a restorer list what was deleted. */
+/** Asks a restorer over NATS to list the deletions in the backups. */
 export async function deletedOverNats(
   bus: Bus,
   request: DeletedRequest,

@@ -13,7 +13,7 @@ import type { UndeleteRequest } from '../undelete/undelete-request.ts';
 import type { UndeleteResult } from '../undelete/undelete-result.ts';
 import { mayHaveMoreParts } from './deletion-to-undo.ts';
 
-/** Each is a search in the summaries. */
+/** Maximum number of accidents to look up, because each takes a search in the deletion summaries. */
 const ACCIDENTS_MAX = 5;
 
 /** The keys that an undelete has read so far. */

@@ -73,6 +73,7 @@ function ownerOf(dataDir: string): Owner | undefined {
   return facts === undefined || facts.uid === 0 ? undefined : { uid: facts.uid, gid: facts.gid };
 }
 
+/** Converts the outcome of `ensure` to its JSON result. */
 export function ensureResult(ensured: Ensured): EnsureResult {
   const { action, dataDir, state, movedTo, report, warnings } = ensured;
   const { reason, origin, salvaged, newest } = ensured.action === 'restored' ? ensured : {};

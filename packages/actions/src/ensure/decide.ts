@@ -18,7 +18,7 @@ export type Decision =
   | { action: 'begin' }
   | { action: 'refuse'; code: 'DATA_DIR_FOREIGN' | 'DATA_DIR_IN_USE'; reason: string; remedy?: LocalizedText };
 
-/** etcd stops on such data, and a restore would start a second cluster beside the others. */
+/** The decision for the data of a removed member. etcd stops on such data, and a restore would start a second cluster. */
 const REMOVED: Decision = {
   action: 'refuse',
   code: 'DATA_DIR_FOREIGN',

@@ -58,7 +58,10 @@ export function isTakeover({ before, now }: LostState, writers: readonly WriterE
   return earlier !== undefined && later !== undefined && !earlier.some((url) => later.includes(url));
 }
 
-/** @throws EtcdOpsError BACKUP_OF_OTHERS */
+/**
+ * Refuses to restore backups that `whyForeign` attributes to another cluster.
+ * @throws EtcdOpsError BACKUP_OF_OTHERS
+ */
 export function refuseForeignBackups(
   plan: Pick<RestorePlan, 'timeline' | 'full' | 'latestObservedMs'>,
   writers: readonly WriterEntry[],

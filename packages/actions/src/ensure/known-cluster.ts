@@ -9,6 +9,7 @@ export interface KnownClusters {
   newest: bigint | undefined;
 }
 
+/** Collects the cluster ids in the backups and the configured one, so that `ensure` can recognise another cluster's data. */
 export function knownClusters(
   inventory: Inventory,
   options: { initialCluster: readonly MemberSpec[]; token: string },

@@ -17,7 +17,10 @@ export function wantedMoment({ revision, timeline }: Pick<SeveralOptions, 'revis
   return revision === undefined ? { kind: 'latest', ...chosen } : { kind: 'revision', revision, ...chosen };
 }
 
-/** The first full may exist before the last member of a new cluster starts: its empty directory then looks like a lost one. */
+/**
+ * Advice for a member without data. The first full may exist before the last member of a new cluster starts: its empty directory
+ * then looks like a lost one.
+ */
 const FIRST_START = {
   en: 'If this member starts for the first time, give --initial-cluster-state=existing to ensure: its directory stays empty, and the other members send it their data; remove the flag once it has started. ',
   zh: '若该成员是首次启动，请为 ensure 加上 --initial-cluster-state=existing：其目录保持为空，数据由其他成员发送；启动之后请去掉该参数。',

@@ -184,7 +184,10 @@ async function newestBackup(backups: Repository, signal: AbortSignal): Promise<N
   }
 }
 
-/** An unreachable store or damaged backups must not keep an intact etcd from starting; every other case needs the backups. */
+/**
+ * Decides about a data directory when the backups cannot be read. An unreachable store or damaged backups must not keep an intact
+ * etcd from starting; every other case needs the backups.
+ */
 function withoutBackups(error: unknown, state: DataDirState, dataDir: string): EnsureStep {
   const isOfBackups = isEtcdOpsError(error) && BACKUP_EXIT_CODES.includes(error.exitCode);
   if (!isOfBackups || state.kind !== 'healthy') throw error;

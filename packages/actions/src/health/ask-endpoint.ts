@@ -5,7 +5,7 @@ import type { EndpointFacts } from './member-facts.ts';
 
 const ELECTION_PAUSE_MS = 250;
 
-/** A connection, and what it answered. */
+/** A connection to an etcd endpoint, with the answers that it gave. */
 export interface Link {
   client: EtcdMember;
   facts: EndpointFacts;

@@ -26,7 +26,7 @@ export interface AssessedMember extends MemberFacts {
   /** Commands identify the member by this word, which is its id if its name is empty or not unique. */
   word: string;
   state: MemberState;
-  /** Tells whether the member has the same data as a majority. */
+  /** Whether the member has the same data as a majority. `no` means that it has diverged. */
   sound: Fact;
   /** Raft entries that it still has to apply. */
   lag?: number;
@@ -129,7 +129,7 @@ export interface WayOut {
   command?: { lead: LocalizedText; words: string[] };
   /** The command for the less likely case. */
   alternative?: { lead: LocalizedText; words: string[] };
-  /** The ways among which a person chooses. Each has a command for the time after etcd was stopped on some members. */
+  /** The options among which the user must choose. Each has the members on which to stop etcd, and the command to run afterwards. */
   choices?: { stop: string[]; lead: LocalizedText; words: string[] }[];
 }
 

@@ -62,14 +62,14 @@ export function buildReport(parts: ReportParts): ClusterReport {
   };
 }
 
-/** An alarm ends when its keys are back, by an undelete or a restore, or when its pin has expired. */
+/** Returns the deletion alarms that are still open. An alarm ends when its keys are back, or when its pin has expired. */
 export function alarmsNotUndone(alarms: readonly DeletionAlarm[], nowMs: number): DeletionAlarm[] {
   return alarms.filter(
     ({ backAt, pinnedUntil }) => backAt === undefined && (pinnedUntil === undefined || Date.parse(pinnedUntil) > nowMs),
   );
 }
 
-/** Takes the open alarms, newest first. */
+/** Summarizes the open deletion alarms for a cluster's report. They must be sorted newest first. */
 export function summarizeAlarms(open: readonly DeletionAlarm[]): ClusterReport['deletions'] {
   if (open[0] === undefined) return undefined;
   const {

@@ -41,6 +41,7 @@ export async function askMembers(
   return new Map(found.flat());
 }
 
+/** Converts an assessment to the summary of etcd's health that `status` shows. */
 export function describeMembers(cluster: Assessment): EtcdHealth {
   const { alarms, facts, advice } = cluster;
   // The daemon needs only its own endpoints, and other members may be closed to this host.

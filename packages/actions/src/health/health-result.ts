@@ -137,6 +137,7 @@ export interface ResultOptions {
   language?: Language;
 }
 
+/** Converts the cluster-wide verdict and the advice of an assessment to their JSON form. */
 export function verdictResult(cluster: Assessment, options: ResultOptions): VerdictResult {
   const { flags = [], language = 'en' } = options;
   const fact = (one: Fact): z.infer<typeof factSchema> => factResult(one, options);
@@ -162,6 +163,7 @@ export function verdictResult(cluster: Assessment, options: ResultOptions): Verd
   };
 }
 
+/** Converts an assessment to its JSON form, with the quorum, each member and the verdict. */
 export function healthResult(cluster: Assessment, options: ResultOptions): HealthResult {
   const { facts, votes, equal, members } = cluster;
   const isCompared = equal.value === 'yes' && votes.voters > 1;

@@ -47,7 +47,7 @@ export function hasFullSinceReading({ last: { full }, repository }: ClusterRepor
   return full?.ok === true && Date.parse(full.at) > Date.parse(repository?.at ?? '');
 }
 
-/** Deltas are stored before the first full is, and restore nothing without it. */
+/** Returns whether the cluster has no full yet. Deltas are stored before the first full, and restore nothing without it. */
 function lacksFull(report: ClusterReport): boolean {
   const { repository, last } = report;
   if (repository === undefined) return last['full'] === undefined;
@@ -142,7 +142,10 @@ export function failedTaskProblem(failure: StandingFailure): HealthProblem {
   };
 }
 
-/** Every tick gives a full, also when nothing has changed. A full that failed for good is reported as a failure instead. */
+/**
+ * Returns whether a scheduled full is overdue. Every tick gives a full, also when nothing has changed. A full that failed for good
+ * is reported as a failure instead.
+ */
 function missesFull({ last, schedules: { full: schedule, timezone } }: ClusterReport, nowMs: number): boolean {
   const full = last['full'];
   if (full?.ok !== true) return false;
@@ -150,7 +153,7 @@ function missesFull({ last, schedules: { full: schedule, timezone } }: ClusterRe
   return due !== undefined && nowMs - due > FULL_LATE_MS;
 }
 
-/** A failed restore is no problem, because it has changed nothing in the cluster or its backups. The list of tasks shows it. */
+/** Reports failed tasks other than captures and backups. A failed restore is left out, because it changed neither cluster nor backups. */
 function judgeOtherTasks({ failures }: ClusterReport): HealthProblem[] {
   const isOther = ({ of }: StandingFailure): boolean => !['capture', 'restore', ...BACKUP_KINDS].includes(of);
   return failures

@@ -64,7 +64,7 @@ export interface SideWrites {
   hasMoreKeys: boolean;
 }
 
-/** What was observed when a cluster was read once. `assessCluster` says what they mean. */
+/** The observations from one reading of a cluster. `assessCluster` turns them into a verdict. */
 export interface ClusterFacts {
   /** When the reading began. */
   atMs: number;
@@ -92,7 +92,7 @@ export function memberName({ name, id }: Pick<MemberInfo, 'name' | 'id'>): strin
   return name === '' ? id.toString(16) : name;
 }
 
-/** A refused certificate or login says nothing about the cluster. */
+/** Returns whether TLS or the login failed, which says nothing about the health of the cluster. */
 export function isAccessFailure(failure: EtcdOpsError | undefined): failure is EtcdOpsError {
   return failure?.code === 'ETCD_TLS' || failure?.code === 'ETCD_AUTH';
 }

@@ -18,7 +18,10 @@ type Settings = z.infer<typeof settingsSchema>;
 
 export type FoundRecord = ClusterRecord | 'missing' | 'damaged';
 
-/** @throws EtcdOpsError STORE_..., CANCELLED. */
+/**
+ * Reads a repository's `cluster.json`, or returns `missing` or `damaged`.
+ * @throws EtcdOpsError STORE_..., CANCELLED.
+ */
 export async function findClusterRecord(
   store: ObjectStore,
   cluster: string,

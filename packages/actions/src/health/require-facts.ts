@@ -6,7 +6,7 @@ import { splitAdvice } from './split-advice.ts';
 import { describeVotes } from './votes.ts';
 import { AdvisedError } from './way-out.ts';
 
-/** Returns the way out of the most urgent of these problems that the cluster has. */
+/** Returns the remedy for the most urgent of these problems that the cluster has. */
 export function wayOutOf({ advice }: Assessment, ...problems: Problem[]): WayOut {
   return advice.find(({ problem }) => problems.includes(problem)) ?? {};
 }

@@ -2,7 +2,7 @@ import { canOpenNewest, type Identities, type ObjectStore } from '@etcd-ops/core
 import type { BackupFacts } from './backup-facts.ts';
 import { KEYLESS_MS, UNPROVEN_MS } from './health-limits.ts';
 
-/** What a restorer can do about encrypted backups. Neither function may reject. */
+/** A restorer's access to its decryption keys and to proofs. Neither function may reject. */
 export interface Prover {
   identities: () => Promise<Identities | undefined>;
   /** It is absent when proofs are switched off. */

@@ -21,7 +21,10 @@ export function splitSentences(sides: readonly Side[]): LocalizedText[] {
   return [{ en: `${en}.`, zh: `${zh}。` }, ...sides.map(outlineOf).map(describeSide)];
 }
 
-/** Neither a majority of members nor the higher revision shows which writes matter, so each side is offered alike. */
+/**
+ * Returns the advice for a split brain. Neither a majority of members nor the higher revision shows which writes matter, so each
+ * side is offered alike.
+ */
 export function splitAdvice(sides: readonly Side[]): Advice {
   const sentences = splitSentences(sides);
   return {

@@ -3,7 +3,7 @@ import { shellLine, type LocalizedText } from '@etcd-ops/texts';
 import type { Advice, WayOut } from './assessment.ts';
 
 /**
- * Renders what to do.
+ * Renders a remedy as sentences: its manual step, and then its commands.
  * @param flags Words with which the user has reached the cluster and its backups; the command gets them, too.
  */
 export function describeWayOut(wayOut: WayOut, flags: readonly string[] = []): LocalizedText {

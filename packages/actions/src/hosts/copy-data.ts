@@ -35,9 +35,10 @@ const CHUNK_BYTES = 1024 * 1024;
 const SEND_BYTES = 256 * 1024;
 
 /**
- * It takes no lock, because the folder belongs to this call alone, and a transfer that hangs must not block the next call. The file is synced
- * while it arrives, because an etcd that still runs on that disk would wait behind one large sync. Without `-d`, the `sync` of
- * Rust's coreutils flushes all disks.
+ * This script receives a member's new database on its standard input, writes the raft files beside it, and prints its checksum. It
+ * takes no lock, because the folder belongs to this call alone, and a transfer that hangs must not block the next call. The file is
+ * synced while it arrives, because an etcd that still runs on that disk would wait behind one large sync. Without `-d`, the `sync`
+ * of Rust's coreutils flushes all disks.
  */
 const RECEIVE = `umask 022; mkdir -p -m 700 "$data"; umask 077
 mkdir -p "$data/$token/member/snap" "$data/$token/member/wal"; cd "$data/$token/member"

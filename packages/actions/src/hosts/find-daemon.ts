@@ -3,7 +3,10 @@ import { onEach } from './host-steps.ts';
 import { fetchParts } from './inspect/survey-host.ts';
 import type { MemberHost } from './member-host.ts';
 
-/** The start of process 1, in hundredths of a second, also dates a host that shares its kernel (proc_pid_stat(5)). */
+/**
+ * This script prints the state of the backup daemon's unit, and the host's uptime. The start of process 1, in hundredths of a
+ * second, also dates a host that shares its kernel (proc_pid_stat(5)).
+ */
 const INSPECT = `part daemon service; systemctl is-active etcd-ops-snapshot.service 2>/dev/null || :
 part daemon uptime; awk 'NR == 1 { up = $1 } NR == 2 { print up - $22 / 100 }' "$root/proc/uptime" "$root/proc/1/stat" 2>/dev/null || :`;
 

@@ -11,7 +11,10 @@ const HEARTBEAT_MS = 10_000;
 const RUN_LOCK = '"$root/run/etcd-ops-recover.lock"';
 const AWAIT_STEP = 'exec 8>>"$root/run/etcd-ops-step.lock"; flock -w 300 8';
 
-/** The lock ends with the connection, or 90 s after the last heartbeat. A step of a killed command may still run, so that is awaited. */
+/**
+ * This script takes the host's recovery lock, and holds it while heartbeats arrive. The lock ends with the connection, or 90 s after
+ * the last heartbeat. A step of a killed command may still run, so that is awaited.
+ */
 const ACQUIRE_LOCK = `for program in flock timeout bash cksum; do command -v $program >/dev/null || { echo "$program is missing" >&2; exit 1; }; done
 umask 077; mkdir -p "$root/run"; exec 9>>${RUN_LOCK}
 flock -w 2 9 || { echo "held $(cat ${RUN_LOCK})"; exit; }
@@ -25,7 +28,10 @@ export const WHILE_LOCKED = `${AWAIT_STEP}
 [ "$(cat ${RUN_LOCK} 2>/dev/null)" = "$holder" ] || { echo 'the host has restarted, or another recovery has taken over' >&2; exit 1; }
 `;
 
-/** @throws EtcdOpsError RECOVERY_RUNNING, HOST_UNREACHABLE, HOST_FAILED. */
+/**
+ * Locks a host against other recoveries until the result is disposed of.
+ * @throws EtcdOpsError RECOVERY_RUNNING, HOST_UNREACHABLE, HOST_FAILED.
+ */
 export async function lockHost(shell: HostShell): Promise<HostLock> {
   const holder = `${hostname()}, pid ${process.pid} #${randomBytes(8).toString('hex')}`;
   const session = startScript(shell, ACQUIRE_LOCK, { holder });

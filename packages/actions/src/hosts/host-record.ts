@@ -3,7 +3,10 @@ import { computeMembership, EtcdOpsError } from '@etcd-ops/core';
 import { z } from 'zod';
 import { hasSwapped, STEP_NAMES, type HostAction } from './host-steps.ts';
 
-/** The record lies on the hosts, so that any workstation can continue. Only root may write there, and the daemon may read it. */
+/**
+ * The folder of the recovery record. It is on the hosts, so that any workstation can continue. Only root may write there, and the
+ * daemon may read it.
+ */
 export const RECORD_FOLDER = '/var/lib/etcd-ops-recover';
 export const RECORD_FILE = `${RECORD_FOLDER}/record.json`;
 /** The snapshot that `recover member` keeps until its end. */
@@ -51,7 +54,10 @@ const recordSchema = z.object({
 /** The last recovery that a host took part in. */
 export type HostRecord = z.infer<typeof recordSchema>;
 
-/** @throws EtcdOpsError HOST_FAILED, because a recovery whose state is unknown must not be run over. */
+/**
+ * Parses a host's recovery record.
+ * @throws EtcdOpsError HOST_FAILED, because a recovery whose state is unknown must not be run over.
+ */
 export function parseRecord(text: string, host: string): HostRecord {
   try {
     return recordSchema.parse(JSON.parse(text));

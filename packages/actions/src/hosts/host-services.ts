@@ -53,7 +53,10 @@ export async function startService(host: MemberHost, { kind, id }: HostService):
   await host.change(`start_${kind} "$id"`, { id });
 }
 
-/** Controllers act on what they read, so they start once their API server is ready. Without `wait`, there is no quorum to wait for. */
+/**
+ * Starts the Kubernetes control plane of a host. Controllers act on what they read, so they start once their API server is ready.
+ * Without `wait`, there is no quorum to wait for.
+ */
 export async function startKubernetes(host: MemberHost, wait: Wait | undefined): Promise<void> {
   for (const service of kubernetesOf(host)) {
     await startService(host, service);
@@ -82,7 +85,7 @@ export async function awaitEtcd(
   });
 }
 
-/** Ends early when the host is cut off, or systemd has given up. */
+/** Polls until a service is ready. Fails after the timeout, or earlier if the host is cut off or the systemd unit has failed. */
 export async function awaitService(
   host: MemberHost,
   service: HostService,

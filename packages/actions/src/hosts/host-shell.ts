@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { EtcdOpsError } from '@etcd-ops/core';
 import { shellWord } from '@etcd-ops/texts';
 
-/** A way to start programs on a host. */
+/** A shell that runs programs on a host, locally or over SSH. */
 export interface HostShell {
   /** What messages call the host. */
   readonly label: string;

@@ -195,7 +195,7 @@ export class HostSite implements AsyncDisposable {
   }
 }
 
-/** Members may all advertise the same client URL, so this one has the host of the peer URL. */
+/** Returns a member's client URL with the hostname of its peer URL, because all members may advertise the same client URL. */
 function endpointOf({ peerUrls, ports }: MemberHost): string {
   const url = new URL(ports.client.url);
   url.hostname = new URL(peerUrls[0]!).hostname;

@@ -70,7 +70,10 @@ export interface StepRun<Host> {
   onStep: (step: StepName) => void | Promise<void>;
 }
 
-/** A step begins only when the one before it has succeeded on every host, and every host has recorded that. */
+/**
+ * Runs the steps of a recovery on all hosts. A step begins only when the one before it has succeeded on every host, and every host
+ * has recorded that.
+ */
 export async function runSteps<Host>(steps: readonly StepName[], run: StepRun<Host>): Promise<void> {
   for (const step of steps) {
     await onEach(run.hosts, (host) => run.record(host, step));
@@ -81,7 +84,10 @@ export async function runSteps<Host>(steps: readonly StepName[], run: StepRun<Ho
   await onEach(run.hosts, (host) => run.record(host, 'done'));
 }
 
-/** Unlike `Promise.all`, it fails only when all parts have ended, so that none is still at work when the locks are released. */
+/**
+ * Runs `work` on all items in parallel. Unlike `Promise.all`, it fails only when all parts have ended, so that none is still at work
+ * when the locks are released.
+ */
 export async function onEach<Item, Result>(
   items: readonly Item[],
   work: (item: Item) => Promise<Result>,

@@ -11,7 +11,7 @@ import { parseManifest } from './inspect/read-pods.ts';
 import { isSameMember, type MemberHost, type RunningCluster } from './member-host.ts';
 import { hostOfUrl } from './reach/destinations.ts';
 
-/** It lies in the data directory, which etcd can read also from a container. */
+/** The configuration file for a join. It is kept in the data directory, which etcd can read even from a container. */
 const JOIN_CONFIG = 'etcd-ops-join.yml';
 
 const START = {

@@ -25,6 +25,7 @@ export interface KnownBackups {
   writers: WriterEntry[];
 }
 
+/** Opens the backups for a recovery, and reads the members and cluster ids that they record. */
 export async function readKnownBackups({ openBackups, signal }: HostsContext): Promise<KnownBackups> {
   const backups = await orError(openBackups);
   if (isEtcdOpsError(backups) || backups.kind === 'file') {
@@ -61,7 +62,8 @@ export function mayBeLater(
 }
 
 /**
- * Two clusters may have the same names and addresses in different networks, so the id in each host's log is checked.
+ * Refuses hosts that hold the data of another cluster. Two clusters may have the same names and addresses in different networks, so the id
+ * in each host's log is checked.
  * @throws EtcdOpsError DATA_DIR_FOREIGN
  */
 export function refuseOtherCluster(

@@ -51,7 +51,10 @@ export interface Examination {
   signal: AbortSignal;
 }
 
-/** @throws EtcdOpsError HOST_UNSUPPORTED; HOST_FAILED if etcd could not start there, or could not be observed. */
+/**
+ * Checks that a recovery can manage the etcd of an inspected host, and returns the host with the state of its disk.
+ * @throws EtcdOpsError HOST_UNSUPPORTED; HOST_FAILED if etcd could not start there, or could not be observed.
+ */
 export async function examineHost(
   shell: HostShell,
   facts: HostFacts,
@@ -136,7 +139,7 @@ const membersSchema = z.array(
     .transform(({ peerURLs, clientURLs, ...member }) => ({ ...member, peerUrls: peerURLs, clientUrls: clientURLs })),
 );
 
-/** Asks on the peer URL, where etcd answers without a quorum and without a user. */
+/** Fetches the cluster id and the members from the peer URL, where etcd answers without a quorum or a login. */
 export async function fetchMemberList({ ports }: Pick<MemberHost, 'ports'>): Promise<RunningCluster | undefined> {
   const answer = await getFromPort(ports.peer, '/members');
   const id = answer?.headers['x-etcd-cluster-id'];
@@ -146,7 +149,10 @@ export async function fetchMemberList({ ports }: Pick<MemberHost, 'ports'>): Pro
   return { clusterId: BigInt(`0x${String(id)}`), members };
 }
 
-/** Asks the metrics, which need no user. An etcd older than 3.6 that has had no quorum since its start does not answer. */
+/**
+ * Returns whether a member has a leader, according to its metrics, which need no login. An etcd older than 3.6 that has had no
+ * quorum since its start does not answer.
+ */
 export async function probeLeader({ ports }: Pick<MemberHost, 'ports'>): Promise<boolean> {
   return /^etcd_server_has_leader 1$/m.test((await getFromPort(ports.client, '/metrics'))?.body ?? '');
 }

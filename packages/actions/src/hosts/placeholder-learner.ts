@@ -8,7 +8,10 @@ import { isSameMember, type MemberHost, type RunningCluster } from './member-hos
 /** etcd changes its members only once all have been connected for five seconds. */
 const CHANGE_MS_MAX = 60_000;
 
-/** A member that was left out is added as a learner that never starts, so that `status` reports it as missing. It has no vote. */
+/**
+ * Returns whether a member is a placeholder: a learner that never starts, and stands for a member that a recovery left out. It has
+ * no vote, and makes `status` report that member as missing.
+ */
 export function isPlaceholderLearner(
   member: Pick<RunningCluster['members'][number], 'name' | 'isLearner' | 'peerUrls'>,
   absent: readonly MemberSpec[],
@@ -16,7 +19,10 @@ export function isPlaceholderLearner(
   return member.isLearner && member.name === '' && absent.some((one) => isSameMember(one, member));
 }
 
-/** Names the command for each member that is still missing. Only the first gets a learner, because etcd accepts one at a time. */
+/**
+ * Adds a placeholder for the first missing member, because etcd accepts one learner at a time. Reports the command that recovers
+ * each missing member.
+ */
 export async function addPlaceholderLearner(
   site: HostSite,
   hosts: readonly MemberHost[],

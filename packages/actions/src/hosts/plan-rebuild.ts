@@ -253,7 +253,10 @@ function idOfDisks(
   return isInPlace ? recovered : new Set(onDisks).size === 1 ? onDisks[0] : undefined;
 }
 
-/** @throws EtcdOpsError HOST_FAILED */
+/**
+ * Refuses a host whose disk has no room for this many bytes of new data.
+ * @throws EtcdOpsError HOST_FAILED
+ */
 export function refuseFullHost({ shell, dataDir, disk }: MemberHost, bytes: number): void {
   if (disk.freeBytes + disk.stagedBytes < bytes) throw failedOn(shell, noRoom(dataDir, bytes, disk.freeBytes));
 }

@@ -56,8 +56,8 @@ export function planUndo(observed: ObservedState, { isKubernetes }: { isKubernet
 }
 
 /**
- * The caches of Kubernetes ignore changes below the highest revision that they have seen. So the kept data is not put back as it is, but
- * restored into a new cluster with a raised revision.
+ * Plans an undo that raises the revision. The caches of Kubernetes ignore changes below the highest revision that they have seen. So
+ * the kept data is not put back as it is, but restored into a new cluster with a raised revision.
  */
 function planRaisingUndo(earlier: HostRecord, undoes: NonNullable<HostRecord['undoes']>): StepPlan {
   const token = newRecoveryToken();

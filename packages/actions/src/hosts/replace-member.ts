@@ -48,7 +48,7 @@ interface Replacement {
   request: ReplaceRequest;
   site: HostSite;
   targets: Target[];
-  /** The other hosts on which the cluster runs. */
+  /** The healthy hosts: those on which the cluster runs, apart from the targets. */
   sound: MemberHost[];
 }
 
@@ -182,7 +182,10 @@ async function findTarget(
   return { name, peerUrls, host: undefined };
 }
 
-/** Hosts that were left out of a recovery may have revived the old cluster. No member of the new one is ever sent there. */
+/**
+ * Returns the hosts, apart from the targets, that run the current cluster. Hosts that were left out of a recovery may have revived
+ * the old cluster, which no member must join.
+ */
 function healthyHosts({ hosts, record }: HostSite, targets: readonly Target[], { ssh }: ReplaceRequest): MemberHost[] {
   const running = hosts.filter((host) => host.running !== undefined);
   const others = running.filter((host) => !targets.some((target) => target.host === host));

@@ -14,7 +14,7 @@ export async function liveMembers(access: EtcdAccess, flags: readonly string[]):
   return describeMembers(assessCluster(await readMembers(access, { hash: 'never', split: 'sides' })), flags);
 }
 
-/** @param flags With which a repair reaches the cluster. */
+/** Converts an assessment for the console's page of members. `flags` are added to the advised commands. */
 export function describeMembers(cluster: Assessment, flags: readonly string[] = []): LiveMembers {
   const isUnasked = ({ endpoint, state }: AssessedMember): boolean => endpoint === undefined && state === 'unreachable';
   const problems = judgeHealth({ members: cluster }, { nowMs: cluster.facts.atMs });

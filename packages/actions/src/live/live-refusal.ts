@@ -1,4 +1,4 @@
-/** Says by a code why a running cluster was not changed. The caller has the text for it. */
+/** A refused change to a running cluster. The caller turns the code into a message. */
 export class LiveChangeError extends Error {
   readonly code: 'WRITES_OFF' | 'KEY_OWNED' | 'LEASE_CHANGED';
 

@@ -21,8 +21,8 @@ export interface MeasurableKeys {
 }
 
 /**
- * Tells what the keys of a level take in a running cluster. Counts all keys, and reads the values of an even sample of each part: of a few
- * thousand keys, these are all.
+ * Measures the space used on one level of the usage map in a running cluster. It counts all keys, and estimates their size from an
+ * even sample of each part. With up to a few thousand keys, all values are read.
  */
 export async function liveUsage(moment: MeasurableKeys, level: UsageLevel, limit: number): Promise<Usage> {
   const { groups, rest } = await countKeys(moment, level);

@@ -20,7 +20,7 @@ const UNDO_BYTES_MAX = 4_000_000;
 /** Deleting a million keys takes etcd some seconds. */
 const DELETION_MS_MAX = 120_000;
 
-/** Undoing needs the old values. Without `reveals`, those of Secrets are not returned, so that nobody reads them by writing. */
+/** Writes return the old values for an undo. Those of Secrets are withheld unless `reveals` is set, so that a write cannot leak them. */
 interface UndoOptions {
   reveals: boolean;
 }

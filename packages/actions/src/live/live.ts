@@ -24,7 +24,7 @@ export interface ChangesEvent {
   data: LiveChanges;
 }
 
-/** What the pages do with a running cluster, which this process reaches itself or through the restorers of a fleet. */
+/** The console's operations on a running cluster, which this process reaches directly or through the restorers of a fleet. */
 export interface Live {
   readonly keys: PublicOf<LiveKeys>;
   readonly writes: PublicOf<LiveWrites>;

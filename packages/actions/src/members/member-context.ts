@@ -50,7 +50,7 @@ const PAUSE_MS = 500;
 /** Two rounds of an election with a timeout of five seconds, as clusters across regions have it. */
 const ELECTION_MS_MAX = 20_000;
 
-/** The connections of one plan or run, and its way to assess the cluster again. */
+/** Holds the connections to a cluster during one plan or repair, and reassesses the cluster on demand. */
 export class ClusterSession implements Disposable {
   readonly context: MemberContext;
   readonly reader: MemberReader;
@@ -105,8 +105,8 @@ export async function readAfterElection(read: () => Promise<Assessment>, signal:
 }
 
 /**
- * Reads again until something is found or the time is over. An election may be in progress, or members may still start, so temporary
- * failures count as nothing found.
+ * Polls until there is a result or the time is up. An election may be in progress, or members may still be starting, so temporary failures
+ * count as no result.
  * @throws EtcdOpsError CANCELLED, and any lasting failure.
  */
 export async function until<Found>(

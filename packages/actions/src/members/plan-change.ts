@@ -130,6 +130,7 @@ export function notListening({ word, peerUrls }: AssessedMember): EtcdOpsError {
   );
 }
 
+/** Builds the error for a join that an existing learner blocks. */
 export function learnerInTheWay(learner: AssessedMember, cluster: Assessment): EtcdOpsError {
   const { word, peerUrls } = learner;
   return refused(
@@ -151,9 +152,9 @@ function unstartedHint(members: readonly AssessedMember[]): LocalizedText | unde
 }
 
 /**
- * A new member copies the leader's data, so a member with the data of the majority must lead. Where no hashes were asked for, only a known
- * difference counts.
- * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when no member that could lead is known to be sound.
+ * Plans a leader transfer if the leader may not have the majority's data, because a new member copies the leader. If no hashes were
+ * requested, only a known difference counts.
+ * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when no possible leader is known to have the majority's data.
  */
 export function planSoundLeader(cluster: Assessment): ChangeStep[] {
   const { facts, equal, majority, members, votes } = cluster;
@@ -169,7 +170,7 @@ export function planSoundLeader(cluster: Assessment): ChangeStep[] {
     en: `A new member copies the data of the leader, which is not known to be sound (${equal.reason.en})`,
     zh: `新成员会复制 leader 的数据，而无法确定其数据完好（${equal.reason.zh}）`,
   };
-  // Where a difference is known, going on without a comparison is no way out.
+  // The advice offers to skip the comparison only if no difference is known.
   if (equal.value !== 'no') throw refused(message, UNCOMPARED);
   throw refused(message, majority.length === 0 ? wayOutOf(cluster, 'members-differ') : { manual: GIVE_ENDPOINTS });
 }
@@ -212,7 +213,10 @@ function planRemove(cluster: Assessment, member: AssessedMember): ChangeSteps {
   return { steps: heir === undefined ? steps : [{ kind: 'move-leader', from: member, to: heir }, ...steps], why };
 }
 
-/** @throws EtcdOpsError MEMBER_CHANGE_REFUSED when the other members would have no quorum. */
+/**
+ * Describes the votes that remain after these members are removed.
+ * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when the other members would have no quorum.
+ */
 export function weighRemoval(cluster: Assessment, members: readonly AssessedMember[]): LocalizedText {
   const names = members.map(memberName);
   const voters = members.filter(({ isLearner }) => !isLearner);

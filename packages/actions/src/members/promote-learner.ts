@@ -18,7 +18,7 @@ import { needChangeable, refused, UNCOMPARED } from './plan-change.ts';
 export interface PromoteOptions {
   timeoutMs: number;
   hash: HashMode;
-  /** Only sound members have led since the learner was added. */
+  /** Only members with the majority's data have led since the learner was added. */
   isSourceSound?: boolean;
 }
 

@@ -72,13 +72,17 @@ export async function listMirrors(keys: EtcdKeys): Promise<string[]> {
   return names;
 }
 
+/** Reads a mirror's checkpoint and orders from the target cluster. */
 export async function loadMirror(context: MirrorContext): Promise<LoadedMirror> {
   const { keys, name, signal } = context;
   const target = new MirrorTarget(keys, { name, signal, deadlineMs: TARGET_DEADLINE_MS });
   return { ...context, target, targetRevision: await target.load() };
 }
 
-/** @throws EtcdOpsError USAGE when the target has no such mirror. */
+/**
+ * Loads a mirror that must already have a checkpoint.
+ * @throws EtcdOpsError USAGE when the target has no such mirror.
+ */
 export async function loadBegunMirror(context: MirrorContext): Promise<LoadedMirror> {
   const mirror = await loadMirror(context);
   if (mirror.target.checkpoint !== undefined) return mirror;
@@ -90,6 +94,7 @@ export async function loadBegunMirror(context: MirrorContext): Promise<LoadedMir
   });
 }
 
+/** Updates the orders that a mirror reads from its target, and retries after a conflict. */
 export async function changeOrders(target: MirrorTarget, change: (orders: Orders) => Orders): Promise<void> {
   for (let attempt = 1; attempt <= ORDER_TRIES_MAX; attempt++) {
     if ((await target.order(change(target.orders))) === 'done') return;

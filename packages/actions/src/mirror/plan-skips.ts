@@ -25,7 +25,7 @@ export interface SkipPlan {
   notes: LocalizedText[];
 }
 
-/** What is known of the way from the mirror's position to the head of its source. */
+/** The mirror's checkpoint, with the live head and the stored timelines of its source. */
 export interface Way {
   checkpoint: Checkpoint;
   live: SourceHead | undefined;
@@ -54,7 +54,10 @@ export async function planSkips(
   return { kind: 'skip', skips, notes };
 }
 
-/** @throws EtcdOpsError USAGE */
+/**
+ * Returns the skip for one revision, after checking that the mirror will still replay it.
+ * @throws EtcdOpsError USAGE
+ */
 export function skipOfRevision({ revision, timeline: named }: NamedRevision, way: Way): Skip {
   const { checkpoint, timelines } = way;
   const own = checkpoint.source.timeline;
@@ -76,7 +79,10 @@ export function skipOfRevision({ revision, timeline: named }: NamedRevision, way
   return skip;
 }
 
-/** @throws EtcdOpsError USAGE */
+/**
+ * Returns the skip for the deletions below a prefix, after checking that the mirror will replay single changes.
+ * @throws EtcdOpsError USAGE
+ */
 export function skipOfDeletions(deletionsBelow: string, beforeMs: number, way: Way): Skip {
   const { checkpoint, live, timelines } = way;
   const own = checkpoint.source.timeline;
@@ -121,7 +127,10 @@ function notesOfFuture(revisions: readonly NamedRevision[], { live }: Way): Loca
   ];
 }
 
-/** @throws EtcdOpsError USAGE for a pattern. */
+/**
+ * Warns if the target has no mirrored key below the prefix.
+ * @throws EtcdOpsError USAGE for a pattern.
+ */
 async function notesOfPrefix(prefix: string, { keys, target }: LoadedMirror): Promise<LocalizedText[]> {
   const { checkpoint } = target;
   const there = atTarget(keyBytes(prefix), new KeyMapping(checkpoint!.prefix, checkpoint!.toPrefix));

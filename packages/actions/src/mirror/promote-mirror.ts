@@ -17,6 +17,7 @@ export interface PromotionPlan {
   goal: Goal;
 }
 
+/** Resolves the point of the source at which a mirror stops, so that its target can be promoted to serve clients. */
 export async function planPromotion(
   { at, timeMs }: Extract<MirrorOrder, { kind: 'promote' }>,
   mirror: LoadedMirror,

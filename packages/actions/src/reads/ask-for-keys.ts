@@ -7,7 +7,7 @@ import type { KeysResult } from './read-results.ts';
 
 const GET = { read: 'get', answer: getAnswerSchema } as const;
 
-/** Has a restorer read the keys of a moment. */
+/** Asks a restorer over NATS for the selected keys of a moment. */
 export async function askForKeys(
   { live: _live, ...request }: KeysReadRequest,
   context: RemoteReadContext,

@@ -16,7 +16,7 @@ import type { RemoteReadContext } from './read-context.ts';
 import type { DiffReadRequest, HistoryReadRequest, UsageReadRequest } from './read-requests.ts';
 import type { DiffResult, EarlierWrite, HistoryResult, UsageResult, ValuesOfChange } from './read-results.ts';
 
-/** Has a restorer read the history of keys. */
+/** Asks a restorer over NATS for the history of keys. */
 export async function askForHistory(
   { live: _live, needsEarlier = false, ...request }: HistoryReadRequest,
   context: RemoteReadContext,
@@ -75,7 +75,7 @@ export async function askForHistory(
   };
 }
 
-/** Has a restorer compare two moments. */
+/** Asks a restorer over NATS to compare two moments. */
 export async function askForDiff(request: DiffReadRequest, context: RemoteReadContext): Promise<DiffResult> {
   const message = { ...request, from: encodeWord(request.from), to: encodeWord(request.to) };
   const { first, pages } = await askRestorers({ read: 'diff', answer: diffAnswerSchema }, message, context);
@@ -105,7 +105,7 @@ export async function askForDiff(request: DiffReadRequest, context: RemoteReadCo
 
 const NOTHING_BEFORE = { keysBefore: 0, liveBytesBefore: 0 };
 
-/** Has a restorer measure what takes the space of an etcd. */
+/** Asks a restorer over NATS to measure the space that keys use. */
 export async function askForUsage(request: UsageReadRequest, context: RemoteReadContext): Promise<UsageResult> {
   const message = { ...request, since: request.since && encodeWord(request.since) };
   const { first, pages } = await askRestorers({ read: 'usage', answer: usageAnswerSchema }, message, context);

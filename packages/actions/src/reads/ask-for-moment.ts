@@ -8,7 +8,7 @@ import type { KeysResult } from './read-results.ts';
 const BATCH_KEYS = 500;
 const FIRST_KEY = Buffer.of(0);
 
-/** Has a restorer resolve a moment. Every later read names its revision and timeline. */
+/** Opens a moment that a restorer serves over NATS. It is resolved once, and every later read names its revision and timeline. */
 export async function askForMoment(
   point: MomentReadRequest,
   context: RemoteReadContext,

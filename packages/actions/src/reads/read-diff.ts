@@ -117,7 +117,10 @@ async function compareInRepository(
   }
 }
 
-/** @param sides The later moment comes first, because its database usually contains the earlier one. */
+/**
+ * Resolves the selection against both sides of a diff.
+ * @param sides The later moment comes first, because its database usually contains the earlier one.
+ */
 async function selectInBoth(
   request: DiffReadRequest,
   sides: (() => Promise<Moment>)[],

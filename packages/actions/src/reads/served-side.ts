@@ -21,7 +21,7 @@ import type { DiffReadRequest } from './read-requests.ts';
 
 const NAMED_MAX = 3;
 
-/** The running cluster in a comparison, as its API server shows it. */
+/** The live side of a diff, read through a Kubernetes API server instead of etcd. */
 export class ServedSide {
   readonly #api: ObjectApi;
   readonly #request: DiffReadRequest;

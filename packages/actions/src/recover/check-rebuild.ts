@@ -27,7 +27,10 @@ export async function checkRebuild(
   else if (request.timeline !== undefined) throw plan;
 }
 
-/** @throws EtcdOpsError USAGE for an unknown owner, or a directory that cannot be written. */
+/**
+ * Checks that the owner is valid, and that the data and state directories can be created.
+ * @throws EtcdOpsError USAGE for an unknown owner, or a directory that cannot be written.
+ */
 export function checkPlaces({ owner, dataDir = '.' }: SettledQuorumRequest, stateDir: string): void {
   if (owner !== undefined) parseOwner(owner);
   // The directories of the members may exist below a parent that is not writable.

@@ -22,9 +22,9 @@ export interface LastState {
 }
 
 /**
- * Looks at what is left of the old cluster.
- * @throws EtcdOpsError NOTHING_TO_DO while it has a quorum and can be repaired; ETCD_TLS, ETCD_AUTH, ETCD_NO_LOGIN when a member refuses us: it
- * runs, and its last state may be newer than the backups.
+ * Assesses the surviving members of a cluster before a quorum recovery, and decides whether to back up their last state.
+ * @throws EtcdOpsError NOTHING_TO_DO while it has a quorum and can be repaired; ETCD_TLS, ETCD_AUTH, ETCD_NO_LOGIN when a member refuses
+ * us: it runs, and its last state may be newer than the backups.
  */
 export async function readLastState(access: EtcdAccess, signal: AbortSignal): Promise<LastState> {
   const { cluster, isWithoutUser } = await askOldMembers(access, signal);

@@ -38,6 +38,7 @@ function accessTo({ clusterId, members }: NewCluster, { recorded, ...access }: E
 }
 
 /**
+ * Probes whether the new cluster of a quorum recovery has been started, and returns its state.
  * @throws EtcdOpsError DATA_DIR_IN_USE when members of another cluster answer as well, or when an etcd runs that may belong to either
  * cluster; ETCD_AUTH, ETCD_TLS when its members refuse the user or the certificates.
  */
@@ -85,7 +86,10 @@ async function probeClientUrls(
   return Math.max(...own.map(({ revision }) => revision)) > startRevision ? 'over' : 'starting';
 }
 
-/** An etcd older than 3.6 that has found no quorum since its start answers no client, and can be recognised only on its peer URL. */
+/**
+ * Determines the state of the new cluster from its peer URLs. An etcd older than 3.6 that has found no quorum since its start
+ * answers no client, and can be recognised only on its peer URL.
+ */
 async function probePeerUrls(
   { clusterId, members }: NewCluster,
   tls: EtcdTlsAccess | undefined,

@@ -267,7 +267,7 @@ function othersToRemove(cluster: Assessment, removed: readonly AssessedMember[],
   return known;
 }
 
-/** All members that were asked for are healthy, so only the alarm CORRUPT can be left. */
+/** Plans for members that are all healthy already, so that only a CORRUPT alarm can be left to disarm. */
 function planAlarm(cluster: Assessment, rejoins: Rejoin[], isCorrupt: boolean): MemberSteps {
   const { equal, votes } = cluster;
   const { en, zh } = joined(rejoins.map(({ why }) => why));

@@ -363,7 +363,10 @@ async function planOnHosts(
   return undefined;
 }
 
-/** @throws EtcdOpsError USAGE */
+/**
+ * Parses the `member=pool` entries of `--pools`.
+ * @throws EtcdOpsError USAGE
+ */
 function readPools(words: readonly string[]): Map<string, string> {
   return new Map(
     words.map((word): [string, string] => {

@@ -55,7 +55,7 @@ export function planSpace(cluster: Assessment): SpaceSteps {
   };
 }
 
-/** An unknown quota counts as reached, so that a NOSPACE alarm leads to all steps. */
+/** Returns the share of its quota that a member uses. An unknown quota counts as reached, so that a NOSPACE alarm leads to all steps. */
 function shareOf({ status, quotaShare }: AssessedMember): number {
   return status === undefined ? 0 : (quotaShare ?? 1);
 }

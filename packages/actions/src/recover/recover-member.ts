@@ -223,7 +223,7 @@ class MemberRun {
     this.#soundIds?.push(id);
   }
 
-  /** Hands the leadership to a sound member. Returns true if another one had it. */
+  /** Transfers the leadership to a member with the majority's data. Returns whether a transfer was needed. */
   async #leadSound(): Promise<boolean> {
     const soundIds = this.#soundIds;
     const from = leaderOf(this.#cluster);

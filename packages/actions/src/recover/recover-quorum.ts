@@ -167,7 +167,10 @@ async function restoreOnHosts(plan: PlanOf<'on-hosts'>, context: QuorumContext):
   return { record, onHosts: onHostsResult(plan, false, record) };
 }
 
-/** @throws EtcdOpsError the failure of the first restore that fails, CANCELLED. */
+/**
+ * Waits for the restorers' jobs, and reports their combined progress.
+ * @throws EtcdOpsError the failure of the first restore that fails, CANCELLED.
+ */
 async function awaitRestores(
   bus: Bus,
   ids: readonly string[],

@@ -91,8 +91,8 @@ async function compact(session: ClusterSession, revision: number): Promise<void>
 }
 
 /**
- * Only the member that received the last compaction is known to have finished it. So the others are defragmented again while their files stay
- * much larger than the smallest one.
+ * Defragments the members. Only the member that received the last compaction is known to have finished it. So the others are
+ * defragmented again while their files stay much larger than the smallest one.
  */
 async function defragmentAll(
   plan: SpacePlan,

@@ -5,7 +5,10 @@ import type { RestoreBackups } from '../restore/restore-request.ts';
 
 const UNUSABLE: readonly number[] = [ERROR_CODES.OBJECT_DAMAGED.exit, ERROR_CODES.REVISION_NOT_RESTORABLE.exit];
 
-/** Offers the newest timeline to the salvage of a data directory, unless it is of another cluster. */
+/**
+ * Lets the salvage of a damaged data directory restore revisions of the newest timeline. Returns undefined if the repository has no
+ * backups of that cluster.
+ */
 export function storedHistory(
   backups: RestoreBackups | undefined,
   clusterId: bigint | undefined,

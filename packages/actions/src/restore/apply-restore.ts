@@ -16,7 +16,7 @@ export type RestorePlace = Pick<
   RunOptions,
   'dataDirs' | 'initialCluster' | 'token' | 'membership' | 'receipt' | 'lastKeys' | 'sha256' | 'isDurable'
 > & {
-  /** Gets the directories, and the parents that are created for them. */
+  /** The owner of the directories, and of the parents that are created for them. */
   owner?: Owner | undefined;
 };
 type ApplyContext = Pick<RestoreContext, 'signal' | 'onProgress'>;

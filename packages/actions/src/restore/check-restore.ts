@@ -3,9 +3,9 @@ import type { MemberPlan } from './member-directories.ts';
 import type { PlannedRestore } from './plan-restore.ts';
 
 export interface RestoreChecks {
-  /** The directories are those of this host, and must be free. */
+  /** Checks that the target directories are free. It is set if they are on this host. */
   directories: boolean;
-  /** This process would decrypt the backups. A plan that is only shown needs no key. */
+  /** Checks that a key decrypts the backups. A plan that is only shown needs no key. */
   identity: boolean;
   /** A plan that is only shown may compute a safe bump for one member, which all members then get as a number. */
   bump: boolean;

@@ -4,6 +4,7 @@ import type { PlannedRestore } from './plan-restore.ts';
 import type { RestorePlanDocument, RestoreResultDocument } from './restore-result.ts';
 import type { ForecastRestore } from './forecast-restore.ts';
 
+/** Converts a restore plan to its JSON document. */
 export function describeRestorePlan(planned: ForecastRestore, members: MemberPlan['members']): RestorePlanDocument {
   const { plan, origin, beforeDelete, bumped, safeBump } = planned;
   return {

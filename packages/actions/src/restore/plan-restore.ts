@@ -60,7 +60,7 @@ interface Found extends AsyncDisposable {
   readTerminating?: () => Promise<string[]>;
   /** Refuses the options that `run` would refuse; absent for a file and for backups of other tools. */
   checkOptions?: (options: Omit<RunOptions, 'receipt'>) => void;
-  /** Refuses backups that no key at hand decrypts; absent where nothing is encrypted. */
+  /** Refuses backups that no available key decrypts. It is absent if nothing is encrypted. */
   checkIdentity?: () => Promise<void>;
   run(options: RunOptions): Promise<RestoreAroundReport>;
 }

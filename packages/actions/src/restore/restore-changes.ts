@@ -30,7 +30,10 @@ const REMOVE_ONE = { en: 'Remove one of them.', zh: '请去掉其中一个。' }
 const asField: SayChange = (name, value) =>
   value === undefined ? name : `${JSON.stringify(name)}:${JSON.stringify(value)}`;
 
-/** @throws EtcdOpsError USAGE for options that contradict each other, named as the caller writes them. */
+/**
+ * Validates the options that change the restored data, such as a revision bump, and converts them for the restore engine.
+ * @throws EtcdOpsError USAGE for options that contradict each other, named as the caller writes them.
+ */
 export function settleChanges(wanted: WantedChanges, say: SayChange = asField): StateChanges {
   // Every option has an entry, so that a new one cannot be accepted and then dropped.
   const settled: Record<keyof RestoreChanges, Partial<StateChanges>> = {

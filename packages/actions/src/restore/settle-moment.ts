@@ -10,7 +10,10 @@ export interface SettledMoment {
   beforeDelete?: BeforeDelete;
 }
 
-/** @throws EtcdOpsError REVISION_NOT_RESTORABLE when no such deletion was captured, and what reading the deltas throws. */
+/**
+ * Resolves a restore target of the form "before this deletion" to a revision. Other targets are returned unchanged.
+ * @throws EtcdOpsError REVISION_NOT_RESTORABLE when no such deletion was captured, and what reading the deltas throws.
+ */
 export async function settleMoment(
   store: ObjectStore,
   inventory: Inventory,

@@ -4,7 +4,7 @@ import type { RemoteUndoContext, UndoPlan } from '../undelete/undo-plan.ts';
 import type { RollbackRequest } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
-/** Has a restorer plan a request, and with a confirmation write it. The restorer goes on writing if this process ends. */
+/** Asks a restorer to plan a rollback, and to apply it if a confirmation is given. The restorer keeps writing if this process ends. */
 export async function rollbackOverNats(
   request: RollbackRequest,
   context: RemoteUndoContext<RollbackResult>,

@@ -14,7 +14,7 @@ export interface RemovalsOutcome {
   remaining: NonNullable<RollbackResult['remaining']>;
 }
 
-/** Returns the removals that are under way, although some deletions were not written. */
+/** Returns the removals that have begun. It drops those whose own deletion, or the deletion that causes them, was not written. */
 export function begunRemovals(removals: readonly RollbackRemoval[], unwritten: readonly Buffer[]): RollbackRemoval[] {
   const spared = new Set(unwritten.map((key) => key.toString('latin1')));
   return removals.filter(({ key, goesWith }) =>

@@ -41,7 +41,7 @@ export async function versionsIn(moment: Pick<Moment, 'keys'>, scope: KeyScope):
   return versions;
 }
 
-/** @param revision 0: now. */
+/** Reads the mod revisions of the selected keys from the running cluster. Revision 0 means the current one. */
 export async function liveVersions(
   { keys }: LocalRollbackContext['cluster'],
   scope: KeyScope,

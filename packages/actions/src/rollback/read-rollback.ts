@@ -14,14 +14,14 @@ import { searchContextOf, type LocalRollbackContext, type RollbackRequest } from
 import { selectScope, withLiveRegistries } from './select-scope.ts';
 import { withReleases } from './select-releases.ts';
 
-/** Both sides of a rollback. */
+/** The two states that a rollback compares: the saved keys of the moment, and the live keys. */
 export interface RollbackSides {
   scope: KeyScope;
   saved: SavedKeys;
   live: Map<string, LiveKey>;
   /** Read before the keys: whatever changed later has a higher revision. */
   head: { clusterId: string } & SeenRevision;
-  /** The backups follow this cluster, so they can keep its present. */
+  /** The backups follow this cluster, so its current state can be pinned for an undo. */
   isPinnable: boolean;
   unfinished: RollbackPins | undefined;
   /** Objects of which it is unknown whether they are selected. */
@@ -53,7 +53,10 @@ export async function readRollback(request: RollbackRequest, context: LocalRollb
 
 type Keys = Pick<RollbackSides, 'scope' | 'saved' | 'live' | 'unknown'>;
 
-/** @param begun The revision of an interrupted rollback, whose own write may be the newest change by now. */
+/**
+ * Reads the selected key as it was before its newest change, for `--last-change`.
+ * @param begun The revision of an interrupted rollback, whose own write may be the newest change by now.
+ */
 async function readLastChange(
   request: RollbackRequest,
   followed: BackupsEnd,

@@ -41,7 +41,7 @@ export async function planRollback(request: RollbackRequest, context: RollbackCo
   return await SEQUENCE.plan(request, context);
 }
 
-/** Plans for a user who waits: it keeps endangered volumes with their consent, and awaits what is still being deleted. */
+/** Plans a rollback interactively. It protects endangered volumes with the user's consent, and waits for pending deletions. */
 export async function prepareRollback(
   request: RollbackRequest,
   context: RollbackContext,

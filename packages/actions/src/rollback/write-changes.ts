@@ -20,7 +20,7 @@ import type { RollbackResult } from './rollback-result.ts';
 import { isObjectDeletion, withheldDeletions } from './withhold-deletions.ts';
 
 /**
- * Pins the present, writes a plan, and reads back what has held.
+ * Applies a rollback: pins the current state for an undo, writes the plan, and reads the keys back to verify them.
  * @throws EtcdOpsError as `pinPresent` with nothing written, and ETCD_... with some keys written.
  */
 export async function writeChanges(plan: PlannedChanges, context: LocalRollbackContext): Promise<RollbackResult> {
@@ -112,7 +112,7 @@ async function writeToEtcd(
   };
 }
 
-/** Compares the final values, because not only `compareVersions` changes owners: `reprieveClaim` does, too. */
+/** Returns whether a revert changes an object's owners. It compares the final values, because `reprieveClaim` changes owners, too. */
 function takesOwners(
   { action, key, object, value, today }: RollbackStep,
   encryption: LocalRollbackContext['encryption'],
@@ -141,7 +141,10 @@ async function findLiveLeases({ steps, saved }: PlannedChanges, cluster: TargetC
   return alive;
 }
 
-/** @throws EtcdOpsError as `assertWritable`; USAGE for a deletion that is not confirmed, and for a present that cannot be pinned. */
+/**
+ * Refuses a rollback that needs a permission which the request does not give.
+ * @throws EtcdOpsError as `assertWritable`; USAGE for a deletion that is not confirmed, and for a present that cannot be pinned.
+ */
 export function assertAllowed({ request, result }: Pick<PlannedChanges, 'request' | 'result'>): void {
   assertWritable({ request, result }, 'ROLLBACK_INCOMPLETE');
   if (result.unpinnable === true && request.withoutPin !== true) {

@@ -27,9 +27,9 @@ interface Named {
 const NEIGHBOURS_MAX = 20_000;
 const CHECK_SPELLING = { en: 'Check the spelling, and the name of the cluster.', zh: '请检查拼写与集群名称。' };
 
-/** Tells an empty answer about something that once existed from one about a typing error. */
+/** Tracks which named keys, objects and namespaces a read has found, to distinguish a misspelt name from something that once existed. */
 export class NamedKeys {
-  /** Use this to read: what it meets is not looked for again. */
+  /** The selection to read with. It records the names that it matches, so that they are not searched for again. */
   readonly selection: KeySelection;
   readonly #unseen: Set<Named>;
   readonly #prefix: string | undefined;

@@ -1,7 +1,7 @@
 import { UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { isSetting, parseMemberConfig } from './member-config.ts';
 
-/** Only a server has these; many other keys of etcd, such as `name` and `data-dir`, are flags of etcd-ops as well. */
+/** Settings that only an etcd server has. Many others, such as `name` and `data-dir`, are also flags of etcd-ops. */
 const OF_A_SERVER = ['listen-peer-urls', 'listen-client-urls', 'advertise-client-urls'];
 /** A line or two may be mistakes in settings of ours. */
 const SETTINGS_MIN = 3;
@@ -28,6 +28,7 @@ export function refuseEtcdConfig(name: string, text: string): void {
   if (problem !== undefined) throw new UsageError([problem]);
 }
 
+/** Returns the usage problem if the text given to `--config` configures etcd itself, and not etcd-ops. */
 export function etcdConfigProblem(name: string, text: string): UsageProblem | undefined {
   const config = parseMemberConfig(text);
   if (config === undefined) return undefined;

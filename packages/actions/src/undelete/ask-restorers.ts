@@ -15,7 +15,7 @@ type SharedPage = Pick<
   'moment' | 'plan' | 'next' | 'progress' | 'present' | 'leftOut' | 'changedMeanwhile' | 'registryPrefixes'
 > & { read: string };
 
-/** Has a restorer plan a request, and with a confirmation write it. The restorer goes on writing if this process ends. */
+/** Asks a restorer to plan an undelete, and to apply it if a confirmation is given. The restorer keeps writing if this process ends. */
 export async function undeleteOverNats(
   request: UndeleteRequest,
   context: RemoteUndoContext<UndeleteResult>,

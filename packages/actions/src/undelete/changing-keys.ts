@@ -38,7 +38,7 @@ export async function keysThatChange<Step extends GuardedKey>(
   );
 }
 
-/** Tells a slow heartbeat from a single edit, by the cluster's history. */
+/** Returns whether a key was written repeatedly after a revision, which distinguishes a slow heartbeat from a single edit. */
 export async function keepsChanging(step: GuardedKey, since: number, { keys }: TargetCluster): Promise<boolean> {
   let revision = step.expectedModRevision;
   try {

@@ -5,7 +5,7 @@ import type { UndeleteBackups } from './undelete-backups.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
-/** With one of these, only a part of an accident returns, or it returns elsewhere. */
+/** The request fields with which an undelete restores only a part of an accident, or restores it elsewhere. */
 const PARTIAL = [
   'keys',
   'prefix',

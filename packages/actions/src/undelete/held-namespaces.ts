@@ -12,7 +12,7 @@ import { collectionPath, objectPath, refusalInPlan, type ServedObject } from './
 import type { SavedKeys } from './read-saved-keys.ts';
 import type { UndeleteResult } from './undelete-result.ts';
 
-/** The plan is made again every few seconds while it waits, and each of these costs several requests. */
+/** Maximum number of namespaces to inspect. Each costs several requests, and a waiting plan is made again every few seconds. */
 const NAMESPACES_MAX = 20;
 const LISTED_MAX = 500;
 
@@ -22,7 +22,7 @@ export interface LiveObjects {
   list: (kind: StoredKind, namespace: string) => Promise<[key: string, object: JsonObject][]>;
 }
 
-/** Says what holds each namespace that is still being deleted. */
+/** Finds the objects and finalizers that block each terminating namespace. */
 export async function heldNamespaces(
   names: readonly string[],
   saved: Pick<SavedKeys, 'keys' | 'registryPrefixes'>,

@@ -6,7 +6,10 @@ import type { SavedKeys } from './read-saved-keys.ts';
 import type { SearchContext } from './search-deletions.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 
-/** Adds what only the history after the moment can tell about saved keys. */
+/**
+ * Adds to the saved keys what happened after their moment: Jobs that finished, disks that were erased, and namespaces that were
+ * deleted below other registry prefixes.
+ */
 export async function withLaterFacts(
   saved: SavedKeys,
   request: UndeleteRequest,

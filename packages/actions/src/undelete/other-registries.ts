@@ -11,8 +11,8 @@ import type { UndeleteResult } from './undelete-result.ts';
 type Others = { otherRegistries?: UndeleteResult['otherRegistries'] | undefined };
 
 /**
- * Returns the API servers that a selection of objects below the default prefix passes over. One may be newer than the backup in which they
- * were searched, so the running cluster is asked, too.
+ * Returns the registry prefixes of other API servers in this etcd, which a selection below the default prefix misses. One may be
+ * newer than the backup, so the running cluster is asked, too.
  */
 export async function registriesBeside(
   request: UndeleteRequest,

@@ -80,7 +80,10 @@ async function explain(
   });
 }
 
-/** A controller makes the default service account of a new namespace, and may be quicker than undelete. */
+/**
+ * Returns whether a controller may create this object itself. A controller makes the default service account of a new namespace, and
+ * may be quicker than undelete.
+ */
 export function isRecreatedByControllers({ object, isGenerated }: UndeleteStep): boolean {
   return isGenerated === true || isDefaultAccount(object);
 }

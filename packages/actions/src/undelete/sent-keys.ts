@@ -3,7 +3,7 @@ import { REGISTRY_PREFIX } from '@etcd-ops/kubernetes/objects';
 import { decodeKey, type DecodedKey } from '@etcd-ops/undo/undelete';
 import type { SavedKeys } from './read-saved-keys.ts';
 
-/** The answer is in memory three times while a restorer encodes it. */
+/** Maximum size of the keys and values that are sent. A restorer holds them in memory three times while it encodes them. */
 const SENT_BYTES_MAX = 64 * 1024 ** 2;
 
 /** The saved keys as JSON, in ascending order. Keys and values are in base64, ids of leases in decimal digits. */

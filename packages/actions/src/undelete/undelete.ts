@@ -57,7 +57,7 @@ export async function planUndelete(request: UndeleteRequest, context: UndeleteCo
   return await SEQUENCE.plan(request, context);
 }
 
-/** Plans for a user who waits: it keeps endangered volumes with their consent, and awaits what is still being deleted. */
+/** Plans an undelete interactively. It protects endangered volumes with the user's consent, and waits for pending deletions. */
 export async function prepareUndelete(
   request: UndeleteRequest,
   context: UndeleteContext,

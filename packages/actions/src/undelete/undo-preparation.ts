@@ -28,8 +28,8 @@ export interface VolumeDialog<Result> {
 }
 
 /**
- * Leads to a plan that can be written. Kubernetes would delete what is written into a terminating namespace, so the plan must wait. A disk
- * may be erased meanwhile, so its volume is kept before any wait.
+ * Prepares an undelete or a rollback, planning again until it can be written. Kubernetes would delete what is written into a
+ * terminating namespace, so the plan must wait. A disk may be erased meanwhile, so its volume is set to Retain before any wait.
  */
 export class UndoPreparation<
   Request extends UndoRequest,

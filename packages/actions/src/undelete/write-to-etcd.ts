@@ -18,7 +18,7 @@ interface WriteContext {
 }
 
 /**
- * Writes a plan, and reads back what has stayed.
+ * Writes an undelete plan to etcd, and reads the keys back to verify them.
  * @throws EtcdOpsError ETCD_... with some keys written.
  */
 export async function writeToEtcd(
@@ -82,7 +82,10 @@ export function assertWritable(
   if (failure !== undefined) throw failure;
 }
 
-/** @throws EtcdOpsError ETCD_WRONG_CLUSTER */
+/**
+ * Refuses to write to another cluster than that of the backups, unless the request allows it.
+ * @throws EtcdOpsError ETCD_WRONG_CLUSTER
+ */
 export function assertOwnCluster({
   request,
   result: { otherCluster },

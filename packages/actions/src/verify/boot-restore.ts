@@ -20,7 +20,7 @@ export interface BootOptions {
 }
 
 export interface BootedRestore extends AsyncDisposable {
-  /** On 127.0.0.1. */
+  /** The port on 127.0.0.1 at which the etcd serves. */
   port: number;
   version: string;
 }

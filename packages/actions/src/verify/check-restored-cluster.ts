@@ -16,7 +16,7 @@ export interface RestoredCluster {
 }
 
 export interface RestoredOutcome {
-  /** `waits`: it may still become right. */
+  /** `waits` means that the check has not passed yet, but may pass later. */
   state: 'serves' | 'waits' | 'wrong';
   /** What was observed, as a sentence. */
   why: string;
@@ -31,7 +31,7 @@ export async function checkRestoredCluster(access: EtcdAccess, expected: Restore
   const { signal } = expected;
   await using cluster = await EtcdCluster.connect(access, { signal });
   const { headRevision } = await cluster.chooseForSnapshot({ signal });
-  // Above it if leases have expired, or clients have written.
+  // The head may be above the restored revision, if leases have expired or clients have written.
   if (headRevision < expected.revision) {
     const why = `The etcd at ${access.endpoints.join(', ')} serves revision ${headRevision} instead of ${expected.revision}: it did not start from the restored data.`;
     return { state: 'wrong', why };

@@ -3,7 +3,7 @@ import type { LocalizedText } from '@etcd-ops/texts';
 import { failureTexts } from '@etcd-ops/texts/failures';
 import { describeChanges } from './describe-changes.ts';
 
-/** What a reader meets when objects were deleted or replaced. */
+/** The errors that a read can fail with when backup objects were deleted or replaced. */
 const MISSING_OR_DAMAGED: ReadonlySet<ErrorCode> = new Set([
   'NO_BACKUP',
   'HOST_FILES_MISSING',

@@ -7,7 +7,7 @@ import type { ExecConfig, KubeContext } from './kubeconfig.ts';
 
 const OUTPUT_BYTES_MAX = 1024 * 1024;
 const STDERR_SHOWN_MAX = 500;
-/** A person may take as long as they like. Without one, a plugin that waits for a login would hold its request for ever. */
+/** Timeout of a plugin that runs unattended, because it could wait for a login for ever. Interactive runs have no timeout. */
 const UNATTENDED_MS_MAX = 60_000;
 /** The cluster's extension of this name is meant for the plugin. */
 const EXTENSION = 'client.authentication.k8s.io/exec';
@@ -133,7 +133,7 @@ async function clusterInfo(cluster: KubeContext['cluster']): Promise<object> {
   };
 }
 
-/** The parser's error is dropped, because it would quote the token. */
+/** Parses the credential in a plugin's output. The parser's error is dropped, because it would quote the token. */
 function statusIn(output: string): PluginCredential | undefined {
   try {
     return outputSchema.parse(JSON.parse(output)).status;

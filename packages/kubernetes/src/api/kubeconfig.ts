@@ -163,7 +163,10 @@ function noContext(
   );
 }
 
-/** An address without a scheme means https if anything about TLS is set (`DefaultServerUrlFor` in client-go). */
+/**
+ * Returns the URL of the API server. An address without a scheme means https if anything about TLS is set (`DefaultServerUrlFor` in
+ * client-go).
+ */
 function serverOf(cluster: z.output<typeof clusterSchema>, user: KubeContext['user']): string | undefined {
   const { server } = cluster;
   if (server === undefined) return undefined;

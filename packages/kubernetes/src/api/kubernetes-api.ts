@@ -214,7 +214,7 @@ function isPlain(url: string): boolean {
   return url.startsWith('http:');
 }
 
-/** Returns undefined unless the server asks for the request again. A gateway's 429 may name no time. */
+/** Returns how long to wait before a retry, or undefined if the server asks for none. A gateway's 429 may have no Retry-After. */
 function askedWaitMs({ status, retryAfter = '' }: Answer): number | undefined {
   const askedMs = /^\d+$/.test(retryAfter) ? Math.min(Number(retryAfter) * 1000, RETRY_AFTER_MS_MAX) : undefined;
   if (status === 429) return askedMs ?? 1000;

@@ -3,7 +3,7 @@ import { listIn, objectIn, textIn } from './object-facts.ts';
 import { toServedVersion } from './served-version.ts';
 import type { JsonObject, JsonValue } from './stored-object.ts';
 
-/** Set by the API server, or true of the old object alone. */
+/** Metadata fields that the API server sets, or that apply only to the old object. */
 const SERVER_METADATA = [
   'creationTimestamp',
   'deletionGracePeriodSeconds',
@@ -15,7 +15,7 @@ const SERVER_METADATA = [
   'selfLink',
   'uid',
 ];
-/** Written by kubectl and controllers for themselves. */
+/** Annotations that kubectl and controllers write for their own use. */
 const MACHINE_ANNOTATIONS = [
   'control-plane.alpha.kubernetes.io/leader',
   'deployment.kubernetes.io/revision',
@@ -27,9 +27,9 @@ const MACHINE_ANNOTATIONS = [
   'volume.kubernetes.io/selected-node',
 ];
 const JOB_LABELS = ['batch.kubernetes.io/controller-uid', 'batch.kubernetes.io/job-name', 'controller-uid', 'job-name'];
-/** Admission puts them there again. */
+/** Finalizers that admission adds again by itself. */
 const OWN_FINALIZER = /^([a-z]+\.)?kubernetes(\.io)?(\/|$)/;
-/** The sidecars of a CSI driver add and remove them as the policy and the attachment of a volume change. */
+/** Finalizers that the sidecars of a CSI driver add and remove as the policy and the attachment of a volume change. */
 const DRIVER_FINALIZER = /^external-(provisioner|attacher)[./]/;
 const TOKEN_VOLUME = /^kube-api-access-/;
 export const TOKEN_SECRET = 'kubernetes.io/service-account-token';

@@ -79,7 +79,7 @@ function copyField(name: string, from: JsonObject, to: JsonObject): void {
   else to[name] = from[name];
 }
 
-/** An API server ends what it stores as JSON with a newline. It reads JSON also where it writes CBOR. */
+/** Encodes an object as an API server stores JSON, with a final newline. A server that writes CBOR reads JSON, too. */
 export function jsonValue(object: JsonObject): Buffer {
   return Buffer.from(`${formatJson(object)}\n`);
 }
@@ -238,13 +238,13 @@ function pick(message: Uint8Array, isKept: (field: number) => boolean): Buffer {
 
 interface Field {
   number: number;
-  /** With its tag. */
+  /** The whole encoded field, including its tag. */
   bytes: Uint8Array;
-  /** Of a field with a length. */
+  /** The payload, if the field is length-delimited. */
   content: Uint8Array | undefined;
 }
 
-/** The message was read before: its lengths fit. */
+/** Splits a protobuf message into its fields. Lengths are not checked, because the message was decoded before. */
 function fieldsOf(message: Uint8Array): Field[] {
   const fields: Field[] = [];
   for (let offset = 0; offset < message.length;) {

@@ -2,7 +2,7 @@ import type { JsonObject, JsonValue } from './stored-object.ts';
 
 export interface FieldChange {
   path: string;
-  /** Absent: the field was not there. */
+  /** It is absent if the field did not exist. */
   before?: string;
   after?: string;
 }

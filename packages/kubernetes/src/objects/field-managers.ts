@@ -22,7 +22,10 @@ export function managersOf(before: JsonObject | undefined, after: JsonObject): s
   return owners.size === 1 ? [...owners] : [];
 }
 
-/** The subresource `scale` omits a 0, so the API server sees a removed field, and records no manager for it. */
+/**
+ * Returns whether a write has scaled a workload to zero. The subresource `scale` omits a 0, so the API server sees a removed field,
+ * and records no manager for it.
+ */
 function isScaledToZero(before: JsonObject, after: JsonObject): boolean {
   const [old, fresh] = [before, after].map((object) => fieldAt(object, 'spec', 'replicas'));
   return fresh === 0 && old !== 0 && entriesOf(before).some((entry) => ownsChange(entry['fieldsV1'], before, after));
@@ -50,7 +53,10 @@ function managerName(entry: JsonObject): string {
   return subresource === '' || subresource === 'status' ? manager : `${manager} (${subresource})`;
 }
 
-/** @param owned A set of fields: `f:<name>` is a field, `k:<JSON>` the item of a list with those fields, `v:<JSON>` that value. */
+/**
+ * Returns whether a manager owns a field that differs between two versions.
+ * @param owned A set of fields: `f:<name>` is a field, `k:<JSON>` the item of a list with those fields, `v:<JSON>` that value.
+ */
 function ownsChange(
   owned: JsonValue | undefined,
   before: JsonValue | undefined,

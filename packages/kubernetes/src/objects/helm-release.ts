@@ -11,7 +11,7 @@ export interface ReleaseRecord {
   revision: number;
 }
 
-/** Returns undefined for objects that are not Helm's records. */
+/** Returns the release and revision that one of Helm's records stands for, or undefined for any other object. */
 export function releaseRecordOf({ kind, namespace, name }: ObjectLocation): ReleaseRecord | undefined {
   const [, release, revision] = ((kind === 'Secret' || kind === 'ConfigMap') && RECORD_NAME.exec(name)) || [];
   return release === undefined ? undefined : { release: `${namespace}/${release}`, revision: Number(revision) };

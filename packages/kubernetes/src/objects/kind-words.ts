@@ -37,7 +37,7 @@ export function parseKindWord(word: string): KindWord {
   };
 }
 
-/** kubectl also takes the beginning of a group: `storageclass.storage`. */
+/** Returns whether an API group matches the one that the user wrote. kubectl also takes its beginning: `storageclass.storage`. */
 export function isOfGroup(group: string, written: string | undefined): boolean {
   return written === undefined || group === written || (written !== '' && group.startsWith(`${written}.`));
 }

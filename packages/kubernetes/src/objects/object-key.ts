@@ -5,9 +5,9 @@ import { resourceAt } from './resources.ts';
 export interface ObjectLocation {
   /** As in `kubectl get`: `services`, `certificates`. */
   plural: string;
-  /** `''` for the core group. Of a built-in kind the group that it has today. */
+  /** The API group, or `''` for the core group. For a built-in kind that has moved, it is the current group. */
   group: string;
-  /** Known for built-in kinds; of custom objects only their value tells. */
+  /** It is known only for built-in kinds, because the key of a custom resource does not contain its kind. */
   kind: string | undefined;
   /** Undefined for cluster-wide objects. */
   namespace: string | undefined;
@@ -16,7 +16,7 @@ export interface ObjectLocation {
   kindPrefix: string;
 }
 
-/** `registry`, `/registry/` and `/registry` are one prefix; kube-apiserver always puts a slash before it. */
+/** Normalizes a registry prefix: `registry` and `/registry/` become `/registry`, as in kube-apiserver. */
 export function normalPrefix(prefix: string): string {
   const names = prefix.split('/').filter((name) => name !== '');
   return names.length === 0 ? '' : `/${names.join('/')}`;
@@ -49,7 +49,7 @@ export function locateObject(key: string, prefix: string = REGISTRY_PREFIX): Obj
   };
 }
 
-/** The same for a cluster whose API servers use several prefixes (OpenShift). */
+/** Works like `locateObject`, for a cluster whose API servers use several prefixes (OpenShift). */
 export function locateIn(key: string, prefixes: readonly string[]): ObjectLocation | undefined {
   const prefix = prefixes.map(normalPrefix).find((one) => key.startsWith(`${one}/`));
   return prefix === undefined ? undefined : locateObject(key, prefix);

@@ -73,7 +73,7 @@ const RESOURCES = listResources();
 const BY_PATH = new Map(RESOURCES.map((resource) => [resource.path, resource]));
 const BY_PLURAL = new Map(RESOURCES.map((resource) => [resource.plural, resource]));
 
-/** @param path as in {@link StoredResource}. */
+/** Returns the built-in resource that is stored at a path below the registry, such as `services/specs`. */
 export function resourceAt(path: string): StoredResource | undefined {
   return BY_PATH.get(path);
 }

@@ -29,6 +29,7 @@ interface KindMatcher extends KindWord {
   builtIn: StoredResource | undefined;
 }
 
+/** Compiles a selection of Kubernetes objects into the etcd prefixes to scan, and a filter for the keys below them. */
 export function selectObjects(selection: ObjectSelection): ObjectSelector {
   const registries = [...new Set((selection.registryPrefixes ?? [REGISTRY_PREFIX]).map(normalPrefix))];
   const kinds = selection.kinds?.map(matcherOf);

@@ -26,6 +26,6 @@ export interface EncryptionAtRest {
   version: string;
   /** Name of the key or of the KMS plugin in the EncryptionConfiguration. */
   keyName: string;
-  /** Of KMS v2: the plugin's id of the key, which changes with each rotation. */
+  /** For KMS v2, this is the plugin's id of the key, which changes with each rotation. */
   keyId?: string;
 }

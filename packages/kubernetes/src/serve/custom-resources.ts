@@ -49,7 +49,10 @@ function constant<Value>(value: Value): () => Value {
   return () => value;
 }
 
-/** Without a webhook, the versions of a kind differ only in `apiVersion`. */
+/**
+ * Returns a function that converts a custom resource to this version. Without a webhook, the versions of a kind differ only in
+ * `apiVersion`.
+ */
 function converterTo(apiVersion: string, needsWebhook: boolean): ServedResource['convert'] {
   return (object) =>
     needsWebhook

@@ -57,7 +57,10 @@ export function builtInFields(plural: string, group: string): SelectableFields {
   return new Map(BUILT_IN[`${plural}.${group}`]);
 }
 
-/** @param version An entry of `spec.versions` in a CustomResourceDefinition. */
+/**
+ * Returns the fields of a custom kind that a field selector may name.
+ * @param version An entry of `spec.versions` in a CustomResourceDefinition.
+ */
 export function customFields(version: Fields): SelectableFields {
   return new Map(version.texts('selectableFields', 'jsonPath').map((path) => field(path.slice(1))));
 }
@@ -76,7 +79,10 @@ export function parseFieldSelector(selector: string): FieldRequirement[] {
   });
 }
 
-/** @throws StatusError for a field that the kind does not offer, because it would match all objects or none. */
+/**
+ * Compiles the requirements of a field selector into a predicate.
+ * @throws StatusError for a field that the kind does not offer, because it would match all objects or none.
+ */
 export function fieldMatcher(
   requirements: readonly FieldRequirement[],
   fields: SelectableFields,

@@ -40,7 +40,7 @@ export interface ApiAnswer {
 const json = (value: object): ApiAnswer => ({ body: JSON.stringify(value) });
 const isSet = (flag: string | null): boolean => flag !== null && !/^(?:0|false)$/i.test(flag);
 
-/** The reading half of the Kubernetes API, over one moment. */
+/** Answers the read requests of the Kubernetes API from one moment of the backups. */
 export class MomentApi {
   readonly #moment: ServedMoment;
   readonly #language: keyof LocalizedText;

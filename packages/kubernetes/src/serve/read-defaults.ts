@@ -5,17 +5,20 @@ import type { JsonObject, JsonValue } from '../objects/stored-object.ts';
 export interface Defaults {
   value: JsonValue | undefined;
   properties: [name: string, Defaults][];
-  /** Of the items of a list, or the values of a map. */
+  /** The defaults for the items of a list, or for the values of a map. */
   each: Defaults | undefined;
 }
 
-/** A new claim is stored without a phase. Source: SetDefaults_PersistentVolumeClaim in kubernetes/pkg/apis/core/v1/defaults.go. */
+/**
+ * Sets a missing phase to Pending. A new claim is stored without a phase. Source: SetDefaults_PersistentVolumeClaim in
+ * kubernetes/pkg/apis/core/v1/defaults.go.
+ */
 export function fillPhase(object: JsonObject): void {
   const status = objectIn(object['status']);
   object['status'] = { ...status, phase: textIn(status['phase']) || 'Pending' };
 }
 
-/** Returns undefined for the schema of a custom kind that has no defaults. */
+/** Extracts the default values from the OpenAPI schema of a custom kind. Returns undefined if it has none. */
 export function defaultsOf(schema: JsonValue | undefined): Defaults | undefined {
   if (schema === undefined) return undefined;
   const { default: value, properties: declared, items, additionalProperties } = objectIn(schema);

@@ -41,7 +41,10 @@ export function neverStored(what: string): StatusError {
   });
 }
 
-/** kubectl and Helm ask for the schema before most writes, so this is where they learn that writes are refused. */
+/**
+ * Returns the refusal of a request for the OpenAPI schema. kubectl and Helm ask for the schema before most writes, so this is where
+ * they learn that writes are refused.
+ */
 export function noSchema(moment: string): LocalizedText {
   const { en, zh } = readOnly(moment);
   return { en: `backups have no OpenAPI schema, and ${en}`, zh: `备份中没有 OpenAPI schema；${zh}` };

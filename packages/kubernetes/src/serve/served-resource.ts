@@ -4,7 +4,7 @@ import type { ObjectTable } from '../tables/object-table.ts';
 import type { SelectableFields } from './field-selector.ts';
 import type { Defaults } from './read-defaults.ts';
 
-/** One version of a kind. */
+/** One version of a kind, as the read-only API over a backup serves it. */
 export interface ServedResource {
   /** `''` is the core group. */
   group: string;
@@ -23,7 +23,7 @@ export interface ServedResource {
   path: string;
   /** The fields that a selector may name besides the name and the namespace. They are read from the stored object. */
   fields: SelectableFields;
-  /** By the version in which an object is stored. Only custom kinds have them. */
+  /** The schema's defaults for each version in which an object may be stored. Only custom kinds have them. */
   defaults?: ReadonlyMap<string, Defaults | undefined>;
   table: () => ObjectTable;
   convert: (stored: JsonObject) => Converted;

@@ -44,6 +44,7 @@ const POLICY_BINDING: Columns = {
 };
 const entryCount: CellOf = (object) => object.entries('data').length + object.entries('binaryData').length;
 
+/** The columns that `kubectl get` shows for nodes, events, configuration, access control and the other general kinds. */
 export const CLUSTER_COLUMNS: Readonly<Record<string, Columns>> = {
   Node: {
     Status: (node) => {

@@ -26,7 +26,10 @@ export function humanDuration(ms: number): string {
   return `${Math.floor(seconds / UNIT_SECONDS[unit])}${unit}${rest === 0 ? '' : `${rest}${restUnit}`}`;
 }
 
-/** @param nowMs Undefined where the time of the moment is not known. */
+/**
+ * Formats the age of a timestamp as kubectl does.
+ * @param nowMs Undefined where the time of the moment is not known.
+ */
 export function timeSince(timestamp: string, nowMs: number | undefined): string {
   return humanDuration((nowMs ?? Number.NaN) - Date.parse(timestamp));
 }

@@ -3,6 +3,7 @@ import type { Fields } from './fields.ts';
 
 const HOSTS_SHOWN_MAX = 3;
 
+/** The columns that `kubectl get` shows for networking kinds. */
 export const NETWORK_COLUMNS: Readonly<Record<string, Columns>> = {
   Service: {
     Type: text('spec.type'),

@@ -11,6 +11,7 @@ interface PodState {
 
 const states = new WeakMap<Fields, PodState>();
 
+/** The columns that `kubectl get` shows for pods. */
 export const POD_COLUMNS: Columns = {
   Ready: (pod) => stateOf(pod).ready,
   Status: (pod) => stateOf(pod).status,
@@ -37,7 +38,7 @@ function stateOf(pod: Fields): PodState {
   return states.get(pod)!;
 }
 
-/** Follows printPod in kubernetes/pkg/printers/internalversion. */
+/** Computes the status, readiness and restarts of a pod, as printPod in kubernetes/pkg/printers/internalversion does. */
 function summarize(pod: Fields): PodState {
   const declared = pod.list('spec.initContainers');
   const sidecars = declared.filter((one) => one.text('restartPolicy') === 'Always').map((one) => one.text('name'));

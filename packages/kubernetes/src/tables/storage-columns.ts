@@ -13,6 +13,7 @@ const CLASSES: Columns = {
 };
 const VOLUME_MODE = wide(text('spec.volumeMode', UNSET));
 
+/** The columns that `kubectl get` shows for storage kinds. */
 export const STORAGE_COLUMNS: Readonly<Record<string, Columns>> = {
   PersistentVolume: {
     Capacity: text('spec.capacity.storage', '0'),

@@ -31,6 +31,7 @@ const REPLICAS: Columns = {
 };
 const readyReplicas: CellOf = (set) => `${set.number('status.readyReplicas')}/${set.number('spec.replicas')}`;
 
+/** The columns that `kubectl get` shows for workloads. */
 export const WORKLOAD_COLUMNS: Readonly<Record<string, Columns>> = {
   Pod: POD_COLUMNS,
   PodTemplate: {

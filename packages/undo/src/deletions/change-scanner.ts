@@ -41,7 +41,7 @@ export interface ScannerOptions {
   setsQueuesApart?: boolean;
 }
 
-/** Collects what rows say about deletions. Of an ordinary write, only a few bytes are read. */
+/** Scans MVCC rows, and collects their deletions into a `ChangeSummary`. Only a few bytes of an ordinary write are read. */
 export class ChangeScanner {
   readonly #registries = new KnownRegistries();
   readonly #key = new UserKey();

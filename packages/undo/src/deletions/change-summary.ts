@@ -15,7 +15,7 @@ export interface KeyWrite {
 export interface KeyEvent {
   revision: Revision;
   key: string;
-  /** Undefined: a tombstone. */
+  /** It is undefined for a tombstone. */
   write?: KeyWrite | undefined;
   /** Size of the value of an encrypted namespace or definition. Not stored. */
   hiddenBytes?: number | undefined;
@@ -49,7 +49,7 @@ export function isEmptySummary({ events, creations }: ChangeSummary): boolean {
   return events.length === 0 && creations.length === 0;
 }
 
-/** @param summaries In order. */
+/** Merges summaries, which must be in the order of their revisions. */
 export function joinSummaries(summaries: readonly ChangeSummary[]): ChangeSummary {
   return {
     first: summaries[0]!.first,

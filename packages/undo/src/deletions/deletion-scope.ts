@@ -4,7 +4,10 @@ import type { ResolvedSelection } from '../undelete/resolve-selection.ts';
 import { nameOfKey } from '../undelete/undelete-types.ts';
 import type { DeletionScope } from './deletion-types.ts';
 
-/** Each named key, named object and namespace is a target of its own. A prefix is one target, and so are the kinds of a namespace. */
+/**
+ * Converts a selection to the scope of a search for deletions, which finds the newest deletion of each *target*. Each named key,
+ * named object and namespace is a target of its own. A prefix is one target, and so are the kinds of a namespace.
+ */
 export function scopeOf(selected: ResolvedSelection): DeletionScope {
   const registries = selected.registryPrefixes.map(normalPrefix);
   const within = (registryPrefixes: readonly string[]): Pick<DeletionScope, 'range' | 'registryPrefixes'> => {

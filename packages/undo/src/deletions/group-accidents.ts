@@ -89,7 +89,10 @@ function chainsOf(deletions: readonly ListedDeletion[], named?: ListedDeletion):
   return chains;
 }
 
-/** Controllers remove what they own, and Helm prunes its records, at any time. Undoing an accident must not bring these back. */
+/**
+ * Returns whether a deletion is routine cleanup. Controllers remove what they own, and Helm prunes its records, at any time. Undoing
+ * an accident must not bring these back.
+ */
 function isHousekeeping({ removals }: ListedDeletion): boolean {
   const isTidied = (root: Removal): boolean => {
     const { object, began, ended } = root;

@@ -81,7 +81,10 @@ async function findUnmarkedRevision(
   return undefined;
 }
 
-/** Helm waits only for Jobs and Pods, and deletes none of them before the last has ended. */
+/**
+ * Returns whether a delete hook may have been created after this write. Helm waits only for Jobs and Pods, and deletes none of them
+ * before the last has ended.
+ */
 async function mayHaveHookAfter(
   { modRevision }: KeyValue,
   { location }: SavedObject,

@@ -11,7 +11,7 @@ const USUAL = [REGISTRY_PREFIX, ...OPENSHIFT_PREFIXES];
  */
 export class KnownRegistries {
   readonly #learned: Set<string>;
-  /** The last answer, and the folder of its key: neighbours are asked about in a row. */
+  /** Caches the result for the last folder, because consecutive lookups are mostly for neighbouring keys. */
   #last: { folder: string; registry: string | undefined } | undefined;
 
   constructor(learned: Iterable<string> = []) {

@@ -11,11 +11,11 @@ import {
   type StoredObject,
 } from '@etcd-ops/kubernetes/objects';
 
-/** What decides to which deletion an object belongs. Helm's mark `uninstalling` counts as a deletionTimestamp. */
+/** The metadata that attributes an object's removal to a deletion. Helm's status `uninstalling` counts as a deletionTimestamp. */
 export interface ObjectLife extends ObjectLifecycle {
-  /** Of the Helm release that installed it. */
+  /** The name of the Helm release that installed the object. */
   releaseName?: string | undefined;
-  /** `helm uninstall` creates it. */
+  /** The object is a hook that `helm uninstall` creates. */
   isHook?: boolean | undefined;
   /** Its deletion loses nothing, although it has no controller. */
   isDisposable?: boolean | undefined;

@@ -14,9 +14,9 @@ import { readObjectLife, type ObjectLife } from './object-life.ts';
 
 /** Built-in resources that come and go by themselves, and own nothing. */
 const TRANSIENT = new Set(['events', 'leases', 'leasecandidates', 'masterleases', 'peerserverleases']);
-/** Those that follow a Service. */
+/** Resources that controllers derive from a Service. */
 const DERIVED = new Set(['endpoints', 'endpointslices', 'ipaddresses']);
-/** Those that their controllers replace. */
+/** Resources that their controllers routinely replace. */
 const REPLACED = new Set(['pods', 'replicasets', 'controllerrevisions', 'jobs']);
 /** Kubernetes removes these in bulk by itself although they have no owner: after a time, or when a node is drained. */
 const CLEANED_UP = new Set(['jobs', 'certificatesigningrequests', 'volumeattachments', 'podcertificaterequests']);
@@ -139,7 +139,7 @@ interface Life {
   marked: Revision | undefined;
   lease: bigint;
   location: ObjectLocation | undefined;
-  /** Of an object: reads its last value before the deletion began. */
+  /** For a Kubernetes object, this reads the lifecycle from its last value before the deletion began. */
   lifecycle: LifeWrite['lifecycle'] | undefined;
 }
 

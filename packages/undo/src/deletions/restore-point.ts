@@ -14,7 +14,7 @@ import type {
 import { findDeletions, type FindOptions } from './find-deletions.ts';
 import { noDeletion } from './no-deletion.ts';
 
-/** Implements `findBeforeDelete`. */
+/** Finds the last revision before the newest deletion of a key, prefix, namespace or objects. `findBeforeDelete` loads it on demand. */
 export async function findRestorePoint(
   store: ObjectStore,
   inventory: Inventory,
@@ -75,7 +75,10 @@ export async function findRestorePoint(
   };
 }
 
-/** @throws EtcdOpsError USAGE when the selected objects went in several deletions: no single state is the one before each. */
+/**
+ * Returns the one revision that precedes all of these deletions.
+ * @throws EtcdOpsError USAGE when the selected objects went in several deletions: no single state is the one before each.
+ */
 function commonRevision(deletions: readonly Deletion[]): Revision {
   const revisions = [...new Set(deletions.map(({ revision }) => revision))].toSorted((left, right) => left - right);
   if (revisions.length === 1) return revisions[0]!;

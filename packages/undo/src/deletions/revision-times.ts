@@ -16,13 +16,13 @@ export const DELETION_GAP_MS = 2_500;
 /** If this many revisions are observed together after a pause, they count as a catch-up. */
 const CAUGHT_UP_MIN = 20;
 
-/** Returns undefined for a revision that may be much older than its time. */
+/** Returns the time of a revision, or undefined if the revision may be much older than its recorded time. */
 export function closeMs(time: RevisionTime | undefined): number | undefined {
   const isKnown = time !== undefined && (time.isClose || time.ms - (time.earliestMs ?? 0) <= DELETION_GAP_MS);
   return isKnown ? time.ms : undefined;
 }
 
-/** A restore goes around a damaged delta, so its times and lease records are merely unknown. */
+/** Runs a read of a delta, and returns no items if that is damaged or missing. A restore can bypass such a delta, so it is no error. */
 export async function unlessDamaged<Item>(read: () => Promise<readonly Item[]>): Promise<readonly Item[]> {
   try {
     return await read();

@@ -25,7 +25,10 @@ export interface SegmentPlan {
   to: Revision;
 }
 
-/** Divides the revisions whose predecessor can be restored, newest first. Prefers deltas, which are smaller than fulls. */
+/**
+ * Splits a stored history into the segments that a search for deletions reads, newest first. They cover the revisions whose
+ * predecessor can be restored. Deltas are preferred, because they are smaller than fulls.
+ */
 export function planSegments(timeline: TimelineInventory): SegmentPlan[] {
   const all = chains(timeline);
   const endBelow = (limit: Revision): Revision => Math.max(0, ...all.map(({ to }) => (to < limit ? to : 0)));
@@ -55,6 +58,7 @@ export interface SegmentReader {
   signal: AbortSignal | undefined;
 }
 
+/** Returns a segment of the history that reads its rows from a full and its deltas. */
 export function storedSegment({ full, deltas, after, to }: SegmentPlan, reader: SegmentReader): HistorySegment {
   const read = async (from: Revision, range: KeyRange, visit: VisitRow): Promise<void> => {
     let reached = from;

@@ -66,7 +66,7 @@ export interface PutSummaryOptions {
 }
 
 /**
- * Stores a summary. One that another writer has stored for the same revisions is as good.
+ * Stores a summary of deletions. An existing summary of the same revisions counts as success.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function putSummary(
@@ -83,7 +83,10 @@ export async function putSummary(
   return { ...name, key, bytes: stored.length };
 }
 
-/** @throws DamagedObjectError; EtcdOpsError IDENTITY_MISSING, STORE_..., CANCELLED. */
+/**
+ * Reads, decrypts and decodes a stored summary of deletions.
+ * @throws DamagedObjectError; EtcdOpsError IDENTITY_MISSING, STORE_..., CANCELLED.
+ */
 export async function readSummary(
   store: ObjectStore,
   entry: SummaryEntry,

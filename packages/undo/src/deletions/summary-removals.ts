@@ -62,7 +62,10 @@ function byRevision(left: KeyEvent, right: KeyEvent): number {
   return left.revision - right.revision || Number(isMark(right)) - Number(isMark(left));
 }
 
-/** The mark of an encrypted namespace is recognised later, so another summary may have the same write without it. */
+/**
+ * Returns whether a write marks its object for deletion. The mark of an encrypted namespace is recognised later, so another summary
+ * may have the same write without it.
+ */
 function isMark({ write }: KeyEvent): boolean {
   return write?.lifecycle?.isBeingDeleted === true;
 }

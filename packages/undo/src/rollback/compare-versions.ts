@@ -31,7 +31,7 @@ const SET_ONCE: Readonly<Record<string, readonly string[] | undefined>> = {
 
 export interface Circumstances {
   options: UndeleteOptions;
-  /** Of the objects that the rollback deletes. */
+  /** The uids of the objects that the rollback deletes. */
   removedUids: ReadonlySet<string>;
   withStatus: boolean;
 }
@@ -94,7 +94,7 @@ function refusalOf(
   return detail === undefined ? undefined : { reason: isRecreated ? 'identity' : 'immutable', detail };
 }
 
-/** Resources that are stored in a version that their definition lacks break the listing of their kind. */
+/** Returns whether reverting a CRD would drop a version in which resources are stored. That would break the listing of their kind. */
 function losesStoredVersion(old: JsonObject, now: JsonObject): boolean {
   const names = listIn(fieldAt(old, 'spec', 'versions')).map((version) => objectIn(version)['name']);
   return listIn(fieldAt(now, 'status', 'storedVersions')).some((stored) => !names.includes(stored));

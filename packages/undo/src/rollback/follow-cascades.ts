@@ -20,7 +20,7 @@ const GUARDED_PATHS = [CLAIMS_PATH, 'persistentvolumes', 'namespaces', DEFINITIO
 
 /** An object that needs a confirmation, and that Kubernetes deletes because of other deletions. */
 export interface Cascade extends Removal {
-  /** By `nameOfKey`: the removals that lead to it. */
+  /** The keys of the removals that cause this one, as `nameOfKey` gives them. */
   causes: ReadonlySet<string>;
 }
 
@@ -61,7 +61,7 @@ export async function followCascades(removals: readonly Removal[], scope: Scope)
   return cascades;
 }
 
-/** An object of a namespace owns only objects of that namespace. */
+/** Returns the prefixes to which these removals may cascade. A namespaced object can own only objects of its namespace. */
 function prefixesToSearch(removals: readonly Removal[], roots: readonly string[]): string[] {
   const objects = removals.flatMap(({ object }) => object ?? []);
   return [...Map.groupBy(objects, (object) => rootOf(object, roots))].flatMap(([root, ofRoot]) => {
@@ -75,7 +75,7 @@ class CauseSearch {
   readonly #removed: ReadonlySet<string>;
   readonly #scope: Scope;
   readonly #pluralsByGroup = new Map<string, readonly string[]>();
-  /** By uid. */
+  /** Caches the key and the live value of each owner by its uid. */
   readonly #owners = new Map<string, [string, LiveKey] | undefined>();
 
   constructor(removals: readonly Removal[], scope: Scope) {

@@ -21,12 +21,14 @@ const GUARDS: Readonly<Record<string, Guarded | undefined>> = {
 /** The API server refuses to delete them. Source: k8s.io/apiserver, admission/plugin/namespace/lifecycle/admission.go. */
 const IMMORTAL_NAMESPACES = new Set(['default', 'kube-system', 'kube-public']);
 
+/** Returns the confirmation that deleting this kind of object needs, if any. */
 export function guardOf({ kind = '' }: ObjectLocation): Guarded | undefined {
   return GUARDS[kind];
 }
 
 /** An object of the running cluster that the moment does not have. */
 export interface NewObject extends SavedObject {
+  /** The live key when the plan was made. */
   today: LiveKey;
 }
 

@@ -44,7 +44,7 @@ export function rebaseStep(
   };
 }
 
-/** The content lacks what Kubernetes assigns, such as the node of a pod. */
+/** Compares the whole specs, because `hasSameContent` ignores what Kubernetes assigns, such as the node of a pod. */
 function hasSameSpec(left: { spec?: unknown }, right: { spec?: unknown }): boolean {
   return isDeepStrictEqual(left.spec, right.spec);
 }

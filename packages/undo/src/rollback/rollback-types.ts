@@ -9,7 +9,7 @@ export interface RollbackStep extends Omit<UndeleteStep, 'action' | 'value'> {
   action: 'create' | 'revert' | 'delete';
   /** Undefined removes the key. A deletion with a value sets the object's deletionTimestamp. */
   value: Buffer | undefined;
-  /** The key as the plan saw it. */
+  /** The live key when the plan was made, or undefined if it did not exist. */
   today: LiveKey | undefined;
   /** The status is part of the object's content; see `hasOwnStatus`. */
   withStatus?: boolean;
@@ -19,6 +19,7 @@ export interface RollbackStep extends Omit<UndeleteStep, 'action' | 'value'> {
 export interface Removal {
   key: Buffer;
   object: ObjectLocation | undefined;
+  /** The live key when the plan was made. */
   today: LiveKey;
   guard?: Guarded | undefined;
   /** The removed namespace, definition or owner with which Kubernetes deletes it; the rollback does not write it. */

@@ -3,7 +3,7 @@ import { internalReason } from '../undelete/generated-objects.ts';
 import { isProtectedKey } from '../undelete/protected-keys.ts';
 import type { LeftOutReason } from '../undelete/undelete-types.ts';
 
-/** Kubelets and storage drivers write them, and the machines and disks do not go back with them. */
+/** Resources that kubelets and storage drivers write. They describe machines and disks, which a rollback cannot change. */
 const INFRASTRUCTURE = new Set<string | undefined>([
   'Node',
   'CSINode',

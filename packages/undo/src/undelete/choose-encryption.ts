@@ -3,11 +3,12 @@ import { encryptionOf, keyNameOf, PLAIN, type ClusterEvidence, type LiveForms } 
 import type { SavedObject } from './decode-key.ts';
 import type { UndeleteOptions } from './undelete-types.ts';
 
-/** A key to encrypt with; `plain`: without encryption; `as-it-is`: the ciphertext that the backup has. */
+/** How a restored object is encrypted at rest: with this key, not at all (`plain`), or with the backup's ciphertext (`as-it-is`). */
 export type Sealing = EncryptionKey | 'plain' | 'as-it-is';
 
 /**
- * Chooses a form that the API server can read: one value that it cannot decrypt breaks the listing of its whole kind.
+ * Chooses how to encrypt a restored object so that the API server can read it. One value that it cannot decrypt breaks the listing of the
+ * whole kind.
  * @returns undefined when there is no evidence for any.
  */
 export function chooseSealing(

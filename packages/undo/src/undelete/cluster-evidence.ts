@@ -1,11 +1,11 @@
 import type { EncryptionKey } from '@etcd-ops/kubernetes/encryption';
 import { readEncryption } from '@etcd-ops/kubernetes/objects';
 
-/** Facts about the running cluster that decide whether objects can return. */
+/** Facts about the running cluster that decide whether objects can be undeleted. */
 export interface ClusterEvidence {
-  /** uid of existing owners. */
+  /** The uids of the owners that exist. */
   ownerUids: ReadonlySet<string>;
-  /** Prefix of a kind's keys -> how its existing objects are stored. No entry: none exists. */
+  /** Maps a kind's key prefix to how its live objects are encrypted. A kind without objects has no entry. */
   formsByKind: ReadonlyMap<string, LiveForms>;
   /** For a kind without existing objects: the forms of another kind that the API server stores by the same rule. */
   standInsByKind: ReadonlyMap<string, LiveForms>;
@@ -13,7 +13,7 @@ export interface ClusterEvidence {
   servedVersions: ReadonlySet<string>;
   /** Groups that an extension API server serves: their objects need no CustomResourceDefinition. */
   extensionGroups: ReadonlySet<string>;
-  /** Service IP or node port -> name of the existing service that uses it. */
+  /** Maps each service IP and node port in use to the name of its Service. */
   takenAddresses: ReadonlyMap<string, string>;
   /** A service that was written since the moment is encrypted, so its addresses are unknown. */
   hasHiddenAddresses: boolean;
@@ -30,11 +30,11 @@ export const NO_EVIDENCE: ClusterEvidence = {
 };
 
 export interface LiveForms {
-  /** As {@link encryptionOf} names them -> the highest revision of an object in that form. */
+  /** Maps each form, as {@link encryptionOf} names it, to the highest revision of an object in that form. */
   encryptions: ReadonlyMap<string, number>;
-  /** Those of them whose secret is known to be the same as at the time of the backup. */
+  /** The forms whose secret is known to be the same as at the time of the backup. */
   unchanged: ReadonlySet<string>;
-  /** The given keys that decrypt an existing object -> the highest revision of such an object. */
+  /** Maps each given key that decrypts a live object to the highest revision of such an object. */
   keys: ReadonlyMap<EncryptionKey, number>;
   apiVersions: ReadonlySet<string>;
 }

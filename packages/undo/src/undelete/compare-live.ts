@@ -21,9 +21,9 @@ import { adopterOf } from './generated-objects.ts';
 import { openValue, plainValue, type SavedObject } from './decode-key.ts';
 import type { LiveKey, LeftOutCause, UndeleteOptions } from './undelete-types.ts';
 
-/** Their binding and size describe a disk, which no write to etcd changes. */
+/** Kinds whose binding and size describe a disk, which no write to etcd changes. */
 export const VOLUME_KINDS = new Set(['PersistentVolume', 'PersistentVolumeClaim']);
-/** Their spec holds what the API server or a controller assigned to that one object: addresses, a node, a selector with the uid. */
+/** Kinds whose spec has values that Kubernetes assigned to that one object: addresses, a node, or a selector with the uid. */
 const BOUND_KINDS = new Set(['Service', 'Pod', 'Job', 'ResourceClaim']);
 /** Fields that the API server lets no update change, because other objects depend on them. */
 const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
@@ -35,7 +35,7 @@ const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
   CustomResourceDefinition: ['spec.scope', 'spec.names.kind'],
 };
 
-/** `present`: nothing is to do. Otherwise the plain bytes that revert the object, or why it stays. */
+/** `present` means that no write is needed. Otherwise it has the plain bytes that revert the object, or why it is left out. */
 export type Comparison = 'present' | LeftOutCause | { plain: Buffer };
 
 /** Compares an object with the existing one of the same name, whose bytes differ. */
@@ -70,7 +70,7 @@ export function compareWithLive(saved: SavedObject, today: LiveKey, options: Und
   return overwrites ? { plain } : { reason: 'recreated' };
 }
 
-/** A release whose record was marked instead of deleted is not back, although the record exists. */
+/** Returns the reason to report for a changed object. A Helm release counts as uninstalled if its record exists and says so. */
 function changeOf({ location }: SavedObject, live: StoredObject): LeftOutCause['reason'] {
   if (releaseRecordOf(location) === undefined) return 'changed';
   if (live.form === 'encrypted') return 'release-unknown';
@@ -101,7 +101,7 @@ interface Versions {
   options: UndeleteOptions;
 }
 
-/** Ignores what controllers and the API server write. An orphan of an earlier call counts, too. */
+/** Compares two versions of an object, ignoring what Kubernetes writes, and owner references that an earlier undelete removed. */
 function hasSameContent(saved: SavedObject, { old, now, isRecreated, options }: Versions): boolean {
   if (!isDeepStrictEqual(cleanManifest(old), cleanManifest(now))) return false;
   if (isRecreated) return true;

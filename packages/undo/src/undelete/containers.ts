@@ -16,15 +16,15 @@ export function isContainer({ location: { kind } }: { location: ObjectLocation }
   return kind === 'Namespace' || kind === 'CustomResourceDefinition';
 }
 
-/** What the definition of an object says about it. */
+/** What a plan needs to know about an object's CustomResourceDefinition. */
 export interface Place {
-  /** As `firstRisk` takes them. */
+  /** The versions of the definition, or `unknown` if it is encrypted. */
   versions: readonly string[] | 'unknown' | undefined;
   /** The plan writes the definition. */
   isNew: boolean;
 }
 
-/** The namespaces and definitions that exist, and those that return with a plan. */
+/** Tracks the namespaces and CRDs that exist or that an undelete restores, because other objects cannot exist without them. */
 export class Containers {
   readonly #live: ReadonlyMap<string, LiveKey>;
   /** By name, because OpenShift stores the objects of a namespace under several prefixes. */

@@ -38,6 +38,7 @@ export type DecodedKey =
   | SavedObject
   | (SavedKey & { location?: undefined; stored?: undefined; role?: KeyRole | undefined });
 
+/** Decodes a saved key if it is that of a Kubernetes object. Other keys are returned unchanged. */
 export function decodeKey(
   key: SavedKey,
   registryPrefixes: readonly string[],
@@ -47,7 +48,10 @@ export function decodeKey(
   return location === undefined ? key : { ...key, location, ...openValue(key.key, key.value, encryption) };
 }
 
-/** @param key bytes, or as {@link nameOfKey} gives them. */
+/**
+ * Decrypts a value if one of the given keys fits, and decodes its object.
+ * @param key bytes, or as {@link nameOfKey} gives them.
+ */
 export function openValue(key: Buffer | string, value: Buffer, encryption: EncryptionConfig | undefined): OpenedValue {
   const decrypted = encryption?.decrypt(typeof key === 'string' ? Buffer.from(key, 'latin1') : key, value);
   return decrypted === undefined

@@ -36,7 +36,7 @@ export interface GatherOptions {
   moment?: Pick<Moment, 'get'> | undefined;
 }
 
-/** Reads the facts for a plan from the running cluster: the same keys, and what their return depends on. */
+/** Reads what an undelete plan needs from the running cluster: the live values of the saved keys, and what restoring them depends on. */
 export async function gatherEvidence(
   saved: readonly DecodedKey[],
   { store, registryPrefixes, encryption, moment }: GatherOptions,
@@ -73,7 +73,10 @@ function neededKeys(object: SavedObject, roots: readonly string[]): string[] {
   );
 }
 
-/** An API server keeps an APIService for each version that it serves (`v1.apps`, `v1.` for the core group). */
+/**
+ * Reads which API versions the cluster serves. An API server keeps an APIService for each version that it serves (`v1.apps`, `v1.`
+ * for the core group).
+ */
 async function readServed(
   objects: readonly SavedObject[],
   { store, roots, encryption }: Scope,

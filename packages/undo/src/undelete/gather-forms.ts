@@ -12,7 +12,7 @@ export interface Scope {
   moment: Pick<Moment, 'get'> | undefined;
 }
 
-/** Reads how the existing objects of each returning kind are stored. */
+/** Reads how the live objects of each kind to be restored are encrypted at rest, so that restored ones get a readable form. */
 export async function gatherForms(
   objects: readonly SavedObject[],
   scope: Scope,
@@ -34,8 +34,9 @@ export async function gatherForms(
 }
 
 /**
- * Namespaces and cluster roles always exist, and in practice only a wildcard encrypts them, which covers the other kinds, too. With a
- * configuration, its rules tell which kind shares a key.
+ * Returns the key prefix of another kind that is encrypted like this one, for a kind without live objects. Namespaces and cluster
+ * roles always exist, and in practice only a wildcard encrypts them, which covers the other kinds, too. With a configuration, its
+ * rules tell which kind shares a key.
  */
 function standInOf({ location }: SavedObject, { roots, encryption }: Scope): string | undefined {
   const root = rootOf(location, roots);
@@ -101,8 +102,9 @@ function raise<Key>(revisions: Map<Key, number>, key: Key, revision: number): vo
 }
 
 /**
- * A key name says nothing about its secret. A ciphertext that existed at the moment and still does proves that the secret is still
- * configured, because the API server could not list its kind otherwise. A key id of KMS v2 is unique.
+ * Returns whether a live value proves that its encryption secret is unchanged since the moment. A key name says nothing about its
+ * secret. A ciphertext that existed at the moment and still does proves that the secret is still configured, because the API server
+ * could not list its kind otherwise. A key id of KMS v2 is unique.
  */
 async function provesSecret(key: string, value: Buffer, scope: Scope): Promise<boolean> {
   const encryption = readEncryption(value);

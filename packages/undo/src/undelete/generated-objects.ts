@@ -26,7 +26,7 @@ export function internalReason({ kind, group, plural }: ObjectLocation): LeftOut
   return group === '' && HEARTBEATS.includes(plural) ? 'ephemeral' : undefined;
 }
 
-/** Tells the objects that Kubernetes makes itself from those that people and operators made. */
+/** Recognises the objects that Kubernetes generates itself, which an undelete restores only on request. */
 export class GeneratedObjects {
   readonly #saved: readonly DecodedKey[];
   #names: Set<string> | undefined;
@@ -35,7 +35,7 @@ export class GeneratedObjects {
     this.#saved = saved;
   }
 
-  /** Returns why an object returns only on request. */
+  /** Returns why an object is left out by default, or undefined if it is not. */
   reasonOf(saved: SavedObject): LeftOutReason | undefined {
     const { kind } = saved.location;
     if (kind === 'Lease' || kind === 'LeaseCandidate') return 'ephemeral';

@@ -36,8 +36,9 @@ function isDecoded({ location }: SavedObject, apiVersion: string, { evidence, ve
 }
 
 /**
- * A stored version need not be served: 1.34 stores resource.k8s.io/v1beta2 and serves v1. An API server keeps decoding the beta and stable
- * versions before those that it serves (Kubernetes Deprecation Policy, note to rule 4a); alpha versions are removed.
+ * Returns whether a served API version is a later one of the stored version's group. A stored version need not be served: 1.34
+ * stores resource.k8s.io/v1beta2 and serves v1. An API server keeps decoding the beta and stable versions before those that it
+ * serves (Kubernetes Deprecation Policy, note to rule 4a); alpha versions are removed.
  */
 function isLaterVersion(served: string, stored: string): boolean {
   const [newer, older] = [splitApiVersion(served), splitApiVersion(stored)];

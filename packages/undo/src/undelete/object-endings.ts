@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 import type { DecodedKey, Ending, SavedObject } from './decode-key.ts';
 
-/** Without its status, a finished Job or Pod would run again. */
+/** Returns whether a Job or Pod has finished. Restored without its status, it would run again. */
 export function isFinished(kind: string | undefined, object: JsonObject): boolean {
   if (kind === 'Pod') return ['Succeeded', 'Failed'].includes(textIn(fieldAt(object, 'status', 'phase')));
   const ends = ['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget'];
@@ -19,7 +19,10 @@ export function isFinished(kind: string | undefined, object: JsonObject): boolea
   return conditions.some(({ type, status }) => status === 'True' && ends.includes(textIn(type)));
 }
 
-/** True for an object whose later versions decide what its return means. A pod that is always restarted never finishes. */
+/**
+ * Returns whether an object can get an `Ending` after the moment, so that its later versions must be read. A pod that is always
+ * restarted never finishes.
+ */
 export function hasEnding(one: DecodedKey): one is SavedObject {
   if (one.location === undefined || one.role === 'context' || !('object' in one.stored)) return false;
   const [{ kind }, { object }] = [one.location, one.stored];

@@ -97,7 +97,10 @@ function omissionOf(saved: SavedObject): Finding<ManifestOmission> | undefined {
   return hasFinished(saved) ? { reason: 'finished' } : undefined;
 }
 
-/** Kubernetes creates it in each new namespace, at the moment at which `kubectl apply` would, and then kubectl fails. */
+/**
+ * Returns whether this is a default ServiceAccount without settings. Kubernetes creates one in each new namespace, which races with
+ * `kubectl apply` and makes it fail.
+ */
 function isBareDefaultAccount({ location, stored }: SavedObject): boolean {
   if (!isDefaultAccount(location) || !('object' in stored)) return false;
   const { apiVersion: _version, kind: _kind, metadata, ...settings } = cleanManifest(stored.object);

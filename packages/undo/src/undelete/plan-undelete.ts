@@ -25,7 +25,7 @@ import {
 import { isLostSnapshot, snapshotContentKeyOf } from './volume-snapshots.ts';
 import { delayBehindOwners, earliestEncrypted, putInOrder, WORKLOADS } from './write-order.ts';
 
-/** Each makes the writing two stages, and as many seconds, longer. */
+/** Maximum rounds of delaying encrypted objects behind possible owners. Each adds two stages, and two seconds, to the writing. */
 const DELAYS_MAX = 2;
 
 export interface PlanInput {
@@ -41,6 +41,7 @@ export interface PlanInput {
 
 interface Wanted extends Candidate {
   saved: SavedObject;
+  /** The live key, or undefined if the object is to be created. */
   today: LiveKey | undefined;
   sealing: Sealing;
   isGenerated: boolean;

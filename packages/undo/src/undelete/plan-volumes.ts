@@ -104,7 +104,10 @@ export function withVolumeStates(claims: readonly ClaimVolume[], volumes: readon
   });
 }
 
-/** The pods of a deleted workload are stopping. Its restored controller would replace their claims by empty ones, so these must go first. */
+/**
+ * Marks the terminating claims that an undelete must wait for. The pods of a deleted workload are stopping. Its restored controller
+ * would replace their claims by empty ones, so these must go first.
+ */
 export function withAwaitedClaims(
   pending: readonly PendingDeletion[],
   created: readonly ObjectLocation[],

@@ -92,7 +92,10 @@ function onlyNamespace(saved: readonly DecodedKey[], to: string): string {
   });
 }
 
-/** The original may still exist, so the copy takes nothing that only one object can have: no volume, address or node port. */
+/**
+ * Adapts an object to another namespace. The original may still exist, so the copy takes nothing that only one object can have: no
+ * volume, address or node port.
+ */
 function renamed(one: PortableObject, from: string, to: string): PortableObject {
   const { manifest } = one;
   const [metadata, spec] = [objectIn(manifest['metadata']), objectIn(manifest['spec'])];

@@ -1,9 +1,12 @@
 /** API servers agree on compactions through it. Source: k8s.io/apiserver, storage/etcd3/compact.go. */
 const COMPACT_KEY = 'compact_rev_key';
-/** Has the checkpoints of mirrors. */
+/** The prefix of the keys of etcd-ops itself, such as the checkpoints of mirrors. */
 const OWN_PREFIX = '/etcd-ops/';
 
-/** @param key Its bytes as latin1 text. */
+/**
+ * Returns whether a key holds the bookkeeping of API servers or of etcd-ops, which no rollback or copy may write.
+ * @param key Its bytes as latin1 text.
+ */
 export function isProtectedKey(key: string): boolean {
   return key === COMPACT_KEY || key.startsWith(OWN_PREFIX);
 }

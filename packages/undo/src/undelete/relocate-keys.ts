@@ -66,7 +66,10 @@ export async function belowPrefix(
   return relocated;
 }
 
-/** An object that names another namespace than its key, or bytes that are no object, break the API server's lists. */
+/**
+ * Refuses copies that would land below the prefix of an API server. An object that names another namespace than its key, or bytes
+ * that are no object, break the API server's lists.
+ */
 async function refuseRegistries(keys: readonly DecodedKey[], store: ReadableStore): Promise<void> {
   // An API server shows itself by the key of one namespace that it always has. This maps each such key to a copy below its prefix.
   const registryKeys = new Map<string, Buffer>();

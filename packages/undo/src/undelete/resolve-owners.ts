@@ -9,7 +9,7 @@ import {
 import type { ClusterEvidence } from './cluster-evidence.ts';
 import type { LeftOutCause } from './undelete-types.ts';
 
-/** An object that returns unless its owners are gone. */
+/** An object that is restored unless its owners are gone. */
 export interface Candidate {
   location: ObjectLocation;
   /** What would be written, before encryption, and the same decoded. */
@@ -21,10 +21,10 @@ export interface Candidate {
 
 export interface Returning<One extends Candidate> {
   candidate: One;
-  /** Without ownerReferences when it is orphaned. */
+  /** The unencrypted value to write. That of an orphaned object has no ownerReferences. */
   plain: Buffer;
   isOrphaned: boolean;
-  /** Above the highest stage of its returning owners. */
+  /** The stage in which it is written, which is above those of its restored owners. */
   stage: number;
 }
 
@@ -46,8 +46,8 @@ interface Member<One extends Candidate> {
 }
 
 /**
- * The garbage collector deletes an object when none of its owners exists. An object can therefore return together with an owner, to an
- * existing owner, or without ownerReferences.
+ * Decides which objects can be restored, and orders owners before their dependents. The garbage collector deletes an object when
+ * none of its owners exists. So an object needs a restored or an existing owner, or must lose its ownerReferences.
  */
 export function resolveOwners<One extends Candidate>(
   candidates: readonly One[],
@@ -98,7 +98,7 @@ function linkMembers<One extends Candidate>(candidates: readonly One[]): Member<
   return members;
 }
 
-/** The uid; of an encrypted object what its key tells. The key of a custom resource does not tell its kind. */
+/** Identifies an object by its uid, or by its key if it is encrypted. The key of a custom resource has its group, but not its kind. */
 function identityOf({ stored, location: { kind, group, namespace = '', name } }: Candidate): string {
   return 'object' in stored ? factsOf(stored.object).uid : `${kind ?? group}/${namespace}/${name}`;
 }

@@ -4,9 +4,9 @@ export interface ConditionalPut {
   key: Buffer;
   /** Undefined deletes the key. */
   value: Buffer | undefined;
-  /** 0: the key must not exist. */
+  /** The mod revision that the key must have, or 0 if it must not exist. */
   expectedModRevision: number;
-  /** 0n: none. */
+  /** The lease id, or 0n for none. */
   lease: bigint;
 }
 

@@ -8,7 +8,7 @@ export interface SavedKey {
   modRevision: number;
   /** An owner is created before its dependents, which shows also where they are encrypted. */
   createRevision?: number | undefined;
-  /** 0n: none. */
+  /** The lease id, or 0n for none. */
   lease: bigint;
 }
 
@@ -90,7 +90,7 @@ export interface UndeleteStep {
   isOrphaned: boolean;
   /** Controllers make and remove such objects: it is no failure if they replace this one. */
   isGenerated?: boolean;
-  /** Of an encrypted object: its `createRevision`, which orders those of one kind. */
+  /** The `createRevision` of an encrypted object, which orders the objects of one kind. */
   created?: number | undefined;
 }
 

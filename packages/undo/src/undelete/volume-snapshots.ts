@@ -14,7 +14,10 @@ export function snapshotContentKeyOf({
   return name === '' ? undefined : `${kindPrefix.slice(0, -'s/'.length)}contents/${name}`;
 }
 
-/** A VolumeSnapshotContent is bound to one uid, so a snapshot that is recreated from its manifest cannot get it back. */
+/**
+ * Returns whether a volume snapshot or its content can be restored only with the original uid. A VolumeSnapshotContent is bound to
+ * one uid, so a snapshot that is recreated from its manifest cannot get it back.
+ */
 export function needsItsIdentity(saved: SavedObject): boolean {
   return snapshotContentKeyOf(saved) !== undefined || isErasingContent(saved);
 }

@@ -60,12 +60,12 @@ export function isMadeWithNamespace(location: ObjectLocation): boolean {
   return isPublishedCa(location) || isDefaultAccount(location);
 }
 
-/** Their controllers create revisions and claims at once where they find none. */
+/** Kinds whose controllers create revisions and claims at once if they find none. */
 export const WORKLOADS: ReadonlySet<string | undefined> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
 
-/** Further apart than any chain of owners is long. */
+/** The distance in stages between groups of encrypted kinds. It exceeds the length of any chain of owners. */
 const TIER = 2 ** 32;
-/** Written together, before controllers act on the first of them. */
+/** Encrypted kinds that are written together with the workloads, before controllers act on any of them. */
 const WITH_WORKLOADS = ['CronJob', 'Service', 'Endpoints', 'ReplicaSet', 'ControllerRevision', 'PersistentVolumeClaim'];
 
 /**

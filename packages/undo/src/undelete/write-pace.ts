@@ -1,21 +1,21 @@
-/** The part of the largest transaction that the first ones have: their answers show what little work costs etcd now. */
+/** The smallest transaction size, as a share of the largest. Writing starts with it, to measure etcd's latency under little load. */
 const SHARE_MIN = 1 / 4;
 const SHARE_STEP = 1 / 16;
-/** A larger transaction would hold up other writers for longer than etcd's own answers take. */
+/** Latency above this multiple of the lowest one counts as slow: the transactions then hold up other writers. */
 const SLOW_FACTOR = 2;
-/** Answers that take less than this have room for more work. */
+/** Transactions may grow while the latency stays below this multiple of the lowest one. */
 const GROW_FACTOR = 1.5;
-/** Weight of a new answer: a single slow one says little. */
+/** Weight of a new sample in the smoothed latency, because a single slow response says little. */
 const SMOOTHING = 0.2;
-/** A way to etcd that takes this long is worth hiding, by several transactions under way at one time. */
+/** From this latency on, etcd counts as distant, and several transactions are kept in flight. */
 const DISTANT_MS = 10;
 const AT_ONCE_MAX = 4;
 const REST_MS_MAX = 5;
 const SLOW_REST_MS_MAX = 50;
 
 /**
- * Decides how large the transactions are, how many are under way at one time, and how long to rest between them, so that other writers keep
- * most of etcd, which applies one after the other. Answers that take longer than at the quietest time mean that others wait, too.
+ * Throttles writes to etcd by adapting the size of transactions, the number in flight, and the pause between them. etcd applies
+ * transactions one at a time, so latency above that of the quietest time means that other clients wait, too.
  */
 export class WritePace {
   #usualMs: number | undefined;

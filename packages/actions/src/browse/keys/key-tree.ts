@@ -27,7 +27,7 @@ export interface TreeOptions {
   /** Last item of the previous page. */
   after: Buffer | undefined;
   limit: number;
-  /** Later moment to compare with; undefined: no comparison. */
+  /** The later moment to compare with, or undefined for no comparison. */
   now: Moment | undefined;
 }
 

@@ -8,7 +8,7 @@ interface Measured {
   sum: Sum;
 }
 
-/** Sums up what the keys of a level take at a moment, and took at an earlier one. */
+/** Sums the space used by each part of one level of the console's usage map, at a moment and optionally at an earlier one. */
 export async function measureUsage(
   moment: StoredMoment,
   before: Moment | undefined,

@@ -16,12 +16,12 @@ const OUTLINES_KEPT = 8;
 /** A page has at most 10,000 items, and usually a few. */
 const PAGES_KEPT = 16;
 
-/** Pages of the trees of moments. Keeps the counts, because they read every key below a folder. */
+/** Serves pages of the console's key tree and object tree. Results are cached, because counting reads every key below a folder. */
 export class MomentTrees {
   readonly #outlines = new KeptAnswers<ObjectOutline>(OUTLINES_KEPT);
   readonly #pages = new KeptAnswers<TreePage>(PAGES_KEPT);
 
-  /** @param name Identifies the two moments. */
+  /** Returns one page of a tree. `name` is the cache key for the pair of moments. */
   async page(name: string, moments: readonly [Moment, Moment | undefined], query: TreeQuery): Promise<TreePage> {
     const { counts, ...wanted } = query;
     const { by, node, separator, limit } = wanted;

@@ -16,7 +16,7 @@ export function onceForFolder<Found>(find: (key: Buffer) => Found): (key: Buffer
     if (isSame) return found as Found;
     const end = key.lastIndexOf(SLASH) + 1;
     found = find(key);
-    // A key that ends with a slash is none of an object.
+    // A key that ends with a slash is not a Kubernetes object, so its result is not reused.
     folder = end === key.length ? Buffer.alloc(0) : Buffer.from(key.subarray(0, end));
     return found;
   };

@@ -14,7 +14,10 @@ interface QuickTreeOptions {
   readsMax?: number;
 }
 
-/** Returns the page with its counts if that takes few reads. Otherwise it reads one key of each folder, and leaves the folders uncounted. */
+/**
+ * Returns a page of the key tree quickly. If counting its keys takes too many reads, only one key of each folder is read, and the
+ * folders have no counts.
+ */
 export async function quickTree(
   [then, now]: readonly [Moment, Moment | undefined],
   read: ReadPage,
@@ -52,7 +55,7 @@ type Scan = <Entry extends { key: Uint8Array }>(
   range: KeyRange,
 ) => AsyncIterable<Entry>;
 
-/** Returns the moment with its lists of keys passed through `scan`. Otherwise, a tree reads only single keys. */
+/** Wraps a moment so that its range reads go through `scan`. The wrapper has only the methods that a tree uses. */
 function scanned(moment: Moment, scan: Scan): Moment {
   const lists: Pick<Moment, 'facts' | 'get' | 'keys' | 'range'> = {
     facts: moment.facts,

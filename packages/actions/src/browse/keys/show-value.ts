@@ -15,6 +15,7 @@ export interface ReadValue {
   fields: JsonValue | undefined;
 }
 
+/** Decodes a stored value into the formats that the console shows, such as text, JSON and YAML. */
 export function readValue(pair: KeyValue): ReadValue {
   const { value, lease, modRevision, createRevision, version } = pair;
   const isCut = value.length > TEXT_BYTES_MAX;

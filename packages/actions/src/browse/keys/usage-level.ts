@@ -13,7 +13,7 @@ export interface LevelPart {
   describe: () => PartName;
 }
 
-/** One level of the map of what takes space. */
+/** One level of the console's usage map, which shows the space used by folder, kind or namespace. */
 export interface UsageLevel {
   path: Usage['path'];
   range: KeyRange;
@@ -25,7 +25,10 @@ export interface UsageLevel {
 
 type Level = Pick<UsageQuery, 'by' | 'node'>;
 
-/** @throws EtcdOpsError USAGE for a `node` that is not from an answer. */
+/**
+ * Returns the level of the usage map that a query names: its key range, and how its keys are grouped.
+ * @throws EtcdOpsError USAGE for a `node` that is not from an answer.
+ */
 export async function usageLevel(moment: Pick<Moment, 'keys'>, { by, node }: Level): Promise<UsageLevel> {
   if (by === 'key') return levelOfFolder(await deepestFolder(moment, Buffer.from(node, 'base64url')));
   return levelOfObjects(by, namesIn(node));

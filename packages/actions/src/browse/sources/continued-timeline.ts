@@ -21,7 +21,7 @@ export async function continuedTimeline(source: Source, running: RunningKeys): P
   return change === undefined || (await hasChange(running, change)) ? newest.timeline : undefined;
 }
 
-/** The last change of the newest backup. To find it without deltas, a whole full is read. */
+/** Caches the last change in each source's newest backup, because without deltas, finding it reads a whole full. */
 const lastChanges = new WeakMap<Source, { id: string; change: Promise<HistoryEntry | undefined> }>();
 
 async function findLastChange(source: Source, newest: StateId): Promise<HistoryEntry | undefined> {

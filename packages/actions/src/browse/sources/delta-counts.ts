@@ -1,7 +1,7 @@
 import { openStoredDelta, type DeltaEntry, type Identities, type ObjectStore } from '@etcd-ops/core';
 import { RecentlyUsed } from './recently-used.ts';
 
-/** About 20 MB. A busy cluster has at most 50 times a second, so this holds an hour of it. */
+/** Maximum number of cached tallies, about 20 MB. A busy cluster has at most 50 a second, so this covers an hour. */
 const TALLIES_MAX = 250_000;
 
 /** The changes that were observed at one time. */

@@ -13,7 +13,7 @@ import { commonFolder, deletionsSince, isContainer, type ListedDeletion } from '
 type Timeline = Inventory['timelines'][number];
 type Burst = Activity['bursts'][number];
 
-/** Smaller ones are labelled only where there are hardly any others: many programs delete single keys all the time. */
+/** Deletions of fewer keys get a label only if there are hardly any others, because many programs delete single keys all the time. */
 const KEYS_MIN = 10;
 const FEW_DELETIONS = 3;
 const LABELS_MAX = 5;

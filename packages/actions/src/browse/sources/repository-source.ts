@@ -37,7 +37,7 @@ export interface RepositorySourceOptions {
   /** True for a converted copy of another tool's backups. It is temporary, so its moments are not cached. */
   isTranslated: boolean;
   flags: readonly string[];
-  /** Marks what it removes next. */
+  /** The retention rules, with which the timeline marks the fulls that are removed next. */
   retention?: Retention;
   /** Without it, no snapshot files are offered. */
   snapshotWriter?: SnapshotWriter;
@@ -45,7 +45,7 @@ export interface RepositorySourceOptions {
 
 /** Reuses a listing for this long, for the several requests of one page. */
 const LISTING_MS = 2_000;
-/** Each costs a read. Older pins have the time of the end of their delta. */
+/** Maximum number of pins whose exact time is looked up, at one read each. Older pins get the end time of their delta. */
 const TIMED_PINS_MAX = 50;
 const NO_PROOFS: Proofs = { chains: [], edges: [], provenChains: [], damaged: [] };
 
@@ -55,7 +55,7 @@ export class RepositorySource implements ClusterSource {
   readonly flags: readonly string[];
   readonly snapshots?: NonNullable<ClusterSource['snapshots']>;
   readonly #options: RepositorySourceOptions;
-  /** By moment. */
+  /** Caches the time of each moment. */
   readonly #times = new Map<string, { time?: string }>();
   #listing: { atMs: number; inventory: Promise<Inventory> } | undefined;
 

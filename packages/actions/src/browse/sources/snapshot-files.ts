@@ -28,7 +28,7 @@ interface Entry {
   expiry?: NodeJS.Timeout;
 }
 
-/** Each is as large as the database. */
+/** Number of finished snapshot files to keep. Each is as large as the database. */
 const KEPT = 2;
 const KEPT_MS = 3_600_000;
 /** How long a request waits for the file before it returns the progress. */

@@ -7,7 +7,7 @@ import { summarizeVolumes } from './summarize-volumes.ts';
 const EXAMPLES_MAX = 12;
 const DIFFERENT_MAX = 100;
 
-/** Sums up a plan for the pages. */
+/** Condenses an undelete plan into the counts and example keys that the console shows. */
 export function summarizePlan(result: UndeleteResult): Omit<UndeleteSummary, 'comparedWith' | 'command'> {
   const { returns, leftOut, present, otherCluster, notFound } = result;
   const nameOf = keyNamer(result);

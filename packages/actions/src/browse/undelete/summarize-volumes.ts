@@ -8,7 +8,7 @@ type VolumeSummary = Pick<
   'volumes' | 'keepCommands' | 'pendingDeletions' | 'emptyClaims' | 'manualSteps'
 >;
 
-/** Sums up what an undelete or a rollback means for disks. */
+/** Summarizes for the console how an undelete or a rollback affects PersistentVolumes and their claims. */
 export function summarizeVolumes(report: VolumeReport, nameOf: (key: string) => string): VolumeSummary {
   const { claims = [], pendingDeletions = [] } = report;
   const volumes = (report.volumes ?? []).map(({ key, claim, policy, state }) => ({

@@ -16,7 +16,7 @@ import { problemKind, type ProblemTexts } from './problem-kind.ts';
 /** The repository alone knows only the id and the pin of an alarm. An older restorer sends no command and no pin. */
 export type DeletionFacts = Partial<DeletionAlarm>;
 
-/** The state before a loss is known only to those who have read the repository. */
+/** The state before a data loss. Only a process that has read the repository knows it. */
 interface Before {
   before?: Pick<LostState['before'], 'revision' | 'timeline'>;
   pin?: string;

@@ -140,6 +140,7 @@ const CAUSES_OF_FAILURES: Readonly<Record<FailureClass, readonly string[]>> = {
   other: [],
 };
 
+/** Returns the alerting rule for a problem, adjusted for the class of its failure. */
 export function ruleOf(problem: HealthProblem): ProblemRule {
   const { on, ...rule } = RULES[problem.id];
   const failure = failureClassOf(problem);

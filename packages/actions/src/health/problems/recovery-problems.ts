@@ -22,6 +22,7 @@ const STOPPED: Readonly<Record<RecoveryFacts['stopped'], LocalizedText>> = {
   nothing: { en: 'does not keep etcd stopped', zh: 'etcd 未被它停止' },
 };
 
+/** Returns the message and advice for an unfinished recovery, with the command that resumes it. */
 export function describeRecovery(facts: RecoveryFacts): ProblemTexts {
   const { action, targetFlags, hostFlags, step, stopped } = facts;
   const undo = `\`${shellLine(['etcd-ops', 'recover', 'undo', ...hostFlags])}\``;

@@ -8,7 +8,7 @@ function nameCertificate(kind: string, endpoint: string): LocalizedText {
   return { en: `The ${kind} certificate of ${endpoint}`, zh: `${endpoint} 的 ${kind} 证书` };
 }
 
-/** The problems that do no harm today, and will on the day when the backups are needed. */
+/** The problems that do no harm yet, but will when the backups are needed, such as an expiring certificate. */
 export const UPKEEP_PROBLEMS = {
   'store-is-local': problemKind<{ folder: string; mistakenFor: string }>({
     severity: 'warning',

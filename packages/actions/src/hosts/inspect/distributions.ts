@@ -42,7 +42,7 @@ export const DISTRIBUTIONS: readonly Distribution[] = [
   { way: 'kops', marker: '/etc/kubernetes/pki/etcd-manager-main' },
 ];
 
-/** After the loss of its data, only these paths show a distribution. They count where no other etcd is found. */
+/** Paths that reveal a distribution even after its etcd data is lost. They count only if no other etcd is found. */
 export const TRACES: ReadonlyMap<string, Distribution['way']> = new Map([
   ['/var/lib/rancher/k3s', 'k3s'],
   ['/etc/rancher/k3s', 'k3s'],

@@ -135,6 +135,7 @@ export function readProcesses(parts: Parts): HostService[] {
   });
 }
 
+/** Reads etcd's settings from the flags, variables or configuration file of its service. */
 export async function readEtcd(
   shell: HostShell,
   service: HostService,

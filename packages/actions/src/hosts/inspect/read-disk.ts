@@ -5,7 +5,7 @@ import type { HostEtcd } from './inspect-host.ts';
 import { fetchParts } from './survey-host.ts';
 
 export interface HostDisk {
-  /** Whose log it has; undefined without a readable one. */
+  /** The ids in the member's WAL, or undefined if that cannot be read. */
   identity: { clusterId: bigint; memberId: bigint } | undefined;
   /** The names in the data directory. */
   entries: string[];
@@ -46,6 +46,7 @@ elif [ "$(head -c 2 "$path")" = '#!' ]; then echo script
 else "$path" --version || :; fi
 text record "$root${RECORD_FILE}"`;
 
+/** Inspects a member's data directory on its host, and also reads the version of etcd and the record of the last recovery. */
 export async function readDisk(shell: HostShell, etcd: HostEtcd, signal: AbortSignal): Promise<HostDisk> {
   const { kind, words, user, group, image = '' } = etcd.service;
   const values = { data: etcd.dataDir, wal: etcd.walDir, user, group, program: kind === 'unit' ? words[0] : '' };

@@ -10,7 +10,10 @@ export interface NamedHost {
 const URI = /^(ssh:\/\/(?:\w[\w.@-]*@)?)(\w[\w.-]*|\[[\da-f:.]+\])(:\d+)?$/i;
 const PLAIN = /^(\w[\w.@-]*@|)(\w[\w.-]*|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i;
 
-/** @throws EtcdOpsError USAGE */
+/**
+ * Parses an entry of `--ssh`, such as `admin@cp1:2222` or `m2=admin@cp2`.
+ * @throws EtcdOpsError USAGE
+ */
 export function parseNamedHost(word: string): NamedHost {
   const at = word.lastIndexOf('=');
   const typed = word.slice(at + 1).trim();

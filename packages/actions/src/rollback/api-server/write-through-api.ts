@@ -9,7 +9,7 @@ import type { RollbackResult } from '../rollback-result.ts';
 import { isObjectDeletion, withheldDeletions } from '../withhold-deletions.ts';
 
 /**
- * Creates, reverts and then deletes the objects of a plan, and reads back what has held.
+ * Creates, reverts and then deletes the objects of a rollback through an API server, and reads them back to verify the result.
  * @throws EtcdOpsError KUBERNETES_FAILED with some objects written.
  */
 export async function writeThroughApi(

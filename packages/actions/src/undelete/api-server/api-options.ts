@@ -2,9 +2,12 @@ import type { UndeleteRequestOptions } from '@etcd-ops/bus';
 import { SelectionError } from '../../selection/selection-error.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 
-/** `apiOptions` refuses the first, and `checkDestination` and the flags refuse the second. */
+/** Options that do not work through an API server. `apiOptions` refuses the first, and `checkDestination` and the flags the second. */
 type RefusedOption = 'cancelDeletion' | 'toPrefix';
-/** The caller has chosen the API server, which may be of any cluster, and which assigns leases, versions and addresses itself. */
+/**
+ * Options that have no effect on a plan for an API server. The caller has chosen the API server, which may be of any cluster, and
+ * which assigns leases, versions and addresses itself.
+ */
 export type IdleOption = 'kubeTarget' | 'allowOtherCluster' | 'accept' | 'leasedKeys' | 'leaseUnknownTtlSeconds';
 
 export interface ApiOptions {

@@ -56,7 +56,7 @@ export interface ApiContext {
 }
 
 export interface ApiStep extends PortableObject {
-  /** The object that is replaced; undefined: it is created. */
+  /** The live object that is replaced, or undefined if the object is created. */
   today: ServedObject | undefined;
   isOrphaned: boolean;
   /** The replaced object gets its old owners. */
@@ -75,7 +75,7 @@ export interface PlannedObjects {
   facts: Omit<UndeletePlan, 'steps'>;
 }
 
-/** `present`: nothing is to do. Otherwise what replaces the object, or why it stays. */
+/** The result of comparing a saved object with the live one: `present` if no write is needed, why it is left out, or its replacement. */
 export type ServedComparison =
   | 'present'
   | Pick<LeftOutKey, 'reason' | 'detail'>

@@ -10,7 +10,7 @@ interface Backup extends Pick<UndeleteOptions, 'encryption'> {
   root: string;
 }
 
-/** Returns the uids of the namespace kube-system, which tell clusters apart, if both can be read. */
+/** Returns the uid of the namespace kube-system in the backup and in the live cluster, if both can be read. It identifies a cluster. */
 export async function clusterUidsAt(
   api: ObjectApi,
   { moment, root, encryption }: Backup,
@@ -25,7 +25,7 @@ export async function clusterUidsAt(
   return backups === undefined || live === undefined ? undefined : { backups, live };
 }
 
-/** Returns those uids if they differ. */
+/** Returns both uids of kube-system if they differ, which means that the API server belongs to another cluster than the backup. */
 export async function otherClusterAt(api: ObjectApi, backup: Backup): Promise<UndeleteResult['otherCluster']> {
   const uids = await clusterUidsAt(api, backup);
   return uids?.backups === uids?.live ? undefined : uids;

@@ -18,7 +18,7 @@ export function collectionPath(apiVersion: string, { plural, namespace }: Place)
   return `${groupPath(apiVersion)}${within}/${encodeURIComponent(plural)}`;
 }
 
-/** @param place Its name is latin1 text of the bytes, as in a key. */
+/** Returns the API path of an object. The name in `place` is latin1 text, as in a key. */
 export function objectPath(apiVersion: string, place: Place): string {
   return `${collectionPath(apiVersion, place)}/${encodeURIComponent(Buffer.from(place.name, 'latin1').toString())}`;
 }

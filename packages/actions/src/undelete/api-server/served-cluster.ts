@@ -18,12 +18,12 @@ import { collectionPath, eachOf, objectPath, readRefused, refusalInPlan, type Se
 import { asStored } from './same-manifest.ts';
 import { discoverKinds, type Discovery, type ServedKind } from './served-kinds.ts';
 
-/** kubectl asks for as many. */
+/** The page size of lists, which is the same as kubectl's. */
 const PAGE_OBJECTS = 500;
 
 export type ServedPair = KeyValue & { key: Buffer; value: Buffer };
 
-/** The key of a whole kind ends with a star. */
+/** A read that the API server refused. If it was for a whole kind, the key ends with `*`. */
 interface Refused {
   key: string;
   location: ObjectLocation;
@@ -49,7 +49,7 @@ export class ServedCluster {
   readonly #reach: Reach;
   /** Maps each key or prefix that the API server refused to show to its message. */
   readonly #refusals: Map<string, string>;
-  /** By revision and prefix. */
+  /** Caches the listings by revision and prefix. */
   readonly #listings = new Map<string, ReadonlyMap<string, ServedPair>>();
 
   /**

@@ -52,7 +52,7 @@ export async function describeVolumes(
   };
 }
 
-/** Keys may come from several moments. The first one after its last write has a key. */
+/** Returns a revision from which a saved key can be read. Keys may come from several moments, so it is the first since the last write. */
 function revisionWith(name: string, { keys, moment, deletions = [] }: SavedKeys): number {
   const bytes = Buffer.from(name, 'latin1');
   const { modRevision } = keys.find(({ key }) => key.equals(bytes))!;

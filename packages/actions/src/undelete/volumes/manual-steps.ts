@@ -19,6 +19,7 @@ export interface ManualStep {
 const RETAIN_PATCH = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Retain' } });
 const objectName = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
 
+/** Returns the steps that pause GitOps controllers, whose next sync would undo the writes. */
 export function pauseSteps({ gitOps = [] }: VolumeReport): ManualStep[] {
   return [...Map.groupBy(gitOps, ({ controller }) => controller)].map(([controller, own]) => ({
     text: {
@@ -29,7 +30,7 @@ export function pauseSteps({ gitOps = [] }: VolumeReport): ManualStep[] {
   }));
 }
 
-/** Says how to end the keeping of the volumes that no run gives their own policy. */
+/** Returns the steps for volumes that keep the policy Retain until the user restores their original reclaim policy. */
 export function policySteps({ volumes = [], claims = [], replacedClaims = [] }: VolumeReport): ManualStep[] {
   const awaited = new Set([...claims, ...replacedClaims].map(({ key }) => key));
   const staying = volumes.filter(
@@ -86,7 +87,7 @@ export function oldDiskSteps(
       const [namespace, { revision }] = [locate(own[0]!.key).namespace!, own[0]!];
       const [claims, users] = [own.map(({ key }) => key), own.flatMap((one) => one.users)];
       const fresh = own.flatMap(({ newVolume }) => newVolume ?? []);
-      // A StatefulSet could take the claims of its sound replicas along, so only the pods of these claims go.
+      // A StatefulSet could take the claims of its healthy replicas along, so only the pods of these claims are deleted.
       const pods = own.flatMap((one) =>
         one.users.filter(isSet).flatMap((set) => podOf(objectName(one.key), objectName(set))),
       );

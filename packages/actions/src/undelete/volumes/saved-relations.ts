@@ -5,7 +5,7 @@ import type { SavedKeys } from '../read-saved-keys.ts';
 
 const USER_FOLDERS = ['statefulsets', 'deployments', 'daemonsets'];
 
-/** Tells from the moment which workloads mounted a claim, and who applied an object. Keys are latin1 text. */
+/** Looks up in the backup which workloads mounted a claim, and which GitOps controller applied an object. Keys are latin1 text. */
 export class SavedRelations {
   readonly #saved: SavedKeys;
   readonly #encryption: UndeleteOptions['encryption'];
