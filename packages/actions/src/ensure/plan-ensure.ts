@@ -228,7 +228,7 @@ async function planRestoring(wanted: EnsureRestore, states: DirectoryStates, sig
   // An intact database is replaced only when it is an old copy of what was backed up. Backups of other tools are not read for this.
   if (state.kind === 'healthy' && newest !== undefined && backups.kind === 'repository') {
     const { store, inventory, identities } = backups;
-    if (await wentOwnWay({ dataDir, facts: state.facts }, { store, inventory, newest, identities }, signal)) {
+    if (await hasDiverged({ dataDir, facts: state.facts }, { store, inventory, newest, identities }, signal)) {
       const warning = {
         en: `${reason.en}; but its last revision is not the one that was backed up: it was restored or forced into a new cluster and has its own history since, so it is left unchanged`,
         zh: `${reason.zh}；但其最后一个 revision 与备份中的不同：它曾被恢复或被强制组成新集群，此后有了自己的历史，因此保持不变`,
@@ -280,7 +280,7 @@ function capturedTo({ facts }: Warning): number {
  * not an old copy: it was restored to an earlier point and written to, or forced into a new cluster, while capture was not running. What
  * cannot be compared (compacted, before the first full) counts as equal.
  */
-async function wentOwnWay(
+async function hasDiverged(
   { dataDir, facts }: { dataDir: string; facts: DataDirFacts },
   backup: { store: ObjectStore; inventory: Inventory; newest: RestorePlan; identities: Identities | undefined },
   signal: AbortSignal,

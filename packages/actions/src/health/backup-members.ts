@@ -12,7 +12,7 @@ import { AdvisedError } from './way-out.ts';
 /** A member that is slower than this is left out of the comparison: it must not delay every backup. */
 const READ_TIMEOUT_MS = 2_000;
 
-export interface SoundMembers {
+export interface BackupMembers {
   endpoints: string[];
   /** How the others differ. */
   reason: string;
@@ -26,7 +26,7 @@ export interface SoundMembers {
 export async function chooseBackupMembers(
   source: EtcdAccess | EtcdCluster,
   { captured, ...options }: { hash: HashMode; signal: AbortSignal; captured?: number | undefined },
-): Promise<SoundMembers | undefined> {
+): Promise<BackupMembers | undefined> {
   const reading = {
     ...options,
     timeoutMs: READ_TIMEOUT_MS,
@@ -43,7 +43,7 @@ export async function chooseBackupMembers(
 }
 
 /** Picks the side whose revision is nearest at or above the captured one. If that is wrong, the check of the snapshot rejects it. */
-function capturedSide(sides: readonly Side[], captured = Infinity): SoundMembers {
+function capturedSide(sides: readonly Side[], captured = Infinity): BackupMembers {
   const [side] = sides.filter(({ revision }) => revision >= captured).toSorted((a, b) => a.revision - b.revision);
   if (side === undefined) throw splitRefusal(sides);
   const endpoints = side.members.flatMap(({ endpoint, isLearner }) => (isLearner ? [] : (endpoint ?? [])));

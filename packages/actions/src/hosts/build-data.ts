@@ -65,8 +65,8 @@ export async function buildData(
     },
     { signal, onProgress },
   );
-  const told = plan.restore?.plan.warnings.map(String) ?? [];
-  for (const warning of report.warnings.filter((one) => !told.includes(String(one)))) {
+  const reported = plan.restore?.plan.warnings.map(String) ?? [];
+  for (const warning of report.warnings.filter((one) => !reported.includes(String(one)))) {
     await context.onProgress({ kind: 'note', text: warningTexts(warning) });
   }
   const database = join(dataDir, 'member', 'snap', 'db');

@@ -103,12 +103,12 @@ ExecStart=${command}
  * Returns the instructions for `kubeadm join` on a blank host. The user creates the token and the certificate key, because they are
  * secrets.
  */
-export function kubeadmSteps({ name, peerUrls }: MemberSpec, sound: MemberHost): LocalizedText {
+export function kubeadmSteps({ name, peerUrls }: MemberSpec, healthyHost: MemberHost): LocalizedText {
   const commands = `  kubectl --kubeconfig /etc/kubernetes/admin.conf delete node ${shellWord(name)} --ignore-not-found
   kubeadm token create --print-join-command --certificate-key "$(kubeadm init phase upload-certs --upload-certs | tail -n 1)"`;
   const flags = shellLine(['--node-name', name, '--apiserver-advertise-address', hostOfUrl(peerUrls[0]!)]);
   return {
-    en: `The host of ${name} is blank, so kubeadm has to set it up. As root on ${sound.name}:\n${commands}\nThen, as root on ${name}, run the \`kubeadm join\` that this prints, and add:\n  ${flags}\nThis command waits for that.`,
-    zh: `${name} 的主机是空白的，需要由 kubeadm 配置。请以 root 在 ${sound.name} 上执行：\n${commands}\n然后以 root 在 ${name} 上执行其输出的 \`kubeadm join\`，并加上：\n  ${flags}\n本命令会等待其完成。`,
+    en: `The host of ${name} is blank, so kubeadm has to set it up. As root on ${healthyHost.name}:\n${commands}\nThen, as root on ${name}, run the \`kubeadm join\` that this prints, and add:\n  ${flags}\nThis command waits for that.`,
+    zh: `${name} 的主机是空白的，需要由 kubeadm 配置。请以 root 在 ${healthyHost.name} 上执行：\n${commands}\n然后以 root 在 ${name} 上执行其输出的 \`kubeadm join\`，并加上：\n  ${flags}\n本命令会等待其完成。`,
   };
 }

@@ -6,7 +6,7 @@ import { memberName } from '../health/member-facts.ts';
 import { isAmong } from '../health/member-urls.ts';
 import { isHealthy } from '../health/votes.ts';
 import { until, type ClusterSession } from './member-context.ts';
-import { disconnectedVoters, leaderOf, learnerInTheWay, notAddable, type ChangeStep } from './plan-change.ts';
+import { disconnectedVoters, leaderOf, learnerLimitError, notAddable, type ChangeStep } from './plan-change.ts';
 
 const PAUSE_MS = 500;
 /**
@@ -41,7 +41,7 @@ export async function performStep(
   const { signal, onProgress } = session.context;
   const client = session.reader.clientOf(actorOf(step, cluster));
   const startedMs = performance.now();
-  for (let told = ''; ; await pause(PAUSE_MS, signal)) {
+  for (let reported = ''; ; await pause(PAUSE_MS, signal)) {
     try {
       await perform(step, client, signal);
       break;
@@ -54,7 +54,7 @@ export async function performStep(
       const learner = TOO_MANY_LEARNERS.test(error.message)
         ? cluster.members.find(({ isLearner }) => isLearner)
         : undefined;
-      if (learner !== undefined) throw learnerInTheWay(learner, cluster);
+      if (learner !== undefined) throw learnerLimitError(learner, cluster);
       const isUnhealthy = UNHEALTHY.test(error.message);
       const patienceMs = isUnhealthy ? UNHEALTHY_MS_MAX : NOT_IN_SYNC.test(error.message) ? timeoutMs : 0;
       if (performance.now() - startedMs >= patienceMs) {
@@ -64,8 +64,8 @@ export async function performStep(
       const zh = isUnhealthy
         ? 'etcd 暂不接受变更：健康且连接稳定的成员不足'
         : 'learner 尚未追上 leader，etcd 暂不允许提升';
-      if (error.message !== told) await session.tell('waiting', { en: error.message, zh });
-      told = error.message;
+      if (error.message !== reported) await session.tell('waiting', { en: error.message, zh });
+      reported = error.message;
     }
   }
   const after = await until(EFFECT_MS_MAX, signal, async () => {

@@ -48,7 +48,7 @@ const IF_REMOVED = {
 };
 
 /** @throws EtcdOpsError unless a quorum and the member list are proven. */
-export function needChangeable(cluster: Assessment): void {
+export function requireChangeable(cluster: Assessment): void {
   requireQuorum(cluster, 'MEMBER_CHANGE_REFUSED', { en: 'No member can be changed', zh: '无法变更成员' });
 }
 
@@ -57,7 +57,7 @@ export function needChangeable(cluster: Assessment): void {
  * @throws EtcdOpsError MEMBER_CHANGE_REFUSED with the vote count when it would cost the quorum; USAGE for an unknown member.
  */
 export function planChange(cluster: Assessment, change: Change): ChangeSteps {
-  needChangeable(cluster);
+  requireChangeable(cluster);
   const { members } = cluster;
   switch (change.kind) {
     case 'add':
@@ -95,7 +95,7 @@ function planAdd(cluster: Assessment, { name, peerUrls }: { name: string; peerUr
     throw refused(message, wayOutOf(cluster, 'member-lost'));
   }
   requireReachablePeers(cluster, peerUrls);
-  return { steps: [...planSoundLeader(cluster), { kind: 'add-learner', name, peerUrls }], why };
+  return { steps: [...planMajorityLeader(cluster), { kind: 'add-learner', name, peerUrls }], why };
 }
 
 /**
@@ -131,7 +131,7 @@ export function notListening({ word, peerUrls }: AssessedMember): EtcdOpsError {
 }
 
 /** Builds the error for a join that an existing learner blocks. */
-export function learnerInTheWay(learner: AssessedMember, cluster: Assessment): EtcdOpsError {
+export function learnerLimitError(learner: AssessedMember, cluster: Assessment): EtcdOpsError {
   const { word, peerUrls } = learner;
   return refused(
     {
@@ -156,7 +156,7 @@ function unstartedHint(members: readonly AssessedMember[]): LocalizedText | unde
  * requested, only a known difference counts.
  * @throws EtcdOpsError MEMBER_CHANGE_REFUSED when no possible leader is known to have the majority's data.
  */
-export function planSoundLeader(cluster: Assessment): ChangeStep[] {
+export function planMajorityLeader(cluster: Assessment): ChangeStep[] {
   const { facts, equal, majority, members, votes } = cluster;
   if (votes.voters === 1 || (!facts.isHashed && equal.value !== 'no')) return [];
   const sound = facts.isHashed ? majority.filter((member) => member.sound.value === 'yes') : majority;
@@ -252,7 +252,7 @@ function planMoveLearner(cluster: Assessment, member: AssessedMember, peerUrls: 
   const lost = disconnectedVoters(cluster);
   if (lost.length > 0 && !hasFix(cluster, ADDS_WITH_QUORUM)) throw notAddable(lost);
   return {
-    steps: [...planSoundLeader(cluster), { kind: 'remove', member }, { kind: 'add-learner', name, peerUrls }],
+    steps: [...planMajorityLeader(cluster), { kind: 'remove', member }, { kind: 'add-learner', name, peerUrls }],
     why: {
       en: `${name} is removed and added again, because this etcd would list a learner with a new address as a voter`,
       zh: `将移除并重新添加 ${name}：此版本的 etcd 会把更改了地址的 learner 列为投票成员`,

@@ -13,7 +13,7 @@ import { fitsAfterDefrag } from './fits-after-defrag.ts';
 import { until, type ClusterSession } from './member-context.ts';
 import { DEFRAG_TIMEOUT_MS } from './members-request.ts';
 import { EFFECT_MS_MAX, performStep } from './perform-step.ts';
-import { needChangeable, refused, UNCOMPARED } from './plan-change.ts';
+import { requireChangeable, refused, UNCOMPARED } from './plan-change.ts';
 
 export interface PromoteOptions {
   timeoutMs: number;
@@ -87,7 +87,7 @@ async function compareLearner(
     const startedMs = performance.now();
     const isCopying = ['behind', 'cut-off'].includes(find(await session.assess()).state);
     const cluster = await session.assess(isCopying ? 'never' : 'always');
-    needChangeable(cluster);
+    requireChangeable(cluster);
     const learner = find(cluster);
     const { word, sound, hash, hashFailure, lag, state } = learner;
     if (sound.value === 'yes') return cluster;

@@ -26,7 +26,7 @@ export interface SkipPlan {
 }
 
 /** The mirror's checkpoint, with the live head and the stored timelines of its source. */
-export interface Way {
+export interface ReplayRange {
   checkpoint: Checkpoint;
   live: SourceHead | undefined;
   /** It is undefined if no backups can be read. */
@@ -43,14 +43,21 @@ export async function planSkips(
 ): Promise<SkipPlan> {
   const checkpoint = mirror.target.checkpoint!;
   const beforeMs = systemClock.now();
-  const way = { checkpoint, live: await mirror.source.liveHead(checkpoint), timelines: await storedTimelines(mirror) };
+  const range = {
+    checkpoint,
+    live: await mirror.source.liveHead(checkpoint),
+    timelines: await storedTimelines(mirror),
+  };
   const skips: Skip[] =
     order.kind === 'skip'
-      ? order.revisions.map((named) => skipOfRevision(named, way))
-      : [skipOfDeletions(order.prefix, beforeMs, way)];
-  if (mirror.source.backups === undefined && !(await canResumeWatch(mirror, way))) throw notReplayed();
-  const notes = order.kind === 'skip' ? notesOfFuture(order.revisions, way) : await notesOfPrefix(order.prefix, mirror);
-  if (way.live === undefined && (way.timelines?.length ?? 0) === 0) notes.push(unchecked(checkpoint.source.timeline));
+      ? order.revisions.map((named) => skipOfRevision(named, range))
+      : [skipOfDeletions(order.prefix, beforeMs, range)];
+  if (mirror.source.backups === undefined && !(await canResumeWatch(mirror, range))) throw notReplayed();
+  const notes =
+    order.kind === 'skip' ? notesOfFuture(order.revisions, range) : await notesOfPrefix(order.prefix, mirror);
+  if (range.live === undefined && (range.timelines?.length ?? 0) === 0) {
+    notes.push(unchecked(checkpoint.source.timeline));
+  }
   return { kind: 'skip', skips, notes };
 }
 
@@ -58,10 +65,10 @@ export async function planSkips(
  * Returns the skip for one revision, after checking that the mirror will still replay it.
  * @throws EtcdOpsError USAGE
  */
-export function skipOfRevision({ revision, timeline: named }: NamedRevision, way: Way): Skip {
-  const { checkpoint, timelines } = way;
+export function skipOfRevision({ revision, timeline: named }: NamedRevision, range: ReplayRange): Skip {
+  const { checkpoint, timelines } = range;
   const own = checkpoint.source.timeline;
-  const newest = newestTimeline(way);
+  const newest = newestTimeline(range);
   const stored = timelines?.find(({ timeline }) => timeline === newest);
   const isOnNewest = newest === own || stored === undefined || hasBegun(stored, revision - 1);
   const skip = { revision, timeline: named ?? (isOnNewest ? newest : own) };
@@ -71,11 +78,11 @@ export function skipOfRevision({ revision, timeline: named }: NamedRevision, way
   if (newest > own && (stored?.fulls.length ?? 0) === 0) {
     throw timelines === undefined ? forked(own, newest) : notStored(newest);
   }
-  if (stored === undefined || revision > replayedEnd(stored, way)) return skip;
+  if (stored === undefined || revision > replayedEnd(stored, range)) return skip;
   // The mirror gets to the revision before it by the changes since its position, or by a copy of that state.
   const starts = [...stored.fulls.map((full) => full.revision), ...(newest === own ? [checkpoint.revision] : [])];
   const start = starts.reduce((latest, one) => (one < revision ? Math.max(latest, one) : latest), -1);
-  if (start < 0 || chooseDeltas(stored.deltas, start, replayedEnd(stored, way)) === undefined) throw notReplayed();
+  if (start < 0 || chooseDeltas(stored.deltas, start, replayedEnd(stored, range)) === undefined) throw notReplayed();
   return skip;
 }
 
@@ -83,18 +90,18 @@ export function skipOfRevision({ revision, timeline: named }: NamedRevision, way
  * Returns the skip for the deletions below a prefix, after checking that the mirror will replay single changes.
  * @throws EtcdOpsError USAGE
  */
-export function skipOfDeletions(deletionsBelow: string, beforeMs: number, way: Way): Skip {
-  const { checkpoint, live, timelines } = way;
+export function skipOfDeletions(deletionsBelow: string, beforeMs: number, range: ReplayRange): Skip {
+  const { checkpoint, live, timelines } = range;
   const own = checkpoint.source.timeline;
-  if (newestTimeline(way) > own) throw forked(own, newestTimeline(way));
+  if (newestTimeline(range) > own) throw forked(own, newestTimeline(range));
   const stored = timelines?.find(({ timeline }) => timeline === own);
   const isReplayed =
-    stored === undefined || chooseDeltas(stored.deltas, checkpoint.revision, replayedEnd(stored, way)) !== undefined;
+    stored === undefined || chooseDeltas(stored.deltas, checkpoint.revision, replayedEnd(stored, range)) !== undefined;
   if (!isReplayed) throw notReplayed();
   return { deletionsBelow, beforeMs, ...(live === undefined ? {} : { upTo: live }) };
 }
 
-function newestTimeline({ checkpoint, live, timelines }: Way): number {
+function newestTimeline({ checkpoint, live, timelines }: ReplayRange): number {
   return Math.max(checkpoint.source.timeline, live?.timeline ?? 0, timelines?.at(-1)?.timeline ?? 0);
 }
 
@@ -102,19 +109,19 @@ function newestTimeline({ checkpoint, live, timelines }: Way): number {
  * Returns the revision up to which changes must come from stored backups. On the live timeline only deltas count, because the event stream
  * has the changes between them and a newer full.
  */
-function replayedEnd(stored: StoredTimeline, { live }: Way): number {
+function replayedEnd(stored: StoredTimeline, { live }: ReplayRange): number {
   return storedEnd(live?.timeline === stored.timeline ? { fulls: [], deltas: stored.deltas } : stored);
 }
 
 /** Whether a mirror of a running cluster continues with a watch, and not with a copy of its newest state. */
-async function canResumeWatch({ source, target }: LoadedMirror, { checkpoint, live }: Way): Promise<boolean> {
+async function canResumeWatch({ source, target }: LoadedMirror, { checkpoint, live }: ReplayRange): Promise<boolean> {
   if (checkpoint.mustCompare === true || isRepairOrdered(target)) return false;
   if (live === undefined) return true;
   await using state = await source.open(checkpoint);
   return state !== undefined;
 }
 
-function notesOfFuture(revisions: readonly NamedRevision[], { live }: Way): LocalizedText[] {
+function notesOfFuture(revisions: readonly NamedRevision[], { live }: ReplayRange): LocalizedText[] {
   const future = revisions
     .map(({ revision }) => revision)
     .filter((revision) => revision > (live?.revision ?? Infinity));

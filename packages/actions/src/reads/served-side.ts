@@ -96,8 +96,8 @@ export class ServedSide {
     if (isSameLife && then.modRevision === modRevision) return then.value;
     if (!('object' in stored)) return value;
     const version = textIn(toServedVersion(structuredClone(stored.object))['apiVersion']);
-    const today = version === listed['apiVersion'] ? listed : ((await this.#readIn(version, key)) ?? listed);
-    return isAsStored(today, stored.object) ? then.value : jsonValue(asStored(today));
+    const current = version === listed['apiVersion'] ? listed : ((await this.#readIn(version, key)) ?? listed);
+    return isAsStored(current, stored.object) ? then.value : jsonValue(asStored(current));
   }
 
   async #readIn(apiVersion: string, key: Buffer): Promise<ServedObject | undefined> {

@@ -12,10 +12,10 @@ import {
   ADDS_WITH_QUORUM,
   disconnectedVoters,
   hasFix,
-  learnerInTheWay,
-  needChangeable,
+  learnerLimitError,
+  requireChangeable,
   requireReachablePeers,
-  planSoundLeader,
+  planMajorityLeader,
   refused,
   weighRemoval,
 } from '../members/plan-change.ts';
@@ -66,7 +66,7 @@ const IF_REMOVED = {
  * @throws EtcdOpsError NOTHING_TO_DO; MEMBER_CHANGE_REFUSED when a fact that it needs is unknown, or the others have no quorum; USAGE.
  */
 export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
-  needChangeable(cluster);
+  requireChangeable(cluster);
   if (
     wanted.members.length > 1 &&
     [wanted.peerUrls, wanted.clientUrls].flat().some((url) => url?.includes('=') === false)
@@ -93,14 +93,14 @@ export function planMembers(cluster: Assessment, wanted: Wanted): MemberSteps {
   const isAdded = rejoins.some(({ steps }) => steps.includes('add'));
   // Without these checks, the lost member would be removed before its replacement fails.
   const learner = cluster.members.find((one) => one.isLearner && !rejoins.some(({ member }) => member === one));
-  if (isAdded && learner !== undefined) throw learnerInTheWay(learner, cluster);
+  if (isAdded && learner !== undefined) throw learnerLimitError(learner, cluster);
   if (isAdded && rejoins.every(({ member }) => member?.actualPeerUrls === undefined)) {
     requireReachablePeers(
       cluster,
       rejoins.flatMap(({ peerUrls }) => peerUrls),
     );
   }
-  if (rejoins.some(({ steps }) => steps.includes('start'))) planSoundLeader(cluster);
+  if (rejoins.some(({ steps }) => steps.includes('start'))) planMajorityLeader(cluster);
   const removed = rejoins.flatMap(({ member, steps }) => (steps.includes('remove') ? [member!] : []));
   const others = isAdded ? othersToRemove(cluster, removed, wanted) : [];
   const needed = new Set<MemberStep>([

@@ -119,7 +119,7 @@ class MemberRun {
   readonly #context: MemberRecoveryContext;
   #cluster: Assessment;
   /** The members that may lead while one joins; undefined: any. */
-  #soundIds: bigint[] | undefined;
+  #majorityIds: bigint[] | undefined;
 
   constructor(plan: MemberRecoveryPlan, session: ClusterSession, context: MemberRecoveryContext) {
     this.#plan = plan;
@@ -199,8 +199,8 @@ class MemberRun {
     const { signal, onProgress } = this.#context;
     if (steps.includes('start')) {
       const isCompared = cluster.facts.isHashed || cluster.equal.value === 'no';
-      this.#soundIds ??= isCompared ? cluster.majority.map(({ id }) => id) : undefined;
-      await this.#leadSound();
+      this.#majorityIds ??= isCompared ? cluster.majority.map(({ id }) => id) : undefined;
+      await this.#ensureMajorityLeader();
     }
     if (steps.includes('remove')) await this.#remove(rejoin);
     if (steps.includes('add')) {
@@ -210,26 +210,26 @@ class MemberRun {
       const learned = await learnSettings(this.#cluster.members, this.#context.access, rejoin);
       await onProgress({ kind: 'start', start: startOf(rejoin, this.#cluster, request, learned) });
     }
-    let isSourceSound = steps.includes('add') && this.#soundIds !== undefined;
+    let isSourceSound = steps.includes('add') && this.#majorityIds !== undefined;
     const id = await until(request.timeoutMs, signal, async () => {
       await this.#assess();
-      if (await this.#leadSound()) isSourceSound = false;
+      if (await this.#ensureMajorityLeader()) isSourceSound = false;
       const member = memberAt(this.#cluster, peerUrls);
       // A member has a name in the list once it has started, even if its client URL cannot be reached from here.
       return member?.name === '' ? undefined : member?.id;
     });
     if (id === undefined) throw notStarted(rejoin, request.timeoutMs);
     this.#cluster = await promoteLearner(id, this.#session, { ...request, isSourceSound });
-    this.#soundIds?.push(id);
+    this.#majorityIds?.push(id);
   }
 
   /** Transfers the leadership to a member with the majority's data. Returns whether a transfer was needed. */
-  async #leadSound(): Promise<boolean> {
-    const soundIds = this.#soundIds;
+  async #ensureMajorityLeader(): Promise<boolean> {
+    const majorityIds = this.#majorityIds;
     const from = leaderOf(this.#cluster);
-    if (soundIds === undefined || from === undefined || soundIds.includes(from.id)) return false;
+    if (majorityIds === undefined || from === undefined || majorityIds.includes(from.id)) return false;
     const to = chooseNextLeader(
-      this.#cluster.members.filter(({ id }) => soundIds.includes(id)),
+      this.#cluster.members.filter(({ id }) => majorityIds.includes(id)),
       from,
     );
     if (to === undefined) {

@@ -29,10 +29,12 @@ export async function awaitRemovals(
   context: LocalRollbackContext,
 ): Promise<RemovalsOutcome> {
   const { encryption, signal, onProgress } = context;
-  const isSameLife = ({ key, object, today: planned }: RollbackRemoval, today: LiveKey): boolean => {
+  const isSameLife = ({ key, object, today: planned }: RollbackRemoval, current: LiveKey): boolean => {
     if (object === undefined) return false;
-    const [then, now] = [planned, today].map(({ value }) => readLifecycle(encryption?.open(key, value) ?? value)?.uid);
-    return then === undefined || now === undefined ? planned.createRevision === today.createRevision : then === now;
+    const [then, now] = [planned, current].map(
+      ({ value }) => readLifecycle(encryption?.open(key, value) ?? value)?.uid,
+    );
+    return then === undefined || now === undefined ? planned.createRevision === current.createRevision : then === now;
   };
   const endsMs = Date.now() + waitMs;
   const createdAgain: { key: string }[] = [];
@@ -40,16 +42,16 @@ export async function awaitRemovals(
   for (let round = 0; ; round++) {
     const keys = waiting.map(({ key }) => key);
     const live = await retry(() => store.read(keys), { signal, deadlineMs: RETRY_DEADLINE_MS });
-    const todayOf = ({ key }: RollbackRemoval): LiveKey | undefined => live.get(key.toString('latin1'));
+    const findLive = ({ key }: RollbackRemoval): LiveKey | undefined => live.get(key.toString('latin1'));
     waiting = waiting.filter((one) => {
-      const today = todayOf(one);
-      if (today === undefined || isSameLife(one, today)) return today !== undefined;
+      const current = findLive(one);
+      if (current === undefined || isSameLife(one, current)) return current !== undefined;
       if (one.isGenerated !== true) createdAgain.push({ key: keyText(one.key) });
       return false;
     });
     if (waiting.length === 0 || Date.now() >= endsMs) {
       const remaining = waiting.map((one) => {
-        const { stored } = openValue(one.key, todayOf(one)!.value, encryption);
+        const { stored } = openValue(one.key, findLive(one)!.value, encryption);
         return {
           key: keyText(one.key),
           waitsFor: 'object' in stored ? awaitedBy(stored.object, one.object!.kind) : [],

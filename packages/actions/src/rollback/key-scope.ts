@@ -73,10 +73,10 @@ export async function readLive(
   const live = new Map<string, LiveKey>();
   let bytes = 0;
   const add = (page: ReadonlyMap<string, LiveKey>): void => {
-    for (const [name, today] of page) {
-      memory?.take(KEY_MEMORY + name.length + today.value.length);
-      if ((bytes += name.length + today.value.length) > LIVE_BYTES_MAX) throw tooMuch();
-      live.set(name, today);
+    for (const [name, current] of page) {
+      memory?.take(KEY_MEMORY + name.length + current.value.length);
+      if ((bytes += name.length + current.value.length) > LIVE_BYTES_MAX) throw tooMuch();
+      live.set(name, current);
     }
   };
   if (scope.isSelected === undefined) {

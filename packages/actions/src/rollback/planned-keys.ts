@@ -31,7 +31,7 @@ export function plannedKeys(
     const outside = [...wanted].filter((name) => !name.startsWith(start));
     const live = await store.read(outside.map((name) => Buffer.from(name, 'latin1')));
     for await (const page of store.scan(prefix, { keysOnly })) {
-      for (const [name, today] of page) if (wanted.has(name)) live.set(name, today);
+      for (const [name, current] of page) if (wanted.has(name)) live.set(name, current);
     }
     return live;
   };

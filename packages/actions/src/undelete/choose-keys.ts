@@ -129,9 +129,11 @@ async function lacksKey(
 ): Promise<boolean> {
   const live = await store.read(keys.map(({ key }) => key));
   return keys.some(({ key, location, createRevision, modRevision }) => {
-    const today = live.get(key.toString('latin1'));
-    if (today === undefined || today.createRevision !== createRevision) return true;
-    return overwrite ? today.modRevision !== modRevision : location !== undefined && hasDeletionTimestamp(today.value);
+    const current = live.get(key.toString('latin1'));
+    if (current === undefined || current.createRevision !== createRevision) return true;
+    return overwrite
+      ? current.modRevision !== modRevision
+      : location !== undefined && hasDeletionTimestamp(current.value);
   });
 }
 
@@ -142,13 +144,13 @@ async function firstLostObject(
 ): Promise<Buffer | undefined> {
   for (const one of portableObjects(keys, { generated: false }).objects) {
     const path = objectPath(textIn(one.manifest['apiVersion']), one.location);
-    const today = await api.get<ServedObject>(path).catch(refusalInPlan);
-    if (today instanceof Error) {
+    const current = await api.get<ServedObject>(path).catch(refusalInPlan);
+    if (current instanceof Error) {
       if (countsRefused) return one.key;
       continue;
     }
-    if (today?.metadata.uid !== oldUidOf(one) || factsOf(today).isBeingDeleted) return one.key;
-    if (overwrite && today.metadata.resourceVersion !== String(one.source.modRevision)) return one.key;
+    if (current?.metadata.uid !== oldUidOf(one) || factsOf(current).isBeingDeleted) return one.key;
+    if (overwrite && current.metadata.resourceVersion !== String(one.source.modRevision)) return one.key;
   }
   return undefined;
 }

@@ -19,7 +19,7 @@ interface ReadBackContext {
   /** Reads the written keys. Default: that of the cluster. */
   store?: Pick<TargetStore, 'read'>;
   /** Whether another writer has changed the content of an object again. Default: never. */
-  isOverwritten?: (step: UndeleteStep, today: Buffer) => boolean;
+  isOverwritten?: (step: UndeleteStep, current: Buffer) => boolean;
 }
 
 /** Reads the written keys again, after the controllers have had time for the objects among them. */
@@ -28,8 +28,8 @@ export async function readBack(
   { cluster, saved, encryption, signal, store = cluster.store, isOverwritten = () => false }: ReadBackContext,
 ): Promise<Pick<UndeleteResult, 'verified' | 'vanished' | 'changedAgain'>> {
   // Controllers write to objects all the time; another uid means that ours was deleted. An encrypted value tells neither.
-  const isGoing = ({ key, value }: UndeleteStep, today: Buffer): boolean => {
-    const [ours, theirs] = [value, today].map((one) => readLifecycle(encryption?.open(key, one) ?? one));
+  const isGoing = ({ key, value }: UndeleteStep, current: Buffer): boolean => {
+    const [ours, theirs] = [value, current].map((one) => readLifecycle(encryption?.open(key, one) ?? one));
     return theirs !== undefined && (theirs.isBeingDeleted || (ours !== undefined && ours.uid !== theirs.uid));
   };
   const hasObjects = steps.some(({ object }) => object !== undefined);

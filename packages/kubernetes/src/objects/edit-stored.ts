@@ -52,14 +52,14 @@ export function removeOwnerReferences(value: Uint8Array): Buffer | undefined {
  * @returns undefined unless both can be opened and are stored in the same form and version.
  */
 export function replaceContent(live: Uint8Array, old: Uint8Array, parts: readonly OldPart[] = []): Buffer | undefined {
-  const [today, then] = [readStoredObject(live), readStoredObject(old)];
-  if (!('object' in today && 'object' in then) || today.apiVersion !== then.apiVersion) return undefined;
-  if ((today.form === 'protobuf') !== (then.form === 'protobuf')) return undefined;
-  const metadata = objectIn(today.object['metadata']);
+  const [current, then] = [readStoredObject(live), readStoredObject(old)];
+  if (!('object' in current && 'object' in then) || current.apiVersion !== then.apiVersion) return undefined;
+  if ((current.form === 'protobuf') !== (then.form === 'protobuf')) return undefined;
+  const metadata = objectIn(current.object['metadata']);
   const names = ['labels', 'annotations', ...parts.filter((part) => part !== 'status')] as const;
   const { generation } = metadata;
   const next = typeof generation === 'number' ? generation + 1 : undefined;
-  if (today.form === 'protobuf') {
+  if (current.form === 'protobuf') {
     return replaceFields(
       live,
       old,
@@ -70,7 +70,7 @@ export function replaceContent(live: Uint8Array, old: Uint8Array, parts: readonl
   const { status: _status, ...object } = then.object;
   for (const name of names) copyField(name, objectIn(then.object['metadata']), metadata);
   if (next !== undefined) metadata['generation'] = next;
-  copyField('status', parts.includes('status') ? then.object : today.object, object);
+  copyField('status', parts.includes('status') ? then.object : current.object, object);
   return jsonValue({ ...object, metadata });
 }
 

@@ -40,8 +40,8 @@ export async function terminatingInPlan(
   const { signal } = options;
   let bytes = 0;
   const newest = deltas.toReversed().filter((delta, index) => (bytes += delta.bytes) <= PLAN_BYTES_MAX || index === 0);
-  const isAtHand = isStoredPlain(full) && store.localPath?.(full.key) !== undefined;
-  const readsFull = isAtHand || full.manifest.plainBytes <= PLAN_BYTES_MAX;
+  const isLocalFile = isStoredPlain(full) && store.localPath?.(full.key) !== undefined;
+  const readsFull = isLocalFile || full.manifest.plainBytes <= PLAN_BYTES_MAX;
   await using fetched = readsFull ? await fileOfFull(store, full, options) : undefined;
   using file = fetched && BoltFile.open(fetched.path);
   const hasAllRows = file !== undefined && newest.length === deltas.length;

@@ -40,19 +40,19 @@ export interface Circumstances {
  * Compares an object with the existing one, and reverts it as an update through the API server would: its generation rises, and its
  * status and finalizers stay. So controllers see an ordinary change.
  */
-export function compareVersions(saved: SavedObject, today: LiveKey, circumstances: Circumstances): Comparison {
+export function compareVersions(saved: SavedObject, current: LiveKey, circumstances: Circumstances): Comparison {
   const { options, removedUids, withStatus } = circumstances;
-  const live = { value: today.value, ...openValue(saved.key, today.value, options.encryption) };
-  if (saved.role !== undefined || isBeingDeleted(live.stored)) return compareWithLive(saved, today, options);
+  const live = { value: current.value, ...openValue(saved.key, current.value, options.encryption) };
+  if (saved.role !== undefined || isBeingDeleted(live.stored)) return compareWithLive(saved, current, options);
   if (!('object' in saved.stored && 'object' in live.stored)) {
     const isEncrypted = saved.stored.form === 'encrypted' || live.stored.form === 'encrypted';
     return isEncrypted && !isPlainData(saved.location)
       ? { reason: 'encrypted' }
-      : compareWithLive(saved, today, options);
+      : compareWithLive(saved, current, options);
   }
   const [old, now] = [saved.stored.object, live.stored.object];
   const isRecreated = factsOf(old).uid !== factsOf(now).uid;
-  if (isRecreated && saved.location.kind === 'Node') return compareWithLive(saved, today, options);
+  if (isRecreated && saved.location.kind === 'Node') return compareWithLive(saved, current, options);
   const moved = isRecreated ? movedAddresses(saved.location.kind ?? '', old, now) : undefined;
   if (moved !== undefined) return moved;
   const takesOwners = takesOldOwners(saved, { old, now }, { orphans: options.orphans, removedUids });

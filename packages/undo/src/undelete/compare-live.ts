@@ -39,13 +39,15 @@ const IMMUTABLE: Readonly<Record<string, readonly string[] | undefined>> = {
 export type Comparison = 'present' | LeftOutCause | { plain: Buffer };
 
 /** Compares an object with the existing one of the same name, whose bytes differ. */
-export function compareWithLive(saved: SavedObject, today: LiveKey, options: UndeleteOptions): Comparison {
-  const live = { value: today.value, ...openValue(saved.key, today.value, options.encryption) };
+export function compareWithLive(saved: SavedObject, current: LiveKey, options: UndeleteOptions): Comparison {
+  const live = { value: current.value, ...openValue(saved.key, current.value, options.encryption) };
   const kind = saved.location.kind ?? '';
   const old = 'object' in saved.stored ? saved.stored.object : undefined;
   const now = 'object' in live.stored ? live.stored.object : undefined;
   const isOpen = old !== undefined && now !== undefined;
-  const isRecreated = isOpen ? factsOf(old).uid !== factsOf(now).uid : (today.createRevision ?? 0) > saved.modRevision;
+  const isRecreated = isOpen
+    ? factsOf(old).uid !== factsOf(now).uid
+    : (current.createRevision ?? 0) > saved.modRevision;
   const overwrites = options.overwrite && saved.role === undefined;
   if (isBeingDeleted(live.stored)) {
     // Reverting ends a deletion that waits for a finalizer. That of a definition has begun to remove its resources.

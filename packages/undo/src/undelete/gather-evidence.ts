@@ -15,7 +15,7 @@ import {
 } from '@etcd-ops/kubernetes/objects';
 import { volumeKeyOf } from './claim-volumes.ts';
 import type { ClusterEvidence } from './cluster-evidence.ts';
-import { gatherForms, isAsThen, type Scope } from './gather-forms.ts';
+import { gatherForms, isUnchangedSinceMoment, type Scope } from './gather-forms.ts';
 import { openValue, type SavedObject, type DecodedKey } from './decode-key.ts';
 import type { ReadableStore } from './target-store.ts';
 import { nameOfKey, type LiveKey } from './undelete-types.ts';
@@ -186,7 +186,7 @@ async function readAddresses(
     for await (const page of store.scan(Buffer.from(kindPrefix))) {
       for (const [key, { value }] of page) {
         const { stored } = openValue(key, value, encryption);
-        if (stored.form === 'encrypted') hasHiddenAddresses ||= !(await isAsThen(key, value, scope));
+        if (stored.form === 'encrypted') hasHiddenAddresses ||= !(await isUnchangedSinceMoment(key, value, scope));
         if (!('object' in stored)) continue;
         const { clusterIps, nodePorts } = addressesOf(stored.object);
         for (const address of [...clusterIps, ...nodePorts]) {

@@ -108,11 +108,13 @@ function raise<Key>(revisions: Map<Key, number>, key: Key, revision: number): vo
  */
 async function provesSecret(key: string, value: Buffer, scope: Scope): Promise<boolean> {
   const encryption = readEncryption(value);
-  return encryption === undefined || encryption.keyId !== undefined || (await isAsThen(key, value, scope));
+  return (
+    encryption === undefined || encryption.keyId !== undefined || (await isUnchangedSinceMoment(key, value, scope))
+  );
 }
 
 /** True when an existing key has the value that it had at the moment. */
-export async function isAsThen(key: string, value: Buffer, { moment }: Scope): Promise<boolean> {
+export async function isUnchangedSinceMoment(key: string, value: Buffer, { moment }: Scope): Promise<boolean> {
   if (moment === undefined) return true;
   const then = await moment.get(Buffer.from(key, 'latin1'));
   return then !== undefined && value.equals(then.value);

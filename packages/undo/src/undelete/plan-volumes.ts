@@ -66,11 +66,11 @@ export function isScratchClaim(claim: JsonObject): boolean {
 }
 
 /** Describes an existing claim that has taken the name of an old one, but not its volume. */
-export function replacementOf(key: string, old: JsonObject, today: JsonObject | undefined): ReplacedClaim[] {
-  if (today === undefined || factsOf(today).isBeingDeleted) return [];
+export function replacementOf(key: string, old: JsonObject, current: JsonObject | undefined): ReplacedClaim[] {
+  if (current === undefined || factsOf(current).isBeingDeleted) return [];
   const [volume, newVolume] = [
     textIn(fieldAt(old, 'spec', 'volumeName')),
-    textIn(fieldAt(today, 'spec', 'volumeName')),
+    textIn(fieldAt(current, 'spec', 'volumeName')),
   ];
   return volume === newVolume ? [] : [{ key, volume, ...(newVolume !== '' && { newVolume }) }];
 }
@@ -78,19 +78,19 @@ export function replacementOf(key: string, old: JsonObject, today: JsonObject | 
 /** Returns the plain bytes that take a claim away from the stopping pod to which a later scaling has handed it. */
 export function reprieveClaim(
   saved: SavedObject,
-  today: LiveKey | undefined,
+  current: LiveKey | undefined,
   { overwrite, encryption }: UndeleteOptions,
 ): { plain: Buffer } | undefined {
-  if (!overwrite || today === undefined || saved.location.kind !== 'PersistentVolumeClaim') return undefined;
-  const live = { value: today.value, ...openValue(saved.key, today.value, encryption) };
+  if (!overwrite || current === undefined || saved.location.kind !== 'PersistentVolumeClaim') return undefined;
+  const live = { value: current.value, ...openValue(saved.key, current.value, encryption) };
   if (!('object' in live.stored && 'object' in saved.stored) || isBeingDeleted(live.stored)) return undefined;
   return isCondemnedSince(saved.stored.object, live.stored.object)
     ? { plain: removeOwnerReferences(plainValue(live))! }
     : undefined;
 }
 
-export function isCondemnedSince(old: JsonObject, today: JsonObject): boolean {
-  return condemningPodOf(today) !== undefined && condemningPodOf(old) === undefined;
+export function isCondemnedSince(old: JsonObject, current: JsonObject): boolean {
+  return condemningPodOf(current) !== undefined && condemningPodOf(old) === undefined;
 }
 
 /** Corrects what claims say about their data by what is known of their volumes. */
@@ -156,7 +156,7 @@ export class VolumePlanner {
     const volume = this.#objectAt(key);
     const [name, { kind, namespace }] = [nameOfKey(claim.key), claim.location];
     const root = rootOf(claim.location, this.#input.options.registryPrefixes.map(normalPrefix));
-    const today = this.#objectAt(name);
+    const current = this.#objectAt(name);
     const space = this.#objectAt(`${root}/namespaces/${namespace}`);
     const isSpaceGoing = space !== undefined && factsOf(space).isBeingDeleted;
     if (isScratchClaim(old)) return;
@@ -166,15 +166,15 @@ export class VolumePlanner {
     const location = locateIn(key, this.#input.options.registryPrefixes);
     const holder = volume && location && claimOf(volume, location);
     if (volume === undefined || holder?.key !== name) return;
-    if (isStayingClaim) this.#replaced.push(...replacementOf(name, old, today));
-    const now = today && factsOf(today);
+    if (isStayingClaim) this.#replaced.push(...replacementOf(name, old, current));
+    const now = current && factsOf(current);
     const hasLostOwner =
       owners.length > 0 && now?.owners.some((one) => this.#input.evidence.ownerUids.has(one.uid)) === false;
     const isGoing =
       now === undefined ||
       now.uid !== uid ||
       now.isBeingDeleted ||
-      isCondemnedSince(old, today!) ||
+      isCondemnedSince(old, current!) ||
       isSpaceGoing ||
       (hasLostOwner && now.owners.length > 0);
     const verdict = judgeVolume(volume, isGoing && holder.uid === uid);
@@ -183,14 +183,14 @@ export class VolumePlanner {
 
   #considerVolume(saved: SavedObject, old: JsonObject): void {
     const key = nameOfKey(saved.key);
-    const today = this.#objectAt(key);
-    if (today === undefined) return;
+    const current = this.#objectAt(key);
+    if (current === undefined) return;
     // A released volume may be deleted because its provisioner has removed the disk.
-    const isErased = wasKeptLate(today) || (isReleased(today) && erasingPolicyOf(today) !== undefined);
+    const isErased = wasKeptLate(current) || (isReleased(current) && erasingPolicyOf(current) !== undefined);
     if (!isErased && saved.location.kind === 'PersistentVolume') this.#notePending(saved, old);
-    const [former, claim] = [formerPolicyOf(today), claimOf(today, saved.location)];
+    const [former, claim] = [formerPolicyOf(current), claimOf(current, saved.location)];
     if (former === undefined || claim === undefined) return;
-    if (isWanted(saved)) this.#volumes.set(key, { key, claim: claim.key, ...judgeVolume(today, false)! });
+    if (isWanted(saved)) this.#volumes.set(key, { key, claim: claim.key, ...judgeVolume(current, false)! });
     if (formerPolicyOf(old) === undefined) {
       this.#edit(key, (plain) => withPolicies(plain, returning(former)));
     }
@@ -199,8 +199,8 @@ export class VolumePlanner {
   #notePending({ key: bytes, location: object }: SavedObject, old: JsonObject): void {
     const { options, evidence, saved } = this.#input;
     const key = nameOfKey(bytes);
-    const today = this.#objectAt(key);
-    const now = today && factsOf(today);
+    const current = this.#objectAt(key);
+    const now = current && factsOf(current);
     if (now === undefined || !now.isBeingDeleted || now.uid !== factsOf(old).uid) return;
     this.#savedUids ??= new Set(
       saved.flatMap((one) =>
@@ -236,19 +236,19 @@ export class VolumePlanner {
   }
 
   #objectAt(key: string): JsonObject | undefined {
-    const today = this.#input.live.get(key);
-    const stored = today && openValue(key, today.value, this.#input.options.encryption).stored;
+    const current = this.#input.live.get(key);
+    const stored = current && openValue(key, current.value, this.#input.options.encryption).stored;
     return stored !== undefined && 'object' in stored ? stored.object : undefined;
   }
 
   #edit(name: string, edit: (plain: Buffer) => Buffer): void {
-    const today = this.#edited.get(name) ?? this.#input.live.get(name)!;
+    const current = this.#edited.get(name) ?? this.#input.live.get(name)!;
     const value = editValue(
-      { key: Buffer.from(name, 'latin1'), value: today.value },
+      { key: Buffer.from(name, 'latin1'), value: current.value },
       this.#input.options.encryption,
       edit,
     );
-    this.#edited.set(name, { ...today, value });
+    this.#edited.set(name, { ...current, value });
   }
 }
 

@@ -17,7 +17,7 @@ import type { LiveKey, UndeleteOptions } from './undelete-types.ts';
  */
 export function inOneVersion(
   saved: SavedObject,
-  today: LiveKey,
+  current: LiveKey,
   { live, encryption }: { live: ReadonlyMap<string, LiveKey> } & Pick<UndeleteOptions, 'encryption'>,
 ): [SavedObject, LiveKey] {
   const objectIn = (key: Buffer | string, one: LiveKey | undefined): JsonObject | undefined => {
@@ -26,15 +26,15 @@ export function inOneVersion(
   };
   const savedAs = (object: JsonObject): [SavedObject, LiveKey] => {
     const value = jsonValue(object);
-    return [{ ...saved, value, decrypted: undefined, stored: readStoredObject(value) }, today];
+    return [{ ...saved, value, decrypted: undefined, stored: readStoredObject(value) }, current];
   };
   const definitionKey = definitionKeyOf(saved.location);
-  if (definitionKey === undefined || !('object' in saved.stored)) return [saved, today];
+  if (definitionKey === undefined || !('object' in saved.stored)) return [saved, current];
   const { object: old, apiVersion: oldVersion } = saved.stored;
-  const now = objectIn(saved.key, today);
-  if (now === undefined || now['apiVersion'] === oldVersion) return [saved, today];
+  const now = objectIn(saved.key, current);
+  if (now === undefined || now['apiVersion'] === oldVersion) return [saved, current];
   const definition = objectIn(definitionKey, live.get(definitionKey));
-  if (definition === undefined) return [saved, today];
+  if (definition === undefined) return [saved, current];
   if (fieldAt(definition, 'spec', 'conversion', 'strategy') !== 'Webhook') {
     return savedAs({ ...old, apiVersion: now['apiVersion']! });
   }
@@ -45,9 +45,9 @@ export function inOneVersion(
   }
   // After a migration has taken a version off this list, its definition may drop it at any time.
   const storedVersions = listIn(fieldAt(definition, 'status', 'storedVersions'));
-  if (!storedVersions.includes(oldVersion.split('/').at(-1)!)) return [saved, today];
+  if (!storedVersions.includes(oldVersion.split('/').at(-1)!)) return [saved, current];
   // The existing status has the fields of the new version, so the old one takes its place.
   const { status: _status, ...content } = now;
   const status = old['status'] === undefined ? {} : { status: old['status'] };
-  return [saved, { ...today, value: jsonValue({ ...content, ...status, apiVersion: oldVersion }) }];
+  return [saved, { ...current, value: jsonValue({ ...content, ...status, apiVersion: oldVersion }) }];
 }

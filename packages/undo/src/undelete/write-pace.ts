@@ -18,8 +18,8 @@ const SLOW_REST_MS_MAX = 50;
  * transactions one at a time, so latency above that of the quietest time means that other clients wait, too.
  */
 export class WritePace {
-  #usualMs: number | undefined;
-  #quietMs = Infinity;
+  #smoothedMs: number | undefined;
+  #lowestMs = Infinity;
   #share = SHARE_MIN;
   #atOnce = 1;
   #restMs = 0;
@@ -39,18 +39,18 @@ export class WritePace {
   }
 
   answered(tookMs: number): void {
-    const before = this.#usualMs ?? tookMs;
+    const before = this.#smoothedMs ?? tookMs;
     // An answer after an interruption of the network says nothing about the load.
     const counted = Math.min(tookMs, before * 10);
-    this.#usualMs = before + (counted - before) * SMOOTHING;
-    this.#quietMs = Math.min(this.#quietMs, this.#usualMs);
-    const isSlow = this.#usualMs > this.#quietMs * SLOW_FACTOR;
+    this.#smoothedMs = before + (counted - before) * SMOOTHING;
+    this.#lowestMs = Math.min(this.#lowestMs, this.#smoothedMs);
+    const isSlow = this.#smoothedMs > this.#lowestMs * SLOW_FACTOR;
     if (isSlow) {
       this.#share = Math.max(SHARE_MIN, this.#share * 0.75);
       this.#atOnce = Math.max(1, this.#atOnce / 2);
-    } else if (tookMs < this.#quietMs * GROW_FACTOR) {
+    } else if (tookMs < this.#lowestMs * GROW_FACTOR) {
       this.#share = Math.min(1, this.#share + SHARE_STEP);
-      if (this.#quietMs >= DISTANT_MS) this.#atOnce = Math.min(AT_ONCE_MAX, this.#atOnce + 1 / this.#atOnce);
+      if (this.#lowestMs >= DISTANT_MS) this.#atOnce = Math.min(AT_ONCE_MAX, this.#atOnce + 1 / this.#atOnce);
     }
     this.#restMs = isSlow ? Math.min(tookMs * 2, SLOW_REST_MS_MAX) : Math.min(tookMs, REST_MS_MAX);
   }

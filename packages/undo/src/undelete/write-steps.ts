@@ -32,7 +32,7 @@ export interface WriteOptions {
    * Judges a key that another writer has changed since the plan.
    * @returns a step that keeps this change, `done` if it needs none, or undefined to leave the key alone.
    */
-  rebase?: ((key: Buffer, today: LiveKey) => WriteStep | 'done' | undefined) | undefined;
+  rebase?: ((key: Buffer, current: LiveKey) => WriteStep | 'done' | undefined) | undefined;
   /** Awaited before each stage but the first, once the earlier ones are written. It gets the keys that were left alone so far. */
   beforeStage?: ((stage: number, changedMeanwhile: readonly Buffer[]) => Promise<'stop' | void>) | undefined;
   signal?: AbortSignal | undefined;
@@ -206,14 +206,14 @@ class StepWriter {
     if (rest.length > 0) await this.write(rest);
   }
 
-  #afterConflict(step: WriteStep, today: LiveKey | undefined): WriteStep | 'done' | undefined {
-    if ((today?.modRevision ?? 0) === step.expectedModRevision) return step;
-    if (today === undefined) return step.value === undefined || step.isDeletion === true ? 'done' : undefined;
-    if (step.value?.equals(today.value) === true) return 'done';
+  #afterConflict(step: WriteStep, current: LiveKey | undefined): WriteStep | 'done' | undefined {
+    if ((current?.modRevision ?? 0) === step.expectedModRevision) return step;
+    if (current === undefined) return step.value === undefined || step.isDeletion === true ? 'done' : undefined;
+    if (step.value?.equals(current.value) === true) return 'done';
     const name = nameOfKey(step.key);
     const count = this.#rebases.get(name) ?? 0;
     this.#rebases.set(name, count + 1);
-    return count < REBASES_MAX ? this.#options.rebase?.(step.key, today) : undefined;
+    return count < REBASES_MAX ? this.#options.rebase?.(step.key, current) : undefined;
   }
 
   #count(batch: readonly WriteStep[]): void {

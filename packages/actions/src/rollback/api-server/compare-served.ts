@@ -23,31 +23,35 @@ interface Circumstances {
 }
 
 /** Applies the rules of `compareVersions` to an object that an API server has. The API server itself refuses what may not change back. */
-export function compareServed(one: PortableObject, today: JsonObject, circumstances: Circumstances): ServedComparison {
+export function compareServed(
+  one: PortableObject,
+  current: JsonObject,
+  circumstances: Circumstances,
+): ServedComparison {
   const { source, location } = one;
   const old = source.stored.object;
-  const takesOwners = takesOldOwners(source, { old, now: today }, circumstances);
+  const takesOwners = takesOldOwners(source, { old, now: current }, circumstances);
   if (location.kind === 'PersistentVolumeClaim' || location.kind === 'PersistentVolume') {
-    return compareVolume(old, today, takesOwners);
+    return compareVolume(old, current, takesOwners);
   }
   const { withStatus } = circumstances;
-  const isSameStatus = !withStatus || isDeepStrictEqual(old['status'], today['status']);
+  const isSameStatus = !withStatus || isDeepStrictEqual(old['status'], current['status']);
   // A controller collects the rules of an aggregated ClusterRole.
   const isAggregated = location.kind === 'ClusterRole' && 'aggregationRule' in old;
-  const manifest = isAggregated ? { ...one.manifest, rules: today['rules'] ?? null } : one.manifest;
-  if (!takesOwners && isSameStatus && isAsManifest(today, manifest)) return 'present';
+  const manifest = isAggregated ? { ...one.manifest, rules: current['rules'] ?? null } : one.manifest;
+  if (!takesOwners && isSameStatus && isAsManifest(current, manifest)) return 'present';
   return { manifest: withStatus ? { ...manifest, status: old['status'] ?? null } : manifest, takesOwners };
 }
 
 /** Compares two versions of a PersistentVolume. Only labels, annotations and owners are rolled back, because the spec describes a disk. */
-function compareVolume(old: JsonObject, today: JsonObject, takesOwners: boolean): ServedComparison {
-  const former = formerPolicyOf(old) === undefined ? formerPolicyOf(today) : undefined;
-  const own = former === undefined ? today : objectIn(parseJson(withPolicies(jsonValue(today), returning(former))));
+function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolean): ServedComparison {
+  const former = formerPolicyOf(old) === undefined ? formerPolicyOf(current) : undefined;
+  const own = former === undefined ? current : objectIn(parseJson(withPolicies(jsonValue(current), returning(former))));
   const manifest = cleanManifest(old);
   if (!takesOwners && isAsManifest(own, manifest)) return 'present';
   const hasSameSpec = isAsManifest({ ...own, metadata: manifest['metadata']! }, manifest);
   // A kept volume notes its own policy in an annotation, which a revert would remove.
   return hasSameSpec && former === undefined
-    ? { manifest: { ...manifest, spec: today['spec']! }, takesOwners }
+    ? { manifest: { ...manifest, spec: current['spec']! }, takesOwners }
     : { reason: 'volume' };
 }

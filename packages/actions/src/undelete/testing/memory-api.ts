@@ -116,12 +116,12 @@ export class MemoryApi implements ObjectApi {
   }
 
   #change(method: string, path: string, body: JsonObject): void {
-    const today = objectIn(served(this.#etcd.get(ROOT + path)!)['metadata']);
+    const current = objectIn(served(this.#etcd.get(ROOT + path)!)['metadata']);
     const expected = objectIn(body[method === 'DELETE' ? 'preconditions' : 'metadata']);
-    if (['uid', 'resourceVersion'].some((field) => (expected[field] ?? today[field]) !== today[field])) {
+    if (['uid', 'resourceVersion'].some((field) => (expected[field] ?? current[field]) !== current[field])) {
       throw new KubernetesError(409, 'it was modified');
     }
-    const content = merged(body, { metadata: { resourceVersion: null, uid: today['uid']! } });
+    const content = merged(body, { metadata: { resourceVersion: null, uid: current['uid']! } });
     const status = this.#objects.field(path, 'status');
     if (method === 'DELETE') this.#objects.delete(path);
     else if (method === 'PATCH') this.#objects.patch(path, content);

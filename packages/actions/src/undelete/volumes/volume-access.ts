@@ -32,13 +32,13 @@ export function volumesInEtcd(
   return async ({ kindPrefix, namespace, name }) => {
     const path = kindPrefix + (namespace === undefined ? name : `${namespace}/${name}`);
     const key = Buffer.from(path, 'latin1');
-    const today = (await patiently(() => store.read([key]))).get(path);
-    if (today === undefined) return undefined;
-    const { stored } = openValue(key, today.value, encryption);
+    const current = (await patiently(() => store.read([key]))).get(path);
+    if (current === undefined) return undefined;
+    const { stored } = openValue(key, current.value, encryption);
     if (!('object' in stored)) return 'unreadable';
     const write = async (edit: (plain: Buffer) => Buffer): Promise<boolean> => {
-      const value = editValue({ key, value: today.value }, encryption, edit);
-      const put = { key, value, expectedModRevision: today.modRevision, lease: today.lease };
+      const value = editValue({ key, value: current.value }, encryption, edit);
+      const put = { key, value, expectedModRevision: current.modRevision, lease: current.lease };
       return (await patiently(() => store.putAll([put]))) === 'done';
     };
     return {
