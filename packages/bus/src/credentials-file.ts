@@ -25,7 +25,7 @@ export function credentialsFileAuthenticator(path: string): Authenticator {
 /** Receives each secret that was read, so that the log can redact it. */
 export type OnSecret = (secret: string) => void;
 
-/** Authenticates with the nkey seed in a file, as above. */
+/** Authenticates with the nkey seed in a file, which is read again at each connection. */
 export function nkeyFileAuthenticator(path: string, onSecret?: OnSecret): Authenticator {
   return followed(path, (bytes) => {
     const authenticate = nkeyAuthenticator(new TextEncoder().encode(lineOf(bytes, onSecret)));
@@ -34,12 +34,12 @@ export function nkeyFileAuthenticator(path: string, onSecret?: OnSecret): Authen
   });
 }
 
-/** Authenticates with the password in a file, as above. */
+/** Authenticates with the password in a file, which is read again at each connection. */
 export function passwordFileAuthenticator(path: string, user: string, onSecret?: OnSecret): Authenticator {
   return followed(path, (bytes) => usernamePasswordAuthenticator(user, secretOf(decodePassword(bytes), onSecret)));
 }
 
-/** Authenticates with the token in a file, as above. */
+/** Authenticates with the token in a file, which is read again at each connection. */
 export function tokenFileAuthenticator(path: string, onSecret?: OnSecret): Authenticator {
   return followed(path, (bytes) => tokenAuthenticator(lineOf(bytes, onSecret)));
 }

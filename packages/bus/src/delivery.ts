@@ -3,14 +3,15 @@ import { Documents } from './documents.ts';
 import { deliverySchema, type Delivery } from './messages/notice.ts';
 import { STATE_BUCKET } from './names.ts';
 
-/** The schedulers of 0.5 already had the right to write below `notify`. */
+/** The key in the state bucket. It begins with `notify`, because the NATS rights of 0.5 already let schedulers write there. */
 const KEY = 'notify.delivery';
 
-/** Returns undefined until a scheduler has recorded the state of its channels. */
+/** Reads which notification channels are failing. Returns undefined until a scheduler has recorded that. */
 export async function readDelivery(bus: Bus): Promise<Delivery | undefined> {
   return (await new Documents<Delivery>(bus, STATE_BUCKET, deliverySchema).get(KEY))?.value;
 }
 
+/** Records which notification channels are failing, so that status reports can show them. */
 export async function recordDelivery(bus: Bus, failures: Delivery['failures']): Promise<void> {
   await new Documents<Delivery>(bus, STATE_BUCKET, deliverySchema).put(KEY, { version: 1, failures });
 }

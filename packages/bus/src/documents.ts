@@ -31,7 +31,7 @@ const IN_FLIGHT_PAUSE_MS = 10;
 const SILENCE_MS = 2_000;
 
 const CONSUMER_TRIES_MAX = 4;
-/** A cluster gets these before the others. With one of three nodes dead, all nine fail once in 20,000 times. */
+/** The extra attempts with a short timeout on a NATS cluster. With one of three nodes dead, all nine attempts fail once in 20,000 times. */
 const QUICK_CONSUMER_TRIES = 5;
 
 /** KV handles per client and bucket. Opening one costs a request, and a fleet has a thousand clusters. */
@@ -264,7 +264,7 @@ export class Documents<T> {
 
   /**
    * Retries the creation of a consumer, because a cluster may place it on a dead node (see `reading-consumer.ts`).
-   * @param quickTries A consumer that lives long takes none, because it would keep their short timeout.
+   * @param quickTries The number of attempts with a short timeout. It is 0 for a long-lived consumer, which would keep that timeout.
    */
   async #openConsumer<R>(
     what: string,

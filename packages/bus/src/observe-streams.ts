@@ -9,12 +9,15 @@ const READS_MAX = 16;
 const ELECTION_MS = 10_000;
 
 export interface ObservedStream extends StreamSize {
-  /** What it holds now. */
+  /** The bytes that the stream holds now. */
   bytes: number;
   isOfLaterVersion: boolean;
 }
 
-/** Reads the streams of an account. Each is asked by its name, because the server's list of details leaves out those without a leader. */
+/**
+ * Reads the size, limit and replicas of the wanted streams. Each is requested by name, because the server's detailed list omits streams
+ * without a leader.
+ */
 export async function observeStreams(
   bus: Bus,
   isWanted: (name: string) => boolean,

@@ -3,7 +3,7 @@ import type { Bus } from './connection.ts';
 import { consoleActionSchema, type ConsoleAction } from './messages/console-action.ts';
 import { auditSubject } from './names.ts';
 
-/** Adds a line to the audit stream of the console. */
+/** Adds an entry to the audit stream of the console. */
 export async function recordAction(bus: Bus, action: ConsoleAction): Promise<void> {
   const subject = auditSubject(action.cluster);
   try {

@@ -14,7 +14,10 @@ const MIB = 1024 * 1024;
 const PROBE_STREAM = 'ETCDOPS_ROOM_PROBE';
 /** `StreamMaxReplicas` of nats-server. */
 export const REPLICAS_MAX = 5;
-/** The window exceeds the age. Without `storage`, the server would skip the check of its limits. */
+/**
+ * A configuration that NATS always refuses, because its duplicate window exceeds its maximum age. Without `storage`, the server would skip
+ * the check of its limits.
+ */
 const INVALID: Partial<StreamConfig> = { storage: StorageType.File, max_age: 1e9, duplicate_window: 2e9 };
 
 /** Whether NATS refused a stream because it cannot reserve its limit. */

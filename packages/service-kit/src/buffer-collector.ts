@@ -27,9 +27,8 @@ const TIME_SHARE = 5;
 const BUSY_BYTES_PER_MS = (10 * MIB) / 1_000;
 
 /**
- * Collects the garbage of buffers while there is little of it. V8 waits for 64 MB outside its heap, however small the heap is: more than
- * all that a service holds at a time. Buffers that a stream left behind are young; the whole heap is searched only when that was not
- * enough.
+ * Triggers garbage collections early, so that dead buffers do not pile up. By itself V8 waits for 64 MB outside its heap, which is more
+ * than a service holds at a time. A cheap collection of young objects comes first, and a full one follows only if that was not enough.
  */
 export function startBufferCollector(options: BufferCollectorOptions = {}): Disposable {
   const {

@@ -6,7 +6,7 @@ import { orCancelled } from './or-cancelled.ts';
 /** Specs read in parallel; one by one, a thousand of them would take a second. */
 const READS_MAX = 16;
 
-/** The clusters bucket of the bus. */
+/** Returns the source from which `ClusterRegistry` lists and watches the cluster specs in their KV bucket. */
 export function busSpecSource(bus: Bus): SpecSource {
   const documents = clusterSpecs(bus);
   /** Revisions of what was read last, by key: a watch begins with all existing keys. */

@@ -54,7 +54,7 @@ export class ClusterRegistry {
   readonly #listeners = new Set<ClusterListener>();
   readonly #unreadable = new Set<string>();
   #comparing: Promise<void> | undefined;
-  /** To be read after the current reading. */
+  /** The specs to read once the current read has ended. */
   #wanted: 'all' | Set<string> = new Set();
   /** A read failed, so changes may be missing: everything is read soon. */
   #hasFailed = false;

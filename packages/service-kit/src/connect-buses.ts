@@ -77,6 +77,7 @@ function opsOf(settings: BaseSettings): Omit<NatsUser, 'name'> | undefined {
   };
 }
 
+/** Connects to NATS as one user, and retries while NATS is down. */
 export async function connect(who: NatsUser, settings: BaseSettings, options: ConnectBusesOptions): Promise<Bus> {
   const { name, url = settings.natsUrl, tokenFile, user, passwordFile, credsFile, nkeyFile } = who;
   const access: BusOptions = {

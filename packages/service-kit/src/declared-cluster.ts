@@ -8,7 +8,7 @@ export interface BackupName {
   name: string;
 }
 
-/** No name in Kubernetes has an underscore, so two resources never get the same cluster. */
+/** Returns the cluster name for an EtcdBackup. It is unique, because these Kubernetes names cannot contain an underscore. */
 export function clusterOfBackup({ namespace, name }: BackupName): string {
   return `${namespace}_${name}`;
 }

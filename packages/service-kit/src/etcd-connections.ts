@@ -23,7 +23,7 @@ interface Entry {
 
 /** Idle connections are closed after this time: a daily full is no reason to keep a thousand of them open. */
 const IDLE_MS = 60_000;
-/** Rights are tried one after the other: a watcher that takes over a hundred clusters has more urgent requests for them. */
+/** Interval between permission checks. A watcher that takes over a hundred clusters has more urgent requests to send. */
 const RIGHTS_PERIOD_MS = 250;
 
 type Connect = (access: EtcdAccess) => Promise<EtcdCluster>;
@@ -40,7 +40,7 @@ export class EtcdConnections implements AsyncDisposable {
   readonly #connect: Connect;
   readonly #idleMs: number;
   readonly #locate: Locate;
-  /** By cluster: the access data whose rights were tried. */
+  /** Maps each cluster to the access data whose permissions were checked. */
   readonly #tried = new Map<string, string>();
   /** By cluster: the endpoints that are used in place of the configured ones. */
   readonly #fallbacks = new Map<string, { configured: string; endpoints: string[] }>();
@@ -160,7 +160,7 @@ export class EtcdConnections implements AsyncDisposable {
     return this.close();
   }
 
-  /** Tries each right once per access data, in the background. A call without its right fails with the same message. */
+  /** Logs a warning for each permission that the etcd user lacks. It runs in the background, once for each set of access data. */
   async #tellMissingRights(connecting: Promise<EtcdCluster>, name: string, logger: Logger): Promise<void> {
     try {
       const cluster = await connecting;

@@ -30,9 +30,9 @@ const PAUSES_MAX = 2;
 const EMPTY_SHARE = 4;
 
 /**
- * Collects garbage objects while there are few, where that is cheap. V8 lets the heap of a process with a large limit grow to several times
- * its live size, which every replica of a service would hold for nothing. It also keeps free and half-empty pages until memory is short:
- * after a busy time, half of what a calm service holds.
+ * Keeps the heap of a long-running service small by triggering garbage collections early. V8 lets the heap of a process with a large limit
+ * grow to several times its live size, which every replica of a service would hold for nothing. It also keeps free and half-empty pages
+ * until memory is short: after a busy time, half of what a calm service holds.
  */
 export function startHeapCollector(options: HeapCollectorOptions = {}): Disposable {
   const {

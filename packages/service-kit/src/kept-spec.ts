@@ -17,7 +17,7 @@ const RECORD_BYTES_MAX = 1024 * 1024;
 
 export interface KeepSpecOptions {
   store: ObjectStore;
-  /** The previous task of the same kind: a configuration that it kept is not checked again. Absent: always checked. */
+  /** The previous task of the same kind. If it stored the same configuration, the repository is not read again. */
   lastDone?: LastDone | undefined;
   /**
    * True after a full of a cluster without a quorum. Its configuration may be for that full alone, with only the live endpoints, so it
@@ -29,7 +29,7 @@ export interface KeepSpecOptions {
   signal: AbortSignal;
 }
 
-/** For the summary of the task: which configuration is stored beside the backups. Absent where that is unknown. */
+/** The fingerprint of the configuration in the repository, for the summary of a task. `spec` is absent if that is unknown. */
 export interface KeptSpec {
   spec?: string;
 }

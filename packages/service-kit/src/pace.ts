@@ -1,7 +1,10 @@
 import { cancelled, systemClock, type Clock } from './clock.ts';
 import { isSaturated } from './saturation.ts';
 
-/** The polls of a thousand clusters take a third of a core. At full rate, a process with little more would never catch up. */
+/**
+ * The factor by which the interval grows while the process lacks CPU. The polls of a thousand clusters take a third of a core. At full
+ * rate, a process with little more would never catch up.
+ */
 const SATURATED_PERIODS = 8;
 
 export interface PaceOptions {

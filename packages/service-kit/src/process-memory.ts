@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 
-/** On Linux, `process.memoryUsage` fails without /proc. V8's own figures then stand in for it. */
+/** Returns the memory usage of this process. It falls back to V8's figures, because `process.memoryUsage` fails on Linux without /proc. */
 export function processMemory(): Omit<NodeJS.MemoryUsage, 'external'> {
   try {
     return process.memoryUsage();

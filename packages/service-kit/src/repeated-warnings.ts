@@ -1,9 +1,9 @@
 const WINDOW_MS = 60_000;
-/** As many as a task has attempts, so that each of them is shown. */
+/** How many equal warnings are logged per window. It is enough to show every attempt of a task. */
 const LINES_MAX = 5;
 const KINDS_MAX = 10_000;
 
-/** Folds the warnings of a loop that meets the same failure again and again. */
+/** Suppresses repeated warnings in the log, as from a loop that keeps meeting the same failure. */
 export class RepeatedWarnings {
   readonly #windows = new Map<string, { sinceMs: number; count: number }>();
 

@@ -41,11 +41,11 @@ export interface ServiceContextOptions {
   metrics: Metrics;
   stateDir: string;
   spoolDir: string;
-  /** Where Secrets of Kubernetes are kept as files. Absent: specs that refer to one cannot be used. */
+  /** Where Secrets of Kubernetes are kept as files. Without this directory, specs that refer to one cannot be used. */
   secretsDir?: string | undefined;
   secretsRefreshMs?: number;
   clock?: Clock;
-  /** False: the context has no clusters. Default: true. */
+  /** If false, the context reads no cluster specs. The default is true. */
   readsClusters?: boolean;
 }
 

@@ -22,7 +22,7 @@ const REBUILDS: Capacity = {
   intake: { tasks: 1, patienceMs: 2_000 },
 };
 
-/** docs/operations/scheduling.md has this table. */
+/** The default concurrency limits for each kind of task. docs/operations/scheduling.md shows the same table. */
 const DEFAULTS: Readonly<Record<TaskKind, Capacity>> = {
   delta: { ...slots(48), sizeLimits: [above(4, 8)], intake: URGENT },
   full: DATABASES,

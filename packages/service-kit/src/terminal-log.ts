@@ -3,7 +3,7 @@ import { EVENTS_ZH } from './log-events/events-zh.ts';
 
 type LogRecord = Readonly<Record<string, unknown>>;
 
-/** Steps of the routine. Their failures are events of their own, which are always shown. */
+/** The routine events that terminals do not show. Their failures are separate events, which are always shown. */
 const ROUTINE = new Set([
   'service-started',
   'service-stopped',
@@ -58,7 +58,7 @@ const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | 
   'last-delta-stored': () => ({ en: 'The last changes are stored.', zh: '最后的变更已保存。' }),
 };
 
-/** Returns a record of the log as people read it, in the time zone of this host. A step of the routine gives an empty text. */
+/** Formats a log record for a terminal, in the time zone of this host. A routine event gives an empty text. */
 export function lineForPeople(record: LogRecord, language: Language): string {
   const { event, level, cluster, time, msg } = record;
   if (level === 'info' && ROUTINE.has(String(event))) return '';

@@ -14,8 +14,8 @@ const IS_WEAKER: Record<string, (spec: ClusterSpec, before: ClusterSpec) => bool
 };
 
 /**
- * Returns the ways in which a spec protects less than the recorded ones. An earlier entry stays until its setting is back, so that a
- * second change cannot hide the first.
+ * Returns the settings in which a spec protects the backups less than the spec that the repository has recorded. An earlier entry stays
+ * until its setting is back, so that a second change cannot hide the first.
  */
 export function findWeakenings(
   record: ClusterRecord,

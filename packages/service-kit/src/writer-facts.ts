@@ -5,13 +5,13 @@ import { machineId, placeOfPids, processStart, type WriterFacts } from '@etcd-op
 export interface WriterOfCluster {
   /** Id of the fleet. */
   writer: string;
-  /** Whether the writer is gone when this process is: then others on this machine need not wait for its record to run out. */
+  /** Whether this process is the whole writer. Once it is gone, others on this machine need not wait for its record to expire. */
   isAlone: boolean;
   seenAtMs: number;
   cluster: Pick<WriterFacts, 'clusterId' | 'timeline' | 'members' | 'formerMembers' | 'auth' | 'headRevision'>;
 }
 
-/** What this process writes into the writer record of a cluster. */
+/** Builds the content of the writer record, which shows other installations who is backing up into a repository. */
 export function writerFacts(spec: ClusterSpec, { writer, isAlone, seenAtMs, cluster }: WriterOfCluster): WriterFacts {
   const own = isAlone ? ownProcess() : undefined;
   const machine = machineId();
@@ -27,7 +27,7 @@ export function writerFacts(spec: ClusterSpec, { writer, isAlone, seenAtMs, clus
   };
 }
 
-/** Returns what tells this process from all others; undefined where the system does not say. */
+/** Identifies this process by its PID namespace, pid and start time. Returns undefined if the system does not provide them. */
 export function ownProcess(): WriterFacts['process'] {
   const [place, start] = [placeOfPids(), processStart(process.pid)];
   return place === '' || start === undefined ? undefined : { place, pid: process.pid, start };

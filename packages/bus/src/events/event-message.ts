@@ -15,8 +15,8 @@ export interface RowsEvent {
   digest: string | null;
   digestRows: number;
   /**
-   * For every lease that rows up to this revision name, the TTL answer is in this message or an earlier one. Absent: unknown. A writer that
-   * resumes after this message asks again for the leases of later rows.
+   * For every lease that rows up to this revision name, the TTL answer is in this message or an earlier one. The field is absent if that
+   * revision is unknown. A writer that resumes after this message asks again for the leases of later rows.
    */
   leasesAskedTo?: Revision;
 }
@@ -47,7 +47,7 @@ export interface StartEvent {
 
 export type EventMessage = RowsEvent | StartEvent;
 
-/** The headers of a message: enough to decide whether it counts. */
+/** The headers of an event message. They are enough for `acceptEvent` to decide whether readers accept the message. */
 export interface EventHeaders {
   kind: EventMessage['kind'];
   /** Random id of the writer, new each time one is opened; 32 hex digits. */

@@ -12,9 +12,9 @@ export interface TailState {
   /** Size limit of the stream; -1 for none. */
   bytesMax: number;
   last?: LastEvent;
-  /** The newest beginning among the messages scanned. */
+  /** The newest start event among the scanned messages that began a history: a first start, a fork or a gap. */
   beginning?: Beginning;
-  /** The position after the last message that counts. */
+  /** The position after the last message that readers accept. */
   expected?: Expectation;
   /** The headers of the whole stream, if the scan covered all of it. */
   all?: StreamHeaders;
@@ -31,8 +31,8 @@ const SCANNED_MESSAGES_MAX = 1_024;
 const SCAN_GROWTH = 8;
 
 /**
- * Finds the end of the history in a stream by the readers' rule: neither an unfinished group of parts at the end nor a message behind a
- * hole counts, even if it is the last one.
+ * Finds where the captured history ends in an event stream, so that a writer can resume there. Like every reader, it ignores an unfinished
+ * group of parts and the messages after a hole.
  */
 export async function tailState(
   bus: Bus,

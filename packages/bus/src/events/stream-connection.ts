@@ -17,7 +17,7 @@ export interface KnownPoint {
   clusterId?: bigint | undefined;
 }
 
-/** How the stream connects to the known history. */
+/** How far the event stream continues the known history without a hole. */
 export interface StreamConnection {
   /** The first complete message that the stream still holds. */
   first?: EventHeaders;

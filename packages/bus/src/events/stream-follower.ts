@@ -3,23 +3,23 @@ import type { EventHeaders } from './event-message.ts';
 import { PartJoiner, type Skipped, type WholeEvent } from './part-joiner.ts';
 import type { StoredEvent } from './stored-message.ts';
 
-/** A message of a stream that counts. */
+/** The last message of an event stream that readers accept. */
 export type LastEvent = EventHeaders & {
   /** Stream sequence of the last part. */
   sequence: number;
 };
 
-/** A start after which rows are worth nothing without a new full snapshot. */
+/** A start event that begins a history. The rows after it cannot be restored without a new full snapshot. */
 export type Beginning = EventHeaders & { cause: 'first' | 'fork' | 'gap' };
 
-/** Applies the reader's rule to complete messages and remembers the last one that counted. */
+/** Tracks a reader's position in an event stream: applies `acceptEvent` to each complete message, and remembers the last accepted one. */
 export class StreamFollower {
-  /** The next position by the rule. */
+  /** The position at which the next message must continue. */
   expected: Expectation | undefined;
   last: LastEvent | undefined;
-  /** The newest beginning among the messages that counted. */
+  /** The newest accepted start event that began a history. */
   beginning: Beginning | undefined;
-  /** True while every message that did not count contained only known rows. */
+  /** True while every rejected message has only repeated known rows. */
   isWhole = true;
 
   constructor(expected?: Expectation) {
@@ -38,7 +38,7 @@ export class StreamFollower {
   }
 }
 
-/** Yields the complete messages by their headers; `trimmedBelow` as for PartJoiner. */
+/** Yields the headers of the complete messages. `PartJoiner` explains `trimmedBelow`. */
 export async function* wholeEvents(
   messages: AsyncIterable<StoredEvent | Skipped>,
   trimmedBelow: number,

@@ -1,6 +1,7 @@
 /**
- * The event stream of a cluster exists from before its spec until after it. NATS reserves the limit of each stream, so those of removed
- * clusters must go. An uploader stores their last changes and releases them. Removals and `apply` release what no uploader did.
+ * Creates and removes the event streams of clusters. A stream is created before its cluster's spec, and removed after it. NATS reserves
+ * disk space for each stream, so an uploader removes the stream of a removed cluster once its last changes are stored. Removals and `apply`
+ * clean up the streams that uploaders have left.
  */
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { API_ERROR, isApiError, toBusError } from '../bus-error.ts';
@@ -20,7 +21,9 @@ import { streamFacts, type StreamFacts } from './stream-facts.ts';
 
 /** A single server and a cluster of them name a lack of storage differently. */
 const NO_ROOM = [API_ERROR.insufficientStorage, API_ERROR.insufficientResources, API_ERROR.noPeers];
-/** For events that a stopping watcher still sends. NATS drops the oldest messages of a stream whose limit falls below its size. */
+/**
+ * Headroom for the events that a stopping watcher still sends. NATS drops the oldest messages of a stream whose limit falls below its size.
+ */
 const SPARE_BYTES = 64 * 1024 * 1024;
 
 /** Creates the stream of a cluster around `writeSpec`, so that it exists when a watcher finds the cluster. */

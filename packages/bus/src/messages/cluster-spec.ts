@@ -5,7 +5,7 @@ import { destinationsSchema } from './destination-spec.ts';
 import { retentionSchema } from './retention-spec.ts';
 import { nameSchema, periodMsSchema } from './task-base.ts';
 
-/** Checksum and kind are checked on use: a wrong recipient makes the backup fail, and never leaves it unencrypted. */
+/** A public key for encryption. Its checksum and kind are checked on use: a wrong key fails the backup, and never leaves it unencrypted. */
 const recipientSchema = z
   .string()
   .max(4096)
@@ -83,13 +83,16 @@ const defragSchema = z.strictObject({
   minReclaimBytes: bytesSchema.default(64 * 1024 * 1024),
   /** Members of whose file a smaller share would be freed are skipped; default: the maintainer's setting. */
   minReclaimPercent: z.number().int().min(0).max(100).exactOptional(),
-  /** Time after the schedule during which members may be defragmented, and during which a refused attempt is repeated. Absent: no limit. */
+  /**
+   * Time after the schedule during which members may be defragmented, and during which a refused attempt is repeated. By default there is
+   * no limit.
+   */
   windowMs: periodMsSchema.exactOptional(),
 });
 
 /**
- * History that etcd keeps; older one is compacted every few minutes. Only history that is in the store is compacted. With both fields, the
- * longer one counts. Absent: never, as where etcd or Kubernetes compacts.
+ * How much history etcd keeps. Older history is compacted every few minutes, but only if it is in the store. With both fields, the longer
+ * one counts. Without this setting, compaction is left to etcd or Kubernetes.
  */
 const compactionSchema = z
   .strictObject({
@@ -180,7 +183,7 @@ export const clusterSpecFields = z.strictObject({
   maintenanceAuth: credentialSchema.exactOptional(),
   store: storeSpecSchema(),
   snapshots: snapshotsSchema.prefault({}),
-  /** Absent: backups are not encrypted. */
+  /** Without this setting, backups are not encrypted. */
   encryption: encryptionSpecSchema.exactOptional(),
   /** Private keys for this cluster's backups, on the restorers, in addition to their own. */
   identityFile: pathSchema.exactOptional(),
@@ -202,8 +205,8 @@ export const clusterSpecFields = z.strictObject({
   /** Labels for grouping clusters, such as `env: production`. They have no effect on behaviour. */
   labels: z.record(labelKeySchema, z.string().max(256)).exactOptional(),
   /**
-   * `operator`: the cluster was registered on its own, and applying a file that does not name it leaves it unchanged. Absent: registered by
-   * a file.
+   * `operator`: the cluster was registered on its own, and applying a file that does not name it leaves it unchanged. The field is absent
+   * if a file registered the cluster.
    */
   managedBy: z.literal('operator').exactOptional(),
 });

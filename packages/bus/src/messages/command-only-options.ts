@@ -1,6 +1,6 @@
 const because = (reason: string, names: string): [string, string][] => names.split(' ').map((name) => [name, reason]);
 
-/** The options of `etcd-ops restore` that a request lacks, each with its reason. The refusal of such a field quotes it. */
+/** The options of `etcd-ops restore` that a NATS request does not support, each with the reason that the error message gives. */
 export const COMMAND_ONLY_OPTIONS: ReadonlyMap<string, string> = new Map([
   ...because('every request names its cluster in "cluster"', 'clusterName'),
   ...because('etcdops.plan takes the same request, and needs fewer rights', 'plan'),

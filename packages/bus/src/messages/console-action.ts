@@ -1,11 +1,11 @@
 import { z } from 'zod';
 import { isoTimeSchema } from './task-base.ts';
 
-/** What a user did in the console, never with a value. */
+/** An entry of the console's audit log. It never contains the value of a key. */
 export const consoleActionSchema = z.object({
   version: z.literal(1),
   time: isoTimeSchema,
-  /** Absent: an attempt to sign in without a known user, or the link of `etcd-ops ui`. */
+  /** The user is absent for a sign-in attempt with an unknown name, and for a session from the link of `etcd-ops ui`. */
   user: z.string().max(200).exactOptional(),
   role: z.string().max(64).exactOptional(),
   cluster: z.string().max(200).exactOptional(),

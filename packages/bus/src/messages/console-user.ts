@@ -11,7 +11,7 @@ export const consoleUserSchema = z.object({
   grants: z.array(
     z.object({
       role: z.enum(['viewer', 'reader', 'operator', 'admin']),
-      /** Labels that a cluster must have; absent: every cluster. */
+      /** The labels that a cluster must have. Without them, the role applies to every cluster. */
       clusters: z.record(z.string(), z.string()).exactOptional(),
       secrets: z.boolean().exactOptional(),
     }),

@@ -93,7 +93,7 @@ const { deletions, gaps, ...factsShape } = deletedListSchema.shape;
 
 export const deletedAnswerSchema = z.object({
   read: z.literal('deleted'),
-  /** On the first page. */
+  /** Only the first page has this field. */
   list: z.object(factsShape).exactOptional(),
   deletions,
   gaps,

@@ -4,7 +4,7 @@ import { isoTimeSchema, nameSchema, periodMsSchema, revisionSchema, timelineSche
 
 const countSchema = z.number().int().min(0);
 
-/** When a deletion raises an alarm. Absent fields have the values of `ALARM_DEFAULTS`. */
+/** The settings that decide when a deletion raises an alarm. Absent fields have the values of `ALARM_DEFAULTS`. */
 export const deletionAlarmSpecSchema = z.strictObject({
   enabled: z.boolean().exactOptional(),
   /** A prefix or kind must lose this many keys, and this share of its keys. */
@@ -14,9 +14,9 @@ export const deletionAlarmSpecSchema = z.strictObject({
   ignore: z.array(z.string().min(1).max(1_024)).max(100).exactOptional(),
   /** How long the state before the deletion is pinned. */
   pinMs: periodMsSchema.exactOptional(),
-  /** Pins of alarms at a time; 0: none. Weighty alarms may take as many again. */
+  /** Maximum number of pins that alarms hold at a time, or 0 for none. Alarms with a high weight may take as many again. */
   pinsMax: z.number().int().min(0).max(100).exactOptional(),
-  /** Further deletions are only counted, unless they are weighty. */
+  /** Deletions beyond this limit are only counted, unless they have a high weight. */
   alarmsPerHourMax: z.number().int().min(1).max(50).exactOptional(),
 });
 
@@ -33,7 +33,7 @@ export type AlarmSettings = typeof ALARM_DEFAULTS;
 
 export const ALARM_SUBJECTS = ['namespace', 'definition', 'keys'] as const;
 
-/** A deletion that looks like an accident. It never has a value. */
+/** The alarm for a deletion that looks like an accident. It never contains the value of a key. */
 export const deletionAlarmSchema = z.object({
   id: deletionIdSchema,
   at: isoTimeSchema.describe('when the deletion began'),
@@ -106,21 +106,21 @@ const lossSchema = z.object({
   checkAt: countSchema,
 });
 
-/** What uploaders carry from one delta of a cluster to the next. Losing it loses no backup. Keys are latin1 text. */
+/** The state of deletion detection, which uploaders carry from one delta to the next. No backup depends on it. Keys are latin1 text. */
 export const deletionWatchSchema = z.object({
   version: z.literal(1),
   timeline: timelineSchema,
-  /** The last revision that was looked at, and when it had been seen. */
+  /** The last reviewed revision, and the time at which it was observed. */
   revision: revisionSchema,
   observedMs: z.number(),
   registries: z.array(z.string()),
-  /** The deltas up to `revision` that are in no summary yet. They removed nothing but routine. */
+  /** The deltas up to `revision` that are in no summary yet. They contain only routine deletions. */
   pending: z
     .object({ first: revisionSchema, deltas: countSchema, bytes: countSchema, creations: z.string() })
     .exactOptional(),
   /** Until then, controllers may still be removing the dependents of a deleted object. */
   cascadeUntilMs: z.number(),
-  /** Namespaces and definitions that wait for their content to go. */
+  /** The namespaces and CRDs that are terminating. */
   terminating: z.array(z.object({ key: z.string(), revision: revisionSchema })),
   /** The recent writes of encrypted namespaces and definitions. `isLikely`: one sign says that it set a deletionTimestamp. */
   suspects: z
@@ -131,7 +131,7 @@ export const deletionWatchSchema = z.object({
         atMs: z.number(),
         bytes: countSchema,
         isLikely: z.boolean(),
-        /** Of a definition: how far its writes had the sizes with which a deletion begins. */
+        /** For a CRD, which writes had the sizes of a deletion: that of the deletionTimestamp, or also the API server's answer. */
         sizesOf: z.enum(['mark', 'answer']).exactOptional(),
       }),
     )
@@ -156,7 +156,7 @@ export const deletionWatchSchema = z.object({
       raisedMs: z.number(),
       taskId: nameSchema,
       awaited: z.array(z.string()),
-      /** It also lasts until these claims have these volumes, and these nodes have these labels and taints. */
+      /** The alarm also stays open until these claims have these volumes, and these nodes have these labels and taints. */
       disks: z.array(z.object({ claim: z.string(), volume: z.string() })).exactOptional(),
       nodes: z.array(z.object({ key: z.string(), settings: z.array(z.string()) })).exactOptional(),
       /** Later deletions with this pattern continue its series. */
@@ -171,7 +171,7 @@ export type DeletionWatch = z.infer<typeof deletionWatchSchema>;
 
 const STANDING_MS = 86_400_000;
 
-/** Returns undefined when there is nothing to show. */
+/** Returns the alarms of the last day, or undefined if there are none. */
 export function standingAlarms(watch: DeletionWatch | undefined, nowMs: number): StandingAlarms | undefined {
   const recent = (watch?.alarms ?? []).filter(({ raisedMs }) => nowMs - raisedMs < STANDING_MS);
   if (recent.length === 0) return undefined;

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { comparedSideSchema, continuesSchema, keysShape, keyTextSchema, pageShape, valueSchema } from './read-api.ts';
 import { nameSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
-/** A time, a revision, one of a timeline (`184467@2`), or `latest`. */
+/** A time, a revision, a revision with its timeline (`184467@2`), or `latest`. */
 const momentWordSchema = z.string().min(1).max(64);
 
 /** `etcdops.diff`: returns the keys that were created, changed and deleted between two moments. */
@@ -22,7 +22,7 @@ export type DiffRequest = z.infer<typeof diffRequestSchema>;
 
 export const diffAnswerSchema = z.object({
   read: z.literal('diff'),
-  /** On the first page. */
+  /** Only the first page describes the two sides. */
   from: comparedSideSchema.exactOptional(),
   to: comparedSideSchema.exactOptional(),
   /** The same fields as in `etcd-ops diff -o json`, in the order of the keys. */

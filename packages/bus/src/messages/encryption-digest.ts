@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { ClusterSpec } from './cluster-spec.ts';
 
-/** Identifies the recipients that a spec names, in any order. The summary of a full has it, so that the scheduler notices a change. */
+/**
+ * Returns a digest of a spec's encryption recipients, whatever their order. The summary of each full records it, so that the scheduler
+ * notices a change of keys.
+ */
 export function encryptionDigest({ encryption }: Pick<ClusterSpec, 'encryption'>): string {
   if (encryption === undefined) return 'none';
   const named = [[...new Set(encryption.recipients)].toSorted(), encryption.recipientsFile];

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Ends a session of the console, or all of a user that began until then. */
+/** Revokes one session of the console, or all sessions that a user began up to `atMs`. */
 export const endedSessionSchema = z.object({
   version: z.literal(1),
   atMs: z.number().int().min(0),

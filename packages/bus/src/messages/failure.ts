@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** Why something failed, for people and programs: the code is stable. */
+/** An error in the form in which it is stored and sent over NATS. Programs can rely on its code. */
 export const failureSchema = z.object({
   code: z.string().min(1).max(64),
   message: z.string().max(4096),

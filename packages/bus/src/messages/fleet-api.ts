@@ -11,11 +11,11 @@ import { isoTimeSchema, nameSchema, revisionSchema } from './task-base.ts';
 const storeLocationSchema = z.object({ bucket: z.string(), server: z.string().exactOptional() });
 export type StoreLocation = z.infer<typeof storeLocationSchema>;
 
-/** `etcdops.fleet`: returns one line for each cluster, in the order of their names. */
+/** `etcdops.fleet`: returns a status report for each cluster, in the order of their names. */
 export const fleetRequestSchema = z.strictObject({
   /** `next` of the page before. */
   after: nameSchema.exactOptional(),
-  /** Compares the readings with the stores first: that of the named cluster, or with `true` the 20 oldest ones. */
+  /** First checks the cached state of repositories against their stores: that of the named cluster, or with `true` the 20 oldest. */
   confirm: z.union([z.literal(true), nameSchema]).exactOptional(),
 });
 export type FleetRequest = z.infer<typeof fleetRequestSchema>;
@@ -30,17 +30,17 @@ export const blockedSchema = z.object({
 const finishedSchema = z.object({
   at: isoTimeSchema,
   ok: z.boolean(),
-  /** Of a failed task: the newest tick that succeeded before. */
+  /** For a failed task, this is the newest tick that succeeded before. */
   tick: isoTimeSchema.exactOptional(),
   bytes: z.number().min(0).exactOptional(),
   revision: revisionSchema.exactOptional(),
-  /** Of a full: size of the database in it. */
+  /** For a full, this is the size of its database. */
   plainBytes: z.number().min(0).exactOptional(),
-  /** Of a full: most keys of the one before are gone. */
+  /** It is set if a full lacks most keys of the previous one. */
   lostKeys: z.object({ before: z.number(), now: z.number() }).exactOptional(),
-  /** Of a verification: the restorer has no key for the backups. */
+  /** It is set if a verification had no key for the backups. */
   isUnreadable: z.literal(true).exactOptional(),
-  /** Of a collection: readers have kept it from removing what was due at `since`. */
+  /** It is set if readers keep garbage collection from removing objects that were due at `since`. */
   blocked: blockedSchema.exactOptional(),
   failure: failureSchema.exactOptional(),
 });
@@ -75,7 +75,7 @@ const openAlarmsSchema = z.object({
     })
     /** Without an id, several deletions added up to the alarm. */
     .extend({ id: deletionAlarmSchema.shape.id.exactOptional() }),
-  /** The weightiest few in full, and of equal ones the newest. Restorers up to 0.3 do not send them. */
+  /** The few alarms with the highest weight, and of equal ones the newest. Restorers up to 0.3 do not send them. */
   alarms: z.array(deletionAlarmSchema).exactOptional(),
 });
 
@@ -105,14 +105,14 @@ const repositoryReadingSchema = z.object({
 export const clusterReportSchema = z.object({
   cluster: nameSchema,
   labels: z.record(z.string(), z.string()).exactOptional(),
-  /** Watcher that captures it; absent: none does. */
+  /** The watcher that captures the cluster, if there is one. */
   watcher: nameSchema.exactOptional(),
   watchedSince: isoTimeSchema.exactOptional(),
   capture: captureFactsSchema.exactOptional(),
   durable: durableStateSchema.exactOptional(),
   last: z.record(z.string(), finishedSchema),
   proven: provenSchema.exactOptional(),
-  /** Absent: the restorer is of 0.5 or older. */
+  /** Restorers up to 0.5 do not send the store. */
   store: storeLocationSchema.exactOptional(),
   /** A backup of this or another cluster has failed at that server, and none was stored there since. */
   storeOutage: z.object({ code: z.string(), at: isoTimeSchema }).exactOptional(),
@@ -132,9 +132,9 @@ export const clusterReportSchema = z.object({
   /** Mirrors that reported within the last days. */
   mirrors: z.array(mirrorReportSchema).exactOptional(),
   deletions: openAlarmsSchema.exactOptional(),
-  /** Absent: not read yet, or the restorer is of 0.3 or older. */
+  /** It is absent until the repository has been read. Restorers up to 0.3 never send it. */
   repository: repositoryReadingSchema.exactOptional(),
-  /** The channels of notifications that fail. Absent: unknown. */
+  /** The notification channels that are failing. The field is absent if that is unknown. */
   undelivered: deliverySchema.shape.failures.exactOptional(),
   schedules: schedulesSchema,
   failures: z.array(standingFailureSchema),
@@ -148,7 +148,7 @@ export const fleetAnswerSchema = z.object({
   clusters: z.array(clusterReportSchema),
   /** As in `etcdops.status`, but up to half a minute old. */
   services: z.record(z.string(), z.boolean()).exactOptional(),
-  /** Of a request with `confirm`: whether the stores have answered in time. */
+  /** For a request with `confirm`, it says whether the stores answered in time. */
   confirmed: z.boolean().exactOptional(),
   /** Name to ask for the next page with; absent on the last one. */
   next: nameSchema.exactOptional(),

@@ -14,7 +14,7 @@ import { nameSchema, revisionSchema } from './task-base.ts';
 export const getRequestSchema = z.strictObject({
   cluster: nameSchema,
   ...keysShape,
-  /** The first key after the ones to read, beside `key`. */
+  /** The exclusive end of the range that begins at `key`. */
   end: keyTextSchema.exactOptional(),
   /** `key` and all after it. */
   fromKey: z.boolean().exactOptional(),
@@ -31,7 +31,7 @@ export type GetRequest = z.infer<typeof getRequestSchema>;
 
 export const getAnswerSchema = z.object({
   read: z.literal('get'),
-  /** On the first page with keys. */
+  /** Only the first page with keys has this field. */
   moment: momentFactsSchema.exactOptional(),
   kvs: z.array(
     z.object({
@@ -46,7 +46,7 @@ export const getAnswerSchema = z.object({
       continues: continuesSchema,
     }),
   ),
-  /** With `countOnly`. */
+  /** It is set if the request has `countOnly`. */
   count: z.number().int().min(0).exactOptional(),
   ...pageShape,
 });

@@ -25,23 +25,23 @@ export const historyRequestSchema = z.strictObject({
   destination: nameSchema.exactOptional(),
   /** Also return the values. */
   values: z.boolean().exactOptional(),
-  /** False: without the managers and changed fields of objects, which is quicker. */
+  /** False leaves out the managers and changed fields of objects, which is quicker. */
   fields: z.boolean().exactOptional(),
 });
 export type HistoryRequest = z.infer<typeof historyRequestSchema>;
 
 export const historyAnswerSchema = z.object({
   read: z.literal('history'),
-  /** On the first page. */
+  /** Only the first page has this field. */
   timeline: timelineSchema.exactOptional(),
   /** The same fields as in `etcd-ops history -o json`. */
   history: z.array(
     z.object({
       revision: revisionSchema,
-      /** Only of a revision from before a restore. */
+      /** It is set only for a revision from before a restore. */
       timeline: timelineSchema.exactOptional(),
       time: isoTimeSchema.exactOptional(),
-      /** Instead of `time`: it was reached before then, possibly long before. */
+      /** It replaces `time` if only an upper bound is known. The revision may be much older. */
       before: isoTimeSchema.exactOptional(),
       key: keyTextSchema,
       change: z.enum(['put', 'delete']),

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { nameSchema } from './task-base.ts';
 
-/** What the pages of the console do with a running cluster; the HTTP API has the fields of each request and answer. */
+/** The calls that the console can make to a running cluster. The HTTP API defines the fields of each request and answer. */
 const LIVE_CALLS = [
   'state',
   'tree',

@@ -16,7 +16,7 @@ export const mirrorReportSchema = z.object({
   behindRevisions: revisionSchema.exactOptional(),
   /** Age of the target's state; 0 when nothing waits. */
   lagMs: z.number().min(0).exactOptional(),
-  /** By which the target stays behind on purpose. */
+  /** The configured delay by which the target stays behind the source. */
   delayMs: z.number().min(0).exactOptional(),
   /** The last scheduled comparison of both sides. */
   compared: z.object({ at: isoTimeSchema, differences: z.number().int().min(0) }).exactOptional(),

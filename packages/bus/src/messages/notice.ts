@@ -1,17 +1,17 @@
 import { z } from 'zod';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
-/** Problems with the same key are shown to people as one. */
+/** A group of alerts. Those with the same key are shown to people as one. */
 const problemGroupSchema = z.object({
   key: z.string(),
-  /** False: the problems have the same error or words, but may have separate causes. */
+  /** It is false if the problems only have the same error or text, and may have separate causes. */
   isOneCause: z.boolean(),
   /** The store that is the cause. */
   store: z.string().exactOptional(),
 });
 export type ProblemGroup = z.infer<typeof problemGroupSchema>;
 
-/** A problem that was sent, or is about to be. It is removed when its end has reached every channel. */
+/** An alert in the scheduler's notification log. It is removed once every channel has received its resolution. */
 export const noticeSchema = z.object({
   /** The cluster and the cause. */
   key: z.string(),
@@ -22,13 +22,13 @@ export const noticeSchema = z.object({
   message: z.string(),
   command: z.array(z.string()),
   manual: z.string(),
-  /** What it affected when it was sent, such as members. */
+  /** What the problem affected when the alert was sent, such as members. */
   extent: z.array(z.string()),
-  /** How bad it was among the problems of its cause. A problem with a higher number is sent again. */
+  /** The rank of the problem among those with the same cause. The alert is sent again if this number rises. */
   impact: z.number().exactOptional(),
   beganAt: isoTimeSchema,
   endedAt: isoTimeSchema.exactOptional(),
-  /** The channels that have its begin, or its end once it has ended. */
+  /** The channels that have received the firing alert, or after `endedAt` its resolution. */
   sentTo: z.array(z.string()),
   /** The process that is sending it. */
   claim: z.object({ by: z.string(), untilMs: z.number() }).exactOptional(),

@@ -9,17 +9,17 @@ const etcdFactsSchema = z.object({
     .array(
       z.object({
         name: z.string().max(200),
-        /** The first address for other members. */
+        /** The member's first peer URL. */
         peerUrl: z.string().max(2_048).exactOptional(),
-        /** The first address for clients. */
+        /** The member's first client URL. */
         clientUrl: z.string().max(2_048).exactOptional(),
-        /** Of a member that does not answer: its last answer to this watcher. */
+        /** For a member that does not answer, this is when it last answered this watcher. */
         answeredAt: isoTimeSchema.exactOptional(),
-        /** Absent: it does not answer. */
+        /** The version is absent if the member does not answer. */
         version: z.string().max(64).exactOptional(),
         /** As in `members -o json`. */
         state: z.string().max(64).exactOptional(),
-        /** Its data is not that of the majority. */
+        /** The member's data has diverged from the majority. */
         differs: z.literal(true).exactOptional(),
         /** It accepts connections, and answers no request. */
         hangs: z.literal(true).exactOptional(),
@@ -85,16 +85,16 @@ export const captureFactsSchema = z.object({
   headRevision: revisionSchema.exactOptional(),
   /** Time since the oldest uncaptured revision became known; 0 when all are captured. */
   lagMs: z.number().int().min(0).exactOptional(),
-  /** Number of lease TTLs being requested from etcd; absent: none. */
+  /** Number of lease TTLs being requested from etcd, if there are any. */
   ttlsAsked: z.number().int().min(0).exactOptional(),
-  /** Number of lease TTLs in the event stream that are not yet known to be in the repository; absent: none. */
+  /** Number of lease TTLs in the event stream that are not yet known to be in the repository, if there are any. */
   ttlsWaiting: z.number().int().min(0).exactOptional(),
   etcd: etcdFactsSchema.exactOptional(),
   /** Revisions of the last 24 hours, by hour; null for hours that this watcher did not see. The last one is the present hour. */
   written: z.array(z.number().int().min(0).nullable()).max(24).exactOptional(),
-  /** The end of the last long time without a change: until then, the cluster was at this revision. */
+  /** The end of the last long idle period, and the revision during that period. */
   idle: z.object({ revision: revisionSchema, until: isoTimeSchema }).exactOptional(),
-  /** When the first of the sessions failed that have failed in a row. */
+  /** When the current series of failed sessions began. */
   failingSince: isoTimeSchema.exactOptional(),
   /** When the folder of a local repository was found to have lost all its fulls. */
   repositoryGoneSince: isoTimeSchema.exactOptional(),

@@ -9,7 +9,7 @@ export const pinRequestSchema = z.strictObject({
   timeline: timelineSchema.exactOptional(),
   /** For later readers; required for a new pin. */
   reason: z.string().min(1).max(1_000).exactOptional(),
-  /** When the pin expires; absent: never. */
+  /** When the pin expires. By default it never does. */
   until: isoTimeSchema.exactOptional(),
   /** The end of the pin's id, chosen by a client that may repeat the request: an existing pin with it is returned. */
   tag: z

@@ -28,7 +28,7 @@ export const restoreChangesShape = {
 export const restoreChangesSchema = z.strictObject(restoreChangesShape);
 export type RestoreChanges = z.infer<typeof restoreChangesSchema>;
 
-/** The version of a restore task whose workers know each change. An older worker would skip the field, and restore something else. */
+/** The task version that introduced each of these options. An older worker would skip the field, and restore something else. */
 export const CHANGES_SINCE = {
   leases: 2,
   leaseUnknownTtlSeconds: 1,

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
-/** A restored database, or the one that a plan expects, beside the quota that etcd will apply to it. */
+/** The size of a restored or planned database, and the quota that etcd will apply to it. */
 export const databaseOutcomeSchema = z.object({
   bytes: z.number().int().min(0),
   quotaBytes: z.number().int().min(0).optional().describe('absent: turned off'),

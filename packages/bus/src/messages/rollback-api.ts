@@ -49,7 +49,7 @@ export type RollbackRequest = z.infer<typeof rollbackRequestSchema>;
 const { deletions: _deletions, returns, ...sharedShape } = undeleteReportShape;
 const { time, before, registryPrefixes, otherCluster, terminating, present, leftOut, claims, notFound } = sharedShape;
 
-/** What a plan of rollback says, and after writing its outcome. */
+/** The fields that describe the plan of a rollback, and its outcome once it is applied. */
 export const rollbackReportShape = {
   time,
   before,

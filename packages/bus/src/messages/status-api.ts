@@ -48,7 +48,7 @@ export const statusAnswerSchema = z.object({
   clusters: z.array(
     z.object({
       cluster: nameSchema,
-      /** Only while NATS does not show the services. If it has lost its data, the fleet is rebuilt from this store. */
+      /** It is set only while NATS shows no services. If NATS has lost its data, the fleet is rebuilt from this store. */
       store: z.record(z.string(), z.unknown()).exactOptional(),
       owner: ownerSchema.exactOptional(),
       /** Where the next delta begins. */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { failureSchema } from './failure.ts';
 import { isoTimeSchema, nameSchema } from './task-base.ts';
 
-/** One line of the audit trail: what a task changed, or that it was given up. */
+/** An entry of the task history: what a task changed, or that it was given up. */
 export const taskResultSchema = z.object({
   version: z.literal(1),
   taskId: nameSchema,

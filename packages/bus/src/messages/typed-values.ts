@@ -6,7 +6,7 @@ import { isoTimeSchema, revisionSchema, timelineSchema } from './task-base.ts';
 
 const textSchema = z.string().max(200);
 
-/** Reads a text with the parser of its flag, whose refusal becomes an issue of the field. Other values pass unchanged. */
+/** Parses a field of a request with the parser of its command-line flag, and reports errors as zod issues. Only strings are parsed. */
 function parseWith<Value>(parse: (text: string) => Value) {
   return <Given>(given: Given, { issues }: { issues: z.core.$ZodRawIssue[] }): Value | Exclude<Given, string> => {
     if (typeof given !== 'string') return given as Exclude<Given, string>;

@@ -79,10 +79,10 @@ export const deletionsShape = {
   since: isoTimeSchema.exactOptional().describe('Undoes all deletions from this time on, except routine ones.'),
 };
 
-/** In place of a plan's digest, this has only its endangered volumes kept, which is right whatever else has changed. */
+/** A special value for `write`. It only protects the endangered volumes, which is safe even if the plan has changed. */
 export const ONLY_VOLUMES = '0'.repeat(64);
 
-/** The fields with which a client has a plan written. */
+/** The fields with which a client confirms a plan, so that it is applied. */
 export const writeShape = {
   /** The `plan` of an earlier answer: writes it, if the cluster still gives the same plan. Without it, nothing is written. */
   write: digestSchema.unwrap().exactOptional(),

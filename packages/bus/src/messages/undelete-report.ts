@@ -19,7 +19,9 @@ const deletionShape = {
   keys: count.describe('number of selected keys that it removed'),
 };
 
-/** What a plan of undelete says, and after writing its outcome. Restorers of 0.2 send only some of these fields. */
+/**
+ * The fields that describe the plan of an undelete, and its outcome once it is applied. Restorers of 0.2 send only some of these fields.
+ */
 export const undeleteReportShape = {
   ...timeShape,
   deletions: z

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { continuesSchema, pageShape, valueSchema } from './read-api.ts';
 import { nameSchema } from './task-base.ts';
 
-/** What the pages of the console show of backups; the action `browse` has the schemas of each request and answer. */
+/** The views of backups that the console can request. The action `browse` has the schemas of each request and answer. */
 export const VIEWS = [
   'timeline',
   'activity',

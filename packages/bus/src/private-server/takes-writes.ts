@@ -20,7 +20,7 @@ export async function takesWrites(bus: Bus): Promise<boolean> {
 /**
  * Returns a function that tells whether the server has logged an error of its disk since the last call. After one failed write, nats-server
  * 2.15 drops every message to that stream until it is restarted, and tells only its log (`setWriteErr` in server/filestore.go,
- * `processJetStreamMsg` in server/stream.go). A probe does not show that, because the other streams may be sound.
+ * `processJetStreamMsg` in server/stream.go). A probe does not show that, because the other streams may still work.
  */
 export function followDiskErrors(logFile: string): () => Promise<boolean> {
   let readTo = Infinity;

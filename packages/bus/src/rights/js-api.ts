@@ -128,9 +128,10 @@ export function keepsOffSharedStreams(own: readonly TaskKind[]): string[] {
   ];
 }
 
-/** Permissions to follow the history with an ordered consumer. */
+/** Permissions to read the console's audit stream. */
 export const READS_AUDIT = [`${API}.STREAM.INFO.${AUDIT_STREAM}`, `${API}.STREAM.MSG.GET.${AUDIT_STREAM}`];
 
+/** Permissions to follow the task history. */
 export const READS_HISTORY = [
   `${API}.STREAM.INFO.${HISTORY_STREAM}`,
   `${API}.STREAM.MSG.GET.${HISTORY_STREAM}`,
@@ -140,7 +141,7 @@ export const READS_HISTORY = [
   `${API}.CONSUMER.DELETE.${HISTORY_STREAM}.*`,
 ];
 
-/** Permissions to share notifications (lines of the history, and dead letters) with other replicas. */
+/** Permissions to share notifications (entries of the task history, and dead letters) with other replicas. */
 export const NOTIFIES = [
   [HISTORY_STREAM, DONE_SUBJECTS],
   [DEAD_STREAM, DEAD_SUBJECTS],

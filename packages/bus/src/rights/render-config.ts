@@ -92,7 +92,7 @@ export interface ServerOptions {
   /** Unique within a NATS cluster. */
   name: string;
   listen: string;
-  /** Address for /healthz and /varz; absent: no monitoring endpoint. */
+  /** The address for /healthz and /varz. Without it, the server has no monitoring endpoint. */
   monitorListen?: string;
   storeDir: string;
   /** What all streams together may reserve. Default: three quarters of the free disk. */
@@ -101,12 +101,14 @@ export interface ServerOptions {
   accountsFile: string;
   /** Clients must then use TLS; with `verifyClients` they also need a certificate of the CA. */
   tls?: TlsFiles & { verifyClients?: boolean };
-  /** The other nodes; absent: a standalone server. */
+  /** The other nodes. Without them, the server is standalone. */
   cluster?: {
     listen: string;
     routes: readonly string[];
     tls?: TlsFiles;
-    /** Of the user `ROUTES_OWNER`. A node sees all accounts, so without this or TLS anyone who reaches the port has all rights. */
+    /**
+     * The password of the user `ROUTES_OWNER`. A node sees all accounts, so without this or TLS anyone who reaches the port has all rights.
+     */
     password?: string | undefined;
     /** Route pooling is on by default, and turning it off needs nats-server 2.10. */
     hasPool?: boolean;
@@ -116,7 +118,7 @@ export interface ServerOptions {
 /** The user as which nodes connect to each other. */
 export const ROUTES_OWNER = 'routes';
 
-/** A comment, because nats-server 2.9 would not start with this setting. */
+/** The setting that turns route pooling off. It is commented out, because nats-server 2.9 would not start with it. */
 export const WITHOUT_ROUTE_POOL = '# pool_size: -1';
 
 /** Renders the configuration of one node. By default it uses only settings that nats-server 2.9 knows, because an unknown one prevents the start. */

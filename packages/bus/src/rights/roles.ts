@@ -31,9 +31,9 @@ import {
 } from './js-api.ts';
 
 /**
- * OPS holds user requests, the queue of restores and their records; CORE holds everything else. Permissions within one account can be
- * bypassed through the server itself, because it delivers the result of a consumer or a direct get to any subject of the account
- * (docs/internals/MESSAGES.md).
+ * The two NATS accounts. OPS holds user requests, the queue of restores and their records; CORE holds everything else. Permissions within
+ * one account can be bypassed through the server itself, because it delivers the result of a consumer or a direct get to any subject of the
+ * account (docs/internals/MESSAGES.md).
  */
 export const ACCOUNTS = ['CORE', 'OPS'] as const;
 export type Account = (typeof ACCOUNTS)[number];

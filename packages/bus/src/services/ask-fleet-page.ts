@@ -3,7 +3,10 @@ import type { Bus } from '../connection.ts';
 import { fleetAnswerSchema, type FleetAnswer, type FleetRequest } from '../messages/fleet-api.ts';
 import { callApi } from './call-api.ts';
 
-/** Asks for one page of `etcdops.fleet`. Only the first page confirms the readings, because the others come from the same listing. */
+/**
+ * Requests one page of cluster reports from `etcdops.fleet`. Only the first request carries `confirm`, which checks the stores, because
+ * later pages come from the same listing.
+ */
 export async function askFleetPage(
   bus: Bus,
   { after, confirm }: { after: string | undefined; confirm: FleetRequest['confirm'] },

@@ -12,9 +12,9 @@ import { jobAnswerSchema, type JobAnswer } from '../messages/job-api.ts';
 import { callApi } from './call-api.ts';
 
 const PAUSE_MS = 500;
-/** Services that stay away for longer are not about to return. */
+/** How long polls are retried while the services do not answer. */
 const SILENT_MS_MAX = 120_000;
-/** A command does not wait out an outage of the store, although the job does. */
+/** How long a command waits for a job whose store is unreachable. The job itself stays queued. */
 export const OUTAGE_MS_MAX = 120_000;
 
 export interface AwaitJobOptions {
@@ -23,14 +23,15 @@ export interface AwaitJobOptions {
 }
 
 /**
- * Waits until the services have finished a request, also while NATS is away for a moment.
- * @returns its summary.
+ * Polls a job until it has finished, also through a short outage of NATS.
+ * @returns the summary of the job.
  * @throws EtcdOpsError the failure of the work, BUS_*, CANCELLED.
  */
 export async function awaitJob(bus: Bus, id: string, options: AwaitJobOptions): Promise<Record<string, unknown>> {
   return await followJob(() => callApi(bus, 'job', { id }, { answer: jobAnswerSchema }), options);
 }
 
+/** Implements `awaitJob` with any function that reads the job's state. */
 export async function followJob(
   ask: () => Promise<JobAnswer>,
   options: AwaitJobOptions,

@@ -20,7 +20,8 @@ interface CallOptions<Answer> {
 }
 
 /**
- * Sends a request to `etcdops.<endpoint>`. A question about the state outlasts an election among the nodes of NATS, unless it has a timeout.
+ * Sends a request to `etcdops.<endpoint>`. `status`, `fleet` and `job` are retried during a leader election of NATS, unless the caller sets
+ * a timeout.
  * @throws EtcdOpsError with the code of the remote error; BUS_UNREACHABLE when the endpoint is not served or does not answer in time.
  */
 export async function callApi<Answer>(

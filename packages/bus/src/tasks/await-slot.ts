@@ -25,7 +25,7 @@ export interface WaitOptions {
 const POLL_MS = 1_000;
 /** The record of a waiting task is renewed this often, so an older one is that of a worker that has died. */
 export const WAIT_RECORD_MS = 30_000;
-/** A request must not take effect long after it has been forgotten. */
+/** How long a user's request may wait for its store. It must not take effect long after the user has given up. */
 const REQUEST_OUTAGE_MS_MAX = 3_600_000;
 /** A task is offered to other instances less often each time, and a worker offers at most ten tasks a second. */
 const OFFER_MS = { perDelivery: 1_000, max: 30_000, perWaiting: 100 };

@@ -14,12 +14,12 @@ export const CANCELLED_JOB: Failure = {
   facts: { by: 'request' },
 };
 
-/** Whether a line of the history is that of a cancelled job, which is no fault. */
+/** Whether an entry of the task history is that of a cancelled job, which is no fault. */
 export function isCancelledJob({ failure }: Pick<TaskResult, 'failure'>): boolean {
   return failure?.code === CANCELLED_JOB.code && failure.facts?.['by'] === 'request';
 }
 
-/** Notices the cancellation of a job. It polls the state, which the rights of every version let a worker read. */
+/** Aborts its signal when a user cancels the job. It polls the state bucket, which workers may read under the rights of every version. */
 export class CancelWatch implements Disposable {
   readonly #bus: Bus;
   readonly #task: Task;

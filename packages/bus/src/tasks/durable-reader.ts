@@ -6,25 +6,25 @@ import { TaskDelivery } from './task-delivery.ts';
 
 export interface ReaderOptions {
   stream: string;
-  /** Subject filter for the lines of `stream`. */
+  /** Subject filter for the messages of `stream`. */
   filter: string;
   durable: string;
-  /** Lines that are not settled within this time are redelivered. */
+  /** Messages that are not acknowledged within this time are redelivered. */
   ackWaitMs: number;
 }
 
-/** Lines from a consumer shared by several processes: each line goes to one of them, and is redelivered until it is settled. */
+/** Messages from a durable consumer that several processes share. Each goes to one process, and is redelivered until it is acknowledged. */
 export interface Batch {
   lines: { subject: string; sequence: number; text: string }[];
-  /** Acknowledges all lines. If an acknowledgement is lost, the line is redelivered. */
+  /** Acknowledges all messages. If an acknowledgement is lost, the message is redelivered. */
   settle(): Promise<void>;
-  /** Returns all lines for immediate redelivery. */
+  /** Hands all messages back for immediate redelivery. */
   giveBack(): void;
-  /** Returns some of the lines as a batch of their own. */
+  /** Returns some of the messages as a batch of their own. */
   filter(isWanted: (sequence: number) => boolean): Batch;
 }
 
-/** Creates the consumer if it is missing. A new consumer starts with new lines only. */
+/** Creates the durable consumer if it is missing. A new consumer receives only new messages. */
 export async function ensureReader(bus: Bus, options: ReaderOptions): Promise<void> {
   const { stream, filter, durable, ackWaitMs } = options;
   const jsm = await bus.jsm();
@@ -46,7 +46,7 @@ export async function ensureReader(bus: Bus, options: ReaderOptions): Promise<vo
 }
 
 /**
- * Returns the next lines as soon as there is at least one, or none after `waitMs`.
+ * Returns the next messages as soon as there is at least one, or none after `waitMs`.
  * @throws EtcdOpsError BUS_FAILED when the consumer is gone or the connection broke. Never CANCELLED: after an abort the batch is empty.
  */
 export async function readBatch(

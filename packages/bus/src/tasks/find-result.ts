@@ -11,7 +11,7 @@ const BATCH = 100;
 const LINES_MAX = 10_000;
 const CONSUMER_IDLE_MS = 10_000;
 
-/** Returns the history's line with the result of a task; undefined when there is none. */
+/** Finds the result of a task in the task history. Returns undefined if there is none. */
 export async function findResult(
   bus: Bus,
   task: { kind: TaskKind; cluster: string; id: string; since: string; signal?: AbortSignal },

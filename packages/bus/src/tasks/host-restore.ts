@@ -14,7 +14,7 @@ export interface HostRestore {
 const POLLS_MAX = 6;
 const POLL_PAUSE_MS = 500;
 
-/** Returns the pools without a restorer. One is invisible between two tasks, and between two requests for one, so it is looked for again. */
+/** Returns the pools that no restorer serves. It checks repeatedly, because a restorer is invisible between two pull requests. */
 export async function poolsWithoutRestorer(bus: Bus, pools: readonly string[]): Promise<string[]> {
   let missing = [...pools];
   for (let poll = 1; missing.length > 0 && poll <= POLLS_MAX; poll++) {

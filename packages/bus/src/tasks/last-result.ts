@@ -3,7 +3,7 @@ import type { Bus } from '../connection.ts';
 import { taskResultSchema, type TaskResult } from '../messages/task-result.ts';
 import { HISTORY_STREAM } from '../names.ts';
 
-/** Returns the newest line of the history with a subject of `doneSubject`; undefined when there is none. */
+/** Returns the newest entry of the task history with a subject of `doneSubject`; undefined when there is none. */
 export async function lastResult(bus: Bus, subject: string): Promise<TaskResult | undefined> {
   try {
     const message = await (await bus.jsm()).streams.getMessage(HISTORY_STREAM, { last_by_subj: subject });

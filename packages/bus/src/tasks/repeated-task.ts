@@ -1,6 +1,6 @@
 const PREFIX = 'again-';
 
-/** Marks the id of a task that follows one which was given up. A result does not repeat its task, so only the id can show that. */
+/** Returns the id for the scheduler's retry of a failed task. The id carries this mark, because a result does not include its task. */
 export function repeatedTaskId(id: string): string {
   return `${PREFIX}${id}`;
 }

@@ -17,7 +17,7 @@ export interface TaskContext {
 export interface TaskOutcome {
   /** Facts for the history: keys, revisions, bytes. Must be valid JSON. */
   summary?: Record<string, unknown>;
-  /** False when there was nothing to do: such a task adds no line to the history. */
+  /** False when there was nothing to do: such a task adds no entry to the task history. */
   changed?: boolean;
   /** For work that was found done: the records get its own time, so that it does not look newer than it is. */
   doneAtMs?: number;

@@ -1,15 +1,15 @@
 import type { Task, TaskOf } from '../messages/task.ts';
 import type { Obstacle, SlotDemand, TaskSize } from './task-slots.ts';
 
-/** What a service knows about the resources of its tasks. */
+/** The hooks through which a service tells `TaskSlots` what its tasks need: a store, memory and disk space. */
 export interface TaskNeeds<K extends Task['kind']> {
-  /** Tasks with the same name share the slots of one store; default: each cluster has its own. */
+  /** Returns the name of the task's store. Tasks of one store share its slots. By default each cluster counts as a store. */
   storeOf?: (task: TaskOf<K>) => string | undefined;
-  /** Asked often while a task waits, so it MUST NOT ask a server. */
+  /** Returns what keeps the task from running. It is called often while a task waits, so it MUST NOT ask a server. */
   obstacleOf?: (task: TaskOf<K>) => Obstacle | undefined;
   /** Whether the error was caused by an outage of the task's store. Such an attempt does not count. */
   confirmOutage?: (task: TaskOf<K>, error: unknown) => Promise<boolean>;
-  /** MUST end within seconds. */
+  /** Estimates the size of the task. It MUST end within seconds. */
   measure?: (task: TaskOf<K>) => Promise<TaskSize>;
 }
 
@@ -18,6 +18,7 @@ export function isRequested(task: Task): boolean {
   return task.kind === 'restore' || task.cause === 'request' || task.cause === 'flush';
 }
 
+/** Describes a task for `TaskSlots`, which decides when it may run. */
 export function demandOf<K extends Task['kind']>(task: TaskOf<K>, needs: TaskNeeds<K>): SlotDemand {
   return {
     cluster: task.cluster,

@@ -62,7 +62,7 @@ export class TaskRecords {
   /** Returns when this task first failed, or the first of those that were given up right before it. */
   async readFailingSince(task: TaskAddress): Promise<string | undefined> {
     const attempt = await this.attemptsAt(task);
-    // Each restore stands for itself.
+    // Restores are independent of each other, so an earlier failure does not count.
     if (attempt?.failingSince !== undefined || task.kind === 'restore') {
       return attempt?.failingSince;
     }
@@ -154,13 +154,16 @@ export class TaskRecords {
   }
 }
 
-/** Without a failed attempt, the failure is that of an outage that the task waited for, and ends with it. */
+/** Removes the waiting state from a record. If no attempt has failed, the failure was that of the awaited outage, and is removed too. */
 export function withoutWaiting(record: AttemptState | undefined): AttemptState {
   const { attempts: count = 0, released = 0, failure } = record ?? {};
   return { attempts: count, released, ...(count > 0 && failure !== undefined ? { failure } : {}) };
 }
 
-/** The queue may redeliver finished tasks: after a server crash, even acknowledged ones. */
+/**
+ * Returns whether the record of the last finished task covers this one. The queue may redeliver finished tasks: after a server crash, even
+ * acknowledged ones.
+ */
 export function isAlreadyDone(task: Task, last: LastDone | undefined): boolean {
   if (last === undefined) return false;
   if (last.ok && last.taskId === task.id) return true;

@@ -328,7 +328,7 @@ export class TaskRunner<K extends Task['kind']> {
     return isRepeatedTask(task.id) && usual < Infinity ? 1 : usual;
   }
 
-  /** Adds a line to the history, and returns its time. */
+  /** Adds an entry to the task history, and returns its time. */
   async #recordFailure(task: TaskOf<K>, attempts: number, failure: Failure): Promise<string> {
     const at = new Date(this.#options.now()).toISOString();
     await this.#records.recordResult(

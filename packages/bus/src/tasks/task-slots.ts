@@ -301,7 +301,7 @@ export class TaskSlots {
     return untilMs !== undefined && untilMs > this.#clock.now();
   }
 
-  /** A request is not held to the past of its cluster, but to its present. */
+  /** Returns whether the task counts as slow. For a user's request only the current measurement counts, and not earlier slow tasks. */
   #isDemoted(entry: Entry): boolean {
     return entry.isSilent === true || (!entry.isRequested && this.#isSlow(entry));
   }

@@ -12,8 +12,8 @@ const POLLS = 3;
 const POLL_PAUSE_MS = 200;
 
 /**
- * `forgotten`: the consumer will not deliver the tasks, but a new one would. `unreadable`: the queue counts tasks that it cannot read
- * itself, or would store the next ones in that state.
+ * Why queued tasks are never delivered. `forgotten`: the consumer will not deliver the tasks, but a new one would. `unreadable`: the queue
+ * counts tasks that it cannot read itself, or would store the next ones in that state.
  */
 export type Unreachable = 'forgotten' | 'unreadable';
 

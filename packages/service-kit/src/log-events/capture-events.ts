@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** Watchers. */
+/** The log events of watchers, by name. */
 export const CAPTURE_EVENTS = {
   'other-members-used': [
     'info',

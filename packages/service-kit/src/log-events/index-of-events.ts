@@ -7,7 +7,7 @@ import { PROCESS_EVENTS } from './process-events.ts';
 import { STORE_EVENTS } from './store-events.ts';
 import { TASK_EVENTS } from './task-events.ts';
 
-/** All that services log, by who does; docs/LOGS.md is made of it. */
+/** All log events, grouped by service. docs/LOGS.md is generated from this table. */
 export const LOG_EVENTS: Readonly<Record<string, LogEvents>> = {
   'Every process': PROCESS_EVENTS,
   'Tasks, schedules and notifications': TASK_EVENTS,
@@ -22,7 +22,7 @@ const NAMES = new Map(
   Object.values(LOG_EVENTS).flatMap((events) => Object.entries(events).map(([name, [, sentence]]) => [sentence, name])),
 );
 
-/** The name of what a sentence tells. */
+/** Returns the stable event name of a log message. */
 export function eventOf(sentence: unknown): string | undefined {
   return typeof sentence === 'string' ? NAMES.get(sentence) : undefined;
 }

@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** Garbage collectors, maintainers and restorers. */
+/** The log events of garbage collectors, maintainers and restorers, by name. */
 export const MAINTENANCE_EVENTS = {
   removed: ['info', 'Removed by retention'],
   removable: ['info', 'Would be removed by retention'],

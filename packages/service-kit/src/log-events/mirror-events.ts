@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** `etcd-ops mirror`. */
+/** The log events of `etcd-ops mirror`, by name. */
 export const MIRROR_EVENTS = {
   mirroring: ['info', 'Mirroring'],
   'mirror-compared': ['info', 'The mirror compares its target with a state of the source'],

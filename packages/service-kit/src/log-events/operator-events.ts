@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** `etcd-ops service operator`. */
+/** The log events of the Kubernetes operator, by name. */
 export const OPERATOR_EVENTS = {
   'operator-leads': ['info', 'This replica of the operator leads'],
   'operator-task-advanced': ['info', 'A task of the operator has advanced'],

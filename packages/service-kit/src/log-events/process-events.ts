@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** Processes, their clusters and their surroundings. */
+/** The log events that any service process may write, by name. */
 export const PROCESS_EVENTS = {
   'console-action-not-stored': [
     'error',

@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** Uploaders. */
+/** The log events of uploaders, by name. */
 export const STORE_EVENTS = {
   'last-state-pinned': [
     'warn',

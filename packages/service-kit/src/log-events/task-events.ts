@@ -1,6 +1,6 @@
 import { type LogEvents } from './log-event.ts';
 
-/** Schedules, tasks and notifications. */
+/** The log events of schedules, tasks and notifications, by name. */
 export const TASK_EVENTS = {
   'task-dispatched': ['info', 'Task dispatched'],
   'task-waiting': ['info', 'Task waiting', 'It has no slot, and uses up no attempt. `reason` says what it waits for.'],

@@ -13,11 +13,14 @@ export interface Secret {
   values: SecretValues;
 }
 
-/** @throws KubernetesError; 404 is undefined. */
+/**
+ * Reads a Secret from the API server. Returns undefined if it does not exist.
+ * @throws KubernetesError
+ */
 export type ReadSecret = (reference: SecretReference) => Promise<Secret | undefined>;
 
 export interface SecretFilesOptions {
-  /** Absent: references to Secrets are refused. */
+  /** The directory for the files. Without it, references to Secrets are refused. */
   directory: string | undefined;
   logger: Logger;
   refreshMs?: number | undefined;
@@ -28,15 +31,15 @@ export interface SecretFilesOptions {
 interface ResolveOptions {
   /** Reads the Secret now. */
   isFresh?: boolean;
-  /** For a Secret that no spec refers to. */
+  /** Keeps the files although no spec refers to the Secret. */
   isTransient?: boolean;
-  /** For the folder of a store. */
+  /** The provider of the store, if the Secret holds a store's credentials. */
   provider?: string;
 }
 
 interface Kept {
   reference: SecretReference;
-  /** Of the files; undefined while there are none. */
+  /** The resourceVersion and the folder of the files, once they are written. */
   written?: { version: string; folder: string } | undefined;
   /** No spec refers to it: it is kept for as long as it exists. */
   isTransient: boolean;

@@ -5,7 +5,7 @@ export interface SecretReference {
   namespace: string;
   name: string;
   key?: string | undefined;
-  /** Of the store. It decides which values are taken. */
+  /** The provider of the store, which decides which values are taken from the Secret. */
   provider?: string | undefined;
 }
 

@@ -14,7 +14,7 @@ const GOOGLE_KEY = 'serviceaccount.json';
 const GOOGLE_FIELDS = ['type', 'project_id', 'private_key_id', 'private_key', 'client_email', 'universe_domain'];
 
 /**
- * What a store may take from a Secret. These are lists of what is allowed, because a folder of credentials can also name files of the pod
+ * The keys that each provider may take from a Secret. They are allow-lists, because a folder of credentials can also name files of the pod
  * (`tokenPath`), and Google's configuration of an external account even a command.
  */
 const STORE_KEYS: Readonly<Record<string, StoreKeys>> = {
