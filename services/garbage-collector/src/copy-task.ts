@@ -15,7 +15,7 @@ export interface CopyTaskOptions {
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
-/** Maximum number of keys in a line of the history. */
+/** Maximum number of keys in an entry of the task history. */
 const KEYS_MAX = 8;
 
 /**

@@ -177,7 +177,7 @@ function specOf({ clusters }: ServiceContext, cluster: string): ClusterSpec {
   return spec;
 }
 
-/** The list of kept objects belongs in a preview, not in each line of the history. */
+/** The list of kept objects belongs in a preview, not in each entry of the task history. */
 function summaryOf(report: CollectReport): Record<string, unknown> {
   const { kept, changed: _, ...rest } = report;
   return { ...rest, kept: { count: kept.count, byKind: kept.byKind, byReason: kept.byReason } };

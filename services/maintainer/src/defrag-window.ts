@@ -8,8 +8,8 @@ const PAUSE_MS_MAX = 600_000;
 const RESTART_MS_MAX = 600_000;
 
 /**
- * Returns the time after which no member is begun; undefined without a window, or for a request, which has no scheduled time. A task
- * without a window may wait behind those of other clusters for any time, but does not outlast an outage of the maintainer.
+ * Returns the end of the maintenance window, after which no further member is defragmented. A user's request has no such deadline. A
+ * scheduled task without a window may wait in the queue for any time, but expires if the maintainer started long after its tick.
  */
 export function windowEndOf(
   { tick }: { tick?: string },

@@ -26,8 +26,9 @@ const SCAN_EVERY_MS = 3_600_000;
 const MEMBERS_MIN = 3;
 
 /**
- * HashKV over all rows blocks the member that computes it. So it is used only on followers of a healthy cluster of three or more, once an
- * hour, and only where no compaction gives the hash for free.
+ * Decides which members to ask for a *witness*: a HashKV result with which backups are later compared. HashKV over all rows blocks the
+ * member that computes it. So it is used only on followers of a healthy cluster of three or more, once an hour, and only where no
+ * compaction gives the hash for free.
  */
 export function planWitness(input: WitnessPlanInput): WitnessPlan {
   const { members, compactRevision, lastCompactRevision, lastScanMs, nowMs, mode } = input;

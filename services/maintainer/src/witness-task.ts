@@ -55,7 +55,10 @@ export function createWitnessMetrics(metrics: Metrics) {
 /** A compaction continues after its revision is set; a member that is asked too early reads all its rows. */
 const COMPACTION_MS = 60_000;
 
-/** Stores the hashes that members give for their rows, where that is free or the cluster allows the cost. */
+/**
+ * Stores *witnesses*: the HashKV results of members, with which backups are later compared. It asks for a hash only if that is free, or if
+ * the spec allows the cost.
+ */
 export async function runWitnessTask(options: WitnessTaskOptions): Promise<TaskOutcome> {
   const { spec, store, etcd, logger, clock, signal } = options;
   const cluster = spec.name;

@@ -2,7 +2,7 @@ import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { copyWhole, type CopyWholeOptions } from './copy-whole.ts';
 import type { LiveSource } from './live-source.ts';
 
-/** A copy that takes longer than the source keeps old revisions is begun again: what the target has by then is only compared. */
+/** Maximum attempts of a copy whose revision the source compacts meanwhile. A retry only compares the keys that were already copied. */
 const COPIES_MAX = 5;
 
 /** Brings the target to the newest state of the running source. */

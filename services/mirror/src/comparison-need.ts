@@ -3,10 +3,10 @@ import type { MirrorLeases } from './mirror-leases.ts';
 import type { RangeGuard } from './range-guard.ts';
 import { OrdersChanged } from './state-copier.ts';
 
-/** Backups usually have a revision some seconds after the event stream. */
+/** How long a promotion waits for the comparison. Backups usually have a revision some seconds after the event stream. */
 const PROMOTION_WAIT_MS = 2 * 60_000;
 
-/** Knows whether the whole range has to be compared with the source: other clients, lost leases and orders can change it. */
+/** Tracks whether the mirror must compare its whole range with the source, as after foreign writes, lost leases or an operator's order. */
 export class ComparisonNeed {
   readonly #guard: RangeGuard;
   readonly #leases: MirrorLeases;
@@ -29,7 +29,10 @@ export class ComparisonNeed {
     return nowMs - this.#awaitedMs >= PROMOTION_WAIT_MS;
   }
 
-  /** Notes what happened while no mirror ran. `head`: the target's revision when the checkpoint was read. */
+  /**
+   * Checks for foreign writes and expired leases from the time when no mirror ran.
+   * @param head The target's revision when the checkpoint was read.
+   */
   async begin(head: number, options: { replace: boolean }): Promise<void> {
     try {
       if ((await this.#guard.begin(head, options)) === 'changed') this.isDue = true;
@@ -47,7 +50,7 @@ export class ComparisonNeed {
     this.isDue = true;
   }
 
-  /** Notes that another client wrote to the range. MUST be called while no transaction is in flight. */
+  /** Checks whether another client wrote to the range. MUST be called while no transaction is in flight. */
   async judge(upTo?: number, { isPatient = false } = {}): Promise<void> {
     const { isDue } = this;
     const found =

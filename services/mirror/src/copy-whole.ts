@@ -22,8 +22,8 @@ export interface CopyWholeOptions {
 }
 
 /**
- * Makes the target equal to a state of the source, whatever it holds, and says so.
- * @param lacking why the changes up to a later state of the same history are not replayed.
+ * Resyncs the target to a state of the source with `StateCopier`, and updates the log and the metrics.
+ * @param lacking The reason to log if the copy is needed only because the changes up to this state cannot be replayed.
  */
 export async function copyWhole(state: SourceState, options: CopyWholeOptions, lacking: string): Promise<void> {
   const { target, copier, need, logger, metrics, base } = options;

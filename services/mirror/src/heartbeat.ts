@@ -8,7 +8,7 @@ const TTL_SECONDS = 10;
 const BEAT_MS = 2_000;
 /** A mirror that follows a feed makes progress every second, also while its source is quiet. */
 const STALL_MS = 15_000;
-/** The same after a failure. */
+/** The shorter stall timeout that applies after a failure. */
 const FAILING_MS = 4_000;
 const FAILURE_LENGTH_MAX = 500;
 const REVOKE_MS_MAX = 2_000;
@@ -25,7 +25,7 @@ export interface HeartbeatOptions {
   clock: Clock;
 }
 
-/** Keeps the sign of life of this process at the target, and marks it while the mirror makes no progress. */
+/** Keeps a leased key at the target that shows that this mirror is running, and marks it while the mirror makes no progress. */
 export class Heartbeat implements AsyncDisposable {
   readonly #options: HeartbeatOptions;
   readonly #key: Buffer;

@@ -10,7 +10,7 @@ export interface MirrorLag {
 /** `caughtUp` and `behind` are called about once a second. This long after the last call, more changes may wait. */
 const FRESH_MS = 5_000;
 
-/** Knows how far the target is behind the source. */
+/** Measures the replication lag of a mirror, in time and in revisions. */
 export class LagMeter {
   readonly #clock: Pick<Clock, 'now'>;
   #reachedMs: number | undefined;

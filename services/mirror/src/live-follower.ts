@@ -27,7 +27,7 @@ export interface LiveFollowerOptions {
   feed: ChangeFeed;
   writer: RevisionWriter;
   from: FeedOptions['from'];
-  /** Ends there: a revision, or `latest` for the end of the feed. */
+  /** The revision at which to stop, or `latest` for the end of the feed. */
   until?: number | 'latest' | undefined;
   onTtl: (lease: bigint, ttlSeconds: number) => void;
   /** Called before each transaction; true ends it as `changed`. */

@@ -47,7 +47,7 @@ export class MirrorLeases {
   readonly #granting = new Map<bigint, Promise<bigint>>();
   /** TTLs of IDs that the source granted again: clients may choose an ID, and use it again after its lease has ended. */
   readonly #regranted = new Map<bigint, number>();
-  /** Leases whose keys partly have the one before. */
+  /** The leases that are being replaced: some of their keys still have the previous lease. */
   readonly #moving = new Set<MirroredLease>();
   /** Leases of the source whose counterparts ran out, and still have a record. */
   readonly #expired = new Set<bigint>();

@@ -21,7 +21,8 @@ export interface MirrorOptions {
   /** The running source, where neither backups nor the event stream are read. */
   live?: LiveSource | undefined;
   /**
-   * Returns the NATS that has the event stream of the source; undefined while there is none. Absent: all changes come from the repository.
+   * Returns the NATS that has the event stream of the source; undefined while there is none. Without this function, all changes come from
+   * the repository.
    */
   events?: (() => Promise<Bus | undefined>) | undefined;
   leases: 'keep' | 'none';

@@ -201,7 +201,7 @@ export class Mirror implements Disposable {
       if (end === 'changed') return 'again';
     }
     const hasMoved = await this.#states.catchUp();
-    // Without a delay, backups that have nothing newer do not show that the source has not.
+    // Without a delay, the lack of a newer backup does not prove that the source is unchanged.
     if (hasMoved || delayMs > 0) heartbeat?.progress();
     if (hasMoved) return 'again';
     if (origin !== undefined) await clock.sleep(RETRY_MS, signal);

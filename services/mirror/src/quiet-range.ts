@@ -2,12 +2,12 @@ import type { SourceRevision } from './source-revision.ts';
 
 /** Interval of the requests for progress. */
 export const PROGRESS_MS = 1_000;
-/** Answers without an event between them after which the first one is trusted enough to move the checkpoint. */
+/** How many progress notifications must arrive without an event before the first of them may move the checkpoint. */
 const CONFIRMING_ANSWERS = 5;
 
 /**
- * Tells from etcd's answers about progress up to which revision a watched range has not changed. Before etcd 3.4.25 and 3.5.8 an answer can
- * overtake events, so one alone proves nothing.
+ * Derives from watch progress notifications the revision up to which a range is unchanged, so that an idle mirror can advance its
+ * checkpoint. Before etcd 3.4.25 and 3.5.8 a notification can overtake events, so a single one proves nothing.
  */
 export class QuietRange {
   /** Holds the answers that have arrived since the last event. */

@@ -9,7 +9,7 @@ import { OrdersChanged } from './state-copier.ts';
 
 /** How long to wait for etcd to report earlier writes of other clients. */
 const FOREIGN_WAIT_MS = 3_000;
-/** The same at the start and before a copy: the watch may have to be opened again, or the names of all keys be read. */
+/** The longer wait at the start and before a copy: the watch may have to be opened again, or the names of all keys be read. */
 const PAST_WAIT_MS = 60_000;
 
 export interface RangeGuardOptions {

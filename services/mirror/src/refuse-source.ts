@@ -24,8 +24,8 @@ export interface CopiedOnto {
 }
 
 /**
- * Refuses to copy a state of a cluster onto that cluster, when the source itself cannot be asked: keys that it wrote since would be deleted,
- * or copies copied again.
+ * Refuses a target that may be the source cluster itself, for a mirror that cannot ask the running source. The copy would delete the keys
+ * written since the backup, or copy its own copies.
  * @throws EtcdOpsError MIRROR_ONTO_SOURCE
  */
 export async function refuseSource(state: SourceState, opened: ReadableState, onto: CopiedOnto): Promise<void> {

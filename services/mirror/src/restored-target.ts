@@ -14,8 +14,8 @@ const ID_DIGITS = 16;
 const DELETIONS_MAX = 100;
 
 /**
- * Returns the keys with which a mirror follows on from a restored state: its checkpoint there, and a record of each lease, which keeps its ID.
- * They are the same for every member, wherever it is restored.
+ * Returns the keys that a restore adds so that a mirror can continue from the restored state: a checkpoint, and a record for each lease,
+ * which keeps its ID. The keys are the same for every member.
  */
 export function keysForMirror(
   { name, cluster, plan }: { name: string; cluster: string; plan: RestorePlan },
@@ -41,8 +41,8 @@ export function keysForMirror(
 }
 
 /**
- * Reads checkpoint and orders, and returns the target's revision. A restored target first loses the records of mirrors that it has from the
- * source, which was itself a target once.
+ * Loads the checkpoint and orders, and returns the target's revision. In a restored target, it first deletes the mirror records that came
+ * with the backup, which exist if the source was once a target itself.
  */
 export async function loadTarget(target: MirrorTarget, keys: EtcdKeys): Promise<number> {
   const head = await target.load();

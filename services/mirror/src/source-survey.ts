@@ -12,7 +12,7 @@ const HEAD_BYTES = 16;
 /** A source without a Kubernetes object among so many keys is not read to its end before the copy. */
 const OTHER_KEYS_MAX = 1_000;
 
-/** Tells the operator when the prefixes of a mirror will not do what was meant. */
+/** Warns if a mirror's prefix matches no key, or if `--to-prefix` would make values that Kubernetes encrypted unreadable. */
 export class SourceSurvey {
   readonly #mapping: KeyMapping;
   readonly #logger: Logger;
@@ -43,7 +43,7 @@ export class SourceSurvey {
     this.#logger.warn({ prefix: keyText(prefix) }, 'The source has no key with the prefix of the mirror');
   }
 
-  /** Looks at a value that is about to be written under a key of the target: encryption can be turned on later. */
+  /** Checks one value before it is written to the target, because encryption may be turned on after the first copy. */
   see(key: Buffer | undefined, value: Uint8Array | undefined): void {
     if (!this.#searchesForBound || key === undefined || value?.[0] !== 0x6b) return;
     const provider = BOUND_TO_KEY.exec(head(value))?.[1];

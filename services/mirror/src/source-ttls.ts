@@ -2,7 +2,7 @@ import type { Clock, LeaseRecord } from '@etcd-ops/core';
 import type { ReadableState } from '@etcd-ops/etcd-client/mirror-records';
 import type { Logger } from '@etcd-ops/service-kit';
 
-/** Time for a watcher's question about the TTL of a new lease. All changes wait for it; a later answer moves the keys to another lease. */
+/** How long changes wait for the watcher to publish the TTL of a new lease. If the TTL comes later, the keys move to another lease. */
 const TTL_WAIT_MS = 500;
 const TTL_POLL_MS = 5;
 /** Number of known TTLs, more than the deltas of one replay have; the oldest are dropped. About 100 MB. */
@@ -25,7 +25,7 @@ export function noteTtls(ttls: Map<bigint, number>, records: readonly LeaseRecor
   }
 }
 
-/** TTLs of the source's leases. */
+/** Caches the TTLs of the source's leases, so that the mirror can grant matching leases at the target. */
 export class SourceTtls {
   readonly #options: SourceTtlsOptions;
   readonly #ttls = new Map<bigint, number>();
@@ -34,7 +34,10 @@ export class SourceTtls {
     this.#options = options;
   }
 
-  /** @param ttlSeconds 0: the lease had ended before the watcher asked, as those of locks often have. */
+  /**
+   * Records the TTL of a lease. 0 means that the lease ended before the watcher asked, which is common for locks.
+   * @param ttlSeconds 0: the lease had ended before the watcher asked, as those of locks often have.
+   */
   learn(lease: bigint, ttlSeconds: number): void {
     if (ttlSeconds > 0 || !this.#ttls.has(lease)) this.#ttls.set(lease, ttlSeconds);
     if (ttlSeconds > 0) this.#options.onLearned?.(lease, ttlSeconds);
@@ -57,7 +60,8 @@ export class SourceTtls {
 
   /**
    * Returns the TTL of a lease. It may wait briefly, because the watcher can publish the TTL after the lease's first key.
-   * @param arrivedMs when that key arrived from the event stream: the waits for a backlog must not add up. Absent: no answer can follow.
+   * @param arrivedMs When that key arrived from the event stream, so that the waits of a backlog do not add up. Without it, there is no
+   * wait.
    */
   async of(lease: bigint, arrivedMs = -Infinity): Promise<number> {
     const { clock, signal, leaseUnknownTtlSeconds, logger, live } = this.#options;

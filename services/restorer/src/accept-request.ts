@@ -20,6 +20,7 @@ import { scopeOfRequest } from './restore-request.ts';
 /** NATS does not answer while its nodes elect a new leader. Retrying saves the caller from repeating the request. */
 const ELECTION = { deadlineMs: 6_000, delayMsMax: 500 };
 
+/** Handles `etcdops.snapshot`: queues a full, or a delta of all events captured so far. */
 export async function acceptSnapshot(
   { cluster, kind, id }: SnapshotRequest,
   context: ServiceContext,
@@ -43,6 +44,7 @@ export async function acceptSnapshot(
   return { id: task.id, outcome: await queue(task, { bus, ops: context.ops, signal }) };
 }
 
+/** Handles `etcdops.verify`: queues a verification, and returns the id of its job. */
 export async function acceptVerify(
   request: VerifyRequest,
   context: ServiceContext,

@@ -13,7 +13,7 @@ import { readJob } from './read-job.ts';
 
 type Context = Pick<ServiceContext, 'bus' | 'ops' | 'clock' | 'logger'>;
 
-/** `nats req` waits for five seconds. */
+/** How long the reply waits for the job to end. It stays below the five-second timeout of `nats req`. */
 const END_MS_MAX = 3_500;
 const POLL_MS = 250;
 
@@ -27,7 +27,7 @@ export function createCancelApi(context: Context, memory: ProgressMemory): ApiEn
   });
 }
 
-/** Returns the observed state. Only the worker ends a job, because only it knows that nothing is left half done. */
+/** Requests the cancellation, waits briefly, and returns the job's state. Only the worker ends a job, because only it can clean up. */
 async function cancelJob(
   id: string,
   context: Context,

@@ -3,7 +3,7 @@ import { mirrorsPrefix, type MirrorReport, type Stored } from '@etcd-ops/bus';
 /** A mirror that has been silent for longer was probably given up. */
 const FORGOTTEN_MS = 7 * 24 * 3_600_000;
 
-/** The mirrors of a cluster that still matter, by name; `reports` may contain those of others. */
+/** Returns the reports of a cluster's mirrors from the last week, sorted by name. `reports` may include those of other clusters. */
 export function knownMirrors(reports: readonly Stored<MirrorReport>[], cluster: string, nowMs: number): MirrorReport[] {
   const prefix = mirrorsPrefix(cluster);
   return reports

@@ -44,7 +44,7 @@ const OF_ONE_WINDOW = [
   // With another codec than its first delta, the merged one may exceed the size limit of deltas.
   'LIMIT_EXCEEDED',
 ] as const;
-/** Maximum number of keys in a line of the history. */
+/** Maximum number of keys in an entry of the task history. */
 const KEYS_MAX = 8;
 
 /**

@@ -18,9 +18,9 @@ export interface Target {
 const inUse = new Set<string>();
 
 /**
- * Calls `work` with paths of the targets that cannot be redirected. Between check and use, a user who can write below a root could replace
- * a directory by a link. So each directory from the root down is opened relative to the one before it, never through a link, and created if
- * necessary; `work` gets the path of the open directory. Errors name the real path.
+ * Protects the target directories of a restore against symlink races while `work` runs. Between check and use, a user who can write below a
+ * root could replace a directory by a link. So each directory from the root down is opened relative to the one before it, never through a
+ * link, and created if necessary; `work` gets the path of the open directory. Errors name the real path.
  * @throws EtcdOpsError TARGET_REFUSED, TARGET_OCCUPIED, and what `work` throws.
  */
 export async function withPinnedTargets<Result>(

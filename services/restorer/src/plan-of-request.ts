@@ -20,7 +20,7 @@ export interface RequestHost {
 }
 
 /**
- * Builds the task of a request, and refuses what is wrong whatever the backups hold.
+ * Builds the restore task of a request, and makes the checks that need no backups.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID, TARGET_REFUSED; BUS_UNREACHABLE when no restorer serves the pool.
  */
 export async function checkedTask(
@@ -56,7 +56,7 @@ export async function planRequestedMoment(
   }
 }
 
-/** What the same request to `etcdops.restore` would do. Refuses what that would refuse, but needs no key. */
+/** Answers `etcdops.plan` with what the same request to `etcdops.restore` would do. It refuses the same requests, but needs no key. */
 export async function planOfRequest(
   request: RestoreRequest,
   host: RequestHost,

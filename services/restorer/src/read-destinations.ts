@@ -21,7 +21,7 @@ export interface DestinationsStatus {
   failures: StandingFailure[];
 }
 
-/** The state of a cluster's destinations, as recorded on the bus. */
+/** Reads from NATS the lag and the failures of the copies to a cluster's additional stores, for `etcdops.status`. */
 export async function readDestinations(bus: Bus, spec: ClusterSpec, stored: Stored): Promise<DestinationsStatus> {
   const found = await Promise.all(
     (spec.destinations ?? []).map(async ({ name, store }) => {
@@ -60,7 +60,7 @@ function behind(copy: LastDone | undefined, stored: Stored): number | undefined 
 
 const damagedSchema = z.object({ count: z.number().min(1), keys: z.array(z.string()) });
 
-/** A copy goes on past damaged objects, and ends as done. */
+/** Reports a damaged object that a copy has skipped. The task itself still counts as successful. */
 function leftOut(of: string, { summary, finishedAt: at }: LastDone): StandingFailure[] {
   const key = damagedSchema.safeParse(summary['damaged']).data?.keys[0];
   if (key === undefined) return [];

@@ -106,7 +106,7 @@ async function readEnd(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal)
     const base = { attempts: ok || isCancelledJob(line) ? attempt - 1 : attempt, finishedAt, summary };
     return { state: ok ? 'done' : 'failed', ...base, ...(failure === undefined ? {} : { failure }) };
   }
-  // Tasks that changed nothing leave no line in the history.
+  // Tasks that changed nothing leave no entry in the task history.
   const last = (await lastDone(bus).get(lastDoneKey(kind, cluster)))?.value;
   return last?.taskId === id ? endOfLast(last) : undefined;
 }

@@ -142,7 +142,8 @@ export function schedulesOf({
 }
 
 /**
- * Returns the failures, newest first. No success ends the failure of work that is switched off, so it ends with a restart, or after an hour.
+ * Returns the failures that still apply, newest first. A disabled kind of task never succeeds again, so its failure expires with a restart
+ * or after an hour.
  */
 export function standing(
   spec: ClusterSpec,
@@ -165,7 +166,7 @@ export function standing(
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
 }
 
-/** A capture that runs again has recovered. */
+/** Returns the last failure of the capture, unless it is running again. */
 export function captureFailure(owner: Owner | undefined): StandingFailure[] {
   const capture = owner?.capture;
   return capture?.failure === undefined || capture.watching ? [] : [{ of: 'capture', ...capture.failure }];

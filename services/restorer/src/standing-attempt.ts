@@ -1,9 +1,9 @@
 import { WAIT_RECORD_MS, type Attempt, type StandingFailure } from '@etcd-ops/bus';
 
-/** A worker of 0.5 that finishes a task which had waited leaves its record behind. The limit allows for clocks that differ. */
+/** The record of a waiting task is stale after this time, because workers of 0.5 do not remove it. The limit allows for clock skew. */
 const WAIT_RECORD_AGE_MS_MAX = 10 * WAIT_RECORD_MS;
 
-/** Returns the failure of a task that is retried, or that waits for its store. */
+/** Returns the current failure of a task that is being retried or waits for its store, for status reports. */
 export function standingAttempt(
   kind: string,
   { failure, failingSince: since, attempts, waitingFor, updatedAt }: Attempt,

@@ -21,7 +21,7 @@ export function assertStillExpected(
   throw new EtcdOpsError('REQUEST_EXPIRED', { message: expiredMessage(pool, startBefore) });
 }
 
-/** The state of a request that is past its deadline in a queue without workers. */
+/** Returns the failure REQUEST_EXPIRED if a queued restore is past its deadline and no restorer serves its pool. */
 export async function expiryOf(
   bus: Bus,
   { pool, startBefore }: { pool: string; startBefore?: string },
@@ -36,7 +36,7 @@ export async function expiryOf(
 export async function assertServed(bus: Bus, pool: string): Promise<void> {
   for (let poll = 1; poll <= POLLS_MAX; poll++) {
     if (await isPoolServed(bus, { kind: 'restore', pool })) return;
-    // A worker is invisible between two tasks, and between two requests for one: look twice.
+    // A worker is invisible between two pull requests, so the check is repeated.
     await delay(POLL_PAUSE_MS);
   }
   throw new EtcdOpsError('BUS_UNREACHABLE', {

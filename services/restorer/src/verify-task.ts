@@ -31,7 +31,7 @@ export interface VerifyTaskOptions {
   context: Pick<TaskContext, 'signal' | 'progress'>;
 }
 
-/** Maximum number of findings in a line of the history; the log has all. */
+/** Maximum number of findings in an entry of the task history; the log has all. */
 const FINDINGS_MAX = 20;
 /** An attempt without a key is recorded at most once in this time. */
 const KEYLESS_RECORD_MS = 12 * 3_600_000;

@@ -56,7 +56,7 @@ export function dueBase(
 export class ChainGrowths {
   readonly #growths = new Map<string, Growth>();
 
-  /** Takes one line of the history. Lines MUST come in order; a repeated full only restarts the count. */
+  /** Takes one entry of the task history. Entries MUST come in order; a repeated full only restarts the count. */
   note(result: TaskResult): void {
     const { kind, ok, cluster, taskId, summary } = result;
     const growth = this.#growths.get(cluster);

@@ -33,8 +33,8 @@ export interface ChainGrowth {
 }
 
 /**
- * A long chain slows restores down, so a new base is needed. Both limits must be exceeded, so that neither a small busy store nor a large
- * calm one is copied again and again.
+ * Returns whether a chain of deltas needs a new full. A long chain slows restores down, so a new base is needed. Both limits must be
+ * exceeded, so that neither a small busy store nor a large calm one is copied again and again.
  */
 export function chainIsTooLong(growth: ChainGrowth, limits: { deltaBytesMin: number; deltaRatio: number }): boolean {
   if (growth.fullBytes === undefined) return false;
@@ -76,8 +76,9 @@ export interface GcState {
 }
 
 /**
- * Only a new full can make older objects obsolete; leftovers of interrupted uploads are swept now and then. What the last collection had to
- * leave is retried after a while; otherwise readers that come as regularly as fulls would keep it for ever.
+ * Returns whether a garbage collection would find work. Only a new full can make older objects obsolete; leftovers of interrupted uploads
+ * are swept now and then. What the last collection had to leave is retried after a while; otherwise readers that come as regularly as fulls
+ * would keep it for ever.
  */
 export function gcIsDue(
   state: GcState,

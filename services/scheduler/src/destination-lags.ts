@@ -8,7 +8,7 @@ interface CopyProgress {
   copiedMs: Map<string, number>;
 }
 
-/** How far destinations are behind. Computed from the history, which outlives every process. */
+/** Tracks how far the copies in additional stores lag behind. It is computed from the task history, which survives restarts. */
 export class DestinationLags {
   readonly #clusters = new Map<string, CopyProgress>();
 

@@ -14,8 +14,8 @@ export interface HistoryHooks {
 }
 
 /**
- * Reports every finished task on record, then each new one, in order. Lines of other versions are skipped. Ends when the signal is aborted;
- * rejects when the history can no longer be followed.
+ * Reports every finished task on record, then each new one, in order. Entries of other versions are skipped. Ends when the signal is
+ * aborted; rejects when the history can no longer be followed.
  */
 export async function followHistory(bus: Bus, hooks: HistoryHooks, signal: AbortSignal): Promise<void> {
   hooks.onRestart();

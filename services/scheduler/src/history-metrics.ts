@@ -4,7 +4,7 @@ import { LOSSES, START_CAUSES, STORED_KINDS, VERIFY_VERDICTS, type SchedulerMetr
 import { alarmsOf, chainProofs, edgeVerdict, lossOf, numberOf, startsOf } from './result-facts.ts';
 import { DISPATCHED_KINDS } from './dispatched-kinds.ts';
 
-/** Updates the metrics from one line of the history. Lines MUST come in order. */
+/** Updates the metrics from one entry of the task history. Entries MUST come in order. */
 export function noteResult(metrics: SchedulerMetrics, result: TaskResult): void {
   const { cluster, summary } = result;
   const kind = DISPATCHED_KINDS.find((one) => one === result.kind);

@@ -6,10 +6,10 @@ import { jitterMs } from './jitter.ts';
 import type { Schedule } from '@etcd-ops/service-kit/schedules';
 import { ticks } from './ticks.ts';
 
-/** How long the order of a tick is retried while NATS is away. After that, the tick counts as missed. */
+/** How long the dispatch of a tick is retried while NATS is unreachable. After that, the tick counts as missed. */
 export const DISPATCH_DEADLINE_MS_MAX = 600_000;
 
-/** The ticks of one task kind; exposes the next one as a metric. */
+/** Yields the scheduled times (ticks) of one task kind as they become due, and exposes the next one as a metric. */
 export function kindTicks(
   kind: DispatchedKind,
   schedule: Schedule,
@@ -22,6 +22,7 @@ export function kindTicks(
   return ticks(schedule, { clock, signal, afterMs, delayMs: jitterOf(kind, schedule, options), onDue: show });
 }
 
+/** Queues the task of a tick. A failed dispatch is retried until the next tick at the latest. */
 export async function dispatchTick(
   { kind, schedule, destination }: RecurringJob,
   tickMs: number,
@@ -35,6 +36,7 @@ export async function dispatchTick(
   );
 }
 
+/** Returns a function that gives this cluster's delay after each tick, which spreads the tasks of a fleet. */
 export function jitterOf(kind: DispatchedKind, schedule: Schedule, options: ClusterScheduleOptions): () => number {
   const { spec, settings, clock, fleetSize } = options;
   const next = schedule.next(clock.now());

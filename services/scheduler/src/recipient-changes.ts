@@ -27,7 +27,7 @@ export class RecipientChanges {
     observed.specDigest = digest;
   }
 
-  /** Takes the lines of the history in order. Returns whether this one shows a change. */
+  /** Takes the entries of the task history in order. Returns whether this one shows a change. */
   noteResult(result: Pick<TaskResult, 'kind' | 'ok' | 'cluster' | 'summary' | 'finishedAt'>): boolean {
     const { kind, ok, cluster, summary, finishedAt } = result;
     if (!ok || (kind !== 'full' && kind !== 'delta')) return false;

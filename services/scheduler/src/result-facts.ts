@@ -10,7 +10,7 @@ export interface StartFact {
   compacted?: number | undefined;
 }
 
-/** Histories whose beginning a delta task recorded. */
+/** Returns the start events, such as forks and gaps, that a delta task has recorded. */
 export function startsOf({ kind, ok, summary }: TaskResult): StartFact[] {
   if (kind !== 'delta' || !ok) return [];
   return recordsOf(summary['starts']).flatMap(({ cause, timeline, revision, after, compacted }) =>
@@ -37,11 +37,11 @@ export function alarmsOf({ kind, ok, summary }: TaskResult): DeletionAlarm[] {
 export interface LossFacts {
   /** Set when more than half of the keys are gone: live keys in the previous full and in this one. */
   keys?: { before: number; now: number };
-  /** Ids, where another cluster than before answered. */
+  /** The old and the new cluster id, if the id has changed. */
   cluster?: { before: string; now: string };
 }
 
-/** Compares a full with the previous one, and returns what was lost. */
+/** Returns what the uploader found to be lost when it compared a full with the previous one. */
 export function lossOf({ kind, ok, summary }: TaskResult): LossFacts {
   if (kind !== 'full' || !ok) return {};
   const keys = recordOf(summary['lostKeys']);

@@ -31,7 +31,7 @@ export interface DeltaTaskOptions {
   signal: AbortSignal;
 }
 
-/** Maximum number of histories in a line of the history log; the newest are kept. */
+/** Maximum number of histories in an entry of the task history; the newest are kept. */
 const STARTS_MAX = 16;
 /** How often another uploader may be faster before the task is returned to the queue. */
 const RACES_MAX = 20;
@@ -277,7 +277,7 @@ function outcomeOf(
   { deltas, leases, starts, bytes, plainBytes, revision }: DeltaSummary,
   { recipients }: Packing,
 ): TaskOutcome {
-  // The line in the history must stay small, however many objects were created after a long outage.
+  // The entry in the task history must stay small, however many objects were created after a long outage.
   const summary = {
     objects: deltas.length,
     deltas: deltas.slice(-8),

@@ -24,7 +24,10 @@ export interface DurableStep {
   storedBytes: number;
 }
 
-/** @throws EtcdOpsError STORE_EXISTS when an object contradicts the step; STORE_..., CANCELLED. */
+/**
+ * Stores one step of `cutDeltas` in the repository: a delta, lease records, or the start of a history.
+ * @throws EtcdOpsError STORE_EXISTS when an object contradicts the step; STORE_..., CANCELLED.
+ */
 export async function makeDurable(step: CutStep, cluster: string, options: StepOptions): Promise<DurableStep> {
   if (step.kind === 'delta') return await storeDelta(step, cluster, options);
   if (step.kind === 'leases') {

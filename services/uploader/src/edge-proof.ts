@@ -41,8 +41,9 @@ export interface EdgeSummary {
 }
 
 /**
- * Compares a stored full with the deltas before it. The full is already durable and stays, whatever the result: a failed edge is recorded
- * in the repository, where plans and the next edges take it into account. What cannot be proved now is compared with the next full.
+ * Makes an *edge proof*: compares a stored full with the deltas before it. The full is already durable and stays, whatever the result: a
+ * failed edge is recorded in the repository, where plans and the next edges take it into account. What cannot be proved now is compared
+ * with the next full.
  */
 export async function proveEdgeOfFull(
   { key, manifest, file }: StoredFull,

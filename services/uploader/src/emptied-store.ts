@@ -2,8 +2,8 @@ import type { LastDone } from '@etcd-ops/bus';
 import { manifestKey, readInventory, type ObjectStore } from '@etcd-ops/core';
 
 /**
- * Returns the time of the previous full if its store has lost all fulls since. The next one would hide that from a restorer that has only
- * just started, so the time goes into its summary.
+ * Detects that a store has lost all its fulls since the last one was taken, and returns the time of that full. The time goes into the new
+ * full's summary, because a restorer that has just started could not otherwise see the loss.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function findEmptiedStore(

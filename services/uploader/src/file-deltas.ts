@@ -43,9 +43,9 @@ export interface StoredFileDeltas {
 }
 
 /**
- * Writes the rows after L from a database file as ordinary deltas: row for row what the watch would have delivered, without the load of a
- * watch on etcd. Their times say only that all rows are older than the snapshot. The same file gives the same objects, unless they are
- * encrypted: then their epoch is random, because the manifest contains the hash of the file unencrypted.
+ * Writes the rows after the last captured revision from a database file as ordinary deltas: row for row what the watch would have
+ * delivered, without the load of a watch on etcd. Their times say only that all rows are older than the snapshot. The same file gives the
+ * same objects, unless they are encrypted: then their epoch is random, because the manifest contains the hash of the file unencrypted.
  */
 export async function storeFileDeltas(options: FileDeltasOptions): Promise<StoredFileDeltas> {
   const { path, after, store, review, signal } = options;

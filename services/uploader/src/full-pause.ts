@@ -2,8 +2,8 @@ import { growingPause } from '@etcd-ops/bus';
 import type { UploaderSettings } from './settings.ts';
 
 /**
- * Returns the pause before the next attempt. A full spool needs an operator, or the end of another full: that takes minutes, whereas most
- * temporary failures pass within seconds.
+ * Returns the backoff after a failed full snapshot. It is longer if the spool is out of space, because that lasts until an operator acts or
+ * another snapshot ends. Most other failures pass within seconds.
  */
 export function pauseBehindFull(
   attempt: number,

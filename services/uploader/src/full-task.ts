@@ -69,7 +69,7 @@ export async function runFullTask(task: FullTask, options: FullTaskOptions): Pro
   // A cluster without deltas has no watcher.
   const isWatched = spec.snapshots.deltaPeriodMs > 0;
   const { signal } = options.context;
-  // L is determined before the read: everything captured by now must be in the file.
+  // The last captured revision is read before the snapshot, which must contain everything captured by now.
   const anchor = await orCancelled(findAnchor(bus, store, spec.name, { isWatched }), signal);
   const found = await findFullOfTask(task, { store, timeline: anchor?.timeline ?? 1, signal });
   if (found !== undefined) {
@@ -205,7 +205,7 @@ function noteStored(
   logger.error({ cluster, before, keys }, 'KEYS LOST: most keys of the cluster are gone');
 }
 
-/** How a timeline began is recorded by the delta after its `start`. Without a watcher there is none, so it is recorded here. */
+/** Writes the records of the cluster and of a new timeline. A delta task usually records a timeline, but none runs without a watcher. */
 async function recordBeginning(
   store: ObjectStore,
   beginning: {
@@ -255,7 +255,7 @@ async function nextTimeline(store: ObjectStore, { timeline }: HistoryAnchor, clu
   return Math.max(timeline, head?.newestTimeline ?? 0) + 1;
 }
 
-/** For a catch-up whose file still contains every row after L: stores those rows as deltas. */
+/** Stores the rows after the last captured revision as deltas, if the task is a catch-up and the file still has all of them. */
 async function catchUp(
   { after }: FullTask,
   facts: { spooled: SpooledSnapshot; checked: CheckedFull; timeline: number; clusterId: bigint },

@@ -47,7 +47,10 @@ export async function readFullBefore(
   return newest?.manifest ?? {};
 }
 
-/** @param restored The state of these backups from which the cluster was restored since. */
+/**
+ * Compares a new full with the previous one, and reports if most keys are gone or the cluster id has changed.
+ * @param restored The state of these backups from which the cluster was restored since.
+ */
 export function findLoss(
   before: FullBefore,
   now: Pick<FullManifest, 'keys' | 'leasedKeys' | 'clusterId'>,

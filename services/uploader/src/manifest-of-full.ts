@@ -25,6 +25,7 @@ interface ManifestInput {
   finishedMs: number;
 }
 
+/** Builds the manifest that is stored beside a full snapshot, with its revision, source, checksums and encryption. */
 export async function manifestOf({
   task,
   spec,

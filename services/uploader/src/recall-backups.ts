@@ -1,15 +1,18 @@
 import type { FullTask } from '@etcd-ops/bus';
 import { isOfCluster, listProofs, readInventory, type FullEntry, type ObjectStore } from '@etcd-ops/core';
 
-/** What a repository knows that NATS has forgotten. */
+/** What the repository shows about earlier backups when NATS has no record of them. */
 export interface RecalledBackups {
   /** A full that was taken since the tick of the task, so that no other is needed. */
   full?: FullEntry;
-  /** The time of the newest proof, or without one that of the oldest full. By it the scheduler decides whether a proof was missed. */
+  /** The time of the newest proof, or else of the oldest full. The scheduler uses it to decide whether a proof was missed. */
   unprovenSince?: string;
 }
 
-/** Reads the repository for a scheduled full of a cluster of which NATS has no full on record. The scheduler cannot reach the store. */
+/**
+ * Checks whether a scheduled full already exists when NATS has no record of any, as after a loss of its data. The uploader does this
+ * because the scheduler cannot reach the store.
+ */
 export async function recallBackups(
   { cluster, tick }: FullTask,
   store: ObjectStore,

@@ -18,6 +18,7 @@ export interface Recorded {
   deltaKey?: string | undefined;
 }
 
+/** Reads the position up to which a cluster's events are stored. If NATS has none, it is derived from the repository. */
 export async function readRecorded(
   cluster: string,
   { bus, store, signal }: { bus: Bus; store: ObjectStore; signal: AbortSignal },
@@ -31,7 +32,7 @@ export async function readRecorded(
   return { position: await positionFromRepository({ bus, store, cluster, signal }), revision: undefined };
 }
 
-/** Returns the new revision of the position; undefined when another process updated it first. */
+/** Saves the position with a compare-and-set. Returns its new KV revision, or undefined if another process updated it first. */
 export async function savePosition(
   step: CutStep,
   stored: {

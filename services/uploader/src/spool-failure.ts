@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 
 const FULL = ['ENOSPC', 'EDQUOT'];
 
-/** Returns the refusal of a snapshot that would take from the reserve of the spool's disk. `bytes`: its size, if known. */
+/** Returns a factory of the error SPOOL_FULL, for a snapshot that would use the disk's reserved space. `bytes` is its size, if known. */
 export function spoolRefusal(path: string, bytes?: number): ReserveErrorFactory {
   return (room) => spoolFull(path, `${describeRoom(room)}, and the snapshot needs ${bytes ?? 'more'}`);
 }

@@ -34,13 +34,13 @@ const UNOWNED_MS_MAX = 8_000;
 /** Maximum number of captures being opened at once, and how long one may delay the next. */
 const OPENING_MAX = 24;
 const OPENING_MS_MAX = 1_000;
-/** Between two writer records that one watcher renews: at 333 clusters, each is renewed every 5.6 minutes. */
+/** Interval between two writer records that one watcher renews: at 333 clusters, each is renewed every 5.6 minutes. */
 const RENEWAL_PACE_MS = 1_000;
 /** Interval for work that can wait until all captures are open. */
 const LATER_PERIOD_MS = 250;
-/** Between two checks of users by one watcher: at 333 clusters, each is checked every 7 seconds. */
+/** Interval between two checks of users by one watcher: at 333 clusters, each is checked every 7 seconds. */
 const AUTH_PACE_MS = 20;
-/** Between two routine queries of a head or of all members. A thousand clusters need one in 11 ms. */
+/** Interval between two routine queries of a head or of all members. A thousand clusters need one in 11 ms. */
 const POLL_PACE_MS = 8;
 
 /** Captures every change of the clusters that this process owns into their event streams. Any number of replicas. */

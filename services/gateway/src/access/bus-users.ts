@@ -5,7 +5,7 @@ import type { User, Users } from './users.ts';
 const FRESH_MS = 2_000;
 const KNOWN_MAX = 1_000;
 
-/** Users of a fleet, in NATS. */
+/** Stores the console's users in NATS, so that all replicas of a gateway share them. */
 export class BusUsers implements Users {
   readonly #bus: Bus;
   readonly #known = new Map<string, { untilMs: number; user: Promise<User | undefined> }>();

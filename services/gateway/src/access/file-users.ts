@@ -5,7 +5,7 @@ import { userSchema, type User, type Users } from './users.ts';
 
 const fileSchema = z.object({ version: z.literal(1), users: z.record(z.string(), userSchema) });
 
-/** Users in a file of mode 0600. A changed file applies at once. */
+/** Stores the console's users in a file of mode 0600. A changed file applies at once. */
 export class FileUsers implements Users {
   readonly #path: string;
   #read: { stamp: string; users: Map<string, User> } | undefined;

@@ -7,7 +7,7 @@ const WAITING_MAX = 20;
 
 export interface Checked {
   isRight: boolean;
-  /** As stored; undefined if there is no such user. */
+  /** The user's name as it is stored, or undefined if there is no such user. */
   name: string | undefined;
 }
 

@@ -11,7 +11,7 @@ interface Restored {
   dataDirs: readonly { member: string; dataDir: string }[];
 }
 
-/** Says what stands between restored directories and a running cluster: the old members that still answer, and the start of the new ones. */
+/** Returns what the user needs after a restore: the old members that still answer, and the etcd command that starts each new member. */
 export function afterRestore(
   restored: Restored,
   { capture }: ClusterReport,
@@ -28,7 +28,7 @@ function startsOf(
 ): NonNullable<RestorePlan['starts']> {
   const initialCluster = parseInitialCluster(restored.initialCluster);
   const old = capture?.etcd?.members ?? [];
-  // A member that keeps its address for peers keeps that for clients.
+  // A member that keeps its peer URL also keeps its client URL.
   const clientUrls = initialCluster.flatMap(({ name, peerUrls }) => {
     const clientUrl = old.find(({ peerUrl }) => peerUrl === peerUrls[0])?.clientUrl;
     return clientUrl === undefined ? [] : [`${name}=${clientUrl}`];

@@ -3,10 +3,10 @@ import type { FleetLines } from './fleet-lines.ts';
 
 /** Labels of this age are read again when they are used. */
 const FRESH_MS = 5_000;
-/** The same for labels that are not used, so that the first request after a pause does not find old ones. */
+/** Interval of background refreshes, so that the first request after a pause does not find stale labels. */
 const REFRESH_MS = 60_000;
 
-/** Labels of all clusters of a fleet, by which roles are limited. While no restorer answers, the last known ones apply. */
+/** Caches the labels of all clusters, for roles that are limited by label. While no restorer answers, the last known labels apply. */
 export class ClusterLabels implements Disposable {
   readonly #lines: Pick<FleetLines, 'read'>;
   readonly #timer: NodeJS.Timeout;

@@ -6,7 +6,10 @@ import type { ClusterMember } from '@etcd-ops/actions/live/schemas';
 import { describeLine, describeServices, describeStanding, type Describe, type Wording } from './describe-fleet.ts';
 import type { FleetLinesAnswer } from './fleet-lines.ts';
 
-/** @throws EtcdOpsError USAGE when there is no such cluster. */
+/**
+ * Returns the report of one cluster.
+ * @throws EtcdOpsError USAGE when there is no such cluster.
+ */
 export function lineOf({ clusters }: FleetLinesAnswer, name: string): ClusterReport {
   const line = clusters.find(({ cluster }) => cluster === name);
   if (line !== undefined) return line;
@@ -16,6 +19,7 @@ export function lineOf({ clusters }: FleetLinesAnswer, name: string): ClusterRep
   });
 }
 
+/** Converts a cluster's report into the data of its page in the console: state, members, tasks and mirrors. */
 export function describeDetails(
   line: ClusterReport,
   {
@@ -46,6 +50,7 @@ export function describeDetails(
   };
 }
 
+/** Lists the running tasks of a cluster, and then its last finished ones. */
 export function tasksOf(line: ClusterReport, running: readonly Progress[], describe: Describe): ClusterTask[] {
   return [...running.filter((one) => !hasEnded(one, line)).map(runningTask), ...lastTasks(line, describe)];
 }

@@ -63,6 +63,7 @@ const STATE_ORDER = Object.keys(CLUSTER_STATES);
 /** The event loop is released after this many clusters, because the browser requests the page's scripts at the same time. */
 const CLUSTERS_IN_TURN = 100;
 
+/** Converts the reports of all clusters into the console's list, with the worst state first. */
 export async function describeFleet({ atMs, clusters, services }: FleetLinesAnswer, wording: Wording): Promise<Fleet> {
   const described: FleetCluster[] = [];
   for (const line of clusters) {
@@ -76,7 +77,7 @@ export async function describeFleet({ atMs, clusters, services }: FleetLinesAnsw
   };
 }
 
-/** Restorers up to 0.4 do not say which services run. */
+/** Returns the problems of the fleet's own services. Restorers up to 0.4 do not say which services run. */
 export function describeServices(
   services: FleetLinesAnswer['services'],
   { language, flags }: Wording,
@@ -108,6 +109,7 @@ function worstFirst(left: FleetCluster, right: FleetCluster): number {
   );
 }
 
+/** Judges the health of one cluster, and returns its row in the console's list. */
 export function describeLine(line: ClusterReport, nowMs: number, { describe, language, flags }: Wording): FleetCluster {
   const { cluster: name, labels = {}, capture, last, schedules } = line;
   const proven = newestProof(line);

@@ -2,10 +2,13 @@ import { askFleetPage, type Bus, type FleetAnswer, type ClusterReport } from '@e
 
 /** A listing of this age is read again. All readers of one gateway share it. */
 const FRESH_MS = 2_000;
-/** A large one stays longer: a thousand clusters cost a restorer 0.4 s, and leave megabytes of garbage here. Pages ask every 5 s. */
+/**
+ * A large listing stays fresh longer, by this time per cluster: a thousand clusters cost a restorer 0.4 s, and leave megabytes of garbage
+ * here. Pages poll every 5 s.
+ */
 const FRESH_MS_EACH = 4;
 const FRESH_MS_MAX = 5_000;
-/** Until this age it is still answered, at once, while the next one is read: for a thousand clusters that takes a second on a busy machine. */
+/** Up to this age, a stale listing is served while the next one is read. That takes a second for a thousand clusters on a busy machine. */
 const USABLE_MS = 10_000;
 /** While a page is open, the stores are listed this often. */
 const CONFIRM_MS = 30_000;
@@ -39,7 +42,7 @@ export class FleetLines {
     if (ageMs <= Math.max(FRESH_MS, sizeMs)) return this.#known!.answer;
     this.#next ??= this.#readNext();
     if (ageMs > USABLE_MS) return (await this.#next).answer;
-    // Until then, a failure only means that the listing grows old.
+    // A failed refresh is ignored while the cached listing is still usable.
     this.#next.catch(() => undefined);
     return this.#known!.answer;
   }

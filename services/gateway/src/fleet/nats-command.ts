@@ -13,7 +13,7 @@ export interface NatsReach {
   key?: string | undefined;
 }
 
-/** Returns a request with the command line of NATS (`nats --help`, version 0.1.5), which connects as the console does. */
+/** Returns a `nats req` command that the user can copy, with the console's connection settings. The flags are those of `nats` 0.1.5. */
 export function natsCommand(subject: string, request: object, reach: NatsReach): string[] {
   const { user, passwordFile, tokenFile, nkey, creds } = reach;
   // A role may subscribe only to its own inbox. With a key, the console has that of `gateway`.

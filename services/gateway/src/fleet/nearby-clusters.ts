@@ -1,7 +1,7 @@
 import type { Live } from '@etcd-ops/actions/live';
 import type { Reads } from '@etcd-ops/actions/browse';
 
-/** What a console has of the clusters of a daemon on its own machine, whose certificates and stores it can use itself. */
+/** Direct access to the clusters of a daemon on the console's own host, whose certificates and stores the console can use itself. */
 export interface NearbyClusters {
   /** Reads the settings of a cluster. The other methods answer from the last reading. */
   prepare(cluster: string): Promise<void>;

@@ -8,7 +8,7 @@ import {
   type CommandReach,
 } from './order-restore.ts';
 
-/** The request for the plan of one member. It is refused if no restorer serves the pool. */
+/** Builds the `etcdops.plan` request for a member that is restored on its own host. It is refused if no restorer serves that pool. */
 export function hostPlanRequest(
   cluster: string,
   order: HostRestoreOrder,
@@ -27,12 +27,12 @@ export function hostPlanRequest(
   };
 }
 
-/** The request to the restorer on the host of one member. */
+/** Builds the `etcdops.restore` request for the restorer on one member's host. */
 export function hostStartRequest(cluster: string, start: HostRestoreStart): ReturnType<typeof hostRestoreRequest> {
   const { revision, timeline, continuesAt, token: planned = 'etcd-ops', initialCluster, host } = start;
   const state = { cluster, revision, timeline };
   const bumped = continuesAt === undefined ? {} : { bumped: { by: continuesAt - revision, revision: continuesAt } };
-  // The cluster id follows from it. Members with other data get another id, and etcd refuses them.
+  // The cluster id follows from the token. Members with other data get another id, and etcd refuses them.
   const token = [planned, timeline, revision, continuesAt ?? revision].join('-');
   return hostRestoreRequest({ ...state, ...bumped }, host, {
     initialCluster,
@@ -48,6 +48,7 @@ interface PlanContext extends CommandReach {
   restoreMs: number | undefined;
 }
 
+/** Converts a restorer's plan into the console's preview, with the equivalent command for each host. */
 export function describeHostRestore(plan: PlanAnswer, context: PlanContext): HostRestorePlan {
   const { cluster, order, restoreMs, ...reach } = context;
   const { initialCluster, hosts } = order;

@@ -27,7 +27,10 @@ export function restoreRequest(cluster: string, order: RestoreOrder): Omit<PlanR
   };
 }
 
-/** @throws EtcdOpsError USAGE for anything but a change to the restored state. */
+/**
+ * Validates the options that change the restored state.
+ * @throws EtcdOpsError USAGE for anything but a change to the restored state.
+ */
 export function parseRestoreChanges({ changes = {} }: Pick<RestoreOrder, 'changes'>): RestoreChanges {
   const { data, error } = restoreChangesSchema.safeParse(changes);
   if (data !== undefined) return data;
@@ -55,6 +58,7 @@ interface PlanContext extends CommandReach {
   restoreMs: number | undefined;
 }
 
+/** Converts a restorer's plan into the console's preview, with the equivalent command. */
 export function describeRestore(plan: PlanAnswer, { cluster, order, restoreMs, ...reach }: PlanContext): RestorePlan {
   const { revision, timeline } = plan;
   const { token = newClusterToken() } = order;

@@ -12,9 +12,9 @@ interface Written extends Omit<Fleet, 'clusters'> {
 }
 
 interface Reading {
-  /** By language. */
+  /** The serialised list for each language. */
   written: Map<string, Promise<Written>>;
-  /** By language, encoding and visible clusters. */
+  /** The response bodies, by language, encoding and visible clusters. */
   bodies: Map<string, Promise<Buffer>>;
 }
 

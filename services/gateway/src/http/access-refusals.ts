@@ -1,4 +1,4 @@
-/** Refusals about who may use the console. */
+/** The HTTP errors of authentication and authorisation, with their statuses and texts. */
 export const ACCESS_REFUSALS = {
   SIGN_IN_NEEDED: {
     status: 401,

@@ -1,13 +1,13 @@
 import { clusterPathSchema, problemSchema } from '@etcd-ops/http-api';
 import type { z } from 'zod';
 
-/** The description of a route: what it does, its answer, and problems. */
+/** Builds the schema of a route: its OpenAPI summary, its 200 response and its error response. */
 export const answer = <Schema extends z.ZodType>(summary: string, schema: Schema) => ({
   summary,
   response: { 200: schema, default: problemSchema },
 });
 
-/** The same for a route of one cluster. */
+/** Builds the schema of a route that has `:cluster` in its path. */
 export const clusterAnswer = <Schema extends z.ZodType>(summary: string, schema: Schema) => ({
   ...answer(summary, schema),
   params: clusterPathSchema,

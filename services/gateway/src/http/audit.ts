@@ -19,7 +19,7 @@ export interface AuditLine {
   address: string;
 }
 
-/** Records a line. It MUST handle its own failures. */
+/** Records an audit entry. It MUST handle its own failures. */
 export type Audit = (line: AuditLine) => void;
 
 declare module 'fastify' {
@@ -43,6 +43,7 @@ const NAMED = ['moment', 'key', 'prefix', 'namespace', 'pin', 'secrets'];
 /** A key may have hundreds of kilobytes; longer names are cut. */
 const NAME_LENGTH_MAX = 500;
 
+/** Adds the hook that writes an audit entry for each request to an audited route. */
 export function recordActions(app: FastifyInstance, audit: Audit): void {
   app.decorateRequest('auditFacts', undefined);
   app.decorateRequest('problemCode', undefined);

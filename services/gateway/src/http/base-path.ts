@@ -3,10 +3,10 @@ export function basePathOf(url: string | undefined): string {
   return url === undefined ? '' : new URL(url).pathname.replace(/(?<!\/)\/+$/, '');
 }
 
-/** Our own paths, which a base such as `/api` also begins. */
+/** Matches the gateway's own paths, which must stay whole even if they begin like the base, such as `/api`. */
 const OWN = /^\/(?:api\/v1\/|sign-in\/oidc)/;
 
-/** Some proxies remove the base from a request, and others pass it on. */
+/** Removes the base path from a request's URL. Some proxies remove the base from a request, and others pass it on. */
 export function withoutBase(url: string, base: string): string {
   if (base === '' || !url.startsWith(base) || OWN.test(url)) return url;
   const rest = url.slice(base.length);

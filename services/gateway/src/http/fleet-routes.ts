@@ -22,7 +22,7 @@ export interface FleetConnection {
   lines: FleetLines;
   /** Flags with which a command reaches the same NATS: `--nats`, `nats://...`. */
   flags: readonly string[];
-  /** The same for other programs; absent: the NATS is a daemon's own. */
+  /** The connection settings for a printed `nats` command. They are absent for a daemon's private NATS. */
   nats?: NatsReach | undefined;
   /** It is set if the console runs on the same host as a daemon. */
   nearby?: NearbyClusters | undefined;

@@ -5,7 +5,10 @@ import { answer } from './answers.ts';
 const KEPT_MAX = 1_000;
 const KEPT_MS = 3_600_000;
 
-/** Keeps the text of a search in values over a reload of the page. It may be part of a value, so the browser must not store it. */
+/**
+ * Routes that keep the text of a value search on the server, so that it survives a reload of the page. The browser must not store it,
+ * because it may be part of a secret value.
+ */
 export function keptTextRoutes(): FastifyPluginAsyncZod {
   /** By user and id; the newest is last. */
   const kept = new Map<string, { text: string; atMs: number }>();

@@ -32,7 +32,7 @@ export interface LiveClusters {
   flagsOf?(cluster: string): readonly string[];
   /** Whether a command writes to it through the restorers or by itself; undefined: neither is known to work. */
   commandUses?(cluster: string): 'nats' | 'endpoints' | undefined;
-  /** Why there is no access to the others. */
+  /** The error code for a cluster that this server cannot reach. */
   absence: RefusalCode;
 }
 

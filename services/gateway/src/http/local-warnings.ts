@@ -3,7 +3,7 @@ import { sentWarningsIn, type Language } from '@etcd-ops/texts';
 import type { FastifyInstance } from 'fastify';
 import { languageOf } from './problems.ts';
 
-/** Translates the warnings of all answers, which are about a moment, or contain one. */
+/** Adds a hook that translates the `warnings` of each response, or those of its `moment`, into the language of the request. */
 export function translateWarnings(app: FastifyInstance): void {
   app.addHook('preSerialization', async ({ headers }, _reply, payload) => {
     return translated(payload, languageOf(headers['accept-language']));

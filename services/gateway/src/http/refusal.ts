@@ -180,6 +180,7 @@ export function isRefusalCode(word: string): word is RefusalCode {
   return Object.hasOwn(REFUSALS, word);
 }
 
+/** An error of the gateway itself. Its code selects the HTTP status and the texts. */
 export class HttpProblem extends Error {
   readonly code: RefusalCode;
   /** The right that the session lacks. */

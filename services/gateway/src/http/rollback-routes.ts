@@ -28,7 +28,7 @@ import { answerWithProgress, PROGRESS } from './progress-lines.ts';
 import { refuseFor } from './refusal.ts';
 import { auditFacts, checkSelector, openConfirmation, sealPlan } from './undo-requests.ts';
 
-/** Routes of a moment that make keys of the running cluster equal to it. */
+/** Routes that plan and apply a rollback of the running cluster's keys to a past moment. */
 export function rollbackRoutes(clusters: LiveClusters, seal: PlanSeal): FastifyPluginAsyncZod {
   return async (app) => {
     app.post(

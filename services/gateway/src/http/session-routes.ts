@@ -18,7 +18,7 @@ export function describeSession(session: Session, ways: Access['ways'], cluster?
 
 /**
  * Tells the pages whether to show the sign-in page, and which actions to offer.
- * @param lines Of the fleet that is shown, if any.
+ * @param lines The cache of cluster reports, if the console shows a fleet.
  */
 export function sessionRoutes({ ways }: Access, lines: Pick<FleetLines, 'read'> | undefined): FastifyPluginAsyncZod {
   return async (app) => {
@@ -29,7 +29,7 @@ export function sessionRoutes({ ways }: Access, lines: Pick<FleetLines, 'read'> 
         schema: { ...answer('Who is signed in, and their rights', sessionSchema), querystring: sessionQuerySchema },
       },
       async ({ session, query }) => {
-        // The page asks for them next, and restorers need some time to list a thousand clusters.
+        // Prefetches the reports, because the page asks for them next, and listing a thousand clusters takes time.
         if (session !== ANONYMOUS) lines?.read().catch(() => undefined);
         const facts = describeSession(session, ways, query.cluster);
         return lines === undefined ? facts : { ...facts, hasFleet: true as const };

@@ -21,7 +21,7 @@ interface Asked {
   query: SnapshotQuery;
 }
 
-/** Routes that give a moment as a snapshot file. It has all values, also those of Secrets. */
+/** Routes that export a past moment as an etcd snapshot file. The file has all values, including those of Secrets. */
 export function snapshotRoutes(reads: Reads): FastifyPluginAsyncZod {
   const wanted = ({ params, query }: Asked) => [params, { safeBump: query.watched === 'true' }] as const;
   return async (app) => {

@@ -8,7 +8,7 @@ import { describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
 const TASKS_MAX = 300;
 const ORDER = ['running', 'failed', 'done'];
 
-/** The route of the tasks of all clusters. */
+/** Serves `GET /tasks`: the running and last finished tasks of all clusters that the user may see. */
 export function taskRoutes({
   lines,
   running,

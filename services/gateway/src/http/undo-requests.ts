@@ -6,21 +6,24 @@ import type { AuditFacts } from './audit.ts';
 import { HttpProblem } from './refusal.ts';
 
 /**
- * Labels are a part of values, and a plan would confirm guesses of them.
+ * Refuses a label selector unless the user may read values. Labels are part of values, so a plan would confirm guesses about them.
  * @throws HttpProblem VALUES_HIDDEN for a label selector of a session that may only see the names of keys.
  */
 export function checkSelector({ selector }: { selector?: string }, session: Session, cluster: string): void {
   if (selector !== undefined && !session.can('read', cluster)) throw new HttpProblem('VALUES_HIDDEN', 'read');
 }
 
-/** @throws HttpProblem PLAN_OUTDATED for a plan that this console has not sealed, for example before its restart. */
+/**
+ * Decrypts the plan digest that the browser sends back to confirm an undelete or a rollback.
+ * @throws HttpProblem PLAN_OUTDATED for a plan that this console has not sealed, for example before its restart.
+ */
 export function openConfirmation(seal: PlanSeal, plan: string): string {
   const confirmation = seal.open(plan);
   if (confirmation === undefined) throw new HttpProblem('PLAN_OUTDATED');
   return confirmation;
 }
 
-/** Returns the confirmations of a plan, as the browser gets them. */
+/** Encrypts the digest of a plan for the browser. `keepPlan` confirms only the protection of endangered volumes. */
 export function sealPlan(
   seal: PlanSeal,
   { confirmation, result }: { confirmation: string; result: VolumeReport },

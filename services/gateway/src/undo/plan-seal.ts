@@ -6,8 +6,8 @@ const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
 /**
- * Encrypts the digest of a plan for the browser. Everyone who may see names of keys gets a plan, and the digest itself would confirm guesses
- * of its values. Replicas with the same secret open each other's.
+ * Encrypts the digest of a plan for the browser. Everyone who may see names of keys gets a plan, and the digest itself would confirm
+ * guesses of its values. Replicas with the same secret can decrypt each other's digests.
  */
 export class PlanSeal {
   readonly #key: Buffer;

@@ -1,7 +1,7 @@
 import type { UndeleteProgress, UndeleteResult } from '@etcd-ops/actions/undelete';
 import type { UndeleteDone, UndeleteLine } from '@etcd-ops/http-api';
 
-/** The HTTP API has lines only for the progress of writing. */
+/** Returns a callback that streams the progress of an undelete or a rollback to the browser. Only the write phase is reported. */
 export function progressLines(send: (line: UndeleteLine) => void): (progress: UndeleteProgress) => void {
   return (progress) => {
     if (progress.phase === 'write') send({ state: 'writing', written: progress.keysDone, keys: progress.keysTotal });
@@ -9,8 +9,8 @@ export function progressLines(send: (line: UndeleteLine) => void): (progress: Un
 }
 
 /**
- * Returns the last line of the answer to a write.
- * @param missing The keys that were asked for and are not as they were.
+ * Summarises the result of an undelete or a rollback for the last line of the streamed response.
+ * @param missing The requested keys that were not restored.
  */
 export function summarizeOutcome(result: Omit<UndeleteResult, 'returns'>, missing: readonly string[]): UndeleteDone {
   const { written = 0, changedMeanwhile = [], changedAgain = [], verified, vanished = [], refused, leftOut } = result;

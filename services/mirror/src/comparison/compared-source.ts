@@ -2,19 +2,19 @@ import { isEtcdOpsError, type KeyRange, type KeyVersion, type Moment } from '@et
 import type { EtcdKeys, FoundKey } from '@etcd-ops/etcd-client';
 import { type Pace, paced, watchedRange } from '@etcd-ops/etcd-client/mirror-records';
 
-/** Read at one revision: few enough that etcd has not compacted it by the end. */
+/** How many keys are read at one revision. They are few enough that etcd does not compact it meanwhile. */
 const KEYS_AT_ONCE = 50_000;
 
 export type ComparedState = Pick<Moment, 'range' | 'versions'> & AsyncDisposable;
 
-/** Where a comparison reads the source: its backups, or itself. */
+/** Provides the source's side of a mirror's comparison, from backups or from the running cluster. */
 export interface ComparedSource {
   /** Returns what `open` needs; undefined when there is no such state any more. */
   find(
     wanted: { kind: 'revision'; revision: number; timeline: number },
     options: { signal: AbortSignal },
   ): Promise<object | undefined>;
-  /** The caller closes it. */
+  /** Opens a state that `find` has returned. The caller closes it. */
   open(point: object, signal: AbortSignal): Promise<ComparedState>;
   /** Compares this many keys at one revision, and the next ones at a later one; default: all. */
   keysAtOnce?: number;
@@ -30,7 +30,7 @@ export class ComparedCluster implements ComparedSource {
   readonly #prefix: Buffer;
   readonly #pace: Omit<Pace, 'signal'>;
 
-  /** @param options `prefix`: of the mirrored keys; the user may have no right to read others. */
+  /** @param options `prefix` is that of the mirrored keys. The user may have no right to read others. */
   constructor(keys: EtcdKeys, { prefix, ...pace }: { prefix: Buffer } & Omit<Pace, 'signal'>) {
     this.#keys = keys;
     this.#prefix = prefix;

@@ -1,6 +1,6 @@
 import { createHash, hash } from 'node:crypto';
 
-/** What is compared of a key. */
+/** The fields by which a mirror compares a key between source and target. */
 export interface KeyDigest {
   /** This is the key's name at the target. */
   key: Buffer;
@@ -10,9 +10,9 @@ export interface KeyDigest {
   lease: bigint;
 }
 
-/** Hash of the keys from the end of the range before. */
+/** The hash of a range of keys, which begins where the previous range ends. */
 export interface RangeHash {
-  /** First key behind the range; undefined: it is the last one. */
+  /** The exclusive end of the range, or undefined for the last range. */
   end: Buffer | undefined;
   hash: string;
 }
@@ -32,7 +32,7 @@ export function digestOf(key: Buffer, value: Uint8Array, lease: bigint): KeyDige
   return { key: Buffer.from(key), value: hash('sha256', value, 'base64'), lease };
 }
 
-/** Divides the keys of one side into ranges. The last one is always there, also without keys. */
+/** Divides the keys of one side into ranges, and hashes each. The last range is open-ended, and exists even without keys. */
 export async function hashRanges(digests: AsyncIterable<KeyDigest>, keysARange = KEYS_A_RANGE): Promise<RangeHash[]> {
   const ranges: RangeHash[] = [];
   let open: KeyDigest[] = [];

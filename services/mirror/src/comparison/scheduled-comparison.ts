@@ -67,8 +67,8 @@ interface Pair {
 type Found = Pick<Compared, 'keys' | 'differences' | 'named'>;
 
 /**
- * Compares the contents of both sides again and again, while the mirror goes on. Hashes the source's key ranges in one of its states, and then
- * reads the target slowly, at the revision that belongs to them. Only writes its result.
+ * Periodically compares source and target while the mirror runs. It hashes the key ranges of one state of the source, and then slowly reads
+ * the target at the matching revision. It writes only its result.
  */
 export class ScheduledComparison {
   readonly #options: ScheduledComparisonOptions;

@@ -8,8 +8,8 @@ const BEGINNINGS = ['Starting', 'FirstBackup'];
 const NORMAL = ['Current', 'Suspended', 'Restoring', 'ReplacingMember', 'Proven'];
 
 /**
- * Returns the events of a status that was written: one for each change of Ready and Proven, and a warning for each new problem.
- * A replica that has just begun to lead knows the earlier problems only by the text of the status.
+ * Returns the Kubernetes Events for a status update of an EtcdBackup: one for each change of Ready and Proven, and a warning for each new
+ * problem. A replica that has just begun to lead knows the earlier problems only by the text of the status.
  */
 export function backupEvents(
   {

@@ -47,7 +47,7 @@ interface Observed {
   proofAskedFor?: string | undefined;
 }
 
-/** Follows what the services report of each backup, and keeps its status. */
+/** Keeps the status of each EtcdBackup up to date from the reports of the services. */
 export class BackupObserver {
   readonly #operator: Operator;
   readonly #registrar: BackupRegistrar;
@@ -216,8 +216,8 @@ export class BackupObserver {
   }
 
   /**
-   * The scheduled proof may be a day away. The first full has nothing to be compared with, so a proof is asked for after each full until
-   * one has proven a revision.
+   * Requests a proof after each full until one has proven a revision. The scheduled proof may be a day away, and the first full has nothing
+   * to be compared with.
    */
   #askForFirstProof({ spec }: EtcdBackup, observed: Observed): void {
     const { cluster, last, proven } = observed.line;

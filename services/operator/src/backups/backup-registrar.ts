@@ -22,7 +22,7 @@ const AGAIN_MS_EACH = 333;
 /** A Secret that is applied with its backup may come a moment later, and one of cert-manager some seconds later. */
 const SECRET_WAIT_MS_MIN = 500;
 
-/** What became of one generation of a backup. */
+/** The result of reconciling one generation of an EtcdBackup. */
 export interface Acceptance extends Finding {
   uid: string;
   generation: number | undefined;
@@ -34,7 +34,7 @@ export interface Acceptance extends Finding {
   store?: string | undefined;
 }
 
-/** Keeps the clusters in NATS equal to the EtcdBackups. It never touches a store. */
+/** Reconciles the cluster specs in NATS with the EtcdBackups. It never touches a store. */
 export class BackupRegistrar {
   readonly #operator: Operator;
   readonly #grants: SecretGrants;

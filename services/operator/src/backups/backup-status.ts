@@ -5,7 +5,7 @@ import { conditionsOf, timeOf, type Finding } from '../control/conditions.ts';
 import type { BackupStatus, EtcdBackup } from '../resources/etcd-backup.ts';
 import { judgeBackup, type BackupFacts } from './judge-backup.ts';
 
-/** Returns the status of a backup. A figure that is not known is absent. */
+/** Builds the `status` of an EtcdBackup. Unknown figures are left out. */
 export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: number): BackupStatus {
   const { generation } = backup.metadata;
   const { accepted, line } = facts;

@@ -32,7 +32,10 @@ export interface Declaration {
   keysOf: (secretName: string) => Promise<readonly string[] | undefined>;
 }
 
-/** Returns the cluster that a backup declares. It has references to Secrets, and none of their values. @throws ConditionError */
+/**
+ * Converts an EtcdBackup and its EtcdStore into a cluster spec. The spec refers to Secrets, and contains none of their values.
+ * @throws ConditionError
+ */
 export async function resolveCluster(declaration: Declaration): Promise<ClusterSpec> {
   const { backup, store, settings } = declaration;
   const { etcd, schedule, deltaPeriod, compression, timezone, retention, maintenance, proof, encryption } = backup.spec;

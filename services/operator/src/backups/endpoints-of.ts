@@ -14,7 +14,8 @@ const SERVICE = /\.svc(?:\.cluster\.local\.?)?$/;
 const COMPLETED_LABELS_MAX = 4;
 
 /**
- * Returns the endpoints as the services reach them. Those run in another namespace, and may reach more than the author of the resource.
+ * Resolves and checks the endpoints of an EtcdBackup. The services run in another namespace, and may reach hosts that the resource's author
+ * must not.
  * @throws ConditionError
  */
 export async function resolveEndpoints(

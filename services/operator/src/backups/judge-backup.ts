@@ -17,7 +17,7 @@ import { explains, type Repair } from './running-repair.ts';
 /** What the operator knows of a backup. */
 export interface BackupFacts {
   accepted: Finding & { changedAtMs?: number | undefined; store?: string | undefined };
-  /** It is absent if the restorers do not know the cluster, or do not answer. */
+  /** The cluster's status report. It is absent if the restorers do not know the cluster, or do not answer. */
   line?: ClusterReport | undefined;
   /** Why the restorers give no answer. */
   fleetProblem?: string | undefined;

@@ -3,9 +3,10 @@ import type { EtcdFacts } from '@etcd-ops/bus';
 import type { EtcdBackup } from '../resources/etcd-backup.ts';
 import type { EtcdTask } from '../resources/etcd-task.ts';
 
-/** The services take this long at most to report an etcd that a task has just found well. */
+/** How long after a successful task the services may still report the old problems. */
 const REPORT_MS = 60_000;
 
+/** An EtcdTask that has stopped members on purpose, to restore the cluster or to replace one of them. */
 export interface Repair {
   reason: 'Restoring' | 'ReplacingMember';
   message: string;
@@ -15,7 +16,7 @@ export interface Repair {
   endedMs: number | undefined;
 }
 
-/** Returns whether a task causes or ends a problem. Another member, and what has begun after its end, still need a person. */
+/** Returns whether a problem is expected during the task. Problems of other members, and those that began after the task, are not. */
 export function explains({ reason, members, endedMs = Infinity }: Repair, problem: HealthProblem): boolean {
   if (Date.parse(problem.since ?? '') > endedMs) {
     return false;
@@ -29,7 +30,7 @@ export function explains({ reason, members, endedMs = Infinity }: Repair, proble
   );
 }
 
-/** Finds the task for which members of a backup's etcd are down. A restore from another backup counts, too. */
+/** Finds the running or just finished task that has stopped members of an EtcdBackup's etcd. A restore from another backup counts, too. */
 export function findRepair(
   tasks: readonly EtcdTask[],
   { metadata }: EtcdBackup,

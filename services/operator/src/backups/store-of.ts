@@ -6,6 +6,7 @@ import type { EtcdStore } from '../resources/etcd-store.ts';
 import type { Metadata } from '../resources/fields.ts';
 import { ConditionError } from './refusal.ts';
 
+/** Returns the name of the EtcdStore that a backup uses. The default is `default` in the operator's namespace. */
 export function storeNameOf(
   { metadata, spec: { store } }: EtcdBackup,
   ownNamespace: string,
@@ -14,11 +15,15 @@ export function storeNameOf(
   return { namespace: store.namespace ?? metadata.namespace, name: store.name };
 }
 
+/** Returns whether the EtcdBackups of a namespace may use the store. */
 export function allows({ metadata, spec: { allowedNamespaces = [] } }: EtcdStore, namespace: string): boolean {
   return [metadata.namespace, ...allowedNamespaces].some((allowed) => allowed === namespace || allowed === '*');
 }
 
-/** Returns the store as the services open it. @throws ConditionError */
+/**
+ * Converts an EtcdStore into the store settings of a cluster spec.
+ * @throws ConditionError
+ */
 export function storeSpecOf({ metadata: { namespace }, spec }: EtcdStore, ownNamespace: string): ClusterSpec['store'] {
   const { credentials, encryption: _encryption, allowedNamespaces: _allowed, ...place } = spec;
   const { secretName: name } = credentials;

@@ -4,13 +4,13 @@ import { oneLine } from '@etcd-ops/texts';
 import type { Condition } from '../resources/fields.ts';
 import { withFieldNames, withoutCommands } from './field-names.ts';
 
-/** It has room for several problems with their commands. */
+/** The limit leaves room for several problems with their commands. */
 const MESSAGE_LENGTH_MAX = 6_000;
 const SEE_BACKUP = '`kubectl describe etcdbackups` in this namespace shows what can be restored, and what to repair.';
 
 export type Finding = Pick<Condition, 'status' | 'reason' | 'message'>;
 
-/** Returns conditions by type. One keeps its time for as long as its status stays. */
+/** Builds the `status.conditions` of a resource. A condition keeps its `lastTransitionTime` while its status is unchanged. */
 export function conditionsOf(
   findings: Readonly<Record<string, Finding>>,
   {
@@ -39,7 +39,7 @@ export function conditionIn(
   return status?.conditions?.find((one) => one.type === type);
 }
 
-/** Kubernetes writes times in whole seconds. */
+/** Formats a time as Kubernetes does, in whole seconds. */
 export function timeOf(time: number | string): string {
   return new Date(time).toISOString().replace(/\.\d+Z$/, 'Z');
 }

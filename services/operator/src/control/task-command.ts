@@ -2,7 +2,7 @@ import { shellLine } from '@etcd-ops/texts';
 import type { TaskSpec } from '../resources/etcd-task.ts';
 import { API_VERSION } from '../resources/fields.ts';
 
-/** Returns the command that creates a task for a backup. Its name is generated, so the command also serves the next accident. */
+/** Returns a kubectl command that creates an EtcdTask, for the advice in messages. It uses `generateName`, so it can be run again. */
 export function taskCommand(
   { namespace, name: backupName }: { namespace: string; name: string },
   work: Omit<TaskSpec, 'backupName'>,

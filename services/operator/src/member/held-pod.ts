@@ -3,8 +3,8 @@ import { corePath, type Pod } from '../restore/stateful-set.ts';
 import type { TaskRun } from '../tasks/task-run.ts';
 
 /**
- * A StatefulSet cannot be scaled around one pod. But a deleted pod with a finalizer ends its containers and keeps its name, so the
- * controller cannot start that member again.
+ * The finalizer that keeps one member stopped. A StatefulSet cannot scale down an arbitrary pod. But a deleted pod with a finalizer ends
+ * its containers and keeps its name, so the controller cannot recreate it.
  */
 const HOLD = `${GROUP}/replace-member`;
 
@@ -12,7 +12,7 @@ export async function findPod(run: TaskRun): Promise<Pod | undefined> {
   return await run.operator.api.get<Pod>(podPath(run));
 }
 
-/** Goes on stopping the pod of the task. Returns true once its containers have ended, and no successor can start. */
+/** Takes the next step in stopping the member's pod. Returns true once its containers have ended, and it cannot be recreated. */
 export async function holdPod(run: TaskRun): Promise<boolean> {
   const pod = await findPod(run);
   if (pod === undefined) {
@@ -30,6 +30,7 @@ export async function holdPod(run: TaskRun): Promise<boolean> {
   return false;
 }
 
+/** Removes the finalizer, so that the StatefulSet recreates the pod. */
 export async function releasePod(run: TaskRun): Promise<void> {
   const pod = await findPod(run);
   if (pod?.metadata.finalizers?.includes(HOLD) === true) {

@@ -12,7 +12,7 @@ import type { TaskRun } from '../tasks/task-run.ts';
 /** One reconciliation waits this long for a learner to catch up. The next one goes on. */
 const CATCH_UP_MS = 30_000;
 
-/** Ends the action where a person would start the member. It continues from the member list later. */
+/** Interrupts `recover member` at the step where the member must be started. A later call resumes from etcd's member list. */
 class StartNeeded extends Error {}
 
 /** Reads the cluster without hashes, and finds the member by its peer URL. */
@@ -35,7 +35,7 @@ export async function planRecovery(
   return await planMemberRecovery(request, await openContext(run));
 }
 
-/** Carries a plan out, up to the start of the member if it has one. */
+/** Applies a plan of `recover member`, and stops where the member would have to be started. */
 export async function applyRecovery(run: TaskRun, plan: MemberRecoveryPlan): Promise<void> {
   try {
     await applyMemberRecovery(plan, await openContext(run));

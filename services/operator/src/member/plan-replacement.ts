@@ -11,7 +11,7 @@ import { TaskFailure, TaskWaits, type TaskRun } from '../tasks/task-run.ts';
 import { findPod } from './held-pod.ts';
 import { observeMember, planRecovery } from './member-recovery.ts';
 
-/** Reads the StatefulSet and its etcd, and changes neither. */
+/** Plans a `replaceMember` task, and checks that the other members keep a quorum. It only reads the StatefulSet and its etcd. */
 export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const { task, operator } = run;
   const { podName } = task.spec.replaceMember!;
@@ -67,8 +67,9 @@ export async function planReplacement(run: TaskRun): Promise<Omit<TaskPlan, 'id'
 }
 
 /**
- * Bitnami's older start scripts may run `member update` (etcd_initialize in libetcd.sh). Most releases of etcd then list a learner as a voter,
- * although it has no vote and can no longer get one. So such a pod joins as those scripts would add it.
+ * Returns whether the member must join as a voter instead of a learner. Bitnami's older start scripts may run `member update`
+ * (etcd_initialize in libetcd.sh). Most releases of etcd then list a learner as a voter, although it has no vote and can no longer get one.
+ * So such a pod joins as those scripts would add it.
  */
 export function joinsAsVoter({ task }: TaskRun, set: StatefulSet): boolean {
   return etcdContainer(set, task.spec.replaceMember!).env?.some(({ name }) => name === 'ETCD_ON_K8S') === true;
@@ -78,7 +79,7 @@ export function describeOtherRemovals({ alsoRemoved }: MemberRecoveryPlan): stri
   return alsoRemoved.map(({ name }) => `remove the lost ${name}, which then needs a task of its own`);
 }
 
-/** A member that has joined already needs only its vote, or the end of an alarm. */
+/** Returns whether the plan replaces the member's data. A member that has already joined needs only a promotion, or an alarm disarmed. */
 export function needsNewData({ changes = [] }: Pick<TaskPlan, 'changes'>): boolean {
   return changes.some((change) => change.startsWith(STOP));
 }

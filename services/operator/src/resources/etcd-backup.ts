@@ -187,6 +187,7 @@ const statusSchema = z.object({
 export type BackupStatus = z.infer<typeof statusSchema>;
 export type EtcdBackup = Resource<z.infer<typeof specSchema>, BackupStatus>;
 
+/** The custom resource EtcdBackup, which declares an etcd cluster to back up. */
 export const BACKUPS: Kind = {
   kind: 'EtcdBackup',
   plural: 'etcdbackups',

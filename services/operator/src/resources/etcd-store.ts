@@ -90,6 +90,7 @@ const statusSchema = z.object({
 export type StoreStatus = z.infer<typeof statusSchema>;
 export type EtcdStore = Resource<z.infer<typeof specSchema>, StoreStatus>;
 
+/** The custom resource EtcdStore, which declares a bucket for backups and its credentials. */
 export const STORES: Kind = {
   kind: 'EtcdStore',
   plural: 'etcdstores',

@@ -329,6 +329,7 @@ export function statefulSetNameOf({ restore, replaceMember }: TaskSpec): string 
   return restore?.statefulSetName ?? replaceMember?.podName.replace(/-\d+$/, '');
 }
 
+/** The custom resource EtcdTask, which requests a one-time operation, such as a snapshot or a restore. */
 export const TASKS: Kind = {
   kind: 'EtcdTask',
   plural: 'etcdtasks',

@@ -115,7 +115,7 @@ export interface Column {
   priority?: 1;
 }
 
-/** What the definition of a kind is made of. */
+/** The parts from which the CustomResourceDefinition of a kind is generated. */
 export interface Kind {
   kind: string;
   plural: string;
@@ -129,7 +129,7 @@ export function conditionColumn(name: string, type: string, field: 'status' | 'r
   return { name, type: 'string', jsonPath: `.status.conditions[?(@.type=="${type}")].${field}` };
 }
 
-/** Only the operator writes a status, so without it the other columns keep their last values. This one shows for how long. */
+/** The column that shows the age of a status. While the operator is down, the other columns keep their last values. */
 export const OBSERVED_COLUMN: Column = { name: 'Observed', type: 'date', jsonPath: '.status.observedAt' };
 
 /** Path of a collection in one namespace, or without one in all. */

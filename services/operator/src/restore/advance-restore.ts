@@ -136,7 +136,7 @@ async function save(run: TaskRun): Promise<number | undefined> {
   const { plan } = run.status;
   await new VolumeJobs(run).removeStep('probe');
   const set = await findStatefulSet(run);
-  // Somebody may have stopped it by hand since the plan.
+  // A user may have scaled the StatefulSet to 0 since the plan.
   const size = set?.spec.replicas === 0 ? { replicas: sizeOf(run) } : {};
   const members = set && planMembers(set, { ...run.task.spec.restore!, ...size }).members;
   const isAsPlanned = set?.metadata.uid === plan?.statefulSetUid && isDeepStrictEqual(members, plan?.members);
@@ -274,7 +274,7 @@ async function examine(run: TaskRun): ReturnType<typeof checkRestoredCluster> {
   const set = await findStatefulSet(run);
   if (set === undefined) return { state: 'waits', why: 'The StatefulSet was deleted.' };
   const pods = podsOf(run, set);
-  // Somebody who scales it down now may be putting the old data back.
+  // A user who scales the StatefulSet down now may be putting the old data back.
   if (set.spec.replicas !== members.length) {
     return { state: 'waits', why: `The StatefulSet has ${set.spec.replicas} replicas.` };
   }
@@ -310,7 +310,7 @@ async function undo(run: TaskRun): Promise<number | undefined> {
   if (plan.wasStopped === true) {
     return await end('The data of etcd is unchanged, and the StatefulSet was stopped before the task.');
   }
-  // Whatever has scaled it to another size keeps its say.
+  // If another controller or a user has chosen a different size, that size stays.
   if (set.spec.replicas !== 0 && set.spec.replicas !== sizeOf(run)) {
     return await unchecked(`The StatefulSet has ${set.spec.replicas} replicas now.`);
   }

@@ -62,6 +62,7 @@ export function plannedLockout({ status }: TaskRun): string {
 const NO_USER = 'restore.keepPassword has no effect, because the EtcdBackup names no user.';
 
 /**
+ * Decides whether the restore would lock out the backup's users, and which passwords it keeps.
  * @param matches Undefined if authentication is off in the restored state.
  * @param keeping The command for the same task with `keepPassword`.
  */

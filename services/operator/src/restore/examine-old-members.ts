@@ -7,13 +7,16 @@ import { MemberPods } from './member-pods.ts';
 import type { StatefulSet } from './stateful-set.ts';
 import { ownCluster } from './target-access.ts';
 
-/** `unchecked`: waiting would not show more. */
+/** Whether the old cluster serves again. `unchecked` means that the operator cannot find out, so waiting would not help. */
 export interface OldMembers {
   state: 'serve' | 'wait' | 'unchecked';
   why: string;
 }
 
-/** Asks the etcd of a restore that was given up. A preStop hook may have removed members from the cluster while their pods stopped. */
+/**
+ * Checks whether the old members serve again after an aborted restore. A preStop hook may have removed some from the cluster while their
+ * pods stopped.
+ */
 export async function examineOldMembers(run: TaskRun, set: StatefulSet): Promise<OldMembers> {
   const { api, context, signal } = run.operator;
   const { target, members: planned = [] } = run.status.plan ?? {};

@@ -25,7 +25,7 @@ export class MemberPods {
     return pods.filter((pod) => pod !== undefined);
   }
 
-  /** Goes on stopping the members. Returns the names of the pods that are left. */
+  /** Takes the next step in stopping the members. Returns the names of the pods that are left. */
   async stop(): Promise<string[]> {
     const mayAct = await this.#scale(0);
     const pods = await this.existing();
@@ -36,7 +36,7 @@ export class MemberPods {
     return pods.map(({ metadata }) => metadata.name);
   }
 
-  /** Goes on starting the members. Returns why one has no pod; undefined when all have one. */
+  /** Takes the next step in starting the members. Returns why one has no pod; undefined when all have one. */
   async start(replicas = this.#names.length): Promise<string | undefined> {
     const mayAct = await this.#scale(replicas);
     const pods = (await this.existing()).filter(({ metadata }) => metadata.deletionTimestamp === undefined);

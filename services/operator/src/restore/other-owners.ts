@@ -1,6 +1,6 @@
 import type { StatefulSet } from './stateful-set.ts';
 
-/** Returns what would scale a StatefulSet up again while it is being restored, and how to pause it. */
+/** Returns advice on pausing each controller that would scale a StatefulSet up during its restore: an owner, Argo CD or Flux. */
 export function pauseFirst({ metadata }: StatefulSet): string[] {
   const { name, ownerReferences = [], labels = {}, annotations = {} } = metadata;
   const lines = ownerReferences

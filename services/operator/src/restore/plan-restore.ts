@@ -24,7 +24,7 @@ export async function sameStatefulSet(run: TaskRun): Promise<StatefulSet> {
   return set;
 }
 
-/** Reads the StatefulSet and the backups, and changes neither. The plan names a revision, so "the newest" cannot move after the approval. */
+/** Plans a `restore` task from the StatefulSet and the backups. The plan names a revision, so "the newest" cannot move after approval. */
 export async function planRestore(run: TaskRun): Promise<Omit<TaskPlan, 'id'>> {
   const { task, operator } = run;
   const restore = task.spec.restore!;

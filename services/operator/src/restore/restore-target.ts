@@ -17,8 +17,8 @@ export interface Target {
 }
 
 /**
- * Tells whether a StatefulSet is the etcd of a backup, also while that is down: by where the endpoints lead, and by the peer URLs that the
- * watcher last saw there.
+ * Decides whether a StatefulSet runs the etcd of an EtcdBackup, even while that etcd is down. It compares the pods with the backup's
+ * endpoints, and with the peer URLs that the watcher last saw.
  */
 export async function judgeTarget(
   target: Target,

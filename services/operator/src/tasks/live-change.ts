@@ -42,7 +42,10 @@ export interface LiveChange {
   ask: (run: TaskRun, context: RemoteContext, approved: string | undefined) => Promise<LiveAnswer>;
 }
 
-/** Plans, waits for the approval, and writes. The restorer writes only the approved plan: when etcd has changed, a new one is shown. */
+/**
+ * Reconciles an `undelete` or `rollback` task. Plans, waits for the approval, and writes. The restorer writes only the approved plan: when
+ * etcd has changed, a new one is shown.
+ */
 export async function advanceLiveChange(run: TaskRun, change: LiveChange): Promise<undefined> {
   const { phase = 'Pending' } = run.status;
   if (phase === 'Pending') return await plan(run, change, '');

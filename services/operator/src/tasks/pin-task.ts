@@ -11,7 +11,7 @@ interface Pin {
   until: string | undefined;
 }
 
-/** Makes a pin, or finds the one that this task has made for the purpose. */
+/** Pins a revision, so that retention keeps it. A repeated call with the same purpose returns the existing pin of this task. */
 export async function pinOnce(run: TaskRun, { purpose, until, ...pin }: Pin): Promise<PinAnswer> {
   const request = {
     cluster: run.cluster().name,
@@ -22,6 +22,7 @@ export async function pinOnce(run: TaskRun, { purpose, until, ...pin }: Pin): Pr
   return await callApi(run.operator.context.ops, 'pin', request, { answer: pinAnswerSchema });
 }
 
+/** Reconciles a `pin` task: resolves its moment to a revision, and pins that. */
 export async function advancePin(run: TaskRun): Promise<undefined> {
   const { reason, at, until } = run.task.spec.pin!;
   const isCurrent = (await storeWaitingChanges(run)) || at !== undefined;

@@ -22,6 +22,7 @@ const proofSchema = z.object({
   findings: z.array(z.object({ what: z.string(), why: z.string() })),
 });
 
+/** Reconciles a `snapshot` task. Returns the delay until the next poll while the full is being taken. */
 export async function advanceSnapshot(run: TaskRun): Promise<number | undefined> {
   const full = await takeFull(run);
   return full === undefined
@@ -43,6 +44,7 @@ export async function takeFull(run: TaskRun): Promise<z.infer<typeof fullSchema>
   return { timeline, revision };
 }
 
+/** Reconciles a `prove` task: requests a verification of the backups, and reports its verdict. */
 export async function advanceProof(run: TaskRun): Promise<number | undefined> {
   const scope = run.task.spec.prove?.all === true ? { all: true } : {};
   const job = await follow(run, 'Proving the backups.', async (request) => {

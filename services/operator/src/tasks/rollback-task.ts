@@ -3,6 +3,7 @@ import type { LiveChange } from './live-change.ts';
 import { momentFields } from './moments.ts';
 import { needWarnings, obstacleOf, requestOfTask, volumeChanges } from './undelete-task.ts';
 
+/** Plans or applies a `rollback` task through the restorers. `advanceLiveChange` handles the approval in between. */
 export const ROLLBACK: LiveChange = {
   kind: 'rollback',
   async ask(run, context, approved) {

@@ -46,7 +46,9 @@ const ADVANCE: Record<TaskType, Advance> = {
   unpin: advanceUnpin,
 };
 
-/** Brings each EtcdTask to its end. A finished task without a time to live stays: GitOps would create a removed one again. */
+/**
+ * Reconciles each EtcdTask until it has finished. A finished task without a time to live stays: GitOps would create a removed one again.
+ */
 export async function runTasks(
   operator: Operator,
   observer: Pick<BackupObserver, 'servedCluster' | 'reportedMembers'>,

@@ -1,7 +1,7 @@
 import type { TaskStatus } from '../resources/etcd-task.ts';
 import type { TaskRun } from './task-run.ts';
 
-/** Records the next step of a task, which then begins at once. */
+/** Records the next step in the status of an EtcdTask. Returns the delay 0, so that the task is requeued at once. */
 export async function goTo(run: TaskRun, step: NonNullable<TaskStatus['step']>, changes: TaskStatus): Promise<number> {
   await run.save({ step, progress: step, stepStartedAt: run.now(), ...changes });
   return 0;

@@ -49,6 +49,7 @@ export function volumeChanges({
   ];
 }
 
+/** Returns warnings about what the user still has to handle, such as terminating namespaces and missing references. */
 export function needWarnings(result: Parameters<typeof summarizeNeeds>[0] & VolumeReport): string[] {
   const { terminating = [], holders = [], missingReferences = [] } = summarizeNeeds(result);
   return [
@@ -61,6 +62,7 @@ export function needWarnings(result: Parameters<typeof summarizeNeeds>[0] & Volu
   ];
 }
 
+/** Plans or applies an `undelete` task through the restorers. `advanceLiveChange` handles the approval in between. */
 export const UNDELETE: LiveChange = {
   kind: 'undelete',
   async ask(run, context, approved) {

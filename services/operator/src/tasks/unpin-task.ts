@@ -3,7 +3,10 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import { fetchPin } from './moments.ts';
 import { TaskFailure, type TaskRun } from './task-run.ts';
 
-/** Releases the pin of a loss or a deletion. Other pins may be the platform's, so a tenant cannot release them. */
+/**
+ * Reconciles an `unpin` task, which releases the automatic pin of a data loss or a deletion. Other pins may be the platform's, so a tenant
+ * cannot release them.
+ */
 export async function advanceUnpin(run: TaskRun): Promise<undefined> {
   const { pin } = run.task.spec.unpin!;
   const { phase = 'Pending' } = run.status;

@@ -5,7 +5,7 @@ import { z } from 'zod';
 const text = z.string().default('');
 const count = integerSetting({ min: 0, max: Number.MAX_SAFE_INTEGER, default: 0 });
 
-/** What the operator tells a Job in its environment. Nobody else sets these. */
+/** The environment of a Job that restores or replaces the data on a member's volume. Only the operator sets it. */
 export const jobSettings = z.object({
   jobStep: z.enum(['probe', 'fill', 'swap', 'join']),
   /** Names the folders of this restore on the volume. */

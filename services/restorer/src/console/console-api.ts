@@ -35,7 +35,7 @@ import { RepositoryReadings } from './repository-readings.ts';
 
 const VALUE_LENGTH_MAX = 4_096;
 
-/** Lists the settings of a cluster by their path. Those that a spec without them would have are defaults. */
+/** Lists the settings of a cluster by their path, and marks those that have their default value. */
 function listSettings(spec: ClusterSpec, restoreRoots: readonly string[]): SettingsAnswer {
   const { version, name, endpoints, store, managedBy = 'file' } = spec;
   const defaults = new Map(flatten(clusterSpecSchema.parse({ version, name, endpoints, store })));

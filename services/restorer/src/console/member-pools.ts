@@ -1,7 +1,7 @@
 import { clusterKey, isPoolServed, owners, poolsWithoutRestorer, type Bus } from '@etcd-ops/bus';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 
-/** Members of a cluster, as last seen, that a restorer on their own host can restore there. */
+/** Returns the voting members that can be restored on their own hosts, because a restorer serves a pool with the member's name. */
 export async function memberPools(
   { bus, ops }: Pick<ServiceContext, 'bus' | 'ops'>,
   cluster: string,

@@ -48,7 +48,7 @@ const SERVICES_USABLE_MS = 30_000;
 /** The first reading comes soon, because a repair needs the records that it has seen. */
 const FIRST_RECONCILE_MS = 15_000;
 
-/** The lines without their readings, and the alarms that the services know. */
+/** The cluster reports without the state of their repositories, and the known deletion alarms. */
 interface Listing {
   lines: ClusterReport[];
   alarms: Map<string, DeletionAlarm[]>;
@@ -63,7 +63,7 @@ interface Known {
   mirrors: Stored<MirrorReport>[];
 }
 
-/** The state of all clusters, one line each. Reads the buckets as a whole: one request for each of ten thousand entries takes seconds. */
+/** Builds the report of each cluster for `etcdops.fleet`. It scans whole KV buckets, because ten thousand single reads take seconds. */
 export class FleetReader {
   readonly #buses: { bus: Bus; ops: Bus };
   readonly #specs: () => readonly ClusterSpec[];
@@ -107,7 +107,7 @@ export class FleetReader {
     return { at: new Date(atMs).toISOString(), total: all.length, clusters, ...services, ...confirmed, ...next };
   }
 
-  /** Keeps the readings, and with them the repairs, going while no monitor or console asks. It never rejects. */
+  /** Keeps inspecting and repairing the repositories while no monitor or console requests reports. It never rejects. */
   async reconcile(signal: AbortSignal): Promise<void> {
     for (let pauseMs = FIRST_RECONCILE_MS; ; pauseMs = this.#repositories.probePeriodMs) {
       await delay(pauseMs, undefined, { signal, ref: false }).catch(() => undefined);

@@ -16,7 +16,7 @@ const ORDER_AGAIN_MS = 6 * 3_600_000;
 /** A proof is dated by the clock of another host, and stored a little later. */
 const PROOF_DELAY_MS = 5 * 60_000;
 
-/** Reads the repository of one cluster for a restorer, and repairs it. */
+/** Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` decides when. */
 export class RepositoryReader implements RepositorySource {
   readonly #context: ServiceContext;
   readonly #identitiesAtHand: IdentitiesAtHand;
@@ -26,7 +26,7 @@ export class RepositoryReader implements RepositorySource {
   #repair: { store: string; repair: RepositoryRepair } | undefined;
   /** It is set while the last reading has left nothing to repair. */
   #sound: { settings: string; probe: ChainProbe } | undefined;
-  /** A sound repository may still lack the record of a loss, so no probe replaces a reading whose repair had to wait. */
+  /** A healthy repository may still lack the record of a loss, so no probe replaces a reading whose repair had to wait. */
   #isRepairDeferred = false;
 
   constructor(context: ServiceContext, identitiesAtHand: IdentitiesAtHand, stop: AbortSignal) {

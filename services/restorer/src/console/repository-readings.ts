@@ -2,13 +2,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { serverOf, type RepositoryReading } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 
-/** Only a reading shows what others do to a store. It costs a listing and a request for each full. */
+/** Interval between readings. Only they reveal changes that others make to a store. Each costs a listing, and a request per full. */
 const PERIOD_MS = 10 * 60_000;
-/** A thousand clusters are read once an hour. */
+/** The interval grows by this time per cluster, so that a thousand clusters are read once an hour. */
 const PERIOD_MS_EACH = 3_600;
-/** A repaired problem must soon leave the list. */
+/** The shorter interval for a repository with a problem, so that a repair shows soon. */
 const TROUBLED_PERIOD_MS = 60_000;
-/** These problems end only with time, so they do not count. */
+/** These problems end only with time, so they do not shorten the interval. */
 const LASTING = new Set(['gap', 'backups-lost', 'settings-weakened']);
 /** A repository that has got new deltas is probed this many times in a period. */
 const PROBES_IN_PERIOD = 12;
@@ -27,11 +27,11 @@ const TASKS = ['full', 'verify'];
 /** The repository of one cluster. Neither function may reject. */
 export interface RepositorySource {
   /**
-   * Returns undefined if it has learned nothing.
+   * Inspects the whole repository. Returns undefined if that gave no result.
    * @param recent The last reading, if it is due again only because it has a problem.
    */
   read(line: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
-  /** Returns whether a probe shows that the last reading was sound, and still holds. */
+  /** Returns whether a probe shows that the last reading found nothing to repair, and still holds. */
   confirm(line: ClusterReport): Promise<boolean>;
 }
 
@@ -52,7 +52,10 @@ interface Known {
 /** `repeat` is the reading of a repository that has a problem. */
 type Work = 'read' | 'repeat' | 'probe';
 
-/** Keeps the problems of each repository. It reads one at a time of each store. */
+/**
+ * Schedules the inspections of all repositories, one at a time per store, and caches their results for the cluster reports. A *reading*
+ * inspects a whole repository. A *probe* only checks cheaply that the last reading still holds.
+ */
 export class RepositoryReadings {
   readonly #open: () => RepositorySource;
   readonly #signal: AbortSignal;
@@ -75,7 +78,7 @@ export class RepositoryReadings {
   }
 
   /**
-   * Begins the readings that are due, given the lines of all clusters.
+   * Begins the readings that are due, given the reports of all clusters.
    * @param isShown False when only the repairs need them. A probe then takes the place of the periodic reading.
    */
   async refresh(lines: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
@@ -113,7 +116,7 @@ export class RepositoryReadings {
     return hasEnded;
   }
 
-  /** Returns a line with the last reading of its repository. */
+  /** Adds the last reading of its repository to a cluster's report. */
   addTo(line: ClusterReport): ClusterReport {
     const { reading, checkedMs = 0, isOverdue = false } = this.#known.get(line.cluster) ?? {};
     if (reading === undefined) return line;

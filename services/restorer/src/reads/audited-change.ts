@@ -20,7 +20,7 @@ interface Change<Report> {
   missing: (report: Report) => readonly string[];
 }
 
-/** Writes to a running cluster, and adds a line to the audit trail, also after a failure. The line has counts, never a value. */
+/** Writes to a running cluster, and adds an entry to the audit trail, also after a failure. The entry has counts, never a value. */
 export async function audited<Report extends Outcome>(
   ops: Bus,
   { kind, message, planned, keys, write, missing }: Change<Report>,

@@ -3,8 +3,8 @@ import { EtcdOpsError, type LocalizedText } from '@etcd-ops/core';
 import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/parse';
 
 /**
- * Parses `latest`, a time, a revision, or one of a timeline (`184467@2`), as `etcd-ops diff` does. A time without a zone is in that of this
- * host.
+ * Parses `latest`, a time, a revision, or a revision with its timeline (`184467@2`), as `etcd-ops diff` does. A time without a zone is in
+ * this host's zone.
  * @throws EtcdOpsError USAGE
  */
 export function momentOfWord(typed: string): BackupWord {

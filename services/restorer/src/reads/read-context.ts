@@ -106,7 +106,10 @@ export async function openPlanned(
   return await moments.use({ name: JSON.stringify(name), ...source }, open, onProgress);
 }
 
-/** @param opened Closes the moments when the request has ended. */
+/**
+ * Gives an undelete or a rollback access to the backups of the request's cluster.
+ * @param opened Closes the moments when the request has ended.
+ */
 export function requestedBackups(
   request: { cluster: string; destination?: string },
   context: ReadContext,

@@ -14,8 +14,8 @@ import {
 const NEEDED_KINDS = new Set(['delta', 'full', 'manifest', 'timeline']);
 
 /**
- * Shows with two requests that a sound reading still holds: the objects of the newest chain are as they were, and new deltas continue it.
- * It judges no change, because a whole reading follows each one.
+ * Checks with two requests that a repository that was found healthy still is: the objects of the newest chain are unchanged, and new deltas
+ * continue it. After any other change, the caller inspects the whole repository.
  */
 export class ChainProbe {
   readonly #cluster: string;
@@ -41,6 +41,7 @@ export class ChainProbe {
   }
 
   /**
+   * Returns whether the chain is unchanged, apart from new deltas that continue it.
    * @param durable What the services had stored before this call.
    * @throws EtcdOpsError STORE_..., CANCELLED.
    */

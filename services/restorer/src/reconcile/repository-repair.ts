@@ -78,7 +78,7 @@ export class RepositoryRepair {
     return loss !== undefined;
   }
 
-  /** A chain that waits for a queued full, as after a fork, has lost nothing. */
+  /** Queues a full if the chain or its keys are broken. It reports no loss if a full is already queued, as after a fork. */
   async #orderFull({ spec: { name: cluster }, reading, inventory }: Observed): Promise<Loss | undefined> {
     const { bus, clock, logger } = this.#context;
     const invariant = ['chain', 'keys'].find((id) => reading.invariants?.[id] === 'no');
@@ -121,7 +121,10 @@ export class RepositoryRepair {
     return loss;
   }
 
-  /** The uploader pins the state before a fork only while the record is absent, so none is inferred before its position is there. */
+  /**
+   * Rebuilds a missing timeline record from the backups. It waits until the uploader's position is on that timeline, because the uploader
+   * pins the state before a fork only while the record is absent.
+   */
   async #inferTimeline(
     cluster: string,
     { timeline, fulls: [full], deltas: [delta] }: TimelineInventory,
@@ -139,7 +142,10 @@ export class RepositoryRepair {
     };
   }
 
-  /** A scheduled full may come before the reading, and leaves a new record. In a local folder, only a person begins anew. */
+  /**
+   * Infers what was lost if `cluster.json` is missing or new. A scheduled full may have recreated it before this reading. An emptied local
+   * folder is no loss, because only a user can begin it anew.
+   */
   #lossOfRecord({ spec, inventory, backups: { record } }: Observed): Loss | undefined {
     if (typeof record !== 'object') return 'records';
     if (record.createdAt === this.#record?.createdAt || record.losses !== undefined) return undefined;
@@ -165,12 +171,12 @@ export class RepositoryRepair {
   }
 }
 
-/** A daemon whose capture does not run may be that of a clone. */
+/** Allows repairs only while the capture runs, or if deltas are off. A daemon whose capture does not run may belong to a clone. */
 export function mayRepair({ snapshots }: ClusterSpec, { capture }: ClusterReport): boolean {
   return snapshots.deltaPeriodMs === 0 || capture?.watching === true;
 }
 
-/** The bucket may have been emptied while no daemon ran, and then only the uploader of the next full has seen it so. */
+/** Returns the loss that the last full has reported. If the bucket was emptied while no daemon ran, only that uploader saw it empty. */
 function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: LastDone | undefined): Loss | undefined {
   const { emptiedAfter, store: emptied } = last?.summary ?? {};
   if (typeof emptiedAfter !== 'string' || emptied !== store.description || spec.store.provider === 'Local') {
@@ -180,7 +186,7 @@ function lossBeforeFull({ spec, store, backups: { record } }: Observed, last: La
   return isNew ? 'fulls' : undefined;
 }
 
-/** The mount point of a lost disk takes every write. The disk may go during a reading, so an object of that reading must still be there. */
+/** Checks that an object of the reading still exists. The disk may have been unmounted since, and its mount point would accept writes. */
 async function isMounted({ store, inventory: { cluster, timelines }, backups }: Observed): Promise<boolean> {
   const recorded = timelines.findLast(({ record }) => record !== undefined);
   const key = backups.newestFull?.key ?? (recorded && timelineRecordKey(cluster, recorded.timeline));

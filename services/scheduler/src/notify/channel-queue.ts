@@ -38,7 +38,7 @@ interface Batch {
   isDelivered: Promise<boolean>;
 }
 
-/** Makes the calls of one channel in their order, at most one per interval. */
+/** Queues the notifications of one channel, and sends them in order, with at most one call per interval. */
 export class ChannelQueue {
   readonly #name: string;
   readonly #channel: Channel;

@@ -26,7 +26,7 @@ import { TEXT_LENGTH_MAX, renderProblem, type Wording } from './wording.ts';
 /** `text` says what has happened. Where that causes a problem, the words of the problem follow it. */
 export type LocalizedEvent = Omit<NotifiedEvent, 'text' | 'problem'> & { text: LocalizedText; problem?: HealthProblem };
 
-/** The notifications that a line of the history causes. Their ids follow from the line alone, so a repeated line causes the same ones. */
+/** Returns the notification events for a task result. Their ids depend only on the result, so a redelivery gives the same ones. */
 export function eventsOfResult(text: string): LocalizedEvent[] {
   const result = taskResultSchema.safeParse(parse(text)).data;
   return result === undefined || isCancelledJob(result) ? [] : describeResult(result);
@@ -60,7 +60,7 @@ function describeResult(result: TaskResult): LocalizedEvent[] {
   ];
 }
 
-/** Tasks that were given up appear in the history; only unreadable ones are reported here. */
+/** Returns the events for a dead letter. Only unreadable tasks are reported here, because other failures are in the task history. */
 export function eventsOfDead(
   text: string,
   { subject, sequence }: { subject: string; sequence: number },

@@ -10,7 +10,10 @@ export function isPagerDuty({ hostname, pathname }: URL): boolean {
   return /^events(?:\.eu)?\.pagerduty\.com$/.test(hostname) && /^\/v2\/enqueue\/?$/.test(pathname);
 }
 
-/** The begin of a problem triggers an alert, and its end resolves it. A test does both, so that it leaves no open incident. */
+/**
+ * Converts an event into PagerDuty events: a firing alert triggers, and a resolved one resolves. A test does both, so that it leaves no
+ * open incident.
+ */
 export function pagerDutyEvents({ id, what, at, cluster, text, problem }: NotifiedEvent, routingKey: string): object[] {
   // Our keys may be longer than the 255 characters that PagerDuty takes.
   const digest = createHash('sha256')

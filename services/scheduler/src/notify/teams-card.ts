@@ -1,6 +1,8 @@
 const WORKFLOW_HOSTS = /\.(?:logic\.azure\.(?:com|us|cn)|api\.powerplatform\.com)$/;
 
-/** The workflows of Teams have these hosts, but so has any other flow of Power Automate or Logic Apps, which may read our JSON. */
+/**
+ * Returns whether a URL may be a Teams workflow. Other flows of Power Automate and Logic Apps share these hosts, and may expect our JSON.
+ */
 export function isMicrosoftWorkflow({ hostname }: URL): boolean {
   return WORKFLOW_HOSTS.test(hostname);
 }

@@ -48,7 +48,7 @@ export function parseUrlFile(text: string, path: string, warn?: (warning: Locali
   return new URL(found.value);
 }
 
-/** Such files have worked since 0.5, in which a comment and all after it became the fragment of the URL. */
+/** Joins a URL that is wrapped over several lines, up to the first comment. Version 0.5 accepted such files. */
 function joinLines(text: string): URL | undefined {
   const [first = '', ...rest] = plainValue(text).split('\n#', 1)[0]!.split('\n').map(plainValue).filter(Boolean);
   const whole = first + rest.join('');

@@ -8,7 +8,7 @@ export interface Scope {
   extent: string[];
 }
 
-/** These kinds share their cause with a failed full, which has the impact 0 because the deltas go on. */
+/** Ranks the problems that share an alert with a failed full. That failure has the impact 0, because deltas are still stored. */
 const IMPACTS: Record<string, number> = {
   'store-unreadable': 1,
   'not-stored': 2,
@@ -21,11 +21,12 @@ export function problemScope(problem: HealthProblem): Scope {
   return { impact: IMPACTS[storesNothing ? 'not-stored' : problem.id] ?? 0, extent: extentOf(problem) };
 }
 
-/** The alerts of schedulers up to 0.5 have no impact. */
+/** Returns the scope with which an alert was logged. Schedulers up to 0.5 recorded no impact, so it is derived from the id. */
 export function alertScope({ id, impact = IMPACTS[id] ?? 0, extent }: LoggedAlert): Scope {
   return { impact, extent };
 }
 
+/** Returns whether a problem has become worse or has spread, in which case its alert is sent again. */
 export function exceeds(scope: Scope, other: Scope): boolean {
   return scope.impact > other.impact || scope.extent.some((part) => !other.extent.includes(part));
 }

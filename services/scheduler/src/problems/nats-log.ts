@@ -2,7 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { noticeRecords, noticesKey, NOTICES_PREFIX, type Bus, type LoggedAlert } from '@etcd-ops/bus';
 import type { SharedLog } from './notification-log.ts';
 
-/** Keeps one entry for each cluster, because the alerts of a thousand clusters exceed a message. Only the holder of the lease writes. */
+/**
+ * Stores the notification log of a fleet in NATS. Each cluster has its own entry, because the alerts of a thousand clusters exceed a
+ * message. Only the lease holder writes.
+ */
 export function natsLog(bus: Bus): SharedLog {
   const records = noticeRecords(bus);
   let stored = new Map<string, LoggedAlert[]>();

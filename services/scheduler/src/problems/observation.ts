@@ -28,7 +28,7 @@ import {
 import type { Invariants } from '@etcd-ops/texts';
 import { HEARTBEAT_CHANNEL } from '../notify/heartbeat.ts';
 
-/** `cluster` is absent for a problem of a whole daemon or fleet. */
+/** An observed problem. `cluster` is absent for a problem of a whole daemon or fleet. */
 export interface Finding {
   cluster?: string | undefined;
   problem: HealthProblem;
@@ -108,6 +108,7 @@ export function noDaemonObservation(error: unknown): Observation {
   return partialObservation([{ problem: { id: 'no-daemon', facts: { failure: failureOf(error) } } }]);
 }
 
+/** Evaluates the health of the services and of each cluster, and combines the results into one observation. */
 export function judgeClusters(
   clusters: readonly ClusterFacts[],
   services: RunningServices | undefined,

@@ -8,7 +8,7 @@ import type { ActiveAlert } from './alert-tracker.ts';
 type Kind = NotifiedEvent['what'];
 
 const MESSAGE_LENGTH_MAX = 1_000;
-/** The names leave room for the advice in the 2,048 bytes that WeCom takes. */
+/** The limit for the names of clusters leaves room for the advice in the 2,048 bytes that WeCom takes. */
 const NAMES_LENGTH_MAX = 600;
 const SEVERITIES = { critical: { en: 'CRITICAL', zh: '严重' }, warning: { en: 'WARNING', zh: '警告' } };
 const FLAPPING = {
@@ -16,6 +16,7 @@ const FLAPPING = {
   zh: '此问题反复出现，因此 `status` 可能看不到它。',
 };
 
+/** Builds the entry of the notification log for an alert that begins to fire. */
 export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAlert {
   const { key, cluster, group, problem, scope, firstMs, flappingSinceMs } = active;
   const { id, severity, message, command, manual } = describeProblem(problem, { ...wording, cluster });
@@ -35,7 +36,7 @@ export function toLoggedAlert(active: ActiveAlert, wording: Wording): LoggedAler
   };
 }
 
-/** Returns one message for the alerts of a group. `active` is that of the first, which stands for all. */
+/** Builds the notification for a group of firing alerts. `active` belongs to the first alert, which supplies the text. */
 export function firingEvent(
   alerts: readonly LoggedAlert[],
   active: ActiveAlert,

@@ -8,7 +8,10 @@ const BYTES_MAX = 1024 * 1024;
 /** A few older records stay, so that a sender that has just read one of them still finds the next number taken. */
 const RECORDS_KEPT = 4;
 
-/** Daemons with private NATS servers share only the repository. A conditional put of the next number decides between them. */
+/**
+ * Stores the notification log in the repository, which is all that daemons with private NATS servers share. Each write is a conditional put
+ * of the next numbered object, so only one of two concurrent writers succeeds.
+ */
 export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<ObjectStore>): SharedLog {
   let keys: string[] = [];
   return {
@@ -42,7 +45,7 @@ export function repositoryLog(spec: ClusterSpec, openStore: () => Promise<Object
   };
 }
 
-/** The record is not encrypted, and the message about a deletion contains names of keys. */
+/** Removes the text of a deletion alert, because it names keys and the log is not encrypted. */
 function withoutKeyNames(alert: LoggedAlert): LoggedAlert {
   return alert.id === 'deletion' ? { ...alert, message: '', command: [] } : alert;
 }

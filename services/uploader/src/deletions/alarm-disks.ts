@@ -6,7 +6,7 @@ import { isLiveObject, readObjects } from './read-objects.ts';
 
 /** Maximum number of disks in an alarm, which must fit into a NATS message. */
 export const DISKS_MAX = 100;
-/** Stands for the volume of an encrypted claim. Its state stays unknown, so only an undelete ends its alarm. */
+/** The placeholder for the volume of an encrypted claim. Its state stays unknown, so only an undelete ends its alarm. */
 export const UNKNOWN_VOLUME = '';
 const CLAIM_PATH = /persistentvolumeclaims\/([^/]+)\/[^/]+$/;
 
@@ -23,7 +23,7 @@ export function volumeKeyOfDisk({ claim, volume }: Disk): string {
   return claim.replace(CLAIM_PATH, () => `persistentvolumes/${volume}`);
 }
 
-/** Returns the disks that some claims had at a revision, apart from those of ephemeral volumes. */
+/** Reads which volumes some PersistentVolumeClaims were bound to at a revision. Ephemeral volumes are left out. */
 export async function readDisks(cluster: ClusterReads, claims: readonly string[], revision: number): Promise<Disk[]> {
   const keys = [...new Set(claims)].slice(0, DISKS_MAX);
   const disks = (await readObjects(cluster, keys, revision)).flatMap((claim, index) => {

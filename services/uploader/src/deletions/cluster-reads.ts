@@ -9,7 +9,7 @@ export type KeyAtRevision = Pick<KeyValue, 'createRevision' | 'modRevision' | 'l
 export interface ClusterReads {
   /** Reads each key at its revision, where 0 means the newest. */
   read(questions: readonly { key: string; revision: number }[]): Promise<(KeyAtRevision | undefined)[] | undefined>;
-  /** @param revision 0: the newest. */
+  /** Counts the keys below a prefix at a revision, where 0 means the newest. */
   count(prefix: string, revision: number): Promise<number | undefined>;
   /** Returns the first few keys below a prefix. */
   firstKeys(prefix: string, revision: number, limit?: number): Promise<string[] | undefined>;
@@ -20,7 +20,7 @@ export interface ClusterReads {
 const TIMEOUT_MS = 10_000;
 const FIRST_KEYS = 8;
 
-/** Connects with the first question, so a delta without removals costs the cluster nothing. */
+/** Returns a reader that connects at its first request, so a delta without deletions costs the cluster nothing. */
 export function openClusterReads(
   spec: ClusterSpec,
   { etcd, logger }: Pick<ServiceContext, 'etcd' | 'logger'>,

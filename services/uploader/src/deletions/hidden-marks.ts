@@ -42,7 +42,7 @@ export interface HiddenMarks {
 
 /**
  * Infers which write has set the deletionTimestamp of an encrypted namespace or CRD, from the changes that follow it.
- * @param earlier The writes before those of the delta, as the cluster told them.
+ * @param earlier The writes before those of the delta, as read from the cluster.
  */
 export function findHiddenMarks(
   { suspects: known = [], terminating }: DeletionWatch,

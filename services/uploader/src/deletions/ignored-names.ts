@@ -1,7 +1,7 @@
 import type { ObjectLocation } from '@etcd-ops/kubernetes/objects';
 import { isContainer } from '@etcd-ops/undo/deletions';
 
-/** The namespaces, definitions and keys of --alarm-ignore. */
+/** Matches keys against the patterns of --alarm-ignore, which name the namespaces, CRDs and keys whose deletion raises no alarm. */
 export class IgnoredNames {
   readonly #patterns: readonly string[][];
 
@@ -15,7 +15,10 @@ export class IgnoredNames {
   }
 }
 
-/** @param parts The text between the stars of a pattern. */
+/**
+ * Matches a name against a glob pattern.
+ * @param parts The text between the stars of a pattern.
+ */
 function matches(name: string, parts: readonly string[]): boolean {
   if (parts.length === 1) return name === parts[0];
   if (!name.startsWith(parts[0]!)) return false;

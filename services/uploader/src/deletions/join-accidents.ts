@@ -40,8 +40,8 @@ export function withPart(tracked: TrackedAlarm, accident: Accident): TrackedAlar
 }
 
 /**
- * Returns the open alarm whose series an accident continues. Two numbered namespaces without disks make a series. Any others may be two
- * accidents, so it takes three.
+ * Returns the open alarm that an accident joins as part of a *series*: repeated deletions with one name pattern, as from a CI pipeline.
+ * Light accidents join from the second one on. Others join from the third, because two may be separate mistakes.
  */
 export function seriesOf(alarms: readonly TrackedAlarm[], accident: Accident): TrackedAlarm | undefined {
   const alike = alarms.filter((one) => one.alarm.backAt === undefined && isAlike(one, accident));

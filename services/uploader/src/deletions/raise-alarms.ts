@@ -165,7 +165,10 @@ function describeAccident(accident: Accident, timeline: number, cluster: string)
   };
 }
 
-/** Pins are not encrypted, so this one names no key. Its id follows from the deletion, so a repeated task writes the same pin. */
+/**
+ * Pins the state before a deletion. Pins are not encrypted, so this one names no key. Its id follows from the deletion, so a repeated task
+ * writes the same pin.
+ */
 async function pinBefore(
   { id, revision, atMs }: Accident,
   timeline: number,

@@ -6,10 +6,10 @@ const BATCH = 32;
 /** An object younger than this may be a temporary one of a CI pipeline. */
 const YOUNG_MS = 3_600_000;
 
-/** `unknown`: it is encrypted, or the cluster does not tell. Undefined: it does not exist. */
+/** A Kubernetes object as read from etcd. It is `unknown` if it is encrypted or the read failed, and undefined if it does not exist. */
 export type ObservedObject = JsonObject | 'unknown' | undefined;
 
-/** Reads objects at one revision, or each at its own. The revision 0 is the newest. */
+/** Reads Kubernetes objects from the live etcd, all at one revision or each at its own. The revision 0 is the newest. */
 export async function readObjects(
   cluster: ClusterReads,
   keys: readonly string[],
@@ -28,7 +28,7 @@ export async function readObjects(
   return seen;
 }
 
-/** Drops the payload of Secrets and ConfigMaps, which no alarm needs. */
+/** Decodes a stored object, and drops the payload of Secrets and ConfigMaps, which no alarm needs. */
 export function objectOf(found: KeyAtRevision | undefined): ObservedObject {
   if (found === undefined) return undefined;
   const stored = readStoredObject(found.value);

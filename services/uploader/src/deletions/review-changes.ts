@@ -54,7 +54,7 @@ export interface Review {
   deletions: ListedDeletion[];
 }
 
-/** Returns what is known before a delta. Only the alarms outlast a timeline. */
+/** Returns the state of deletion detection before a delta. A gap or a fork resets it, but keeps the alarms and registry prefixes. */
 export function watchBefore(stored: DeletionWatch | undefined, timeline: number, first: number): DeletionWatch {
   if (stored?.timeline === timeline && stored.revision >= first - 1) return stored;
   const { registries = [], alarms = [], unreported } = stored ?? {};

@@ -8,7 +8,7 @@ interface Hour {
   to: number;
 }
 
-/** Counts the revisions of each hour, for a small chart. It begins with the capture: earlier hours are not known. */
+/** Counts the revisions written in each hour, for a chart in the console. It begins with the capture: earlier hours are not known. */
 export class WrittenHours {
   #hours: Hour[] = [];
 

@@ -1,5 +1,5 @@
 export interface KnownLease {
-  /** As recorded; -1 until there is an answer. */
+  /** The recorded TTL, or -1 until etcd has answered. */
   grantedTtlSeconds: number;
   /** The number of the last listing of all leases before its TTL was requested. */
   epoch: number;
@@ -10,8 +10,8 @@ export interface KnownLease {
 }
 
 /**
- * The leases that were asked about, up to a limit. Two generations: the older one is dropped as a whole, and leases that are seen again
- * move to the younger one.
+ * A bounded cache of the leases whose TTLs were requested from etcd. It has two generations: the older one is dropped as a whole, and
+ * leases that are seen again move to the younger one.
  */
 export class KnownLeases {
   readonly #generationMax: number;

@@ -4,7 +4,7 @@ import { LeaseQueue } from './lease-queue.ts';
 const RETRY_MS = 5_000;
 const RETRY_MS_MAX = 60_000;
 
-/** Leases that etcd gave no answer about, until they are asked about again. */
+/** Holds the leases whose TTL request has failed, until it is retried. */
 export class UnknownLeases {
   readonly #queue: LeaseQueue;
   readonly #reported = new Set<bigint>();

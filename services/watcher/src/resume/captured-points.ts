@@ -5,13 +5,13 @@ import type { CapturedPoint, RepositoryPoint } from './resume-point.ts';
 
 const DELTAS_MEASURED_MAX = 100;
 
-/** The end of the stream's last event. */
+/** Returns the last captured revision according to the event stream. */
 export function pointOfEvent(event: LastEvent): CapturedPoint {
   const { timeline, last, digest, clusterId } = event;
   return { timeline, revision: last, digest, clusterId };
 }
 
-/** The end of what the uploader has stored. */
+/** Reads from NATS the last revision that the uploader has stored. */
 export async function readDurablePoint(
   bus: Bus,
   cluster: string,
@@ -23,7 +23,7 @@ export async function readDurablePoint(
   return { timeline, revision, digest, clusterId, sequence };
 }
 
-/** The end of the repository's newest contiguous chain. */
+/** Reads the last revision of the repository's newest contiguous chain. */
 export async function readRepositoryPoint(
   context: ServiceContext,
   spec: ClusterSpec,

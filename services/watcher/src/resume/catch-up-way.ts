@@ -1,4 +1,4 @@
-/** Thresholds between the ways to catch up; each is a setting. */
+/** The settings that choose between the catch-up strategies: a plain watch, a watch in segments, or a snapshot. */
 export interface CatchUpLimits {
   plainRevisionsMax: number;
   plainBytesMax: number;
@@ -25,7 +25,7 @@ export interface BacklogFacts {
 
 export type CatchUpWay =
   | { way: 'plain' }
-  /** `segmentsMax`: segments at a time. */
+  /** `segmentsMax` is the number of concurrent segments. */
   | { way: 'segments'; segmentsMax: number }
   | { way: 'snapshot'; reason: 'bytes' | 'revisions' };
 

@@ -1,9 +1,9 @@
 import type { OverlapOutcome } from '../capture/overlap-check.ts';
 
 /**
- * Does the history of the cluster continue from L, the last captured revision? Two tables, used in this order on every (re)connect.
- * Judging a continuation as a fork or gap costs one full snapshot; judging a fork as a continuation spoils the history
- * for ever. So every doubtful cell is decided against a continuation.
+ * Two decision tables say whether the cluster's history continues from L, the last captured revision. Each (re)connect uses them in this
+ * order. A false fork or gap costs one full snapshot, but a missed fork corrupts the history for good. So every doubtful case is decided
+ * against a continuation.
  */
 
 /** The cluster id in the header of the linearizable read, against the recorded one. */

@@ -90,7 +90,7 @@ export class ClusterCapture {
     return this.#detail;
   }
 
-  /** For `status`, by way of the owner's key. */
+  /** Returns the state of the capture, which is published in the owner's key for `status`. */
   facts(): CaptureFacts {
     const nowMs = this.#options.context.clock.now();
     const lag = this.#memory.lag.at(nowMs);

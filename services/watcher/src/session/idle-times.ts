@@ -6,8 +6,7 @@ type Position = Pick<CaptureFacts, 'timeline' | 'revision' | 'headRevision'>;
 const IDLE_MS_MIN = 60_000;
 
 /**
- * Remembers when the last long time without a change ended. Without that, the first write after a quiet day would look like a change that
- * has waited for the store all day.
+ * Remembers when a cluster's last long idle period ended. Otherwise the first write after a quiet day would look like a day of backup lag.
  */
 export class IdleTimes {
   #unchanged: (Position & { fromMs: number; toMs: number }) | undefined;

@@ -13,7 +13,7 @@ export interface RepositoryFollowerOptions {
   onChange: (goneSince: string | undefined) => void;
 }
 
-/** Notices that a local repository has gone, also while the cluster is idle and no task would meet that. */
+/** Polls whether a local repository still exists. An idle cluster runs no task that would notice an unmounted disk. */
 export async function followRepository(options: RepositoryFollowerOptions): Promise<void> {
   const { spec, context, logger, signal, onChange } = options;
   if (spec.store.provider !== 'Local') return;
