@@ -73,7 +73,7 @@ export class EtcdConnections implements AsyncDisposable {
       entry = { fingerprint, connecting, loans: 0, retired: false, idle: undefined };
       if (this.#tried.get(spec.name) !== fingerprint) {
         this.#tried.set(spec.name, fingerprint);
-        void this.#tellMissingRights(connecting, spec.name, logger);
+        void this.#warnOfMissingRights(connecting, spec.name, logger);
       }
       this.#entries.set(spec.name, entry);
       this.#forgetWhenFailed(spec.name, entry);
@@ -161,7 +161,7 @@ export class EtcdConnections implements AsyncDisposable {
   }
 
   /** Logs a warning for each permission that the etcd user lacks. It runs in the background, once for each set of access data. */
-  async #tellMissingRights(connecting: Promise<EtcdCluster>, name: string, logger: Logger): Promise<void> {
+  async #warnOfMissingRights(connecting: Promise<EtcdCluster>, name: string, logger: Logger): Promise<void> {
     try {
       const cluster = await connecting;
       await this.#rightsPace.turn(this.#closing.signal);

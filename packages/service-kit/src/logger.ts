@@ -13,7 +13,7 @@ import type { LogLevel } from './config/base-settings.ts';
 import { eventOf } from './log-events/index-of-events.ts';
 import { REDACTED, Redaction, SECRET_PATHS } from './redaction.ts';
 import { RepeatedWarnings } from './repeated-warnings.ts';
-import { lineForPeople } from './terminal-log.ts';
+import { formatForTerminal } from './terminal-log.ts';
 
 const NOT_IN_PRETTY_LINE = new Set(['level', 'time', 'name', 'service', 'msg', 'pid', 'hostname']);
 
@@ -105,7 +105,7 @@ function prettyLine(line: string, forPeople: Language | undefined): string {
     return line;
   }
   if (typeof record !== 'object' || record === null) return line;
-  if (forPeople !== undefined) return lineForPeople({ ...record }, forPeople);
+  if (forPeople !== undefined) return formatForTerminal({ ...record }, forPeople);
   const fields = new Map(Object.entries(record));
   const time = String(fields.get('time') ?? '').slice(11, 23);
   const level = String(fields.get('level') ?? '')

@@ -59,7 +59,7 @@ const SENTENCES: Readonly<Record<string, (record: LogRecord) => LocalizedText | 
 };
 
 /** Formats a log record for a terminal, in the time zone of this host. A routine event gives an empty text. */
-export function lineForPeople(record: LogRecord, language: Language): string {
+export function formatForTerminal(record: LogRecord, language: Language): string {
   const { event, level, cluster, time, msg } = record;
   if (level === 'info' && ROUTINE.has(String(event))) return '';
   const clock = new Date(String(time)).toTimeString().slice(0, 8);

@@ -32,7 +32,7 @@ import type { NearbyClusters } from './fleet/nearby-clusters.ts';
 import { commandReach } from './http/fleet-routes.ts';
 import { HttpProblem } from './http/refusal.ts';
 import type { FleetLines } from './fleet/fleet-lines.ts';
-import { packedAnswer, unpack } from './fleet/packed-answer.ts';
+import { requestPacked, unpack } from './fleet/packed-answer.ts';
 
 export interface RemoteReadsOptions {
   bus: Bus;
@@ -200,7 +200,7 @@ export class RemoteReads implements Reads {
   }
 
   async #read(endpoint: string, request: ViewRequest, onBegin: () => void): Promise<Buffer> {
-    return await packedAnswer(this.#options.bus, { endpoint, request }, (reader) => {
+    return await requestPacked(this.#options.bus, { endpoint, request }, (reader) => {
       onBegin();
       if (reader !== undefined) this.#readers.set(request.cluster, reader);
     });

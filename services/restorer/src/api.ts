@@ -21,8 +21,8 @@ import { readInventory, describeFulls, restorableRanges, type Inventory } from '
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptSnapshot, acceptVerify, specOf } from './accept-request.ts';
 import { acceptRestore, restoreTimeoutMs } from './accept-restore.ts';
-import type { IdentitiesAtHand } from './identities-at-hand.ts';
-import { planOfRequest } from './plan-of-request.ts';
+import type { IdentityLoader } from './identities-at-hand.ts';
+import { answerPlan } from './plan-of-request.ts';
 import type { ProgressMemory } from './progress-memory.ts';
 import { isAccepted, readJob } from './read-job.ts';
 import { answerStatus } from './read-status.ts';
@@ -58,7 +58,7 @@ export function createApi(
   context: ServiceContext,
   settings: ApiSettings,
   memory: ProgressMemory,
-  identitiesAtHand: IdentitiesAtHand,
+  identitiesAtHand: IdentityLoader,
 ): ApiEndpoint[] {
   const parts = { memory, identitiesAtHand };
   return [...orders(context, settings, parts), ...questions(context, settings, parts)];
@@ -68,7 +68,7 @@ type ApiSettings = Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>;
 
 interface ApiParts {
   memory: ProgressMemory;
-  identitiesAtHand: IdentitiesAtHand;
+  identitiesAtHand: IdentityLoader;
 }
 
 /** Each request that waits for its result reads its job every two seconds. */
@@ -140,7 +140,7 @@ function questions(
       request: planRequestSchema,
       answer: planAnswerSchema,
       timeoutMs: PLAN_TIMEOUT_MS,
-      handler: (request, { signal }) => planOfRequest(request, { context, settings, identitiesAtHand }, signal),
+      handler: (request, { signal }) => answerPlan(request, { context, settings, identitiesAtHand }, signal),
     }),
     apiEndpoint({
       name: 'status',

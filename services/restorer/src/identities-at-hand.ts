@@ -5,15 +5,15 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
  * Reads the private keys for the backups of a cluster: the restorer's own, and those that the cluster names.
  * @throws EtcdOpsError CONFIG_INVALID or SECRET_UNREADABLE for an unreadable file, which must not look like a missing key.
  */
-export type IdentitiesAtHand = (cluster: string) => Promise<Identities | undefined>;
+export type IdentityLoader = (cluster: string) => Promise<Identities | undefined>;
 
-export function identitiesOf(
+export function createIdentityLoader(
   { clusters, secrets }: Pick<ServiceContext, 'clusters' | 'secrets'>,
   {
     identityFile: own,
     identityCommand: command,
   }: { identityFile: readonly string[]; identityCommand?: string | undefined },
-): IdentitiesAtHand {
+): IdentityLoader {
   return async (cluster) => {
     const named = clusters.get(cluster)?.identityFile;
     const files = named === undefined ? [...own] : [...own, await secrets.resolve(named)];

@@ -5,7 +5,7 @@ import { storeOf, type PlanAnswer, type RestoreRequest, type RestoreTask } from 
 import { type RecordedMember, sendWarnings } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from './accept-request.ts';
-import type { IdentitiesAtHand } from './identities-at-hand.ts';
+import type { IdentityLoader } from './identities-at-hand.ts';
 import { needsRecordedMembers } from './request-members.ts';
 import { assertTargetsAllowed, planMoment, planTask, refuseTakenTargets } from './restore-plan.ts';
 import { settleRequest, taskOfRequest } from './restore-request.ts';
@@ -16,7 +16,7 @@ import { assertServed } from './start-deadline.ts';
 export interface RequestHost {
   context: ServiceContext;
   settings: Pick<RestorerSettings, 'restoreRoots' | 'restorePool'>;
-  identitiesAtHand: IdentitiesAtHand;
+  identitiesAtHand: IdentityLoader;
 }
 
 /**
@@ -57,11 +57,7 @@ export async function planRequestedMoment(
 }
 
 /** Answers `etcdops.plan` with what the same request to `etcdops.restore` would do. It refuses the same requests, but needs no key. */
-export async function planOfRequest(
-  request: RestoreRequest,
-  host: RequestHost,
-  signal: AbortSignal,
-): Promise<PlanAnswer> {
+export async function answerPlan(request: RestoreRequest, host: RequestHost, signal: AbortSignal): Promise<PlanAnswer> {
   const hasTargets = request.dataDir !== undefined || request.dataDirs !== undefined || request.allMembers === true;
   let task = hasTargets ? await checkedTask(request, host) : undefined;
   // The directories of another pool are on another host. Only those below the roots may be looked into.

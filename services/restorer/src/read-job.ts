@@ -22,7 +22,7 @@ import {
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { ProgressMemory } from './progress-memory.ts';
-import { expiryOf } from './start-deadline.ts';
+import { checkExpiry } from './start-deadline.ts';
 
 /**
  * Returns the state of a request.
@@ -62,7 +62,7 @@ export async function readJob(
     attempt?.value.taskId === id ? recordedState(attempt.value, progress, context.clock.now()) : undefined;
   if (recorded !== undefined) return { ...pending, ...recorded };
   if (progress !== undefined) return { ...pending, state: 'running', attempts: 0 };
-  const expired = await expiryOf(bus, job, context.clock.now());
+  const expired = await checkExpiry(bus, job, context.clock.now());
   if (expired !== undefined) return { ...base, state: 'failed', failure: expired, attempts: 0 };
   return { ...pending, state: 'waiting', attempts: 0, waitingFor: waitingForWorker(acceptedAt) };
 }
@@ -100,10 +100,10 @@ type Ended = Pick<JobAnswer, 'state' | 'attempts' | 'finishedAt' | 'summary' | '
 async function readEnd(bus: Bus, job: Job, kind: TaskKind, signal?: AbortSignal): Promise<Ended | undefined> {
   const { id, cluster, acceptedAt } = job;
   const wanted = { kind, cluster, id, since: acceptedAt, ...(signal === undefined ? {} : { signal }) };
-  const line = await findResult(bus, wanted);
-  if (line !== undefined) {
-    const { ok, attempt, finishedAt, summary, failure } = line;
-    const base = { attempts: ok || isCancelledJob(line) ? attempt - 1 : attempt, finishedAt, summary };
+  const entry = await findResult(bus, wanted);
+  if (entry !== undefined) {
+    const { ok, attempt, finishedAt, summary, failure } = entry;
+    const base = { attempts: ok || isCancelledJob(entry) ? attempt - 1 : attempt, finishedAt, summary };
     return { state: ok ? 'done' : 'failed', ...base, ...(failure === undefined ? {} : { failure }) };
   }
   // Tasks that changed nothing leave no entry in the task history.

@@ -27,7 +27,7 @@ import { ClusterViews, type ClusterViewsOptions } from './console/cluster-views.
 import { createConsoleApi, createLiveApi, createViewsApi } from './console/console-api.ts';
 import { LiveClusters } from './console/live-clusters.ts';
 import { FailedMerges } from './failed-merges.ts';
-import { identitiesOf } from './identities-at-hand.ts';
+import { createIdentityLoader } from './identities-at-hand.ts';
 import { runInterimTask } from './interim-task.ts';
 import { runMergeTask } from './merge-task.ts';
 import { ProgressMemory } from './progress-memory.ts';
@@ -86,7 +86,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
       await using _api = await serveApi(context.ops, {
         version: etcdOpsVersion(),
         description: 'Restores, snapshots and facts of the managed clusters',
-        endpoints: createApi(context, settings, memory, identitiesOf(context, settings)),
+        endpoints: createApi(context, settings, memory, createIdentityLoader(context, settings)),
         onError,
       });
       // Later subjects have services of their own: a NATS whose rights are of an older version refuses them, and that ends the whole service.
@@ -126,7 +126,7 @@ export function createRestorerService(context: ServiceContext, settings: Restore
           ...createConsoleApi({
             context,
             restoreRoots: settings.restoreRoots,
-            identitiesAtHand: identitiesOf(context, settings),
+            identitiesAtHand: createIdentityLoader(context, settings),
             stop: signal,
           }),
           ...(reads === undefined || views === undefined ? [] : createViewsApi(reads, views)),
@@ -189,7 +189,7 @@ function viewsOptions(context: ServiceContext, settings: RestorerSettings): Clus
   return {
     service: context,
     cache: { directory: join(scratchDir ?? context.spoolDir, 'restorer-reads'), bytesMax, ageMsMax: READ_CACHE_AGE_MS },
-    identitiesAtHand: identitiesOf(context, settings),
+    identitiesAtHand: createIdentityLoader(context, settings),
   };
 }
 
@@ -213,7 +213,7 @@ function createRestoreLoop(context: ServiceContext, settings: RestorerSettings, 
       const openSource = async (): Promise<RestoreSource> => {
         assertStillExpected(task, { servingSinceMs, attempt: taskContext.attempt });
         store = await context.openStore(storeOf(specOf(context, task.cluster), task.destination));
-        return { store, identities: await identitiesOf(context, settings)(task.cluster) };
+        return { store, identities: await createIdentityLoader(context, settings)(task.cluster) };
       };
       try {
         return await runRestoreTask(task, { roots: settings.restoreRoots, openSource, context: taskContext });
@@ -288,7 +288,7 @@ async function prepareTask<Context>(
   const spec = specOf(context, cluster);
   const store = await context.openStore(spec.store);
   const scratchRoot = join(settings.scratchDir ?? context.spoolDir, 'restorer');
-  const identities = await identitiesOf(context, settings)(cluster);
+  const identities = await createIdentityLoader(context, settings)(cluster);
   return { spec, store, scratchRoot, identities, logger, metrics, clock, context: taskContext };
 }
 

@@ -22,7 +22,7 @@ export function assertStillExpected(
 }
 
 /** Returns the failure REQUEST_EXPIRED if a queued restore is past its deadline and no restorer serves its pool. */
-export async function expiryOf(
+export async function checkExpiry(
   bus: Bus,
   { pool, startBefore }: { pool: string; startBefore?: string },
   nowMs: number,

@@ -2,7 +2,7 @@ import type { LastDone } from '@etcd-ops/bus';
 import type { ClusterScheduleOptions } from './cluster-schedule-options.ts';
 import { pauseAfterFailure } from './decisions.ts';
 import type { RecurringJob } from './recurring-jobs.ts';
-import { jitterOf } from './kind-ticks.ts';
+import { createJitter } from './kind-ticks.ts';
 
 /** The interval of reconciling a job that is behind. It grows with the fleet, because an outage affects all clusters at once. */
 const RECONCILE_MS = { min: 5_000, perCluster: 30, max: 30_000 };
@@ -84,7 +84,7 @@ class CatchUp {
     if (coveredUntilMs === undefined) return 'up-to-date';
     const untilMs = await coveredUntilMs(last);
     if (untilMs === undefined) return 'behind';
-    const tickMs = schedule.last(Math.max(this.#startMs, clock.now() - jitterOf(kind, schedule, this.#options)()));
+    const tickMs = schedule.last(Math.max(this.#startMs, clock.now() - createJitter(kind, schedule, this.#options)()));
     // The past ticks of a changed schedule were never due.
     const isMissed = tickMs !== undefined && tickMs > Math.max(untilMs, last === undefined ? 0 : managedUntilMs);
     if (!isMissed || (await hasWork?.()) === false) return 'up-to-date';

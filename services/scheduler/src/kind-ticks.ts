@@ -19,7 +19,7 @@ export function kindTicks(
   const { spec, gauges, clock, signal } = options;
   const show = (): void => gauges.nextTick.set({ cluster: spec.name, kind }, (schedule.next(clock.now()) ?? 0) / 1_000);
   show();
-  return ticks(schedule, { clock, signal, afterMs, delayMs: jitterOf(kind, schedule, options), onDue: show });
+  return ticks(schedule, { clock, signal, afterMs, delayMs: createJitter(kind, schedule, options), onDue: show });
 }
 
 /** Queues the task of a tick. A failed dispatch is retried until the next tick at the latest. */
@@ -37,7 +37,7 @@ export async function dispatchTick(
 }
 
 /** Returns a function that gives this cluster's delay after each tick, which spreads the tasks of a fleet. */
-export function jitterOf(kind: DispatchedKind, schedule: Schedule, options: ClusterScheduleOptions): () => number {
+export function createJitter(kind: DispatchedKind, schedule: Schedule, options: ClusterScheduleOptions): () => number {
   const { spec, settings, clock, fleetSize } = options;
   const next = schedule.next(clock.now());
   const after = next === undefined ? undefined : schedule.next(next);

@@ -30,7 +30,7 @@ import { runDeltaTask } from './delta-task.ts';
 import { createUploaderMetrics } from './metrics.ts';
 import { CLUSTER, deltaTask, EVENT_BYTES, proxy, UploaderFixture } from './testing/uploader-fixture.ts';
 import { writeEvents, writeLease } from './testing/write-events.ts';
-import { positionOfDeltas } from './trimmed-beyond.ts';
+import { readPositionFromDeltas } from './trimmed-beyond.ts';
 
 /** Its key is used only by these tests. */
 const RECIPIENT = 'age1dkz87g2keu3rt4lnx2aga9yjsh7dj7vzqyzczvu074a790d49d5se3pvla';
@@ -237,7 +237,7 @@ describe('a position that was lost', skipFor(missingServers()), () => {
     await runDeltaTask(deltaTask(5), fixture.taskOptions({ deltaObjectBytesMax: 1 }));
     await fixture.store.delete([[...(await fixture.deltas()).keys()][2]!]);
     const position = { timeline: 1, revision: 10, digest: null, sequence: 1 };
-    expect(await positionOfDeltas(fixture.store, CLUSTER, position)).toMatchObject({ timeline: 1, revision: 12 });
+    expect(await readPositionFromDeltas(fixture.store, CLUSTER, position)).toMatchObject({ timeline: 1, revision: 12 });
   });
 
   it('before it was recorded makes a later task store the same rows again, with those that came since', async () => {

@@ -17,7 +17,7 @@ import { beginsTimeline, makeDurable, type DurableStep } from './durable-step.ts
 import type { UploaderMetrics } from './metrics.ts';
 import { readRecorded, recordCovered, savePosition, type Recorded } from './recorded-position.ts';
 import { clusterIdOfTimeline, recordTimeline } from './repository-records.ts';
-import { isTrimmedBeyond, positionOfDeltas } from './trimmed-beyond.ts';
+import { isTrimmedBeyond, readPositionFromDeltas } from './trimmed-beyond.ts';
 
 export interface DeltaTaskOptions {
   bus: Bus;
@@ -170,7 +170,7 @@ async function provenPosition(
   { store, logger, signal }: DeltaTaskOptions,
 ): Promise<CutPosition | undefined> {
   if (position === undefined || !isTrimmedBeyond(position, firstSequence)) return position;
-  const proven = await positionOfDeltas(store, cluster, position, signal);
+  const proven = await readPositionFromDeltas(store, cluster, position, signal);
   const { timeline, revision } = proven;
   if (timeline !== position.timeline || revision !== position.revision) {
     logger.warn(

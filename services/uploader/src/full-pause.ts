@@ -5,7 +5,7 @@ import type { UploaderSettings } from './settings.ts';
  * Returns the backoff after a failed full snapshot. It is longer if the spool is out of space, because that lasts until an operator acts or
  * another snapshot ends. Most other failures pass within seconds.
  */
-export function pauseBehindFull(
+export function fullBackoffMs(
   attempt: number,
   code: string,
   { spoolFullBackoffMs, taskBackoffMs }: Pick<UploaderSettings, 'spoolFullBackoffMs' | 'taskBackoffMs'>,

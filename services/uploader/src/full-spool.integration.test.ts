@@ -3,7 +3,7 @@ import type { EtcdCluster } from '@etcd-ops/etcd-client';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { eventually, startEtcd } from '@etcd-ops/test-kit';
 import { expect, it } from 'vitest';
-import { pauseBehindFull } from './full-pause.ts';
+import { fullBackoffMs } from './full-pause.ts';
 import { uploaderSettings } from './settings.ts';
 import { fullTask } from './testing/run-full.ts';
 import { need, UploaderFixture } from './testing/uploader-fixture.ts';
@@ -37,7 +37,7 @@ it('retries wait minutes for free disk space', () => {
   const settings = uploaderSettings.parse({});
   const waitedMs = (code: string): number => {
     const pauses = Array.from({ length: settings.taskAttemptsMax - 1 }, (_, index) => index + 1);
-    return pauses.reduce((sum, attempt) => sum + pauseBehindFull(attempt, code, settings), 0);
+    return pauses.reduce((sum, attempt) => sum + fullBackoffMs(attempt, code, settings), 0);
   };
   // A quarter of an hour, with a jitter of one fifth.
   expect(waitedMs('SPOOL_FULL')).toBeGreaterThanOrEqual(12 * 60_000);

@@ -26,9 +26,9 @@ import { findAnchor, type HistoryAnchor } from './anchor.ts';
 import { checkFull, checkFullAgain, forked, type CheckedFull } from './check-full.ts';
 import type { DeletionReview } from './deletions/deletion-review.ts';
 import { findEmptiedStore } from './emptied-store.ts';
-import { manifestOf } from './manifest-of-full.ts';
+import { buildManifest } from './manifest-of-full.ts';
 import type { UploaderMetrics } from './metrics.ts';
-import { originsOfFull } from './origins-of-full.ts';
+import { findOrigins } from './origins-of-full.ts';
 import { proveEdgeOfFull } from './edge-proof.ts';
 import { storeFileDeltas, type StoredFileDeltas } from './file-deltas.ts';
 import { findFullOfTask, type FullOfTask } from './full-of-task.ts';
@@ -142,9 +142,9 @@ async function takeFull(
   const before = await readFullBefore(store, cluster, { lastDone: options.context.lastDone, signal });
   const emptied = await findEmptiedStore(store, cluster, options.context);
   const tracing = { store, cluster, logger, scratchDir: dirname(spooled.path), signal };
-  const { origins, restored } = await originsOfFull({ path: spooled.path, timeline }, before, tracing);
+  const { origins, restored } = await findOrigins({ path: spooled.path, timeline }, before, tracing);
   const made = { task, spec, source, spooled, checked, stored, timeline, origins, packing, finishedMs: clock.now() };
-  const manifest = await manifestOf(made);
+  const manifest = await buildManifest(made);
   const { revision } = manifest;
   const key = fullKey({
     cluster,

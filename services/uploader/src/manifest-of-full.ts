@@ -26,7 +26,7 @@ interface ManifestInput {
 }
 
 /** Builds the manifest that is stored beside a full snapshot, with its revision, source, checksums and encryption. */
-export async function manifestOf({
+export async function buildManifest({
   task,
   spec,
   source,

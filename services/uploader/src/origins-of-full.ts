@@ -37,7 +37,7 @@ interface OriginOptions {
  * repository only for the first full of a new timeline, or after a bump.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
-export async function originsOfFull(
+export async function findOrigins(
   { path, timeline }: { path: string; timeline: number },
   before: FullBefore,
   { store, cluster, logger, scratchDir, signal }: OriginOptions,

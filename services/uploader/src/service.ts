@@ -12,7 +12,7 @@ import {
 import type { DeletionReview, ReviewOptions } from './deletions/deletion-review.ts';
 import { extendLateCut, runDeltaTask, type DeltaTaskOptions } from './delta-task.ts';
 import { runFullTask, summaryOf } from './full-task.ts';
-import { pauseBehindFull } from './full-pause.ts';
+import { fullBackoffMs } from './full-pause.ts';
 import { measureFull } from './measure-full.ts';
 import { createUploaderMetrics, type UploaderMetrics } from './metrics.ts';
 import { recallBackups } from './recall-backups.ts';
@@ -115,7 +115,7 @@ function createFullService(
     waitsForStores: settings.isOnRequest !== true,
     measure: async ({ cluster }) => await measureFull(specOf(context, cluster), context),
     attemptsMax: settings.taskAttemptsMax,
-    backoffMs: (attempt, { code }) => pauseBehindFull(attempt, code, settings),
+    backoffMs: (attempt, { code }) => fullBackoffMs(attempt, code, settings),
     ackWaitMs: settings.taskAckWaitMs,
     async handler(task, taskContext) {
       const spec = specOf(context, task.cluster);

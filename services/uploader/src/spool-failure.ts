@@ -23,10 +23,10 @@ async function freeBytesAt(path: string): Promise<number> {
   return bavail * bsize;
 }
 
-function spoolFull(path: string, said: string, cause?: Error): EtcdOpsError {
+function spoolFull(path: string, detail: string, cause?: Error): EtcdOpsError {
   const directory = dirname(path);
   return new EtcdOpsError('SPOOL_FULL', {
-    message: `The spool ${directory} has ${said}`,
+    message: `The spool ${directory} has ${detail}`,
     facts: { path: directory },
     ...(cause === undefined ? {} : { cause }),
   });

@@ -43,7 +43,9 @@ export async function takeSnapshot(
 ): Promise<{ source: SnapshotSource; spooled: SpooledSnapshot }> {
   const allowStale = spec.snapshots.allowStale === true;
   const captured = spec.snapshots.deltaPeriodMs > 0 ? anchor?.revision : undefined;
-  const among = allowStale ? undefined : await soundEndpoints(etcd, { cluster: spec.name, captured, logger, signal });
+  const among = allowStale
+    ? undefined
+    : await findMajorityEndpoints(etcd, { cluster: spec.name, captured, logger, signal });
   const { member, status, headRevision, stale } = await etcd.chooseForSnapshot({ signal, allowStale, among });
   const { clusterId, memberId, version, dbBytes } = status;
   if (stale) {
@@ -87,7 +89,7 @@ export async function takeSnapshot(
  * serves no writes while it hashes.
  * @throws EtcdOpsError PROOF_FAILED when no endpoint leads to a majority.
  */
-async function soundEndpoints(
+async function findMajorityEndpoints(
   etcd: EtcdCluster,
   {
     cluster,
@@ -96,13 +98,13 @@ async function soundEndpoints(
     signal,
   }: { cluster: string; captured: number | undefined; logger: Logger; signal: AbortSignal },
 ): Promise<string[] | undefined> {
-  const sound = await chooseBackupMembers(etcd, { hash: 'auto', captured, signal });
-  if (sound === undefined) return undefined;
-  const { reason } = sound;
-  const endpoints = sound.endpoints.filter((url) => etcd.members().some(({ endpoint }) => endpoint === url));
+  const majority = await chooseBackupMembers(etcd, { hash: 'auto', captured, signal });
+  if (majority === undefined) return undefined;
+  const { reason } = majority;
+  const endpoints = majority.endpoints.filter((url) => etcd.members().some(({ endpoint }) => endpoint === url));
   if (endpoints.length === 0) {
     throw new EtcdOpsError('PROOF_FAILED', {
-      message: `No backup is taken, because the members hold different data (${reason}), and only ${sound.endpoints.join(', ')} lead to the majority`,
+      message: `No backup is taken, because the members hold different data (${reason}), and only ${majority.endpoints.join(', ')} lead to the majority`,
       remedy: {
         en: 'Add them to --endpoints, and run `etcd-ops members`: it names the command that repairs the cluster.',
         zh: '请把它们加入 --endpoints，并运行 `etcd-ops members`：它会给出修复集群的命令。',

@@ -14,7 +14,7 @@ export function isTrimmedBeyond(position: CutPosition, firstSequence: number): b
  * Reconstructs the lost position from the repository, because events are stored before they are trimmed. Returns the end of the contiguous
  * deltas in the position's timeline, or in one that began after it; the position itself when there are none.
  */
-export async function positionOfDeltas(
+export async function readPositionFromDeltas(
   store: ObjectStore,
   cluster: string,
   position: CutPosition,

@@ -13,7 +13,7 @@ import type { EventRead } from './event-assembler.ts';
 import { encodeHeaders, encodePayload } from './event-codec.ts';
 import { headersOf } from './event-message.ts';
 import { EventWriter, type Blocked } from './event-writer.ts';
-import { lastEvent, tailState } from './last-event.ts';
+import { lastEvent, readTailState } from './last-event.ts';
 import type { Skipped } from './part-joiner.ts';
 import { isAlarming, readEvents } from './read-events.ts';
 import { streamFacts } from './stream-facts.ts';
@@ -147,7 +147,7 @@ describe.each(NATS_VERSIONS)('nats-server %s', (version) => {
     const parts = Math.ceil(encodePayload(rowsEvent(1, 5, { bytes: MIB })).length / (bus.maxPayloadBytes - 4096));
     expect(writer.lastSequence).toBe(1 + parts);
     // Also when there are more consecutive parts than one scan covers.
-    expect((await tailState(bus, CLUSTER, { scannedMessagesMax: 2 })).last).toMatchObject({ first: 1, last: 5 });
+    expect((await readTailState(bus, CLUSTER, { scannedMessagesMax: 2 })).last).toMatchObject({ first: 1, last: 5 });
     await writer.publish(rowsEvent(6, 6));
     const { events, skipped } = await readAll(bus);
     expect(skipped).toEqual([]);

@@ -15,7 +15,7 @@ import { pause } from '../pull-request.ts';
 import { acceptEvent, type Expectation } from './accept-event.ts';
 import { decodeHeaders, encodeHeaders, encodePayload, EVENT_PARTS_MAX } from './event-codec.ts';
 import { headersOf, type EventHeaders, type EventMessage } from './event-message.ts';
-import { tailState, type StreamHeaders, type TailState } from './last-event.ts';
+import { readTailState, type StreamHeaders, type TailState } from './last-event.ts';
 import { messageAtLeader } from './stored-message.ts';
 import { streamFacts } from './stream-facts.ts';
 import type { Beginning, LastEvent } from './stream-follower.ts';
@@ -100,7 +100,7 @@ export class EventWriter {
   ): Promise<{ writer: EventWriter; last?: LastEvent; beginning?: Beginning; all?: StreamHeaders }> {
     await bus.whenConnected(options.signal);
     const { disconnects } = bus;
-    const tail = await tailState(bus, cluster, options);
+    const tail = await readTailState(bus, cluster, options);
     const writer = new EventWriter(bus, cluster, disconnects, tail);
     const { last, beginning, all } = tail;
     return {

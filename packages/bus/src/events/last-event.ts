@@ -34,7 +34,7 @@ const SCAN_GROWTH = 8;
  * Finds where the captured history ends in an event stream, so that a writer can resume there. Like every reader, it ignores an unfinished
  * group of parts and the messages after a hole.
  */
-export async function tailState(
+export async function readTailState(
   bus: Bus,
   cluster: string,
   options: { signal?: AbortSignal; scannedMessagesMax?: number } = {},
@@ -76,5 +76,5 @@ async function judge(
 
 /** Returns the newest message that readers accept, or undefined if the stream has none. */
 export async function lastEvent(bus: Bus, cluster: string): Promise<LastEvent | undefined> {
-  return (await tailState(bus, cluster)).last;
+  return (await readTailState(bus, cluster)).last;
 }

@@ -45,7 +45,7 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
       const filter = wanted.filter_subject;
       const unreachable = found === undefined ? undefined : await findUnreachableTasks(bus, { durable, filter });
       if (unreachable !== undefined) {
-        if (unreachable === 'unreadable') await freeOrTell(bus, options);
+        if (unreachable === 'unreadable') await purgeOrReport(bus, options);
         await jsm.consumers.delete(TASKS_STREAM, durable);
         await jsm.consumers.add(TASKS_STREAM, { ...wanted });
       } else if (found === undefined) await jsm.consumers.add(TASKS_STREAM, { ...wanted });
@@ -71,7 +71,7 @@ export async function ensureTaskConsumer(bus: Bus, options: TaskConsumerOptions)
  * they share it with others, whose tasks they could not even put back. A recreated consumer delivers all readable tasks: only the subjects
  * of the unreadable ones stay occupied.
  */
-async function freeOrTell(bus: Bus, { kind, onUnreadable }: TaskConsumerOptions): Promise<void> {
+async function purgeOrReport(bus: Bus, { kind, onUnreadable }: TaskConsumerOptions): Promise<void> {
   try {
     await freeUnreadableTasks(bus);
   } catch (cause) {

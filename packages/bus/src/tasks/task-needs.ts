@@ -19,7 +19,7 @@ export function isRequested(task: Task): boolean {
 }
 
 /** Describes a task for `TaskSlots`, which decides when it may run. */
-export function demandOf<K extends Task['kind']>(task: TaskOf<K>, needs: TaskNeeds<K>): SlotDemand {
+export function toSlotDemand<K extends Task['kind']>(task: TaskOf<K>, needs: TaskNeeds<K>): SlotDemand {
   return {
     cluster: task.cluster,
     store: needs.storeOf?.(task) ?? task.cluster,

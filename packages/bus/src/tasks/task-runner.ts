@@ -15,7 +15,7 @@ import type { TaskEvent } from './task-events.ts';
 import { failureOf, vanished } from './failure-of.ts';
 import { isRepeatedTask } from './repeated-task.ts';
 import { progressPublisher } from './task-progress.ts';
-import { demandOf, isRequested, type TaskNeeds } from './task-needs.ts';
+import { toSlotDemand, isRequested, type TaskNeeds } from './task-needs.ts';
 import { isAlreadyDone, TaskRecords, withoutWaiting, type AttemptState } from './task-records.ts';
 import type { SlotClaim, TaskSlots } from './task-slots.ts';
 import { UnreportedWork, type DoneWork } from './unreported-work.ts';
@@ -101,7 +101,7 @@ export class TaskRunner<K extends Task['kind']> {
         if (address !== undefined) await this.#records.countReleased(address, this.#options.now()).catch(() => {});
         delivery.nak(NEWER_RETRY_MS);
       } else if (task instanceof EtcdOpsError) {
-        await this.#bury(delivery, delivery.text.slice(0, 4096), 0, failureOf(task));
+        await this.#deadLetter(delivery, delivery.text.slice(0, 4096), 0, failureOf(task));
       } else {
         using cancel = new CancelWatch(this.#bus, task);
         await this.#runTask({ delivery, task, cancel }, onWaiting);
@@ -120,7 +120,7 @@ export class TaskRunner<K extends Task['kind']> {
     const { slots, needs, stopSignal: stop, now, onEvent } = this.#options;
     let next = await this.#prepare(received);
     if (next === undefined) return;
-    using claim = slots.claim(demandOf(task, needs));
+    using claim = slots.claim(toSlotDemand(task, needs));
     if (claim.obstacle !== undefined) {
       void claim.decided.then(() => claim.obstacle && onWaiting());
       const waiting = {
@@ -146,7 +146,7 @@ export class TaskRunner<K extends Task['kind']> {
   /** Reads the records of a task. Returns undefined if they settle it without another attempt. */
   async #prepare(received: Received<K>): Promise<NextAttempt | undefined> {
     const { delivery, task, cancel } = received;
-    const [earlier, before] = await this.#patiently(delivery, () =>
+    const [earlier, before] = await this.#withRetries(delivery, () =>
       Promise.all([this.#records.takeOverAttempts(task), this.#records.lastDoneOf(task), cancel.poll()]),
     );
     const lastDone = before?.value;
@@ -187,12 +187,12 @@ export class TaskRunner<K extends Task['kind']> {
 
   /** Sends no reply, so the queue redelivers the task unless its worker reports before then. This delivery does not count as an attempt. */
   async #leave(delivery: TaskDelivery, task: TaskOf<K>): Promise<void> {
-    await this.#patiently(delivery, () => this.#records.countReleased(task, this.#options.now()));
+    await this.#withRetries(delivery, () => this.#records.countReleased(task, this.#options.now()));
     this.#options.onEvent({ type: 'left', task });
   }
 
   /** Retries an action while this worker keeps the task. */
-  async #patiently<T>({ subject }: TaskDelivery, action: () => Promise<T>): Promise<T> {
+  async #withRetries<T>({ subject }: TaskDelivery, action: () => Promise<T>): Promise<T> {
     const { abortSignal: signal, onEvent } = this.#options;
     const onFailure = (error: unknown): void =>
       onEvent({ type: 'bus-failed', subject, error: toBusError(error, `Preparing for ${subject}`) });
@@ -204,7 +204,7 @@ export class TaskRunner<K extends Task['kind']> {
     const { attempt, earlier, before } = next;
     const { handler, abortSignal, now, onEvent } = this.#options;
     if (earlier?.waitingFor !== undefined) {
-      await this.#patiently(delivery, () => this.#record(task, withoutWaiting(earlier)));
+      await this.#withRetries(delivery, () => this.#record(task, withoutWaiting(earlier)));
     }
     const lastDone = before?.value;
     const startedMs = now();
@@ -356,12 +356,12 @@ export class TaskRunner<K extends Task['kind']> {
       failingSince: (await this.#records.readFailingSince(task)) ?? at,
       summary: { failure },
     });
-    await this.#bury(delivery, task, attempts, failure);
+    await this.#deadLetter(delivery, task, attempts, failure);
     await this.#records.forgetAttempts(task).catch(() => {});
   }
 
   /** Stores the dead letter, then removes the task from the queue, which frees its subject. */
-  async #bury(delivery: TaskDelivery, task: unknown, attempts: number, cause: Failure): Promise<void> {
+  async #deadLetter(delivery: TaskDelivery, task: unknown, attempts: number, cause: Failure): Promise<void> {
     const { subject, sequence } = delivery;
     const deadAt = new Date(this.#options.now()).toISOString();
     await this.#records.recordDead({

@@ -20,14 +20,14 @@ const SIGN_IN_MS = 600_000;
 const SCOPES = 'openid profile email';
 
 /** How the secret of the client is sent. `offered`: in the body where the provider lists that. */
-type ClientAuthWay = 'offered' | 'basic';
+type ClientAuthMethod = 'offered' | 'basic';
 
 /** Signs users in with the authorization code flow and PKCE. */
 export class OidcProvider {
   readonly #config: OidcConfig;
   readonly #redirectUri: string;
-  readonly #discovered = new Map<ClientAuthWay, Promise<Configuration>>();
-  #way: ClientAuthWay = 'offered';
+  readonly #discovered = new Map<ClientAuthMethod, Promise<Configuration>>();
+  #way: ClientAuthMethod = 'offered';
   /** The provider has the scope `groups`, but not for this client. */
   #refusesGroups = false;
 
@@ -114,7 +114,7 @@ export class OidcProvider {
   async #redeem(query: string, { state, nonce, verifier }: SignInSecrets) {
     const { authorizationCodeGrant } = await import('openid-client');
     const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true };
-    const redeem = async (way: ClientAuthWay) =>
+    const redeem = async (way: ClientAuthMethod) =>
       await authorizationCodeGrant(await this.#configuration(way), new URL(`${this.#redirectUri}?${query}`), checks);
     const way = this.#way;
     try {
@@ -136,7 +136,7 @@ export class OidcProvider {
     return await discovered;
   }
 
-  async #discover(way: ClientAuthWay): Promise<Configuration> {
+  async #discover(way: ClientAuthMethod): Promise<Configuration> {
     const { discovery, None, ClientSecretBasic, ClientSecretPost, allowInsecureRequests, customFetch } =
       await import('openid-client');
     const { issuer, clientId, clientSecretFile } = this.#config;

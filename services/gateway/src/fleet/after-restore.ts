@@ -19,10 +19,10 @@ export function afterRestore(
 ): Pick<RestorePlan, 'starts' | 'answering'> {
   const members = currentEtcd(capture, nowMs)?.members ?? [];
   const answering = members.filter(({ version }) => version !== undefined).map(({ name }) => name);
-  return { ...(answering.length === 0 ? {} : { answering }), starts: startsOf(restored, capture) };
+  return { ...(answering.length === 0 ? {} : { answering }), starts: startCommands(restored, capture) };
 }
 
-function startsOf(
+function startCommands(
   { token, quotaBytes, dataDirs, ...restored }: Restored,
   capture: ClusterReport['capture'],
 ): NonNullable<RestorePlan['starts']> {

@@ -3,16 +3,16 @@ import type { ClusterReport, MirrorReport, Progress } from '@etcd-ops/bus';
 import { EtcdOpsError } from '@etcd-ops/core';
 import type { ClusterDetails, ClusterMirror, ClusterTask } from '@etcd-ops/http-api';
 import type { ClusterMember } from '@etcd-ops/actions/live/schemas';
-import { describeLine, describeServices, describeStanding, type Describe, type Wording } from './describe-fleet.ts';
-import type { FleetLinesAnswer } from './fleet-lines.ts';
+import { describeReport, describeServices, describeStanding, type Describe, type Wording } from './describe-fleet.ts';
+import type { FleetReports } from './fleet-lines.ts';
 
 /**
  * Returns the report of one cluster.
  * @throws EtcdOpsError USAGE when there is no such cluster.
  */
-export function lineOf({ clusters }: FleetLinesAnswer, name: string): ClusterReport {
-  const line = clusters.find(({ cluster }) => cluster === name);
-  if (line !== undefined) return line;
+export function requireReport({ clusters }: FleetReports, name: string): ClusterReport {
+  const report = clusters.find(({ cluster }) => cluster === name);
+  if (report !== undefined) return report;
   throw new EtcdOpsError('USAGE', {
     message: { en: `There is no managed cluster ${name}`, zh: `没有名为 ${name} 的受管集群` },
     remedy: { en: 'Choose one in the list.', zh: '请在列表中选择。' },
@@ -21,22 +21,22 @@ export function lineOf({ clusters }: FleetLinesAnswer, name: string): ClusterRep
 
 /** Converts a cluster's report into the data of its page in the console: state, members, tasks and mirrors. */
 export function describeDetails(
-  line: ClusterReport,
+  report: ClusterReport,
   {
     atMs,
     services,
     running,
     wording,
-  }: Omit<FleetLinesAnswer, 'clusters'> & { running: readonly Progress[]; wording: Wording },
+  }: Omit<FleetReports, 'clusters'> & { running: readonly Progress[]; wording: Wording },
 ): ClusterDetails {
-  const etcd = line.capture?.etcd;
+  const etcd = report.capture?.etcd;
   return {
     asOf: new Date(atMs).toISOString(),
-    cluster: describeLine(line, atMs, wording),
+    cluster: describeReport(report, atMs, wording),
     ...describeServices(services, wording),
-    ...(line.repository?.lacksKey && { lacksKey: true }),
+    ...(report.repository?.lacksKey && { lacksKey: true }),
     ...(etcd === undefined ? {} : { seenAt: etcd.at }),
-    ...(etcd !== undefined && currentEtcd(line.capture, atMs) === undefined ? { isSilent: true } : {}),
+    ...(etcd !== undefined && currentEtcd(report.capture, atMs) === undefined ? { isSilent: true } : {}),
     members: (etcd?.members ?? []).map(({ leader, learner, peerUrl, ...facts }): ClusterMember => ({
       ...facts,
       ...(peerUrl === undefined ? {} : { peerUrl }),
@@ -45,14 +45,14 @@ export function describeDetails(
       isLearner: learner === true,
     })),
     alarms: etcd?.alarms ?? [],
-    tasks: tasksOf(line, running, wording.describe),
-    mirrors: (line.mirrors ?? []).map((report) => describeMirror(report, atMs)),
+    tasks: listTasks(report, running, wording.describe),
+    mirrors: (report.mirrors ?? []).map((mirror) => describeMirror(mirror, atMs)),
   };
 }
 
 /** Lists the running tasks of a cluster, and then its last finished ones. */
-export function tasksOf(line: ClusterReport, running: readonly Progress[], describe: Describe): ClusterTask[] {
-  return [...running.filter((one) => !hasEnded(one, line)).map(runningTask), ...lastTasks(line, describe)];
+export function listTasks(report: ClusterReport, running: readonly Progress[], describe: Describe): ClusterTask[] {
+  return [...running.filter((one) => !hasEnded(one, report)).map(runningTask), ...lastTasks(report, describe)];
 }
 
 const MIRROR_STATES = ['copying', 'following', 'paused'] as const;
@@ -83,19 +83,19 @@ function runningTask({ kind, at, bytesDone, bytesTotal }: Progress): ClusterTask
 }
 
 /** The last task of each kind, newest first. A failure that is retried stands in for the last success. */
-function lastTasks(line: ClusterReport, describe: Describe): ClusterTask[] {
-  const { last, failures } = line;
+function lastTasks(report: ClusterReport, describe: Describe): ClusterTask[] {
+  const { last, failures } = report;
   const kinds = new Set([...Object.keys(last), ...failures.map(({ of }) => of).filter((of) => of !== 'capture')]);
   return [...kinds]
     .flatMap((kind): ClusterTask[] => {
       const failure = failures.find(({ of }) => of === kind);
       if (failure !== undefined) {
-        const group = groupOf(failedTaskProblem(failure), line).key;
+        const group = groupOf(failedTaskProblem(failure), report).key;
         return [{ kind, state: 'failed', at: failure.at, failure: describeStanding(failure, describe), group }];
       }
       const done = last[kind];
       if (done === undefined) return [];
-      const unproven = kind === 'verify' && done.ok ? whyUnproven(line) : undefined;
+      const unproven = kind === 'verify' && done.ok ? whyUnproven(report) : undefined;
       return [{ kind, state: done.ok ? 'done' : 'failed', at: done.at, ...(unproven && { unproven }) }];
     })
     .toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));

@@ -25,7 +25,7 @@ import {
 } from '@etcd-ops/http-api';
 import { nextTicks } from '@etcd-ops/service-kit/schedules';
 import type { Language } from '@etcd-ops/texts';
-import type { FleetLinesAnswer } from './fleet-lines.ts';
+import type { FleetReports } from './fleet-lines.ts';
 
 interface Known {
   fromMs: number;
@@ -64,10 +64,10 @@ const STATE_ORDER = Object.keys(CLUSTER_STATES);
 const CLUSTERS_IN_TURN = 100;
 
 /** Converts the reports of all clusters into the console's list, with the worst state first. */
-export async function describeFleet({ atMs, clusters, services }: FleetLinesAnswer, wording: Wording): Promise<Fleet> {
+export async function describeFleet({ atMs, clusters, services }: FleetReports, wording: Wording): Promise<Fleet> {
   const described: FleetCluster[] = [];
-  for (const line of clusters) {
-    described.push(withDeletion(describeLine(line, atMs, wording), line));
+  for (const report of clusters) {
+    described.push(withDeletion(describeReport(report, atMs, wording), report));
     if (described.length % CLUSTERS_IN_TURN === 0) await nextTurn();
   }
   return {
@@ -79,7 +79,7 @@ export async function describeFleet({ atMs, clusters, services }: FleetLinesAnsw
 
 /** Returns the problems of the fleet's own services. Restorers up to 0.4 do not say which services run. */
 export function describeServices(
-  services: FleetLinesAnswer['services'],
+  services: FleetReports['services'],
   { language, flags }: Wording,
 ): Pick<Fleet, 'problems'> {
   const problems = services === undefined ? [] : judgeServices(services);
@@ -110,12 +110,16 @@ function worstFirst(left: FleetCluster, right: FleetCluster): number {
 }
 
 /** Judges the health of one cluster, and returns its row in the console's list. */
-export function describeLine(line: ClusterReport, nowMs: number, { describe, language, flags }: Wording): FleetCluster {
-  const { cluster: name, labels = {}, capture, last, schedules } = line;
-  const proven = newestProof(line);
-  const { problems, invariants } = judgeCluster({ report: line }, { nowMs });
-  const { state, since, counts, failure } = clusterState(problems, line, nowMs);
-  const restorableTo = restorableMs(line);
+export function describeReport(
+  report: ClusterReport,
+  nowMs: number,
+  { describe, language, flags }: Wording,
+): FleetCluster {
+  const { cluster: name, labels = {}, capture, last, schedules } = report;
+  const proven = newestProof(report);
+  const { problems, invariants } = judgeCluster({ report }, { nowMs });
+  const { state, since, counts, failure } = clusterState(problems, report, nowMs);
+  const restorableTo = restorableMs(report);
   // The last known head says nothing about a cluster that is out of reach.
   const isUnseen =
     state === 'no-answer' || (capture?.watching === false && currentEtcd(capture, nowMs)?.verdict?.quorum !== 'yes');
@@ -127,10 +131,10 @@ export function describeLine(line: ClusterReport, nowMs: number, { describe, lan
       language,
       cluster: name,
       flags: () => flags,
-      lacksKey: line.repository?.lacksKey === true,
+      lacksKey: report.repository?.lacksKey === true,
     }),
-    group: groupOf(problem, line),
-    ...alarmOf(line, problem.facts),
+    group: groupOf(problem, report),
+    ...alarmOf(report, problem.facts),
   }));
   return {
     name,

@@ -13,7 +13,7 @@ const USABLE_MS = 10_000;
 /** While a page is open, the stores are listed this often. */
 const CONFIRM_MS = 30_000;
 
-export interface FleetLinesAnswer {
+export interface FleetReports {
   atMs: number;
   clusters: readonly ClusterReport[];
   services?: FleetAnswer['services'];
@@ -21,7 +21,7 @@ export interface FleetLinesAnswer {
 
 interface Listing {
   readMs: number;
-  answer: FleetLinesAnswer;
+  answer: FleetReports;
 }
 
 /** Fetches the reports of all clusters from the restorers, and caches them briefly. */
@@ -36,7 +36,7 @@ export class FleetLines {
   }
 
   /** @throws EtcdOpsError BUS_UNREACHABLE when no restorer answers. */
-  async read(): Promise<FleetLinesAnswer> {
+  async read(): Promise<FleetReports> {
     const ageMs = this.#known === undefined ? Infinity : performance.now() - this.#known.readMs;
     const sizeMs = Math.min((this.#known?.answer.clusters.length ?? 0) * FRESH_MS_EACH, FRESH_MS_MAX);
     if (ageMs <= Math.max(FRESH_MS, sizeMs)) return this.#known!.answer;
@@ -57,7 +57,7 @@ export class FleetLines {
     }
   }
 
-  async #ask(): Promise<FleetLinesAnswer> {
+  async #ask(): Promise<FleetReports> {
     const clusters: ClusterReport[] = [];
     let page: FleetAnswer | undefined;
     let atMs = Infinity;

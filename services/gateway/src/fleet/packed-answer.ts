@@ -8,7 +8,7 @@ const decompress = promisify(gunzip);
  * Sends a request whose answer is JSON that restorers compress with gzip and send in pages.
  * @param onBegin Called once a restorer has begun, with its own subject if the answer names one.
  */
-export async function packedAnswer(
+export async function requestPacked(
   bus: Bus,
   { endpoint, request }: { endpoint: string; request: object },
   onBegin: (reader?: string) => void = () => undefined,

@@ -5,7 +5,7 @@ import type { RunningKeys } from '@etcd-ops/actions/browse';
 import type { EventStreamStart } from '../http/event-stream.ts';
 import { isRefusalCode, HttpProblem } from '../http/refusal.ts';
 import type { ChangesEvent, Live, WatchedChanges, UndoAccess } from '@etcd-ops/actions/live';
-import { packedAnswer, unpack } from './packed-answer.ts';
+import { requestPacked, unpack } from './packed-answer.ts';
 
 /** Room for the subjects and headers of a message. */
 const OVERHEAD_BYTES = 4 * 1024;
@@ -113,7 +113,7 @@ export class RemoteLive implements Live {
     const request = { cluster: this.#cluster, call, query };
     if (Buffer.byteLength(JSON.stringify(request)) > writer.maxPayloadBytes - OVERHEAD_BYTES) throw tooLarge();
     try {
-      const outcome = liveOutcomeSchema.parse(await unpack(await packedAnswer(writer, { endpoint: 'live', request })));
+      const outcome = liveOutcomeSchema.parse(await unpack(await requestPacked(writer, { endpoint: 'live', request })));
       answered.add(writer);
       if (!('refused' in outcome)) return outcome.answer as Answer;
       throw new HttpProblem(isRefusalCode(outcome.refused) ? outcome.refused : 'FAULT');

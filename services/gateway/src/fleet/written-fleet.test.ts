@@ -3,7 +3,7 @@ import type { ClusterReport } from '@etcd-ops/bus';
 import type { Fleet } from '@etcd-ops/http-api';
 import { expect, test, vi } from 'vitest';
 import type { Describe } from './describe-fleet.ts';
-import { WrittenFleet } from './written-fleet.ts';
+import { FleetResponseCache } from './written-fleet.ts';
 
 const lineOf = (cluster: string): ClusterReport => ({
   cluster,
@@ -14,7 +14,7 @@ const lineOf = (cluster: string): ClusterReport => ({
 
 test('describes and compresses a list once for all its readers, and shows each only their clusters', async () => {
   const describe = vi.fn<Describe>(({ message }) => ({ message, why: message, remedy: '' }));
-  const fleet = new WrittenFleet();
+  const fleet = new FleetResponseCache();
   const read = { atMs: 0, clusters: ['a', 'b'].map(lineOf) };
   const wording = { describe, language: 'en', flags: [] } as const;
   const all = { maySee: () => true, isCompressed: true };
@@ -39,7 +39,11 @@ test('a cluster with an open alarm keeps its state, and stands among those that 
   ];
   const describe: Describe = ({ message }) => ({ message, why: message, remedy: '' });
   const options = { maySee: () => true, isCompressed: false };
-  const body = await new WrittenFleet().of({ atMs: 0, clusters }, { describe, language: 'en', flags: [] }, options);
+  const body = await new FleetResponseCache().of(
+    { atMs: 0, clusters },
+    { describe, language: 'en', flags: [] },
+    options,
+  );
   expect((JSON.parse(body.toString()) as Fleet).clusters).toMatchObject([
     { name: 'c', state: 'backup-fails', urgency: 'bad' },
     { name: 'b', state: 'first-backup', urgency: 'bad', deletion: { name: 'shop', others: 1 } },

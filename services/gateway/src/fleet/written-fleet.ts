@@ -2,7 +2,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import type { Fleet } from '@etcd-ops/http-api';
 import { describeFleet, type Wording } from './describe-fleet.ts';
-import type { FleetLinesAnswer } from './fleet-lines.ts';
+import type { FleetReports } from './fleet-lines.ts';
 
 const compress = promisify(gzip);
 
@@ -18,7 +18,7 @@ interface Reading {
   bodies: Map<string, Promise<Buffer>>;
 }
 
-export interface WrittenFleetOptions {
+export interface FleetResponseOptions {
   /** Which clusters the reader may see. */
   maySee: (name: string) => boolean;
   /** If true, the body is compressed with gzip. */
@@ -29,10 +29,10 @@ export interface WrittenFleetOptions {
  * Caches the serialised and compressed list of clusters for all readers. They poll every few seconds, and a thousand clusters take 0.1 s to
  * describe and 0.5 MB to send.
  */
-export class WrittenFleet {
-  readonly #readings = new WeakMap<FleetLinesAnswer, Reading>();
+export class FleetResponseCache {
+  readonly #readings = new WeakMap<FleetReports, Reading>();
 
-  async of(read: FleetLinesAnswer, wording: Wording, options: WrittenFleetOptions): Promise<Buffer> {
+  async of(read: FleetReports, wording: Wording, options: FleetResponseOptions): Promise<Buffer> {
     const { language } = wording;
     const { maySee, isCompressed } = options;
     const reading: Reading = this.#readings.get(read) ?? { written: new Map(), bodies: new Map() };

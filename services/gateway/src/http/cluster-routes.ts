@@ -25,7 +25,7 @@ import type { Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { afterRestore } from '../fleet/after-restore.ts';
 import { clusterAnswer } from './answers.ts';
-import { describeDetails, lineOf } from '../fleet/describe-cluster.ts';
+import { describeDetails, requireReport } from '../fleet/describe-cluster.ts';
 import { describeStanding } from '../fleet/describe-fleet.ts';
 import { describeRestore, restoreRequest } from '../fleet/order-restore.ts';
 import type { RunningTasks } from '../fleet/running-tasks.ts';
@@ -48,7 +48,7 @@ export function clusterRoutes(
         const read = await lines.read();
         const wording = wordingFor(headers, options);
         const facts = { ...read, running: running.of(params.cluster, Date.now()), wording };
-        return describeDetails(lineOf(read, params.cluster), facts);
+        return describeDetails(requireReport(read, params.cluster), facts);
       },
     );
     app.get(
@@ -154,7 +154,7 @@ function restoreRoutes(options: FleetRoutesOptions & { reads: Reads }): FastifyP
         const described = describeRestore(plan, { cluster, order, restoreMs, ...commandReach(options, cluster) });
         if (order.asFile === true) return described;
         const restored = { ...described, initialCluster: request.initialCluster!, dataDirs: request.dataDirs! };
-        return { ...described, ...afterRestore(restored, lineOf(await lines.read(), cluster), Date.now()) };
+        return { ...described, ...afterRestore(restored, requireReport(await lines.read(), cluster), Date.now()) };
       },
     );
     app.post(

@@ -7,7 +7,7 @@ import type { FleetLines } from '../fleet/fleet-lines.ts';
 import type { NatsReach } from '../fleet/nats-command.ts';
 import type { NearbyClusters } from '../fleet/nearby-clusters.ts';
 import type { CommandReach } from '../fleet/order-restore.ts';
-import { WrittenFleet } from '../fleet/written-fleet.ts';
+import { FleetResponseCache } from '../fleet/written-fleet.ts';
 import { acceptsGzip } from './accepts-gzip.ts';
 import { languageOf, type DescribeFailure } from './problems.ts';
 import type { RefusalCode } from './refusal.ts';
@@ -44,7 +44,7 @@ export interface FleetRoutesOptions extends FleetConnection {
 /** Routes of the pages about running clusters. */
 export function fleetRoutes(options: FleetRoutesOptions): FastifyPluginAsyncZod {
   const { lines } = options;
-  const written = new WrittenFleet();
+  const written = new FleetResponseCache();
   return async (app) => {
     app.get(
       '/fleet',

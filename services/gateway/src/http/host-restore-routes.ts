@@ -8,7 +8,7 @@ import {
 import type { Reads } from '@etcd-ops/actions/browse';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
 import { afterRestore } from '../fleet/after-restore.ts';
-import { lineOf } from '../fleet/describe-cluster.ts';
+import { requireReport } from '../fleet/describe-cluster.ts';
 import { describeHostRestore, hostPlanRequest, hostStartRequest } from '../fleet/order-host-restore.ts';
 import { clusterAnswer } from './answers.ts';
 import { commandReach, type FleetConnection } from './fleet-routes.ts';
@@ -48,7 +48,10 @@ export function hostRestoreRoutes(options: HostRestoreOptions): FastifyPluginAsy
           ...commandReach(options, cluster),
         });
         const restored = { ...described, initialCluster: order.initialCluster, dataDirs: order.hosts };
-        return { ...described, ...afterRestore(restored, lineOf(await options.lines.read(), cluster), Date.now()) };
+        return {
+          ...described,
+          ...afterRestore(restored, requireReport(await options.lines.read(), cluster), Date.now()),
+        };
       },
     );
     app.post(

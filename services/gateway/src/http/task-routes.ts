@@ -1,6 +1,6 @@
 import { fleetTasksSchema, type FleetTasks } from '@etcd-ops/http-api';
 import type { FastifyPluginAsyncZod } from 'fastify-type-provider-zod';
-import { tasksOf } from '../fleet/describe-cluster.ts';
+import { listTasks } from '../fleet/describe-cluster.ts';
 import type { RunningTasks } from '../fleet/running-tasks.ts';
 import { answer } from './answers.ts';
 import { describeFor, type FleetRoutesOptions } from './fleet-routes.ts';
@@ -23,10 +23,10 @@ export function taskRoutes({
         const describe = describeFor(headers, describeFailure);
         const tasks = clusters
           .filter(({ cluster }) => session.can('see', cluster))
-          .flatMap((line) =>
-            tasksOf(line, running.of(line.cluster, Date.now()), describe).map((task) => ({
+          .flatMap((report) =>
+            listTasks(report, running.of(report.cluster, Date.now()), describe).map((task) => ({
               ...task,
-              cluster: line.cluster,
+              cluster: report.cluster,
             })),
           )
           .toSorted(

@@ -1,7 +1,7 @@
 import { judgeHealth } from '@etcd-ops/actions/health';
 import type { ClusterReport } from '@etcd-ops/bus';
 import { clusterOfBackup } from '@etcd-ops/service-kit';
-import { conditionsOf, timeOf, type Finding } from '../control/conditions.ts';
+import { buildConditions, timeOf, type Finding } from '../control/conditions.ts';
 import type { BackupStatus, EtcdBackup } from '../resources/etcd-backup.ts';
 import { judgeBackup, type BackupFacts } from './judge-backup.ts';
 
@@ -22,7 +22,7 @@ export function backupStatus(backup: EtcdBackup, facts: BackupFacts, nowMs: numb
     ...lagOf(facts, nowMs),
     recoveryTime: proven?.recoveryMs === undefined ? undefined : durationOf(proven.recoveryMs),
     lastFullAt: last?.['full']?.ok === true ? timeOf(last['full'].at) : undefined,
-    conditions: conditionsOf(findings, { before: backup.status?.conditions, generation, nowMs }),
+    conditions: buildConditions(findings, { before: backup.status?.conditions, generation, nowMs }),
   };
   // The JSON round trip drops undefined fields, so that the status compares equal to the stored one.
   return JSON.parse(JSON.stringify(status)) as BackupStatus;

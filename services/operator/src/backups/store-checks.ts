@@ -1,6 +1,6 @@
 import { describeError, isEtcdOpsError, openStore, readRecipients } from '@etcd-ops/core';
 import { withLocalCredentials } from '@etcd-ops/service-kit';
-import { conditionIn, conditionsOf, describeThrown, timeOf, type Finding } from '../control/conditions.ts';
+import { conditionIn, buildConditions, describeThrown, timeOf, type Finding } from '../control/conditions.ts';
 import { splitResourceKey } from '../control/resource-cache.ts';
 import { WorkQueue } from '../control/work-queue.ts';
 import type { Operator } from '../operator.ts';
@@ -26,7 +26,7 @@ export async function runStoreChecks(operator: Operator): Promise<void> {
     const Ready = await check(store, operator);
     const [{ generation }, nowMs] = [store.metadata, context.clock.now()];
     const before = conditionIn(store.status, 'Ready');
-    const conditions = conditionsOf({ Ready }, { before: store.status?.conditions, generation, nowMs });
+    const conditions = buildConditions({ Ready }, { before: store.status?.conditions, generation, nowMs });
     const ready = conditions[0]!;
     const isWritten = before?.reason === ready.reason && before.observedGeneration === generation;
     const isRecent = nowMs - Date.parse(store.status?.observedAt ?? '') < READY_AGAIN_MS / 2;

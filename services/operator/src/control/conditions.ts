@@ -11,7 +11,7 @@ const SEE_BACKUP = '`kubectl describe etcdbackups` in this namespace shows what 
 export type Finding = Pick<Condition, 'status' | 'reason' | 'message'>;
 
 /** Builds the `status.conditions` of a resource. A condition keeps its `lastTransitionTime` while its status is unchanged. */
-export function conditionsOf(
+export function buildConditions(
   findings: Readonly<Record<string, Finding>>,
   {
     before = [],

@@ -206,7 +206,7 @@ async function swap(run: TaskRun): Promise<number | undefined> {
   const set = await findStatefulSet(run);
   if (set === undefined) {
     const state = 'The StatefulSet was deleted. Some of its volumes may hold the restored data, and others the old.';
-    return await run.finish('Failed', `${state} ${wayBack(run)}`);
+    return await run.finish('Failed', `${state} ${describeUndo(run)}`);
   }
   const pods = await podsOf(run, set).stop();
   if (pods.length > 0) {
@@ -237,7 +237,7 @@ async function start(run: TaskRun): Promise<number | undefined> {
   if (set === undefined) {
     return await run.finish(
       'Failed',
-      `The StatefulSet was deleted. Its volumes hold the restored data. ${wayBack(run)}`,
+      `The StatefulSet was deleted. Its volumes hold the restored data. ${describeUndo(run)}`,
     );
   }
   const missing = await podsOf(run, set).start();
@@ -254,7 +254,7 @@ async function check(run: TaskRun): Promise<number | undefined> {
   const fail = (why: string) =>
     run.finish(
       'Failed',
-      `${why} The volumes of ${run.task.spec.restore!.statefulSetName} hold the restored data. ${wayBack(run)}`,
+      `${why} The volumes of ${run.task.spec.restore!.statefulSetName} hold the restored data. ${describeUndo(run)}`,
     );
   if (run.cancellation !== undefined) return await fail(`${run.cancellation} The restored etcd was not checked.`);
   const { state, why } = await examine(run);
@@ -337,7 +337,7 @@ function oldData(run: TaskRun): string {
 }
 
 /** Says how to get back the state from before the restore. */
-function wayBack(run: TaskRun): string {
+function describeUndo(run: TaskRun): string {
   const { pin: last } = run.status.result ?? {};
   const byPin = last === undefined ? '' : `create a restore with to: { pin: ${last} }, or `;
   return `${oldData(run)} To go back, ${byPin}stop all members and move the content of that folder up in place of the restored files.`;

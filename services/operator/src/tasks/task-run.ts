@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { ClusterSpec, EtcdFacts } from '@etcd-ops/bus';
-import { conditionsOf, timeOf, type Finding } from '../control/conditions.ts';
+import { buildConditions, timeOf, type Finding } from '../control/conditions.ts';
 import { withFieldNames } from '../control/field-names.ts';
 import type { Operator } from '../operator.ts';
 import {
@@ -179,7 +179,7 @@ export class TaskRun {
     merged.message &&= this.#withFieldNames(merged.message).slice(0, MESSAGE_LENGTH_MAX);
     const { generation } = this.#task.metadata;
     const nowMs = this.operator.context.clock.now();
-    merged.conditions = conditionsOf(findingsOf(merged), { before: before.conditions, generation, nowMs });
+    merged.conditions = buildConditions(findingsOf(merged), { before: before.conditions, generation, nowMs });
     const status = JSON.parse(JSON.stringify(merged)) as TaskStatus;
     if (isDeepStrictEqual(status, before)) return;
     this.#task = await this.operator.statuses.replace(TASKS, { ...this.#task, status });

@@ -16,13 +16,13 @@ import {
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { LocalReads, RepositorySource } from '@etcd-ops/actions/browse';
 import type { z } from 'zod';
-import type { IdentitiesAtHand } from '../identities-at-hand.ts';
+import type { IdentityLoader } from '../identities-at-hand.ts';
 import { specOf } from '../accept-request.ts';
 
 export interface ClusterViewsOptions {
   service: Pick<ServiceContext, 'clusters' | 'openStore' | 'secrets'>;
   cache: MomentCacheOptions;
-  identitiesAtHand: IdentitiesAtHand;
+  identitiesAtHand: IdentityLoader;
 }
 
 /** Keys of encrypted backups, and the place of a repository, may change while this process runs. */

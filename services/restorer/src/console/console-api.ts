@@ -23,7 +23,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import type { ReadPart } from '../reads/read-parts.ts';
 import type { ReadSessions } from '../reads/read-sessions.ts';
-import type { IdentitiesAtHand } from '../identities-at-hand.ts';
+import type { IdentityLoader } from '../identities-at-hand.ts';
 import { changePin } from './change-pin.ts';
 import type { ClusterViews } from './cluster-views.ts';
 import { isChange, type LiveClusters } from './live-clusters.ts';
@@ -62,7 +62,7 @@ const PINS_TIMEOUT_MS = 10_000;
 
 interface ConsoleContext {
   context: ServiceContext;
-  identitiesAtHand: IdentitiesAtHand;
+  identitiesAtHand: IdentityLoader;
   restoreRoots: readonly string[];
   /** It ends the readings and repairs of repositories. */
   stop: AbortSignal;

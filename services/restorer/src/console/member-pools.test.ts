@@ -1,6 +1,6 @@
 import { taskDurable, type Bus } from '@etcd-ops/bus';
 import { expect, test } from 'vitest';
-import { servedMembers } from './member-pools.ts';
+import { findServedMembers } from './member-pools.ts';
 
 /** A queue with waiting restorers of these pools. `late` ones are seen only when looked for again. */
 function queueOf(pools: readonly string[], late: readonly string[] = []): Bus {
@@ -16,11 +16,11 @@ function queueOf(pools: readonly string[], late: readonly string[] = []): Bus {
 
 test('members have pools if restorers serve several of their names', async () => {
   const names = ['m1', 'm2', 'm3'];
-  expect(await servedMembers(queueOf(names), names)).toEqual(names);
-  expect(await servedMembers(queueOf(['any', 'other']), names)).toEqual([]);
-  expect(await servedMembers(queueOf(['m1']), ['m1'])).toEqual([]);
+  expect(await findServedMembers(queueOf(names), names)).toEqual(names);
+  expect(await findServedMembers(queueOf(['any', 'other']), names)).toEqual([]);
+  expect(await findServedMembers(queueOf(['m1']), ['m1'])).toEqual([]);
 });
 
 test('a restorer between two tasks is looked for again', async () => {
-  expect(await servedMembers(queueOf(['m1'], ['m2']), ['m1', 'm2'])).toEqual(['m1', 'm2']);
+  expect(await findServedMembers(queueOf(['m1'], ['m2']), ['m1', 'm2'])).toEqual(['m1', 'm2']);
 });

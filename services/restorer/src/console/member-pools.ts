@@ -9,14 +9,14 @@ export async function memberPools(
   const members = (await owners(bus).get(clusterKey(cluster)))?.value.capture?.etcd?.members ?? [];
   // A member that has not started has no name yet.
   const voters = members.filter(({ name, learner }) => name !== '' && learner !== true);
-  return await servedMembers(
+  return await findServedMembers(
     ops,
     voters.map(({ name }) => name),
   );
 }
 
 /** Returns the names that are also pools with a restorer, or none if there are fewer than two. */
-export async function servedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
+export async function findServedMembers(ops: Bus, names: readonly string[]): Promise<string[]> {
   if (names.length < 2) return [];
   const seen = await Promise.all(names.map((pool) => isPoolServed(ops, { kind: 'restore', pool })));
   // Most fleets have no such pools, and need not wait for another check.

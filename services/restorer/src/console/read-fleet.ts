@@ -96,7 +96,9 @@ export class FleetReader {
     const { lines, alarms } = await listing;
     const confirmed =
       confirm === undefined ? {} : { confirmed: await this.#repositories.confirm(lines, confirm, Date.now()) };
-    const all = lines.map((line) => withoutKnownAlarms(this.#repositories.addTo(line), alarms.get(line.cluster) ?? []));
+    const all = lines.map((report) =>
+      withoutKnownAlarms(this.#repositories.addTo(report), alarms.get(report.cluster) ?? []),
+    );
     const first = after === undefined ? 0 : all.findIndex(({ cluster }) => cluster > after);
     const rest = first < 0 ? [] : all.slice(first);
     const clusters = firstPage(rest);
@@ -131,7 +133,7 @@ export class FleetReader {
     const alarms = isShown ? await this.#alarms.of(new Map(watches), Date.now()) : undefined;
     const lines = clusters
       .map(([spec, facts]) => ({
-        ...lineOf(spec, facts, alarms?.get(spec.name)),
+        ...toClusterReport(spec, facts, alarms?.get(spec.name)),
         ...(delivery && { undelivered: delivery.failures }),
       }))
       .toSorted((left, right) => (left.cluster < right.cluster ? -1 : 1));
@@ -180,7 +182,7 @@ async function readAll({ bus, ops }: { bus: Bus; ops: Bus }): Promise<Map<string
   return known;
 }
 
-function lineOf(spec: ClusterSpec, known: Known, deletions: ClusterReport['deletions']): ClusterReport {
+function toClusterReport(spec: ClusterSpec, known: Known, deletions: ClusterReport['deletions']): ClusterReport {
   const { owner, position, done, attempts: tried, mirrors: reports } = known;
   const failures = standing(spec, owner, [...captureFailure(owner), ...tried, ...endedFailures([...done])]);
   const durable = durableState(position, done.get('full'));

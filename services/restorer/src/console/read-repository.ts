@@ -3,7 +3,7 @@ import type { ClusterSpec, ClusterReport } from '@etcd-ops/bus';
 import { listProofs, responseTimeout, type Identities } from '@etcd-ops/core';
 import type { ServiceContext } from '@etcd-ops/service-kit';
 import { acceptVerify, specOf } from '../accept-request.ts';
-import type { IdentitiesAtHand } from '../identities-at-hand.ts';
+import type { IdentityLoader } from '../identities-at-hand.ts';
 import { ChainProbe } from '../reconcile/chain-probe.ts';
 import { mayRepair, RepositoryRepair } from '../reconcile/repository-repair.ts';
 import type { RepositorySource } from './repository-readings.ts';
@@ -19,55 +19,55 @@ const PROOF_DELAY_MS = 5 * 60_000;
 /** Inspects the repository of one cluster for problems, and repairs what it can. `RepositoryReadings` decides when. */
 export class RepositoryReader implements RepositorySource {
   readonly #context: ServiceContext;
-  readonly #identitiesAtHand: IdentitiesAtHand;
+  readonly #loadIdentities: IdentityLoader;
   readonly #stop: AbortSignal;
   /** When a proof was last ordered, with the key and without it. */
   readonly #orderedMs = new Map<boolean, number>();
   #repair: { store: string; repair: RepositoryRepair } | undefined;
   /** It is set while the last reading has left nothing to repair. */
-  #sound: { settings: string; probe: ChainProbe } | undefined;
+  #healthy: { settings: string; probe: ChainProbe } | undefined;
   /** A healthy repository may still lack the record of a loss, so no probe replaces a reading whose repair had to wait. */
   #isRepairDeferred = false;
 
-  constructor(context: ServiceContext, identitiesAtHand: IdentitiesAtHand, stop: AbortSignal) {
+  constructor(context: ServiceContext, loadIdentities: IdentityLoader, stop: AbortSignal) {
     this.#context = context;
-    this.#identitiesAtHand = identitiesAtHand;
+    this.#loadIdentities = loadIdentities;
     this.#stop = stop;
   }
 
-  async read(line: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined> {
+  async read(report: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined> {
     try {
-      const spec = specOf(this.#context, line.cluster);
+      const spec = specOf(this.#context, report.cluster);
       const signal = AbortSignal.any([this.#stop, responseTimeout(READING_TIMEOUT_MS)]);
       if (recent !== undefined && (await this.#awaitsOnlyProof(spec, recent, signal))) return recent;
-      const { reading, contents } = await this.#readWhole(spec, line, signal);
+      const { reading, contents } = await this.#readWhole(spec, report, signal);
       if (contents === undefined) return reading;
       const store = await this.#context.openStore(spec.store);
       if (this.#repair?.store !== store.description) {
         this.#repair = { store: store.description, repair: new RepositoryRepair(this.#context) };
       }
-      this.#isRepairDeferred = !mayRepair(spec, line);
+      this.#isRepairDeferred = !mayRepair(spec, report);
       const isChanged = await this.#repair.repair
-        .reconcile({ ...contents, spec, store, line, reading, signal })
+        .reconcile({ ...contents, spec, store, line: report, reading, signal })
         .catch((error: unknown) => {
           if (!this.#stop.aborted) {
             this.#context.logger.warn({ cluster: spec.name, error }, 'Could not repair the repository');
           }
         });
-      return isChanged === true ? (await this.#readWhole(spec, line, signal)).reading : reading;
+      return isChanged === true ? (await this.#readWhole(spec, report, signal)).reading : reading;
     } catch (error) {
-      return this.#report(line.cluster, error);
+      return this.#logFailure(report.cluster, error);
     }
   }
 
-  async confirm(line: ClusterReport): Promise<boolean> {
+  async confirm(report: ClusterReport): Promise<boolean> {
     try {
-      const spec = specOf(this.#context, line.cluster);
-      if (this.#isRepairDeferred && mayRepair(spec, line)) return false;
+      const spec = specOf(this.#context, report.cluster);
+      if (this.#isRepairDeferred && mayRepair(spec, report)) return false;
       const settings = settingsOf(spec, await readFingerprints(spec));
-      if (this.#sound?.settings !== settings) return false;
+      if (this.#healthy?.settings !== settings) return false;
       const signal = AbortSignal.any([this.#stop, responseTimeout(PROBE_TIMEOUT_MS)]);
-      return await this.#sound.probe.confirm(await this.#context.openStore(spec.store), line.durable, signal);
+      return await this.#healthy.probe.confirm(await this.#context.openStore(spec.store), report.durable, signal);
     } catch {
       // The reading that follows names the cause.
       return false;
@@ -82,12 +82,12 @@ export class RepositoryReader implements RepositorySource {
     let keys: Promise<Identities | undefined> | undefined;
     const prover = {
       // A key that cannot be read fails the proof, which names the cause.
-      identities: () => (keys ??= this.#identitiesAtHand(cluster).catch(() => undefined)),
+      identities: () => (keys ??= this.#loadIdentities(cluster).catch(() => undefined)),
       orderProof: spec.proof.enabled ? (hasKey: boolean) => this.#orderProof(cluster, hasKey, signal) : undefined,
     };
     const recipients = await readFingerprints(spec);
     const open = async () => await this.#context.openStore(spec.store);
-    this.#sound = undefined;
+    this.#healthy = undefined;
     const found = await readRepositoryProblems(open, {
       cluster,
       durable,
@@ -97,7 +97,7 @@ export class RepositoryReader implements RepositorySource {
       signal,
     });
     if (found.contents !== undefined && !Object.values(found.reading.invariants!).includes('no')) {
-      this.#sound = { settings: settingsOf(spec, recipients), probe: new ChainProbe(found.contents) };
+      this.#healthy = { settings: settingsOf(spec, recipients), probe: new ChainProbe(found.contents) };
     }
     return found;
   }
@@ -112,7 +112,7 @@ export class RepositoryReader implements RepositorySource {
     signal: AbortSignal,
   ): Promise<boolean> {
     const isOnlyProblem = problems.every(({ id }) => id === 'nothing-proven' || id === 'gap');
-    if (!isOnlyProblem || this.#sound === undefined || spec.identityFile !== undefined) return false;
+    if (!isOnlyProblem || this.#healthy === undefined || spec.identityFile !== undefined) return false;
     const proofs = await listProofs(await this.#context.openStore(spec.store), spec.name, { signal }).catch(
       () => undefined,
     );
@@ -124,11 +124,11 @@ export class RepositoryReader implements RepositorySource {
     if (Date.now() - (this.#orderedMs.get(hasKey) ?? 0) < ORDER_AGAIN_MS) return;
     await acceptVerify({ cluster, depth: 'prove' }, this.#context, signal).then(
       () => this.#orderedMs.set(hasKey, Date.now()),
-      (error: unknown) => this.#report(cluster, error),
+      (error: unknown) => this.#logFailure(cluster, error),
     );
   }
 
-  #report(cluster: string, error: unknown): undefined {
+  #logFailure(cluster: string, error: unknown): undefined {
     if (!this.#stop.aborted) this.#context.logger.warn({ endpoint: 'fleet', cluster, error }, 'A request failed');
   }
 }

@@ -30,9 +30,9 @@ export interface RepositorySource {
    * Inspects the whole repository. Returns undefined if that gave no result.
    * @param recent The last reading, if it is due again only because it has a problem.
    */
-  read(line: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
+  read(report: ClusterReport, recent: RepositoryReading | undefined): Promise<RepositoryReading | undefined>;
   /** Returns whether a probe shows that the last reading found nothing to repair, and still holds. */
-  confirm(line: ClusterReport): Promise<boolean>;
+  confirm(report: ClusterReport): Promise<boolean>;
 }
 
 interface Known {
@@ -81,14 +81,14 @@ export class RepositoryReadings {
    * Begins the readings that are due, given the reports of all clusters.
    * @param isShown False when only the repairs need them. A probe then takes the place of the periodic reading.
    */
-  async refresh(lines: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
-    const names = new Set(lines.map(({ cluster }) => cluster));
+  async refresh(reports: readonly ClusterReport[], nowMs: number, isShown = true): Promise<void> {
+    const names = new Set(reports.map(({ cluster }) => cluster));
     for (const cluster of this.#known.keys()) if (!names.has(cluster)) this.#known.delete(cluster);
-    this.#periodMs = Math.max(PERIOD_MS, lines.length * PERIOD_MS_EACH);
+    this.#periodMs = Math.max(PERIOD_MS, reports.length * PERIOD_MS_EACH);
     this.#due = new Map();
-    for (const line of this.#oldestFirst(lines)) {
-      const work = this.#dueWork(line, nowMs, isShown);
-      if (work !== undefined) this.#due.set(line.cluster, { line, work, nowMs });
+    for (const report of this.#oldestFirst(reports)) {
+      const work = this.#dueWork(report, nowMs, isShown);
+      if (work !== undefined) this.#due.set(report.cluster, { line: report, work, nowMs });
     }
     if (this.#isReading || this.#due.size === 0) return;
     const isOnly = this.#due.size === 1;
@@ -97,32 +97,32 @@ export class RepositoryReadings {
   }
 
   /** Compares the reading of one cluster, or the oldest ones, with the stores now. Returns whether that has ended in time. */
-  async confirm(lines: readonly ClusterReport[], which: true | string, nowMs: number): Promise<boolean> {
-    const chosen = this.#oldestFirst(lines)
+  async confirm(reports: readonly ClusterReport[], which: true | string, nowMs: number): Promise<boolean> {
+    const chosen = this.#oldestFirst(reports)
       .filter(({ cluster }) => which === true || cluster === which)
       .slice(0, CONFIRM.clusters);
-    const probe = async (line: ClusterReport): Promise<void> => {
+    const probe = async (report: ClusterReport): Promise<void> => {
       // A reading in progress may have listed the store before this request, so a new one follows it.
-      await this.#of(line).running;
-      await this.#run(line, 'probe', nowMs);
+      await this.#of(report).running;
+      await this.#run(report, 'probe', nowMs);
     };
     const late = this.#late?.which === which && nowMs - this.#late.beganMs < CONFIRM.usableMs ? this.#late : undefined;
     const ended = late?.ended ?? Promise.all(chosen.map(probe)).then(() => true);
     const hasEnded = await Promise.race([ended, delay(CONFIRM.waitMs, false, { ref: false })]);
     this.#late = hasEnded ? undefined : (late ?? { which, beganMs: nowMs, ended });
-    for (const known of hasEnded ? [] : chosen.map((line) => this.#of(line))) {
+    for (const known of hasEnded ? [] : chosen.map((report) => this.#of(report))) {
       known.isOverdue = known.running !== undefined;
     }
     return hasEnded;
   }
 
   /** Adds the last reading of its repository to a cluster's report. */
-  addTo(line: ClusterReport): ClusterReport {
-    const { reading, checkedMs = 0, isOverdue = false } = this.#known.get(line.cluster) ?? {};
-    if (reading === undefined) return line;
+  addTo(report: ClusterReport): ClusterReport {
+    const { reading, checkedMs = 0, isOverdue = false } = this.#known.get(report.cluster) ?? {};
+    if (reading === undefined) return report;
     // The next reading may wait for those of other clusters.
     const expiresMs = checkedMs + (isOverdue ? 0 : 1.5 * this.#periodMs);
-    return { ...line, repository: { ...reading, expiresAt: new Date(expiresMs).toISOString() } };
+    return { ...report, repository: { ...reading, expiresAt: new Date(expiresMs).toISOString() } };
   }
 
   /** The repository has changed, so the next list reads it again. */
@@ -137,36 +137,36 @@ export class RepositoryReadings {
     return known;
   }
 
-  #oldestFirst(lines: readonly ClusterReport[]): ClusterReport[] {
+  #oldestFirst(reports: readonly ClusterReport[]): ClusterReport[] {
     // A capture may continue backups of which NATS has no record.
-    const stored = lines.filter(({ durable, last, capture }) => (durable ?? last['full'] ?? capture) !== undefined);
+    const stored = reports.filter(({ durable, last, capture }) => (durable ?? last['full'] ?? capture) !== undefined);
     return stored.toSorted((left, right) => this.#of(left).checkedMs - this.#of(right).checkedMs);
   }
 
-  #dueWork(line: ClusterReport, nowMs: number, isShown: boolean): Work | undefined {
-    const { tasks, reading, readMs, checkedMs, revision, running } = this.#of(line);
+  #dueWork(report: ClusterReport, nowMs: number, isShown: boolean): Work | undefined {
+    const { tasks, reading, readMs, checkedMs, revision, running } = this.#of(report);
     if (running !== undefined) return undefined;
     // Periods begin at round times, so that several restorers read at about the same time, and agree.
     const hasBegun = (periodMs: number): boolean => Math.floor(nowMs / periodMs) !== Math.floor(readMs / periodMs);
-    if (tasks !== tasksOf(line) || (isShown && hasBegun(this.#periodMs))) return 'read';
+    if (tasks !== tasksOf(report) || (isShown && hasBegun(this.#periodMs))) return 'read';
     const isBroken = reading?.invariants === undefined || Object.values(reading.invariants).includes('no');
     const isTroubled = isBroken || (isShown && reading.problems.some(({ id }) => !LASTING.has(id)));
     if (isTroubled && hasBegun(TROUBLED_PERIOD_MS)) return 'repeat';
-    const pauseMs = revision === line.durable?.revision ? this.#periodMs : this.probePeriodMs;
+    const pauseMs = revision === report.durable?.revision ? this.#periodMs : this.probePeriodMs;
     return nowMs - checkedMs >= pauseMs ? 'probe' : undefined;
   }
 
   async #readDue(): Promise<void> {
     this.#isReading = true;
     while (!this.#signal.aborted && this.#busyStores.size < READINGS_MAX) {
-      const next = [...this.#due.values()].find(({ line }) => !this.#busyStores.has(serverOf(line)));
+      const next = [...this.#due.values()].find(({ line: report }) => !this.#busyStores.has(serverOf(report)));
       if (next === undefined) break;
-      const { line, work, nowMs } = next;
-      const pauseMs = work === 'probe' || this.#of(line).reading === undefined ? PAUSE_MS.short : PAUSE_MS.usual;
-      this.#due.delete(line.cluster);
-      this.#busyStores.add(serverOf(line));
-      const ended = this.#run(line, work, nowMs).finally(() => {
-        this.#busyStores.delete(serverOf(line));
+      const { line: report, work, nowMs } = next;
+      const pauseMs = work === 'probe' || this.#of(report).reading === undefined ? PAUSE_MS.short : PAUSE_MS.usual;
+      this.#due.delete(report.cluster);
+      this.#busyStores.add(serverOf(report));
+      const ended = this.#run(report, work, nowMs).finally(() => {
+        this.#busyStores.delete(serverOf(report));
         if (!this.#isReading) void this.#readDue();
       });
       await Promise.race([ended, delay(SLOW_MS, undefined, { ref: false })]);
@@ -175,23 +175,23 @@ export class RepositoryReadings {
     this.#isReading = false;
   }
 
-  #run(line: ClusterReport, work: Work, nowMs: number): Promise<void> {
-    const known = this.#of(line);
-    return (known.running ??= check(known, line, work, nowMs).finally(() => (known.running = undefined)));
+  #run(report: ClusterReport, work: Work, nowMs: number): Promise<void> {
+    const known = this.#of(report);
+    return (known.running ??= check(known, report, work, nowMs).finally(() => (known.running = undefined)));
   }
 }
 
-async function check(known: Known, line: ClusterReport, work: Work, nowMs: number): Promise<void> {
-  if (work !== 'probe' || !(await known.source.confirm(line))) {
+async function check(known: Known, report: ClusterReport, work: Work, nowMs: number): Promise<void> {
+  if (work !== 'probe' || !(await known.source.confirm(report))) {
     const recent = work === 'repeat' ? known.reading : undefined;
-    known.tasks = tasksOf(line);
+    known.tasks = tasksOf(report);
     known.readMs = nowMs;
-    known.reading = await known.source.read(line, recent);
+    known.reading = await known.source.read(report, recent);
     if (recent !== undefined && known.reading === recent) return;
   }
   known.checkedMs = nowMs;
   known.isOverdue = false;
-  known.revision = line.durable?.revision;
+  known.revision = report.durable?.revision;
 }
 
 function tasksOf({ durable, last }: ClusterReport): string {

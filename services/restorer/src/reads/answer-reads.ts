@@ -16,7 +16,7 @@ import {
   type UsageTotals,
 } from '@etcd-ops/core';
 import type { NotedEntry } from '@etcd-ops/kubernetes/objects';
-import { momentOfWord, wrongRequest } from './moment-of-word.ts';
+import { parseBackupMoment, wrongRequest } from './moment-of-word.ts';
 import { openPlanned, openRepository, openRequested, type ReadContext } from './read-context.ts';
 import type { ListedPart, ReadPart } from './read-parts.ts';
 
@@ -54,7 +54,7 @@ export async function* answerHistory(request: HistoryRequest, context: ReadConte
 
 /** Answers `etcdops.diff`. */
 export async function* answerDiff(request: DiffRequest, context: ReadContext): Parts {
-  const [from, to] = [momentOfWord(request.from), momentOfWord(request.to ?? 'latest')];
+  const [from, to] = [parseBackupMoment(request.from), parseBackupMoment(request.to ?? 'latest')];
   await using opened = new AsyncDisposableStack();
   const acting = await actionContext(request, context, { opened });
   const { before, after, changes, readValues } = await readDiff({ ...request, from, to }, acting);
@@ -74,7 +74,7 @@ export async function* answerDiff(request: DiffRequest, context: ReadContext): P
 
 /** Answers `etcdops.usage`. */
 export async function* answerUsage(request: UsageRequest, context: ReadContext): Parts {
-  const earlier = request.since === undefined ? undefined : momentOfWord(request.since);
+  const earlier = request.since === undefined ? undefined : parseBackupMoment(request.since);
   await using opened = new AsyncDisposableStack();
   const acting = await actionContext(request, context, { opened });
   const { report, facts, since } = await readUsage({ ...request, since: earlier }, acting);

@@ -15,10 +15,10 @@ import { SERVICE_PLANS } from '@etcd-ops/undo/undelete';
 import type { Logger } from '@etcd-ops/service-kit';
 import { specOf } from '../accept-request.ts';
 import { audited } from './audited-change.ts';
-import { kubeconfigOf, kubeTargetsOf } from './kube-targets.ts';
+import { findKubeconfig, listKubeTargets } from './kube-targets.ts';
 import { requestedBackups, type ReadContext } from './read-context.ts';
 import type { ReadPart } from './read-parts.ts';
-import { writerAccessOf } from './writer-access.ts';
+import { resolveWriterAccess } from './writer-access.ts';
 
 /** What a restorer needs to write to running clusters. */
 export interface WritingContext {
@@ -46,7 +46,7 @@ export async function answerUndelete(message: UndeleteRequest, context: Context)
   const plan = await (confirmation === undefined
     ? planUndelete(request, acting)
     : applyUndelete({ request, confirmation }, acting));
-  const kubeTargets = [...(await kubeTargetsOf(cluster, context.credentials)).keys()];
+  const kubeTargets = [...(await listKubeTargets(cluster, context.credentials)).keys()];
   return [{ facts: kubeTargets.length === 0 ? {} : { kubeTargets } }, ...answerParts(cluster, plan)];
 }
 
@@ -75,7 +75,7 @@ async function openTarget(
   opened: DisposableStack,
 ): Promise<UndeleteTarget> {
   if (kubeTarget === undefined) return { kind: 'etcd', cluster: opened.use(await openCluster(cluster, context)) };
-  const kubeconfig = await kubeconfigOf(kubeTarget, cluster, context.credentials);
+  const kubeconfig = await findKubeconfig(kubeTarget, cluster, context.credentials);
   return {
     kind: 'api-server',
     api: opened.use(await openKubeconfig(kubeconfig, { isAttended: false, signal: context.signal })),
@@ -83,7 +83,7 @@ async function openTarget(
 }
 
 async function openCluster(cluster: string, context: Context): Promise<TargetCluster> {
-  return new TargetCluster(await writerAccessOf(specOf(context.service, cluster), context), context.signal);
+  return new TargetCluster(await resolveWriterAccess(specOf(context.service, cluster), context), context.signal);
 }
 
 function actionContext(message: UndeleteRequest | RollbackRequest, context: Context, opened: DisposableStack) {

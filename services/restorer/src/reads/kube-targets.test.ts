@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, test } from 'vitest';
-import { kubeconfigOf, kubeTargetsOf } from './kube-targets.ts';
+import { findKubeconfig, listKubeTargets } from './kube-targets.ts';
 
 test('a request chooses only among the kubeconfigs in the folder of its cluster', async () => {
   await using scratch = tempDir();
@@ -9,9 +9,9 @@ test('a request chooses only among the kubeconfigs in the folder of its cluster'
   for (const file of ['prod/staging.kubeconfig', 'prod/endpoints', 'other/own.kubeconfig']) {
     writeFileSync(scratch.file(file), '');
   }
-  expect(await kubeconfigOf('staging', 'prod', scratch.path)).toBe(scratch.file('prod/staging.kubeconfig'));
+  expect(await findKubeconfig('staging', 'prod', scratch.path)).toBe(scratch.file('prod/staging.kubeconfig'));
   for (const name of ['own', '../other/own', 'endpoints']) {
-    await expect(kubeconfigOf(name, 'prod', scratch.path)).rejects.toThrow('they have staging');
+    await expect(findKubeconfig(name, 'prod', scratch.path)).rejects.toThrow('they have staging');
   }
-  expect((await kubeTargetsOf('unknown', scratch.path)).size).toBe(0);
+  expect((await listKubeTargets('unknown', scratch.path)).size).toBe(0);
 });

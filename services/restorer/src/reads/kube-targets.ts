@@ -10,7 +10,7 @@ const SUFFIX = '.kubeconfig';
  * Returns by name the kubeconfigs that the operator has put beside the credential of a cluster. A request only chooses among them: a
  * kubeconfig can run programs and name files, so none is ever taken from a request.
  */
-export async function kubeTargetsOf(cluster: string, directory: string | undefined): Promise<Map<string, string>> {
+export async function listKubeTargets(cluster: string, directory: string | undefined): Promise<Map<string, string>> {
   if (directory === undefined) return new Map();
   const folder = credentialsFolder(cluster, directory);
   const files = await readdir(folder).catch(() => []);
@@ -20,8 +20,8 @@ export async function kubeTargetsOf(cluster: string, directory: string | undefin
 }
 
 /** @throws EtcdOpsError USAGE for a name that the operator has not given. */
-export async function kubeconfigOf(name: string, cluster: string, directory: string | undefined): Promise<string> {
-  const targets = await kubeTargetsOf(cluster, directory);
+export async function findKubeconfig(name: string, cluster: string, directory: string | undefined): Promise<string> {
+  const targets = await listKubeTargets(cluster, directory);
   const path = targets.get(name);
   if (path !== undefined) return path;
   const known = [...targets.keys()].join(', ');

@@ -7,7 +7,7 @@ import { parseMomentWord, TimeError, type MomentWord } from '@etcd-ops/texts/par
  * this host's zone.
  * @throws EtcdOpsError USAGE
  */
-export function momentOfWord(typed: string): BackupWord {
+export function parseBackupMoment(typed: string): BackupWord {
   const word = parseWord(typed);
   if (word.kind === 'live') throw noMoment(typed);
   return word;

@@ -13,7 +13,7 @@ import type { ServiceContext } from '@etcd-ops/service-kit';
 import type { UndeleteBackups } from '@etcd-ops/actions/undelete';
 import type { BackupRepository, ReadPoint } from '@etcd-ops/actions/reads';
 import { specOf } from '../accept-request.ts';
-import type { IdentitiesAtHand } from '../identities-at-hand.ts';
+import type { IdentityLoader } from '../identities-at-hand.ts';
 import { targetOfRequest } from '../restore-request.ts';
 import type { OnProgress, OpenMoments, UsedMoment } from './open-moments.ts';
 
@@ -22,7 +22,7 @@ export interface ReadContext {
   service: Pick<ServiceContext, 'clusters' | 'openStore' | 'secrets'>;
   moments: OpenMoments;
   cache: MomentCacheOptions;
-  identitiesAtHand: IdentitiesAtHand;
+  identitiesAtHand: IdentityLoader;
   /** Aborted when the restorer stops. */
   signal: AbortSignal;
   onProgress: OnProgress;

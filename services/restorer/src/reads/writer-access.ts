@@ -29,7 +29,7 @@ export function credentialsFolder(cluster: string, directory: string): string {
  * As `writerAccess`, but for the cluster of an EtcdBackup it first tries the Secret that the operator makes while a task runs. That has the
  * same files, and its name follows from the cluster's.
  */
-export async function writerAccessOf(
+export async function resolveWriterAccess(
   spec: ClusterSpec,
   { service, credentials }: { service: Pick<ServiceContext, 'secrets'>; credentials: string | undefined },
 ): Promise<EtcdAccess> {

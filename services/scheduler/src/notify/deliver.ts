@@ -8,7 +8,11 @@ import { Webhook } from './webhook.ts';
 export type Channel = (notification: Notification, signal: AbortSignal) => Promise<void>;
 
 /** The configured notification channels. Each throws DeliveryError, or EtcdOpsError CONFIG_INVALID for an unreadable file. */
-export function channelsOf(settings: Notifications, clock: Clock, logger?: Logger): { name: string; send: Channel }[] {
+export function createChannels(
+  settings: Notifications,
+  clock: Clock,
+  logger?: Logger,
+): { name: string; send: Channel }[] {
   const { webhook, command, timeoutMs } = settings;
   const channels: { name: string; send: Channel }[] = [];
   if (webhook !== undefined) {

@@ -1,7 +1,7 @@
 import type { NotifiedEvent } from '@etcd-ops/bus';
 import type { SchedulerMetrics } from '../metrics.ts';
 import { ChannelQueue, type DeliveryFailure, type QueueOptions } from './channel-queue.ts';
-import { channelsOf } from './deliver.ts';
+import { createChannels } from './deliver.ts';
 import { readWebhook } from './webhook.ts';
 
 /** Gives each channel a queue of its own, so that a slow or refusing receiver delays no other. */
@@ -10,7 +10,7 @@ export class Sender {
   readonly #queues: ReadonlyMap<string, ChannelQueue>;
   #counter: SchedulerMetrics['notifications'] | undefined;
 
-  constructor(options: QueueOptions, channels = channelsOf(options.settings, options.clock, options.logger)) {
+  constructor(options: QueueOptions, channels = createChannels(options.settings, options.clock, options.logger)) {
     this.#options = options;
     this.#queues = new Map(channels.map(({ name, send }) => [name, new ChannelQueue(name, send, options)]));
   }

@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import type { Notification } from '@etcd-ops/bus';
 import { describeError } from '@etcd-ops/core';
 import type { Clock } from '@etcd-ops/service-kit';
-import { channelsOf } from './deliver.ts';
+import { createChannels } from './deliver.ts';
 import { DeliveryError } from './delivery-error.ts';
 import { callHeartbeat } from './heartbeat.ts';
 import type { Notifications } from './notification-settings.ts';
@@ -30,7 +30,7 @@ export async function sendTestNotification(
   const at = new Date(clock.now()).toISOString();
   const notification: Notification = { version: 1, id, happenings: [{ id: `test/${id}`, what: 'test', at, text }] };
   const tested: TestedChannel[] = [];
-  const channels = channelsOf(settings, clock);
+  const channels = createChannels(settings, clock);
   const { heartbeat, timeoutMs } = settings;
   if (heartbeat !== undefined) {
     const send = async (): Promise<void> => {

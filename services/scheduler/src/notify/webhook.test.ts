@@ -8,7 +8,7 @@ import type { Notification } from '@etcd-ops/bus';
 import { createLogger, systemClock, type Clock } from '@etcd-ops/service-kit';
 import { tempDir } from '@etcd-ops/test-kit';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { channelsOf } from './deliver.ts';
+import { createChannels } from './deliver.ts';
 import { chatFormatOf } from './chat-formats.ts';
 import { eventsWanted, notificationsSchema } from './notification-settings.ts';
 import { sendTestNotification } from './test-notification.ts';
@@ -244,7 +244,7 @@ test.each([
   await using receiver = await robot('json', [answer]);
   const lines: string[] = [];
   const logger = createLogger({ level: 'warn', name: 'test', stream: { write: (line) => void lines.push(line) } });
-  await channelsOf(receiver.settings, systemClock, logger)[0]!.send(notificationOf(['hello']), signal);
+  await createChannels(receiver.settings, systemClock, logger)[0]!.send(notificationOf(['hello']), signal);
   expect(lines).toEqual(isDelivered ? [] : [expect.stringContaining('notify-web-page')]);
   expect(await sendTestNotification(receiver.settings, { clock: systemClock, signal })).toMatchObject([
     { isDelivered },

@@ -64,7 +64,7 @@ export interface ObserveOptions {
   /** The stores are listed first, and without their answer nothing is current. */
   confirm?: true | undefined;
   /** Adds what only this process knows of a cluster. */
-  factsOf?: (line: ClusterReport) => Promise<ClusterFacts>;
+  factsOf?: (report: ClusterReport) => Promise<ClusterFacts>;
 }
 
 /**
@@ -74,13 +74,13 @@ export interface ObserveOptions {
 export async function observeServices(bus: Bus, options: ObserveOptions): Promise<Observation> {
   const { nowMs, confirm, isAlone = false, factsOf = (report) => Promise.resolve({ report }) } = options;
   let services: RunningServices | undefined;
-  const lines: ClusterReport[] = [];
+  const reports: ClusterReport[] = [];
   let isConfirmed = true;
   try {
     for (let after: string | undefined, isFirst = true; isFirst || after !== undefined; isFirst = false) {
       const page = await askFleetPage(bus, { after, confirm });
       isConfirmed &&= page.confirmed !== false;
-      lines.push(...page.clusters);
+      reports.push(...page.clusters);
       services ??= page.services;
       after = page.next;
     }
@@ -95,7 +95,7 @@ export async function observeServices(bus: Bus, options: ObserveOptions): Promis
   }
   // A restorer's reply lists the running services only if it has cached them for a recent request.
   if (!isAlone) services ??= await runningServices(bus).catch(() => ({}));
-  const judged = judgeClusters(await Promise.all(lines.map(factsOf)), isAlone ? undefined : services, nowMs);
+  const judged = judgeClusters(await Promise.all(reports.map(factsOf)), isAlone ? undefined : services, nowMs);
   return { ...judged, isCurrent: judged.isCurrent && isConfirmed };
 }
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { chooseWay, type BacklogFacts, type CatchUpWay } from './catch-up-way.ts';
+import { chooseCatchUpStrategy, type BacklogFacts, type CatchUpStrategy } from './catch-up-way.ts';
 import { watcherSettings } from '../settings.ts';
 
 const LIMITS = watcherSettings.parse({});
@@ -11,9 +11,9 @@ const BACKLOG: BacklogFacts = {
   isCompacted: false,
   revisionsBehindBefore: undefined,
 };
-const PLAIN: CatchUpWay = { way: 'plain' };
+const PLAIN: CatchUpStrategy = { way: 'plain' };
 const segments = (segmentsMax: number): unknown => ({ way: 'segments', segmentsMax });
-const snapshot = (reason: 'bytes' | 'revisions'): CatchUpWay => ({ way: 'snapshot', reason });
+const snapshot = (reason: 'bytes' | 'revisions'): CatchUpStrategy => ({ way: 'snapshot', reason });
 
 test.each<[string, Partial<BacklogFacts>, unknown]>([
   ['nothing behind', { revisionsBehind: 0 }, PLAIN],
@@ -42,5 +42,5 @@ test.each<[string, Partial<BacklogFacts>, unknown]>([
   ['after a snapshot, closer', { revisionsBehind: 150_000, revisionsBehindBefore: 1_000_000 }, snapshot('revisions')],
   ['after a snapshot, not closer', { revisionsBehind: 150_000, revisionsBehindBefore: 200_000 }, segments(16)],
 ])('%s', (_what, facts, way) => {
-  expect(chooseWay({ ...BACKLOG, ...facts }, LIMITS)).toMatchObject(way as object);
+  expect(chooseCatchUpStrategy({ ...BACKLOG, ...facts }, LIMITS)).toMatchObject(way as object);
 });

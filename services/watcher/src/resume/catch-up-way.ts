@@ -23,20 +23,20 @@ export interface BacklogFacts {
   revisionsBehindBefore: number | undefined;
 }
 
-export type CatchUpWay =
+export type CatchUpStrategy =
   | { way: 'plain' }
   /** `segmentsMax` is the number of concurrent segments. */
   | { way: 'segments'; segmentsMax: number }
   | { way: 'snapshot'; reason: 'bytes' | 'revisions' };
 
-const PLAIN: CatchUpWay = { way: 'plain' };
+const PLAIN: CatchUpStrategy = { way: 'plain' };
 
 /**
  * Chooses how to catch up without hurting the cluster. For one watch id, etcd reads and copies the whole backlog ten times a second under
  * its store lock; the cost for other clients depends on its bytes first, then on its revisions. Segments need few reads. Beyond their
  * limit, one sequential read of the database file by the uploader is the gentlest.
  */
-export function chooseWay(facts: BacklogFacts, limits: CatchUpLimits): CatchUpWay {
+export function chooseCatchUpStrategy(facts: BacklogFacts, limits: CatchUpLimits): CatchUpStrategy {
   const { revisionsBehind, revisionsBehindBefore } = facts;
   const bytesBehind = bytesOfBacklog(facts, limits);
   if (facts.isCompacted) return PLAIN;
@@ -62,7 +62,7 @@ export function bytesOfBacklog(
 }
 
 /** Chooses as many concurrent segments as fit into the memory limit. */
-function segments(revisionBytes: number, limits: CatchUpLimits): CatchUpWay {
+function segments(revisionBytes: number, limits: CatchUpLimits): CatchUpStrategy {
   const segmentBytes = Math.max(1, revisionBytes * limits.segmentRevisions);
   const fitting = Math.floor(limits.segmentsWaitingBytesMax / segmentBytes);
   return { way: 'segments', segmentsMax: Math.max(1, Math.min(fitting, limits.segmentsMax)) };

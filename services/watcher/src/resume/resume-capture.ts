@@ -1,6 +1,6 @@
 import { EtcdOpsError, isEtcdOpsError, plainDigest, type Revision } from '@etcd-ops/core';
 import { catchUpByFull } from './catch-up-full.ts';
-import { chooseWay, type CatchUpWay } from './catch-up-way.ts';
+import { chooseCatchUpStrategy, type CatchUpStrategy } from './catch-up-way.ts';
 import { BEFORE_WATCH, type ForkEvidence, type RaftProgress } from './continuation.ts';
 import type { ResumePoint } from './resume-point.ts';
 import type { NewHistory, OpenWatch, SessionTools, Tools } from './session-tools.ts';
@@ -45,7 +45,7 @@ interface ObservedHead {
 async function watchFrom(
   point: ResumePoint,
   { clusterId, headRevision, version }: ObservedHead,
-  way: CatchUpWay,
+  way: CatchUpStrategy,
   tools: AnnounceTools & Tools<'settings' | 'signal' | 'openWatch'>,
 ): Promise<OpenWatch | NewHistory> {
   const { context, settings, telemetry, signal } = tools;
@@ -86,7 +86,7 @@ async function chooseWayFrom(
   { revision }: ResumePoint,
   { headRevision, dbBytes, behindBefore }: ObservedHead & { behindBefore: number | undefined },
   { member, memory, settings }: Tools<'member' | 'memory' | 'settings'>,
-): Promise<CatchUpWay> {
+): Promise<CatchUpStrategy> {
   const facts = {
     revisionsBehind: headRevision - revision,
     revisionBytes: memory.revisionBytes,
@@ -94,9 +94,9 @@ async function chooseWayFrom(
     isCompacted: false,
     revisionsBehindBefore: behindBefore,
   };
-  const way = chooseWay(facts, settings);
+  const way = chooseCatchUpStrategy(facts, settings);
   if (way.way === 'plain') return way;
-  return chooseWay({ ...facts, isCompacted: (await member.readAt(revision)) === 'compacted' }, settings);
+  return chooseCatchUpStrategy({ ...facts, isCompacted: (await member.readAt(revision)) === 'compacted' }, settings);
 }
 
 /**
