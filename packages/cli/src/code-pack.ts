@@ -1,8 +1,9 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
 /**
- * The cache of one command is one file, because opening two for each of a hundred chunks takes a tenth of a short command's time. It has
- * the length of its index (4 bytes, little-endian), the index as JSON, and then the code and the source of each chunk.
+ * The index of a code pack, which is the V8 code cache of one command. A pack holds the length of its index (4 bytes, little-endian), the
+ * index as JSON, and then the code and the source of each chunk. It is one file, because opening two for each of a hundred chunks takes a
+ * tenth of a short command's time.
  */
 export interface PackIndex {
   /** Written by a run that failed. */

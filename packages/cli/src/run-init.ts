@@ -1,6 +1,6 @@
 /**
- * `init` turns what it finds and what it is told into one file of `--config`, and then tries that file. It reads settings as other commands do, so
- * its folder builds on theirs, and this file connects the two.
+ * `init` writes one configuration file from what it detects and what the user answers, and then tests that file. It parses settings as
+ * other commands do, so its folder builds on theirs, and this file connects the two.
  *
  * The plan (`init/plan-init.ts`) fills a draft. Flags come first, then an earlier file, then the bucket, and last this machine and the defaults.
  * 1. It reaches the store, and lists its clusters.
@@ -42,7 +42,7 @@ import { renderOutcome, renderPlan, renderWarning } from './init/render-init.ts'
 import { SettingsDraft } from './init/settings-draft.ts';
 import { readSettings } from './init/settings-file.ts';
 
-/** Returns the exit code of a command that failed on the new settings. */
+/** Runs `etcd-ops init`. If a command fails on the new settings, its exit code is returned. */
 export async function runInit(given: InitOptions): Promise<number | void> {
   try {
     return await planAndApply(given);

@@ -20,7 +20,7 @@ const MOMENT_FLAGS = [
 ] as const;
 
 /**
- * Returns the options with the moment that the argument names.
+ * Parses the moment argument of `etcd-ops at`, such as a time or a revision, and merges it into the options.
  * @throws UsageError
  */
 export async function withMomentWord(options: AtOptions, typed: string | undefined): Promise<AtOptions> {

@@ -4,7 +4,10 @@ import { processEnvironment } from '@etcd-ops/service-kit';
 /** `at` exports the addresses of its servers in these variables. They are not settings, so they lack the prefix `ETCD_OPS_`. */
 export const PAST_VARIABLES = { endpoint: 'ETCDOPS_PAST_ENDPOINT', kubeconfig: 'ETCDOPS_PAST_KUBECONFIG' } as const;
 
-/** @throws EtcdOpsError USAGE if a command would write to a server of `at`, where it would change nothing and report success. */
+/**
+ * Refuses to write to the temporary servers of `etcd-ops at`, where a command would report success without changing the real cluster.
+ * @throws EtcdOpsError USAGE
+ */
 export function refusePastTarget(
   command: string,
   { endpoints = [], kubeconfig }: { endpoints?: readonly string[]; kubeconfig?: string },

@@ -34,7 +34,7 @@ export async function withPatientEtcdctl(environment: Environment, directory: st
   return environment;
 }
 
-/** Lets that etcdctl wait until a start has succeeded or failed. */
+/** Runs `boot`, and makes the etcdctl wrapper wait until it has succeeded or failed. */
 export async function whileBooting<Started>(directory: string, boot: () => Promise<Started>): Promise<Started> {
   await writeFile(join(directory, 'booting'), '');
   try {

@@ -6,7 +6,10 @@ import { rehearseOnHosts } from '../recover/rehearse-on-hosts.ts';
 
 const PLAN = { id: 'recovery.plan', what: { en: 'recovery over ssh', zh: '通过 ssh 恢复' } };
 
-/** @throws EtcdOpsError USAGE without hosts; CANCELLED. */
+/**
+ * Runs `check --recovery`: plans a recovery over ssh without changing anything, and returns the outcome as findings.
+ * @throws EtcdOpsError USAGE without hosts; CANCELLED.
+ */
 export async function checkRecovery(
   options: Omit<Parameters<typeof rehearseOnHosts>[0], 'ssh'> & SshOptions,
   signal: AbortSignal,

@@ -60,8 +60,9 @@ const TEXTS = {
 };
 
 /**
- * Prints one line for each finding, and then the problems.
- * @throws EtcdOpsError with the code of the first failure, or with --strict of the first warning; CRITICAL_PROBLEM, USAGE, CONFIG_INVALID, CANCELLED.
+ * Runs `etcd-ops check`: prints one line for each finding, and then the problems.
+ * @throws EtcdOpsError with the code of the first failure, or with --strict of the first warning; CRITICAL_PROBLEM, USAGE, CONFIG_INVALID,
+ * CANCELLED.
  */
 export async function runCheck(options: CheckOptions): Promise<void> {
   using cancel = cancelOnSignal();

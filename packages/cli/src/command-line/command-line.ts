@@ -35,7 +35,7 @@ export type CommandLine =
   | { readonly kind: 'help'; readonly detail: HelpDetail; readonly action: string | undefined }
   | {
       readonly kind: 'run';
-      /** Its file of settings is that of a workstation. */
+      /** Whether `init` wrote the configuration file for a workstation, which takes no backups. */
       isOfWorkstation?: boolean | undefined;
       readonly options: Record<string, unknown>;
       readonly argument: string | undefined;
@@ -50,6 +50,7 @@ export type CommandLine =
     };
 
 /**
+ * Resolves the options and arguments of a command from its flags, the environment and the configuration file.
  * @param saved Counts as the configuration file, unless the call names one.
  * @throws UsageError listing every mistake on the command line, in the environment and in the configuration file.
  */

@@ -19,7 +19,7 @@ export interface ConfigFile {
   readonly values: readonly FileValue[];
   readonly problems: readonly UsageProblem[];
   readonly warning?: LocalizedText;
-  /** `init` has written it for a machine that takes no backups. */
+  /** Whether `init` wrote the file for a machine that takes no backups. */
   readonly isOfWorkstation?: boolean;
   /** Returns the values that the same file has for another command. */
   valuesOf(command: Command): readonly FileValue[];

@@ -1,2 +1,2 @@
-// Loaded instead of the whole package, which would put all of the core into one chunk of the bundle.
+// Re-exports what the parser needs from the core. An `import()` of the whole package would put all of it into one chunk of the bundle.
 export { encodeClusterName, readValue } from '@etcd-ops/core';

@@ -60,7 +60,10 @@ export function isCommand(name: string): boolean {
   return Object.hasOwn(LOADERS, name);
 }
 
-/** @throws UsageError that names the nearest command, or the nearest of `otherNames`. */
+/**
+ * Imports the definition of one command by its name.
+ * @throws UsageError that names the nearest command, or the nearest of `otherNames`.
+ */
 export async function loadCommand(name: string, otherNames: readonly string[] = []): Promise<RunnableCommand> {
   if (isCommand(name)) return await LOADERS[name]!();
   const { unknownCommand } = await import('../options/unknown-names.ts');

@@ -2,7 +2,7 @@ import type { Command } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag } from '../options/flag-index.ts';
 import { completedFlags, helpWords, longSpellings } from './completed-flags.ts';
 
-/** Works with bash 3.2, as on macOS, and needs no bash-completion package. */
+/** Returns the completion script for bash. It works with bash 3.2, as on macOS, and needs no bash-completion package. */
 export function bashCompletion(commands: readonly Command[]): string {
   return `# bash completion of etcd-ops; load it with: source <(etcd-ops completion bash)
 _etcd_ops() {

@@ -2,7 +2,7 @@ import { TOPIC_NAMES } from '../help/topic-list.ts';
 import type { Command } from '../options/define-command.ts';
 import type { NamedFlag } from '../options/flag-index.ts';
 
-/** Flags that are accepted but have no effect are not offered. */
+/** Returns the flags that shell completion offers, which excludes those that are accepted but have no effect. */
 export function completedFlags(flags: readonly NamedFlag[]): NamedFlag[] {
   return flags.filter(({ flag }) => flag.kind !== 'unneeded');
 }

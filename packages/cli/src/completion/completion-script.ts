@@ -4,7 +4,7 @@ import { fishCompletion } from './fish.ts';
 import type { Shell } from './shells.ts';
 import { zshCompletion } from './zsh.ts';
 
-/** Returns the whole script. It contains all completions, so that a TAB starts no process. */
+/** Returns the completion script for a shell. It contains all completions, so that a TAB starts no process. */
 export function completionScript(shell: Shell, commands: readonly Command[]): string {
   switch (shell) {
     case 'bash':

@@ -46,6 +46,7 @@ export interface CopyOptions
 const SHOWN_MAX = 20;
 
 /**
+ * Runs `etcd-ops copy`: copies a repository, or a part of it, into another store.
  * @throws EtcdOpsError USAGE, CONFIG_INVALID; those of `copyRepository`; OBJECT_DAMAGED when damaged objects of the source were not copied.
  */
 export async function runCopy(options: CopyOptions): Promise<void> {

@@ -41,7 +41,10 @@ export interface ClusterOptions extends RepositoryOptions, PackingOptions, Reten
   allowStale?: boolean;
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID naming every invalid field. */
+/**
+ * Builds and validates the spec of a cluster from the flags of a command such as `snapshot`.
+ * @throws EtcdOpsError CONFIG_INVALID naming every invalid field.
+ */
 export function clusterFromOptions(options: ClusterOptions): ClusterSpec {
   const input: ClusterSpecInput = {
     version: 1,

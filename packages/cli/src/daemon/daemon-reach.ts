@@ -3,9 +3,12 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import type { CommandContext } from '@etcd-ops/scheduler';
 import { reachFlags, withReachInText } from '../output/reach-flags.ts';
 
-/** Returns how the commands in the messages of `snapshot` find its cluster. They are pasted in another folder, or on another host. */
+/**
+ * Returns the flags to add to the commands that the daemon's alerts suggest. A local bucket gets an absolute path, because users paste
+ * these commands in another directory.
+ */
 export function daemonReach({ name, store, encryption }: ClusterSpec, hasKey: boolean): CommandContext {
-  // The words of a problem name the cluster themselves.
+  // The command of a problem already has --cluster-name, so that flag is left out here.
   const flags = (command: readonly string[]): string[] =>
     reachFlags([...command, '--cluster-name']).map((word, index, words) =>
       words[index - 1] === '--bucket' && store.provider === 'Local' ? resolve(store.bucket) : word,

@@ -9,7 +9,7 @@ export interface GivenAccess extends AsyncDisposable {
   readonly value: EtcdAccess;
 }
 
-/** Returns the access that the connection flags describe. Its password file may be temporary, so it ends with the scope. */
+/** Builds the settings for connecting to etcd from the flags. Disposing of the result removes any temporary password file. */
 export async function accessFromFlags(
   options: Partial<EtcdOptions>,
   { timeouts }: Pick<ClusterSpecInput, 'timeouts'> = {},

@@ -21,7 +21,8 @@ const FLAGS_OF_FIELDS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns undefined without any of the flags. Reads their files, so that a mistake shows now and not with the first accident.
+ * Builds the notification settings from the flags, or returns undefined if none is given. It reads their files at once, so that a mistake
+ * shows at the start and not with the first alert.
  * @param onAmbiguous Gets this fault in place of a refusal, so that an upgrade does not stop the backups of a daemon.
  * @throws UsageError; EtcdOpsError CONFIG_INVALID.
  */

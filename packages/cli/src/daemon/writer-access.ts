@@ -2,7 +2,7 @@ import type { EtcdOptions } from '../options/etcd-options.ts';
 import type { WriterOptions } from '../options/writer-options.ts';
 import { accessFromFlags, type GivenAccess } from './etcd-access.ts';
 
-/** Returns the access of the writer if one is given, else that of the reader. */
+/** Returns the etcd connection settings for writing keys, with the user of --write-username if given, or else the usual one. */
 export async function writerAccess(options: Partial<EtcdOptions> & WriterOptions): Promise<GivenAccess> {
   const { writeUsername, writePasswordFile, etcdUsername, etcdPassword, etcdPasswordFile, ...reach } = options;
   const writer = { etcdUsername: writeUsername, etcdPasswordFile: writePasswordFile };

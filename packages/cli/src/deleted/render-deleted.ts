@@ -11,7 +11,7 @@ import {
 } from '@etcd-ops/texts';
 import { reachFlags } from '../output/reach-flags.ts';
 
-/** An accident of a loop has a part for each namespace. */
+/** Maximum number of deletions listed below one accident. A loop over namespaces causes one deletion for each. */
 const PARTS_MAX = 8;
 
 const EN = {
@@ -57,6 +57,7 @@ const ZH: typeof EN = {
 
 const TEXTS: Record<Language, typeof EN> = { en: EN, zh: ZH };
 
+/** Renders the table of `etcd-ops deleted`, followed by an undo command. Related deletions are grouped as one accident. */
 export function renderDeleted(
   { deletions, total, gaps, since, until }: DeletedList,
   { language, withRoutine, showAll }: { language: Language; withRoutine: boolean; showAll: boolean },

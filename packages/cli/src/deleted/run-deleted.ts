@@ -24,7 +24,10 @@ export interface DeletedOptions
   output: 'table' | 'json';
 }
 
-/** @throws DamagedObjectError after the list, when a delta of the time cannot be read. */
+/**
+ * Runs `etcd-ops deleted`: lists the deletions in the backups, which are read here or by the restorers of --nats.
+ * @throws DamagedObjectError after the list, when a delta in the time range cannot be read.
+ */
 export async function runDeleted(typed: DeletedOptions, words: readonly string[]): Promise<void> {
   using cancel = cancelOnSignal();
   await using opened = new AsyncDisposableStack();

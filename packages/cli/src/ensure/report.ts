@@ -17,6 +17,7 @@ const SAID: Readonly<Record<Ensured['action'], LocalizedText>> = {
 
 const REBUILT = { en: 'rebuilt from what it still held', zh: '已用其中仍保留的数据重建' };
 
+/** Prints the result of `etcd-ops ensure`: the state of the data directory, and what was done to it. */
 export function emitEnsured(ensured: Ensured, output: 'table' | 'json'): void {
   if (output === 'json') return emitJson(ensureResult(ensured));
   const { action, dataDir, state, movedTo, warnings } = ensured;

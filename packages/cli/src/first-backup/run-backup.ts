@@ -9,7 +9,7 @@ export interface BackupOptions extends Omit<BackupFirstOptions, 'progress'> {
   progress: ProgressMode;
 }
 
-/** Takes the backup before a change, and shows its progress. A command loads this file only then, because it holds all services. */
+/** Takes the safety backup before a change, and shows its progress. Commands import this file late, because it loads the services. */
 export async function runBackup(
   cluster: ClusterSpec,
   wanted: WantedFull,

@@ -11,7 +11,7 @@ const ACTIONS: Record<PlanEntry['action'], LocalizedText & { mark: string }> = {
 };
 const UNITS = Object.entries({ GiB: 2 ** 30, GB: 1e9, MiB: 2 ** 20, MB: 1e6, KiB: 2 ** 10 });
 
-/** Renders a heading for each entry, then its fields, and then its consequences. */
+/** Renders the plan of `etcd-ops apply`: for each entry a heading, the changed fields and their consequences. */
 export function renderPlan(entries: readonly PlanEntry[], width = Infinity): string {
   return entries
     .flatMap((entry) => [

@@ -5,6 +5,7 @@ import { writeNatsConfig, type NatsConfigOptions } from '@etcd-ops/daemon/nats-c
 import { emitText } from '../output/emit.ts';
 import { say } from '../output/say.ts';
 
+/** Runs `etcd-ops nats-config`: writes the configuration and secrets for nats-server, and prints a summary. */
 export async function runNatsConfig(options: NatsConfigOptions): Promise<void> {
   const { dir, auth } = options;
   const { servers, users } = await writeNatsConfig(options, (role, { en, zh }) =>

@@ -25,7 +25,7 @@ export interface RebuildCommandOptions extends AsOfOptions, Omit<RepositoryOptio
 }
 
 /**
- * Registers the clusters of a store that are missing in NATS.
+ * Runs `etcd-ops fleet rebuild`: registers the clusters that have backups in a store but are missing in NATS.
  * @throws EtcdOpsError NO_BACKUP, CANCELLED, STORE_*, BUS_*.
  */
 export async function runRebuild(options: RebuildCommandOptions): Promise<void> {

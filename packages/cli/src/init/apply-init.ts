@@ -118,7 +118,10 @@ export function dueSteps(plan: InitPlan): InitStep[] {
   return (Object.keys(STEPS) as InitStep[]).filter((name) => STEPS[name].isDue(plan));
 }
 
-/** @throws CommandFailure; EtcdOpsError of the store, DISK_FAILED, HOST_FAILED. */
+/**
+ * Carries out the plan of `etcd-ops init`: announces and runs each step that applies to this machine.
+ * @throws CommandFailure; EtcdOpsError of the store, DISK_FAILED, HOST_FAILED.
+ */
 export async function applyInit(plan: InitPlan, context: InitContext): Promise<void> {
   for (const step of dueSteps(plan).map((name) => STEPS[name])) {
     if (context.given.output !== 'json') tell({ en: `${step.en} ...`, zh: `${step.zh}……` });

@@ -11,9 +11,9 @@ import type { ReachedStore } from './reach-store.ts';
 
 export interface ChosenCluster {
   name: string;
-  /** Absent on a workstation. */
+  /** The etcd to back up. A workstation has none. */
   etcd?: RunningEtcd;
-  /** Absent for a cluster that the bucket does not have yet. */
+  /** The configuration recorded in the bucket. A new cluster has none. */
   stored?: StoredConfiguration | undefined;
   /** The name of the container in which that etcd runs. */
   container?: string | undefined;

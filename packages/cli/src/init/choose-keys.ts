@@ -33,7 +33,7 @@ const WHICH_KEY = {
 /** A key that the user has to take away from this host. */
 export interface RecoveryKey {
   path: string;
-  /** Absent if an earlier run has written the file. */
+  /** The content of the key file. It is undefined if an earlier run has written that file. */
   text?: string;
 }
 
@@ -73,7 +73,8 @@ export async function createKeys({ given, draft }: InitContext, cluster: string)
 }
 
 /**
- * Gives this machine a key for existing backups. Where the repository has that of the daemons, the recovery key only opens it, and is not kept.
+ * Gives this machine a key for existing backups. If the repository holds the daemons' key in encrypted form, the recovery key only decrypts
+ * that key, and is not kept.
  * @throws EtcdOpsError IDENTITY_MISSING for a key that does not open the newest backup; USAGE when a host cannot learn the recipients.
  */
 export async function obtainKey(

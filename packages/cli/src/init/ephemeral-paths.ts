@@ -13,7 +13,7 @@ const EPHEMERAL_VOLUME = /\/[0-9a-f]{64}\/_data(?:\/|$)|\/kubernetes\.io~empty-d
 const FLAGS = '--config /keys/config.yaml --recovery-key-file /keys/recovery-key.txt';
 
 /**
- * Keeps new keys, and the backups for them, out of places that end with the container. A copy of a key that the user has may go there.
+ * Refuses to put new keys, or their backups, on paths that vanish with the container. A copy of a key that the user has may go there.
  * @throws EtcdOpsError USAGE
  */
 export function refuseEphemeralPaths(

@@ -6,7 +6,7 @@ import type { InitContext } from './init-context.ts';
 
 const BUCKET_URL_PARTS = new Set(['bucket', 'storageProvider', 'storeFolder']);
 
-/** Puts the flags of the call into the draft, with absolute paths, and with each secret in a file. */
+/** Copies the flags of `init` into the draft of its configuration file. Paths become absolute, and each secret moves into a file. */
 export function takeGivenSettings({ given, draft }: InitContext): void {
   for (const { key, flag } of flagsOf({ flags: settingFlags })) {
     const value = given[key as keyof typeof settingFlags];

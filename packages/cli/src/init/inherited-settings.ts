@@ -3,11 +3,11 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { clusterFromOptions, FLAGS_OF_FIELDS } from '../daemon/cluster-from-options.ts';
 import { parseSettings, type Settings } from './settings-draft.ts';
 
-/** These differ from host to host, or have a step of their own. */
+/** These fields are not inherited: they differ from host to host, or another step of `init` sets them. */
 const NOT_SHARED = /^(?:name|endpoints|encryption\.)/;
 const UNITS = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000, ms: 1 });
 
-/** Returns the fewest settings with which a daemon treats a cluster as the recorded one did, above all in what it keeps. */
+/** Returns the fewest settings that reproduce a recorded spec, so that a joining host gets the same retention and schedules. */
 export async function inheritedSettings(recorded: ClusterSpec): Promise<Settings> {
   const wanted = settingsOf(recorded);
   // The recommended preset sets a point-in-time window that no flag can unset.

@@ -3,7 +3,7 @@ import type { InitOptions } from '../options/init-options.ts';
 import type { Questions } from './questions.ts';
 import type { SettingsDraft } from './settings-draft.ts';
 
-/** What the steps of the plan share. */
+/** The state that all steps of `etcd-ops init` share. */
 export interface InitContext {
   given: InitOptions;
   environment: Readonly<Record<string, string | undefined>>;

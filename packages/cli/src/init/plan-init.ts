@@ -30,7 +30,7 @@ export interface InitPlan extends ChosenCluster, ReachedStore {
 }
 
 /**
- * Finds out and asks all that the set-up needs. It only reads.
+ * Plans `etcd-ops init`: inspects the store and this machine, and asks the user for what is missing. It changes nothing.
  * @throws UsageError; EtcdOpsError of the store, of etcd and of the keys.
  */
 export async function planInit(context: InitContext, installed: PackagedService | undefined): Promise<InitPlan> {

@@ -4,7 +4,7 @@ import { ownText, type LocalizedText } from '@etcd-ops/texts';
 import { askKey } from '../output/ask-key.ts';
 import { runPrompt, type Terminal } from '../output/prompt-input.ts';
 
-/** Each answer is undefined if it was left empty, or if the call is not interactive. */
+/** The prompts of `etcd-ops init`. An answer is undefined if it was left empty, or if the call is not interactive. */
 export interface Questions {
   text(question: LocalizedText): Promise<string | undefined>;
   /** The answer is not shown. */

@@ -22,7 +22,8 @@ const COMMENT = {
 };
 
 /**
- * Tries the hosts of --ssh, or offers that on a workstation. It saves all of them, because any one may be the only survivor.
+ * Rehearses a recovery on the hosts of --ssh, or offers to do so on a workstation. It saves all hosts in the configuration file, because
+ * any one may be the only survivor.
  * @param config The words by which a command finds the file.
  * @returns The hosts that were tried, as `member=destination`.
  * @throws EtcdOpsError of the recovery's plan, for the hosts of --ssh.

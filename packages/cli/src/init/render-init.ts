@@ -107,6 +107,7 @@ const LOCATION_SETTINGS = [
   'clusterName',
 ] as const;
 
+/** Renders what `etcd-ops init` is going to set up. */
 export function renderPlan(
   { name, draft, etcd, container, service }: InitPlan,
   result: InitResult,

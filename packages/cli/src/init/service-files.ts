@@ -14,7 +14,7 @@ export interface FileCopy {
   copy: string;
 }
 
-/** Lets the draft name a private copy of each file that the service may not read, such as the keys of kubeadm. */
+/** Plans a private copy of each file that the service's user cannot read, such as kubeadm's keys, and points the settings at it. */
 export function planCopies(draft: SettingsDraft, user: { uid: number; gid: number }): FileCopy[] {
   const copies: FileCopy[] = [];
   const isReadable = (path: string): boolean =>

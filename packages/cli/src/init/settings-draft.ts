@@ -11,7 +11,7 @@ export type SettingKey = keyof SnapshotOptions;
 /** Settings of `snapshot` as they would be typed, by the keys of their options. */
 export type Settings = Map<string, readonly string[]>;
 
-/** The settings and secrets that `init` is going to write. They can be tried before anything of them is in its place. */
+/** The settings and secrets that `init` is going to write. They can be tested before they are installed. */
 export class SettingsDraft {
   readonly path: string;
   /** The private folder beside the file. */

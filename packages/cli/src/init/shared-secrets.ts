@@ -21,10 +21,16 @@ const RECORD_BYTES_MAX = 1024 * 1024;
 const FILES = ['notifyUrlFile', 'notifySecretFile', 'notifyHeadersFile', 'heartbeatUrlFile'] as const;
 const WORDS = ['notifyFormat', 'notifyLanguage'] as const;
 
-/** The key of the daemons and their receivers. They lie encrypted in the repository, so that the recovery key is all that a further host needs. */
+/**
+ * The daemons' private key and notification receivers. They are stored encrypted in the repository, so that a further host needs only the
+ * recovery key.
+ */
 export type SharedSecrets = Partial<Record<'identity' | (typeof FILES)[number] | (typeof WORDS)[number], string>>;
 
-/** @throws EtcdOpsError IDENTITY_MISSING, or that of the store. */
+/**
+ * Reads the shared secrets from the cluster's record in the repository, and decrypts them.
+ * @throws EtcdOpsError IDENTITY_MISSING, or that of the store.
+ */
 export async function readSharedSecrets(
   store: ObjectStore,
   cluster: string,

@@ -29,7 +29,7 @@ export function inspectionRows(path: string, { facts, warnings, damages }: Inspe
   ];
 }
 
-/** Without the key, an encrypted file is neither known to be sound nor to be damaged. */
+/** Returns whether the file is intact, or null if that is unknown because its decryption key is missing. */
 function soundnessOf(damages: Inspection['damages']): boolean | null {
   if (damages.length === 0) return true;
   return damages.every(({ code }) => code === 'IDENTITY_MISSING') ? null : false;

@@ -26,7 +26,10 @@ export interface HashOptions extends IdentityOptions {
   progress: ProgressMode;
 }
 
-/** @throws EtcdOpsError USAGE, REVISION_NOT_RESTORABLE, BOLT_DAMAGED, MVCC_DAMAGED, STORE_NOT_FOUND, DATA_DIR_IN_USE. */
+/**
+ * Runs `etcd-ops hash`: prints the HashKV of a snapshot file or data directory.
+ * @throws EtcdOpsError USAGE, REVISION_NOT_RESTORABLE, BOLT_DAMAGED, MVCC_DAMAGED, STORE_NOT_FOUND, DATA_DIR_IN_USE.
+ */
 export async function runHash(options: HashOptions, file: string): Promise<void> {
   using cancel = cancelOnSignal();
   const path = await findDatabase(resolve(file), cancel.signal);

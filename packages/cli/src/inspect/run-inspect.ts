@@ -19,7 +19,10 @@ export interface InspectOptions extends IdentityOptions {
   progress: ProgressMode;
 }
 
-/** @throws EtcdOpsError for damage, after printing all known facts; STORE_NOT_FOUND, DATA_DIR_IN_USE, DATA_DIR_FOREIGN. */
+/**
+ * Runs `etcd-ops inspect`: recognises a file or directory, and prints its facts and any damage.
+ * @throws EtcdOpsError for damage, after printing all known facts; STORE_NOT_FOUND, DATA_DIR_IN_USE, DATA_DIR_FOREIGN.
+ */
 export async function runInspect(options: InspectOptions, file: string): Promise<void> {
   const path = resolve(file);
   const inspection = await inspectWithProgress(path, options);

@@ -1,6 +1,7 @@
 import { type InspectedRaftSnapshot, type InspectedStore, type InspectedWal, Warning } from '@etcd-ops/core';
 import { hex } from './inspection.ts';
 
+/** Returns the fields that `etcd-ops inspect` shows for an etcd database. */
 export function storeFacts({ info, rows, pages, hash, ...store }: InspectedStore): Record<string, unknown> {
   return {
     revision: info.revision,

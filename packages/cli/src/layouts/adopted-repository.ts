@@ -2,7 +2,7 @@ import { adoptRepository, type AdoptedRepository } from '@etcd-ops/actions/resto
 import type { AdoptScope, ForeignRepository, ObjectStore } from '@etcd-ops/core';
 import { withProgress, type ProgressMode } from '../output/progress-line.ts';
 
-/** Converts the needed part of a foreign repository, and shows the progress. */
+/** Converts the needed part of another tool's backups to the layout of etcd-ops, and shows the progress. */
 export async function adoptWithProgress(
   source: ObjectStore,
   repository: ForeignRepository,

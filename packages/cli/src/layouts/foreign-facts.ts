@@ -17,7 +17,10 @@ import {
 import type { AdoptingOptions } from '../options/layout-options.ts';
 import { deltaFacts, fullFacts, type Facts } from '../store/object-facts.ts';
 
-/** Summarizes the repository of another tool by its names, or one of its objects, which is read completely. */
+/**
+ * Returns the facts of `etcd-ops info` for another tool's backups. A repository is summarized from its object names, and a single object is
+ * read completely.
+ */
 export async function foreignFacts(
   store: ObjectStore,
   repository: ForeignRepository,

@@ -38,7 +38,10 @@ export interface ExportOptions extends RepositoryOptions, Partial<UploadOptions>
   progress: ProgressMode;
 }
 
-/** @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, NOTHING_TO_DO, TARGET_OCCUPIED; DamagedObjectError. */
+/**
+ * Runs `etcd-ops export`: writes the backups of one timeline in the layout of another tool.
+ * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, NOTHING_TO_DO, TARGET_OCCUPIED; DamagedObjectError.
+ */
 export async function runExport(options: ExportOptions): Promise<void> {
   const { layout } = options;
   if (layout === undefined) {

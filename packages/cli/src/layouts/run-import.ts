@@ -44,7 +44,10 @@ const HEX_ID = /^(?:0x)?([0-9a-f]{1,16})$/i;
 /** An id as etcdctl prints it: more digits than a 64-bit number has in hex. */
 const DECIMAL_ID = /^\d{17,20}$/;
 
-/** @throws EtcdOpsError NO_BACKUP, NOTHING_TO_DO, TARGET_OCCUPIED; OBJECT_DAMAGED when damaged backups were left out. */
+/**
+ * Runs `etcd-ops import`: converts snapshot files or another tool's backups into a repository of etcd-ops.
+ * @throws EtcdOpsError NO_BACKUP, NOTHING_TO_DO, TARGET_OCCUPIED; OBJECT_DAMAGED when damaged backups were left out.
+ */
 export async function runImport(options: ImportOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;

@@ -4,7 +4,7 @@ import { EtcdOpsError, packingOfFile, unpackSnapshot, type ImportItem, type Impo
 
 /** k3s appends the Unix time of the snapshot to its name. */
 const K3S_NAME = /-(\d{10})(?:\.zip)?$/;
-/** Files next to snapshots that are none: k3s keeps its records in `.metadata`. */
+/** Matches files that lie beside snapshots and are skipped. For example, k3s keeps its records in `.metadata`. */
 const NO_SNAPSHOT = /^\.|\.(?:json|ya?ml|txt|md|sha256|sha256sum|rkestate|part|tmp)$/i;
 
 /**

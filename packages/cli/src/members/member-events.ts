@@ -41,7 +41,7 @@ export async function showEvent(event: MemberEvent, { startFiles, etcdImage }: S
 }
 
 /**
- * Checks before the cluster is changed.
+ * Refuses to overwrite a member's start files. It is called before the cluster is changed.
  * @throws EtcdOpsError TARGET_OCCUPIED
  */
 export function refuseExistingFiles(name: string, { startFiles }: StartMemberOptions): void {

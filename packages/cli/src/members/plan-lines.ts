@@ -28,7 +28,7 @@ const SENTENCES: Readonly<Record<Step, (name: string) => LocalizedText>> = {
   disarm: () => ({ en: 'Disarm the alarm CORRUPT if the data is equal.', zh: '若数据一致，则解除 CORRUPT 告警。' }),
 };
 
-/** Returns a numbered sentence for each step. */
+/** Returns a numbered sentence for each step of a membership change. */
 export function planLines(steps: readonly { step: Step; member: string }[]): LocalizedText[] {
   return steps.map(({ step, member }, index) => {
     const { en, zh } = SENTENCES[step](member);

@@ -30,7 +30,10 @@ export interface MergeOptions extends RepositoryOptions, Partial<UploadOptions>,
   progress: ProgressMode;
 }
 
-/** @throws EtcdOpsError NOTHING_TO_DO; DamagedObjectError naming a delta that prevents the merge of its window. */
+/**
+ * Runs `etcd-ops merge`: merges the deltas of each completed time window.
+ * @throws EtcdOpsError NOTHING_TO_DO; DamagedObjectError naming a delta that prevents the merge of its window.
+ */
 export async function runMerge(options: MergeOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const { signal } = cancel;

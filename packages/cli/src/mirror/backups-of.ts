@@ -4,7 +4,7 @@ import { momentCacheOf } from '../moments/cache-env.ts';
 import type { ReadableRepository } from '../moments/open-repository.ts';
 import type { MirrorCommandOptions } from './mirror-command-options.ts';
 
-/** How a mirror reads the backups of its source. */
+/** Returns the options of the `RepositorySource` through which a mirror reads the backups of its source cluster. */
 export function backupsOf(
   { store, inventory, identities, isTranslated }: ReadableRepository,
   options: MirrorCommandOptions,
@@ -14,7 +14,7 @@ export function backupsOf(
     store,
     identities,
     cache: momentCacheOf(options),
-    // A converted copy of another tool's backups has a single state.
+    // A converted copy of another tool's backups never changes, so it is not listed again.
     readInventory: async () => (isTranslated ? inventory : await readInventory(store, options.clusterName, { signal })),
   };
 }

@@ -3,8 +3,8 @@ import { isEtcdOpsError } from '@etcd-ops/core';
 import { inboxRole, localDaemon, natsAccess, type NatsOptions } from '@etcd-ops/daemon';
 
 /**
- * The NATS of a fleet, or the private one of the daemon on this host. The latter has a new address and token after each start of the
- * daemon.
+ * A mirror's connection to the NATS that carries the changes of its source: a fleet's NATS, or the private one of this host's daemon. It
+ * reconnects after a restart of the daemon, which changes the address and the token.
  */
 export class EventSource implements AsyncDisposable {
   readonly #options: NatsOptions;
@@ -20,7 +20,7 @@ export class EventSource implements AsyncDisposable {
 
   /** Returns the same connection as long as it can be used; undefined while no daemon runs. */
   async bus(): Promise<Bus | undefined> {
-    // One caller after the other: two at once would open two connections.
+    // Calls are serialized, because two at once would open two connections.
     const opened = this.#opening.then(async () => await this.#open());
     this.#opening = opened.catch(() => undefined);
     return await opened;

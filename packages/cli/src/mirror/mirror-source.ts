@@ -13,13 +13,16 @@ import { mappingOf, openSource } from './open-target.ts';
 import { runMirror } from './run-mirror.ts';
 
 interface SourceScope {
-  /** Gets what has to be closed. */
+  /** Collects the resources to close when the command ends. */
   opened: AsyncDisposableStack;
   line: ProgressLine;
   signal: AbortSignal;
 }
 
-/** The source that the flags name. It is opened at its first use, because orders also work when it is lost. */
+/**
+ * Returns the source of a mirror: the live cluster with --from-cluster, or else its backups. The source is opened lazily, so that actions
+ * such as `promote` also work when it is lost.
+ */
 export function mirrorSource(options: MirrorCommandOptions, scope: SourceScope): MirrorSource {
   return options.fromCluster ? runningSource(options, scope) : storedSource(options, scope);
 }

@@ -13,7 +13,10 @@ export interface OpenTarget extends OpenEtcd {
   endpoints: readonly string[];
 }
 
-/** @throws UsageError without endpoints: a default could be the source. */
+/**
+ * Connects to the etcd that a mirror writes to.
+ * @throws UsageError without --to-endpoints, because a default address could be the source.
+ */
 export async function openTarget(options: TargetEtcdOptions, signal: AbortSignal): Promise<OpenTarget> {
   const { toEndpoints, toCacert, toCert, toKey, toEtcdUsername, toEtcdPasswordFile, toEtcdPassword } = options;
   if (toEndpoints === undefined) {
@@ -40,7 +43,7 @@ export async function openTarget(options: TargetEtcdOptions, signal: AbortSignal
   return { ...(await openSource(given, signal)), endpoints: toEndpoints };
 }
 
-/** The etcd that the flags of the source name. */
+/** Connects to the etcd of the usual connection flags, which for a mirror is the source. */
 export async function openSource(options: Partial<EtcdOptions>, signal: AbortSignal): Promise<OpenEtcd> {
   const access = await accessFromFlags(options);
   const keys = new EtcdKeys(access.value, { signal });

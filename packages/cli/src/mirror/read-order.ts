@@ -12,7 +12,7 @@ const GROUPED = /^[1-9]\d{0,2}(?:,\d{3})+(?:@t?\d+)?$/;
 const REVISIONS = /^(\d{1,15})(?:(?:-|\.\.)(\d{1,15}))?(?:@t?0*([1-9]\d{0,8}))?$/;
 
 /**
- * Returns the order that a command line gives; undefined for an action that gives none.
+ * Parses an action such as `mirror pause` or `mirror skip` into an order for the running mirror. Returns undefined for other actions.
  * @throws UsageError
  */
 export function readOrder(given: Given, action: MirrorAction, words: readonly string[]): MirrorOrder | undefined {

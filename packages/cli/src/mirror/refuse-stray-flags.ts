@@ -5,7 +5,8 @@ import type { MirrorCommandOptions } from './mirror-command-options.ts';
 type Given = Pick<MirrorCommandOptions, 'revision' | 'time' | 'deletionsBelow' | 'repair' | 'fromRepository' | 'delay'>;
 
 /**
- * Refuses flags of other actions. Ignoring them would write what the operator meant to keep out, such as the changes after `--time`.
+ * Refuses flags that belong to another action of `mirror`. Ignoring them would write what the operator meant to keep out, such as the
+ * changes after `--time`.
  * @throws UsageError
  */
 export function refuseStrayFlags(options: Given, action: MirrorAction): void {

@@ -16,11 +16,11 @@ import { MIRROR_TEXTS, type MirrorTexts } from './mirror-texts.ts';
 type Output = 'table' | 'json';
 type Row = [label: string, text: string];
 
-/** Keys that differ: in the status, and of `mirror compare`. */
+/** Maximum numbers of differing keys that `mirror status` and `mirror compare` list. */
 const IN_STATUS_MAX = 10;
 const IN_COMPARISON_MAX = 40;
 
-/** Tells what a single run did. */
+/** Prints the result of a mirror that ran once. */
 export function emitMirrored(
   checkpoint: Checkpoint,
   { hasChanged, endpoints, output }: { hasChanged: boolean; endpoints: readonly string[]; output: Output },

@@ -4,7 +4,10 @@ import { dirname, join, resolve } from 'node:path';
 import type { MomentCacheOptions } from '@etcd-ops/core';
 import type { CacheOptions } from '../options/keys-options.ts';
 
-/** Default for `cacheDir`: next to the user's other caches. Source: XDG Base Directory Specification, which ignores relative paths. */
+/**
+ * Returns the settings of the cache of restored moments. Its default directory is next to the user's other caches. Source: XDG Base
+ * Directory Specification, which ignores relative paths.
+ */
 export function momentCacheOf({ cacheDir, cacheSize, cacheAge }: CacheOptions): MomentCacheOptions {
   return {
     directory: cacheDir === undefined ? defaultDirectory() : resolve(cacheDir),

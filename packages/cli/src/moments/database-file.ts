@@ -9,7 +9,7 @@ export interface DatabaseFileOptions extends FileSourceOptions, IdentityOptions 
 }
 
 export interface DatabaseFile extends PlainDatabase {
-  /** It is an unpacked copy, and removed with the scope. */
+  /** Whether the file is an unpacked copy, which is removed on disposal. */
   readonly isTemporary: boolean;
 }
 

@@ -11,12 +11,12 @@ import { formatCount, formatNumberOf, type LocalizedText } from '@etcd-ops/texts
 /** The field managers of Kubernetes' own programs. */
 const CONTROLLERS = /^(?:kube-controller-manager|kube-scheduler|kube-apiserver|kubelet|k3s)\b/;
 const RECORDS = new Set(['Event', 'Lease', 'Endpoints', 'EndpointSlice']);
-/** The tombstone of such an object does not tell whether it had a controller, but nearly all have one. */
+/** Kinds that controllers replace. A tombstone does not show whether its object had a controller, but nearly all of these have one. */
 const REPLACED = new Set(['Pod', 'ReplicaSet', 'ControllerRevision']);
 const RUN_SHOWN_MAX = 3;
 const RUN_GAP_MS = 10_000;
 
-/** Decides which entries of the history of some namespaces a person wants to see first. */
+/** Shortens the output of `etcd-ops history` for Kubernetes: hides routine changes by controllers, and collapses runs of similar ones. */
 export class HistoryFolder {
   readonly #registryPrefixes: readonly string[];
   /** Keys of replaced kinds that were seen without a controller. */

@@ -3,13 +3,13 @@ import { deletedObjectsOf } from '@etcd-ops/actions/restore';
 import type { MomentOptions } from '../options/moment-options.ts';
 
 export interface SelectionOptions {
-  /** '' where the flag has no value. */
+  /** It is empty if --prefix was given without a value. */
   prefix?: string;
   fromKey?: boolean;
 }
 
 /**
- * Replaces a --before-delete without a value by the deletion of the selected keys.
+ * Fills in a --before-delete that has no value with the key, prefix or objects that the command selects.
  * @throws UsageError
  */
 export function withDeletion<Options extends Pick<MomentOptions, 'beforeDelete' | 'beforeDeletePrefix'>>(

@@ -2,14 +2,14 @@ import { namesObjects, noKey, wrongKeys, type KeysRequest } from '@etcd-ops/acti
 import type { SettledWords, WordOptions } from './selection-words.ts';
 
 interface Takes {
-  /** A second key, before which the range ends. */
+  /** Whether the command accepts a second key as the exclusive end of a range. */
   end?: boolean;
-  /** No selection at all, for every key. */
+  /** Whether the command accepts an empty selection, which means every key. */
   nothing?: boolean;
 }
 
 /**
- * Returns the request of a command line.
+ * Converts the parsed arguments and flags of a command such as `get` into a selection of keys.
  * @throws SelectionError for too few or too many keys.
  */
 export function requestOf({ options, keys }: SettledWords<WordOptions>, takes: Takes = {}): KeysRequest {

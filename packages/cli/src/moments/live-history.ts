@@ -14,7 +14,7 @@ import { say } from '../output/say.ts';
 
 interface LiveHistoryOptions {
   selection: KeySelection;
-  /** Only later revisions. */
+  /** Only revisions above this one are read. */
   after: number;
   signal: AbortSignal;
 }

@@ -3,7 +3,10 @@ import type { KubernetesApi } from '@etcd-ops/kubernetes/api';
 import type { KubeconfigOptions } from '../options/kubeconfig-options.ts';
 import type { RemoteReadOptions } from '../options/nats-options.ts';
 
-/** @throws EtcdOpsError USAGE for flags that would leave --kubeconfig or --context without effect. */
+/**
+ * Refuses combinations of flags in which --kubeconfig or --context would have no effect.
+ * @throws EtcdOpsError USAGE
+ */
 export function checkKubeconfigFlags(
   { kubeconfig, context, nats }: KubeconfigOptions & RemoteReadOptions,
   { hasKubeTarget = false } = {},
@@ -33,7 +36,7 @@ export function checkKubeconfigFlags(
   }
 }
 
-/** Returns undefined without --kubeconfig. */
+/** Opens a client for the Kubernetes API server of --kubeconfig. Returns undefined without that flag. */
 export async function openApiServer(
   { kubeconfig, context }: KubeconfigOptions,
   { opened, signal }: { opened: AsyncDisposableStack; signal: AbortSignal },

@@ -1,7 +1,10 @@
 import type { EncryptionAtRestOptions } from '../options/kubernetes-options.ts';
 import type { DecryptedValues } from './decrypted-values.ts';
 
-/** Returns undefined without `--encryption-config`, and then loads neither YAML nor ciphers. */
+/**
+ * Loads the keys of `--encryption-config`, for values that Kubernetes has encrypted at rest. Without that flag it returns undefined, and
+ * loads neither YAML nor ciphers.
+ */
 export async function openDecryption({
   encryptionConfig = [],
 }: EncryptionAtRestOptions): Promise<DecryptedValues | undefined> {

@@ -19,7 +19,7 @@ const CHANGE_WORDS: Record<Language, ChangeWords> = {
   zh: { created: '新建', changed: '修改', deleted: '删除' },
 };
 
-/** Prints a line for each key, the change of its value below it, and the totals at the end. */
+/** Prints the result of `etcd-ops diff`: a line for each key, the change of its value below it, and the totals at the end. */
 export async function printChanges(compared: DiffResult, options: PrintChangesOptions): Promise<void> {
   const { decryption } = options;
   const output = new ByteOutput(process.stdout);

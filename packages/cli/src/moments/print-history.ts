@@ -11,7 +11,7 @@ interface HistoryPrintOptions {
   diff: boolean;
   output: 'table' | 'json';
   decryption: DecryptedValues | undefined;
-  /** Without it, every entry is printed. */
+  /** Hides routine and repeated entries. Without it, every entry is printed. */
   folder?: HistoryFolder | undefined;
 }
 
@@ -25,7 +25,7 @@ const NO_CHANGE = { en: 'No stored revision changed it.\n', zh: '已保存的 re
 /** Limit for the values that --diff keeps for comparison. */
 const HELD_BYTES_MAX = 512 * 1024 * 1024;
 
-/** Prints each entry as soon as it is found, because a history may be long. */
+/** Prints the entries of `etcd-ops history`, each as soon as it is found, because a history may be long. */
 export async function printHistory(
   { origin, entries, earlier }: HistoryResult,
   { diff, output: format, decryption, folder }: HistoryPrintOptions,

@@ -15,14 +15,14 @@ export interface PairTotals {
   printed: number;
 }
 
-/** Output before, for and after the pairs. */
+/** Formats the output of `etcd-ops get`: its start, each key-value pair, and its end. */
 export interface PairPrinter {
   begin(facts: MomentFacts): string;
   pair(pair: KeyValue, isFirst: boolean): (string | Uint8Array)[];
   end(totals: PairTotals): string;
 }
 
-/** Source of the three formats: etcd, etcdctl/ctlv3/command/printer_{simple,json,fields}.go. */
+/** Returns the printer for a format of `etcdctl get`. Source: etcd, etcdctl/ctlv3/command/printer_{simple,json,fields}.go. */
 export function pairPrinter(format: 'simple' | 'json' | 'fields', options: PrintOptions): PairPrinter {
   if (format === 'json') return jsonPrinter(options);
   return format === 'fields' ? fieldsPrinter(options) : simplePrinter(options);

@@ -24,19 +24,19 @@ interface Scope extends Pick<ReadContext, 'encryption' | 'signal'> {
   opened: AsyncDisposableStack;
 }
 
-/** Returns where the flags say that a read runs: on the restorers of --nats, or here. */
+/** Returns the context in which commands such as `get` and `diff` read backups: on the restorers of --nats, or in this process. */
 export async function openReadContext(options: ReadOptions, scope: Scope): Promise<ReadContext> {
   if (options.nats === undefined) return localContext(options, scope);
   const { opened, ...shared } = scope;
   return { ...shared, restorers: await connectRestorers(options, opened), onHint: say };
 }
 
-/** Returns all that the repository or file of the flags has ever held. Restorers are not asked for that. */
+/** Returns a lookup of all keys that the repository or file has ever held. Returns undefined with --nats. */
 export function historyOfFlags(options: ReadOptions, scope: Scope): KeySource | undefined {
   return options.nats === undefined ? historyOfBackups(localContext(options, scope)) : undefined;
 }
 
-/** Returns the keys of a moment, which tell whether a word like `pods` is a key or a kind. Restorers are not asked for them. */
+/** Returns a lookup of a moment's keys, which decides whether a word like `pods` is a key or a kind. Returns undefined with --nats. */
 export function keysAt(point: ReadPoint, context: ReadContext): KeySource | undefined {
   return 'restorers' in context ? undefined : momentSource(() => context.backups.open(point));
 }

@@ -14,7 +14,7 @@ export interface RemoteOptions extends RemoteReadOptions {
   progress: ProgressMode;
 }
 
-/** Everything that a request for a read needs, for the time of one command. */
+/** The connection through which one command lets the restorers of a fleet read backups. */
 export interface RemoteReader extends AsyncDisposable {
   bus: Bus;
   cluster: { cluster: string; destination?: string };

@@ -27,7 +27,7 @@ async function objectLines(value: Uint8Array | undefined): Promise<string[] | un
   if (value === undefined || !OBJECT_STARTS.some((start) => start.equals(value.subarray(0, start.length)))) {
     return undefined;
   }
-  // Loaded only for objects: most values are none, and the start of a command counts.
+  // These modules are loaded only for Kubernetes objects, because they slow the start of the command.
   const [{ readStoredObject }, { renderYaml }] = await Promise.all([
     import('@etcd-ops/kubernetes/objects'),
     import('../output/render-object.ts'),

@@ -81,7 +81,10 @@ function documentOf({ report, facts, since }: Usage): object {
   };
 }
 
-/** @param isPart Only some keys were selected, so the rest of the database is not free space. */
+/**
+ * Renders the report of `etcd-ops usage`.
+ * @param isPart Only some keys were selected, so the rest of the database is not free space.
+ */
 export function renderUsage({ report, facts, since }: Usage, { isPart = false } = {}): string {
   const { databaseBytes = 0, revision } = facts;
   const { total, busiest } = report;

@@ -3,7 +3,7 @@ import { describeSalvage } from '@etcd-ops/actions/recover';
 import { makeScratch, salvageDataDir, type PlainDatabase } from '@etcd-ops/core';
 import { say } from '../output/say.ts';
 
-/** Rebuilds the newest state that a damaged directory proves, and says what it lacks. Returns undefined if there is none. */
+/** Salvages the newest provable state from a damaged data directory, and warns of what it lacks. Returns undefined if there is none. */
 export async function openSalvaged(
   dataDir: string,
   { tempDir = tmpdir(), signal }: { tempDir: string | undefined; signal: AbortSignal },

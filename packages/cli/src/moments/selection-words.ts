@@ -8,14 +8,14 @@ import { parseList } from '@etcd-ops/texts/parse';
 export interface WordOptions extends SelectionOptions, KubernetesOptions {}
 
 export interface SettledWords<Options> {
-  /** With the prefix, the kinds and the names that the arguments gave. */
+  /** The options, completed with the prefix, kinds and names from the arguments. */
   options: Options;
   keys: readonly string[];
 }
 
 /**
- * Reads the arguments of a command that selects keys, as etcdctl and kubectl do: `KEY --prefix`, `deploy web -n shop`, `deploy/web svc/web`.
- * @param moment Tells whether `deploy web` without a flag for objects is meant as keys; absent: it is.
+ * Parses the arguments that select keys, as etcdctl and kubectl do: `KEY --prefix`, `deploy web -n shop`, `deploy/web svc/web`.
+ * @param moment Its keys decide whether a bare `deploy web` names keys or objects. Without it, such words are keys.
  * @throws SelectionError
  */
 export async function settleWords<Options extends WordOptions>(

@@ -23,7 +23,10 @@ export interface NotifyCommandOptions extends NotifyOptions {
   output: 'table' | 'json';
 }
 
-/** @throws EtcdOpsError NOTIFICATION_REFUSED when a receiver did not take the message. */
+/**
+ * Runs `etcd-ops notify test`: sends a test message to each configured receiver.
+ * @throws EtcdOpsError NOTIFICATION_REFUSED when a receiver did not take the message.
+ */
 export async function runNotify(options: NotifyCommandOptions): Promise<void> {
   using cancel = cancelOnSignal();
   const settings = await settingsOf(options);

@@ -3,7 +3,7 @@ import { boolean, choice, count, duration, file, list, text, texts } from './fla
 
 const shown = (value: string) => ({ en: value, zh: value });
 
-/** When a deletion raises an alarm, for `snapshot` and `cluster add`. The defaults are `ALARM_DEFAULTS` of the bus. */
+/** Flags of `snapshot` and `cluster add` that set when a deletion raises an alarm. The defaults are `ALARM_DEFAULTS` of the bus. */
 export const alarmFlags = {
   deletionAlarm: boolean({
     section: 'alarm',
@@ -40,7 +40,7 @@ export const alarmFlags = {
 
 export type AlarmOptions = Partial<OptionsOf<typeof alarmFlags>>;
 
-/** The `notifications` of a file of `up`, for `snapshot` and `notify`. */
+/** Notification flags of `snapshot` and `notify`. They correspond to `notifications` in the file of `up`. */
 export const notifyFlags = {
   notifyUrl: text({
     section: 'notify',

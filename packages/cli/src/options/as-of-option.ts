@@ -1,7 +1,7 @@
 import type { OptionsOf } from './define-command.ts';
 import { time } from './flag.ts';
 
-/** For the commands that only read backups. */
+/** Defines --store-as-of, which reads a versioned bucket as it was at an earlier time. */
 export const asOfFlags = {
   storeAsOf: time({
     section: 'store',

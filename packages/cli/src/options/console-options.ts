@@ -10,7 +10,7 @@ export const writeClustersFlag = {
   }),
 };
 
-/** The console in the process of a daemon. */
+/** Flags that serve the web console from the process of a daemon. */
 export const consoleFlags = {
   ui: boolean({
     section: 'console',

@@ -7,7 +7,7 @@ type EtcdSpec = Pick<ClusterSpecInput, 'endpoints' | 'tls' | 'auth' | 'maintenan
 
 export const ENDPOINTS_DEFAULT: readonly string[] = ['127.0.0.1:2379'];
 
-/** Returns an endpoint without what may differ between two ways to write it. */
+/** Normalises an endpoint, so that two spellings of one address compare equal. */
 export function addressOf(endpoint: string): string {
   return endpoint
     .toLowerCase()
@@ -68,8 +68,8 @@ function authOf(options: EtcdReach): Pick<EtcdSpec, 'auth' | 'maintenanceAuth'> 
 }
 
 /**
- * Returns a configuration without its users if one is given: a single one then does everything. The password files of the configured ones may
- * be on another host.
+ * Drops the etcd users of a configuration if the flags name a user, who then does everything. The configured password files may be on
+ * another host.
  */
 export function withoutReplacedUsers(
   configured: ClusterSpec,

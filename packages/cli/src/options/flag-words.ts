@@ -1,6 +1,6 @@
 import { flagName, type Flags } from './define-command.ts';
 
-/** Returns the flags that gave these options, without those that are at their default. */
+/** Converts options back into command-line arguments, and omits those that have their default value. */
 export function flagWords(options: object, flags: Flags): string[] {
   return Object.entries(flags).flatMap(([key, { defaultValue, readTime }]) => {
     const value = (options as Readonly<Record<string, unknown>>)[key];

@@ -10,7 +10,7 @@ const formats = choice(['table', 'json'], {
   zh: '数据输出格式；json 字段见 docs/COMMANDS.md',
 });
 
-/** For every command that prints data. etcdctl's `simple` and kubectl's `wide` are tables, too. */
+/** The output format of commands that print data. etcdctl's `simple` and kubectl's `wide` are tables, too. */
 export const outputFlags = {
   output: { ...formats, parse: (given: string) => formats.parse(/^(?:simple|wide)$/i.test(given) ? 'table' : given) },
 };

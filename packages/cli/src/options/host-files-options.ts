@@ -11,7 +11,7 @@ const hostFlag = {
   }),
 };
 
-/** Files of this host in the backup. */
+/** Flags that add files of this host to the backups. */
 export const withFilesFlags = {
   withFiles: files({
     section: 'files',

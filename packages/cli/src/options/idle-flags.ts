@@ -20,7 +20,7 @@ export interface IdleFlags {
 
 export interface IdleNotes {
   tell: (note: LocalizedText) => void;
-  /** The notes are told only after the command has succeeded. */
+  /** Whether the notes are printed only after the command has succeeded. */
   isDeferred?: boolean;
 }
 
@@ -35,6 +35,7 @@ const UNREAD = { en: 'this call did not need the setting', zh: '本次执行没�
 
 const reporters = new WeakMap<object, IdleFlagReporter>();
 
+/** Warns once of each typed flag that has no effect in this call. */
 export class IdleFlagReporter {
   readonly #unreported: Set<UsedFlag>;
   readonly #unread = new Set<string>();
@@ -68,7 +69,7 @@ export class IdleFlagReporter {
     }
   }
 
-  /** Returns the options for the command, which record whether it reads the typed ones. */
+  /** Returns a copy of the options whose getters record which typed flags the command reads. */
   watch(options: Options): Options {
     const watched = { ...options };
     reporters.set(watched, this);
@@ -106,7 +107,10 @@ export class IdleFlagReporter {
   }
 }
 
-/** @param options As the command received them, and not a copy. */
+/**
+ * Lets a running command report flags that have turned out to have no effect.
+ * @param options The very object that the command received, and not a copy.
+ */
 export function noteIdleFlags(options: object, idle: IdleFlags): void {
   reporters.get(options)?.report(idle);
 }

@@ -12,7 +12,7 @@ const { endpoints, cacert, cert, key, etcdUsername, etcdPassword, etcdPasswordFi
 const { notifyUrl, notifyUrlFile, notifyFormat, notifySecretFile, notifyHeadersFile, notifyLanguage } = notifyFlags;
 const { heartbeatUrl, heartbeatUrlFile } = notifyFlags;
 
-/** These go into the file under their own names. */
+/** The flags that `init` copies into the configuration file under their own names. */
 export const settingFlags = {
   ...repositoryFlags,
   bucket: place({

@@ -51,7 +51,7 @@ export const kubernetesFlags = {
 
 export type KubernetesOptions = OptionsOf<typeof kubernetesFlags>;
 
-/** For the commands that show or judge the values of objects. */
+/** The flag that decrypts values which Kubernetes has encrypted at rest. */
 export const encryptionAtRestFlags = {
   encryptionConfig: files({
     section: 'kubernetes',

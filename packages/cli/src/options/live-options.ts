@@ -3,7 +3,7 @@ import { boolean, duration, unneeded, type FlagSpec } from './flag.ts';
 
 const { endpoints, cacert, cert, key, insecureTransport, etcdUsername, etcdPasswordFile, etcdPassword } = etcdFlags;
 
-/** How the running cluster is reached by commands that only read it. */
+/** Connection flags of the commands that only read the running cluster. */
 export const liveFlags = {
   endpoints,
   cacert,
@@ -15,7 +15,7 @@ export const liveFlags = {
   etcdPassword,
 };
 
-/** The same with the further flags that users of `etcdctl get` type. */
+/** `liveFlags`, and the further flags that users of `etcdctl get` type. */
 export const liveReadFlags = {
   ...liveFlags,
   insecureSkipTlsVerify: etcdFlags.insecureSkipTlsVerify,

@@ -1,6 +1,6 @@
 import { choice } from './flag.ts';
 
-/** For every command that serves metrics. */
+/** Flags of every command that serves Prometheus metrics. */
 export const metricsFlags = {
   metricsCompat: choice(['off', 'seed', 'gardener'], {
     section: 'daemon',

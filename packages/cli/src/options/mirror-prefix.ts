@@ -1,7 +1,7 @@
 import { shellWord, type UsageProblem } from '@etcd-ops/texts';
 import type { ResolvedCall } from './define-command.ts';
 
-/** Names of clusters have slashes only inside. */
+/** Returns whether a text looks like a key prefix. A cluster name cannot begin or end with a slash. */
 export function looksLikeKeys(text: string): boolean {
   return text.startsWith('/') || text.endsWith('/');
 }

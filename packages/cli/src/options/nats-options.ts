@@ -89,7 +89,7 @@ export type RemoteReadOptions = OptionsOf<typeof remoteReadFlags>;
 
 const ofFinding = <Value>(flag: Flag<Value>): Flag<Value> => ({ ...flag, section: 'finding' });
 
-/** For commands that ask a daemon only where the cluster is. */
+/** Flags of commands that use a daemon only to find the cluster and its backups. */
 export const findingDaemonFlags = {
   stateDir: directory({
     section: 'finding',
@@ -102,7 +102,7 @@ export const findingDaemonFlags = {
   }),
 };
 
-/** The same for a fleet, too. */
+/** Like `findingDaemonFlags`, for commands that can also ask a fleet. */
 export const findingFlags = {
   ...findingDaemonFlags,
   nats: list({

@@ -58,7 +58,10 @@ export const identityFlags = {
 export type PackingOptions = OptionsOf<typeof packingFlags>;
 export type IdentityOptions = OptionsOf<typeof identityFlags>;
 
-/** @throws EtcdOpsError CONFIG_INVALID naming the file and line of the mistake; IDENTITY_COMMAND_FAILED. */
+/**
+ * Loads the private age keys of --identity-file and --identity-command. Returns undefined without these flags.
+ * @throws EtcdOpsError CONFIG_INVALID naming the file and line of the mistake; IDENTITY_COMMAND_FAILED.
+ */
 export async function identitiesOf({
   identityFile = [],
   identityCommand,
@@ -81,7 +84,10 @@ export function recipientsSpecOf(
   };
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID for an invalid recipient, or a level that the codec does not support. */
+/**
+ * Returns the compression and encryption that the flags select for new objects.
+ * @throws EtcdOpsError CONFIG_INVALID for an invalid recipient, or a level that the codec does not support.
+ */
 export async function packingOf(options: PackingOptions): Promise<Packing> {
   const spec: RecipientsSpec | undefined = recipientsSpecOf(options);
   const core = await import('./core-packing.ts');

@@ -1,7 +1,7 @@
 import { PRESET_NAMES, RECOMMENDED } from '@etcd-ops/texts/parse';
 import { choice } from './flag.ts';
 
-/** For the commands that set how backups are taken or kept. */
+/** Defines --preset, a named set of defaults for how backups are taken and kept. */
 export const presetFlags = {
   preset: choice(PRESET_NAMES, {
     section: 'retention',

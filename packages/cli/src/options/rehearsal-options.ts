@@ -5,7 +5,7 @@ export interface RehearsalOptions {
   proofCommand?: string;
 }
 
-/** For daemons: what their scheduled proofs do with the restored database. */
+/** Daemon flags that set what a scheduled test restore (a proof) does with the restored database. */
 export const rehearsalFlags = {
   proofEtcd: text({
     section: 'daemon',

@@ -40,7 +40,7 @@ export interface ResolvedOptions {
   readonly problems: readonly UsageProblem[];
 }
 
-/** The first source with a value takes precedence: flag, environment, configuration file, preset, default. */
+/** Resolves the value of each flag. The first source with a value wins: flag, environment, configuration file, preset, default. */
 export function resolveOptions({ flags, ...sources }: OptionSources): ResolvedOptions {
   const options: Record<string, unknown> = {};
   const used = new Map<string, UsedFlag>();

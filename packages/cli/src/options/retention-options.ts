@@ -86,7 +86,7 @@ export const retentionFlags = {
 
 export type RetentionFlagOptions = OptionsOf<typeof retentionFlags>;
 
-/** For the commands that configure a daemon. By hand, `protect` does the same. */
+/** Object-lock flags of the commands that configure a daemon. `protect` sets such locks by hand. */
 export const lockFlags = {
   extendLocks: boolean({
     section: 'retention',

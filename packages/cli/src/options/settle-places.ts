@@ -19,7 +19,7 @@ const PLACES = [
   { bucket: 'fromBucket', provider: 'fromStorageProvider', folder: 'fromStoreFolder', store: 'fromStore' },
 ] as const;
 
-/** Splits a location given as one text into provider, bucket and folder, and stores them in `options`. */
+/** Splits a location such as `s3://bucket/folder` into provider, bucket and folder, and stores them in `options`. */
 export function settlePlaces(
   { options, used }: Pick<ResolvedOptions, 'options' | 'used'>,
   encode: typeof encodeClusterName,

@@ -1,12 +1,12 @@
 import type { LocalizedText } from '@etcd-ops/texts';
 import { describeTime, type TypedTime } from '@etcd-ops/texts/parse';
 
-/** Returns whether a program reads the output, so that standard error holds no sentence that it did not hold before. */
+/** Returns whether the output is JSON. Programs may then parse standard error, so it must not gain new notes. */
 export function isForPrograms({ output, progress }: { output?: unknown; progress?: unknown }): boolean {
   return output === 'json' || progress === 'json';
 }
 
-/** Says which instant a text was read as; undefined where a program wrote one that can mean no other. */
+/** Returns a note that shows which instant a typed time such as `10m` means. An absolute time gets none if the output is JSON. */
 export function understoodTime(
   typed: string,
   time: TypedTime,

@@ -4,6 +4,7 @@ import type { Command } from './define-command.ts';
 import { flagsByName, flagsOf, type NamedFlag, spellings } from './flag-index.ts';
 import { variablesOf } from './resolve-options.ts';
 
+/** Returns the error for an unknown command, which suggests the most similar one. */
 export function unknownCommand(name: string, names: readonly string[]): UsageError {
   if (name.startsWith('-')) {
     return new UsageError([
@@ -66,11 +67,12 @@ function kebab(name: string): string {
   return name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`).replaceAll('_', '-');
 }
 
+/** Returns the name of the flag that is most similar to an unknown key of the configuration file. */
 export function unknownKey(key: string, command: Command): string | undefined {
   return nearestName(kebab(key), flagsByName(flagsOf(command)).keys());
 }
 
-/** Compares only the part after the common prefix. */
+/** Returns the variable that is most similar to a misspelt one. Only the part after the common prefix is compared. */
 export function nearestVariable(name: string, flags: readonly NamedFlag[]): string | undefined {
   const nearest = nearestName(
     name.slice('ETCD_OPS_'.length),

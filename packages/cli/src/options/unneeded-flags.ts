@@ -24,7 +24,7 @@ export const embeddedEtcdFlags = {
 
 const NO_HISTORY: LocalizedText = { en: 'the new full snapshot keeps no history', zh: '新的全量备份不保留历史' };
 
-/** These decide the history of a restore. */
+/** Auto-compaction flags, which decide how much history a restore keeps. */
 export const autoCompactionFlags = {
   autoCompactionMode: unneeded(NO_HISTORY),
   autoCompactionRetention: unneeded(NO_HISTORY),

@@ -9,7 +9,7 @@ import {
 
 const WHETHER = { en: 'whether ', zh: '' };
 
-/** Returns the state and the words of each invariant, or only of those in one state. */
+/** Returns a table row for each health invariant, with its state and description. `only` selects the invariants in one state. */
 export function invariantRows(invariants: Invariants, language: Language, only?: Truth): [string, string][] {
   return INVARIANT_IDS.filter((id) => only === undefined || invariants[id] === only).map((id) => [
     TRUTH_TEXTS[invariants[id]][language],

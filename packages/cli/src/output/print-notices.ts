@@ -2,10 +2,13 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { LocalizedText } from '@etcd-ops/texts';
 import { say } from './say.ts';
 
-/** The core has no terminal, and publishes here what people must know. It is not imported, because some commands start without it. */
+/**
+ * The diagnostics channel on which the core publishes notices for the user. The name is repeated here, because some commands start without
+ * the core.
+ */
 const CHANNEL = 'etcd-ops:notice';
 
-/** Prints each notice once. */
+/** Prints each distinct notice of the core to standard error, until the result is disposed. */
 export function printNotices(): Disposable {
   const printed = new Set<string>();
   const print = (message: unknown): void => {

@@ -12,8 +12,8 @@ export interface Terminal {
 }
 
 /**
- * Runs a prompt of Clack, which alone ignores a line feed, and never returns after Ctrl-D or the end of its input: the process would exit
- * with 0. Here the first submits, and the others cancel.
+ * Runs a prompt of the Clack library so that a line feed submits it, and Ctrl-D or the end of the input cancels it. By itself, Clack
+ * ignores a line feed, and in the other cases never returns, so the process would exit with 0.
  * @param joinsLines A paste of several lines is one answer, so that the rest of a secret reaches neither the next prompt nor the shell.
  */
 export async function runPrompt<Answer>(

@@ -24,7 +24,7 @@ const DATA = { ...BACKUPS, ...identityFlags };
 const REACH = { ...etcdFlags, ...DATA, ...natsFlags, ...natsOpsFlags };
 const VIEW = { ...asOfFlags, ...destinationFlags };
 const UNDO = { ...DATA, ...VIEW, encryptionConfig: VALUE, registryPrefix: VALUE, ...natsOpsFlags, ...clientFlags };
-/** The flags that each advised command takes over. One that is not listed takes none. */
+/** For each suggested command, the flags that it inherits from the current call. Unlisted commands inherit none. */
 export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
   check: { ...DATA, ...natsOpsFlags, ...etcdFlags, ...sshFlags },
   copy: BACKUPS,
@@ -44,7 +44,7 @@ export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
   usage: { ...DATA, ...natsOpsFlags },
   verify: DATA,
 };
-/** Elsewhere, --prefix is an old name of --cluster-name. */
+/** In these commands --prefix selects keys. Elsewhere it is an old name of --cluster-name. */
 export const WITH_KEY_PREFIX = ['deleted', 'diff', 'get', 'history', 'mirror', 'rollback', 'undelete', 'usage'];
 /** A daemon's advice keeps only these flags, because it is also pasted on hosts that lack its files and its endpoint. */
 const OF_ANY_HOST = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
@@ -75,9 +75,9 @@ const REPEATED: Readonly<Record<string, Record<string, Flag>>> = {
 };
 
 /**
- * Returns the words of a command line that say where the cluster and its backups are, without passwords: a command that is printed with them
- * works as it stands. Variables need no repeating.
- * @param advised The words of that command.
+ * Returns the flags of the current call that locate the cluster and its backups, without passwords. A suggested command gets them appended,
+ * so that it can be pasted as it is. Environment variables need no repeating.
+ * @param advised The arguments of the suggested command.
  */
 export function reachFlags(advised: readonly string[] = [], args: readonly string[] = process.argv.slice(2)): string[] {
   const [command = 'members', action = ''] = advised;
@@ -100,7 +100,7 @@ export function reachFlags(advised: readonly string[] = [], args: readonly strin
   });
 }
 
-/** Adds those words to the commands that a sentence names. */
+/** Appends the flags from `flagsFor` to the `etcd-ops` commands that a text quotes. */
 export function withReachInText(text: string, flagsFor: (advised: readonly string[]) => string[]): string {
   return text.replaceAll(NAMED_IN_TEXT, (_whole, named: string) => {
     const words = named.split(' ');
@@ -108,7 +108,7 @@ export function withReachInText(text: string, flagsFor: (advised: readonly strin
   });
 }
 
-/** Runs a command, and adds those words to the command that a refusal advises. */
+/** Runs a command. If it is refused, the command that the refusal suggests gets the flags from `reachFlags`. */
 export async function withReachFlags(run: () => Promise<void>): Promise<void> {
   try {
     await run();

@@ -63,7 +63,7 @@ export function renderProblems(
   return [TEXTS[options.language].verdict(name, problems.length), ...paragraphs].join('\n\n');
 }
 
-/** The command has a line of its own, so that it can be copied. */
+/** Renders one problem. Its command gets a line of its own, so that it can be copied. */
 export function renderProblem(
   { severity, since, message, advice, command, manual }: DescribedProblem,
   { nowMs, language }: { nowMs: number; language: Language },

@@ -1,11 +1,11 @@
 import { type LocalizedText, terminalLanguage, visible } from '@etcd-ops/texts';
 
-/** Names in a text may come from a cluster or a file, so none of their control characters reaches the terminal. */
+/** Writes to standard error with control characters escaped, because names in the text may come from a cluster or a file. */
 export function writeStderr(text: string): void {
   process.stderr.write(visible(text));
 }
 
-/** Prints a line for people, in their language. */
+/** Prints a line to standard error in the user's language. */
 export function tell(said: LocalizedText): void {
   writeStderr(`${said[terminalLanguage()]}\n`);
 }

@@ -24,6 +24,7 @@ export function emitHosts(hosts: HostsResult['hosts']): void {
   emitTable(COLUMNS, rows);
 }
 
+/** Prints the plan of a recovery over ssh: the hosts, the state to restore, the warnings and the steps. */
 export function emitRebuildPlan(plan: RebuildPlan, { hasSteps }: { hasSteps: boolean }): void {
   const { hosts, absent, steps, restore, isContinued } = plan;
   emitHosts(hosts.map(describeHost));
@@ -100,6 +101,7 @@ export function replacementLines({
   ];
 }
 
+/** Describes what the recovery will do to the cluster, for the confirmation prompt. */
 export function consequenceOf({ hosts, steps, absent, record }: RebuildPlan): LocalizedText {
   const names = hosts.map(({ name }) => name);
   const [en, zh] = [names.join(', '), names.join('、')];
@@ -132,6 +134,7 @@ export function hasOldData({ hosts, steps, record }: RebuildPlan): boolean {
   return hosts.some(({ disk }) => names.some((name) => disk.entries.includes(name)));
 }
 
+/** Prints the result of a recovery. `init` is the command that sets up the backups again. */
 export function emitOutcome(plan: RebuildPlan, result: HostsResult, init: string): void {
   const { record, steps, liveRevision = 0 } = plan;
   const { revision = 0, raisedTo = 0, backups } = result;

@@ -11,7 +11,7 @@ const STATES = {
   skipped: { en: ' (NOT written: not an expected place)', zh: '（不写入：不是预期的位置）' },
 };
 
-/** Returns the lines of a plan about stand-ins and blank hosts. A file that several hosts get is listed once. */
+/** Returns the lines of a recovery plan about replacement hosts and blank hosts. A file that several hosts get is listed once. */
 export function newHostsLines({ hosts, standIns }: RebuildPlan): LocalizedText[] {
   const [taking, replaced] = [standIns.hosts, standIns.replaced].map((members) =>
     members
@@ -55,7 +55,7 @@ export function keptFilesLines({ hosts, record }: RebuildPlan): LocalizedText[] 
     : [];
 }
 
-/** Returns the command with which a host continues these backups. */
+/** Returns the `etcd-ops init` command with which a host continues these backups. */
 export function initLine(options: RepositoryOptions & { fromFile?: string }): string {
   const keys = ['storeEndpoint', 'storeRegion', 'storeAccount', 'storeAddressing', 'clusterName'] as const;
   const flags = keys.flatMap((key) =>

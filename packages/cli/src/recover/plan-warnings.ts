@@ -2,7 +2,7 @@ import { keptFolders, type HostsResult, type RebuildPlan } from '@etcd-ops/actio
 import { describeV2Keys } from '@etcd-ops/actions/recover';
 import type { LocalizedText } from '@etcd-ops/texts';
 
-/** Returns what a recovery leaves to the user. */
+/** Returns the warnings in a recovery plan about manual steps, such as stopping API servers on other hosts. */
 export function warningsBefore({ notes = [], otherApiServers, v2 }: RebuildPlan): LocalizedText[] {
   const stop = {
     en: 'Stop them before the recovery, and start them afterwards.',
@@ -15,6 +15,7 @@ export function warningsBefore({ notes = [], otherApiServers, v2 }: RebuildPlan)
   ];
 }
 
+/** Returns the manual steps that remain after a recovery. */
 export function warningsAfter({ v2, record }: RebuildPlan, { otherApiServers }: HostsResult): LocalizedText[] {
   const restart = {
     en: 'Restart them now, with their controllers and schedulers.',

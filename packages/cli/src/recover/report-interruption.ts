@@ -2,7 +2,7 @@ import { describeRecovery, recoveryFactsOf } from '@etcd-ops/actions/health';
 import type { HostRecord, HostsContext } from '@etcd-ops/actions/hosts';
 import { EtcdOpsError } from '@etcd-ops/core';
 
-/** Says in which state a failure or Ctrl-C leaves the hosts, and how to go on. Returns the error with which the command ends. */
+/** Prints the state in which a failed or cancelled recovery leaves the hosts, and how to resume. Returns the error to throw. */
 export async function reportInterruption(
   error: unknown,
   { record, canUndo }: { record: HostRecord; canUndo: boolean },

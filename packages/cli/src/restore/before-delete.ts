@@ -1,7 +1,7 @@
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 import { formatCount, ownText } from '@etcd-ops/texts';
 
-/** Returns one line for the table. */
+/** Describes the revision that --before-delete has found, for the report of a restore. */
 export function describeBeforeDelete(found: BeforeDelete): string {
   const { key, prefix, namespace, objectKey, recreatedAt, keysBefore = 0, keysAfter = 0 } = found;
   const revision = formatCount(found.revision);

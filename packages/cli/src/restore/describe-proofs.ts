@@ -1,7 +1,7 @@
 import { chains, groupDoubts, type Inventory, type ProofRecord, type Proofs } from '@etcd-ops/core';
 import { formatCount, formatDuration, formatTime, ownText } from '@etcd-ops/texts';
 
-/** Describes the proofs: `restorable to ..., proven ..., restore takes ...`, and the problem of a failed one. */
+/** Describes the test restores (proofs) of a repository: `restorable to ..., proven ..., restore takes ...`, and why one has failed. */
 export function proofLines(inventory: Inventory, proofs: Proofs): string[] {
   const timeline = inventory.timelines.findLast(({ fulls }) => fulls.length > 0);
   if (timeline === undefined) return [];

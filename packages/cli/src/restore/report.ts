@@ -50,6 +50,7 @@ const DATABASE = { en: 'database', zh: '数据库' };
 const REVISION = 'revision';
 const FOR_ETCD = { en: 'for etcd', zh: '适用 etcd' };
 
+/** Prints the result of `restore --plan`, as a table or as JSON. */
 export function emitPlan(
   planned: ForecastRestore & WatchNote,
   { members }: MemberPlan,
@@ -78,6 +79,7 @@ export function emitPlan(
   ]);
 }
 
+/** Prints the report of a finished restore into data directories. */
 export function emitReport(
   report: RestoreAroundReport,
   planned: PlannedRestore & WatchNote,

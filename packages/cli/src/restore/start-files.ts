@@ -24,7 +24,7 @@ type StartFileOptions = Pick<
   | 'key'
 >;
 
-/** Plans the start files before anything is restored, so that a wrong flag leaves no files behind. */
+/** Plans the files that start etcd on each restored member. It runs before the restore, so that a wrong flag leaves no files behind. */
 export async function startsOf(
   members: MemberPlan,
   planned: PlannedRestore,

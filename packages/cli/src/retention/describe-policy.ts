@@ -1,7 +1,7 @@
 import { describeDuration, policyNameOf, retentionPolicyOf, type PolicySettings } from '@etcd-ops/core';
 import { ownText, type LocalizedText } from '@etcd-ops/texts';
 
-/** Describes a policy in a sentence or two. */
+/** Describes a retention policy in a sentence or two. */
 export function describePolicy(settings: PolicySettings): string {
   const { deltaRetention, windowMs, timeZone } = retentionPolicyOf(settings);
   const rules = Object.entries(describeSettings(settings)).map(([name, value]) => describeKeepRule(name, value));

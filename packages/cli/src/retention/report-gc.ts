@@ -50,6 +50,7 @@ const RANGE_HEADINGS = [
 /** Maximum number of rows in a table; -o json lists all. */
 const SHOWN_MAX = 40;
 
+/** Prints the result of `gc plan`: what retention would remove and keep, and which revisions stay restorable. */
 export function emitPlan(collection: Collection, { settings, output }: GcContext): void {
   const { inventory, plan, losses } = collection;
   if (output === 'json') {
@@ -89,6 +90,7 @@ export function emitPlan(collection: Collection, { settings, output }: GcContext
   );
 }
 
+/** Prints the result of `gc apply`: what was marked, removed or refused. */
 export function emitApplied(collection: Collection, report: CollectionReport, { settings, output }: GcContext): void {
   const { inventory, stage, losses } = collection;
   const problems = [...report.refused, ...report.recordsRefused].map(({ key, problem }) => ({ key, problem }));

@@ -76,7 +76,10 @@ export async function runGc(options: GcOptions, action: 'plan' | 'apply'): Promi
   }
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID naming the flag. */
+/**
+ * Validates the retention flags, and returns them as the `retention` of a cluster spec.
+ * @throws EtcdOpsError CONFIG_INVALID naming the flag.
+ */
 export function checkedRetention(options: RetentionFlagOptions): ClusterSpec['retention'] {
   const parsed = clusterSpecSchema.shape.retention.safeParse(retentionSpec(options));
   if (parsed.success) return parsed.data;

@@ -13,7 +13,10 @@ interface PinOptions extends ChosenStoreOptions, IdentityOptions {
   output: 'table' | 'json';
 }
 
-/** @throws EtcdOpsError USAGE; errors of planning a restore to this point. */
+/**
+ * Runs `etcd-ops pin`: exempts a restore point from retention.
+ * @throws EtcdOpsError USAGE; errors of planning a restore to this point.
+ */
 export async function runPin(options: PinOptions, point: string): Promise<void> {
   const { reason, until, clusterName: cluster, output } = options;
   const nowMs = Date.now();
@@ -62,7 +65,10 @@ export async function runPin(options: PinOptions, point: string): Promise<void> 
   ]);
 }
 
-/** @throws EtcdOpsError STORE_NOT_FOUND listing the existing pins. */
+/**
+ * Runs `etcd-ops unpin`: removes a pin, so that retention applies again.
+ * @throws EtcdOpsError STORE_NOT_FOUND listing the existing pins.
+ */
 export async function runUnpin(options: ChosenStoreOptions & { output: 'table' | 'json' }, id: string): Promise<void> {
   const store = await openChosenStore(options);
   const removed = await removePin(store, { cluster: options.clusterName, id });

@@ -30,7 +30,10 @@ interface ProtectOptions extends ChosenStoreOptions, IdentityOptions {
   output: 'table' | 'json';
 }
 
-/** @throws EtcdOpsError of `planProtect`; the store's refusal, after all other locks were extended. */
+/**
+ * Runs `etcd-ops protect`: extends the object locks on the backups that a restore point needs.
+ * @throws EtcdOpsError of `planProtect`; the store's refusal, after all other locks were extended.
+ */
 export async function runProtect(options: ProtectOptions, word: string | undefined): Promise<void> {
   using cancel = cancelOnSignal();
   const { clusterName: cluster, until: untilMs, lockMode: mode } = options;

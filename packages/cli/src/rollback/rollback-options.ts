@@ -39,7 +39,10 @@ const SPELLINGS: Readonly<Record<Guarded, RegExp>> = {
   encrypted: /^encrypted$/i,
 };
 
-/** @throws UsageError, SelectionError */
+/**
+ * Converts the flags and arguments of `etcd-ops rollback` into a validated request.
+ * @throws UsageError, SelectionError
+ */
 export function rollbackRequestOf(options: RollbackCommandOptions, words: readonly string[]): RollbackRequest {
   const converted = {
     allowDelete: options.allowDelete?.map((word) => parseGuarded(word, '--allow-delete')),

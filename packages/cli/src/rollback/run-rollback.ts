@@ -39,7 +39,7 @@ interface RollbackRun {
   signal: AbortSignal;
 }
 
-/** Shows the plan, asks for confirmation, and reports the outcome with the command that undoes it. */
+/** Runs `etcd-ops rollback`: shows the plan, asks for confirmation, and reports the outcome with the command that undoes it. */
 export async function runRollback(
   typed: WithoutRegistry<RollbackCommandOptions>,
   words: readonly string[],

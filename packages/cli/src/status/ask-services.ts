@@ -18,9 +18,9 @@ import { localDaemon, type NatsAccess } from '@etcd-ops/daemon';
 
 export interface ServicesAnswer {
   status: StatusAnswer;
-  /** The settings of the first clusters of a daemon on this host. */
+  /** The specs of up to `SPECS_MAX` clusters of this host's daemon. For a fleet the list is empty. */
   specs: ClusterSpec[];
-  /** The lines of the console by cluster, which add what the restorers have read in the stores. It is absent when they gave none. */
+  /** The restorers' report on each cluster, which adds what they have read in the stores. It is undefined if they gave none. */
   lines?: Map<string, ClusterReport> | undefined;
 }
 
@@ -36,7 +36,7 @@ export interface ServicesPlace {
 /** The maximum number of clusters whose settings are read, in order to ask their members. */
 const SPECS_MAX = 20;
 
-/** Asks the fleet of a NATS, or else the daemon of a state directory. Returns the failure if it does not answer. */
+/** Requests the status of a fleet, or else of the daemon of a state directory. A failure is returned instead of thrown. */
 export async function askServices(place: ServicesPlace): Promise<ServicesAnswer | EtcdOpsError> {
   const { nats, stateDir, cluster } = place;
   try {
@@ -57,7 +57,8 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
 }
 
 /**
- * Returns the report of one cluster of an answer. Releasing its pin ends an alarm, which only the repository shows.
+ * Merges the status of one cluster with the restorers' report on it. A deletion alarm ends when its pin is released, which only the
+ * repository shows.
  * @param pins The ids of the pins, if the repository was read. Otherwise the restorers, which read it, say which alarms are open.
  */
 export function reportOf(

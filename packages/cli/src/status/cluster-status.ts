@@ -56,8 +56,8 @@ export function describeCluster(
 }
 
 /**
- * Takes from each alarm a pin that has expired or was released.
- * @param pins The ids of those in the repository, if that was read.
+ * Removes expired and released pins from the deletion alarms.
+ * @param pins The ids of the pins in the repository, if that was read.
  */
 export function withPinsLeft(
   standing: StandingAlarms,

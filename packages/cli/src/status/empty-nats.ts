@@ -12,7 +12,10 @@ type Remembered = Pick<ClusterSpec, 'name' | 'store'>;
 /** A fleet with more stores is rebuilt from its file. */
 const STORES_MAX = 5;
 
-/** Returns whether NATS answers, and has no stream at all. It is asked itself, because services do not start without their streams. */
+/**
+ * Returns whether NATS answers but has no streams, as after the loss of its data. The services cannot report that, because they do not
+ * start without their streams.
+ */
 export async function isNatsEmpty(options: NatsOptions): Promise<boolean> {
   try {
     await using bus = await connectFleet({ ...options, storageProvider: 'Local', bucket: '.' });

@@ -13,7 +13,7 @@ export interface FoundRepositories {
   readings: RepositoryReading[];
   /** It is true if the repositories were taken from the daemon or fleet, and not named by the user. */
   isImplied: boolean;
-  /** Names the clusters of the bucket, where the readings are not all of them or the given name is none of them. */
+  /** A note that lists the bucket's clusters. It is set if only some were read, or if the given name matches none. */
   others?: LocalizedText | undefined;
 }
 

@@ -21,7 +21,8 @@ export function isBackedUp({ status }: RepositoryReading): boolean {
 }
 
 /**
- * Asks the members of a cluster that no daemon has reported, and compares the backups with them. What stays unknown is absent.
+ * Queries the etcd members directly for `status`, when no daemon reports on the cluster, and compares the backups with them. Facts that
+ * cannot be determined are left out.
  * @param own The settings of this host's daemon, which stands by or is down.
  */
 export async function membersFromHere(

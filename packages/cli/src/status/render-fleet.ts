@@ -11,7 +11,7 @@ export interface Screen {
   columns: number;
 }
 
-/** A problem of a cluster, or without one, of the services. */
+/** A problem of one cluster, or of the services if `cluster` is unset. */
 export interface FleetProblem {
   cluster?: string;
   problem: DescribedProblem;

@@ -33,7 +33,7 @@ export interface RenderOptions {
   verbose: boolean;
   /** The cluster that the user has named. */
   named?: string | undefined;
-  /** It is absent when the output is no terminal. */
+  /** The size of the terminal. It is undefined when the output is redirected. */
   screen?: Screen | undefined;
 }
 

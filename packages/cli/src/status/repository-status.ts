@@ -52,7 +52,7 @@ export interface RepositoryStatus {
   gaps: number;
   incomplete: number;
   damaged: number;
-  /** States that the cluster lost at once; absent: none. */
+  /** States that the cluster lost at once. It is unset if there are none. */
   lost?: LostState[];
   /** The newest chain that was restored in scratch space and compared; `to`: last revision that was proven against the cluster. */
   proven?: { timeline: number; from: number; to: number; provedAt: string };
@@ -72,7 +72,7 @@ export interface RepositoryAnswer {
 
 export interface RepositoryReading {
   cluster: string;
-  /** Set if it could be read. */
+  /** The location of the store, if it could be read. */
   place?: StoreSpec;
   isEncrypted?: boolean;
   hasHostFiles?: boolean;
@@ -88,7 +88,7 @@ export function hasBackups({ status }: RepositoryReading): boolean {
   return (status.repository?.fulls ?? 0) > 0;
 }
 
-/** Reports an unreadable store as part of the status, because the daemon's own status is still useful without it. */
+/** Reads the status of a repository. An unreadable store is reported in the result, because the daemon's status is still useful. */
 export async function readRepository(
   options: RepositoryOptions & AsOfOptions,
   /** Takes the place of the store that the options name. */

@@ -3,7 +3,7 @@ import { clusterSpecSchema, readTolerantly, type ClusterSpec } from '@etcd-ops/b
 import { isEtcdOpsError } from '@etcd-ops/core';
 import { readDaemonRecord } from '@etcd-ops/daemon';
 
-/** Returns the clusters with which the daemon of a state directory has started, without asking it. */
+/** Reads the specs with which a daemon was started from its state directory, so the daemon need not run. */
 export function specsOfStateDir(stateDir: string): ClusterSpec[] {
   return (readDaemonRecord(stateDir)?.clusters ?? []).flatMap((written) => {
     try {
@@ -25,6 +25,7 @@ export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec 
   return { ...spec, store, endpoints: spec.endpoints.map((one) => (one.includes('://') ? one : `https://${one}`)) };
 }
 
+/** Drops the credentials of a store if their files do not exist on this host. */
 export function withStoreOfHere(store: ClusterSpec['store']): ClusterSpec['store'] {
   if (store.provider === 'Local' || areHere(store.credentials?.directory, store.credentials?.file)) return store;
   const { credentials: _, ...place } = store;

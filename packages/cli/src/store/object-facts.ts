@@ -9,6 +9,7 @@ import {
 
 export type Facts = Record<string, unknown>;
 
+/** Returns the fields that `etcd-ops info` shows for a full snapshot. */
 export function fullFacts({ key, manifest, hostFiles }: FullEntry): Facts {
   const { version: _, kind, ...facts } = manifest;
   const filesOf = hostFiles && [...new Set(hostFiles.map(({ host }) => host))].join(', ');

@@ -1,13 +1,13 @@
 import { EtcdOpsError, openStore, storeAsOf, type ObjectStore, type StoreSpec } from '@etcd-ops/core';
 import type { AsOfOptions } from '../options/as-of-option.ts';
 
-/** A person waits for the answer, and a wrong address or port never gives one. */
+/** Timeout for the store's first response. It is short, because a user is waiting and a wrong address never answers. */
 const FIRST_ANSWER_MS = 2_000;
 /** The store's clock may be this much ahead of ours. */
 const CLOCKS_APART_MS = 15 * 60_000;
 
 /**
- * Opens a store for one command: a store that cannot be reached at all is reported within seconds, not after the patience of a service.
+ * Opens a store for an interactive command. Unlike in a service, an unreachable store fails within seconds.
  * @throws EtcdOpsError USAGE or CONFIG_INVALID when it cannot be read as of the given time.
  */
 export async function openGivenStore(spec: StoreSpec, { storeAsOf: asOfMs }: AsOfOptions = {}): Promise<ObjectStore> {

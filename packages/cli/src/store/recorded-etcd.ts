@@ -9,15 +9,18 @@ import { withoutMissingFiles } from './daemon-specs.ts';
 /** What a repository records of its running cluster. */
 export interface RecordedEtcd {
   spec: ClusterSpec;
-  /** In hex. */
+  /** The cluster id in hexadecimal. */
   clusterId: string | undefined;
   /** The client URLs of the members, and the endpoints of the daemon. */
   endpoints: string[];
-  /** All of them are loopback addresses of another host. */
+  /** Whether all endpoints are loopback addresses of another host. */
   isOnlyLocal: boolean;
 }
 
-/** @throws EtcdOpsError of the store. */
+/**
+ * Reads the spec, id and endpoints of a cluster from its repository. Returns undefined if no spec is recorded.
+ * @throws EtcdOpsError of the store.
+ */
 export async function readRecordedEtcd(store: ObjectStore, name: string): Promise<RecordedEtcd | undefined> {
   const spec = (await readStoredSpec(store, name))?.spec;
   if (spec === undefined) return undefined;

@@ -12,7 +12,10 @@ import { describeStore } from './places.ts';
 /** etcd may still answer for this long after its stop was recorded. */
 const STOPPING_MS = 30_000;
 
-/** Keeps a copy of the hosts' record on this machine, because `status` does not log in on them. No recovery depends on the copy. */
+/**
+ * Saves a local copy of the progress record that a recovery keeps on the hosts, so that `status` can show it without ssh. No recovery
+ * depends on the copy.
+ */
 export async function saveRecoveryNote(place: RepositoryOptions, record: HostRecord | undefined): Promise<void> {
   const path = notePath(place);
   try {

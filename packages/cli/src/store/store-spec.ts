@@ -23,6 +23,7 @@ const FLAG_OF_FIELD: Readonly<Record<string, keyof StoreOptions>> = {
 };
 
 /**
+ * Converts the store flags into a validated store spec.
  * @param before Prefix of the flag names: `to-` for the flags of a second store.
  * @throws EtcdOpsError CONFIG_INVALID naming the flag with the invalid value.
  */

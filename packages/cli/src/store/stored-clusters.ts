@@ -15,7 +15,7 @@ export interface StoredCluster {
 }
 
 export interface StoreHost {
-  /** Replaces the way to the store that options name. */
+  /** Overrides how the store is opened. */
   openStore?: (options: Options) => Promise<ObjectStore>;
 }
 
@@ -61,7 +61,7 @@ export async function storedClusters(options: Options, host: StoreHost = {}): Pr
   return (await fromStore(options, host, (store) => clustersIn(store, options))) ?? [];
 }
 
-/** Does the same for a remote store that is already open. */
+/** Like `storedClusters`, for a remote store that is already open. */
 export async function clustersIn(store: ObjectStore, options: Options): Promise<StoredCluster[]> {
   const folder = (options['storeFolder'] as string | undefined) ?? '';
   const wanted = ((options['clusterName'] as string | undefined) ?? DEFAULT_CLUSTER).split('/')[0];

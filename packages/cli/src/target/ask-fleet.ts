@@ -14,7 +14,7 @@ import { connectReader, type RemoteOptions } from '../moments/remote-reads.ts';
 import { specsOfStateDir, withoutMissingFiles } from '../store/daemon-specs.ts';
 import { knownBySpec, type KnownCluster } from './known-cluster.ts';
 
-/** One of these leads to a NATS. */
+/** Where to find the NATS of a fleet or daemon. */
 export interface FleetPlace {
   options?: NatsOptions | undefined;
   access?: NatsAccess | undefined;

@@ -5,7 +5,7 @@ import type { Options } from '../store/places.ts';
 
 export type { Options };
 
-/** What one call of a command works on. */
+/** The resources that one call of a command uses: a repository, a live etcd or a fleet. `resolveTarget` fills in their options. */
 export interface Uses {
   /** `finds`: the only known cluster will do. `named`: a known cluster only by its name. `creates`: only flags and defaults count. */
   repository?: 'finds' | 'named' | 'creates' | undefined;
@@ -280,7 +280,7 @@ const changesBackups = (options: Options): Uses => ({
   writes: when(!isOn(options, 'dryRun'), 'repository'),
 });
 
-/** By the name of the command; `words` are its arguments. Commands that work on nothing of this kind are absent. */
+/** Maps each command to what a call of it uses. `words` are its arguments. Commands that use no such resource are not listed. */
 export const COMMAND_USES: Readonly<Record<string, (options: Options, words: readonly string[]) => Uses>> = {
   apply: (options) => ({ writes: when(!isOn(options, 'check') && !isOn(options, 'plan'), 'fleet') }),
   at: (options) => readsMoments(options),

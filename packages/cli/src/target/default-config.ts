@@ -29,8 +29,8 @@ export function defaultConfigPaths({ environment, service }: Omit<Host, 'tell'>)
 }
 
 /**
- * Completes a call by the file of `init`, unless the call names another cluster or another file. A call that names the file's own cluster
- * gets it, too, because that is how printed commands find the key and the credentials.
+ * Applies the configuration file that `init` wrote, unless the call names another cluster or another file. A call that names the file's own
+ * cluster gets it, too, because that is how printed commands find the key and the credentials.
  * @throws UsageError for a mistake in the file.
  */
 export async function withDefaultConfig(

@@ -28,7 +28,7 @@ export interface Found {
   store?: Options | undefined;
   /** The daemon of all candidates, for commands that show several clusters. */
   stateDir?: string | undefined;
-  /** The same for a daemon that was given a NATS: the flags that lead there. */
+  /** The flags that connect to that daemon, if it uses an external NATS. */
   nats?: Options | undefined;
 }
 

@@ -10,7 +10,7 @@ const KUBE_CONTEXT = { options: ['context'], needs: ['kubeconfig'] };
 const POD_IMAGE = { options: ['etcdImage'], needs: ['startFiles'] };
 const CONSOLE: Scope = { options: ['uiPort', 'uiAccessFile', 'allowWrites', 'writeClusters'], needs: ['ui'] };
 
-/** By the name of the command. A test compares this with what the help of each flag says. */
+/** The scopes of each command's flags. A test compares them with the help of each flag. */
 const SCOPES: Readonly<Record<string, readonly Scope[]>> = {
   check: [{ options: ['changesSince'], needs: ['versions'] }],
   cluster: [

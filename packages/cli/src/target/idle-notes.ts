@@ -9,7 +9,7 @@ interface NoteHost {
   stderr?: { write(text: string): unknown };
 }
 
-/** Chooses how flags without effect are named, so that a program can still parse standard error. */
+/** Chooses how to warn of flags without effect: as text or as log lines, so that a program can still parse standard error. */
 export async function openIdleNotes(options: Options, { logs }: Uses, host: NoteHost): Promise<IdleNotes> {
   const { isTerminal, tell, stderr: stream = process.stderr } = host;
   if (isTerminal) {

@@ -27,7 +27,10 @@ export function knownBySpec(spec: ClusterSpec, about: Omit<KnownCluster, 'name' 
   return { ...about, name: spec.name, store: optionsOfStore(spec.store), etcd: optionsOfEtcd(spec) };
 }
 
-/** Compares endpoint and account as well as the bucket, so that credentials never go to another service with a bucket of the same name. */
+/**
+ * Returns whether two sets of options name the same store. Endpoint and account count too, so that credentials never go to another service
+ * with a bucket of the same name.
+ */
 export function isSameStore(known: Options, given: Options): boolean {
   const isOpenOrSame = (key: string): boolean => given[key] === undefined || given[key] === known[key];
   return describeStore(known) === describeStore(given) && ['storeEndpoint', 'storeAccount'].every(isOpenOrSame);

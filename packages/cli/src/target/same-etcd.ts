@@ -14,7 +14,10 @@ interface WantedEtcd {
   readId?: () => Promise<string | undefined>;
 }
 
-/** Returns the repositories that back up an etcd. It may be named by another member than their daemon's, or by a load balancer. */
+/**
+ * Selects the repositories that back up an etcd. It compares configured endpoints, then recorded members, then the cluster id, because the
+ * user may name any member or a load balancer.
+ */
 export async function repositoriesOf<One extends Repository>(
   { endpoints, readId }: WantedEtcd,
   repositories: readonly One[],
@@ -31,8 +34,8 @@ export async function repositoriesOf<One extends Repository>(
 }
 
 /**
- * Returns the known cluster of whose etcd a folder holds stray backups. Versions up to 0.4 put a safety backup into the default folder. A
- * repository that was copied there is no stray one: it records another place.
+ * Returns the known cluster to which the stray backups in a folder belong. Versions up to 0.4 put a safety backup into the default folder.
+ * A repository that was copied there does not count, because it records another location.
  */
 export async function ownerOfStray(
   folder: Repository,

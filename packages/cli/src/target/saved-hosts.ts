@@ -6,7 +6,7 @@ import type { Host } from './list-known.ts';
 
 type Line = Extract<CommandLine, { kind: 'run' }>;
 
-/** Drops the `ssh` of a file from a call whose own endpoints are not known to be members of the file's cluster. */
+/** Ignores the ssh hosts of the configuration file if the given endpoints may belong to another cluster than that file. */
 export async function withoutForeignHosts(line: Line, host: Host): Promise<Line> {
   const { options, used, file } = line;
   const isGiven = (key: string): boolean => /^(?:-|[A-Z_]+$)/.test(used.get(key)?.origin ?? '');

@@ -11,7 +11,7 @@ import { etcdFlagsOf, repairEtcdFlagsOf, repositoryFlagsOf, storeFlagsOf } from 
 
 type WriteOptions = Pick<ConsoleOptions, 'allowWrites' | 'writeClusters' | 'writeUsername' | 'writePasswordFile'>;
 
-/** Returns what the flags of a console allow in the clusters of a daemon, and the flags of the commands that its pages offer. */
+/** Converts the console's flags into its access to a daemon's clusters: write permission, keys, and flags for the commands it shows. */
 export function clusterAccess(
   { allowWrites = false, writeClusters, writeUsername, writePasswordFile }: WriteOptions,
   { identityFiles, cache }: { identityFiles?: readonly string[] | undefined; cache?: MomentCacheOptions | undefined },

@@ -7,7 +7,7 @@ import { mayWrite, openLive, type LiveOptions, type OpenedLive } from './open-li
 import { etcdFlagsOf, repositoryFlagsOf } from './source-flags.ts';
 
 /**
- * Gives the console of a fleet or daemon the access to running clusters that the flags ask for.
+ * Sets up how the console of a fleet or daemon reaches live etcd clusters: directly, through the restorers, or not at all.
  * @returns the cluster to which this process connects itself, if any.
  */
 export async function reachFleet(
@@ -15,7 +15,7 @@ export async function reachFleet(
   options: LiveOptions & { clusterName: string },
   context: { signal: AbortSignal; opened: AsyncDisposableStack },
 ): Promise<{ name: string; live: OpenedLive } | undefined> {
-  // The clusters of a daemon are reached as it reaches them, unless the flags name another way or user.
+  // A daemon's clusters are reached with the daemon's settings, unless the flags name other endpoints, certificates or a user.
   const hasOwnAccess = [options.cacert, options.cert, options.etcdUsername].some((given) => given !== undefined);
   if (options.endpoints === undefined && (!mayWrite(options) || (isDaemon && !hasOwnAccess))) return undefined;
   // Any service of a fleet could forge an address on NATS, so no password is sent to one from there.
@@ -53,7 +53,7 @@ async function readEndpoints(bus: Bus, cluster: string): Promise<string[]> {
   return settings.find(({ name }) => name === 'endpoints')!.value.split(', ');
 }
 
-/** Sends an empty request, which restorers refuse as invalid if NATS lets it pass. */
+/** Tests whether this NATS user may request writes. It sends an empty request, which restorers refuse as invalid if NATS lets it pass. */
 async function mayOrderWrites(bus: Bus): Promise<boolean> {
   try {
     await callApi(bus, 'live', {}, { answer: viewAnswerSchema });

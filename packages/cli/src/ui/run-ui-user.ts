@@ -33,7 +33,10 @@ export interface UiUserOptions extends NatsOptions, OpsOptions {
 
 export type UiUserAction = 'add' | 'role' | 'password' | 'remove' | 'list';
 
-/** @throws UsageError for a missing or unknown user; EtcdOpsError CONFIG_INVALID. */
+/**
+ * Runs `etcd-ops ui-user`: lists, adds, changes or removes the console's password users.
+ * @throws UsageError for a missing or unknown user; EtcdOpsError CONFIG_INVALID.
+ */
 export async function runUiUser(
   options: UiUserOptions,
   action: UiUserAction,

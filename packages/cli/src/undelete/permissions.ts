@@ -26,7 +26,10 @@ export async function askOtherCluster<Request extends { allowOtherCluster?: bool
 
 export type WriterNames = Pick<UndoCommandOptions, 'writeUsername' | 'etcdUsername'>;
 
-/** @throws EtcdOpsError ETCD_AUTH when only the user of the backups is named, who may read but not write. */
+/**
+ * Requires --write-username if etcd is reached as the backup user, who may only read.
+ * @throws EtcdOpsError ETCD_AUTH
+ */
 export function requireWriter({ writeUsername, etcdUsername }: WriterNames): void {
   if (etcdUsername === undefined || writeUsername !== undefined) return;
   throw new EtcdOpsError('ETCD_AUTH', {

@@ -34,7 +34,10 @@ interface Steps<Request, Result> {
   failure: (result: Result) => Error | undefined;
 }
 
-/** Shows the plan, asks for confirmation, writes, and reports. It throws if something is not as it was asked for. */
+/**
+ * Runs the flow that `undelete` and `rollback` share: shows the plan, asks for confirmation, writes, and reports. It throws if the outcome
+ * is incomplete.
+ */
 export async function planAndApply<Request, Result extends Omit<UndeleteResult, 'returns'>>(
   options: UndoCommandOptions & { output: string },
   steps: Steps<Request, Result>,

@@ -19,7 +19,7 @@ export function reachFlagsOf({
   return [...flagsOf(options), ...own, ...wordsOf({ kubeconfig, context })];
 }
 
-/** Returns the same for an undelete, whose request does not have the destination. */
+/** Like `reachFlagsOf`, for an undelete. It adds --destination and --kube-target. */
 export function undeleteFlagsOf(options: UndoCommandOptions & Pick<UndeleteCommandOptions, 'kubeTarget'>): string[] {
   const { destination, kubeTarget } = options;
   return [...reachFlagsOf(options), ...wordsOf({ destination, kubeTarget })];

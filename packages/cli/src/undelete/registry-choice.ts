@@ -9,10 +9,10 @@ import { writeStderr } from '../output/say.ts';
 type Others = NonNullable<UndeleteResult['otherRegistries']>;
 type Planned = Pick<UndeleteResult, 'otherRegistries' | 'deletions'>;
 
-/** The options as they were typed, where the prefix may be missing. */
+/** The options as they were typed, in which --registry-prefix may be missing. */
 export type WithoutRegistry<Options> = Omit<Options, 'registryPrefix'> & { registryPrefix?: string[] };
 
-/** This is awaited for each plan. `hasWork` tells whether the plan would write anything. */
+/** Checks that a plan is for the intended registry prefix. `hasWork` tells whether the plan would write anything. */
 export type CheckRegistry = (planned: Planned, hasWork: boolean) => Promise<void>;
 
 class OtherRegistryChosen extends Error {
@@ -25,8 +25,8 @@ class OtherRegistryChosen extends Error {
 }
 
 /**
- * Runs a command for one API server. If the etcd has several and none is named, the user is asked, and the command starts again with the
- * answer. A script gets /registry, as it always has, and a warning.
+ * Runs `undelete` or `rollback` for one Kubernetes registry prefix. If several API servers share the etcd and no prefix is given, the user
+ * chooses, and the command starts again. A script gets /registry and a warning, or an error if the deletion was elsewhere.
  */
 export async function withChosenRegistry<Typed extends { registryPrefix?: string[]; yes: boolean; plan: boolean }>(
   typed: Typed,

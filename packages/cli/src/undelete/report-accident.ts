@@ -32,7 +32,7 @@ interface Style {
   fullNameOf: (key: string) => string;
 }
 
-/** Says whether a plan undoes a whole accident, or only a part of one. */
+/** Says whether an undelete plan undoes a whole accident (a group of related deletions), or only a part of one. */
 export function accidentLines({ accidents = [] }: ChosenMoment, { language, fullNameOf }: Style): string[] {
   const texts = TEXTS[language];
   return accidents.flatMap(({ id, parts, isCutOff, left }) => [
@@ -42,6 +42,7 @@ export function accidentLines({ accidents = [] }: ChosenMoment, { language, full
   ]);
 }
 
+/** Lists the missing objects that the restored ones refer to. */
 export function referenceLines(
   { missingReferences = [] }: Pick<UndeleteResult, 'missingReferences'>,
   { language, showAll, fullNameOf }: Style,

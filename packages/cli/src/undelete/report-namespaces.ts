@@ -42,6 +42,7 @@ export function namespaceLines(result: Waiting, style: Style): string[] {
   ];
 }
 
+/** Lists the objects whose finalizers keep a namespace in Terminating. */
 export function holderLines(
   { heldNamespaces = [] }: Pick<Waiting, 'heldNamespaces'>,
   { language, showAll, fullNameOf }: Style,

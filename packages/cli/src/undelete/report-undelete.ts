@@ -45,6 +45,7 @@ export interface Report extends ReportStyle {
   fullNameOf: (key: string) => string;
 }
 
+/** Returns the context that the renderers share: the style, the translated texts, and functions that name keys. */
 export function reportOf(about: ChosenMoment, style: ReportStyle): Report {
   const nameOf = keyNamer(about);
   const fullNameOf = (key: string): string => {

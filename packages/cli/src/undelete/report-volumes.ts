@@ -12,7 +12,7 @@ type Volumes = NonNullable<VolumeReport['volumes']>;
 
 const objectName = ({ key }: { key: string }): string => key.slice(key.lastIndexOf('/') + 1);
 
-/** Returns the paragraphs with which a plan begins. No volume is ever cut off. */
+/** Renders the part of an undelete or rollback plan about PersistentVolumes. It comes first, and is never truncated. */
 export function volumePlanParagraphs(result: VolumeReport, naming: Naming): string[][] {
   const texts = VOLUME_TEXTS[naming.language];
   const { endangered = [], kept = [] } = Object.groupBy(result.volumes ?? [], ({ state }) => state);

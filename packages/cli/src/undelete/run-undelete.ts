@@ -37,7 +37,7 @@ interface UndeleteRun {
   signal: AbortSignal;
 }
 
-/** Shows the plan, asks for confirmation, and reports what is back. */
+/** Runs `etcd-ops undelete`: shows the plan, asks for confirmation, and reports what was restored. */
 export async function runUndelete(
   typed: WithoutRegistry<UndeleteCommandOptions>,
   words: readonly string[],

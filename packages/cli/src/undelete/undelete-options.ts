@@ -40,7 +40,7 @@ export interface UndeleteCommandOptions extends UndoCommandOptions, Omit<Undelet
 }
 
 /**
- * Returns the request of a command line.
+ * Converts the flags and arguments of `etcd-ops undelete` into a request.
  * @throws UsageError
  */
 export function undeleteRequestOf(options: UndeleteCommandOptions, words: readonly string[]): UndeleteRequest {

@@ -13,7 +13,10 @@ type Planned = Omit<UndeleteResult, 'returns'>;
 type Options = WriterNames &
   Pick<UndoCommandOptions, 'yes' | 'plan' | 'nats' | 'kubeconfig' | 'allowOtherCluster' | 'cancelDeletion' | 'orphans'>;
 
-/** Keeps volumes before the plan is shown, and remembers that for the report. */
+/**
+ * The terminal dialog about PersistentVolumes whose disks are about to be deleted. It asks to keep them before the plan of an undelete or
+ * rollback is shown, and records the outcome for the final report.
+ */
 export class UrgentVolumes implements VolumeDialog<Planned> {
   readonly #options: Options;
   readonly #kept = new Map<string, NonNullable<VolumeReport['volumes']>[number]>();
@@ -58,7 +61,10 @@ export class UrgentVolumes implements VolumeDialog<Planned> {
     );
   }
 
-  /** Adds what no later plan can see: that a volume had been released, that one stays kept although it is not selected, and that a deletion was pending. */
+  /**
+   * Adds to the result what later plans cannot see: volumes that had been released, kept volumes outside the selection, and cancelled
+   * deletions.
+   */
   complete<Result extends VolumeReport>(result: Result): Result {
     const { volumes: planned = [], pendingDeletions: open = [] } = result;
     const volumes = [

@@ -11,7 +11,8 @@ export interface BootOptions {
 }
 
 /**
- * Prepares `--boot` before anything is read. The output of `--then` goes to standard error, which leaves standard output to the report.
+ * Prepares `verify --boot`, which starts an etcd on the restored data, before any backup is read. The output of `--then` goes to standard
+ * error, which leaves standard output to the report.
  * @throws EtcdOpsError BINARY_MISSING
  */
 export async function openRehearsal(options: BootOptions, store: ObjectStore, line: ProgressLine): Promise<Rehearsal> {

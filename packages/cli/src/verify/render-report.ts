@@ -2,6 +2,7 @@ import type { ProofOutcome, ProofRecord, VerifyReport } from '@etcd-ops/core';
 import { formatBytes, formatCount, formatDuration, renderTable, type Language } from '@etcd-ops/texts';
 import { VERIFY_TEXTS, type VerifyTexts } from './verify-texts.ts';
 
+/** Returns the document of `verify -o json`. */
 export function reportDocument({ restorable, findings, ...report }: VerifyReport): unknown {
   return {
     ...report,
@@ -10,6 +11,7 @@ export function reportDocument({ restorable, findings, ...report }: VerifyReport
   };
 }
 
+/** Renders the report of `etcd-ops verify` for the terminal. */
 export function renderReport(report: VerifyReport, language: Language): string {
   const texts = VERIFY_TEXTS[language];
   const { cluster, verdict, depth, bytesRead, durationMs, restorable, proofs, findings } = report;

@@ -12,7 +12,7 @@ export interface Ended extends Pick<Terminal, 'printed' | 'questions'> {
 /** Runs a command in this process. With `answers`, it has a terminal on which each question gets the next of them. */
 type Run = (line: string, answers?: string[]) => Promise<Ended>;
 
-/** Gives each command the backups and the API server of a world. */
+/** Returns a function that runs commands against the backups and the API server of a test's `World`. */
 export async function commandsIn(world: World): Promise<Run> {
   const { directory } = world.backups;
   const server = await serveApi(world.api);
@@ -22,7 +22,7 @@ export async function commandsIn(world: World): Promise<Run> {
   return runner(world, ['--kubeconfig', `${directory}.conf`, '--context', 'world', '--endpoints', server]);
 }
 
-/** For commands that need only the backups. */
+/** Like `commandsIn`, for commands that need only the backups. */
 export function readsIn(world: World): Run {
   return runner(world, []);
 }
