@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Next to the code, both in the shipped program and in a checkout. */
+/** The built pages lie next to the code, both in the shipped program and in a checkout. */
 const BUILT = join(import.meta.dirname, '..', 'dist');
 
 /** Returns the folder of the built pages; undefined if they were not built (`node packages/console/src/build-pages.ts` builds them). */

@@ -25,7 +25,7 @@ import { FindLoss } from './timeline/find-loss.tsx';
 import { UndeletePage } from './undelete/undelete-page.tsx';
 import { StoredTimelinePage } from './timeline/stored-timeline-page.tsx';
 
-/** They show the running cluster; the page of keys shows it, too, unless a moment is chosen. */
+/** These pages show the running cluster. So does the keys page, unless a moment is chosen. */
 const LIVE_PAGES: ReadonlySet<Page> = new Set(['watch', 'leases', 'users', 'members']);
 const LivePages = lazily(async () => (await import('./live/live-pages.tsx')).LivePages);
 
@@ -36,6 +36,7 @@ const UsagePage = lazily(async () => (await import('./usage/usage-page.tsx')).Us
 const TasksPage = lazily<object>(async () => (await import('./records/tasks-page.tsx')).TasksPage);
 const AuditPage = lazily<object>(async () => (await import('./records/audit-page.tsx')).AuditPage);
 
+/** The console's router: shows a page of the fleet or of one cluster, as the URL says. */
 export function App(): ReactNode {
   const wanted = usePlace();
   const { data: session } = useSession();
@@ -63,7 +64,7 @@ interface ClusterProps {
   clusters: readonly Cluster[];
 }
 
-/** What stays when another cluster is chosen: the choice keeps the focus, so that arrow keys go on to the next one. */
+/** The frame around a cluster's pages. It stays mounted when the cluster changes, so that the cluster selector keeps the focus. */
 function FrameOfCluster({ place: wanted, clusters }: ClusterProps): ReactNode {
   const { cluster } = wanted;
   const { data: live, error } = useLive(cluster);

@@ -10,7 +10,7 @@ import { keepFocus } from './parts/keep-focus.ts';
 
 const SESSION_CODES = ['SIGN_IN_NEEDED', 'LINK_NEEDED'];
 
-/** A session may end at any request; the one for the session then shows how to go on. */
+/** Any request may find that the session has ended. Refetching the session then brings up the sign-in. */
 function onError(error: Error): void {
   if (error instanceof ApiProblem && SESSION_CODES.includes(error.problem.code)) {
     void queries.invalidateQueries(SESSION_QUERIES);

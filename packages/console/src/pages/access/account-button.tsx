@@ -6,7 +6,9 @@ import { Icon } from '../parts/icon.tsx';
 import { signOut, useSession } from './session.ts';
 import { useAccessTexts } from './texts.ts';
 
-/** Who is signed in, with the ways out. Absent for the link of `etcd-ops ui`, which belongs to no user. */
+/**
+ * Shows the signed-in user and the sign-out buttons. It renders nothing for a session from the link of `etcd-ops ui`, which has no user.
+ */
 export function AccountButton(): ReactNode {
   const texts = useAccessTexts();
   const { close } = useTexts();

@@ -4,11 +4,11 @@ import { ask } from '../base/api.ts';
 import { forgetUnsaved, mayLeave } from '../base/unsaved.ts';
 
 const KEY = 'session';
-/** Remembers the place in the pages while the browser is at the sign-in provider. */
+/** The sessionStorage key that holds the current route while the browser is at the sign-in provider. */
 const PLACE = 'etcd-ops-place';
 export const SIGNED_OUT = '#/signed-out';
 
-/** Who is signed in, and the rights for a cluster, or for any. */
+/** Fetches the signed-in user, with the rights for one cluster, or without `cluster` for any. */
 export function useSession(cluster?: string): UseQueryResult<SessionFacts> {
   return useQuery({
     queryKey: [KEY, cluster],
@@ -19,7 +19,7 @@ export function useSession(cluster?: string): UseQueryResult<SessionFacts> {
 
 export const SESSION_QUERIES = { queryKey: [KEY] };
 
-/** Returns what is known already, without asking. */
+/** Returns the cached session without sending a request. */
 export function useKnownSession(): SessionFacts | undefined {
   return useQueryClient().getQueryData<SessionFacts>([KEY, undefined]);
 }
@@ -28,7 +28,7 @@ export async function signIn(user: string, password: string): Promise<SessionFac
   return await ask<SessionFacts>(KEY, {}, { user, password });
 }
 
-/** Loads the page anew, so that its memory holds nothing of the session. */
+/** Ends the session and reloads the page, so that none of its data stays in memory. */
 export async function signOut(isEverywhere: boolean): Promise<void> {
   if (!mayLeave()) return;
   await ask(KEY, { everywhere: String(isEverywhere) }, undefined, 'DELETE');

@@ -10,7 +10,7 @@ const PROVIDER_PATH = `${ROOT_PATH}sign-in/oidc`;
 
 interface SignInFormProps {
   session: SessionFacts;
-  /** Signs in again over a page that must not be left. */
+  /** Whether the form covers an open page, whose state must survive the sign-in. */
   isOverPage?: boolean;
   /** Known name of the user. */
   user?: string | undefined;

@@ -41,7 +41,7 @@ export function SignedIn({ children }: { children: ReactNode }): ReactNode {
   }
   const done = (next: SessionFacts): void => {
     queries.setQueryData([...SESSION_QUERIES.queryKey, undefined], { ...session, ...next });
-    // Answers that were refused meanwhile.
+    // Repeat the requests that were refused while the user was signed out.
     void queries.invalidateQueries();
   };
   if (reader === undefined && !session.isSignedIn) return <SignInPage session={session} onDone={done} />;

@@ -12,7 +12,7 @@ interface RoleLimit {
   noteId: string | undefined;
 }
 
-/** For buttons that need a right. */
+/** Returns whether the user's role lacks a right, and a note that explains the disabled buttons. */
 export function useRoleLimit(right: Right, cluster: string): RoleLimit {
   const texts = useAccessTexts();
   const id = useId();

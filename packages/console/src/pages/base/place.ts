@@ -19,18 +19,18 @@ const PAGES = [
 ] as const;
 export type Page = (typeof PAGES)[number];
 
-/** The contents of the address. It is behind the #, so it never reaches a server, and it has names of keys, but no values. */
+/** The console's route, which is kept in the URL fragment and so never reaches a server. It may hold names of keys, but no values. */
 export interface Place {
   page: Page;
   cluster?: string | undefined;
-  /** The chosen moment: `48210377@2`. Undefined: now. */
+  /** The chosen moment as `revision@timeline`, such as `48210377@2`. Without it, the page shows the current state. */
   at?: string | undefined;
   key?: string | undefined;
   /** JSON of a selection. */
   select?: string | undefined;
   /** On the page of a rollback: only this Helm release. */
   release?: string | undefined;
-  /** Of the keys that are watched. */
+  /** On the watch page: the prefix of the watched keys. */
   prefix?: string | undefined;
   /** Another moment, to compare with. */
   since?: string | undefined;

@@ -17,7 +17,7 @@ export const LANGUAGE_TAGS: Readonly<Record<Language, string>> = { en: 'en', zh:
 export const TEXTS: Readonly<Record<Language, Texts>> = { en: TEXTS_EN, zh: TEXTS_ZH };
 
 const NAME = 'etcd-ops';
-/** The first one that the pages have, as the server chooses it from the header of a request. */
+/** The first of the browser's languages that the console supports. The server chooses from Accept-Language in the same way. */
 export const BROWSER_LANGUAGE: Language =
   navigator.languages
     .find((one) => /^(?:en|zh)\b/i.test(one))

@@ -40,7 +40,7 @@ export function useOpening(cluster: string, at: string | undefined): UseQueryRes
     queryKey: ['opening', cluster, at],
     queryFn: async () => await ask<Opening>(momentPath(cluster, at!)),
     enabled: at !== undefined,
-    // After a failure, the next request would begin again: only the reader does that.
+    // Polling stops after a failure, because another request would restart the work. Only the user retries.
     refetchInterval: ({ state: { status, data } }) =>
       status === 'success' && data?.state === 'opening' ? OPENING_MS : false,
     staleTime: Infinity,

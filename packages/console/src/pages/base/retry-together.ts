@@ -1,8 +1,8 @@
 import type { QueryClient } from '@tanstack/react-query';
 
 /**
- * Repeats all requests that had no answer as soon as one of them has one: the server is back. Most are asked only once, so a page would
- * otherwise stay incomplete.
+ * Refetches all queries that could not reach the server as soon as one of them succeeds. Most queries run only once, so a page would
+ * otherwise stay incomplete after an outage.
  */
 export function retryTogether(queries: QueryClient, isAnswer: (error: unknown) => boolean): void {
   const unanswered = new Set<string>();

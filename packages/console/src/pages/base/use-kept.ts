@@ -2,8 +2,8 @@ import { useEffect, useState, type Dispatch, type SetStateAction } from 'react';
 import { parsePlace } from './place.ts';
 
 /**
- * State that stays with the entry of the browser's history: it survives a reload and the back button, and a link begins without it. The
- * browser writes it to disk, so it must hold no value of a key.
+ * Like `useState`, but stored in the browser's history entry: it survives a reload and the back button, and a link starts without it. The
+ * browser writes it to disk, so it must hold no etcd value.
  * @param revive Repairs what JSON does not keep.
  * @param cluster Needed by pages that are also shown at an address without a cluster.
  */

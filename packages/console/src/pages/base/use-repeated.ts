@@ -1,7 +1,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import { useRef } from 'react';
 
-/** The answer of a request that is repeated. */
+/** The result of a polled query. */
 export interface Repeated<Data> {
   data: Data | undefined;
   error: Error | null;
@@ -10,8 +10,8 @@ export interface Repeated<Data> {
 }
 
 /**
- * Keeps the error of a repeated request until there is an answer. The library forgets it when the next attempt begins, so a page without
- * data would alternate between the failure and "loading".
+ * Keeps the error of a polled query until it succeeds. TanStack Query clears the error when the next attempt begins, so a page without data
+ * would alternate between the failure and "loading".
  */
 export function useRepeated<Data>(query: UseQueryResult<Data>): Repeated<Data> {
   const { data, error, refetch, dataUpdatedAt } = query;

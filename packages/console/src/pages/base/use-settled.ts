@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
 
-/** Returns a typed text after it has not changed for some time; at first an empty one. */
+/** Debounces typed text: returns it once it has not changed for `ms`. The first result is empty. */
 export function useSettled(text: string, ms: number): string {
   const [settled, setSettled] = useState('');
   useEffect(() => {

@@ -24,13 +24,13 @@ export function useClusterState(cluster: string, enabled = true): Repeated<Clust
     enabled,
     // The problems of an earlier visit may be repaired by now.
     gcTime: REFRESH_MS,
-    // After a change of the language.
+    // Keeps the old data visible while a change of language reloads it.
     placeholderData: keepPreviousData,
   });
   return useRepeated(query);
 }
 
-/** The running cluster and the work on its backups, below its timeline. */
+/** Shows the state of the running cluster and its backup tasks, below the timeline. */
 export function ClusterFacts(props: { cluster: string; timeline: Timeline; moment: Moment | undefined }): ReactNode {
   const { cluster, timeline, moment } = props;
   const texts = useTexts();

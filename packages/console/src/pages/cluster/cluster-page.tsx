@@ -9,7 +9,7 @@ import { Problems } from '../problems/problems.tsx';
 import { TimelinePage } from '../timeline/timeline-page.tsx';
 import { ClusterFacts, useClusterState } from './cluster-facts.tsx';
 
-/** The timeline of a cluster of a fleet, with its state. */
+/** The start page of a cluster in a fleet: its problems, its backup timeline and its state. */
 export function ClusterPage(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;

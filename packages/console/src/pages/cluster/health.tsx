@@ -10,7 +10,10 @@ import { useMembers } from '../live/use-members.ts';
 import { Icon } from '../parts/icon.tsx';
 import { useClusterTexts } from './cluster-texts.ts';
 
-/** @param isOld The server no longer answers. */
+/**
+ * Shows the members, alarms and database size of a cluster.
+ * @param isOld Whether the data is stale, because the console's server no longer answers.
+ */
 export function Health({ details, isOld }: { details: ClusterDetails; isOld: boolean }): ReactNode {
   const texts = useClusterTexts();
   const { cluster, seenAt, isSilent = false } = details;
@@ -45,13 +48,16 @@ export function Health({ details, isOld }: { details: ClusterDetails; isOld: boo
   );
 }
 
-/** The age of what is known of the members. */
+/** Shows how long ago the members were polled. */
 export function Asked({ atMs }: { atMs: number }): ReactNode {
   const common = useTexts();
   return <p className="quiet small">{useClusterTexts().askedAgo(common.ago(age(useClock() - atMs, common)))}</p>;
 }
 
-/** @param silentSinceMs Nothing was heard of any member after this time, so what they said then is not shown as their state. */
+/**
+ * Shows a row for each etcd member.
+ * @param silentSinceMs No member has answered since this time, so all are shown with an unknown state.
+ */
 export function MemberTable(props: Pick<ClusterDetails, 'members'> & { silentSinceMs: number | undefined }): ReactNode {
   const { silentSinceMs } = props;
   const members = props.members.map((member): ClusterMember => {

@@ -7,7 +7,7 @@ import { Icon } from '../parts/icon.tsx';
 const TITLE = { en: 'What is checked', zh: '检查项' };
 const SIGNS = { yes: ['fine', 'dot'], no: ['bad', 'bad'], unknown: ['soft', 'ring'] } as const;
 
-/** Without `invariants`, as when the server no longer answers, each one is shown as not checked. */
+/** Shows the checklist of a cluster's health invariants. Without data, as when the server is down, each is shown as not checked. */
 export function Invariants({ invariants }: { invariants: FleetCluster['invariants'] }): ReactNode {
   const { language } = usePreferences();
   return (

@@ -14,7 +14,7 @@ export function useSettings(cluster: string, enabled = true): UseQueryResult<Clu
   });
 }
 
-/** The settings of a cluster; the defaults only when asked for. Read when it is opened. */
+/** Shows the settings of a cluster, which are fetched when the section is opened. Default values are shown only on request. */
 export function Settings({ cluster }: { cluster: string }): ReactNode {
   const texts = useClusterTexts();
   const common = useTexts();

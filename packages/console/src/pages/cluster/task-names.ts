@@ -1,6 +1,6 @@
 import type { Language } from '../base/preferences.ts';
 
-/** By the kind of a task. */
+/** The display name of each kind of task. */
 export const TASK_NAMES: Readonly<Record<Language, Record<string, string>>> = {
   en: {
     full: 'Full backup',

@@ -12,6 +12,7 @@ import { tasksByCause, type ListedTask } from '../problems/causes.ts';
 import { useTimeLeft } from './use-time-left.ts';
 import { useClusterTexts } from './cluster-texts.ts';
 
+/** Lists a cluster's tasks, with buttons that start a verification or a full snapshot. */
 export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; onStart: () => void }): ReactNode {
   const { cluster, tasks, onStart } = props;
   const texts = useClusterTexts();
@@ -52,7 +53,10 @@ export function Tasks(props: { cluster: string; tasks: readonly ClusterTask[]; o
   );
 }
 
-/** @param children Stand before the name of the task. */
+/**
+ * Shows one task with its progress or outcome. `children` are rendered before its name.
+ * @param children Stand before the name of the task.
+ */
 export function Task({ task, children }: { task: ListedTask; children?: ReactNode }): ReactNode {
   const { kind, state, at, bytesDone, bytesTotal, failure, unproven, isRepeated = false } = task;
   const texts = useClusterTexts();

@@ -4,7 +4,7 @@ import { useRef } from 'react';
 export function useTimeLeft(done: number, total: number, nowMs: number): number | undefined {
   const first = useRef({ done, atMs: nowMs });
   const { done: before, atMs } = first.current;
-  // The next attempt begins again.
+  // Progress has gone back, so the task was restarted and the rate is measured anew.
   if (done < before) first.current = { done, atMs: nowMs };
   return timeLeft({ done: done - before, left: total - done, ms: nowMs - atMs });
 }

@@ -13,10 +13,10 @@ import { undoHref, useDeleted, wholeOf, wordsOf, type Deletion } from './use-del
 
 const SHOWN_MAX = 3;
 const MINUTE_MS = 60_000;
-/** Each search for volumes costs a plan, and after this time a provisioner has long acted. */
+/** Endangered volumes are looked up only this long after a deletion. Each lookup costs a plan, and later the provisioner has acted. */
 const VOLUMES_MS = 60 * MINUTE_MS;
 
-/** The deletions that raised an alarm and are not back. Releasing the pin of one ends it. */
+/** A banner for deletions that raised an alarm and have not been undone. Releasing an alarm's pin removes it from the banner. */
 export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: Timeline }): ReactNode {
   const texts = useDeletedTexts();
   const { language } = usePreferences();

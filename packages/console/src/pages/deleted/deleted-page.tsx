@@ -17,7 +17,7 @@ const LIMIT_MAX = 1_000;
 
 type Span = 'day' | 'week' | 'all';
 
-/** What was deleted, newest first, each with the way to its plan. */
+/** Lists the deletions in the backups, newest first, each with a link to its undelete plan. */
 export function DeletedPage({ place: { cluster }, timeline }: { place: ClusterPlace; timeline: Timeline }): ReactNode {
   const common = useTexts();
   const texts = useDeletedTexts();

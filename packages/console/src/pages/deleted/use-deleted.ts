@@ -9,11 +9,11 @@ import type { Burst } from '../timeline/use-activity.ts';
 const DEFAULT_REGISTRY = '/registry';
 
 export type Deletion = Deleted['deletions'][number] & {
-  /** An accident is called after this part, if it has one that the user knows. */
+  /** For an accident (a group of related deletions), the deletion after which it is named. */
   part?: NamedDeletion;
 };
 
-/** Reads the list again with each new backup; with routine only once, because that reads every delta. */
+/** Fetches the deletions, and again after each new backup. A query with `routine` is not repeated, because it reads every delta. */
 export function useDeleted(
   cluster: string,
   { newest }: Timeline,

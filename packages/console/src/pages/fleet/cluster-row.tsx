@@ -38,7 +38,7 @@ export const COLUMNS = [
   'labels',
   'step',
 ] as const;
-/** The page of the cluster has all of them. */
+/** Maximum number of problems in a row. The cluster's page shows all. */
 const PROBLEMS_MAX = 4;
 const LATE_MS = 5 * 60_000;
 const SIGNS = { bad: 'bad', look: 'warn', fine: 'dot' } as const;
@@ -50,6 +50,7 @@ interface RowPlace {
   style: CSSProperties;
 }
 
+/** One row of the fleet table, with a cluster's state, backups and problems. */
 export function ClusterRow(props: {
   cluster: FleetCluster;
   /** The problems that the page shows above the list. */

@@ -1,7 +1,7 @@
 import type { ClusterProblem, Selection } from '@etcd-ops/http-api';
 import type { Place } from '../base/place.ts';
 
-/** Returns the addresses of the keys just before the deletion of an alarm, and of the plan that undoes it. */
+/** Returns two routes for a deletion alarm: the keys just before the deletion, and the plan that undoes it. */
 export function placesOfDeletion(
   cluster: string,
   { id, accident, what, name, revision, timeline }: NonNullable<ClusterProblem['deletion']>,

@@ -22,7 +22,7 @@ const ADD_COMMAND = 'etcd-ops cluster add --help';
 const FILTERS = ['all', 'bad', 'look', 'fine'] as const;
 type Filter = (typeof FILTERS)[number];
 
-/** All clusters, those that need attention first. */
+/** The fleet overview, which lists all clusters. Those that need attention come first. */
 export function FleetPage(): ReactNode {
   const texts = useFleetTexts();
   const { data, error, refetch, dataUpdatedAt } = useFleet();
@@ -72,7 +72,7 @@ function Board(props: {
   const { clusters, shared, asOf } = props;
   const texts = useFleetTexts();
   const { language } = usePreferences();
-  // In the address, so that the list is the same after a look at one cluster, and after a reload.
+  // The filter is kept in the URL, so that it survives a reload and a visit to one cluster.
   const { find: typed = '', state } = usePlace();
   const filter = FILTERS.find((one) => one === state) ?? 'all';
   const show = (words: string, only: Filter): void =>

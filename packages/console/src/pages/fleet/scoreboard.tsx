@@ -22,7 +22,7 @@ const HEIGHTS = { group: 40, bad: 57, look: 57, fine: 33 };
 /** The names of the columns stay on top, and must not cover the row with the focus. */
 const HEAD_PX = 36;
 
-/** One line for each cluster. Only the visible ones are in the document; the arrow keys go from one to the next. */
+/** The virtualized table of a fleet, with one row for each cluster. The arrow keys move between rows. */
 export function Scoreboard(props: { clusters: readonly FleetCluster[]; shared: readonly SharedProblem[] }): ReactNode {
   const { clusters, shared } = props;
   const texts = useFleetTexts();

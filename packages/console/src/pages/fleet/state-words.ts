@@ -3,7 +3,7 @@ import type { Language } from '../base/preferences.ts';
 import { shortTime } from '../base/times.ts';
 import type { FleetTexts } from './fleet-texts.ts';
 
-/** These states come before a deletion: keys cannot be undeleted, or most of them are gone. */
+/** These states take precedence over a deletion alarm, because keys cannot be undeleted, or most of them are gone. */
 const BEFORE_DELETION: ReadonlySet<ClusterState> = new Set([
   'no-quorum',
   'corrupt',
@@ -12,7 +12,7 @@ const BEFORE_DELETION: ReadonlySet<ClusterState> = new Set([
   'not-captured',
 ]);
 
-/** Returns the word for a cluster in the list. */
+/** Returns the state label of a cluster in the fleet table. */
 export function wordOf(
   {
     state,
@@ -49,8 +49,8 @@ export function isDown({
 }
 
 /**
- * Every word must be part of the name, of a label's value, of `name=value`, or of the state.
- * @param state Its name as the reader sees it.
+ * Returns whether a cluster matches the filter text. Every word must occur in its name, in a `label=value`, or in its state.
+ * @param state The translated state label.
  */
 export function matchesWords(
   { name, labels }: Pick<FleetCluster, 'name' | 'labels'>,

@@ -11,7 +11,7 @@ function useFleetRequest(): { queryKey: string[]; queryFn: () => Promise<Fleet> 
   return { queryKey: ['fleet', usePreferences().language], queryFn: async () => await ask<Fleet>('fleet') };
 }
 
-/** Reads the list of clusters, again and again. The list of an earlier visit is shown only beside the failure to renew it. */
+/** Polls the list of clusters. A cached list from an earlier visit is shown only together with the failure to refresh it. */
 export function useFleet(): Repeated<Fleet> {
   const [openedMs] = useState(() => Date.now());
   const fleet = useRepeated(useQuery({ ...useFleetRequest(), refetchInterval: REFRESH_MS }));
@@ -25,7 +25,7 @@ export function useOnlyCluster(hasFleet: boolean): string | undefined {
     ...useFleetRequest(),
     enabled: hasFleet,
     select: ({ clusters }) => (clusters.length === 1 ? clusters[0]!.name : undefined),
-    // After a change of the language.
+    // Keeps the old data visible while a change of language reloads it.
     placeholderData: keepPreviousData,
   }).data;
 }

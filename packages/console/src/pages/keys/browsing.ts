@@ -5,12 +5,12 @@ import { useSearch, type Search } from './use-search.ts';
 
 export type TreeBy = 'object' | 'key';
 
-/** How the keys of a cluster are browsed. It stays as it is when the reader changes between now and a moment, or to another moment. */
+/** The view state of the key browser. It is kept when the user switches between the live cluster and moments of the backups. */
 export interface Browsing extends Search {
-  /** Undefined: by object if there are any. */
+  /** How the tree groups keys. The default is by Kubernetes object, if there are any. */
   by: TreeBy | undefined;
   setBy: (by: TreeBy) => void;
-  /** What ends the names of folders in raw keys. */
+  /** The separator that splits raw keys into folders. */
   separator: string;
   setSeparator: (separator: string) => void;
   onlyDifferences: boolean;
@@ -23,7 +23,7 @@ export interface Browsing extends Search {
   opened: RefObject<string[]>;
   /** The `node` of the chosen folder. */
   folder: RefObject<string | undefined>;
-  /** What an address has led to: the tree opens there. */
+  /** The key or folder from the URL, at which the tree opens. */
   target: TreeTarget | undefined;
   /** The key that was last chosen in the tree, which is open there already. */
   chosen: RefObject<string | undefined>;
@@ -33,7 +33,7 @@ export function useBrowsing(place: Place): Browsing {
   const { text, setText, inValues, setInValues } = useSearch(place.cluster);
   useEffect(() => {
     if (place.page !== 'keys' || place.find === undefined) return;
-    // From here on the field has the text: it may become a search for values, which no address may contain.
+    // The text moves from the URL into the search field, because it may become a search for values, which no URL may contain.
     setText(place.find);
     setInValues(false);
     adjust({ ...place, find: undefined });

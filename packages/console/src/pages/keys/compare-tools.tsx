@@ -28,7 +28,7 @@ export function CompareTools(props: { place: ClusterPlace; at: string; since: Mo
   );
 }
 
-/** Past keys are compared with a backup, which lacks what was written since: an undelete, for example. */
+/** Names the backup that stands for "now" in a comparison, and offers a newer one. A backup lacks later writes, such as an undelete. */
 export function WhichNow(props: { cluster: string; now: string; onNewest: (() => void) | undefined }): ReactNode {
   const { cluster, now, onNewest } = props;
   const texts = useTexts();

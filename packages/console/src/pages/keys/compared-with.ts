@@ -1,7 +1,7 @@
 import { createContext, useContext } from 'react';
 import { useTexts } from '../base/preferences.ts';
 
-/** Name of the later moment that keys are compared with; undefined: now. */
+/** Provides the name of the later moment in a comparison. It is undefined when keys are compared with the current state. */
 export const ComparedWith = createContext<string | undefined>(undefined);
 
 /** Returns the name of the later side of a comparison. */

@@ -6,7 +6,7 @@ import { type DiffRow, type Line, foldedDiff } from './diff-rows.ts';
 import { Coloured } from './plain-text.tsx';
 import type { Form } from './value-forms.ts';
 
-/** The earlier text on the left, the later one on the right; on a phone one below the other. */
+/** Shows a side-by-side diff, with the earlier text on the left. On a phone the sides are stacked. */
 export function DiffView({
   before,
   after,

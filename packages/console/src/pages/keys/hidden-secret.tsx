@@ -4,7 +4,7 @@ import { useRoleLimit } from '../access/use-role-limit.tsx';
 import { useTexts } from '../base/preferences.ts';
 import { factsOf } from './value-forms.ts';
 
-/** Stands for the value of a Secret, which the page has not read yet. */
+/** The placeholder for the value of a Kubernetes Secret, which is fetched only when the user reveals it. */
 export function HiddenSecret(props: { cluster: string; value: ShownValue; onReveal: () => void }): ReactNode {
   const texts = useTexts();
   const { isLimited, note, noteId } = useRoleLimit('read-secrets', props.cluster);

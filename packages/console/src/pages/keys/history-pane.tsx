@@ -48,7 +48,7 @@ export function HistoryPane(props: { place: ClusterPlace; at: string; name: stri
   );
 }
 
-/** Below the versions: the way to older ones, or that there are none. */
+/** The footer of a key's history, which loads older versions or says that there are none. */
 export function HistoryEnd({ history, count }: { history: StoredVersions; count: number }): ReactNode {
   const texts = useTexts();
   if (history.older === 0) return <p className="quiet small">{texts.allVersions(count)}</p>;

@@ -14,7 +14,7 @@ import { folderTowards } from './tree-target.ts';
 const ROW_PX = 26;
 const ROW_PX_TOUCH = 44;
 
-/** Targets from which the reader has gone on: a tree that is read again leaves their folders as the reader left them. */
+/** Targets that the user has navigated away from. A reload of the tree does not open their folders again. */
 const SHOWN = new WeakSet<object>();
 
 type Picking = Pick<Browsing, 'picked' | 'togglePicked'>;

@@ -20,7 +20,7 @@ import type { TreeRow } from './tree-data.ts';
 import { TreeTools } from './tree-tools.tsx';
 import { ValuePane } from './value-pane.tsx';
 
-/** The keys of the chosen moment or of now, and the value and history of one of them. */
+/** The key browser for backups: the tree of keys at one moment, and the value and history of the selected key. */
 export function KeysPage(props: { place: ClusterPlace; timeline: Timeline; browsing: Browsing }): ReactNode {
   const { place, timeline, browsing } = props;
   const opened = useNow(timeline);
@@ -148,7 +148,7 @@ function OpenKeys({ place, at, now, onNewest, browsing, hasObjects }: OpenProps)
   );
 }
 
-/** The keys that were picked, and the way to undelete them together. */
+/** The footer for the picked keys, with a link that undeletes them together. */
 function PickedFoot({ place, browsing }: { place: ClusterPlace; browsing: Browsing }): ReactNode {
   const texts = useTexts();
   const { picked, setPicked } = browsing;

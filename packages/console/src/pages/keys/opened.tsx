@@ -6,8 +6,8 @@ import { useOpening } from '../base/queries.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 
 /**
- * Opens moments one after another, and shows the progress until all are open. The newest comes first, because its database usually contains
- * the others.
+ * Has the server open moments of the backups, shows the progress, and then renders its children. The newest moment is opened first, because
+ * its database usually contains the others.
  */
 export function Opened(props: {
   cluster: string;

@@ -11,7 +11,7 @@ const ALL_BYTES = /^(?:\\x[0-9a-f]{2})+$/i;
 const CHARACTER = /[cd].[89ab].|e.(?:[89ab].){2}|f[0-4](?:[89ab].){3}|../gi;
 const DECODER = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Shows the name of a key. The API writes all its bytes as `\x2f` if one is no text; here only those stay so. */
+/** Formats a key for display. If one byte is not text, the API escapes all of them, as in `\x2f`. Only the invalid ones stay escaped. */
 export function readableKey(key: string): string {
   const text = ALL_BYTES.test(key) ? key.replaceAll(/\\x/gi, '').replaceAll(CHARACTER, characterOf) : key;
   return readable(text)

@@ -14,7 +14,7 @@ const PAUSE_MS = 500;
 
 /** Keys that contain a text. Results appear while the search continues. */
 export function SearchResults(props: {
-  /** As in a TreeSource. */
+  /** The API path that serves the keys, as in `TreeSource`. */
   path: string;
   revision?: number | undefined;
   text: string;
@@ -89,10 +89,10 @@ function Marked({ text, wanted }: { text: string; wanted: string }): ReactNode {
   );
 }
 
-/** The bytes between the texts of a protobuf would drown them. */
+/** Matches the binary bytes of a protobuf, which would make its strings hard to read. */
 const NO_TEXT = /[\p{Cc}\uFFFD]+/gu;
 
-/** A Secret has none. */
+/** Shows the text around a match in a value. The server sends no excerpt for a Secret. */
 function Excerpt({ excerpt }: { excerpt: NonNullable<SearchPage['excerpts']>[number] | undefined }): ReactNode {
   const texts = useTexts();
   if (excerpt === undefined) return <p className="excerpt">{texts.secretHidden}</p>;

@@ -16,7 +16,7 @@ const LINES = {
   yaml: new RegExp(String.raw`^(\s*(?:- )*)(?:(${QUOTED}|[^\s"'][^\s]*)(:(?: |$)))?(.*)()$`),
 };
 
-/** Divides a line of a formatted value for its colours. The texts of the tokens give the line again. */
+/** Splits a line of JSON or YAML into tokens for syntax highlighting. Joined together, the tokens equal the line. */
 export function tokensOf(line: string, form: Form | undefined): Token[] {
   const found = (form === 'json' || form === 'yaml') && line.length <= LINE_MAX ? LINES[form].exec(line) : null;
   if (found === null) return [{ text: line }];

@@ -2,7 +2,7 @@ import type { Selection } from '@etcd-ops/http-api';
 import { readableKey } from './readable.ts';
 import type { TreeRow } from './tree-data.ts';
 
-/** What an address leads to in the tree. */
+/** The key, prefix or namespace that a URL selects in the key tree. */
 export type TreeTarget = Exclude<Selection, { keys: unknown } | { deletion: string }>;
 
 const USUAL_REGISTRY = /^\/(?:registry|kubernetes\.io|openshift\.io)\//;
@@ -27,7 +27,7 @@ export function targetOf({
   }
 }
 
-/** Returns the tree that surely has the target; undefined if either may. */
+/** Returns the tree view, by object or by key, that is sure to contain the target. Returns undefined if either may. */
 export function treeFor(target: TreeTarget): 'object' | 'key' | undefined {
   if ('namespace' in target) return 'object';
   return 'key' in target && USUAL_REGISTRY.test(target.key) ? undefined : 'key';

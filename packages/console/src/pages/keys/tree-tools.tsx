@@ -17,7 +17,7 @@ interface TreeToolsProps {
   children?: ReactNode;
 }
 
-/** Search and order of a tree of keys, and further tools behind them. */
+/** The toolbar of the key tree, with the search field and the choice between objects and raw keys. */
 export function TreeTools(props: TreeToolsProps): ReactNode {
   const { browsing, mayRead, hasObjects, label, by, onBy, children } = props;
   const { text, setText, inValues, setInValues } = browsing;

@@ -16,7 +16,7 @@ export interface Search {
 const PAUSE_MS = 150;
 const TEXT_MAX = 1_000;
 
-/** A search that survives a reload. The browser keeps a part of a key; a part of a value stays on the server, under a random id. */
+/** Keeps the search text across reloads. A search in keys is stored in the browser, and one in values on the server, under a random id. */
 export function useSearch(cluster: string | undefined): Search {
   const [kept, setKept] = useKept<{ text: string; id?: string }>('search', { text: '' }, undefined, cluster);
   const [text, setText] = useState(kept.text);

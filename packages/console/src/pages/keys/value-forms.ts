@@ -5,7 +5,7 @@ import { readable } from './readable.ts';
 
 export type Form = 'yaml' | 'json' | 'text' | 'hex';
 
-/** Formats available for the value, the most readable first. */
+/** Returns the formats in which a value can be shown, the most readable first. */
 export function formsOf(value: ShownValue | undefined): Form[] {
   const all: Form[] = ['yaml', 'json', 'text', 'hex'];
   const isText = value?.stored !== 'protobuf' && value?.stored !== 'encrypted';

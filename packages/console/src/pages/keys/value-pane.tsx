@@ -24,7 +24,7 @@ import { factsOf, formsOf, plainTextIn, textIn, type Form } from './value-forms.
 interface ValueProps {
   place: ClusterPlace;
   at: string;
-  /** Now, if another moment is chosen. */
+  /** The later moment with which the value is compared, if any. */
   since: string | undefined;
   browsing: Pick<Browsing, 'picked' | 'togglePicked'>;
   name: string;
@@ -33,7 +33,7 @@ interface ValueProps {
   onReveal: () => void;
 }
 
-/** One value: first its changes in words, then its text or the differences. */
+/** Shows the value of a key in the backups: a summary of its changes, and then its text or a diff. */
 export function ValuePane({ place, at, since, browsing, name, reveals, onReveal }: ValueProps): ReactNode {
   const texts = useTexts();
   const { cluster } = place;
@@ -41,7 +41,7 @@ export function ValuePane({ place, at, since, browsing, name, reveals, onReveal 
     queryKey: ['value', cluster, at, since, name, reveals],
     queryFn: async () =>
       await ask<Value>(momentPath(cluster, at, '/value'), { key: name, since, secrets: reveals ? undefined : 'hide' }),
-    // It leaves the memory of the page with its pane.
+    // A revealed Secret is dropped from the query cache when its pane closes.
     ...(reveals && { gcTime: 0 }),
     staleTime: Infinity,
   });

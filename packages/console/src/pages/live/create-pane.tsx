@@ -12,10 +12,10 @@ export interface NewKey {
   text: string;
 }
 
-/** Creates a key, unless it exists. */
+/** The form that creates a key in the running cluster. It never overwrites an existing key. */
 export function CreatePane(props: {
   cluster: string;
-  /** What the key begins with, such as the chosen folder, and its value. */
+  /** The initial key, such as the chosen folder's prefix, and the initial value. */
   begin: NewKey;
   writes: Writes;
   onOpen: (key: string) => void;

@@ -21,7 +21,7 @@ interface DeletePrefixProps {
   onEnd: () => void;
 }
 
-/** Deletes all keys with a prefix after the reader typed their number. */
+/** The dialog that deletes all keys with a prefix. The user confirms by typing how many keys there are. */
 export function DeletePrefix({ cluster, prefix, hasBackups, writes, onEnd }: DeletePrefixProps): ReactNode {
   const texts = useLiveTexts();
   const { dialog, close } = useModal(onEnd);

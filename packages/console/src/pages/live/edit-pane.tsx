@@ -16,7 +16,7 @@ export const Editor = lazily(async () => (await import('./text-editor.tsx')).Tex
 
 interface EditProps {
   name: string;
-  /** Read again and again while the text is edited. */
+  /** The live value, which is polled during the edit. */
   latest: LiveValue;
   /** The text to begin with; default: the current value. */
   begin: ShownValue | undefined;

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 
-/** A line of text with its label above it. Browsers neither complete nor correct it. */
+/** A text input with its label above it, without autocompletion or spelling correction. */
 export function Field(props: {
   label: string;
   value: string;

@@ -24,6 +24,7 @@ interface NewLease {
   settle: () => Promise<string | undefined>;
 }
 
+/** Keeps the lease inputs of the form that creates a key. */
 export function useNewLease(cluster: string): NewLease {
   const [id, setId] = useState('');
   const [seconds, setSeconds] = useState('');

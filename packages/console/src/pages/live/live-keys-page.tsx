@@ -38,7 +38,7 @@ export function LiveKeysPage({ place, live, browsing, timeline, last }: LiveKeys
   if (writes.revision > read.revision) setRead({ revision: writes.revision, atMs: Date.now() });
   const refresh = (): void => setRead({ revision: Math.max(live.revision, writes.revision), atMs: Date.now() });
   const onKey = (chosen: string): void => {
-    // A new key is not in the address, which asks by itself.
+    // Only a change of the URL warns of unsaved text by itself, and a new key is not in the URL.
     if (begins !== undefined && !mayLeave()) return;
     setBegins(undefined);
     go({ ...place, key: chosen });

@@ -14,10 +14,10 @@ interface LiveTreeProps {
   cluster: string;
   live: Live;
   browsing: Browsing;
-  /** At which the keys are read. */
+  /** The revision at which the keys are read. */
   revision: number;
   selected: string | undefined;
-  /** A phone has no room for it beside what is open. */
+  /** Whether the form for a new key is open beside the tree. A phone has no room for both. */
   isBeside: boolean;
   onKey: (key: string) => void;
   /** `begin`: what the new key begins with. */

@@ -98,7 +98,7 @@ export function LiveValuePanes({ place, name, canWrite, hasBackups, writes, onCo
   );
 }
 
-/** Reads the current value again and again, and one older version once. */
+/** Polls the current value, and fetches one older version once. */
 function useLiveValue(
   path: string,
   name: string,

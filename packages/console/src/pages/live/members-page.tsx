@@ -13,7 +13,7 @@ import { withLastAnswers } from './last-answers.ts';
 import { useAdminTexts } from './admin-texts.ts';
 import { useMembers } from './use-members.ts';
 
-/** The advice that says more than the problems do. */
+/** These kinds of advice are shown beside the problems, because they add information. */
 const BESIDE_PROBLEMS = new Set([
   'access',
   'split',

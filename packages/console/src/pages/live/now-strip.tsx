@@ -12,13 +12,13 @@ import { useMomentName } from '../parts/when-strip.tsx';
 import { useLiveTexts } from './live-texts.ts';
 import { useLive } from './use-live.ts';
 
-/** Shows that the page is about now, with the way to a moment of the backups. */
+/** The bar above pages of the running cluster. It shows the revision and age of the data, and a switch to the backups. */
 export function NowStrip(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;
-  /** Chosen before the reader went to now. */
+  /** The moment that the user viewed before switching to the running cluster. */
   last: Moment | undefined;
-  /** Revision and time of what the page shows; undefined: nothing yet. */
+  /** The revision and time of the page's data, once it is loaded. */
   shown?: { revision: number; atMs: number } | undefined;
   newest?: number | undefined;
   onRefresh?: () => void;
@@ -31,7 +31,7 @@ export function NowStrip(props: {
   const nameOf = useMomentName();
   const clusterTexts = useClusterTexts();
   const { error, dataUpdatedAt } = useLive(place.cluster);
-  // A refusal is an answer.
+  // A status below 500 is a refusal, and not an outage.
   const isSilent = error !== null && !(error instanceof ApiProblem && error.problem.status < 500);
   const backup = timeline?.newest;
   const then = last?.id ?? (backup === undefined ? undefined : `${backup.revision}@${backup.timeline}`);

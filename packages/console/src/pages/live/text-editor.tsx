@@ -14,7 +14,7 @@ const THEME = EditorView.theme({
   '.cm-specialChar': { color: 'var(--bad)' },
 });
 
-/** Without a fixed one, the editor would replace Windows line ends. In mixed text, carriage returns stay characters. */
+/** Chooses the line separator, because the editor would otherwise replace CRLF. In mixed text, carriage returns stay characters. */
 function lineEndOf(text: string): string {
   return /\r\n/.test(text) && !/(?:^|[^\r])\n/.test(text) ? '\r\n' : '\n';
 }

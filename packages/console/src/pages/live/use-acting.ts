@@ -7,7 +7,7 @@ export interface Acting {
   run: <Result>(work: () => Promise<Result>) => Promise<Result | undefined>;
 }
 
-/** Keeps the state of an action that the server carries out. */
+/** Runs an asynchronous action, and tracks whether it is in flight or has failed. */
 export function useActing(): Acting {
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);

@@ -5,7 +5,7 @@ import { useRepeated, type Repeated } from '../base/use-repeated.ts';
 import { withLastAnswers } from './last-answers.ts';
 import { LIVE_MS, livePath } from './use-live.ts';
 
-/** Asks the members of the running cluster, again and again. */
+/** Polls the status of the running cluster's members. */
 export function useMembers(cluster: string, enabled = true): Repeated<LiveMembers> {
   const queries = useQueryClient();
   const query = useQuery({

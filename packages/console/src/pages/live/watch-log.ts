@@ -10,9 +10,9 @@ export interface LoggedChange extends Change {
 
 /** What a watch has shown so far. */
 export interface WatchLog {
-  /** Newest first. */
+  /** The visible changes, newest first. */
   shown: readonly LoggedChange[];
-  /** Came during a pause; oldest first. */
+  /** The changes that arrived during a pause, oldest first. */
   waiting: readonly LoggedChange[];
   isPaused: boolean;
   revision: number | undefined;
@@ -33,6 +33,7 @@ export const EMPTY_LOG: WatchLog = {
   nextId: 0,
 };
 
+/** Adds a batch of watch events to the log. During a pause they are buffered instead of shown. */
 export function withChanges(
   log: WatchLog,
   { changes, revision, lost, isGap }: LiveChanges,

@@ -3,7 +3,10 @@ import { useTexts } from '../base/preferences.ts';
 import { Icon } from './icon.tsx';
 import { useShortcuts } from './shortcuts.tsx';
 
-/** @param props `shortcut`: a letter that presses it. `isMain`: copying is the main action of the page. */
+/**
+ * A button that copies text to the clipboard.
+ * @param props `shortcut`: a letter that presses it. `isMain`: copying is the main action of the page.
+ */
 export function CopyButton(props: { text: string; shortcut?: string; isMain?: boolean }): ReactNode {
   const { text, shortcut, isMain = false } = props;
   const texts = useTexts();

@@ -11,7 +11,7 @@ interface FindProps {
   clusters: readonly string[];
 }
 
-/** Leads to a page, a cluster or the search for keys. Where the page has a field for searching, `/` goes there instead. */
+/** The quick search, which jumps to a page, a cluster or a key search. If the page has its own search field, `/` focuses that instead. */
 export function Find(props: FindProps): ReactNode {
   const texts = useTexts();
   const dialog = useRef<HTMLDialogElement>(null);

@@ -1,7 +1,7 @@
 import { lazy, type ComponentType, type LazyExoticComponent } from 'react';
 import { Failure } from './failure.tsx';
 
-/** A part of the pages that is loaded when it is first shown. React keeps a failed load, so only a new page tries again. */
+/** Wraps a component whose code is loaded when it is first shown. React caches a failed load, so only a page reload tries again. */
 export function lazily<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
 ): LazyExoticComponent<ComponentType<Props>> {

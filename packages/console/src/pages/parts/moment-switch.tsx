@@ -3,7 +3,7 @@ import { useTexts } from '../base/preferences.ts';
 import { Icon } from './icon.tsx';
 import { Segments } from './segments.tsx';
 
-/** Now and a moment of the backups, one click apart. */
+/** A toggle between the current state and a moment of the backups. */
 export function MomentSwitch(props: {
   value: 'now' | 'then';
   /** Name of the moment. */

@@ -8,7 +8,7 @@ import { typedTime, zonedTime } from '../base/times.ts';
 import { Prose } from './prose.tsx';
 import type { FoundMoment } from './use-found-moment.ts';
 
-/** A field for a second moment, in the same words as the chosen one. */
+/** The input for the second moment of a comparison. It accepts a time, a revision or `before delete` with a prefix. */
 export function OtherMoment(props: { label: string; shown: Moment | undefined; found: FoundMoment }): ReactNode {
   const { label, shown, found } = props;
   const texts = useTexts();

@@ -3,7 +3,7 @@ import { usePreferences, useTexts } from '../base/preferences.ts';
 import { shortTime, typedTime } from '../base/times.ts';
 import { CopyButton } from './copy-button.tsx';
 
-/** A time, or other words for it. A click shows its zone, UTC and revision, which can be copied. */
+/** Shows a time, or `children` in its place. A click reveals its zone, UTC and revision, which can be copied. */
 export function TimeText(props: { time: string; revision?: number | undefined; children?: ReactNode }): ReactNode {
   const { time, revision, children } = props;
   const { language } = usePreferences();

@@ -54,7 +54,7 @@ export function TopBar(props: {
     name: names[page],
     place: { page, cluster, at: page === 'deleted' ? undefined : at },
   }));
-  // A fleet has it beside its clusters. With a link, the only user is the one who reads the terminal.
+  // A fleet has the audit tab beside its list of clusters. A session from a link has none, because its only user reads the terminal.
   if (!isFleet && session?.user !== undefined) {
     pages.push(...audit.map((page) => ({ name: texts.audit, place: { page, cluster } })));
   }

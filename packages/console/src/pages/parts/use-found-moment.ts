@@ -13,8 +13,8 @@ export interface FoundMoment {
 }
 
 /**
- * Finds moments of the backups, and keeps what is known about them. `onFound` gets no answer after that to a later request, and none after
- * the reader has left the page: a search for the moment before a deletion may take a minute.
+ * Lets the server resolve a time, revision or deletion to a moment, and caches the result. A search may take a minute, so `onFound` is not
+ * called for a superseded answer, or after the user has left the page.
  */
 export function useFoundMoment(cluster: string, onFound: (moment: Moment) => void): FoundMoment {
   const queries = useQueryClient();

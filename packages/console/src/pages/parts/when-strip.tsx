@@ -20,7 +20,7 @@ export function useMomentName(): (moment: { revision: number; time?: string | un
     time === undefined ? texts.revision(revision.toLocaleString(language)) : shortTime(Date.parse(time), language);
 }
 
-/** The same page about now. Keys of now are those of the running cluster, which is compared with nothing. */
+/** Returns the route of the same page for the current state. The keys page then shows the running cluster, without a comparison. */
 export function nowOf(place: Place): Place {
   const page = isPlanPage(place.page) ? 'keys' : place.page;
   return { ...place, page, at: undefined, since: page === 'usage' ? place.since : undefined };
@@ -65,7 +65,7 @@ export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timel
   );
 }
 
-/** Above the newest stored keys, where the running cluster cannot be reached: the way back to the moment. */
+/** The bar above the newest backup's keys, where the running cluster cannot be reached. It links back to the chosen moment. */
 export function StoredNowStrip(props: { place: Place; newest: Point; last: Moment | undefined }): ReactNode {
   const { place, newest, last } = props;
   const { language } = usePreferences();
@@ -89,7 +89,7 @@ const WRITES_PX = 18;
 const DELETES_PX = 10;
 const CALM_MS = 400;
 
-/** Writes and deletes of the hour around the moment; of less while the backups are younger. */
+/** A small chart of the writes and deletes in the hour around the moment, or in a shorter span if the backups are younger. */
 function Strip({ cluster, timeMs, timeline }: { cluster: string; timeMs: number; timeline: Timeline }): ReactNode {
   // The keys come first: both are read from the same backups.
   const asked = useIsFetching({ predicate: ({ queryKey }) => !String(queryKey[0]).startsWith('live') });

@@ -1,12 +1,12 @@
 import type { ClusterProblem, ClusterTask, FleetCluster } from '@etcd-ops/http-api';
 
-/** The page has room for so many above its list. The others stay in the rows of their clusters. */
+/** Maximum number of shared problems above the fleet table. The others stay in the rows of their clusters. */
 const SHARED_MAX = 3;
 
-/** A problem that stands for those of several clusters. It is that of the first one. */
+/** A problem that several clusters have for the same cause. Its details are those of the first cluster. */
 export type SharedProblem = ClusterProblem & { clusters: readonly string[] };
 
-/** Returns the first problem of each cause, such as of all tasks that one store has failed. */
+/** Keeps one problem for each cause. For example, all tasks that fail because of one store count once. */
 export function oncePerCause(problems: readonly ClusterProblem[]): ClusterProblem[] {
   return problems.filter(
     ({ group }, index) => group === undefined || problems.findIndex((one) => one.group?.key === group.key) === index,

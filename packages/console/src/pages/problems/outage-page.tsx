@@ -9,7 +9,7 @@ const useOutageTexts = textsHook({
   zh: { title: '无法读取运行中的集群', seeBackup: '查看最新备份中的 key' },
 });
 
-/** Stands in for a page of the running cluster while that does not serve. */
+/** Replaces a page of the running cluster while etcd serves no requests. */
 export function OutagePage(props: {
   place: ClusterPlace;
   timeline: Timeline | undefined;

@@ -16,7 +16,7 @@ export interface PresentMembers {
   outages: HealthProblem[];
 }
 
-/** Returns what the members say now. Where the server does not reach them, it returns what their watcher saw last. */
+/** Returns the current state of the members. If the console's server cannot reach them, it uses the watcher's last observation. */
 export function usePresentMembers(cluster: string, enabled = true): PresentMembers {
   const { language } = usePreferences();
   const isWatched = useClusters().data?.find(({ name }) => name === cluster)?.source === 'fleet';

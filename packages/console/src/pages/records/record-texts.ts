@@ -14,7 +14,7 @@ const EN = {
   byLink: 'by link',
   ok: 'Done',
   older: 'Show older ones',
-  /** By the method and the end of the route. */
+  /** The labels of audited actions, keyed by the HTTP method and the end of the route. */
   actions: {
     'POST session': 'Signed in',
     'GET open': 'Opened a link',

@@ -13,7 +13,7 @@ import { useRecordTexts } from './record-texts.ts';
 
 const REFRESH_MS = 5_000;
 
-/** What runs in all clusters, what has failed, and what was done last. */
+/** Lists the running, failed and recently finished tasks of all clusters. */
 export function TasksPage(): ReactNode {
   const texts = useRecordTexts();
   const common = useTexts();

@@ -10,6 +10,7 @@ export interface HostStart {
   error?: Error;
 }
 
+/** A restore that was started on the members' hosts: the common plan, and the request to each host. */
 export interface Begun {
   plan: HostRestorePlan;
   initialCluster: string;
@@ -20,20 +21,23 @@ export async function planOn(send: Send, order: HostRestoreOrder): Promise<HostR
   return await send<HostRestorePlan>('host-restore-plan', order);
 }
 
-/** @param shown The plan that the reader saw. */
+/**
+ * Starts the restore of every member on its own host, at the revision and timeline of the plan that the user saw.
+ * @param shown The plan that the reader saw.
+ */
 export async function beginOnHosts(
   send: Send,
   order: HostRestoreOrder,
   { revision, timeline }: Pick<HostRestorePlan, 'revision' | 'timeline'>,
 ): Promise<Begun> {
-  // The same moment, planned anew: since the page showed it, clients may have seen more revisions.
+  // The same moment is planned again, because clients may have seen more revisions since the page showed the plan.
   const plan = await planOn(send, { ...order, revision, timeline });
   const { initialCluster, hosts } = order;
   const starts = hosts.map(async (host) => await startOn(send, { plan, initialCluster }, host));
   return { plan, initialCluster, starts: await Promise.all(starts) };
 }
 
-/** Restores a member to the data of the plan with which all began. */
+/** Starts or retries the restore of one member. It uses the common plan, so that all members get the same data. */
 export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: RestoreHost): Promise<HostStart> {
   const { plan, initialCluster } = begun;
   const { revision, timeline, continuesAt, token } = plan;
@@ -43,7 +47,7 @@ export async function startOn(send: Send, begun: Omit<Begun, 'starts'>, host: Re
     const { id } = await send<{ id: string }>('host-restores', body);
     return { host, id };
   } catch (error) {
-    // The others go on.
+    // The error is returned, so that the other hosts continue.
     return { host, error: error as Error };
   }
 }

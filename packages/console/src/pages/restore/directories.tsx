@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import type { HostRestores } from './host-restores.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 
-/** Where each member is restored to. */
+/** The part of the restore wizard that sets the members' data directories. */
 export function Directories(props: {
   order: RestoreOrder;
   root: string;

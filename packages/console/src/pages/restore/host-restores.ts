@@ -33,7 +33,7 @@ export interface HostRestores {
   again: (host: RestoreHost) => Promise<void>;
 }
 
-/** Plans a restore on the hosts of the members whenever it changes, and lets all of them begin. */
+/** Keeps the state of a restore on the members' hosts: fetches a plan whenever the input changes, and starts it on all hosts. */
 export function useHostRestores(cluster: string, members: RestoreOrder, isReady: boolean): HostRestores {
   const [typedPools, setPools] = useKept<readonly (readonly [string, string])[]>('pools', []);
   const pools = new Map(typedPools);

@@ -11,7 +11,7 @@ import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
 import { AnotherRestore, RestoreProgress } from './summary.tsx';
 
-/** The plan for all hosts, the button that begins it on each, and how far each is. */
+/** The last step of a restore on the members' hosts: the plan, the start button, and the progress of each host. */
 export function HostSummary(props: {
   cluster: string;
   hosts: HostRestores;

@@ -66,7 +66,7 @@ export function WhichMoment(props: {
   );
 }
 
-/** Whether clients remember revisions, which decides where the restored ones continue. */
+/** Asks whether clients watch the cluster, which decides whether the restore bumps the revision. */
 export function WhoWatches(props: { safeBump: boolean; setSafeBump: (safeBump: boolean) => void }): ReactNode {
   const { safeBump, setSafeBump } = props;
   const texts = useRestoreTexts();

@@ -1,12 +1,12 @@
 import type { ClusterMember, HostRestoreOrder, Moment, RestoreOrder } from '@etcd-ops/http-api';
 import { dataDirWords } from '@etcd-ops/texts';
 
-/** `hosts`: the whole cluster, each member on its own host. */
+/** What the wizard restores: all members in one place, each member on its own host, a single member, or a snapshot file. */
 export type Wanted = 'all' | 'hosts' | 'one' | 'file';
 
 export interface Answers {
   wanted: Wanted;
-  /** Undefined: the newest moment. */
+  /** The moment to restore. The default is the newest one. */
   moment: Pick<Moment, 'revision' | 'timeline'> | undefined;
   root: string;
   /** Name of the directory for a snapshot file: it must be a new one. */
@@ -32,7 +32,10 @@ export function writePeers(peers: readonly Peer[]): string {
   return peers.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
 }
 
-/** @returns undefined for a text that does not name members with an address each. */
+/**
+ * Parses a value of `--initial-cluster`. Returns undefined unless each member has a unique name and a URL.
+ * @returns undefined for a text that does not name members with an address each.
+ */
 export function readPeers(text: string): Peer[] | undefined {
   const peers = text
     .split(/[\s,]+/)
@@ -43,7 +46,10 @@ export function readPeers(text: string): Peer[] | undefined {
   return peers.length > 0 && names.size === peers.length ? whole.map((peer) => ({ ...peer })) : undefined;
 }
 
-/** @param peers The members of the whole cluster. */
+/**
+ * Converts the answers of the restore wizard into a request.
+ * @param peers The members of the whole cluster.
+ */
 export function orderOf(
   { wanted, moment, root, fileFolder = 'snapshot', safeBump }: Answers,
   peers: readonly Peer[],
@@ -70,7 +76,10 @@ export function isWholeCluster(wanted: Wanted): boolean {
   return wanted === 'all' || wanted === 'hosts';
 }
 
-/** @param pools Typed names of the restorers' pools, by member; by default, a pool has the name of its member. */
+/**
+ * Converts a restore request into one that runs on the members' hosts.
+ * @param pools Typed names of the restorers' pools, by member; by default, a pool has the name of its member.
+ */
 export function hostOrderOf(order: RestoreOrder, pools: ReadonlyMap<string, string>): HostRestoreOrder {
   const { revision, timeline, isWatched, members } = order;
   return {
@@ -82,7 +91,7 @@ export function hostOrderOf(order: RestoreOrder, pools: ReadonlyMap<string, stri
   };
 }
 
-/** Writes data directories instead of a file: `commandStart` names the backups and the state. */
+/** Returns the command that restores into data directories. `commandStart` names the backups and the moment. */
 export function directoriesCommand(
   commandStart: readonly string[],
   { members, directory, token }: { members: string; directory: string; token: string },

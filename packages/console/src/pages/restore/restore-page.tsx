@@ -27,7 +27,7 @@ interface RestoreProps {
   moment: Moment | undefined;
 }
 
-/** Restores a cluster into new data directories, once its plan was read. */
+/** The restore wizard, which shows a plan and then restores a cluster into new data directories. */
 export function RestorePage(props: RestoreProps): ReactNode {
   const [round, setRound] = useState(0);
   const beginAnew = (): void => {
@@ -67,7 +67,7 @@ function Wizard({
   const isNewest = at === undefined || passedOver === at;
   const [wanted, setWanted] = useKept<Wanted>('wanted', 'all');
   const [isDownload, setIsDownload] = useKept('isDownload', false);
-  /** The newest moment when its file was begun: a later one would begin another file. */
+  /** Freezes the newest moment once its download has started, because a newer backup would start another file. */
   const [begun, setBegun] = useState<Point>();
   const downloaded = isDownload ? (isNewest ? (begun ?? newest) : moment) : undefined;
   const [safeBump, setSafeBump] = useKept('safeBump', true);

@@ -35,7 +35,7 @@ export function SnapshotFile(props: {
     queryKey: ['snapshot', cluster, at, watched],
     queryFn: async () => await ask<SnapshotState>(momentPath(cluster, at, '/snapshot'), { watched }),
     enabled: isWanted,
-    // After a failure, the next request would begin again: only the reader does that.
+    // Polling stops after a failure, because another request would restart the work. Only the user retries.
     refetchInterval: ({ state: { status, data: last } }) =>
       status === 'success' && last?.state === 'writing' ? REFRESH_MS : false,
     staleTime: Infinity,

@@ -20,11 +20,11 @@ interface StoredRestoreProps {
   place: ClusterPlace;
   timeline: Timeline;
   moment: Moment | undefined;
-  /** As for --initial-cluster, if they are known. */
+  /** The members in the syntax of --initial-cluster, if they are known. */
   peers?: string | undefined;
 }
 
-/** Restores from a repository that this server reads itself: a snapshot file here, data directories by a command. */
+/** The restore page without a restorer that writes directories. It offers a snapshot file to download, or a command to run. */
 export function StoredRestorePage({ place, timeline, moment, peers }: StoredRestoreProps): ReactNode {
   const { cluster, at } = place;
   const texts = useRestoreTexts();
@@ -34,7 +34,7 @@ export function StoredRestorePage({ place, timeline, moment, peers }: StoredRest
   const [safeBump, setSafeBump] = useKept('safeBump', true);
   const [members, setMembers] = useKept('members', peers ?? 'default=http://localhost:2380');
   const [directory, setDirectory] = useKept('directory', `/srv/restore/${cluster}/{name}`);
-  /** The newest moment when its file was begun: a later one would begin another file. */
+  /** Freezes the newest moment once its download has started, because a newer backup would start another file. */
   const [begun, setBegun] = useState<Point>();
   const [token] = useState(newClusterToken);
   const newest = begun ?? timeline.newest;
@@ -93,9 +93,9 @@ export function Happens(props: {
   cluster: string;
   shown: { revision: number; timeline: number; time?: string | undefined };
   safeBump: boolean;
-  /** Undefined: a snapshot file. */
+  /** The data directories to restore, or undefined for a snapshot file. */
   directories: { members: string; directory: string; token: string } | undefined;
-  /** The reader has the file written. */
+  /** Called when the user requests the file. */
   onBegin: () => void;
 }): ReactNode {
   const { cluster, shown, safeBump, directories, onBegin } = props;
@@ -105,7 +105,7 @@ export function Happens(props: {
     queryKey: ['snapshot-plan', cluster, at, safeBump],
     queryFn: async () => {
       const query = { watched: String(safeBump) };
-      // With its moment: until there is a new plan, the old one and its command stay together.
+      // The plan is stored with its moment, so that an old plan keeps its own command until the new one arrives.
       return { ...shown, ...(await ask<SnapshotPlan>(momentPath(cluster, at, '/snapshot-plan'), query)) };
     },
     placeholderData: keepPreviousData,

@@ -12,20 +12,20 @@ import { useKept } from '../base/use-kept.ts';
 interface BegunRestore {
   id: string;
   plan: RestorePlan;
-  /** JSON of the order. */
+  /** The request as JSON, which identifies the restore. */
   ordered: string;
 }
 
 export interface Restore {
   plan: UseQueryResult<RestorePlan>;
   begin: UseMutationResult<BegunRestore, Error, RestorePlan>;
-  /** The restore of the present order; other answers have their own plan and button. */
+  /** The restore that was started for the current request, if any. */
   begun: BegunRestore | undefined;
   /** Forgets a failed restore, so that it can begin again. */
   reset: () => void;
 }
 
-/** Plans an order whenever it changes, and carries out a plan. */
+/** Keeps the state of the restore wizard: fetches a plan whenever the request changes, and starts the restore. */
 export function useRestore(cluster: string, order: RestoreOrder, isReady: boolean): Restore {
   const ordered = JSON.stringify(order);
   const [all, setAll] = useKept<readonly BegunRestore[]>('restores', []);
@@ -39,7 +39,7 @@ export function useRestore(cluster: string, order: RestoreOrder, isReady: boolea
   });
   const begin = useMutation({
     mutationFn: async (shown: RestorePlan) => {
-      // The moment of the plan, also if the cluster has changed since.
+      // Restore the moment that the plan showed, even if the cluster has changed since.
       const { revision, timeline, token } = shown;
       const body = { ...order, revision, timeline, token };
       const { id } = await ask<{ id: string }>(clusterPath(cluster, 'restores'), {}, body);

@@ -23,14 +23,14 @@ interface RollbackFormProps {
   place: ClusterPlace;
   plan: RollbackSummary;
   request: RollbackPlanRequest;
-  /** The plan is that of an older choice. */
+  /** Whether the plan is stale, because the user has changed a choice. */
   isOld: boolean;
   onKeep: (kinds: GuardedDeletion[]) => void;
   /** Makes a new plan. */
   onCompare: () => void;
 }
 
-/** The button that rolls back, its confirmations, and how far it is. */
+/** The form that confirms and starts a rollback, and shows its progress. */
 export function RollbackForm({ place, plan, request, isOld, onKeep, onCompare }: RollbackFormProps): ReactNode {
   const [texts, shared] = [useRollbackTexts(), useUndeleteTexts()];
   const { cluster } = place;

@@ -12,8 +12,8 @@ const MARGINS_PX = 170;
 const CHART_PX_MAX = 1_720;
 
 /**
- * Labels of deletions, the most frequent reason for a visit. Each stands beside its bar, or below the chart where a larger one needs the
- * room. A click chooses the state before it.
+ * Labels the bursts of deletions on the timeline chart. Each label stands beside its bar, or below the chart if a larger burst needs the
+ * room. A click chooses the moment before the deletion.
  */
 export function Bursts(props: {
   cluster: string;

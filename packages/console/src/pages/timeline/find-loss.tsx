@@ -6,7 +6,10 @@ import { DAY_MS } from '../base/times.ts';
 import { Failure, Waiting } from '../parts/failure.tsx';
 import { placeOfBurst, useActivity } from './use-activity.ts';
 
-/** Goes to the keys before the largest deletion between the full that missed them and the one before it; without one, to the timeline. */
+/**
+ * Finds the deletion that explains a loss of keys, and redirects to the keys just before it. It takes the largest deletion between the last
+ * but one full snapshot and the time `lost`. Without any, it redirects to the timeline.
+ */
 export function FindLoss({
   place: { cluster, lost },
   timeline,

@@ -34,7 +34,7 @@ export function MomentPanel({ place, timeline, moment, choice, bursts, isDown, h
   const texts = useTexts();
   const restoreTexts = useRestoreTexts();
   const nameOf = useMomentName();
-  /** A file records none. */
+  /** A snapshot file records no times. */
   const hasTimes = timeline.newest?.time !== undefined;
   const source = useClusters().data?.find(({ name }) => name === place.cluster)?.source;
   const canRestore = source === 'fleet' || source === 'repository';

@@ -9,7 +9,7 @@ import { Span } from './chart.tsx';
 import { percentOf, type View } from './view.ts';
 
 const STEPS = 200;
-/** The newest ones; a cluster that was often unreachable has hundreds. */
+/** Only this many of the newest gaps are named, because a cluster that was often unreachable has hundreds. */
 const GAPS_NAMED = 2;
 
 /** All stored history, with the part that the timeline shows. */
@@ -117,7 +117,7 @@ function Signs(props: {
   );
 }
 
-/** The reason of an alarm's pin is stored in English. */
+/** Returns the label of a pin. That of an alarm is translated, because its stored reason is in English. */
 export function pinWords({ reason, alarm }: Timeline['pins'][number], texts: Texts): string {
   return alarm === undefined ? readable(reason) : texts.alarmPin(alarm.deletion);
 }

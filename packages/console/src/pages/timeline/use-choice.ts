@@ -4,11 +4,11 @@ import { adjust, go, type ClusterPlace } from '../base/place.ts';
 import { queryOf } from '../parts/other-moment.tsx';
 import { useFoundMoment } from '../parts/use-found-moment.ts';
 
-/** The ways to choose a moment. */
+/** The actions with which the timeline page selects a moment of the backups. */
 export interface Choice {
   byTime: (timeMs: number) => void;
   byWords: (words: MomentWords) => void;
-  /** `48210377@2`. */
+  /** Takes `revision@timeline`, such as `48210377@2`. */
   byId: (id: string) => void;
   /** Moves by this number of revisions; back if negative. */
   step: (revisions: number) => void;
@@ -18,6 +18,7 @@ export interface Choice {
   wantedRevision: number | undefined;
 }
 
+/** Returns the actions that select a moment. The server resolves each choice, and the result goes into the URL. */
 export function useChoice(
   place: ClusterPlace,
   { timeline, moment }: { timeline: Timeline; moment: Moment | undefined },

@@ -77,6 +77,7 @@ export function isStillInPlace({ from, to }: Pick<Activity, 'from' | 'to'>, { fr
   return movedMs <= (toMs - fromMs) * MARGIN;
 }
 
+/** Returns the position of a time in the view, from 0 at its start to 1 at its end. */
 export function shareOf({ fromMs, toMs }: View, timeMs: number): number {
   return (timeMs - fromMs) / (toMs - fromMs);
 }

@@ -20,7 +20,10 @@ interface Sides {
   now: string | undefined;
 }
 
-/** The keys of a plan that changed since. Values are read when one is opened, so the rights to values and their audit apply. */
+/**
+ * Lists the keys of an undelete plan that have changed since the chosen moment. Values are fetched only when a key is opened, so that the
+ * right to read values and the audit apply.
+ */
 export function Differences({ plan, ...sides }: Sides & { plan: UndeleteSummary }): ReactNode {
   const texts = useUndeleteTexts();
   const { different = [], overwritten, changed, comparedWith } = plan;

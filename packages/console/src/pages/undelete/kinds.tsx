@@ -3,7 +3,7 @@ import { useState, type ReactNode } from 'react';
 import { readable } from '../keys/readable.ts';
 import { useUndeleteTexts } from './undelete-texts.ts';
 
-/** The object of the namespace comes back with any choice. */
+/** The Namespace object itself is restored with any choice of kinds. */
 const ALWAYS = 'namespaces';
 
 interface KindChoice {
@@ -19,6 +19,7 @@ interface Kinds {
   setChoice: (choice: KindChoice) => void;
 }
 
+/** Keeps the Kubernetes kinds that the user has chosen, and narrows the undelete of a namespace to them. */
 export function useKinds(whole: Selection): Kinds {
   const [choice, setChoice] = useState<KindChoice>();
   const select = choice !== undefined && 'namespace' in whole ? { ...whole, kinds: [...choice.kept] } : whole;

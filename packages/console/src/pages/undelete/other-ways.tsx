@@ -29,15 +29,15 @@ const TEXTS = {
 export interface Destination {
   /** The fields of the plan's request. */
   fields: Pick<PlanRequest, 'toPrefix' | 'toNamespace' | 'kubeTarget'>;
-  /** The plan is not yet for what is typed. */
+  /** Whether the user is still typing, so that `fields` lags behind the input. */
   isTyping: boolean;
   typed: string;
   setTyped: (text: string) => void;
-  /** Empty: etcd. */
+  /** Selects the API server to write through. An empty name means etcd itself. */
   setKubeTarget: (name: string) => void;
 }
 
-/** Where the keys are restored, if not in their old place. */
+/** Keeps the destination of an undelete: another namespace or prefix, and the API server to write through. */
 export function useDestination(select: Selection): Destination {
   const [typed, setTyped] = useState('');
   const settled = useSettled(typed, TYPING_MS);
@@ -65,7 +65,7 @@ export function OtherWays({
   const texts = TEXTS[usePreferences().language];
   const rollback = useRollbackTexts();
   const { kubeTarget } = destination.fields;
-  // A target that fails has no plan, and must not take the way back with it.
+  // A failing target yields no plan, but the selector must stay so that the user can switch back.
   const targets = kubeTargets ?? (kubeTarget === undefined ? [] : [kubeTarget]);
   const through = targets.length > 0 && (
     <label className="field">

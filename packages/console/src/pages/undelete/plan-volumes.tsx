@@ -17,11 +17,11 @@ interface PlanVolumesProps {
     'volumes' | 'keepCommands' | 'keepPlan' | 'pendingDeletions' | 'emptyClaims' | 'manualSteps'
   >;
   route: '/return' | '/rollback';
-  /** It is absent if this page may not write. */
+  /** The request behind the plan. It is undefined if this page may not write. */
   request: object | undefined;
 }
 
-/** The top of a plan: the disks that cannot wait for it, with a button that keeps them at once, and the disks that are lost. */
+/** Warns at the top of a plan of PersistentVolumes whose disks are endangered or lost. A button keeps the endangered ones at once. */
 export function PlanVolumes({ place, plan, route, request }: PlanVolumesProps): ReactNode {
   const [texts, shared] = [useVolumeTexts(), useUndeleteTexts()];
   const { volumes = [], keepCommands = [], keepPlan, pendingDeletions, emptyClaims, manualSteps = [] } = plan;

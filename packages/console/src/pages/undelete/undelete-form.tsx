@@ -18,7 +18,7 @@ interface UndeleteFormProps {
   place: ClusterPlace;
   plan: UndeleteSummary;
   request: Omit<UndeleteOrder, 'plan'>;
-  /** The plan is that of an older choice. */
+  /** Whether the plan is stale, because the user has changed a choice. */
   isOld: boolean;
   /** Makes a new plan. */
   onCompare: () => void;
@@ -69,7 +69,7 @@ export function useWriting<Order extends object>(
   return { writeState, error, isBusy, write, forget };
 }
 
-/** The button that writes the keys, its confirmation, and how far it is. */
+/** The form that confirms and starts an undelete, and shows its progress. */
 export function UndeleteForm({ place, plan, request, isOld, onCompare }: UndeleteFormProps): ReactNode {
   const texts = useUndeleteTexts();
   const common = useTexts();

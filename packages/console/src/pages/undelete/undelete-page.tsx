@@ -30,7 +30,7 @@ interface UndeleteProps {
   moment: Moment | undefined;
 }
 
-/** Shows a plan, unless the address was cut off where it names the keys. */
+/** The undelete page. It shows no plan if the selection in the URL is truncated or invalid. */
 export function UndeletePage(props: UndeleteProps): ReactNode {
   const texts = useTexts();
   const { place } = props;
@@ -48,7 +48,7 @@ export function UndeletePage(props: UndeleteProps): ReactNode {
   );
 }
 
-/** `words`: JSON; absent: every key. */
+/** Parses the JSON of a selection from the URL. The default is every key, and invalid JSON gives undefined. */
 export function selectionOf(words = '{"prefix":""}'): Selection | undefined {
   try {
     const parsed: unknown = JSON.parse(words);

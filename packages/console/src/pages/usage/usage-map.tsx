@@ -6,7 +6,7 @@ interface MapProps {
   parts: readonly UsagePart[];
   /** What the area of a part shows; 0: it is not on the map. */
   sizeOf: (part: UsagePart) => number;
-  /** It became smaller. */
+  /** Returns whether a part has shrunk. */
   isLess: (part: UsagePart) => boolean;
   nameOf: (part: UsagePart) => string;
   /** Text below the name. */
@@ -16,7 +16,7 @@ interface MapProps {
 
 const RATIO = 3;
 
-/** The parts as areas, for the eye and the mouse. The table below it has the same parts for keyboards and screen readers. */
+/** Draws the space usage as a treemap. The table below it has the same data for keyboards and screen readers. */
 export function UsageMap({ parts, sizeOf, isLess, nameOf, describe, onOpen }: MapProps): ReactNode {
   const map = useRef<HTMLDivElement>(null);
   const ratio = useRatio(map);

@@ -26,7 +26,7 @@ interface UsageProps {
   live?: { hasObjects: boolean };
 }
 
-/** What takes the space: of the chosen moment, or of the running cluster. */
+/** Shows which keys take up the space, at the chosen moment or in the running cluster. */
 export function UsagePage({ place, timeline, live }: UsageProps): ReactNode {
   const { cluster, since } = place;
   const now = useNow(timeline);

@@ -13,6 +13,7 @@ interface TableProps {
   hrefOf: (part: UsagePart) => string | undefined;
 }
 
+/** Lists the size and key count of each part of the keyspace, and in a comparison its growth. */
 export function UsageTable({ usage, compares, nameOf, hrefOf }: TableProps): ReactNode {
   const texts = useUsageTexts();
   const { language } = usePreferences();
