@@ -78,7 +78,7 @@ export async function restoreAndCompare(scene: {
   };
 }
 
-/** A restore is only of use if its cluster takes writes. Returns what went wrong, if anything. */
+/** Tests that the restored cluster takes a write. Returns what went wrong, if anything. */
 async function tryWrite({ client }: RunningEtcd): Promise<string | undefined> {
   const [key, value] = [Buffer.from('/demo/first-write'), Buffer.from('after the restore')];
   try {

@@ -7,8 +7,8 @@ import { systemClock, type Clock } from '@etcd-ops/service-kit';
 const WAIT_MS = 10_000;
 
 /**
- * Adds the connection for running clusters to a fleet once NATS accepts its user. Waits for it only some seconds, because the console can
- * show backups without it.
+ * Gives a fleet's console its second NATS connection, which carries the requests to running clusters. It waits only `WAIT_MS` for that
+ * connection, because the console can show backups without it.
  * @throws what `connecting` throws meanwhile: CONFIG_INVALID for a wrong setting.
  * @returns `failure`, which never resolves and rejects when `connecting` fails later.
  */

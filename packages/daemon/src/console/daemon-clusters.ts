@@ -8,7 +8,9 @@ import { etcdAccess } from '@etcd-ops/service-kit';
 import { UsageError } from '@etcd-ops/texts';
 import type { EtcdAccess } from '@etcd-ops/etcd-client';
 
-/** What the command that opens a console contributes: what its flags allow, and the flags of the commands that the pages offer. */
+/**
+ * The console's permissions in a daemon's clusters, and the flags of the commands that its pages suggest. The command line provides both.
+ */
 export interface ClusterAccess {
   /** Whether the pages may write to a cluster. */
   mayWrite: (cluster: string) => boolean;
@@ -37,7 +39,7 @@ interface Known {
 /** The requests of one page share a reading of the settings. */
 const FRESH_MS = 2_000;
 
-/** Reaches the clusters of a daemon and their stores as the daemon does. Connects to one when a page asks for it. */
+/** Gives the console direct access to a daemon's clusters and stores, with the daemon's settings. It connects on first use. */
 export class DaemonClusters implements NearbyClusters, AsyncDisposable {
   readonly #options: DaemonClustersOptions;
   readonly #known = new Map<string, Known>();

@@ -15,8 +15,8 @@ import { readReplicas } from '../fleet/fleet-bus.ts';
 const USERS_FILE = 'users.json';
 
 /**
- * Reads who may sign in. With the `bus` of a fleet, users and ended sessions are in NATS, so that every replica knows them.
- * Beside a daemon, the file that `ui-user` writes by default counts, too.
+ * Loads the console's sign-in settings and users. With the `bus` of a fleet, users and ended sessions are in NATS, so that every replica
+ * knows them. Beside a daemon, the file that `ui-user` writes by default counts, too.
  * @throws EtcdOpsError CONFIG_INVALID, BUS_FAILED
  */
 export async function openSignIn(

@@ -16,7 +16,7 @@ interface ServedConsole extends Pick<GatewayOptions, 'reads' | 'fleet' | 'live' 
 }
 
 /**
- * Starts the server of the pages.
+ * Starts the HTTP server of the web console.
  * @returns `link`: the address to open; without users, a new one at each call, which works once.
  * @throws EtcdOpsError CONFIG_INVALID; USAGE when the port is taken.
  */

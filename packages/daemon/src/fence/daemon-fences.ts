@@ -7,7 +7,10 @@ import { WriterFence, type WriterFenceOptions } from './writer-fence.ts';
 
 type FenceOptions = Pick<WriterFenceOptions, 'writer' | 'onOutdated' | 'signal'>;
 
-/** Returns a context whose services write to the repository of each cluster through its fence. */
+/**
+ * Wraps the stores of a daemon's services, so that each write to a repository first passes that cluster's `WriterFence`. This keeps a
+ * cloned or reverted host from writing.
+ */
 export function withFences(context: ServiceContext, options: FenceOptions): ServiceContext {
   const { clusters, stateDir, clock, logger } = context;
   const views = new WeakMap<ObjectStore, ObjectStore>();

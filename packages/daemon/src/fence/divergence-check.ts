@@ -1,7 +1,7 @@
 import { readInventoryHead, readInventory, type ObjectStore, type WriterRecord } from '@etcd-ops/core';
 import { compareHistory, type EtcdMember, type HistoryOutcome } from '@etcd-ops/etcd-client';
 
-/** Where this host's etcd was, by a linearizable read that had ended at `atMs`. */
+/** The position of this host's etcd, from a linearizable read that had ended at `atMs`. */
 export interface EtcdSample {
   atMs: number;
   clusterId: bigint;
@@ -31,10 +31,11 @@ const SKEW_MS = { idle: 2_000, busy: 300_000 };
 const TIMEOUT_MS = 5_000;
 
 /**
- * Tells a standby whether its etcd is the one that the writer backs up.
+ * Detects whether a standby's etcd has diverged from the one that the active daemon (the writer) backs up, as on a cloned host.
  *
- * Different rows alone prove nothing, because the cluster may have been restored, and then the standby must take over. So it keeps a
- * series of samples through which its etcd ran without a break. Only a writer that reached *its* etcd during that series shows a second one.
+ * Different rows alone prove nothing, because the cluster may have been restored, and then the standby must take over. So the check keeps a
+ * series of samples during which the local etcd ran without a break. A difference proves a second etcd only if the writer reached its own
+ * etcd during that series.
  */
 export class DivergenceCheck {
   #samples: EtcdSample[] = [];
@@ -70,7 +71,9 @@ export class DivergenceCheck {
     return !isIdle && (!last.isProven || now.atMs - last.atMs >= RECHECK_MS);
   }
 
-  /** Returns `same` only for rows that were written during the series, because a clone shares all earlier ones. */
+  /**
+   * Decides whether the writer backs up this etcd. Only rows written during the series prove `same`, because a clone has all earlier ones.
+   */
   judge(writer: Writer, end: StoredEnd | undefined): HistoryOutcome {
     const [first, now] = [this.#first, this.#samples.at(-1)];
     if (first === undefined || now === undefined) return 'unknown';

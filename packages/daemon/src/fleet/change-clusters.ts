@@ -45,7 +45,10 @@ export interface ClusterChange {
   warnings: LocalizedText[];
 }
 
-/** NATS cannot write several keys atomically. So all specs are validated, their names checked, and their room reserved before the first write. */
+/**
+ * Adds clusters to a fleet. NATS cannot write several keys atomically, so all specs are validated, their names checked, and their storage
+ * reserved before the first write.
+ */
 export async function addClusters(
   bus: Bus,
   wanted: readonly ClusterSpec[],
@@ -115,7 +118,10 @@ function nameTaken(names: readonly string[]): EtcdOpsError {
   });
 }
 
-/** @throws EtcdOpsError CLUSTER_SPEC_CHANGED when another writer was faster. */
+/**
+ * Changes the stored spec of one cluster, for `cluster edit`.
+ * @throws EtcdOpsError CLUSTER_SPEC_CHANGED when another writer was faster.
+ */
 export async function editCluster(bus: Bus, name: string, options: EditOptions): Promise<ClusterChange> {
   const { replacement, set = [], unset = [], revision } = options;
   const stored = await readFleetSpec(bus, name);

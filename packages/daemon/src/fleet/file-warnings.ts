@@ -36,7 +36,7 @@ export async function clusterFileWarnings(spec: ClusterSpec): Promise<LocalizedT
   ];
 }
 
-/** Does the same for the files that a whole daemon needs. */
+/** Like `clusterFileWarnings`, for the files in the settings of the whole daemon. */
 export async function settingsFileWarnings({ nats, identityFiles = [] }: Fleet['settings']): Promise<LocalizedText[]> {
   const { tokenFile, passwordFile, nkeyFile, credsFile, ...tls } = nats ?? {};
   return [

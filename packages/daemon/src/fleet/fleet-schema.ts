@@ -6,7 +6,7 @@ import { PRESET_NAMES } from '@etcd-ops/texts/parse';
 const pathSchema = z.string().min(1).max(4096);
 const clustersSchema = z.array(z.record(z.string(), z.unknown())).max(10_000);
 
-/** Schema of the whole file; `clusterSpecSchema` describes a cluster. */
+/** Schema of the fleet file that `up` and `apply` read. `clusterSpecSchema` describes each cluster in it. */
 export const fleetFileSchema = z.strictObject({
   version: z.literal(1).default(1),
   /** Folder of the private NATS and the spool. */

@@ -1,7 +1,10 @@
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { UsageError } from '@etcd-ops/texts';
 
-/** @throws UsageError for text that is not `key=value`. */
+/**
+ * Parses the values of `--label`.
+ * @throws UsageError for text that is not `key=value`.
+ */
 export function labelsOf(written: readonly string[] = []): Record<string, string> {
   return Object.fromEntries(
     written.map((label): [string, string] => {

@@ -21,7 +21,7 @@ export function natsOfFile({ settings: { nats } }: Fleet): NatsAccess | undefine
   });
 }
 
-/** The state directory lies beside the first local repository, as that of `snapshot` does. */
+/** Returns the default state directory of `up`. It lies beside the first local repository, as that of `snapshot` does. */
 export function defaultStateDir({ clusters }: Fleet): string {
   const local = clusters.map(({ store }) => store).find(({ provider }) => provider === 'Local');
   const root = local === undefined ? resolve('.') : local.bucket;

@@ -39,7 +39,10 @@ export async function readSpecs(bus: Bus): Promise<ListedSpec[]> {
   return found.toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID when there is no such cluster; BUS_MESSAGE_INVALID when it cannot be read. */
+/**
+ * Reads the spec of one cluster from NATS.
+ * @throws EtcdOpsError CONFIG_INVALID when there is no such cluster; BUS_MESSAGE_INVALID when it cannot be read.
+ */
 export async function readFleetSpec(bus: Bus, name: string): Promise<StoredSpec> {
   const stored = await clusterSpecs(bus).get(clusterKey(name));
   if (stored !== undefined) return toStoredSpec(stored);

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { Notifications } from '@etcd-ops/scheduler';
 import type { FleetFile } from './fleet-schema.ts';
 
-/** Resolves paths relative to the folder of the file. */
+/** Makes the paths in the settings of a fleet file absolute. They are relative to `directory`, the folder of that file. */
 export function resolveSettings<T extends Partial<FleetFile>>(settings: T, directory: string): T {
   const at = (path: string): string => resolve(directory, path);
   const { stateDir, restoreRoots, identityFiles, notifications, nats } = settings;

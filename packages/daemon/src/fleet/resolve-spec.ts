@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import type { ClusterSpec } from '@etcd-ops/bus';
 import { resolveStorePaths } from '@etcd-ops/core';
 
-/** Resolves paths relative to the folder of the file, because the daemon may run in any directory. */
+/** Makes the paths in a cluster spec absolute, starting at `directory`, because the daemon may run in any working directory. */
 export function resolveSpec(spec: ClusterSpec, directory: string): ClusterSpec {
   const at = (path: string): string => resolve(directory, path);
   const { tls, auth, maintenanceAuth, encryption, identityFile, store, destinations } = spec;

@@ -65,7 +65,7 @@ export async function backupFirst(
   }
 }
 
-/** Takes a full through the daemon of this host, as the guest of one elsewhere, or alone. */
+/** Takes a full through this host's daemon, beside the daemon of another host (`runAsGuest`), or without any daemon. */
 export async function takeFullHere(once: OnceOptions, soundEndpoints?: readonly string[]): Promise<LastDone> {
   const { cluster, stateDir } = once;
   const isLeftToDaemon = soundEndpoints === undefined && (await readConnectionFile(stateDir)) !== undefined;

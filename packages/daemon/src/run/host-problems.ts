@@ -39,7 +39,7 @@ export async function readHostFilesProblems(stateDir: string | undefined): Promi
     .map((failure) => ({ id: 'task-fails', facts: { failure } }));
 }
 
-/** The problems that only this host has. It sends them itself, even while another daemon is the active sender. */
+/** Alerts on problems that only this host has, such as being fenced. The host sends them itself, even while another daemon is active. */
 export class HostProblems {
   readonly #options: HostProblemsOptions;
   /** When each problem was last seen, by its id. */

@@ -1,6 +1,9 @@
 import { EtcdOpsError } from '@etcd-ops/core';
 
-/** @throws EtcdOpsError USAGE unless the value of `--http` is host:port. */
+/**
+ * Parses the listen address of `--http`.
+ * @throws EtcdOpsError USAGE unless it is host:port.
+ */
 export function parseAddress(address: string): { host: string; port: number } {
   const separator = address.lastIndexOf(':');
   const port = Number(address.slice(separator + 1));

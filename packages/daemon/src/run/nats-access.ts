@@ -68,8 +68,8 @@ export function natsOptionsOf({ url, tls, ...access }: NatsAccess): Record<keyof
 }
 
 /**
- * Returns the role whose inbox answers come to: a user may subscribe only below its own. A key or credentials file does not name the role, so
- * it is `usual` then. Undefined without any of them.
+ * Returns the role that names the NATS inbox prefix, because a user may subscribe only below its own. A key or credentials file does not
+ * name the role, so `usual` applies then. Returns undefined without any of these credentials.
  */
 export function inboxRole({ natsUser, natsNkey, natsCreds }: NatsOptions, usual: string): string | undefined {
   return natsUser ?? (natsNkey === undefined && natsCreds === undefined ? undefined : usual);

@@ -10,6 +10,7 @@ export type Beside = <Result>(
   run: () => Promise<Result>,
 ) => Promise<Result>;
 
+/** The default `Beside`, which runs nothing beside the daemon. */
 export const ALONE: Beside = async (_daemon, _place, run) => await run();
 
 export interface RunOptions {
@@ -18,7 +19,7 @@ export interface RunOptions {
   announce: object;
 }
 
-/** Runs until a signal arrives; a second one forces the exit. Returns whether a signal arrived. */
+/** Runs a daemon until it ends or a signal drains it. A second signal forces the exit. Returns whether a signal arrived. */
 export async function runUntilSignal(
   daemon: Pick<Daemon, 'ended' | 'httpPort' | 'stop'>,
   { logger, announce }: RunOptions,

@@ -68,7 +68,10 @@ export async function renewSealedFiles(
   }
 }
 
-/** @throws EtcdOpsError HOST_FILES_REFUSED if the last renewal has failed, or is overdue. */
+/**
+ * Reads the encrypted files that root has prepared for the daemon.
+ * @throws EtcdOpsError HOST_FILES_REFUSED if the last renewal has failed, or is overdue.
+ */
 export async function readSealedFiles(path: string, nowMs = Date.now()): Promise<SealedFiles> {
   const { sealed, failure } = await readHandover(path);
   const remedy = {

@@ -2,8 +2,8 @@ import type { Bus } from '@etcd-ops/bus';
 import { isEtcdOpsError } from '@etcd-ops/core';
 
 /**
- * Returns undefined where NATS gave no answer in time although it is connected: a busy host may need longer than the timeout of two seconds.
- * For callers that ask again anyway.
+ * Awaits a NATS request of a caller that polls, and turns a timeout on a live connection into undefined. A busy host may need longer than
+ * the timeout of two seconds.
  */
 export async function unlessBusy<Answer>(
   bus: Pick<Bus, 'connected'>,

@@ -2,7 +2,7 @@ import { mistakenFolders, type ClusterSpec } from '@etcd-ops/bus';
 import type { Logger } from '@etcd-ops/service-kit';
 import { describeMistakenFolder } from '@etcd-ops/texts/parse';
 
-/** Warns of the stores in a file that seem to mean a remote place. For flags, the command line does that. */
+/** Warns of local stores in a fleet file whose paths look like remote locations. For flags, the command line does that. */
 export function warnOfLocalStores(cluster: ClusterSpec, logger: Logger): void {
   for (const { folder, mistakenFor } of mistakenFolders(cluster)) {
     const reason = describeMistakenFolder(folder, mistakenFor).whole.en;

@@ -2,7 +2,7 @@ import type { ClusterSpec } from '@etcd-ops/bus';
 import { parseEndpoint } from '@etcd-ops/etcd-client';
 import type { Logger } from '@etcd-ops/service-kit';
 
-/** Endpoints without a scheme use TLS if certificates are given; without certificates, everything is sent unencrypted. */
+/** Warns if etcd is reached without TLS at a non-loopback address. An endpoint without a scheme uses TLS only if certificates are given. */
 export function warnOfPlainText(cluster: ClusterSpec, logger: Logger): void {
   const plain = cluster.endpoints.filter((endpoint) => !parseEndpoint(endpoint, cluster.tls).secure);
   if (plain.every(isLoopback)) return;

@@ -13,8 +13,8 @@ import {
 const ETCD_SILENT_MS_MAX = 300_000;
 
 /**
- * The writer records of one cluster, for all parts of a daemon. At Amazon S3, a listing costs as much as twelve reads. So while the active
- * writer renews its record in time, only that record is read.
+ * Polls a repository's writer records, which show the active daemon, for all parts of this process. At Amazon S3, a listing costs as much
+ * as twelve reads. So while the active writer renews its record in time, only that record is read.
  */
 export class WriterPoll {
   readonly openStore: () => Promise<ObjectStore>;

@@ -17,7 +17,7 @@ import { DEMO_CLUSTER, type RunningEtcd, type Stage } from '../stage.ts';
 export const TIMELINE = 1;
 const NAMED = { cluster: DEMO_CLUSTER, timeline: TIMELINE };
 
-/** Stores real snapshots of an etcd and its real rows as backups. Only their times are made up, which no daemon could do. */
+/** Gives the demo a day of backups within seconds. It stores real snapshots and rows of an etcd, with made-up times. */
 export class BackdatedBackups {
   readonly #store: LocalStore;
   readonly #live: RunningEtcd;

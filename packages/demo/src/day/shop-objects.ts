@@ -21,7 +21,10 @@ function objectOf(
   return JSON.stringify({ apiVersion, kind, metadata: { name, namespace, uid, ...more }, ...fields });
 }
 
-/** @param deletedMs When its deletion began. */
+/**
+ * Returns the key and value of a Namespace. With `deletedMs`, it has been Terminating since that time.
+ * @param deletedMs When its deletion began.
+ */
 export function namespaceOf(name: string, deletedMs?: number): Pair {
   const marked =
     deletedMs === undefined ? {} : { deletionTimestamp: new Date(deletedMs).toISOString().replace(/\.\d+/, '') };

@@ -22,7 +22,7 @@ import { requireNoLoss, requireRoom } from './refusals.ts';
 import { planWithinRoom } from './reserve-streams.ts';
 
 export interface ApplyFleetOptions extends NatsOptions, OpsOptions {
-  /** Absent: each stream keeps its copies. */
+  /** The number of replicas of each stream. If it is unset, streams keep their current number. */
   replicas?: number;
   prune: boolean;
   /** Whether to create the streams of a console. */

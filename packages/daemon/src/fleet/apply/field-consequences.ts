@@ -111,7 +111,7 @@ const CONSEQUENCES: Record<Exclude<keyof ClusterSpec, 'name' | 'version'>, Expla
   ],
 };
 
-/** Says what follows from each part of a spec that differs, each sentence once. */
+/** Describes the consequences of each changed field of a spec, without duplicates, for the plan of `apply`. */
 export async function explainChange(change: SpecChange): Promise<LocalizedText[]> {
   const fields = Object.keys(CONSEQUENCES) as (keyof typeof CONSEQUENCES)[];
   const changed = fields.filter((field) => !isDeepStrictEqual(change.before[field], change.after[field]));

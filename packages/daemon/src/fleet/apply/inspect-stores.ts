@@ -25,7 +25,7 @@ export interface StoredBackups {
 
 export type RetainedStore = Pick<ClusterSpec, 'name' | 'store' | 'retention' | 'timezone'>;
 
-/** Reads what a plan says about stored backups. Each answer is undefined if this host cannot read the store. */
+/** Reads the facts about stored backups that the plan of `apply` shows. Each result is undefined if this host cannot read the store. */
 export class StoreInspector {
   /** A store that has failed is not asked again for each of its clusters. */
   readonly #failed = new Set<string>();

@@ -18,32 +18,35 @@ const ELECTION_MS = 20_000;
 
 export interface Accounts {
   core: Bus;
-  /** Absent where NATS has one account, or no user of the second was given. */
+  /** The connection to the OPS account. It is unset if NATS has one account, or no OPS user was given. */
   ops?: Bus | undefined;
 }
 
-/** What a file and the flags beside it ask for. */
+/** The desired state of a fleet, from its file and the flags. */
 export interface DesiredFleet {
   clusters: readonly ClusterSpec[];
   /** The clusters whose `eventBytesMax` is only the default. */
   unsized?: readonly string[] | undefined;
-  /** Absent: each stream keeps its copies. */
+  /** The number of replicas of each stream. If it is unset, streams keep their current number. */
   replicas?: number | undefined;
-  /** Absent: the fixed streams are left as they are. */
+  /** The settings of the streams that belong to no cluster. If it is unset, those streams are left as they are. */
   fixed?: { hasConsole: boolean };
-  /** Decides on a registered cluster that `clusters` lacks. An invalid spec is undefined. */
+  /** Returns whether to remove a registered cluster that `clusters` lacks. `spec` is undefined if it is invalid. */
   isPruned: (name: string, spec: ClusterSpec | undefined) => boolean;
 }
 
 export interface ObservedFleet {
-  /** Without those of a later version, which this one must leave alone. */
+  /** The registered clusters, except those of a later version, which this version must leave alone. */
   clusters: ListedSpec[];
   streams: { core: Map<string, ObservedStream>; ops?: Map<string, ObservedStream> };
   /** The streams of removed clusters, which can give their room back. */
   orphaned: string[];
 }
 
-/** @throws EtcdOpsError BUS_VERSION_UNKNOWN when a later version has registered one of the desired clusters. */
+/**
+ * Reads the observed state of a fleet from NATS: its registered clusters and its streams.
+ * @throws EtcdOpsError BUS_VERSION_UNKNOWN when a later version has registered one of the desired clusters.
+ */
 export async function observeFleet(accounts: Accounts, desired: DesiredFleet): Promise<ObservedFleet> {
   const { core } = accounts;
   // NATS answers no read of a bucket while that elects its leader.

@@ -36,9 +36,9 @@ export interface StreamStep {
 export interface FleetPlan {
   observed: ObservedFleet;
   clusters: ClusterStep[];
-  /** Only those that change. */
+  /** The streams that change. */
   streams: StreamStep[];
-  /** The copies of a new stream. */
+  /** The number of replicas of a new stream. */
   replicas: number;
   /** What NATS has to reserve in addition. */
   neededBytes: number;

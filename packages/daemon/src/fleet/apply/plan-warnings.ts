@@ -15,7 +15,7 @@ import type { FleetPlan } from './plan-fleet.ts';
 
 const READS_MAX = 16;
 
-/** Repositories in a store of the fleet whose clusters it neither has nor has removed. NATS may have lost them. */
+/** Repositories in a fleet's store whose clusters are neither registered nor known to be removed. NATS may have lost their specs. */
 export interface Unregistered {
   store: StoreSpec;
   clusters: string[];

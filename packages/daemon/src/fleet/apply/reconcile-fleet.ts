@@ -32,7 +32,10 @@ export interface ReconcileHooks {
   onReserved?: () => Promise<void>;
 }
 
-/** @throws NatsCapacityError; EtcdOpsError CLUSTER_SPEC_CHANGED when other writers do not come to rest. */
+/**
+ * Runs the steps above until the observed state equals the desired one, and returns the changed clusters.
+ * @throws NatsCapacityError; EtcdOpsError CLUSTER_SPEC_CHANGED when other writers keep changing the fleet.
+ */
 export async function reconcileFleet(
   accounts: Accounts,
   desired: DesiredFleet,

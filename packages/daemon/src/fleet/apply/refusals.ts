@@ -11,7 +11,10 @@ export class NatsCapacityError extends EtcdOpsError {
   }
 }
 
-/** @throws NatsCapacityError with a size that fits. */
+/**
+ * Refuses a plan whose streams need more storage than JetStream can reserve.
+ * @throws NatsCapacityError with a size that fits.
+ */
 export function requireRoom({ shortage, neededBytes, clusters }: FleetPlan): void {
   if (shortage === undefined) return;
   const [needed, room] = [formatBytes(neededBytes), formatBytes(shortage.roomBytes)];

@@ -20,7 +20,7 @@ import { impossibleReplicas } from './refusals.ts';
 const MEASUREMENTS_MAX = 10;
 
 /**
- * Plans with the room that NATS reports, and changes nothing.
+ * Plans a fleet within the storage that JetStream can still reserve, and changes nothing.
  * @throws NatsCapacityError for a number of copies that NATS cannot keep.
  */
 export async function planWithinRoom(
@@ -46,8 +46,8 @@ export async function planWithinRoom(
 }
 
 /**
- * Gives every stream of a plan its size and its copies, or takes back what it did. Only new fixed streams stay then, because services may
- * use them already. If NATS ran out of room, it returns the room that there was for this plan.
+ * Sets the size and replicas of every stream in a plan, and rolls back after a failure. New fixed streams then stay, because services may
+ * already use them. If NATS ran out of storage, it returns the bytes that were available for this plan.
  */
 export async function reserveStreams(
   accounts: Accounts,
@@ -82,7 +82,7 @@ export async function reserveStreams(
   return undefined;
 }
 
-/** Smaller streams make room for the others, and copies are given up only when everything else has worked. */
+/** Orders the steps. Shrinking comes first to make room, and replicas are given up only when everything else has worked. */
 function rankOf(step: StreamStep): number {
   if (growthOf(step) < 0) return 0;
   return step.after.replicas < (step.before?.replicas ?? 0) ? 2 : 1;
