@@ -58,7 +58,7 @@ async function dispatch(args: readonly string[], context: ProgramContext): Promi
   }
   const said = note === undefined ? [] : [localize(note, languageOf(context.environment))];
   const mask = secretMask(args, context.environment);
-  for (const told of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${visible(mask(told))}\n`);
+  for (const message of [...said, ...line.notes]) context.stderr.write(`etcd-ops: ${visible(mask(message))}\n`);
   using _ = printNotices();
   await using target = await targetOf(command, line, host);
   try {

@@ -33,7 +33,7 @@ const LAG_SAMPLE_PERIOD_MS = 100;
 const STREAMING_MS = 3_500;
 
 /** State of the live cluster, recorded before its loss. */
-interface Testimony {
+interface RecordedStates {
   beforeMistake: LiveState;
   newest: LiveState;
   deleted: number;
@@ -49,7 +49,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   await using stage = await Stage.set({ etcdVersion: options.etcdVersion });
   const interrupt = interruption();
   try {
-    const daemon = await Promise.race([tell(stage, narrator, options), interrupt.happened]);
+    const daemon = await Promise.race([runSteps(stage, narrator, options), interrupt.happened]);
     if (options.keep !== true) return;
     printExamples(stage, daemon, narrator);
     await Promise.race([daemon.ended, interrupt.happened.catch(() => undefined)]);
@@ -79,7 +79,7 @@ function interruption(): { happened: Promise<never>; forget(): void } {
 }
 
 /** Runs all steps. Resolves to the daemon that runs at the end. */
-async function tell(stage: Stage, narrator: Narrator, options: DemoOptions): Promise<Daemon> {
+async function runSteps(stage: Stage, narrator: Narrator, options: DemoOptions): Promise<Daemon> {
   const live = await narrator.step(
     { en: 'A real etcd starts', zh: '启动一个真实的 etcd' },
     () => stage.startAtHome(),
@@ -228,7 +228,7 @@ async function streamFor(ms: number, load: Load): Promise<void> {
   }
 }
 
-async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load): Promise<Testimony> {
+async function makeTheMistake(narrator: Narrator, live: RunningEtcd, load: Load): Promise<RecordedStates> {
   const revision = load.totals.revision;
   const beforeMistake = await narrator.step(
     { en: 'The state of the running cluster is read', zh: '读取运行中集群的状态' },
@@ -265,7 +265,7 @@ async function loseTheCluster(
   stage: Stage,
   live: RunningEtcd,
   meter: CaptureMeter,
-  { newest }: Testimony,
+  { newest }: RecordedStates,
 ): Promise<void> {
   await narrator.step({ en: 'The last events reach the stream', zh: '最后的事件进入事件流' }, () =>
     meter.reached(newest.revision),

@@ -6,8 +6,8 @@ import { type LocalizedText, UsageError, type UsageProblem, ValueError } from '@
 import { isMap, isScalar, isSeq, type LineCounter, type Pair, type Scalar, type YAMLMap } from 'yaml';
 import { type Command, variableName } from '../options/define-command.ts';
 import { flagsOf, type NamedFlag, settingsByName } from '../options/flag-index.ts';
-import { type FileValue, notPossible } from '../options/resolve-options.ts';
-import { didYouMean, unknownKey } from '../options/unknown-names.ts';
+import { type FileValue, invalidValueProblem } from '../options/resolve-options.ts';
+import { didYouMean, nearestConfigKey } from '../options/unknown-names.ts';
 
 const FILE_BYTES_MAX = 1024 * 1024;
 /** Each unknown key costs a search for a similar one, and a file with more mistakes is probably another file. */
@@ -26,7 +26,7 @@ export interface ConfigFile {
 }
 
 /** A file of `init` has its heading, or names its private folder. Only that of a host sets `standby`. */
-const OF_INIT = /^#.*`etcd-ops snapshot --help-all`|\w\.secrets\/identity\b/m;
+const INIT_FILE_MARKER = /^#.*`etcd-ops snapshot --help-all`|\w\.secrets\/identity\b/m;
 const OF_HOST = /^\s*standby:/m;
 
 const NO_SETTINGS: ConfigFile = { values: [], problems: [], valuesOf: () => [] };
@@ -53,7 +53,7 @@ export async function readConfigFile(path: string, command: Command): Promise<Co
   const name = basename(path);
   const file = withEtcdConfigRefused(name, text, () => parseConfigFile(text, { name, command, commands: COMMANDS }));
   if (file.problems.length > 0) refuseEtcdConfig(name, text);
-  return OF_INIT.test(text) && !OF_HOST.test(text) ? { ...file, isOfWorkstation: true } : file;
+  return INIT_FILE_MARKER.test(text) && !OF_HOST.test(text) ? { ...file, isOfWorkstation: true } : file;
 }
 
 export async function readConfigText(path: string): Promise<string> {
@@ -216,14 +216,14 @@ class SectionReader {
       return texts;
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
-      this.problems.push(notPossible(`${key} (${where})`, texts, error));
+      this.problems.push(invalidValueProblem(`${key} (${where})`, texts, error));
       return undefined;
     }
   }
 
   #unknown(key: string, where: string, section: Command | undefined): UsageProblem {
     const candidates = section === undefined ? this.#commands : [section];
-    const nearest = candidates.map((command) => unknownKey(key, command)).find((name) => name !== undefined);
+    const nearest = candidates.map((command) => nearestConfigKey(key, command)).find((name) => name !== undefined);
     const suggestion = nearest === undefined ? { en: '', zh: '' } : didYouMean(nearest);
     const owner = section === undefined ? undefined : `etcd-ops ${section.name}`;
     return {

@@ -7,7 +7,7 @@ import { readStoredSpec } from '@etcd-ops/daemon/stored-specs';
 import type { EtcdOptions } from '../options/etcd-options.ts';
 import { addressOf, ENDPOINTS_DEFAULT } from '../options/etcd-spec.ts';
 import type { RepositoryOptions } from '../options/repository-options.ts';
-import { notPossible } from '../options/resolve-options.ts';
+import { invalidValueProblem } from '../options/resolve-options.ts';
 import type { ChosenStoreOptions } from '../store/chosen-store.ts';
 import { openGivenStore } from '../store/open-given-store.ts';
 import { readRecordedEtcd, sharesAddress } from '../store/recorded-etcd.ts';
@@ -103,7 +103,7 @@ function variablesFor(
       found[key as ReachKey] = parse(text);
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
-      throw new UsageError([notPossible(name, [text], error)]);
+      throw new UsageError([invalidValueProblem(name, [text], error)]);
     }
   }
   // A password file takes precedence, and a password without a user has no use.

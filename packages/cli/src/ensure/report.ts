@@ -5,7 +5,7 @@ import { emitFacts, emitJson, type FactRow } from '../output/emit.ts';
 import { noteRows } from '../output/own-warnings.ts';
 import { changeRows, describeObserved, originRows } from '../restore/report.ts';
 
-const SAID: Readonly<Record<Ensured['action'], LocalizedText>> = {
+const ACTION_TEXTS: Readonly<Record<Ensured['action'], LocalizedText>> = {
   left: { en: 'intact; left unchanged', zh: '完好，未做改动' },
   restored: { en: 'restored from a backup', zh: '已从备份恢复' },
   new: { en: 'empty, and no backup: etcd begins a new cluster', zh: '为空且没有备份：etcd 将创建新集群' },
@@ -23,7 +23,7 @@ export function emitEnsured(ensured: Ensured, output: 'table' | 'json'): void {
   const { action, dataDir, state, movedTo, warnings } = ensured;
   emitFacts({ en: 'found', zh: '结果' }, [
     [{ en: 'data directory', zh: '数据目录' }, dataDir],
-    [{ en: 'is', zh: '状态' }, isRebuilt(ensured) ? REBUILT : SAID[action]],
+    [{ en: 'is', zh: '状态' }, isRebuilt(ensured) ? REBUILT : ACTION_TEXTS[action]],
     ...(ensured.action === 'restored' ? [[{ en: 'because', zh: '原因' }, ensured.reason]] : []),
     ...(state.kind === 'healthy' ? [['revision', startRevision(state.facts)]] : []),
     ...restoredRows(ensured),

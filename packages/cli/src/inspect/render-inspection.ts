@@ -8,7 +8,7 @@ export function inspectionDocument(path: string, { kind, facts, warnings, damage
   return {
     path,
     kind,
-    sound: soundnessOf(damages),
+    sound: isIntact(damages),
     ...facts,
     warnings,
     ...(damages.length === 0 ? {} : { damages: damages.map(({ code, message }) => ({ code, message })) }),
@@ -19,7 +19,7 @@ export function inspectionDocument(path: string, { kind, facts, warnings, damage
 export function inspectionRows(path: string, { facts, warnings, damages }: Inspection): string[][] {
   return [
     [factLabel('path'), path],
-    [factLabel('sound'), factValue('sound', soundnessOf(damages) ?? ownText({ en: 'not known', zh: '未知' }))],
+    [factLabel('sound'), factValue('sound', isIntact(damages) ?? ownText({ en: 'not known', zh: '未知' }))],
     ...damages.map(({ code, message }) => [
       code === 'IDENTITY_MISSING' ? ownText({ en: 'locked', zh: '已加密' }) : ownText({ en: 'damage', zh: '损坏' }),
       message,
@@ -30,7 +30,7 @@ export function inspectionRows(path: string, { facts, warnings, damages }: Inspe
 }
 
 /** Returns whether the file is intact, or null if that is unknown because its decryption key is missing. */
-function soundnessOf(damages: Inspection['damages']): boolean | null {
+function isIntact(damages: Inspection['damages']): boolean | null {
   if (damages.length === 0) return true;
   return damages.every(({ code }) => code === 'IDENTITY_MISSING') ? null : false;
 }

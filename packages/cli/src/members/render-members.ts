@@ -89,12 +89,12 @@ function rowsOf({ cluster = '', assessment, failure }: ListedCluster, language: 
       lag === undefined ? '' : formatCount(lag),
       latencyMs === undefined ? '' : `${latencyMs.toFixed(1)} ms`,
       hash === undefined ? '' : hash.hash.toString(16).padStart(8, '0'),
-      troublesOf(member, language).join('; '),
+      describeMemberProblems(member, language).join('; '),
     ];
   });
 }
 
-function troublesOf(member: AssessedMember, language: Language): string[] {
+function describeMemberProblems(member: AssessedMember, language: Language): string[] {
   const { status, failure, alarms, sound } = member;
   const reported = (status?.errors ?? []).filter((error) => !/alarm:/.test(error));
   // Without a leader, the failed read would only repeat that.

@@ -1,7 +1,7 @@
 import { namesObjects, noKey, wrongKeys, type KeysRequest } from '@etcd-ops/actions/selection';
 import type { SettledWords, WordOptions } from './selection-words.ts';
 
-interface Takes {
+interface AcceptedSelections {
   /** Whether the command accepts a second key as the exclusive end of a range. */
   end?: boolean;
   /** Whether the command accepts an empty selection, which means every key. */
@@ -12,7 +12,7 @@ interface Takes {
  * Converts the parsed arguments and flags of a command such as `get` into a selection of keys.
  * @throws SelectionError for too few or too many keys.
  */
-export function requestOf({ options, keys }: SettledWords<WordOptions>, takes: Takes = {}): KeysRequest {
+export function requestOf({ options, keys }: SettledWords<WordOptions>, takes: AcceptedSelections = {}): KeysRequest {
   const { prefix, fromKey, namespace, kind, objectName, selector, registryPrefix } = options;
   const [key, end] = keys;
   const stray = keys[takes.end === true ? 2 : 1];

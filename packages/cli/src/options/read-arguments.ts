@@ -144,14 +144,14 @@ class ArgumentReader implements ReadArguments {
     this.given[index] = { named, spelling, text: before };
     // The last value of a flag counts: an earlier one must not leave its timeline to it.
     if (this.given.findLastIndex((one) => one.named === named) !== index) return;
-    const told = this.given.findLast((one) => one.named === other);
-    if (told !== undefined && Number(told.text) !== Number(behind)) {
+    const explicit = this.given.findLast((one) => one.named === other);
+    if (explicit !== undefined && Number(explicit.text) !== Number(behind)) {
       this.problems.push({
         message: {
-          en: `${spelling} ${text} and ${told.spelling} ${told.text} contradict each other`,
-          zh: `${spelling} ${text} 与 ${told.spelling} ${told.text} 相互矛盾`,
+          en: `${spelling} ${text} and ${explicit.spelling} ${explicit.text} contradict each other`,
+          zh: `${spelling} ${text} 与 ${explicit.spelling} ${explicit.text} 相互矛盾`,
         },
-        remedy: { en: `Omit ${told.spelling}.`, zh: `请去掉 ${told.spelling}。` },
+        remedy: { en: `Omit ${explicit.spelling}.`, zh: `请去掉 ${explicit.spelling}。` },
       });
       return;
     }

@@ -66,7 +66,7 @@ export function resolveOptions({ flags, ...sources }: OptionSources): ResolvedOp
       used.set(named.key, { ...used.get(named.key)!, time });
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
-      problems.push(notPossible(source.origin, source.texts, error));
+      problems.push(invalidValueProblem(source.origin, source.texts, error));
     }
   }
   Object.assign(options, impliedOptions(flags, options, used));
@@ -85,7 +85,11 @@ function impliedOptions(
 }
 
 /** Describes a value that its flag refuses. */
-export function notPossible(origin: string, texts: readonly string[], { said, isSecret }: ValueError): UsageProblem {
+export function invalidValueProblem(
+  origin: string,
+  texts: readonly string[],
+  { said, isSecret }: ValueError,
+): UsageProblem {
   const shown = isSecret ? '...' : texts.join(',');
   return {
     message: { en: `${origin} is "${shown}", which is not possible`, zh: `${origin} 的值 "${shown}" 无效` },

@@ -9,7 +9,7 @@ import {
   parsePlace,
   type Place,
 } from '@etcd-ops/texts/parse';
-import { notPossible, type ResolvedOptions } from './resolve-options.ts';
+import { invalidValueProblem, type ResolvedOptions } from './resolve-options.ts';
 import { type LocalizedText, type UsageProblem, ValueError } from '@etcd-ops/texts';
 
 /** Options that together describe a location; a second store has separate ones. */
@@ -55,7 +55,7 @@ export function settlePlaces(
       options[keys.folder] = folder;
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
-      problems.push(notPossible(given.origin, [text], error));
+      problems.push(invalidValueProblem(given.origin, [text], error));
     }
   }
   const repository = problems.length === 0 ? oldName({ options, used }, encode) : undefined;

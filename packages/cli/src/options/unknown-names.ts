@@ -68,7 +68,7 @@ function kebab(name: string): string {
 }
 
 /** Returns the name of the flag that is most similar to an unknown key of the configuration file. */
-export function unknownKey(key: string, command: Command): string | undefined {
+export function nearestConfigKey(key: string, command: Command): string | undefined {
   return nearestName(kebab(key), flagsByName(flagsOf(command)).keys());
 }
 

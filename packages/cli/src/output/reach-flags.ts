@@ -47,7 +47,7 @@ export const TAKEN: Readonly<Record<string, Record<string, Flag>>> = {
 /** In these commands --prefix selects keys. Elsewhere it is an old name of --cluster-name. */
 export const WITH_KEY_PREFIX = ['deleted', 'diff', 'get', 'history', 'mirror', 'rollback', 'undelete', 'usage'];
 /** A daemon's advice keeps only these flags, because it is also pasted on hosts that lack its files and its endpoint. */
-const OF_ANY_HOST = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
+const PORTABLE_FLAGS = /^(?:bucket|cluster-name|storage-provider|store-(?:folder|endpoint|region|account|addressing))$/;
 /** The commands that a sentence may name, and that need no further word. */
 const NAMED_IN_TEXT =
   /`etcd-ops (check|deleted(?: --since \w+)?|gc plan|info|list|members(?: --hash)?|recover (?:quorum|space|undo(?: --ssh [\w@=,.:/-]+)?)|restore|snapshot --once --like-daemon|status|undelete --deletion [\w-]+|unpin [\w-]+|usage|verify(?: --[a-z]+)*)`/g;
@@ -91,7 +91,7 @@ export function reachFlags(advised: readonly string[] = [], args: readonly strin
     const [, spelling = '', attached] = /^(-[^=]+)(?:=(.*))?$/s.exec(argument) ?? [];
     const { name = '', flag } = known.get(spelling) ?? {};
     if (flag === undefined || flag.secret === 'whole' || advised.includes(`--${name}`)) return [];
-    if (isDaemon && !OF_ANY_HOST.test(name)) return [];
+    if (isDaemon && !PORTABLE_FLAGS.test(name)) return [];
     // `recover undo` needs no etcd user, and would fail with one whose password is left out.
     if (command === 'recover' && action === 'undo' && /^etcd-(?:username|password-file)$/.test(name)) return [];
     if (flag.kind === 'boolean') return [argument];

@@ -102,7 +102,7 @@ export function replacementLines({
 }
 
 /** Describes what the recovery will do to the cluster, for the confirmation prompt. */
-export function consequenceOf({ hosts, steps, absent, record }: RebuildPlan): LocalizedText {
+export function describeConsequence({ hosts, steps, absent, record }: RebuildPlan): LocalizedText {
   const names = hosts.map(({ name }) => name);
   const [en, zh] = [names.join(', '), names.join('、')];
   if (!steps.includes('swap') && !steps.includes('put-back')) {

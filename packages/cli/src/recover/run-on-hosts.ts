@@ -25,7 +25,7 @@ import { withReachFlags } from '../output/reach-flags.ts';
 import { openBackups, wantedMomentOf } from '../restore/restore-source.ts';
 import { saveRecoveryNote } from '../store/recovery-note.ts';
 import {
-  consequenceOf,
+  describeConsequence,
   emitHosts,
   emitOutcome,
   emitRebuildPlan,
@@ -72,7 +72,7 @@ export async function runRebuild(action: HostAction, options: HostsOptions): Pro
     });
     if (!isJson) emitRebuildPlan(plan, { hasSteps: options.plan || !yes });
     if (options.plan) return isJson ? emitJson(describeRebuild(plan)) : undefined;
-    await confirm({ what: consequenceOf(plan), yes });
+    await confirm({ what: describeConsequence(plan), yes });
     if (action !== 'undo' && hasOldData(plan)) {
       const text = {
         en: 'after an interruption, the same command with --resume continues; this one puts the old data back',

@@ -16,7 +16,7 @@ import { emitFacts, emitJson } from '../output/emit.ts';
 import { withProgress } from '../output/progress-line.ts';
 import { say } from '../output/say.ts';
 import { emitFinished, emitPlan, emitReport } from '../restore/report.ts';
-import { startsOf, writeFiles } from '../restore/start-files.ts';
+import { planMemberStarts, writeFiles } from '../restore/start-files.ts';
 import { runRecovery, type RecoverOptions } from './run-recover.ts';
 
 /**
@@ -67,7 +67,7 @@ async function confirmAndApply(plan: QuorumPlan, context: QuorumContext, options
   // The options have the certificates of this client, not those of the nodes.
   const { cacert: _, cert: __, key: ___, clientUrls = plan.newMembers?.clientUrls, output, ...others } = options;
   const files = { startDataDir: '/var/lib/etcd', ...others, ...(clientUrls && { clientUrls: clientUrls.join(',') }) };
-  const starts = plan.kind === 'here' ? await startsOf(plan.directories, plan.restore, files, plan) : [];
+  const starts = plan.kind === 'here' ? await planMemberStarts(plan.directories, plan.restore, files, plan) : [];
   if ('members' in plan) {
     const names = plan.members.map(({ name }) => name);
     const what = {

@@ -42,7 +42,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
     );
     return emitFile(written, { ...source, staleWatches }, output);
   }
-  const plan = withWordForOthers(source, members, options);
+  const plan = withSameRevisionHint(source, members, options);
   const others = otherMembersWarnings(source, members, options, asFlags);
   // Programs that restore into a scratch member may take any warning for a failure, so they get this in `origin`.
   const restoring =
@@ -56,7 +56,7 @@ export async function runRestore(options: RestoreOptions): Promise<void> {
   // Start files need the YAML library, which takes longer to load than a small restore takes.
   const files =
     (options.startFiles ?? options.memberConfig) === undefined ? undefined : await import('./start-files.ts');
-  const starts = (await files?.startsOf(members, restoring, options)) ?? [];
+  const starts = (await files?.planMemberStarts(members, restoring, options)) ?? [];
   if (options.plan === true) {
     const checked = await withRefusal(restoring, members);
     const forecast = await forecastRestore(checked, {
@@ -94,7 +94,7 @@ async function lastKeysFor(
   return (restored) => keysForMirror({ name, cluster, plan }, restored);
 }
 
-function withWordForOthers(planned: PlannedRestore, directories: MemberPlan, options: RestoreOptions): RestorePlan {
+function withSameRevisionHint(planned: PlannedRestore, directories: MemberPlan, options: RestoreOptions): RestorePlan {
   const { plan } = planned;
   const { members, initialCluster } = directories;
   const { revision, warnings } = plan;

@@ -25,7 +25,7 @@ type StartFileOptions = Pick<
 >;
 
 /** Plans the files that start etcd on each restored member. It runs before the restore, so that a wrong flag leaves no files behind. */
-export async function startsOf(
+export async function planMemberStarts(
   members: MemberPlan,
   planned: PlannedRestore,
   options: StartFileOptions,

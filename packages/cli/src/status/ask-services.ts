@@ -49,7 +49,7 @@ export async function askServices(place: ServicesPlace): Promise<ServicesAnswer 
       : callApi(bus, 'status', { cluster }, { answer: statusAnswerSchema }));
     // The clusters of a fleet may be unreachable from here, and there may be a thousand of them.
     const specs = nats === undefined ? await readSpecs(bus, status) : [];
-    return { status, specs, lines: await readLines(bus, place, status).catch(() => undefined) };
+    return { status, specs, lines: await fetchReports(bus, place, status).catch(() => undefined) };
   } catch (error) {
     if (error instanceof EtcdOpsError) return error;
     throw error;
@@ -67,9 +67,9 @@ export function reportOf(
   pins: readonly string[] | undefined,
 ): ClusterReport {
   const { deletions, ...report } = reportFromStatus(cluster, { pins, nowMs: Date.now() });
-  const line = lines?.get(cluster.cluster);
-  const { repository, store, storeOutage, destinations, mistakenFolders, undelivered } = line ?? {};
-  const open = pins === undefined && line !== undefined ? line.deletions : deletions;
+  const restorerReport = lines?.get(cluster.cluster);
+  const { repository, store, storeOutage, destinations, mistakenFolders, undelivered } = restorerReport ?? {};
+  const open = pins === undefined && restorerReport !== undefined ? restorerReport.deletions : deletions;
   const proven = repository && newestProof({ ...report, repository });
   return {
     ...report,
@@ -92,7 +92,7 @@ async function readSpecs(bus: Bus, { clusters }: StatusAnswer): Promise<ClusterS
   return found.flatMap((entry) => entry?.value ?? []);
 }
 
-async function readLines(
+async function fetchReports(
   bus: Bus,
   { cluster, named = cluster }: ServicesPlace,
   { clusters }: StatusAnswer,
@@ -102,7 +102,7 @@ async function readLines(
   const confirm = clusters.find((one) => one.cluster === named)?.cluster ?? true;
   do {
     page = await askFleetPage(bus, { after: page?.next, confirm });
-    for (const line of page.clusters) lines.set(line.cluster, line);
+    for (const restorerReport of page.clusters) lines.set(restorerReport.cluster, restorerReport);
     if (cluster !== undefined && lines.has(cluster)) break;
   } while (page.next !== undefined);
   return lines;

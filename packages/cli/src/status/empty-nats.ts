@@ -5,7 +5,7 @@ import { connectFleet, type NatsOptions } from '@etcd-ops/daemon';
 import { flagWords } from '../options/flag-words.ts';
 import { repositoryFlags } from '../options/repository-options.ts';
 import { optionsOfStore } from '../store/options-of-store.ts';
-import { withStoreOfHere } from '../store/daemon-specs.ts';
+import { withoutMissingCredentials } from '../store/daemon-specs.ts';
 
 type Remembered = Pick<ClusterSpec, 'name' | 'store'>;
 
@@ -30,7 +30,7 @@ export async function isNatsEmpty(options: NatsOptions): Promise<boolean> {
 export function rememberedClusters(status: StatusAnswer | undefined): Remembered[] {
   return (status?.clusters ?? []).flatMap(({ cluster: name, store }) => {
     const parsed = storeSpecSchema().safeParse(store);
-    return parsed.success ? [{ name, store: withStoreOfHere(parsed.data) }] : [];
+    return parsed.success ? [{ name, store: withoutMissingCredentials(parsed.data) }] : [];
   });
 }
 

@@ -38,7 +38,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
   });
   try {
     const stored = await readStoredSpec(store, cluster).catch((error: unknown) => {
-      throw withWayRound(error, name);
+      throw withDestinationRemedy(error, name);
     });
     if (stored?.spec === undefined) {
       const { problem = `it holds no repository of ${cluster}` } = stored ?? {};
@@ -61,7 +61,7 @@ export async function chosenStoreSpec(options: ChosenStoreOptions): Promise<Stor
 }
 
 /** Replaces the remedy: a destination is used when the main store is unavailable, so advice to repair that store would not help. */
-function withWayRound(error: unknown, name: string): unknown {
+function withDestinationRemedy(error: unknown, name: string): unknown {
   if (!isEtcdOpsError(error) || error.code === 'CANCELLED') return error;
   const { code, message, facts } = error;
   const why = `${message}; the first store records where the destination ${name} is`;

@@ -17,8 +17,8 @@ export function specsOfStateDir(stateDir: string): ClusterSpec[] {
 
 /** Drops the paths of a spec that do not exist on this host, so that the user's environment variables apply instead. */
 export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec {
-  const store = withStoreOfHere(spec.store);
-  if (tls === undefined || areHere(tls.caFile, tls.certFile, tls.keyFile)) {
+  const store = withoutMissingCredentials(spec.store);
+  if (tls === undefined || allExist(tls.caFile, tls.certFile, tls.keyFile)) {
     return { ...spec, store, ...(tls && { tls }) };
   }
   // Certificates made an endpoint without a scheme a secure one, which it must stay.
@@ -26,12 +26,12 @@ export function withoutMissingFiles({ tls, ...spec }: ClusterSpec): ClusterSpec 
 }
 
 /** Drops the credentials of a store if their files do not exist on this host. */
-export function withStoreOfHere(store: ClusterSpec['store']): ClusterSpec['store'] {
-  if (store.provider === 'Local' || areHere(store.credentials?.directory, store.credentials?.file)) return store;
+export function withoutMissingCredentials(store: ClusterSpec['store']): ClusterSpec['store'] {
+  if (store.provider === 'Local' || allExist(store.credentials?.directory, store.credentials?.file)) return store;
   const { credentials: _, ...place } = store;
   return place;
 }
 
-function areHere(...paths: (string | undefined)[]): boolean {
+function allExist(...paths: (string | undefined)[]): boolean {
   return paths.every((path) => path === undefined || existsSync(path));
 }

@@ -93,8 +93,8 @@ export async function resolveTarget(command: Command, given: GivenCall, host: Ta
   // The commands that judge members ask all of them by themselves.
   const isPlainClient = uses.fleet === undefined && (uses.etcd === 'alone' || uses.writesAsUser === true);
   if (isPlainClient && found.cluster !== undefined && options['endpoints'] === found.cluster.etcd['endpoints']) {
-    const { endpointsThatLead } = await import('./same-etcd.ts');
-    options = { ...options, endpoints: await endpointsThatLead(found.cluster, options, host) };
+    const { findWorkingEndpoints } = await import('./same-etcd.ts');
+    options = { ...options, endpoints: await findWorkingEndpoints(found.cluster, options, host) };
   }
   const isOnlyEtcd =
     options['endpoints'] !== undefined && (found.cluster ?? found.name ?? options['nats']) === undefined;

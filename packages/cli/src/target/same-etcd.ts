@@ -71,7 +71,7 @@ async function loadRecordedEtcd(
 }
 
 /** Returns the endpoints of a known cluster, or those of its other members where the daemon's own member no longer leads to it. */
-export async function endpointsThatLead(
+export async function findWorkingEndpoints(
   { name, store }: KnownCluster,
   options: Options,
   host: StoreHost,

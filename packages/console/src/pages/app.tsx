@@ -16,7 +16,7 @@ import { Failure, PendingPage } from './parts/failure.tsx';
 import { lazily } from './parts/lazily.tsx';
 import { ShortcutList, useShortcuts } from './parts/shortcuts.tsx';
 import { TopBar } from './parts/top-bar.tsx';
-import { nowOf, StoredNowStrip, WhenStrip } from './parts/when-strip.tsx';
+import { placeAtPresent, StoredNowStrip, WhenStrip } from './parts/when-strip.tsx';
 import { OutagePage } from './problems/outage-page.tsx';
 import { usePresentMembers } from './problems/use-present-members.ts';
 import { RestorePage } from './restore/restore-page.tsx';
@@ -145,7 +145,8 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
     ',': () => focusDifference(-1),
     '.': () => focusDifference(1),
     'g k': () => go({ page: 'keys', cluster, at }),
-    n: () => go(at === undefined || LIVE_PAGES.has(page) ? thenOf(place, lastAt.current) : nowOf(place)),
+    n: () =>
+      go(at === undefined || LIVE_PAGES.has(page) ? placeAtMoment(place, lastAt.current) : placeAtPresent(place)),
   });
   // Without a quorum, etcd lets these pages wait and then time out, which hides the cause.
   const needsQuorum = isPresent && page !== 'members';
@@ -191,7 +192,7 @@ function ClusterPages(props: { place: ClusterPlace; isFleet: boolean; canRestore
 }
 
 /** The same page at a moment; the keys instead of a page that shows only the running cluster. */
-function thenOf(place: ClusterPlace, at: string | undefined): ClusterPlace {
+function placeAtMoment(place: ClusterPlace, at: string | undefined): ClusterPlace {
   return at === undefined ? place : { ...place, page: LIVE_PAGES.has(place.page) ? 'keys' : place.page, at };
 }
 

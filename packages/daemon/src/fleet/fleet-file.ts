@@ -147,7 +147,7 @@ class FleetReader {
     const clusters = written.flatMap((cluster, index) =>
       this.#cluster(cluster, { defaults, preset }, ['clusters', index]),
     );
-    this.#addTwins(written);
+    this.#addDuplicateNames(written);
     if (this.#problems.length > 0) throw wrongFile(this.#place.name, this.#problems);
     const unsized = clusters
       .filter((_, index) => (written[index]!['eventBytesMax'] ?? defaults['eventBytesMax']) === undefined)
@@ -200,7 +200,7 @@ class FleetReader {
   }
 
   /** Reports duplicate names: the name selects the repository, and two clusters in one would destroy each other's history. */
-  #addTwins(written: readonly Record<string, unknown>[]): void {
+  #addDuplicateNames(written: readonly Record<string, unknown>[]): void {
     const names = written.map(({ name }) => name);
     for (const [index, name] of names.entries()) {
       const first = names.indexOf(name);

@@ -42,8 +42,8 @@ export async function backupFirst(
   try {
     // Services take no full from a cluster without a quorum.
     const { stateDir } = options;
-    const soundEndpoints = isStale ? undefined : endpoints;
-    if (options.nats !== undefined && !isStale && soundEndpoints === undefined) {
+    const healthyEndpoints = isStale ? undefined : endpoints;
+    if (options.nats !== undefined && !isStale && healthyEndpoints === undefined) {
       await using bus = await connectRequests(options);
       const full = await takeFull(bus, cluster, { progress, signal });
       const captured = await storedByServices(bus, cluster, full.revision, signal);
@@ -53,12 +53,12 @@ export async function backupFirst(
     const logger = createLogger({ level: 'silent', name: 'etcd-ops' });
     const once: OnceOptions = { stateDir, progress, signal, cluster, nats: undefined, logger };
     try {
-      const full = fullOf(await takeFullHere(once, soundEndpoints), cluster);
+      const full = fullOf(await takeFullHere(once, healthyEndpoints), cluster);
       return { ...full, captured: await capturedHere(cluster, full.revision, once) };
     } catch (error) {
       // The last state of a cluster without a quorum is restored from the repository, so it must be there.
       if (isStale || !isEtcdOpsError(error, 'REPOSITORY_IN_USE')) throw error;
-      return await keepLocally(withEndpoints(once, soundEndpoints), options);
+      return await keepLocally(withEndpoints(once, healthyEndpoints), options);
     }
   } finally {
     progress.clear();
@@ -66,12 +66,12 @@ export async function backupFirst(
 }
 
 /** Takes a full through this host's daemon, beside the daemon of another host (`runAsGuest`), or without any daemon. */
-export async function takeFullHere(once: OnceOptions, soundEndpoints?: readonly string[]): Promise<LastDone> {
+export async function takeFullHere(once: OnceOptions, healthyEndpoints?: readonly string[]): Promise<LastDone> {
   const { cluster, stateDir } = once;
-  const isLeftToDaemon = soundEndpoints === undefined && (await readConnectionFile(stateDir)) !== undefined;
+  const isLeftToDaemon = healthyEndpoints === undefined && (await readConnectionFile(stateDir)) !== undefined;
   if (isLeftToDaemon || cluster.snapshots.allowStale === true) return await runOnce(once);
-  if (await isWrittenByOther(once)) return await runAsGuest(withEndpoints(once, soundEndpoints));
-  return await (soundEndpoints === undefined ? runOnce(once) : runOnceFrom(soundEndpoints, once));
+  if (await isWrittenByOther(once)) return await runAsGuest(withEndpoints(once, healthyEndpoints));
+  return await (healthyEndpoints === undefined ? runOnce(once) : runOnceFrom(healthyEndpoints, once));
 }
 
 async function isWrittenByOther({ cluster: { name: cluster, store: place }, signal }: OnceOptions): Promise<boolean> {

@@ -13,13 +13,13 @@ import { runOnce, type OnceOptions } from './run-once.ts';
 export async function runOnceFromMajority(options: OnceOptions): Promise<LastDone> {
   const { cluster, logger, signal } = options;
   // The uploader compares, too, but hashes only small databases, and cannot choose other endpoints than the given ones.
-  const sound = await chooseBackupMembers(etcdAccess(cluster), { hash: 'always', signal });
-  if (sound === undefined) return await runOnce(options);
+  const majority = await chooseBackupMembers(etcdAccess(cluster), { hash: 'always', signal });
+  if (majority === undefined) return await runOnce(options);
   logger.warn(
-    { cluster: cluster.name, ...sound },
+    { cluster: cluster.name, ...majority },
     'The members hold different data; the backup is taken from the majority',
   );
-  return await runOnceFrom(sound.endpoints, options);
+  return await runOnceFrom(majority.endpoints, options);
 }
 
 /** Takes one full snapshot from these endpoints. It runs with its own state directory, because a fleet or daemon would choose any member. */

@@ -4,7 +4,7 @@ import { Narrator } from '../narrator.ts';
 import { Operator } from '../operator.ts';
 import { Stage, DEMO_CLUSTER } from '../stage.ts';
 import { BackdatedBackups, TIMELINE } from './backdated-backups.ts';
-import { deleteShop, liveThroughDay } from './shop-day.ts';
+import { deleteShop, simulateDay } from './shop-day.ts';
 
 export interface DayDemoOptions {
   etcdVersion?: string;
@@ -28,7 +28,7 @@ export async function runDayDemo({ etcdVersion, seed, signal, serve }: DayDemoOp
       en: 'The changes of a day are written, and backed up with the times of that day',
       zh: '写入一天的变更，并按那一天的时间备份',
     },
-    () => liveThroughDay(live.client, new BackdatedBackups(stage, live), { seed, signal }),
+    () => simulateDay(live.client, new BackdatedBackups(stage, live), { seed, signal }),
     (revision) => ({ en: `${formatCount(revision)} revisions`, zh: `${formatCount(revision)} 个 revision` }),
   );
   const daemon = await narrator.step({ en: 'A daemon continues these backups', zh: '守护进程接续这些备份' }, () =>

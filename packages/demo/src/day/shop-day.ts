@@ -22,7 +22,7 @@ function remove(prefix: string): IRequestOp {
  * Writes a day of a small shop into an etcd, within seconds: counters and releases.
  * @returns the last revision.
  */
-export async function liveThroughDay(
+export async function simulateDay(
   client: Etcd3,
   backups: BackdatedBackups,
   { seed, signal }: { seed: number; signal: AbortSignal },

@@ -9,7 +9,7 @@ import { useClock } from '../base/use-clock.ts';
 import { useLive } from '../live/use-live.ts';
 import { namesOfVolumes, useVolumeTexts } from '../undelete/volume-texts.ts';
 import { useDeletedTexts } from './deleted-texts.ts';
-import { undoHref, useDeleted, wholeOf, wordsOf, type Deletion } from './use-deleted.ts';
+import { undoHref, useDeleted, accidentOrDeletion, wordsOf, type Deletion } from './use-deleted.ts';
 
 const SHOWN_MAX = 3;
 const MINUTE_MS = 60_000;
@@ -28,7 +28,9 @@ export function AlarmStrip({ cluster, timeline }: { cluster: string; timeline: T
   const { data, error } = useDeleted(cluster, timeline, query);
   if (alarms.length === 0 || (data === undefined && error === null)) return null;
   const found = alarms.map(({ deletion }) => data?.deletions.find(({ id }) => id === deletion));
-  const wholes = new Map(found.filter((one) => one !== undefined).map((one) => [wholeOf(one).id, wholeOf(one)]));
+  const wholes = new Map(
+    found.filter((one) => one !== undefined).map((one) => [accidentOrDeletion(one).id, accidentOrDeletion(one)]),
+  );
   const open = [...wholes.values()].filter(({ state }) => state !== 'back');
   // A restore to the time before a deletion takes it out of the list.
   const isUnread = alarms.some(({ isEarlier }, index) => !isEarlier && found[index] === undefined);

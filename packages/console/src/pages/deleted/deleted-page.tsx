@@ -9,7 +9,7 @@ import { Prose } from '../parts/prose.tsx';
 import { Segments } from '../parts/segments.tsx';
 import { TimeText } from '../parts/time-text.tsx';
 import { useDeletedTexts } from './deleted-texts.ts';
-import { undoHref, useDeleted, wholeOf, wordsOf, type Deletion } from './use-deleted.ts';
+import { undoHref, useDeleted, accidentOrDeletion, wordsOf, type Deletion } from './use-deleted.ts';
 
 const WEEK_MS = 7 * 86_400_000;
 const LIMIT_FIRST = 50;
@@ -96,11 +96,11 @@ export function DeletedPage({ place: { cluster }, timeline }: { place: ClusterPl
 
 /** Puts a row for each accident above its parts. */
 function withAccidents(deletions: readonly Deletion[]): Deletion[] {
-  return [...Map.groupBy(deletions, (one) => wholeOf(one).id).values()].flatMap((parts) => {
+  return [...Map.groupBy(deletions, (one) => accidentOrDeletion(one).id).values()].flatMap((parts) => {
     const first = parts.at(-1)!;
     if (first.accident === undefined) return parts;
     const examples = parts.flatMap((part) => part.examples.slice(0, 1));
-    const { part: _, ...whole } = wholeOf(first);
+    const { part: _, ...whole } = accidentOrDeletion(first);
     return [{ ...whole, examples }, ...parts.toReversed()];
   });
 }

@@ -37,7 +37,7 @@ export function wordsOf(deletion: Deletion, language: Language): string {
 }
 
 /** Returns the accident of a deletion in the form of a deletion, or the deletion itself if it stands alone. */
-export function wholeOf(deletion: Deletion): Deletion {
+export function accidentOrDeletion(deletion: Deletion): Deletion {
   const { before: _, accident, ...rest } = deletion;
   return accident === undefined
     ? deletion

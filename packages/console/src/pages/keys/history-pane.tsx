@@ -87,7 +87,7 @@ export function VersionRow(props: {
         <strong>{version.isTimeClose || version.time === undefined ? shown : texts.before(shown)}</strong>
         {version.time !== undefined && <code>{version.revision.toLocaleString(language)}</code>}
         <span>
-          {[saidOf(version, texts), changeLine({ managers: version.managers }, language)]
+          {[describeVersion(version, texts), changeLine({ managers: version.managers }, language)]
             .filter(Boolean)
             .join(COMMA[language])}
         </span>
@@ -97,7 +97,7 @@ export function VersionRow(props: {
   );
 }
 
-function saidOf({ action, changes, bytes }: Version, texts: Texts): string {
+function describeVersion({ action, changes, bytes }: Version, texts: Texts): string {
   if (action === 'created') return texts.created;
   if (action === 'deleted') return texts.deleted;
   const [first, ...others] = changes;

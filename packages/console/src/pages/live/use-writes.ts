@@ -34,18 +34,18 @@ export function useWrites(cluster: string): Writes {
   const queries = useQueryClient();
   const [kept, setKept] = useKept<Notice | null>('notice', null, undefined, cluster);
   const [notice, setShown] = useState(kept ?? undefined);
-  const setNotice = (told: Notice | undefined, undo: Notice['undo'] = []): void => {
-    setShown(told);
-    setKept(told === undefined ? null : { text: told.text, undo });
+  const setNotice = (newNotice: Notice | undefined, undo: Notice['undo'] = []): void => {
+    setShown(newNotice);
+    setKept(newNotice === undefined ? null : { text: newNotice.text, undo });
   };
   const { error, isBusy, run } = useActing();
   const [revision, setRevision] = useState(0);
 
   const send = async (changes: readonly LiveChange[]): Promise<LiveWriteAnswer> =>
     await ask<LiveWriteAnswer>(livePath(cluster, '/writes'), {}, { changes });
-  const wrote = (at: number, told: Notice, keptUndo = withoutValues(told.undo, at)): void => {
+  const wrote = (at: number, newNotice: Notice, keptUndo = withoutValues(newNotice.undo, at)): void => {
     setRevision(at);
-    setNotice(told, keptUndo);
+    setNotice(newNotice, keptUndo);
     refreshLive(queries);
   };
   const write: Writes['write'] = async (changes, text) =>

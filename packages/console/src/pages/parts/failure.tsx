@@ -22,12 +22,12 @@ export function lacksKey(error: Error | null): boolean {
 export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void }): ReactNode {
   const texts = useTexts();
   const remedy = useNoAnswerRemedy();
-  const told =
+  const described =
     error instanceof ApiProblem
       ? error.problem
       : { title: texts.noAnswer, detail: texts.noAnswerWhy, remedy, code: '' };
   const { notInRole } = useAccessTexts();
-  const needs = error instanceof ApiProblem && told.code === 'NOT_ALLOWED' ? error.problem.needs : undefined;
+  const needs = error instanceof ApiProblem && described.code === 'NOT_ALLOWED' ? error.problem.needs : undefined;
   if (lacksKey(error)) {
     return (
       <p className="no-key">
@@ -40,17 +40,17 @@ export function Failure({ error, onRetry }: { error: Error; onRetry?: () => void
       <Icon sign="bad" />
       <div>
         <strong>
-          <Prose text={told.title} />
+          <Prose text={described.title} />
         </strong>
-        {told.detail !== told.title && (
+        {described.detail !== described.title && (
           <p>
-            <Prose text={told.detail} />
+            <Prose text={described.detail} />
           </p>
         )}
         <p>
-          <Prose text={needs === undefined ? told.remedy : notInRole(needs as Right)} />
+          <Prose text={needs === undefined ? described.remedy : notInRole(needs as Right)} />
         </p>
-        {told.code !== '' && <p className="quiet small">{told.code}</p>}
+        {described.code !== '' && <p className="quiet small">{described.code}</p>}
         {onRetry !== undefined && (
           <button type="button" className="button" onClick={onRetry}>
             {texts.tryAgain}

@@ -21,7 +21,7 @@ export function useMomentName(): (moment: { revision: number; time?: string | un
 }
 
 /** Returns the route of the same page for the current state. The keys page then shows the running cluster, without a comparison. */
-export function nowOf(place: Place): Place {
+export function placeAtPresent(place: Place): Place {
   const page = isPlanPage(place.page) ? 'keys' : place.page;
   return { ...place, page, at: undefined, since: page === 'usage' ? place.since : undefined };
 }
@@ -34,7 +34,7 @@ export function WhenStrip(props: { place: Place; moment: Moment; timeline: Timel
   const nowMs = useClock();
   const nameOf = useMomentName();
   const shown = nameOf(moment);
-  const toNow = (): void => go(nowOf(place));
+  const toNow = (): void => go(placeAtPresent(place));
   return (
     <section className="when" aria-label={texts.chosenMoment}>
       {isPlanPage(place.page) ? (

@@ -67,7 +67,7 @@ export function WhichMoment(props: {
 }
 
 /** Asks whether clients watch the cluster, which decides whether the restore bumps the revision. */
-export function WhoWatches(props: { safeBump: boolean; setSafeBump: (safeBump: boolean) => void }): ReactNode {
+export function SafeBumpQuestion(props: { safeBump: boolean; setSafeBump: (safeBump: boolean) => void }): ReactNode {
   const { safeBump, setSafeBump } = props;
   const texts = useRestoreTexts();
   return (

@@ -13,14 +13,14 @@ import { RepairFirst } from './after-restore.tsx';
 import { Directories } from './directories.tsx';
 import { useHostRestores } from './host-restores.ts';
 import { HostSummary } from './host-summary.tsx';
-import { Choice, Question, WhichMoment, WhoWatches } from './question.tsx';
+import { Choice, Question, WhichMoment, SafeBumpQuestion } from './question.tsx';
 import { choicesOf, isWholeCluster, orderOf, readPeers, votersOf, writePeers, type Wanted } from './restore-order.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { Summary } from './summary.tsx';
 import { useRestore } from './use-restore.ts';
 
 const StoredRestorePage = lazily(async () => (await import('./stored-restore-page.tsx')).StoredRestorePage);
-const Happens = lazily(async () => (await import('./stored-restore-page.tsx')).Happens);
+const RestoreSummary = lazily(async () => (await import('./stored-restore-page.tsx')).RestoreSummary);
 
 interface RestoreProps {
   place: ClusterPlace;
@@ -140,11 +140,11 @@ function Wizard({
             <Directories order={order} root={root} onRoot={setRoot} hosts={wanted === 'hosts' ? hosts : undefined} />
           )}
         </Question>
-        <WhoWatches safeBump={safeBump} setSafeBump={setSafeBump} />
+        <SafeBumpQuestion safeBump={safeBump} setSafeBump={setSafeBump} />
       </div>
       {downloaded !== undefined ? (
         <Suspense fallback={<Waiting>{texts.planning}</Waiting>}>
-          <Happens
+          <RestoreSummary
             cluster={cluster}
             shown={downloaded}
             safeBump={safeBump}

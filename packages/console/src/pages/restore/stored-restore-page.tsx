@@ -10,7 +10,7 @@ import { useMomentName } from '../parts/when-strip.tsx';
 import { shellCommand } from '@etcd-ops/texts';
 import { RepairFirst, StillRuns } from './after-restore.tsx';
 import { PlanFacts } from './plan-facts.tsx';
-import { Choice, Question, WhichMoment, WhoWatches } from './question.tsx';
+import { Choice, Question, WhichMoment, SafeBumpQuestion } from './question.tsx';
 import { directoriesCommand } from './restore-order.ts';
 import { useRestoreTexts } from './restore-texts.ts';
 import { SameCommand } from './same-command.tsx';
@@ -71,9 +71,9 @@ export function StoredRestorePage({ place, timeline, moment, peers }: StoredRest
           )}
         </Question>
         {!isFile && <StillRuns cluster={cluster} />}
-        <WhoWatches safeBump={safeBump} setSafeBump={setSafeBump} />
+        <SafeBumpQuestion safeBump={safeBump} setSafeBump={setSafeBump} />
       </div>
-      <Happens
+      <RestoreSummary
         cluster={cluster}
         safeBump={safeBump}
         shown={shown}
@@ -89,7 +89,7 @@ function newClusterToken(): string {
 }
 
 /** The plan of a snapshot file or of directories, and the download or the command. */
-export function Happens(props: {
+export function RestoreSummary(props: {
   cluster: string;
   shown: { revision: number; timeline: number; time?: string | undefined };
   safeBump: boolean;

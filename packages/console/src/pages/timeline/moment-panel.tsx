@@ -178,14 +178,14 @@ function MomentField(props: { moment: Moment | undefined; choice: Choice; hasTim
       <p id="moment-hint" aria-live="polite" className={isWrong || isRefused ? 'wrong' : 'quiet'}>
         {isRefused && <Prose text={refusalOf(error, texts)} />}
         {isWrong && (cause ?? texts.notUnderstood)}
-        {isEdited && words !== undefined && `${saidOf(words, texts, language)} ↵`}
+        {isEdited && words !== undefined && `${describeTypedMoment(words, texts, language)} ↵`}
         {!isEdited && error === null && (hasTimes ? texts.momentHint : texts.revisionHint)}
       </p>
     </form>
   );
 }
 
-function saidOf(words: MomentWords, { understood }: Texts, language: 'en' | 'zh'): string {
+function describeTypedMoment(words: MomentWords, { understood }: Texts, language: 'en' | 'zh'): string {
   if (words.kind === 'time') return `${understood.time} ${zonedTime(words.timeMs, language)}`;
   if (words.kind === 'revision') return `${understood.revision} ${words.revision.toLocaleString(language)}`;
   return `${understood.beforeDelete} ${words.prefix}`;

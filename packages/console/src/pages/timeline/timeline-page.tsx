@@ -41,7 +41,7 @@ export function TimelinePage(props: TimelineProps): ReactNode {
       {lead ?? (timeline === undefined && <h1>{texts.timeline}</h1>)}
       {notice}
       {timeline === undefined ? <Waiting>{texts.loading}</Waiting> : <Headline {...props} timeline={timeline} />}
-      {timeline?.newest !== undefined && <Travel {...props} timeline={timeline} />}
+      {timeline?.newest !== undefined && <TimelineBrowser {...props} timeline={timeline} />}
       {timeline !== undefined && children}
     </main>
   );
@@ -90,7 +90,7 @@ function Lead({ tag: Tag, title, children }: { tag: 'h1' | 'h2'; title: string; 
   );
 }
 
-function Travel(props: TimelineProps & { timeline: Timeline }): ReactNode {
+function TimelineBrowser(props: TimelineProps & { timeline: Timeline }): ReactNode {
   const { place, timeline, moment, restorableTo, isDown, alarms, lead } = props;
   const texts = useTexts();
   const { language } = usePreferences();

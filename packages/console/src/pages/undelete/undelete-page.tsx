@@ -7,7 +7,7 @@ import { hrefOf, type ClusterPlace } from '../base/place.ts';
 import { usePreferences, useTexts } from '../base/preferences.ts';
 import { useNow } from '../base/queries.ts';
 import { useDeletedTexts } from '../deleted/deleted-texts.ts';
-import { useDeleted, wholeOf, wordsOf } from '../deleted/use-deleted.ts';
+import { useDeleted, accidentOrDeletion, wordsOf } from '../deleted/use-deleted.ts';
 import { useLive } from '../live/use-live.ts';
 import type { Texts } from '../base/texts-en.ts';
 import { readableKey } from '../keys/readable.ts';
@@ -138,7 +138,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
         />
       </section>
       {plan !== undefined && (hasWork(plan) || isHere) && (
-        <Deed
+        <ApplySection
           plan={plan}
           overwrite={overwrite}
           setOverwrite={setOverwrite}
@@ -156,7 +156,7 @@ function UndeletePlan({ place, timeline, moment, whole }: UndeleteProps & { whol
           ) : (
             note
           )}
-        </Deed>
+        </ApplySection>
       )}
     </main>
   );
@@ -175,7 +175,7 @@ function useWhat(select: Selection, { place, timeline, moment }: UndeleteProps):
   if (!('deletion' in select)) return readableKey(nameOfSelection(select, texts));
   const listed = data?.deletions ?? [];
   const part = listed.find(({ id }) => select.deletion === `${id}-all`);
-  const found = part === undefined ? listed.find(({ id }) => id === select.deletion) : wholeOf(part);
+  const found = part === undefined ? listed.find(({ id }) => id === select.deletion) : accidentOrDeletion(part);
   return found === undefined ? readableKey(deletedTexts.deletion(select.deletion)) : wordsOf(found, language);
 }
 
@@ -288,7 +288,7 @@ function Examples({ name, examples, count }: { name: string; examples: readonly 
   );
 }
 
-interface DeedProps {
+interface ApplySectionProps {
   plan: UndeleteSummary;
   overwrite: boolean;
   setOverwrite: (is: boolean) => void;
@@ -299,7 +299,7 @@ interface DeedProps {
   children: ReactNode;
 }
 
-function Deed({ plan, overwrite, setOverwrite, isHere, hindrance, children }: DeedProps): ReactNode {
+function ApplySection({ plan, overwrite, setOverwrite, isHere, hindrance, children }: ApplySectionProps): ReactNode {
   const texts = useTexts();
   const undeleteTexts = useUndeleteTexts();
   const command = shellCommand(plan.command);

@@ -17,7 +17,7 @@ import { UsageMap } from './usage-map.tsx';
 import { UsageTable } from './usage-table.tsx';
 import { useUsageTexts } from './usage-texts.ts';
 
-type Way = UsageQuery['by'];
+type Grouping = UsageQuery['by'];
 
 interface UsageProps {
   place: ClusterPlace;
@@ -67,7 +67,7 @@ function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactN
   const texts = useUsageTexts();
   const common = useTexts();
   const { cluster, since: sinceId, node } = place;
-  const by = wayOf(place.by, hasObjects);
+  const by = parseGrouping(place.by, hasObjects);
   const since = useMoment(cluster, sinceId).data;
   const usage = useUsage(path, { by, node, since: sinceId });
   const { data, error, refetch, isPlaceholderData } = usage;
@@ -105,7 +105,7 @@ function Level({ place, timeline, path, hasObjects, shown }: LevelProps): ReactN
 
 function useUsage(
   path: string,
-  query: { by: Way; node: string | undefined; since: string | undefined },
+  query: { by: Grouping; node: string | undefined; since: string | undefined },
 ): UseQueryResult<Usage> {
   const { since } = query;
   // The running cluster is measured again when the page is opened again, not while it is read.
@@ -120,7 +120,7 @@ function useUsage(
   });
 }
 
-function wayOf(word: string | undefined, hasObjects: boolean): Way {
+function parseGrouping(word: string | undefined, hasObjects: boolean): Grouping {
   if (!hasObjects) return 'key';
   return word === 'namespace' || word === 'key' ? word : 'kind';
 }

@@ -32,7 +32,7 @@ export async function explainPlan(plan: FleetPlan, stores: SpecChange['stores'])
     }
     const consequences = [
       ...(await explainCluster(step, stores)),
-      ...(after === undefined ? [] : explainTwins(after, outside)),
+      ...(after === undefined ? [] : explainProbableRename(after, outside)),
     ];
     return [{ kind: 'cluster', names: [name], action, fields, consequences }];
   };
@@ -75,7 +75,7 @@ async function explainCluster(
 }
 
 /** A cluster with the endpoints of one that the file lacks was probably renamed. */
-function explainTwins(spec: ClusterSpec, outside: readonly ClusterStep[]): LocalizedText[] {
+function explainProbableRename(spec: ClusterSpec, outside: readonly ClusterStep[]): LocalizedText[] {
   return outside.flatMap(({ name, action, before }) => {
     if (before?.spec === undefined || sharedEndpoints(spec, [before.spec]).length === 0) return [];
     const twice =

@@ -61,11 +61,11 @@ export async function reserveStreams(
       done.push(step);
     } catch (error) {
       // A request that failed may have had its effect on some nodes.
-      await takeBack(accounts[step.account]!, step).catch(() => undefined);
+      await rollBackStep(accounts[step.account]!, step).catch(() => undefined);
       const isFull = isLackOfRoom(error) && growthOf(step) > 0;
       const left = isFull ? await measureRoom(accounts.core, growthOf(step), replicas).catch(() => 0) : 0;
       try {
-        for (const one of done.toReversed()) await takeBack(accounts[one.account]!, one);
+        for (const one of done.toReversed()) await rollBackStep(accounts[one.account]!, one);
       } catch {
         // NATS is away. The next run finds these streams, and the first failure names the cause.
         throw error;
@@ -88,7 +88,7 @@ function rankOf(step: StreamStep): number {
   return step.after.replicas < (step.before?.replicas ?? 0) ? 2 : 1;
 }
 
-async function takeBack(bus: Bus, { name, before }: StreamStep): Promise<void> {
+async function rollBackStep(bus: Bus, { name, before }: StreamStep): Promise<void> {
   if (before !== undefined) return await ensureStreamSize(bus, name, before);
   const cluster = clusterOfStream(name);
   // Another run may have registered this cluster meanwhile.
