@@ -8,7 +8,7 @@ export const REQUEST_TIMEOUT_DEFAULT_MS = 10_000;
 export interface EtcdAccess {
   /** `host:port`, or with `http://` or `https://`. Without a scheme: https when TLS files are given, else http. */
   endpoints: string[];
-  /** The members that the backups name. A reader of members asks them where the endpoints do not lead to the cluster. */
+  /** The members recorded in the backups. They are the fallback when the endpoints do not lead to the cluster. */
   recorded?: RecordedCluster | undefined;
   tls?: EtcdTlsAccess;
   /** Credential for capture: read access to the whole key space. Also used for maintenance calls when `maintenanceAuth` is not set. */
@@ -49,7 +49,7 @@ export interface EtcdAddress {
   /** `host:port`. */
   target: string;
   secure: boolean;
-  /** Set if the address has a route. */
+  /** The local socket to connect to instead, if the address is reached through a tunnel (see `routes.ts`). */
   socketPath?: string;
 }
 

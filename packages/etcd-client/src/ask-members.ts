@@ -52,6 +52,7 @@ export async function askAll<Member extends { readonly endpoint: string }, Answe
   }
 }
 
+/** Combines the failures of all endpoints into one error, with the most specific of their codes. */
 export function noMember(what: string, failures: readonly unknown[]): EtcdOpsError {
   const known = failures.filter((failure) => isEtcdOpsError(failure));
   const telling = MOST_TELLING.map((code) => known.find((failure) => failure.code === code)).find(

@@ -6,14 +6,14 @@ import { openTls } from './grpc/open-socket.ts';
 import { readTlsFiles, TlsFiles, type TlsMaterial } from './grpc/tls-files.ts';
 
 export interface CertificateEnd {
-  /** `ca`: the first to expire of those that vouch for that of the server or peer. */
+  /** `ca` stands for the issuer that expires first in the chain of a server or peer certificate. */
   certificate: 'client' | 'server' | 'peer' | 'ca';
-  /** Empty for the client's. */
+  /** The endpoint that presented the certificate. It is empty for the client certificate. */
   endpoint: string;
   endMs: number;
 }
 
-/** Returns when the certificates of an access expire, also those that have. Leaves out what cannot be read now. */
+/** Reads the expiry times of a cluster's client, server and CA certificates, including expired ones. Omits those that cannot be read. */
 export async function certificateEnds(access: EtcdAccess, signal: AbortSignal): Promise<CertificateEnd[]> {
   const { endpoints, tls = {}, connectTimeoutMs = CONNECT_TIMEOUT_DEFAULT_MS } = access;
   const secure = endpoints.map((endpoint) => parseEndpoint(endpoint, tls)).filter((address) => address.secure);
@@ -31,7 +31,7 @@ export async function certificateEnds(access: EtcdAccess, signal: AbortSignal): 
   }
 }
 
-/** The same for the certificates that members show at their peer URLs. With TLS 1.3, they do so before they judge ours. */
+/** Reads the expiry times of the certificates at the peer URLs. With TLS 1.3, a member presents its certificate before it verifies ours. */
 export async function peerCertificateEnds(
   peerUrls: readonly string[],
   access: EtcdAccess,

@@ -5,9 +5,10 @@ import { encodeRange, LOWEST_KEY } from './wire/requests.ts';
 import { decodeResponseHeader } from './wire/responses.ts';
 
 /**
- * Finds where a member is compacted, and its revision at that instant. No call of etcd returns this cheaply: HashKV reads all rows, and so
- * does a watch from a revision that is not compacted. But a read below the compact revision fails (`rangeKeys` in mvcc/kvstore_txn.go), so
- * reads of one key find it by bisection. Needs one read when nothing has changed since `known`, and about 20 for a million revisions.
+ * Finds a member's compact revision, and its current revision at that instant. No call of etcd returns this cheaply: HashKV reads all rows,
+ * and so does a watch from a revision that is not compacted. But a read below the compact revision fails (`rangeKeys` in
+ * mvcc/kvstore_txn.go), so reads of one key find it by bisection. Needs one read when nothing has changed since `known`, and about 20 for a
+ * million revisions.
  * @returns -1 for a member that was never compacted, or only at revision 1, which removes nothing.
  */
 export async function findCompactRevision(

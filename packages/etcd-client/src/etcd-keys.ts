@@ -31,7 +31,7 @@ import { decodeAlarms, decodeKeysOfLease, decodeLeaseTimeToLive, type EtcdAlarm 
 
 /** Keys per request, below etcd's default `--max-txn-ops` of 128. Halved while an answer is too large. */
 const KEYS_A_REQUEST = 100;
-/** Approximate size of a page, derived from the one before: values further on can be much larger. The limits of `scan` are: */
+/** Approximate size of a page, derived from the one before: values further on can be much larger. The limits below apply to `scan`. */
 const PAGE_BYTES = 1024 * 1024;
 const PAGE_KEYS_MAX = 1_000;
 const PAGE_NAMES_MAX = 10_000;

@@ -5,7 +5,7 @@ import type { FoundKey } from './wire/key-responses.ts';
 
 type LiveKeys = Awaited<ReturnType<TargetStore['read']>>;
 
-/** As between the transactions of undelete: requests to a distant etcd are far enough apart anyway. */
+/** Maximum pause between two reads, as between the transactions of undelete. Requests to a distant etcd are far enough apart anyway. */
 const REST_MS_MAX = 5;
 /** On two cores, a page of 1,000 values of 1 kB held other writers up for about 10 ms. */
 const PAGE_VALUES_MAX = 250;

@@ -15,7 +15,7 @@ const URLS_MAX = 8;
 
 type ReadSetting = (name: string) => string | undefined;
 
-/** Returns candidates, the likeliest first. The caller must check whose metrics they serve. */
+/** Returns candidate metrics URLs, the likeliest first. The caller must check whose metrics they serve. */
 export async function findLocalMetricsUrls({ target, socketPath }: EtcdAddress, proc = '/proc'): Promise<string[]> {
   const [, host = '', port = ''] = /^\[?(.*?)\]?:(\d+)$/.exec(target) ?? [];
   const loopbacks = socketPath === undefined ? await resolveLoopbacks(host) : [];

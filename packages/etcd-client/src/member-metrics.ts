@@ -18,7 +18,7 @@ export async function readQuotaMetric(
   return Number.isFinite(quota) ? quota : undefined;
 }
 
-/** Reads from the metrics of a member to which others it is connected; undefined when they are not found. */
+/** Reads from a member's metrics which peers it is connected to. Returns undefined if the metrics are not found. */
 export async function readPeerConnections(
   endpoint: string,
   { tls }: { tls?: EtcdTlsAccess | undefined },
@@ -31,7 +31,7 @@ export async function readPeerConnections(
   return { memberId: BigInt(`0x${id}`), connected };
 }
 
-/** Another port of this host counts only if its metrics name that member. */
+/** Fetches a member's metrics from its endpoint, or else from another port of this host whose metrics carry that member's id. */
 async function readMetrics(endpoint: string, tls: EtcdTlsAccess | undefined, memberId?: bigint): Promise<string> {
   const get = (url: string): Promise<string> =>
     getFromEtcd({ endpoint: url, tls, path: '/metrics' }, bodyOf).catch(() => '');

@@ -1,11 +1,11 @@
 import { prefixRange } from '@etcd-ops/core';
 
 /**
- * The part of a range that the next pages ask for. For each page, etcd counts all keys up to the end of the request, so a large range is
- * read in parts: keys that begin like those of the last page come first.
+ * Chooses the range end for the Range requests of a paginated read. For each page, etcd counts all keys up to the range end. A large range
+ * is therefore narrowed to a prefix of the last key read, and widened again when that prefix is exhausted.
  */
 export class PageScope {
-  /** First key after the scope; undefined: no end. */
+  /** The exclusive range end for the next request, or undefined for no end. */
   to: Uint8Array | undefined;
   readonly #whole: Uint8Array | undefined;
   #last: Uint8Array = new Uint8Array(0);

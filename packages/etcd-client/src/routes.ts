@@ -1,4 +1,4 @@
-/** Another way to an address, such as through ssh. Clients speak plain text to its socket, and the route adds TLS. */
+/** A tunnel to an etcd address, such as through ssh. Clients connect to its local socket without TLS, and the tunnel adds TLS. */
 export interface Route {
   socketPath: string;
   /** The socket accepts every connection, so only the route can tell how the address answers. */

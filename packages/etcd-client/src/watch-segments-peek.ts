@@ -8,7 +8,8 @@ export interface WatchPeek extends WatchResponseFacts {
 }
 
 /**
- * Skips the events of a WatchResponse by their lengths; only the last one is decoded.
+ * Reads the metadata and the last revision of a WatchResponse, so that `SegmentedWatch` can order responses. It skips the events by their
+ * lengths, and decodes only the last one.
  * @param begun The facts of the earlier parts of the same response.
  * @throws EtcdOpsError ETCD_FAILED when the bytes are malformed.
  */

@@ -34,7 +34,7 @@ export class SegmentedWatch {
   readonly #queue: SegmentQueue;
   readonly #scanner: WatchScanner;
   readonly #clip = { first: 0, last: 0, rows: 0 };
-  /** Of a response whose last part is still to come. */
+  /** The metadata of a partly received response. */
   #begun: WatchPeek | undefined;
   #resolve!: (end: WatchEnd) => void;
   #call: MessageCall | undefined;

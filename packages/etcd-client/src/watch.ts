@@ -57,7 +57,7 @@ export class Watch {
   #call: MessageCall | undefined;
   #token: CallToken | undefined;
   #createTimer: ResponseTimer | undefined;
-  /** Of a response whose last part is still to come. */
+  /** The metadata of a partly received response. */
   #begun: WatchResponseFacts | undefined;
   #created = false;
   #loggedInAgain = false;

@@ -32,7 +32,7 @@ export interface NotedChange {
   moreFields?: number | undefined;
 }
 
-/** Returns a line such as `spec.replicas 3 -> 0, by kubectl-edit`, or an empty one if nothing is known. */
+/** Summarises a change of a Kubernetes object as `spec.replicas 3 -> 0, by kubectl-edit`. The text is empty if nothing is known. */
 export function changeLine({ managers = [], fields = [], moreFields = 0 }: NotedChange, language: Language): string {
   const texts = TEXTS[language];
   const valueOf = (text: string | undefined): string => {

@@ -9,14 +9,15 @@ export interface NamedDeletion {
   keys: number;
   /** Number of keys below the prefix before the deletion. */
   keysBefore?: number | undefined;
-  /** An alarm names the Helm release that was uninstalled. */
+  /** In an alarm, the Helm release that was uninstalled. */
   release?: { name: string; namespace: string } | undefined;
-  /** An alarm names the objects that are worth it by themselves. */
+  /** In an alarm, the deleted objects that are important enough to raise it on their own. */
   objects?: readonly string[] | undefined;
-  /** An alarm stands for this many further deletions. */
+  /** In an alarm, the number of further deletions that it covers. */
   moreDeletions?: number | undefined;
 }
 
+/** Names a series of deletions that count as one accident, such as `3 deletions in a row`. */
 export function accidentInWords(parts: number): LocalizedText {
   return { en: `${formatCount(parts)} deletions in a row`, zh: `接连发生的 ${formatCount(parts)} 次删除` };
 }

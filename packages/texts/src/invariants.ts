@@ -1,4 +1,4 @@
-/** What holds for a cluster that is well. Programs depend on these names. */
+/** The conditions that hold for a healthy, backed-up cluster. Programs depend on these ids. */
 export const INVARIANT_IDS = ['chain', 'history', 'keys', 'records', 'etcd', 'alerts'] as const;
 export type InvariantId = (typeof INVARIANT_IDS)[number];
 
@@ -6,7 +6,7 @@ export const TRUTHS = ['yes', 'no', 'unknown'] as const;
 export type Truth = (typeof TRUTHS)[number];
 export type Invariants = Record<InvariantId, Truth>;
 
-/** Each is a clause, so that it can follow "whether". */
+/** The description of each condition, worded as a clause that can follow "whether". */
 export const INVARIANT_TEXTS = {
   chain: { en: 'the store has a full and an unbroken chain after it', zh: '存储中有全量备份，且其后的备份链完整' },
   history: {

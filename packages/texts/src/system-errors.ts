@@ -1,6 +1,6 @@
 import type { LocalizedText } from './language.ts';
 
-/** Descriptions of the operating system's error codes. Node has the English ones. */
+/** Chinese descriptions of the operating system's error codes. Node has the English ones. */
 const SYSTEM_ERRORS_ZH: Readonly<Record<string, string>> = {
   EACCES: '没有权限',
   EPERM: '操作不被允许',
@@ -30,12 +30,12 @@ function textOf(en: string, codes: readonly unknown[]): LocalizedText | undefine
   return code === undefined ? undefined : { en, zh: `${SYSTEM_ERRORS_ZH[code]}（${code}）` };
 }
 
-/** Returns undefined for anything but a system error. */
+/** Describes a system error, such as ENOENT, in both languages. Returns undefined for other errors. */
 export function systemErrorText(error: unknown): LocalizedText | undefined {
   return error instanceof Error && 'code' in error ? textOf(error.message, [error.code]) : undefined;
 }
 
-/** The same for a system error that a library quotes in its message, as gRPC does. */
+/** Describes a system error that a library quotes in its message, as gRPC does. */
 export function quotedSystemErrorText(message: string): LocalizedText | undefined {
   return textOf(message, message.match(/\bE[A-Z_]+\b/g) ?? []);
 }

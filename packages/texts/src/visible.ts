@@ -2,7 +2,10 @@
 const EXECUTED = /(?![\n\t])[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu;
 const KEPT_AT_EACH_END = 120;
 
-/** Shows what a terminal would execute as an escape. JSON stays valid, because it has no raw character below U+007F that is replaced. */
+/**
+ * Replaces control characters by visible escapes, so that a terminal does not interpret them. JSON stays valid, because it has no raw
+ * character below U+007F that is replaced.
+ */
 export function visible(text: string): string {
   return text.replaceAll(EXECUTED, (found) => {
     const hex = found.codePointAt(0)!.toString(16);

@@ -31,7 +31,7 @@ export const systemClock: Clock = {
   },
 };
 
-/** For time limits: it does not jump when the system's time is set. */
+/** A monotonic clock for timeouts: it does not jump when the system's time is set. */
 export const steadyClock: Clock = { ...systemClock, now: () => performance.timeOrigin + performance.now() };
 
 export function cancelled(cause?: unknown): EtcdOpsError {

@@ -25,7 +25,7 @@ export class DamagedObjectError extends EtcdOpsError {
     this.objectKey = objectKey;
   }
 
-  /** The same damage, with the newest state that can be restored without the object. */
+  /** Returns a copy of this error whose remedy names the newest state that can be restored without the object. */
   withNewest({ revision, timeline }: { revision: number; timeline: number }): DamagedObjectError {
     const flags = `--revision ${revision} --timeline ${timeline}`;
     return new DamagedObjectError(this.code, this.objectKey, {
@@ -41,8 +41,8 @@ export class DamagedObjectError extends EtcdOpsError {
 }
 
 /**
- * Runs work that leaves a local full in place. Damage in it shows only when its pages are read: the work is then repeated with a copy,
- * whose restore checks the full first, and finds a way around it.
+ * Runs work in layered mode, which reads a local full snapshot in place instead of copying it. Damage then shows only when a page is read.
+ * In that case the work is repeated with a copy, whose restore checks the full first and can fall back to other backups.
  */
 export async function layeredIfSound<Result>(work: (isLayered: boolean) => Promise<Result>): Promise<Result> {
   try {
@@ -89,6 +89,7 @@ export function asUnopened(objectKey: string, cause: unknown): EtcdOpsError {
   });
 }
 
+/** Wraps an error that proves damage in a `DamagedObjectError` for this object. Returns other errors unchanged. */
 export function asDamageOf(objectKey: string, error: unknown): unknown {
   if (error instanceof DamagedObjectError || !isEtcdOpsError(error) || !DAMAGE_CODES.includes(error.code)) return error;
   return new DamagedObjectError(error.code, objectKey, { rule: describeError(error), cause: error });

@@ -6,7 +6,7 @@ const MIB = 1024 * 1024;
 const RESERVE_SHARE = 0.1;
 const RESERVE_BYTES_MAX = 2_048 * MIB;
 const RESERVE_VARIABLE = 'ETCD_OPS_DISK_RESERVE_BYTES';
-/** A stream looks at the disk again after this many bytes, because others write there, too. */
+/** A stream checks the free space again after this many bytes, because other processes write to the disk, too. */
 const POLL_BYTES = 16 * MIB;
 const POLL_MS = 100;
 
@@ -36,7 +36,7 @@ export function describeRoom({ freeBytes, reserveBytes }: DiskRoom): string {
   return `${freeBytes} free bytes and a reserve of ${reserveBytes} (${RESERVE_VARIABLE})`;
 }
 
-/** Throws the refusal unless `bytes` fit beside the reserve. Returns how many more would. */
+/** Throws the error from `refuse` unless `bytes` fit without using the reserve. Returns how many more bytes would fit. */
 export async function requireRoom(directory: string, bytes: number, refuse: ReserveErrorFactory): Promise<number> {
   const room = await readDiskRoom(directory);
   const leftBytes = room.freeBytes - room.reserveBytes - bytes;
@@ -44,7 +44,7 @@ export async function requireRoom(directory: string, bytes: number, refuse: Rese
   return leftBytes;
 }
 
-/** Passes on chunks that are written to `directory`, and throws the refusal before one that would take from the reserve. */
+/** Passes on chunks that are written to `directory`, and throws the error from `refuse` before a chunk that would take from the reserve. */
 export async function* withinReserve<Chunk extends Uint8Array>(
   chunks: AsyncIterable<Chunk>,
   directory: string,

@@ -1,4 +1,4 @@
-/** Failures of a mirror that share a general code; the fact `ofMirror` tells them apart. */
+/** Kinds of failure of `etcd-ops mirror` that have no error code of their own. An error names its kind in the fact `ofMirror`. */
 export type MirrorFailure =
   | 'unknown'
   | 'paused'

@@ -2,7 +2,10 @@ import type { z } from 'zod';
 import zhCN from 'zod/v4/locales/zh-CN.js';
 import type { LocalizedText } from './localized-text.ts';
 
-/** Zod copies unknown properties of an issue. This one is a function, so the JSON in the message of a ZodError stays English. */
+/**
+ * A zod issue with its text in both languages. Zod copies unknown properties of an issue. `text` is a function, so the JSON in the message
+ * of a ZodError stays English.
+ */
 interface Translated {
   text: () => LocalizedText;
 }
@@ -17,7 +20,7 @@ const TYPES_ZH: Readonly<Record<string, string>> = {
   record: '一组键值',
 };
 
-/** The message of a check in a schema of settings: `.regex(pattern, rule({ en, zh }))`. */
+/** Gives a zod check an error message in both languages: `.regex(pattern, rule({ en, zh }))`. */
 export function rule(text: LocalizedText): { error: (issue: object) => string } {
   return {
     error: (issue) => {
@@ -27,7 +30,7 @@ export function rule(text: LocalizedText): { error: (issue: object) => string } 
   };
 }
 
-/** The same for an issue that a check adds itself. */
+/** Builds a custom zod issue with a message in both languages, for a check that adds its issues itself. */
 export function brokenRule(text: LocalizedText): Translated & { code: 'custom'; message: string } {
   return { code: 'custom', message: text.en, text: () => text };
 }

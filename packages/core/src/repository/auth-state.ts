@@ -14,9 +14,9 @@ export interface AuthState {
 
 /** The users and roles of a restored cluster. */
 export interface RestoredUsers {
-  /** When the cluster had them. Absent: unknown. */
+  /** When the cluster had these users and roles, if that is known. */
   asOf?: string;
-  /** Absent: the manifest does not record it. */
+  /** Whether authentication was enabled, if the manifest records it. */
   authEnabled?: boolean;
 }
 
@@ -27,7 +27,10 @@ export function authDiffers(left: AuthState, right: AuthState): boolean {
   );
 }
 
-/** A compacted full has the users of the full that it was made from. The time of a file is only that of its last copy. */
+/**
+ * Returns the date and the auth setting of the users in a full. A compacted full has the users of the full that it was made from. The time
+ * of a file is only that of its last copy.
+ */
 export function usersOf({ cause, createdAt, authSeenAt, authEnabled }: FullManifest): RestoredUsers {
   const asOf = cause === 'compact' || cause === 'file' ? authSeenAt : createdAt;
   return { ...(asOf === undefined ? {} : { asOf }), ...(authEnabled === undefined ? {} : { authEnabled }) };

@@ -5,7 +5,8 @@ import type { DeltaEntry, FullEntry, Inventory, TimelineInventory } from './inve
 import { raiseBefore } from './origins.ts';
 
 /**
- * The rule of all planning (docs/internals/FORMAT.md, "What is restorable"). In one timeline:
+ * A full with the deltas that continue it. S is the full's revision, and C its compact revision. All planning follows this rule within one
+ * timeline (docs/internals/FORMAT.md, "What is restorable"):
  *
  *     restorable(R)  <=>  some full has C <= R <= S,
  *                         or some full has S < R <= D, where deltas cover every revision of (S, D].
@@ -74,6 +75,7 @@ export function restorableRanges(inventory: Inventory): RestorableRange[] {
   return inventory.timelines.flatMap(rangesOf);
 }
 
+/** Returns the restorable revision ranges of one timeline, ascending. */
 export function rangesOf(timeline: TimelineInventory): RestorableRange[] {
   const ranges: RestorableRange[] = [];
   for (const { from, to } of chains(timeline).sort((left, right) => left.from - right.from)) {
@@ -93,6 +95,7 @@ export interface Raise {
   full: FullEntry;
 }
 
+/** Returns the revision bumps that explain jumps between the restorable ranges of a timeline. */
 export function raisesOf(
   timeline: TimelineInventory,
   ranges: readonly RestorableRange[] = rangesOf(timeline),

@@ -5,7 +5,7 @@ import { PROOF_KINDS, PROOF_VERDICTS, type ProofKind, type ProofVerdict } from '
 export interface ProofKeyFacts {
   cluster: string;
   timeline: number;
-  /** S and the time of the full that the proof is about: together they identify it. */
+  /** The revision and the time of the full that the proof is about: together they identify it. */
   revision: number;
   createdAtMs: number;
   provedAtMs: number;

@@ -11,7 +11,7 @@ export const FACT_SAMPLES_MAX = 2_000;
 /** `--quota-backend-bytes` in effect; -1: the quota is switched off. */
 export const quotaField = lazily(() => z.union([z.literal(-1), z.int().min(1).max(Number.MAX_SAFE_INTEGER)]));
 
-/** Samples of one member's store over time: what the rows alone do not say about the cluster. */
+/** Samples of one member's compact revision and database size over time, which the backed-up rows do not show. */
 export const factsRecordSchema = lazily(() =>
   z.object({
     version: z.literal(1),
@@ -19,7 +19,7 @@ export const factsRecordSchema = lazily(() =>
     cluster: z.string().min(1).max(200),
     timeline: timelineField(),
     memberId: idField(),
-    /** Absent: the member did not report it. */
+    /** The backend quota, if the member reported it. */
     quotaBytes: quotaField().exactOptional(),
     /** Oldest first. */
     samples: z

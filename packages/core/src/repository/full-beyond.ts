@@ -8,8 +8,8 @@ export interface FullBeyond {
 }
 
 /**
- * Finds the full from which a capture that ended at revision L can continue. The newest full with S > L counts if deltas cover (L, S], or if
- * the cluster was compacted beyond L: then those revisions are lost, and that full is the new base.
+ * Finds a later full from which a capture that stopped at `revision` can resume. That is the newest full that deltas reach without a gap.
+ * Failing that, it is the newest full if it was compacted beyond `revision`: the revisions in between are then lost.
  */
 export function findFullBeyond(
   inventory: Inventory,

@@ -66,7 +66,7 @@ export const fullManifestSchema = lazily(() =>
        */
       seenAt: timeField().exactOptional(),
       codec: z.enum(CODECS),
-      /** Absent: stored unencrypted. Recipients are identified by fingerprints. */
+      /** Set if the full is encrypted. Recipients are identified by fingerprints. */
       encryption: z
         .object({
           format: z.literal('age'),
@@ -95,9 +95,9 @@ export const fullManifestSchema = lazily(() =>
       readBack: z.literal(true).exactOptional(),
       authRevision: countField().exactOptional(),
       authEnabled: z.boolean().exactOptional(),
-      /** Of a compacted full: when the cluster had its users and roles. */
+      /** For a full made by compaction, the time at which the cluster had the users and roles in it. */
       authSeenAt: timeField().exactOptional(),
-      /** The restores that this timeline has gone through, oldest first. Absent: they were not looked for. */
+      /** The restores that this timeline has gone through, oldest first. The field is absent if they were not looked for. */
       origins: z.array(originSchema()).max(ORIGINS_MAX).exactOptional(),
       /** The last raft entry that the member had applied. A restore begins a new log, so the index is then below the revision. */
       raftIndex: countField().exactOptional(),
@@ -105,7 +105,7 @@ export const fullManifestSchema = lazily(() =>
       keys: countField().exactOptional(),
       /** How many of them were attached to leases, estimated where there are many leases: they expire by themselves. */
       leasedKeys: countField().exactOptional(),
-      /** What the member revealed of its configuration. Absent: written by a version or tool that records no facts. */
+      /** What the member revealed of its configuration. Older versions and other tools do not record it. */
       member: z
         .object({ quotaBytes: quotaField().exactOptional(), flags: z.record(z.string(), z.string()).exactOptional() })
         .exactOptional(),
@@ -146,7 +146,7 @@ const KIND: DocumentKind<FullManifest> = {
   damage: 'MANIFEST_DAMAGED',
 };
 
-/** The same manifest gives the same bytes. Throws (a programming error) when a field is missing, invalid or unknown. */
+/** Encodes a manifest deterministically. Throws (a programming error) when a field is missing, invalid or unknown. */
 export function encodeManifest(manifest: FullManifest): Buffer {
   return encodeDocument(KIND, manifest);
 }

@@ -1,7 +1,7 @@
 import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, REVISION_DIGITS, TIME_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 
-/** The encrypted files of one host, stored beside a full. Timeline, S and time are those of the full. */
+/** The encrypted files of one host, stored beside a full. Timeline, revision and time are those of the full. */
 export interface HostFilesKeyFacts {
   cluster: string;
   timeline: number;

@@ -11,14 +11,14 @@ import type { SummaryEntry } from './summary-key.ts';
 export interface FullEntry {
   key: string;
   timeline: number;
-  /** S. */
+  /** The last revision in the snapshot. */
   revision: number;
   createdAtMs: number;
   /** Stored size. */
   bytes: number;
   modifiedAtMs: number;
   manifest: FullManifest;
-  /** The sets of files stored beside it, by host. Absent: none. */
+  /** The host files stored beside this full, if any, by host. */
   hostFiles?: HostFilesEntry[];
 }
 
@@ -41,7 +41,7 @@ export interface DeltaEntry {
   /** Stored size. */
   bytes: number;
   modifiedAtMs: number;
-  /** Absent: stored unencrypted. */
+  /** Set if the object is encrypted. */
   encryption?: Encryption | undefined;
 }
 
@@ -54,7 +54,7 @@ export interface LeaseEntry {
   /** Stored size. */
   bytes: number;
   modifiedAtMs: number;
-  /** Absent: stored unencrypted. */
+  /** Set if the object is encrypted. */
   encryption?: Encryption | undefined;
 }
 
@@ -65,7 +65,7 @@ export interface TimelineInventory {
   fulls: FullEntry[];
   /** By first, then by last revision; they may overlap. */
   deltas: DeltaEntry[];
-  /** By revision, then by time. Absent: none. */
+  /** The lease objects, if any, sorted by revision and then by time. */
   leases?: LeaseEntry[];
   /** Origins that a reader has found where the manifests have none, or only a lower bound. */
   traced?: Origin[];
@@ -96,17 +96,17 @@ export interface Inventory {
   foreign: string[];
   incomplete: IncompleteEntry[];
   damaged: DamagedEntry[];
-  /** Files of hosts whose full is gone. Absent: none. */
+  /** Host files whose full is gone, if any. */
   strayHostFiles?: HostFilesEntry[];
-  /** Objects that a failed proof puts in doubt; plans avoid them where possible. Absent: none. */
+  /** Objects that a failed proof puts in doubt, if any. Plans avoid them where possible. */
   doubts?: Doubt[];
-  /** Pins, holds and marks. Absent: not read. */
+  /** Pins, holds and marks, if they were read. */
   retention?: RetentionRecords;
-  /** Records of writers, as listed. Absent: not listed. */
+  /** Records of writers, if they were listed. */
   writers?: ListedWriter[];
-  /** Records of facts, by key. Absent: none. */
+  /** Records of facts, if any, sorted by key. */
   facts?: FactsEntry[];
-  /** Summaries of deletions, by key. Absent: none. */
+  /** Summaries of deletions, if any, sorted by key. */
   summaries?: SummaryEntry[];
 }
 

@@ -48,7 +48,7 @@ export function endOf(timeline: TimelineInventory): number {
   return rangesOf(timeline).at(-1)?.to ?? 0;
 }
 
-/** A timeline alone is one stretch. */
+/** Returns the stretches of a lineage, or a single unbounded stretch for a plain timeline. */
 export function stretchesOf(source: TimelineInventory | Lineage): Stretch[] {
   return 'stretches' in source ? source.stretches : [{ timeline: source, after: 0, to: Infinity }];
 }

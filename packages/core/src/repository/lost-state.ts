@@ -14,8 +14,8 @@ export interface LostState {
   before: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   now: { timeline: number; revision: number; clusterId: string; keys?: number; time: string };
   /**
-   * The pin that keeps the old state; removing it ends the alarm. Absent: within a timeline, the state is kept as long as the retention rules
-   * keep it; after a fork, the pin comes with the next delta.
+   * The pin that keeps the old state; removing it ends the alarm. A loss within a timeline has no pin, so the retention rules decide how
+   * long the state stays. After a fork, the pin comes with the next delta.
    */
   pin?: string;
   /** etcd came back without this state, and was not restored since. */

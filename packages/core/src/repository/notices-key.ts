@@ -7,12 +7,15 @@ export function noticesPrefix(cluster: string): string {
   return `${encodeClusterName(cluster)}/notices/`;
 }
 
-/** `<cluster>/notices/<10 digits>.json` records which problems the daemons of a cluster have sent. No backup depends on it. */
+/**
+ * Returns `<cluster>/notices/<10 digits>.json`, the key of the log of notifications that a cluster's daemons have sent. No backup depends
+ * on it.
+ */
 export function noticesKey(cluster: string, number: number): string {
   return `${noticesPrefix(cluster)}${digits(number, 10)}.json`;
 }
 
-/** Returns undefined for every other key. */
+/** Parses the number in a key made by `noticesKey`. Returns undefined for every other key. */
 export function noticesNumber(key: string): number | undefined {
   const found = KEY.exec(key);
   return found === null ? undefined : Number(found[1]);

@@ -19,8 +19,8 @@ export function forkOriginOf(timeline: TimelineInventory): Origin | undefined {
 }
 
 /**
- * Returns the restore that raised the revision to the first one that a full can restore. Versions before 0.4 recorded none, so in their
- * backups the size of the jump tells.
+ * Returns the restore whose revision bump led to the lowest revision that a full can restore. Versions before 0.4 recorded none, so in
+ * their backups a bump is inferred from the size of the jump.
  * @param after The restorable revision before that full.
  */
 export function raiseBefore(timeline: TimelineInventory, full: FullEntry, after: number): Origin | undefined {

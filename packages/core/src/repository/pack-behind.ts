@@ -23,7 +23,7 @@ export class PackBehind implements AsyncDisposable {
     this.#options = { ...options, signal: AbortSignal.any([options.signal, this.#disposed.signal]) };
   }
 
-  /** Call it when the file exists and has this many bytes. */
+  /** Reports that the file exists and has grown to this many bytes. */
   reached(bytes: number): void {
     this.#writtenBytes = bytes;
     void this.#start();
@@ -31,7 +31,7 @@ export class PackBehind implements AsyncDisposable {
   }
 
   /**
-   * Call it when the file is whole.
+   * Waits for the packed file. Call it when the source file is complete.
    * @param runs The checksums of the bytes that were written.
    * @throws EtcdOpsError SPOOL_DAMAGED when other bytes were read, and the failures of `packFile`.
    */

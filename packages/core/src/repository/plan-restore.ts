@@ -31,11 +31,11 @@ export interface RestorePlan {
   /** Revision of the restored store. */
   revision: number;
   full: FullEntry;
-  /** The revision is below S: the rows above it are removed. */
+  /** The revision is below that of the full, whose later rows are removed. */
   cutFull: boolean;
   /** In the order in which to apply them. They may overlap the full and each other: existing rows are skipped. */
   deltas: DeltaEntry[];
-  /** Lease objects of the chain; too small to count in the sizes. Absent: none. */
+  /** The lease objects of the chain, if any. They are too small to count in the sizes. */
   leases?: LeaseEntry[];
   bytesToFetch: number;
   /** An estimate: the full's file and all bytes of the deltas. */

@@ -2,8 +2,8 @@ import type { DeltaEntry, Doubt, Inventory } from './inventory.ts';
 import type { ProofRecord } from './proof-record.ts';
 
 /**
- * Derives from the edge proofs of a repository which objects are in doubt. Two sources that differ do not show which one is wrong; a third
- * does:
+ * Derives from the edge proofs of a repository which objects are in doubt. An edge proof compares a full with the deltas before it. Two
+ * sources that differ do not show which one is wrong; a third does:
  *
  * - The edge of a full fails: the full and the deltas from the first difference on are both in doubt.
  * - Another full agrees with the same deltas (its edge is `ok`): the deltas are correct, and only the first full stays in doubt.

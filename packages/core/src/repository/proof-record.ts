@@ -60,7 +60,7 @@ const outcomeField = lazily(() =>
   z.object({
     revision: revisionField(),
     databaseBytes: countField(),
-    /** Absent: switched off. */
+    /** The backend quota. It is absent if the quota is switched off. */
     quotaBytes: countField().exactOptional(),
     /** The backups record no quota, so this is etcd's default. */
     isQuotaAssumed: z.literal(true).exactOptional(),
@@ -103,7 +103,7 @@ export const proofRecordSchema = lazily(() =>
     restoreMs: countField().exactOptional(),
     bytesFetched: countField().exactOptional(),
     databaseBytes: countField().exactOptional(),
-    /** For a chain. */
+    /** The hash comparisons of a chain proof. */
     comparisons: z.array(comparisonField()).max(1_000).exactOptional(),
     /** For a chain that is `ok`: the highest revision that the cluster confirmed. Absent in older records. */
     provenTo: revisionField().exactOptional(),
@@ -111,7 +111,7 @@ export const proofRecordSchema = lazily(() =>
     outcome: outcomeField().exactOptional(),
     /** For an open proof: its objects could not be read here, such as without a key. */
     isUnreadable: z.literal(true).exactOptional(),
-    /** For a failed edge. */
+    /** The first difference that a failed edge proof found. */
     difference: differenceField().exactOptional(),
     /** For a failed edge: the deltas that were compared. */
     deltaKeys: z.array(keyField()).max(10_000).exactOptional(),
@@ -132,7 +132,7 @@ const KIND: DocumentKind<ProofRecord> = {
   damage: 'MANIFEST_DAMAGED',
 };
 
-/** The same record gives the same bytes. Throws (a programming error) when a field is missing, invalid or unknown. */
+/** Encodes a proof deterministically. Throws (a programming error) when a field is missing, invalid or unknown. */
 export function encodeProofRecord(record: ProofRecord): Buffer {
   return encodeDocument(KIND, record);
 }

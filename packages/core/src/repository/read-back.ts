@@ -4,7 +4,7 @@ import { Yielder } from '../base/yielding.ts';
 import { BoltFile } from '../formats/bolt/bolt-file.ts';
 import { LowerReader } from '../formats/bolt/lower-file.ts';
 
-/** Little, so that the pages stay in the processor's cache. */
+/** The page cache is small, so that it stays in the processor's cache. */
 const CACHE_BYTES = 256 * 1024;
 
 export interface ReadBackOptions {

@@ -41,7 +41,7 @@ export interface Proofs {
   edges: StoredProof[];
   /** What the cluster confirmed, newest proof first: retention keeps the chain of the first full that still exists. */
   provenChains: ProvenChain[];
-  /** The first of them. */
+  /** The first of `provenChains`. */
   proven?: ProvenChain;
   /** Duration of the newest restore in scratch space, whatever the result of its proof. */
   restoreMs?: number;

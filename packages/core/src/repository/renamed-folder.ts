@@ -3,7 +3,7 @@ import { clusterPrefix } from './object-key.ts';
 
 /** A full whose folder name differs from the cluster name in its manifest. */
 interface NamedFull {
-  /** In the manifest. */
+  /** The cluster name in the manifest. */
   cluster: string;
   timeline: number;
   createdAtMs: number;

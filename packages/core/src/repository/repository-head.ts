@@ -11,9 +11,9 @@ import { without } from './plan-restore.ts';
 /** Where a watcher resumes when it has only the repository. */
 export interface RepositoryHead {
   timeline: number;
-  /** L: the end of the newest contiguous chain. */
+  /** The revision at the end of the newest contiguous chain. */
   revision: number;
-  /** RevisionDigest of the rows of L, sealed if stored encrypted (`digestFits`); null when the full has none of them. */
+  /** RevisionDigest of the rows of that revision, sealed if stored encrypted (`digestFits`); null when the full has none of them. */
   digest: string | null;
   clusterId: bigint;
   /** The highest timeline that has begun: a fork starts the next one. At least `timeline`. */
@@ -46,7 +46,7 @@ export async function repositoryHead(
   return await readInventoryHead(store, inventory, options);
 }
 
-/** The same for an existing inventory. */
+/** Finds the head as `repositoryHead` does, in an inventory that was read already. */
 export async function readInventoryHead(
   store: ObjectStore,
   inventory: Inventory,

@@ -19,8 +19,8 @@ export interface RepositoryNames {
 }
 
 /**
- * Makes one listing and reads nothing: for a caller that knows how far the history reaches and only has to check that the repository is not
- * ahead.
+ * Finds how far the newest timeline reaches from one listing, without reading any object. That is enough for a caller that knows its own
+ * position and only checks that the repository is not ahead.
  * @throws EtcdOpsError STORE_FAILED and CANCELLED.
  */
 export async function readRepositoryNames(

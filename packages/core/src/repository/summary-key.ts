@@ -1,7 +1,7 @@
 import { decodeClusterName, encodeClusterName } from './cluster-name.ts';
 import { digits, REVISION_DIGITS, TIMELINE_DIGITS } from './key-digits.ts';
 
-/** A summary of deletions as its name describes it: it stands for every revision from `first` to `last`. */
+/** The fields in the name of a summary object, which describes the deletions of keys in the revisions `first` to `last`. */
 export interface SummaryName {
   timeline: number;
   first: number;
@@ -28,7 +28,7 @@ export function summaryKey(cluster: string, { timeline, first, last, isEmpty, is
   return `${folder}/${range}${isEmpty ? '.empty' : ''}.summary${isEncrypted ? '.age' : ''}`;
 }
 
-/** Returns undefined for every other key. */
+/** Parses a key made by `summaryKey`. Returns undefined for every other key. */
 export function parseSummaryKey(key: string): ParsedSummaryKey | undefined {
   const found = SUMMARY.exec(key);
   if (found === null) return undefined;

@@ -6,7 +6,7 @@ import type { ResolvedTime } from './time-points.ts';
 import { Warning } from '../base/warnings.ts';
 
 /**
- * Describes a time that was resolved to the end of what can be restored. `timelines`: those that were searched for the time.
+ * Returns a warning if the requested restore time is later than the last capture. `timelines` are those that were searched for the time.
  * @throws EtcdOpsError TIME_NOT_RESTORABLE when the listing shows rows after that end: the state at that time may be among them.
  */
 export function describeTimeBehindEnd(

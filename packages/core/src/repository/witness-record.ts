@@ -36,7 +36,7 @@ const KIND: DocumentKind<WitnessRecord> = {
   damage: 'MANIFEST_DAMAGED',
 };
 
-/** The same witness gives the same bytes. Throws (a programming error) when a field is missing, invalid or unknown. */
+/** Encodes a witness deterministically. Throws (a programming error) when a field is missing, invalid or unknown. */
 export function encodeWitness(witness: WitnessRecord): Buffer {
   return encodeDocument(KIND, witness);
 }

@@ -37,7 +37,7 @@ export const writerRecordSchema = lazily(() =>
     state: z.enum(['claims', 'writes', 'ended']),
     /** Shown to users: host and process that wrote this record last. */
     host: textField(),
-    /** Id of the machine, see `machineId`: host names may be equal. Absent: it has none. */
+    /** Id of the machine, if it has one (see `machineId`). Host names are not unique. */
     machine: textField().exactOptional(),
     /** Only for a writer with a single process: other processes on the same machine can detect immediately that it has ended. */
     process: z.object({ place: textField(), pid: z.int().min(1), start: textField() }).exactOptional(),
@@ -62,7 +62,7 @@ export const writerRecordSchema = lazily(() =>
     seenAt: timeField(),
     /** etcd's revision in that response. */
     headRevision: countField().exactOptional(),
-    /** Set by a daemon with a private NATS. The count tells an outdated state directory, and the random number a clone. */
+    /** Set by a daemon with a private NATS. The count reveals an outdated state directory, and the random number a clone. */
     renewal: z.object({ count: countField(), nonce: textField() }).exactOptional(),
     /** The record expires this long after the store last wrote it. */
     ttlMs: z.int().min(1_000).max(WRITER_TTL_MS_MAX),

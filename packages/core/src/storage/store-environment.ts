@@ -73,7 +73,9 @@ const READERS: Record<RemoteProviderName, Reader> = {
   GCS: async (environment) => ({ path: environment['GOOGLE_APPLICATION_CREDENTIALS'], isTemporary: false }),
 };
 
-/** Reads variables and files only, and asks no server. `profile` is one that the user has named. */
+/**
+ * Collects a provider's settings from the user's variables and files, without asking a server. `profile` is one that the user has named.
+ */
 export async function readStoreEnvironment(
   provider: RemoteProviderName,
   environment: Environment,

@@ -4,13 +4,13 @@ import { sensitiveHeaders, type OutgoingHttpHeaders } from 'node:http2';
 export const PREFIX_BYTES = 5;
 
 export interface CallHead {
-  /** `/etcdserverpb.Maintenance/Snapshot` */
+  /** The gRPC method, such as `/etcdserverpb.Maintenance/Snapshot`. */
   path: string;
   token: string | undefined;
   requireLeader?: boolean | undefined;
 }
 
-/** Source: gRPC's doc/PROTOCOL-HTTP2.md, "Requests". */
+/** Builds the HTTP/2 request headers of a gRPC call to etcd. Source: gRPC's doc/PROTOCOL-HTTP2.md, "Requests". */
 export function headersOf({ path, token, requireLeader }: CallHead): OutgoingHttpHeaders {
   return {
     ':method': 'POST',
@@ -23,6 +23,7 @@ export function headersOf({ path, token, requireLeader }: CallHead): OutgoingHtt
   };
 }
 
+/** Frames a message with gRPC's length prefix, as uncompressed. */
 export function prefixed(message: Buffer): Buffer {
   const bytes = Buffer.alloc(PREFIX_BYTES + message.length);
   bytes.writeUInt32BE(message.length, 1);

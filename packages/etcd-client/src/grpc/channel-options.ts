@@ -35,13 +35,13 @@ export function channelOptions(): ChannelOptions {
   };
 }
 
-/** Returns the option without which grpc-js announces a host name as it is written. */
+/** Returns the option that sets the TLS server name. Without it, grpc-js sends the host name as written, even with a final dot. */
 export function serverNameOption(target: string): ChannelOptions {
   const { servername } = serverNameOf({ target });
   return servername === undefined ? {} : { 'grpc.ssl_target_name_override': servername };
 }
 
-/** Server certificates are verified unless the user turned that off. */
+/** Builds the credentials of a gRPC channel. Server certificates are verified unless the user turned that off. */
 export function channelCredentials(
   address: EtcdAddress,
   tls: EtcdTlsAccess | undefined,
@@ -53,8 +53,9 @@ export function channelCredentials(
 }
 
 /**
- * Closing a channel does not end its TLS handshake (`Http2SubchannelConnector.shutdown` in grpc-js knows only sessions). The host of a frozen
- * member accepts the connection and never answers, so the socket would keep the process alive for ever.
+ * Wraps credentials so that closing the channel also ends pending handshakes. grpc-js does not do that (`Http2SubchannelConnector.shutdown`
+ * knows only sessions). The host of a frozen member accepts the connection and never answers, so the socket would keep the process alive
+ * for ever.
  */
 function endingHandshakes(secure: ChannelCredentials): ChannelCredentials {
   const create = secure['_createSecureConnector'].bind(secure);

@@ -5,7 +5,7 @@ import { credentialFor, credentialsOf, mayNeedRoot, rightNeeded, type Credential
 import { isDenied, isTokenFailure, type CallPlace, type CallStatus } from './etcd-failure.ts';
 import { isPasswordMissing, Login } from './login.ts';
 
-/** What `token` returns: the right to make a call. */
+/** The auth token for one call, as `MemberLogins.token` returns it. */
 export interface CallToken {
   /** Undefined when etcd's auth is disabled or no credential is given. */
   value: string | undefined;

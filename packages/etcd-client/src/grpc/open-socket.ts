@@ -15,13 +15,16 @@ export interface TlsSocketOptions {
   verify: boolean;
 }
 
-/** The socket is ready when it emits `connect`. */
+/** Opens a plain connection to a member. The socket is ready when it emits `connect`. */
 export function openTcp(address: EtcdAddress): Socket {
   if (address.socketPath !== undefined) return connectTcp(address.socketPath);
   return connectTcp({ ...hostAndPort(address), autoSelectFamilyAttemptTimeout: ATTEMPT_TIMEOUT_MS }).setNoDelay(true);
 }
 
-/** Ready at the event `secureConnect`; in TLS 1.3 the server checks the client's certificate after that. */
+/**
+ * Opens a TLS connection to a member. The socket is ready when it emits `secureConnect`; in TLS 1.3 the server checks the client's
+ * certificate after that.
+ */
 export function openTls(address: EtcdAddress, { material, verify }: TlsSocketOptions): TLSSocket {
   const { host, port } = hostAndPort(address);
   const options: ConnectionOptions & { autoSelectFamilyAttemptTimeout: number } = {

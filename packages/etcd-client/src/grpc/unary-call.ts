@@ -4,7 +4,7 @@ import { unanswered, type CallStatus } from './etcd-failure.ts';
 
 export interface UnaryCallOptions {
   channel: Channel;
-  /** `/etcdserverpb.KV/Range` */
+  /** The gRPC method, such as `/etcdserverpb.KV/Range`. */
   path: string;
   metadata: Metadata;
   request: Buffer;

@@ -8,13 +8,16 @@ const timeline = z.number().int().min(1);
 const checkpointSchema = z.object({
   version: z.literal(1),
   source: z.object({ cluster: z.string(), clusterId: z.string(), timeline }),
-  /** Both as `keyText` prints keys. */
+  /** The key prefixes at the source and at the target, formatted by `keyText`. */
   prefix: z.string(),
   toPrefix: z.string(),
   leases: z.enum(['keep', 'none']),
   /** The target has every change of the source up to this revision. */
   revision,
-  /** Rows of the next revision that are written already: it was too large for one transaction. 0: some, so it begins again. */
+  /**
+   * How many rows of the next revision are written, if it was too large for one transaction. 0 means an unknown number, so the revision is
+   * written again.
+   */
   part: revision.exactOptional(),
   /** The target is between two states: keys of `revision` and older ones are mixed. */
   copying: z.literal(true).exactOptional(),
@@ -28,11 +31,11 @@ const checkpointSchema = z.object({
   changedKey: z.string().exactOptional(),
   /** The last `repair` of the orders that was carried out. */
   repaired: z.string().exactOptional(),
-  /** Of the mirror at this target, from its first checkpoint on. A source that has the same is the target itself. */
+  /** The id of the mirror at this target, fixed at its first checkpoint. A source that holds the same id is the target itself. */
   id: z.string().exactOptional(),
   /** Revision of the target at which a restore wrote the first checkpoint. Older records of mirrors are those of the source. */
   restoredAt: revision.exactOptional(),
-  /** Its writer shows a sign of life while it runs. Version 0.2 does not, so nothing is known about its process. */
+  /** Set if the writing process keeps a heartbeat key while it runs. Version 0.2 does not, so its liveness is unknown. */
   givesSigns: z.literal(true).exactOptional(),
   /** The process that wrote it: distinguishes its own transactions from those of another mirror. */
   writer: z.string(),
@@ -42,9 +45,9 @@ const checkpointSchema = z.object({
 export type Checkpoint = z.infer<typeof checkpointSchema>;
 
 const skipSchema = z.union([
-  /** Without a `timeline`, it is that of the mirror, whichever it follows. */
+  /** Skips one revision. Without a `timeline`, it applies to whichever timeline the mirror follows. */
   z.object({ revision, timeline: timeline.exactOptional() }),
-  /** Deletions below this prefix that the source made before the order. */
+  /** Skips the deletions below this prefix that the source made before the order. */
   z.object({
     deletionsBelow: z.string(),
     beforeMs: z.number().int().min(0),
@@ -70,7 +73,10 @@ const ordersSchema = z.object({
   promotedMs: z.number().int().min(0).exactOptional(),
 });
 
-/** What operators want of a mirror: a key at the target, which every transaction of the mirror checks. */
+/**
+ * The operator's instructions to a mirror: pause, skip, repair or promote. They are stored in a key at the target, which every transaction
+ * of the mirror checks.
+ */
 export type Orders = z.infer<typeof ordersSchema>;
 
 export const NO_ORDERS: Orders = { version: 1 };

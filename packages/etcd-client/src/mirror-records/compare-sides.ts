@@ -7,7 +7,7 @@ import type { ReadableState } from './source-state.ts';
 
 /** A key that differs between the source and the target. */
 export interface Difference {
-  /** At the target. */
+  /** The key as it is named at the target. */
   key: Buffer;
   /** `missing` and `extra` are seen from the target. */
   kind: 'missing' | 'extra' | 'value' | 'lease';
@@ -30,12 +30,14 @@ export interface CompareOptions {
   signal: AbortSignal;
 }
 
-/** Reads both sides in parallel, in key order, and yields the differences. */
+/** Reads the source and the target of a mirror in parallel, in key order, and yields the differences. */
 export async function* compareSides(options: CompareOptions): AsyncGenerator<Difference, void, undefined> {
   for await (const differences of comparePages(options)) yield* differences;
 }
 
-/** The same, page by page: a promise for each of millions of keys takes longer than the comparison itself. */
+/**
+ * Yields the differences of `compareSides` page by page: a promise for each of millions of keys takes longer than the comparison itself.
+ */
 export async function* comparePages(options: CompareOptions): AsyncGenerator<Difference[], void, undefined> {
   const { isSameLease = () => true, onKey } = options;
   const left = new PageCursor(sourcePages(options));

@@ -2,30 +2,30 @@ import { z } from 'zod';
 import type { EtcdKeys } from '../etcd-keys.ts';
 import { MIRRORS_PREFIX } from './key-mapping.ts';
 
-/** Names of differing keys in the record; their number counts all. */
+/** Maximum number of differing keys that the record names. `differences` still counts all of them. */
 export const NAMED_MAX = 100;
 
 const comparedSchema = z.object({
   version: z.literal(1),
   atMs: z.number().int().min(0),
-  /** Of the source. */
+  /** The revision of the source that was compared. */
   revision: z.number().int().min(0),
   /** Number of keys at the target. */
   keys: z.number().int().min(0),
   /** Number of keys that differed. */
   differences: z.number().int().min(0),
-  /** Some of them, as `keyText` prints keys. */
+  /** A sample of the differing keys, formatted by `keyText`. */
   named: z.array(z.object({ key: z.string(), difference: z.string() })).max(NAMED_MAX),
 });
 
-/** Result of the last scheduled comparison: a key at the target beside the checkpoint. */
+/** The result of the last scheduled comparison of a mirror's source and target. It is stored at the target, beside the checkpoint. */
 export type Compared = z.infer<typeof comparedSchema>;
 
 function comparedKey(name: string): Buffer {
   return Buffer.from(`${MIRRORS_PREFIX}${name}/compared`);
 }
 
-/** Returns undefined when nothing was compared yet, or by a later version. */
+/** Reads a mirror's last comparison. Returns undefined if there is none, or if this version cannot decode it. */
 export async function readCompared(keys: EtcdKeys, name: string): Promise<Compared | undefined> {
   const [found] = await keys.read([comparedKey(name)]);
   if (found === undefined) return undefined;

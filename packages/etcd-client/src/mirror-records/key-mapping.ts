@@ -5,7 +5,7 @@ import { shellWord } from '@etcd-ops/texts';
 export const MIRRORS_PREFIX = '/etcd-ops/mirror/';
 const RESERVED = Buffer.from(MIRRORS_PREFIX);
 
-/** Gives the keys below a prefix of the source their place at the target, in the same order. */
+/** Maps the keys of a mirror from their prefix at the source to their prefix at the target, preserving their order. */
 export class KeyMapping {
   /** Empty: every key. */
   readonly prefix: Buffer;

@@ -6,20 +6,20 @@ import { leasePrefix } from './checkpoint.ts';
 const leaseSchema = z.object({ id: z.string(), ttlSeconds: z.number().int().min(1) });
 const recordSchema = leaseSchema.extend({ before: leaseSchema.exactOptional() });
 
-/** A lease of the target. */
+/** A lease in the target cluster of a mirror. */
 export interface TargetLease {
   id: bigint;
   ttlSeconds: number;
 }
 
-/** A lease of the source, and the one that belongs to it at the target. */
+/** Maps a lease of the source cluster to its counterpart at the target. */
 export interface LeaseRecord extends TargetLease {
   source: bigint;
-  /** The one that belonged to it before its TTL changed, while keys still have it. */
+  /** The previous counterpart from before the TTL changed, kept while keys are still attached to it. */
   before?: TargetLease | undefined;
 }
 
-/** The record of a lease as a write to the target. */
+/** Encodes a lease mapping as a put to the target. */
 export function recordOf(
   mirror: string,
   { source, id, ttlSeconds, before }: LeaseRecord,

@@ -2,7 +2,7 @@ import type { Clock } from '@etcd-ops/core';
 
 /** Share of the time in which an etcd reads for a copy or a command: an operator waits for these. */
 export const FOREGROUND_SHARE = 0.5;
-/** The same for the scheduled comparison. */
+/** The share for a mirror's scheduled comparison, which runs in the background. */
 export const BACKGROUND_SHARE = 0.1;
 /** Timers are not more exact, so shorter pauses are added up. */
 const PAUSE_MS_MIN = 1;

@@ -4,7 +4,10 @@ import { mayHaveSkipped, skipsOn } from './skips.ts';
 
 type Position = Pick<Checkpoint, 'revision' | 'source'>;
 
-/** Whether the target is at the revision where the mirror was ordered to end, or behind it. */
+/**
+ * Returns whether the target has reached or passed the revision at which the mirror is to be promoted. A promotion ends the mirror and
+ * hands the target over to its clients.
+ */
 export function hasReachedEnd({ promoteAt, promoteTimeline }: Orders, { revision, source }: Position): boolean {
   if (typeof promoteAt !== 'number') return false;
   const timeline = promoteTimeline ?? source.timeline;
@@ -12,8 +15,8 @@ export function hasReachedEnd({ promoteAt, promoteTimeline }: Orders, { revision
 }
 
 /**
- * Whether the target has a part of a revision that the orders exclude: the mirror ends before it, or skips it. Never after earlier skips: the
- * comparison that undoes the part would also bring back what they left out.
+ * Returns whether a partly written revision must be rolled back, because the mirror is to end before it or to skip it. It is false after
+ * earlier skips: the comparison that rolls back would also bring back the skipped changes.
  */
 export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoint, 'part'>): boolean {
   const { revision, source, part } = position;
@@ -23,12 +26,15 @@ export function mustUndoPart(orders: Orders, position: Position & Pick<Checkpoin
   return hasReachedEnd(orders, position) || skips.some((skip) => 'revision' in skip && skip.revision === revision + 1);
 }
 
-/** Whether the ordered end lies on a timeline that only the repository leads to: the event stream has the same number earlier. */
+/**
+ * Returns whether the promotion revision is on a later timeline, which only the repository leads to. The event stream would reach the same
+ * revision number on the current timeline first.
+ */
 export function endsOnLaterTimeline({ promoteTimeline = 0 }: Orders, { source }: Position): boolean {
   return promoteTimeline > source.timeline;
 }
 
-/** The backups lack what a single run needs to carry out a promotion. */
+/** Builds the error for a single run of a mirror whose backups do not reach the state to promote. */
 export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
   return new EtcdOpsError('REVISION_NOT_RESTORABLE', {
     message: `The mirror is ordered to end at ${typeof promoteAt === 'number' ? `revision ${promoteAt}` : 'the newest state'}, and the backups do not lead there`,
@@ -38,7 +44,7 @@ export function endNotStored({ promoteAt }: Orders): EtcdOpsError {
   });
 }
 
-/** The ordered end as a state of the repository; undefined: there is none, or it is the newest one. */
+/** Returns the promotion revision as a restore target. It is undefined without a promotion, and for one at the newest state. */
 export function orderedState({ promoteAt, promoteTimeline }: Orders): RestoreTarget | undefined {
   if (typeof promoteAt !== 'number') return undefined;
   return {

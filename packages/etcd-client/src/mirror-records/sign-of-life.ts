@@ -10,7 +10,7 @@ const signSchema = z.object({
 });
 
 /**
- * Shows that a process of a mirror runs: a key at the target with a lease that the process renews. It needs no clocks that agree and no
+ * The heartbeat of a mirror process: a key at the target with a lease that the process renews. It needs no synchronised clocks and no
  * revisions, and it also vanishes from a target that takes no more writes.
  */
 export type SignOfLife = z.infer<typeof signSchema>;
@@ -19,7 +19,7 @@ export function signOfLifePrefix(name: string): string {
   return `${MIRRORS_PREFIX}${name}/alive/`;
 }
 
-/** Returns one for each process that runs. */
+/** Reads the heartbeats of a mirror, one for each running process. */
 export async function readSignsOfLife(keys: EtcdKeys, name: string): Promise<SignOfLife[]> {
   const signs: SignOfLife[] = [];
   for await (const page of keys.scan(Buffer.from(signOfLifePrefix(name)))) {

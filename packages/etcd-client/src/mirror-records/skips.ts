@@ -2,7 +2,10 @@ import { keyBytes } from '@etcd-ops/core';
 import type { Orders, Skip } from './checkpoint.ts';
 import { startsWith, type KeyMapping } from './key-mapping.ts';
 
-/** The skips that concern a timeline. After a fork, the same number is another revision. Older orders name no timeline. */
+/**
+ * Returns the skips that apply to a timeline. A skip is an operator's order that a mirror leave out one revision, or the deletions below a
+ * prefix. Revision numbers repeat after a fork, so a skip names its timeline; older orders name none.
+ */
 export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
   return skips.flatMap((skip): Skip[] => {
     if ('revision' in skip) return (skip.timeline ?? timeline) === timeline ? [skip] : [];
@@ -11,7 +14,7 @@ export function skipsOn(timeline: number, { skips = [] }: Orders): Skip[] {
   });
 }
 
-/** Whether a skip of deletions lacks the head of the source, because the command that ordered it could not ask for it. */
+/** Returns whether a skip of deletions lacks the source's head revision, because the command that ordered it could not read that. */
 export function lacksHead(skip: Skip): boolean {
   return !('revision' in skip) && skip.upTo === undefined;
 }

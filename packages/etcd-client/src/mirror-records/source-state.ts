@@ -1,6 +1,6 @@
 import type { KeyRange, KeyValue, Moment } from '@etcd-ops/core';
 
-/** Keys and values of the source at one revision, in key order. */
+/** Keys and values of a mirror's source at one revision, in key order. */
 export interface ReadableState extends AsyncDisposable {
   range(range?: KeyRange): AsyncIterable<Pick<KeyValue, 'key' | 'value' | 'lease'>>;
   get(key: Uint8Array): Promise<Pick<KeyValue, 'value' | 'createRevision'> | undefined>;
@@ -8,15 +8,15 @@ export interface ReadableState extends AsyncDisposable {
   leaseTtlSeconds(lease: bigint): ReturnType<Moment['leaseTtlSeconds']> | Promise<number | undefined>;
 }
 
-/** A state that the target can be made equal to, in a backup or in the running source. */
+/** A state of a mirror's source to which the target can be synchronised. It comes from a backup or from the running cluster. */
 export interface SourceState {
   clusterId: string;
   timeline: number;
   revision: number;
-  /** When the source had reached it, in milliseconds since the epoch; undefined: unknown. */
+  /** When the source had reached this revision, in milliseconds since the epoch, if that is known. */
   observedMs: number | undefined;
-  /** Of a running source: `get` then returns a key as it is now. Absent for a backup. */
+  /** Set if the state is read from the running cluster. `get` then returns a key's current value. */
   isLive?: boolean;
-  /** The caller closes it. */
+  /** Opens the state for reading. The caller closes the result. */
   open(signal: AbortSignal): Promise<ReadableState>;
 }

@@ -21,7 +21,7 @@ export interface RangeAnswer {
   count: number;
 }
 
-/** The values are views into the answer. */
+/** Decodes a RangeResponse. The values are views into the answer. */
 export function decodeRange(bytes: Buffer): RangeAnswer {
   const answer: RangeAnswer = { keys: [], more: false, count: 0 };
   const reader = new ByteReader(bytes);

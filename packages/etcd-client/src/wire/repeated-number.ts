@@ -1,6 +1,9 @@
 import type { ByteReader } from './byte-reader.ts';
 
-/** Reads a field of 64 bits that is mostly the same as the last time. Comparing its bytes costs far less than creating a bigint. */
+/**
+ * Decodes a 64-bit varint that rarely changes, such as a lease id, and caches the last value. Comparing its bytes costs far less than
+ * creating a bigint.
+ */
 export class RepeatedNumber {
   readonly #type: 'int64' | 'uint64';
   #value = 0n;

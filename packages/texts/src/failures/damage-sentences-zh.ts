@@ -7,7 +7,7 @@ const damagedFile = (what: string, why: string): FailureSentences => ({
   remedy: '改用另一个全量备份；`etcd-ops list` 会列出所有全量备份。',
 });
 
-/** Damaged files and objects. */
+/** Chinese descriptions of the error codes for damaged files and objects. */
 export const DAMAGED_ZH = {
   BOLT_DAMAGED: damagedFile('数据库文件已损坏', '数据库文件违反了 bbolt 格式。'),
   MVCC_DAMAGED: damagedFile('数据库文件不是完好的 etcd 存储', 'bbolt 格式正确，但内容不是完好的 etcd 数据。'),

@@ -13,7 +13,7 @@ export interface FailureDescription {
   remedy: string;
 }
 
-/** The same in both languages. */
+/** A `FailureDescription` in both languages. */
 export type FailureTexts = Readonly<Record<keyof FailureDescription, LocalizedText>>;
 
 export function failureInLanguage({ message, why, remedy }: FailureTexts, language: Language): FailureDescription {
@@ -24,7 +24,10 @@ export function describeFailure(error: EtcdOpsError, language: Language = 'en'):
   return failureInLanguage(failureTexts(error), language);
 }
 
-/** The English texts are those that were thrown. The Chinese ones come from the code and the facts, unless the error brings its own. */
+/**
+ * Describes an error in both languages. The English texts are those that were thrown. The Chinese ones come from the code and the facts,
+ * unless the error brings its own.
+ */
 export function failureTexts(error: EtcdOpsError): FailureTexts {
   const { what, why, remedy } = MIRROR_ZH[error.facts['ofMirror'] ?? ''] ?? FAILURES_ZH[error.code];
   const system = systemReason(error);

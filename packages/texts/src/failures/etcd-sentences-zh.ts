@@ -7,7 +7,7 @@ const remote = (what: string, why: string, remedy: string): FailureSentences => 
   remedy,
 });
 
-/** Failures of etcd itself. */
+/** Chinese descriptions of the error codes for failures of etcd. */
 export const ETCD_ZH = {
   ETCD_UNREACHABLE: remote('无法连接 etcd', '没有建立到 etcd 的连接。', '请检查 endpoints、网络以及 etcd 是否在运行。'),
   ETCD_TLS: {

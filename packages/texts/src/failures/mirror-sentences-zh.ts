@@ -4,8 +4,8 @@ import type { FailureSentences } from './sentence.ts';
 const END_BEFORE = '若要阻止它到达目标，可在它之前结束镜像：`etcd-ops mirror promote REVISION`。';
 
 /**
- * Failures of `etcd-ops mirror` whose code is a general one, by their fact `ofMirror`: the remedy of the code is about backups, and would
- * mislead.
+ * Chinese descriptions of the failures of `etcd-ops mirror` that have a general error code, keyed by their fact `ofMirror`. The remedy of
+ * the general code is about backups, and would mislead.
  */
 export const MIRROR_ZH: Readonly<Record<string, FailureSentences>> = {
   unknown: {

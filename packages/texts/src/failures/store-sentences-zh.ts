@@ -17,7 +17,7 @@ const LOCAL_REMEDIES: Readonly<Record<string, string>> = {
   ESTALE: '网络文件系统丢失了该目录：请重新挂载。',
 };
 
-/** Failures of the store. */
+/** Chinese descriptions of the error codes for failures of the object store. */
 export const STORE_ZH = {
   STORE_NOT_FOUND: {
     what: ({ key }) => `对象不存在${at(key)}`,

@@ -45,7 +45,7 @@ export function oldBucket(written: string, now: string | undefined, directory = 
   };
 }
 
-/** Does the same for the folder of one cluster. */
+/** Detects backups under a cluster name with surrounding blanks, quotes or line ends, which earlier versions kept as part of the name. */
 export function oldRepository(old: string, now: string): OldPlace | undefined {
   if (old === now || !isRepository(old)) return undefined;
   const isFree = !isRepository(now);

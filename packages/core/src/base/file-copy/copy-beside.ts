@@ -14,12 +14,12 @@ export const BESIDE_BYTES_MIN = 64 * 1024 * 1024;
 export interface CopyBesideOptions {
   /** Size of the source. */
   bytes: number;
-  /** Only this many of its first bytes are written; default: all. The pieces cover all. */
+  /** Only this many bytes from the start of the source are written; default: all. The reported pieces still cover the whole source. */
   writtenBytes?: number | undefined;
   pieceBytes: number;
   /** Receives the pieces in the order of the file. What it throws ends the copy. */
   onPiece: (piece: CopiedPiece) => void;
-  /** The caller needs a core of its own until then. */
+  /** The caller needs a CPU core for itself until this promise resolves. */
   busyUntil?: Promise<void> | undefined;
   signal?: AbortSignal | undefined;
 }

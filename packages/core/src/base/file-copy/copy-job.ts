@@ -1,4 +1,4 @@
-/** What the threads of `copyBeside` share. */
+/** The description of a parallel file copy, which `copyBeside` passes to each of its worker threads. */
 export interface CopyJob {
   /** File descriptors. */
   source: number;
@@ -8,7 +8,7 @@ export interface CopyJob {
   /** Bytes from here on are read, but not written. */
   writtenBytes: number;
   pieceBytes: number;
-  /** One number: the first piece that no thread has taken. */
+  /** A shared counter with the index of the first piece that no thread has taken. */
   next: Int32Array<SharedArrayBuffer>;
 }
 

@@ -6,8 +6,8 @@ import type { CopiedPiece, CopyJob } from './copy-job.ts';
 /** The bytes stay in the processor's cache from the read to the write. */
 const CHUNK_BYTES = 256 * 1024;
 /**
- * As the kernel's own copy. For larger writes Linux takes larger pieces of memory, which a virtual machine must often first get back from
- * its host: that doubles the time.
+ * Size of one write, as in the kernel's own copy. For larger writes Linux takes larger pieces of memory, which a virtual machine must often
+ * first get back from its host: that doubles the time.
  */
 const WRITE_BYTES = 64 * 1024;
 

@@ -26,7 +26,7 @@ class PageBitmap {
   }
 }
 
-/** The content of a sound file. */
+/** What the check found in an intact file. */
 export interface BoltCheckReport {
   /** Pages below the high water mark. */
   pages: number;

@@ -3,7 +3,7 @@ import { ELEMENT_BYTES, PAGE_COUNT_MAX, PAGE_HEADER_BYTES } from './format.ts';
 /** Memory above this is released after a large entry. */
 const KEPT_BYTES_MAX = 1024 * 1024;
 
-/** The entries of the leaf being filled: data as one run, sizes beside it. */
+/** Buffers the entries of the bbolt leaf that is being filled: their keys and values contiguously, and their sizes separately. */
 export class LeafInProgress {
   readonly #pageSize: number;
   /** Room for one page; more after a larger entry. */

@@ -7,8 +7,8 @@ import type { SingleRuns } from '../../base/run-checksums.ts';
 const PART_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
- * Another database file that has the first pages of a database. A writer never changes existing pages, so a copy that only few pages are
- * appended to needs just these, and its meta pages.
+ * A read-only database file that supplies the first pages of another, like the lower layer of an overlay file system. A writer never
+ * changes existing pages, so the upper file needs only its meta pages and the appended pages.
  */
 export interface LowerFile {
   path: string;
@@ -24,7 +24,10 @@ interface Part {
   bytes: number;
 }
 
-/** Reads a lower file, and checks each run when it is first needed: a scan of pages in their order then reads the file only once. */
+/**
+ * Reads a lower file, and checks each run (a block with its own checksum) when it is first needed: a scan of pages in their order then
+ * reads the file only once.
+ */
 export class LowerReader implements Disposable {
   readonly bytes: number;
   readonly #path: string;

@@ -19,7 +19,7 @@ export interface RightEdgeOptions {
   onFinish: (rootPage: number) => void;
 }
 
-/** Appends entries after a bucket's last key, after removing some on request. */
+/** Appends entries after the last key of a bbolt bucket, at the right edge of its B+tree. It can first remove entries from the end. */
 export class RightEdge {
   readonly #builder: TreeBuilder;
   readonly #onFinish: (rootPage: number) => void;

@@ -18,7 +18,10 @@ interface Flight {
   offset: number;
 }
 
-/** Windows that threads of the pool write. The bytes of a window in flight do not change, so writing them twice is harmless. */
+/**
+ * Writes page buffers (windows) to a file in the background, and recycles them afterwards. The bytes of a window in flight do not change,
+ * so writing them twice is harmless.
+ */
 export class WindowFlights {
   readonly #path: string;
   readonly #descriptor: number;

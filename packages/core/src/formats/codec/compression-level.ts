@@ -1,7 +1,7 @@
 import { constants, type ZlibOptions, type ZstdOptions } from 'node:zlib';
 import type { Codec } from './codec.ts';
 
-/** Snapshots are written far more often than read, and the disk or network is the limit. */
+/** The default is the fastest level, because snapshots are written far more often than read, and the disk or network is the limit. */
 export const LEVEL_DEFAULT = 1;
 
 /** Highest level of each codec; the lowest is 1. zstd's levels above 19 need memory that a reader need not have. */

@@ -1,13 +1,16 @@
 /**
- * Old data moved aside within a directory that cannot be renamed itself, because it is a mounted volume. It does not make the directory
- * occupied.
+ * Matches the name of old data that was moved aside within a data directory that cannot be renamed itself, because it is a mounted volume.
+ * It does not make the directory occupied.
  */
 export const brokenName = /^(?:member|wal)\.(?:broken|lost)-/;
 
 /** Work directory of a restore inside an existing directory. */
 export const WORK_INSIDE = '.etcd-ops.part';
 
-/** Returns whether an entry makes its directory occupied. A new volume already contains some entries of its own. */
+/**
+ * Returns whether an entry makes its directory count as occupied, so that a restore refuses it. A new volume already contains some entries
+ * of its own.
+ */
 export function occupies(name: string): boolean {
   return name !== 'lost+found' && name !== WORK_INSIDE && !brokenName.test(name);
 }

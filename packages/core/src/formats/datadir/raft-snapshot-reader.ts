@@ -16,7 +16,10 @@ export interface RaftSnapshot {
   members: { id: bigint; peerUrls: string[] }[];
 }
 
-/** @throws EtcdOpsError RAFT_SNAPSHOT_DAMAGED naming the broken rule. */
+/**
+ * Reads and validates a raft snapshot (`.snap`) file.
+ * @throws EtcdOpsError RAFT_SNAPSHOT_DAMAGED naming the broken rule.
+ */
 export function readRaftSnapshot(path: string): RaftSnapshot {
   const bytes = statSync(path).size;
   if (bytes > RAFT_SNAPSHOT_BYTES_MAX) throw damaged(path, `${bytes} bytes are more than ${RAFT_SNAPSHOT_BYTES_MAX}`);

@@ -31,7 +31,7 @@ export async function writeReceipt(dataDir: string, receipt: Receipt): Promise<v
   await writeReceiptIn(join(dataDir, 'member'), receipt);
 }
 
-/** Returns undefined when there is no readable receipt. */
+/** Reads the receipt of the restore that created a data directory. Returns undefined if there is no readable one. */
 export async function readReceipt(dataDir: string): Promise<Receipt | undefined> {
   return await readReceiptIn(join(dataDir, 'member'));
 }

@@ -4,7 +4,9 @@ import { ProtoError, ProtoMessage } from './proto-reader.ts';
 import { readFrame } from './scan-wal.ts';
 import { WAL_RECORD_TYPES } from './wal-format.ts';
 
-/** Returns whose log it is, from the first bytes of any segment: its second record says so. Undefined if they are damaged. */
+/**
+ * Reads the cluster and member ids from the second record of any WAL segment, given its first bytes. Returns undefined if they are damaged.
+ */
 export function identityOfWal(head: Buffer): { clusterId: bigint; memberId: bigint } | undefined {
   const source = memorySource(head);
   try {

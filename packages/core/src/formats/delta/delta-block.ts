@@ -127,8 +127,8 @@ export function checkStoredBlock(
 }
 
 /**
- * Decodes the block at the start of `bytes`, which must hold it with its padding. The plain bytes of an uncompressed
- * block are a view. With `crc: false` the CRC of its stored bytes is not computed: for who compares all of them with others.
+ * Decodes the block at the start of `bytes`, which must hold it with its padding. The plain bytes of an uncompressed block are a view. With
+ * `crc: false` the CRC of its stored bytes is not computed, which suits a caller that compares all of them with others.
  * @throws EtcdOpsError DELTA_DAMAGED naming the byte and the rule.
  */
 export function decodeBlock(

@@ -8,6 +8,7 @@ import {
   type RowsBlockLocation,
 } from './delta-format.ts';
 
+/** Encodes the times block of a delta, which records when revisions were observed. */
 export function encodeTimes(times: readonly ObservedTime[]): Buffer {
   const bytes = Buffer.alloc(times.length * TIME_ENTRY_BYTES);
   times.forEach((time, index) => {
@@ -17,7 +18,9 @@ export function encodeTimes(times: readonly ObservedTime[]): Buffer {
   return bytes;
 }
 
-/** Times must ascend: revisions strictly, milliseconds not falling. `base` is where the block lies in the object. */
+/**
+ * Decodes the times block. Times must ascend: revisions strictly, milliseconds not falling. `base` is where the block lies in the object.
+ */
 export function decodeTimes(bytes: Buffer, base: number): ObservedTime[] {
   if (bytes.length % TIME_ENTRY_BYTES !== 0) throw damagedDelta(base, 'the times block has a broken entry');
   const times: ObservedTime[] = [];
@@ -32,6 +35,7 @@ export function decodeTimes(bytes: Buffer, base: number): ObservedTime[] {
   return times;
 }
 
+/** Encodes the index block of a delta, which has the position and the revisions of each rows block. */
 export function encodeIndex(locations: readonly RowsBlockLocation[]): Buffer {
   const bytes = Buffer.alloc(locations.length * INDEX_ENTRY_BYTES);
   locations.forEach((location, index) => {

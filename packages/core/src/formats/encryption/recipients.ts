@@ -35,7 +35,10 @@ export async function readRecipients({ recipients = [], recipientsFile }: Recipi
   return await checkRecipients([...recipients, ...listed]);
 }
 
-/** @throws EtcdOpsError CONFIG_INVALID */
+/**
+ * Validates age recipients, and removes duplicates.
+ * @throws EtcdOpsError CONFIG_INVALID
+ */
 export async function checkRecipients(given: readonly string[]): Promise<Recipients> {
   const texts = [...new Set(given.map(plainValue))];
   if (texts.length === 0) {

@@ -33,7 +33,7 @@ export interface LeaseObject {
   records: readonly LeaseRecord[];
 }
 
-/** The same facts give the same bytes (with a codec: with the same build of its library). */
+/** Encodes a lease object. The same facts give the same bytes (with a codec: with the same build of its library). */
 export function encodeLeaseObject(object: LeaseObject, codec: Codec = 'none', compressionLevel?: number): Buffer {
   const { records, revision } = object;
   assert(records.length > 0 && records.length <= LEASE_OBJECT_RECORDS_MAX, 'a lease object has records, and a limit');

@@ -12,7 +12,10 @@ export interface StoredLease {
   remainingTtlSeconds: number;
 }
 
-/** @throws EtcdOpsError MVCC_DAMAGED when an entry is not a lease. */
+/**
+ * Reads all leases of a database file, by id.
+ * @throws EtcdOpsError MVCC_DAMAGED when an entry is not a lease.
+ */
 export function readLeases(file: BoltFile): Map<bigint, StoredLease> {
   const leases = new Map<bigint, StoredLease>();
   const cursor = file.bucket(LEASE_BUCKET)?.cursor();

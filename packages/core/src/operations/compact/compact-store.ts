@@ -31,7 +31,7 @@ export interface CompactStoreOptions {
   keepHistory?: boolean | undefined;
   /** Accept a snapshot whose trailing SHA-256 is wrong. */
   skipHashCheck?: boolean | undefined;
-  /** Has pages that the source lacks. */
+  /** The underlying file that holds the pages which the source lacks. */
   lower?: LowerFile | undefined;
   signal?: AbortSignal | undefined;
   /** Reports how many bytes of the source the phase has processed. */
@@ -59,8 +59,8 @@ export interface CompactStoreReport {
 }
 
 /**
- * See above. The target appears under its name complete and durable, or not at all. Scans the source twice; needs 30 MB of memory and 32
- * bytes for each user key.
+ * Writes a compacted and defragmented copy of a database file. The target appears under its name complete and durable, or not at all. Scans
+ * the source twice; needs 30 MB of memory and 32 bytes for each user key.
  *
  * Drops a tombstone at the compact revision, as etcd before 3.4.34 and 3.5.16 does: HashKV and the current revision equal those of newer
  * versions too. Source of the rule: etcd server/storage/mvcc/kvstore_compaction.go.

@@ -9,8 +9,8 @@ import type { SupersededRows } from '../../formats/mvcc/superseded-rows.ts';
 import type { PhaseProgress } from '../../base/phase-progress.ts';
 
 /**
- * Copies the rows that are not dropped, in runs within a leaf. Checks the order of rows inside each leaf. `hash` is CRC-32C over the bucket's
- * name and the copied rows as they were read, as HashKV computes it.
+ * Copies the rows that survive a compaction to the new database, taking adjacent rows of a bbolt leaf together. Checks the order of rows
+ * inside each leaf. `hash` is CRC-32C over the bucket's name and the copied rows as they were read, as HashKV computes it.
  */
 export async function copyRows(
   source: BoltFile,

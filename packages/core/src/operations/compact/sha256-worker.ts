@@ -3,7 +3,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { HashJob } from './hash-in-worker.ts';
 
-/** The thread of `hashInWorker` reads synchronously: it has no other work. */
+/** This worker thread computes the SHA-256 of a file for `hashInWorker`. It reads synchronously, because it has no other work. */
 const READ_BYTES = 1024 * 1024;
 
 const { path, bytes } = workerData as HashJob;

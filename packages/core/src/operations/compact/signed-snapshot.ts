@@ -26,8 +26,9 @@ export interface SignedSnapshotOptions<Report> extends Pick<WriteSnapshotOptions
 }
 
 /**
- * As `writeSnapshot`, for a request whose result is awaited. While it runs, `isBeingRestored` finds its id at the path of the file. If the
- * process dies before it can report, `finishKilledSnapshot` returns the result from the receipt beside the file.
+ * Restores to a snapshot file as `writeSnapshot` does, and stores a receipt with the request's id and result beside it. "Signed" refers to
+ * that receipt, not to cryptography. While this runs, `isBeingRestored` finds the id at the path of the file. If the process dies before it
+ * can report, `finishKilledSnapshot` returns the result from the receipt.
  *
  * @throws EtcdOpsError as `writeSnapshot`; TARGET_OCCUPIED also while another process writes the file.
  */
@@ -44,7 +45,7 @@ export async function writeSignedSnapshot<Report>(
     const { path: builtPath, bytes } = built.file;
     const result = resultOf(built.report, { bytes, sha256: built.wholeSha256 });
     await stage.refuseIfLost();
-    // Before the file appears: a receipt without its file is ignored.
+    // The receipt is written before the file appears, because a receipt without its file is ignored.
     await writeReceiptIn(dirname(path), { id, result });
     await rename(builtPath, file.workPath);
     await file.publish();

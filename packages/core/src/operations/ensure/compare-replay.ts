@@ -14,7 +14,10 @@ export interface RowDifference {
   isDamage: boolean;
 }
 
-/** Finds the first revision in which a database differs from the replay of its whole log. That may go on beyond the database. */
+/**
+ * Finds the first revision at which a member's database differs from one that was rebuilt by replaying the member's whole raft log. Rows of
+ * the replay beyond the end of the database are not compared.
+ */
 export async function findRowDifference(
   paths: { database: string; replay: string },
   entries: readonly LogEntry[],
@@ -45,7 +48,10 @@ export async function findRowDifference(
   return undefined;
 }
 
-/** Compares two states at the same entry. TTLs are left out, because etcd raises a small one by a setting that no file records. */
+/**
+ * Compares the lease ids and the auth state of a database and a replay that end at the same raft entry. TTLs are left out, because etcd
+ * raises a small one by a setting that no file records.
+ */
 export function findOtherDifference(paths: { database: string; replay: string }): 'leases' | 'users' | undefined {
   const [left, right] = [paths.database, paths.replay].map((path) => {
     using file = BoltFile.open(path);

@@ -14,7 +14,10 @@ import { replayInto } from '../replay/replay-into.ts';
 /** The backups of a cluster up to their newest delta. */
 export interface StoredHistory {
   revision: Revision;
-  /** Writes the database of a revision, without alarms, and with `history` revisions before it if that is given. False: it cannot. */
+  /**
+   * Writes the database of a revision, without alarms, and with `history` revisions before it if that is given. Returns false if that is
+   * not possible.
+   */
   restore(path: string, wanted: { revision: Revision; history?: number }): Promise<boolean>;
 }
 
@@ -22,7 +25,7 @@ export interface ContinueOptions {
   stored: StoredHistory;
   /** The last entry in the newest full, from which the backups have their users. */
   fullIndex: number;
-  /** Gets the database. */
+  /** The path to which the resulting database is written. */
   path: string;
   signal: AbortSignal | undefined;
 }
@@ -39,14 +42,15 @@ type RowDigests = Map<Revision, string[]>;
 const OVERLAP_REVISIONS_MAX = 1_000;
 /** A client may repeat a write or two after a gap, which must not pass for an overlap. */
 const OVERLAP_REVISIONS_MIN = 3;
-/** Each one costs a restore. */
+/** Maximum number of anchors that are tried for one run of log entries. Each attempt costs a restore. */
 const ANCHORS_MAX = 3;
-/** As in a restore. */
+/** The TTL assumed for a lease whose grant is unknown, as in a restore. */
 const UNKNOWN_TTL_SECONDS = 60;
 
 /**
- * Applies a log to the deltas that reach into it. A delta does not record its raft index, so its place is found by content: a put that
- * occurs once in the newest revisions and once in the log. The log is applied from there, and must give every later revision of the backups.
+ * Rebuilds a damaged member's database by restoring the backups and applying the rest of the member's raft log on top. A delta does not
+ * record its raft index, so its position in the log is found by content: a put that occurs once in the newest revisions and once in the
+ * log. The log is applied from there, and must give every later revision of the backups.
  * @returns the applied entries; undefined if no place is proved.
  */
 export async function continueBackups(
@@ -87,7 +91,7 @@ async function continueAt(
   return agrees && found.size >= OVERLAP_REVISIONS_MIN ? { entries, doubts } : undefined;
 }
 
-/** Returns the oldest ones, because they leave the most revisions to compare. */
+/** Finds the revisions whose log entry a unique put identifies. Returns the oldest, because they leave the most revisions to compare. */
 async function findAnchors(
   run: readonly LogEntry[],
   expected: RowDigests,

@@ -15,7 +15,7 @@ const PROBES: Readonly<Record<string, (path: string) => string[]>> = {
   ],
 };
 
-/** These print a line once they have the lock, and keep it until their input ends. */
+/** Commands that hold a lock. They print a line once they have it, and keep it until their input ends. */
 const HOLDERS: typeof PROBES = {
   flock: (path) => ['--nonblock', '--conflict-exit-code', String(CONFLICT), path, 'sh', '-c', 'echo; read _'],
   perl: (path) => [
@@ -119,7 +119,7 @@ function fileId(path: string): string | undefined {
   }
 }
 
-/** Returns undefined if no program could try. */
+/** Tests whether another process has locked the file. Returns undefined if no program could try. */
 async function isLocked(path: string): Promise<boolean | undefined> {
   // Loaded only here: it brings the network modules along, which few commands need.
   const { execFile } = await import('node:child_process');

@@ -2,17 +2,17 @@ import { EntryReader, type SalvagedWal } from '../../formats/datadir/salvage-wal
 import { writesOf } from '../replay/match-log.ts';
 import { decodeRaftRequest } from '../replay/raft-request.ts';
 
-/** What a damaged directory shows beyond the state that could be proved from it. Indexes are those of the raft log. */
+/** The writes that could not be salvaged from a damaged data directory. Indexes are those of the raft log. */
 export interface MissingWrites {
-  /** The state has all entries up to this one. */
+  /** The salvaged state includes all entries up to this index. */
   appliedIndex: number;
   /** The highest entry of which any file knows. */
   lastIndex: number;
-  /** The number of entries between the two that cannot be read. */
+  /** The number of unreadable entries after `appliedIndex`, up to `lastIndex`. */
   unreadableEntries: number;
-  /** The number of puts, deletions and transactions between the two that can be read, but follow a gap. */
+  /** The number of puts, deletions and transactions in that range that can be read, but follow a gap. */
   unappliedWrites: number;
-  /** The first keys that those name. */
+  /** The first keys that the unapplied writes name. */
   keys: string[];
   /** Whether the log ends regularly at `lastIndex`. Otherwise the member may have acknowledged later writes. */
   isEndKnown: boolean;
@@ -20,6 +20,7 @@ export interface MissingWrites {
 
 const KEYS_MAX = 100;
 
+/** Counts the raft entries after `appliedIndex`, which the salvaged state lacks, and collects the keys that they would have written. */
 export function findMissingWrites(log: SalvagedWal, appliedIndex: number, knownIndex: number): MissingWrites {
   const logEnd = log.runs.at(-1)?.at(-1)?.index ?? 0;
   const lastIndex = Math.max(appliedIndex, knownIndex);

@@ -11,8 +11,9 @@ export interface MovedAside {
 }
 
 /**
- * Renames `<path>` to `<path>.broken-<time>`. A directory that cannot be renamed (a mounted volume) stays, and etcd's files in it move into
- * `<what>.broken-<time>` inside: `member` of a data directory, the segments of a separate log directory.
+ * Moves a member's data or WAL directory out of the way without deleting it. Renames `<path>` to `<path>.broken-<time>`. A directory that
+ * cannot be renamed (a mounted volume) stays, and etcd's files in it move into `<what>.broken-<time>` inside: `member` of a data directory,
+ * the segments of a separate log directory.
  */
 export async function moveAside(path: string, options: { what: 'member' | 'wal'; stamp: string }): Promise<MovedAside> {
   const directory = resolve(path);

@@ -11,7 +11,7 @@ import { readLeases } from '../../formats/mvcc/leases.ts';
 import { readStoreInfo } from '../../formats/mvcc/store-info.ts';
 import { matchLog } from '../replay/match-log.ts';
 
-/** A sound database, and the entries of the log that continue it without a gap. */
+/** A starting point for salvaging a data directory: an intact database, and the raft entries that continue it without a gap. */
 export interface Base {
   path: string;
   entries: LogEntry[];
@@ -64,7 +64,7 @@ export async function openBase(
   return { path, entries, end: entries.at(-1) ?? { index, term: term ?? own?.term } };
 }
 
-/** A log that begins with the foundation of its cluster needs no database: its entries are applied to an empty one. */
+/** Returns the first run of entries if the log begins at the bootstrap of an empty cluster. They can be applied to an empty database. */
 export function entriesFromStart({ runs: [run], isRestored }: SalvagedWal): LogEntry[] | undefined {
   return run?.[0]!.index === 1 && !isRestored ? run : undefined;
 }

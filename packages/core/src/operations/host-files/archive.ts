@@ -17,7 +17,7 @@ const RAW_LINK = 'ETCDOPS.linkpath';
 /** The library's types lack the PAX records. */
 type Headers = Partial<Omit<Header, 'pax'>> & { name: string; pax?: Readonly<Record<string, string>> };
 
-/** Writes a compressed tar file, which `tar xz` reads. */
+/** Packs the backed-up files of a host into a compressed tar archive, which `tar xz` reads. */
 export async function packHostFiles(files: readonly HostFile[]): Promise<Buffer> {
   const { pack } = await import('tar-stream');
   const archive = pack();
@@ -48,6 +48,7 @@ export async function packHostFiles(files: readonly HostFile[]): Promise<Buffer>
 }
 
 /**
+ * Unpacks and validates an archive that `packHostFiles` wrote.
  * @param name of the object, for errors.
  * @throws EtcdOpsError OBJECT_DAMAGED for anything that `packHostFiles` does not write.
  */
@@ -101,8 +102,8 @@ function fileOf(header: Headers, content: Buffer): HostFile {
 }
 
 /**
- * The recipients are public, so anyone who can write to the store could have made the archive: no name may lead out of the directory, and
- * nothing may be inside of a link or file.
+ * Checks that the entries form a safe tree. The recipients are public, so anyone who can write to the store could have made the archive: no
+ * name may lead out of the directory, and nothing may be inside of a link or file.
  */
 function assertTree(files: readonly HostFile[]): void {
   const types = new Map<string, HostFile['type']>();

@@ -6,18 +6,18 @@ const TIMELINE = /\/t(\d{8})\//;
 
 export interface NewestFull extends FullKeyFacts {
   key: string;
-  /** Hosts whose files are beside it. */
+  /** The hosts whose files are stored beside this full. */
   hosts: string[];
   /** The newest `changedAtMs` of each host that has one. */
   versions: Map<string, number>;
 }
 
-/** Finds the newest full again and again, each time with two short listings. */
+/** Polls a repository for its newest full snapshot and the host files beside it. A poll usually takes two short listings. */
 export class FullFollower {
   readonly #store: ObjectStore;
   readonly #cluster: string;
   #timeline = 0;
-  /** Names up to here are known. */
+  /** The next listing of fulls starts after this key. */
   #after: string | undefined;
 
   constructor(store: ObjectStore, cluster: string) {
@@ -37,7 +37,7 @@ export class FullFollower {
     for await (const { key } of this.#store.list(folder, this.#after === undefined ? {} : { after: this.#after })) {
       const parsed = parseObjectKey(key);
       if (parsed?.kind === 'manifest') newest = { ...parsed, key: parsed.fullKey, hosts: [], versions: new Map() };
-      // Sorted behind the manifest.
+      // The keys of host files sort after the manifest of their full.
       if (parsed?.kind !== 'host-files' || newest === undefined || fullId(parsed) !== fullId(newest)) continue;
       newest.hosts.push(parsed.host);
       if (parsed.changedAtMs !== undefined) {
@@ -48,7 +48,7 @@ export class FullFollower {
     return newest;
   }
 
-  /** Returns 0 when there is none after the known one. */
+  /** Returns the number of the next timeline in the store, or 0 if the current one is the newest. */
   async #nextTimeline(): Promise<number> {
     const after =
       this.#timeline === 0 ? `${clusterPrefix(this.#cluster)}t` : `${timelinePrefix(this.#cluster, this.#timeline)}~`;

@@ -2,14 +2,17 @@ import { EtcdOpsError } from '../../base/errors.ts';
 import { keyText } from '../../base/key-text.ts';
 import type { LocalizedText } from '../../base/localized-text.ts';
 
-/** Limits of one set: certificates, keys and manifests need far less, and all of it is held in memory. */
+/** Limits for the backed-up files of one host. Certificates, keys and manifests need far less, and all of it is held in memory. */
 export const HOST_FILE_BYTES_MAX = 16 * 1024 * 1024;
 export const HOST_FILES_BYTES_MAX = 32 * 1024 * 1024;
 export const HOST_FILES_MAX = 10_000;
 
-/** A file, folder or symbolic link. Names are bytes, because Linux allows any. */
+/**
+ * A file, folder or symbolic link of a host, such as a certificate, that is backed up beside a full snapshot. Names are bytes, because
+ * Linux allows any.
+ */
 export interface HostFile {
-  /** Absolute, without the first slash. */
+  /** The absolute path, without its leading slash. */
   path: Buffer;
   type: 'file' | 'directory' | 'symlink';
   /** Permission bits. */
@@ -18,9 +21,9 @@ export interface HostFile {
   gid: number;
   /** Seconds since 1970. */
   mtime: number;
-  /** Of a file. */
+  /** The content, if this is a regular file. */
   content?: Buffer;
-  /** Of a symbolic link. */
+  /** The link's target, if this is a symbolic link. */
   target?: Buffer;
 }
 

@@ -4,7 +4,10 @@ import { basename, matchesGlob } from 'node:path';
 /** `kubeadm upgrade` leaves a copy of the data directory in /etc/kubernetes/tmp under this name and a date (phases/upgrade/staticpods.go). */
 const KUBEADM_COPY = 'kubeadm-backup-etcd-';
 
-/** Whether this is a copy of etcd's data, which is in the backup anyway: kubeadm's, or the `member` folder of any data directory. */
+/**
+ * Returns whether a path is a copy of etcd's data: kubeadm's, or the `member` folder of any data directory. A backup of host files skips
+ * it, because the snapshot has that data.
+ */
 export async function isEtcdData(path: Buffer): Promise<boolean> {
   const name = basename(path.toString());
   if (name.startsWith(KUBEADM_COPY)) return true;
@@ -13,7 +16,10 @@ export async function isEtcdData(path: Buffer): Promise<boolean> {
   return snap?.isDirectory() === true;
 }
 
-/** A pattern that begins with a slash is compared with the whole path, any other with its end: `*.log`, `tmp`, `pki/old-*`. */
+/**
+ * Returns whether a path matches an exclude pattern. A pattern that begins with a slash is compared with the whole path, any other with its
+ * end: `*.log`, `tmp`, `pki/old-*`.
+ */
 export function isExcluded(path: string, patterns: readonly string[]): boolean {
   const names = path.split('/');
   return patterns.some((given) => {

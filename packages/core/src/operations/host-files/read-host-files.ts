@@ -12,7 +12,7 @@ import {
   type HostFile,
 } from './host-file.ts';
 
-/** Files that are renewed together, such as a certificate and its key, are soon at rest. */
+/** Maximum attempts to read a consistent set. Files that are renewed together, such as a certificate and its key, soon stop changing. */
 const ATTEMPTS_MAX = 5;
 const PAUSE_MS = 200;
 /**

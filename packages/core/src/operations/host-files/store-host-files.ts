@@ -14,7 +14,7 @@ import { HOST_FILES_BYTES_MAX, type HostFile } from './host-file.ts';
 /** Compression and encryption may add a little to files that do not compress. */
 const STORED_BYTES_MAX = 2 * HOST_FILES_BYTES_MAX;
 
-/** Returns the object that holds these files in a store. */
+/** Packs and encrypts the files of a host, and returns the bytes to store. */
 export async function sealHostFiles(files: readonly HostFile[], recipients: Recipients): Promise<Buffer> {
   return await encryptBuffer(await packHostFiles(files), recipients);
 }
@@ -31,7 +31,10 @@ export async function storeHostFiles(
   return { key, bytes: body.length };
 }
 
-/** @throws EtcdOpsError IDENTITY_MISSING, OBJECT_DAMAGED, STORE_... */
+/**
+ * Downloads, decrypts and unpacks the stored files of a host.
+ * @throws EtcdOpsError IDENTITY_MISSING, OBJECT_DAMAGED, STORE_...
+ */
 export async function fetchHostFiles(
   store: ObjectStore,
   { key }: HostFilesEntry,
@@ -41,7 +44,7 @@ export async function fetchHostFiles(
   return await unpackHostFiles(key, await decryptBuffer(key, stored, identities));
 }
 
-/** Repeats the files beside one full beside another that takes its place. They are copied as they are, without a key. */
+/** Copies the host files of one full to the full that replaces it. They are not decrypted, so no key is needed. */
 export async function carryHostFiles(store: ObjectStore, from: FullEntry, toKey: string): Promise<void> {
   const to = parseObjectKey(toKey);
   if (to?.kind !== 'full') return;

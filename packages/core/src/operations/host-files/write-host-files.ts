@@ -25,7 +25,7 @@ const SHOWN_MAX = 5;
 const SLASH = Buffer.from('/');
 
 export interface WriteHostFilesOptions {
-  /** `/` puts them back in place. */
+  /** The directory to write below. With `/`, the files return to their original paths. */
   directory: string;
   /** Replace existing files of other content. Folders are never replaced. */
   overwrite?: boolean;
@@ -108,7 +108,7 @@ async function missingFiles(files: readonly HostFile[], tree: Tree, overwrite: b
 }
 
 class Tree {
-  /** Without links. */
+  /** The target directory, with symbolic links resolved. */
   readonly root: Buffer;
   readonly #keepOwners: boolean;
 

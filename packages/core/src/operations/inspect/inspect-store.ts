@@ -110,7 +110,7 @@ function countRow(leaf: LeafView, entry: number, counts: RowCounts): void {
   counts.bytes += leaf.keyLength(entry) + leaf.value(entry).length;
 }
 
-/** Source: etcd server/storage/schema/membership.go: the id in hex -> JSON. */
+/** Reads the members of a database, which are stored as JSON under their id in hex. Source: etcd server/storage/schema/membership.go. */
 export function readStoredMembers(file: BoltFile): StoredMember[] {
   const members: StoredMember[] = [];
   const cursor = file.bucket('members')?.cursor();

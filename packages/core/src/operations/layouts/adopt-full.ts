@@ -36,8 +36,8 @@ export interface AdoptedFull {
 }
 
 /**
- * Imports a foreign full into a native repository: decompresses it, checks etcd's trailing SHA-256 and every page, reads the exact S and C
- * from it, and stores it with a manifest like any other full.
+ * Imports a foreign full into a native repository: decompresses it, checks etcd's trailing SHA-256 and every page, reads the exact revision
+ * and compact revision from it, and stores it with a manifest like any other full.
  * @throws DamagedObjectError naming the foreign full; EtcdOpsError STORE_..., CANCELLED.
  */
 export async function adoptFull(source: ImportSource, full: ForeignFull, target: AdoptTarget): Promise<AdoptedFull> {

@@ -28,7 +28,7 @@ export interface ExportLink {
   full: FullEntry;
   /** False when the other tool already has the full. */
   writesFull: boolean;
-  /** Last revision that the following deltas reach; S without deltas. */
+  /** Last revision that the following deltas reach; the full's own revision if there are none. */
   to: number;
   /** Last revision that the other tool already has. */
   reached: number;

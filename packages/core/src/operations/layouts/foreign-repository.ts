@@ -17,8 +17,8 @@ export interface ForeignRepository {
   /** In the order of their creation. */
   objects: ForeignObject[];
   /**
-   * What the names show, in the form that plans use. The revision of a full is the one in its name. Its C is unknown and set to that
-   * revision, so the inventory promises nothing that the file may not hold. Hashes, ids and versions in the manifests are empty.
+   * What the names show, in the form that plans use. The revision of a full is the one in its name. Its compact revision is unknown and set
+   * to that revision, so the inventory promises nothing that the file may not hold. Hashes, ids and versions in the manifests are empty.
    */
   inventory: Inventory;
 }

@@ -59,7 +59,8 @@ export async function* unpackSnapshot(path: string, content?: Bytes): AsyncGener
 }
 
 /**
- * A few megabytes may unpack to fill a disk, so the first bytes must be those of a database, and they limit the rest.
+ * Passes on the bytes of a database, and fails if they do not begin like one or far exceed the size in its meta pages. This keeps a
+ * decompression bomb from filling the disk.
  * @throws EtcdOpsError OBJECT_DAMAGED
  */
 export async function* boundedDatabase(path: string, source: Bytes): AsyncGenerator<Buffer> {

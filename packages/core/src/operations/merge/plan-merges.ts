@@ -23,7 +23,7 @@ export interface MergeJob {
   last: number;
   /** In order; they may overlap. */
   inputs: DeltaEntry[];
-  /** The deltas of the window that must agree, because the result replaces them all. Absent: none. */
+  /** The deltas of the window that must agree, because the result replaces them all. The field is absent if there are none. */
   overlaps?: Overlap[];
   /** Lease objects whose records are merged in: revisions from `first` on, below `last`. */
   leases: LeaseEntry[];

@@ -70,7 +70,7 @@ class RowsByKey {
   count = 0;
   readonly #output: AppendFile;
   readonly #keys: UserKeys;
-  /** Of the rows in hand: where their keys are, and behind them the sum of `prefetch`. */
+  /** The offsets of the keys of the current rows. The last element takes the sum that `prefetch` returns. */
   readonly #starts = new Int32Array(PREFETCHED_ROWS + 1);
 
   constructor(output: AppendFile, keys: UserKeys) {

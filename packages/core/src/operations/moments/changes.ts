@@ -1,6 +1,6 @@
 import type { Revision } from '../../formats/rows/revision.ts';
 
-/** How a key changed between two moments. A key created and deleted in between is not a change. */
+/** How a key changed between two states of a cluster. A key created and deleted in between is not a change. */
 export interface KeyChange {
   key: Buffer;
   change: 'created' | 'changed' | 'deleted';
@@ -8,6 +8,6 @@ export interface KeyChange {
   revision: Revision | undefined;
   /** Size of the stored KeyValue afterwards; 0 for a deletion. */
   storedBytes: number;
-  /** Set where only this timeline has the change, which ended before that of the later side began. */
+  /** Set if the change exists only in this timeline, which ended before the timeline of the later state began. */
   timeline?: number | undefined;
 }

@@ -18,7 +18,7 @@ export interface Comparison {
   after: ComparedSide;
   changes: AsyncIterable<KeyChange> | Iterable<KeyChange>;
   moments?: { before: Moment; after: Moment };
-  /** The same for the changes of earlier timelines, by timeline. */
+  /** The open states in which the changes of earlier timelines were found, by timeline. */
   earlierMoments?: ReadonlyMap<number, Comparison['moments']>;
 }
 
@@ -30,10 +30,10 @@ export function momentsOf({ moments, earlierMoments }: Comparison, { timeline }:
 export interface CompareStatesOptions {
   store: ObjectStore;
   inventory: Inventory;
-  /** Undefined: a state that is not in the repository, such as the running cluster. */
+  /** The plan of the earlier state. It is undefined for a state outside the repository, such as the running cluster. */
   before: RestorePlan | undefined;
   after: RestorePlan | undefined;
-  /** Opens one of the two. The caller closes it after reading the changes. */
+  /** Opens one of the two states. The caller closes it after reading the changes. */
   open: (plan: RestorePlan | undefined) => Promise<Moment>;
   selection: KeySelection;
   /** The caller reads the values of what changed, too, so both are opened. */

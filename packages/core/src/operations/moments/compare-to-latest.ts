@@ -13,8 +13,9 @@ export interface CompareToLatestOptions extends CompareStatesOptions {
 }
 
 /**
- * Lists all that changed since a state. After a restore, the latest state lacks what the timeline before it received last. So the end of each
- * timeline in between is compared, too. A key is listed once, as the newest timeline changed it.
+ * Lists all keys that changed between an earlier state and the latest one. A restore starts a new timeline, which may lack the last writes
+ * of the previous one, so the end of each timeline in between is compared, too. Each key is listed once, with its change in the newest
+ * timeline.
  */
 export async function compareToLatest(options: CompareToLatestOptions): Promise<Comparison> {
   const { inventory, before, after, from } = options;
@@ -39,7 +40,10 @@ export async function compareToLatest(options: CompareToLatestOptions): Promise<
   return { ...compared, changes, earlierMoments };
 }
 
-/** A revision alone means the newest timeline that has it. If that began with it or later, it was made in the timeline before. */
+/**
+ * Plans the same revision in the timeline that originally wrote it. A bare revision resolves to the newest timeline that has it, but that
+ * timeline may only have inherited it through a restore.
+ */
 function inherited(inventory: Inventory, plan: RestorePlan): RestorePlan {
   const { revision } = plan;
   const timelines = inventory.timelines.filter(({ timeline, fulls }) => timeline <= plan.timeline && fulls.length > 0);

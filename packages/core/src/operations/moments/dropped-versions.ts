@@ -24,7 +24,10 @@ interface Versions {
   hasOlder: boolean;
 }
 
-/** The versions that the database of a moment left out. They are read from the chain on demand, so they take no space in the cache. */
+/**
+ * Reads the old versions of keys that were compacted away when a backup was restored into the cache. They come from the full and its deltas
+ * on demand, so they take no space in the cache.
+ */
 export class DroppedVersions {
   readonly #source: VersionSource;
   readonly #plan: RestorePlan;

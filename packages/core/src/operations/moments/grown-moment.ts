@@ -6,13 +6,13 @@ import type { KeyRange, KeyRows, KeyVersion, MomentFacts, MomentKey, StoredMomen
 import { sideBySide } from './side-by-side.ts';
 
 export interface GrownSpan {
-  /** Newest revision of the kept moment. */
+  /** Newest revision of the cached moment. */
   baseNewest: Revision;
   /** Newest revision of the later rows. */
   newest: Revision;
 }
 
-/** A cached moment plus the rows captured since, so that a few new deltas need no new restore. */
+/** A view of the key space that overlays a cached restore with the rows captured since, so that a few new deltas need no new restore. */
 export class GrownMoment implements StoredMoment {
   readonly facts: MomentFacts;
   readonly #base: StoredMoment;

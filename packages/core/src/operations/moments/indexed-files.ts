@@ -19,7 +19,7 @@ export interface IndexedFiles extends Disposable {
 export interface DatabaseFiles {
   /** Default: the one in the folder of the moment. */
   database?: string;
-  /** Has pages of the database that it lacks itself. */
+  /** The underlying file that holds the pages which the database file lacks. */
   lower?: LowerFile | undefined;
 }
 

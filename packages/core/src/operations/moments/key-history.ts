@@ -89,7 +89,7 @@ export async function* keyHistory(
   }
 }
 
-/** The same for a database file. */
+/** Yields the history of the keys in a range as `keyHistory` does, but from a database file. */
 export async function* historyOfFile(
   path: string,
   options: KeyHistoryOptions,

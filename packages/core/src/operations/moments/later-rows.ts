@@ -25,7 +25,7 @@ export interface LaterKey {
   rows: LaterRow[];
 }
 
-/** The rows of some deltas in memory, by key. */
+/** The rows of the deltas that follow a cached restore, held in memory by key. `GrownMoment` overlays the restore with them. */
 export class LaterRows {
   /** TTL that each lease was granted with, in seconds. */
   readonly leaseTtls = new Map<bigint, number>();

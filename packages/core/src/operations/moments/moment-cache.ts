@@ -37,7 +37,7 @@ export interface CachedFacts {
 export interface CachedLower extends Pick<LowerFile, 'path' | 'bytes'> {
   /** `originOf` the file when the moment was made. */
   origin: string;
-  /** Those of its manifest; null: it has none. Earlier versions did not keep them. */
+  /** The checksums from the full's manifest, or null if it has none. Earlier versions did not store this field. */
   plainCrc32?: RunChecksums | null;
 }
 
@@ -53,7 +53,7 @@ const BLOCK_BYTES = 512;
 /** Linux magic numbers of file systems in memory. Source: statfs(2). */
 const IN_MEMORY: readonly number[] = [0x0102_1994, 0x8584_58f6];
 
-/** Caches opened moments on disk for later calls. Several processes may share one cache. */
+/** Caches opened moments (restored and indexed states of a cluster) on disk for later calls. Several processes may share one cache. */
 export class MomentCache {
   readonly directory: string;
   readonly #options: MomentCacheOptions;

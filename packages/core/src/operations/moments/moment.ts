@@ -64,7 +64,7 @@ export interface Moment extends AsyncDisposable {
   get(key: Uint8Array): Promise<KeyValue | undefined>;
   /** Existing keys in bytewise order; reads no values. */
   keys(range?: KeyRange): AsyncIterable<MomentKey>;
-  /** The same, with their values. */
+  /** Yields the existing keys with their values, in bytewise order. */
   range(range?: KeyRange): AsyncIterable<KeyValue>;
   /** Versions of a key up to the revision, newest first, as far back as the source has them. Also works for a deleted key. */
   versions(key: Uint8Array): AsyncIterable<KeyVersion>;
@@ -77,7 +77,7 @@ export interface Moment extends AsyncDisposable {
 /** A moment of a database file, which can also report what takes up its space. */
 export interface StoredMoment extends Moment {
   rows(range?: KeyRange): AsyncIterable<KeyRows>;
-  /** Passes the same to a function, without a promise for each key: three times as fast. */
+  /** Passes the space usage of each key to a function, without a promise for each key: three times as fast. */
   visitRows(range: KeyRange, visit: (rows: KeyRows) => void): Promise<void>;
   at(revision: Revision): StoredMoment;
 }

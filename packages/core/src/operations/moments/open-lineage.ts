@@ -13,7 +13,7 @@ import { fileOfFull } from '../restore/rows-of-full.ts';
 import { traceOrigin, type TraceOptions } from './trace-origin.ts';
 
 export interface LineageOptions extends TraceOptions {
-  /** Default: the newest one that holds anything. */
+  /** The timeline to follow; default: the newest one that holds anything. */
   timeline?: number | undefined;
   /** Restores before this time do not matter. */
   sinceMs?: number | undefined;
@@ -21,12 +21,13 @@ export interface LineageOptions extends TraceOptions {
 
 const UNREADABLE_EXIT_CODES: readonly number[] = [ERROR_CODES.OBJECT_DAMAGED.exit, ERROR_CODES.IDENTITY_MISSING.exit];
 const TRACED_MAX = 256;
-/** By the checksum of the full. A console or a restorer asks again and again, and each answer has cost the reading of a full. */
+/** Caches traced origins by the checksum of the full, because the console and the restorer ask repeatedly and each trace reads a full. */
 const traced = new Map<string, Origin | undefined>();
 
 /**
- * Follows a timeline back into those that it came from. Reads nothing where the manifests have the origins. They lack them if a version
- * before 0.4 wrote them, or one without the key of the backups; each such restore costs the reading of its first full.
+ * Returns the history of a timeline, followed back through restores into the timelines that it came from. Manifests normally record the
+ * origin of each restore. If they were written before version 0.4 or without the decryption key, the origin is traced by reading the first
+ * full after that restore.
  * @throws EtcdOpsError NO_BACKUP, STORE_FAILED, CANCELLED.
  */
 export async function openLineage(

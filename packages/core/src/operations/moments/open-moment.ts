@@ -75,9 +75,9 @@ const MEMBER = 'moment';
 const PEER_URL = 'http://localhost:2380';
 
 /**
- * Opens a moment of a repository: restores it into the cache and indexes it by key, so that it opens immediately the next time. It holds the
- * history that the cluster had, and serves every revision in that. The data of an encrypted repository never stays on a disk: it is cached only if the cache is in
- * memory.
+ * Opens the backed-up key space at one revision (a moment) for reading: restores it into the cache and indexes it by key, so that it opens
+ * immediately the next time. It holds the history that the cluster had, and serves every revision in that. The data of an encrypted
+ * repository never stays on a disk: it is cached only if the cache is in memory.
  * @throws EtcdOpsError as `restoreAround`, and DISK_FAILED, CONFIG_INVALID for the cache.
  */
 export async function openMoment(options: OpenMomentOptions): Promise<StoredMoment> {

@@ -14,7 +14,7 @@ const WHOLE_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface DeltaSpan {
   store: ObjectStore;
-  /** They lead from `from` to `to`, in order. */
+  /** The deltas that lead from `from` to `to`, in order. */
   deltas: readonly DeltaEntry[];
   from: Revision;
   to: Revision;

@@ -18,11 +18,11 @@ export interface ScanJob {
 interface Thread {
   worker: Worker;
   messages: AsyncIterable<[ScannedRows | null]>;
-  /** The full that it began with. */
+  /** The full snapshot that the thread was started on. */
   full: LowerFile | undefined;
 }
 
-/** One scan of the rows of a database. A large file is read and checked on another thread while this one uses the rows. */
+/** Scans the rows of a database for `buildIndex`. A large file is read and checked on a worker thread while the caller uses the rows. */
 export class ScanBeside implements AsyncDisposable {
   readonly #bytesMin: number;
   readonly #workers: Worker[] = [];
@@ -32,14 +32,17 @@ export class ScanBeside implements AsyncDisposable {
     this.#bytesMin = bytesMin;
   }
 
-  /** Begins before the database is complete, with a full of which it keeps every row. Pages of a full never move. */
+  /**
+   * Starts to scan a full while the database is still being restored from it. The database must keep every row of that full, whose pages
+   * never move.
+   */
   beginWith(full: LowerFile): void {
     void this.#early?.worker.terminate();
     this.#early = full.bytes >= this.#bytesMin ? this.#start(full) : undefined;
   }
 
   /**
-   * A batch is valid until the next one is requested.
+   * Yields the rows in batches. A batch is valid until the next one is requested.
    * @param lower what the file was opened with.
    * @throws as `RowScanner`.
    */
@@ -56,7 +59,7 @@ export class ScanBeside implements AsyncDisposable {
           worker.postMessage(rows.words, [rows.words.buffer]);
         }
       } catch {
-        // An error loses its class between threads. The scan below meets it again, or finishes the work if a file only lost its name.
+        // An error loses its class between threads. The scan below hits it again, or finishes the work if the file was only unlinked.
       } finally {
         void worker.terminate();
       }

@@ -25,14 +25,14 @@ const SPARE_WORDS = 256;
 const SUB_OFFSET = 13;
 const WORD = 2 ** 32;
 
-/** What the index needs of consecutive rows, in memory that can be handed to another thread. */
+/** A batch of consecutive rows with the fields that the key index needs, in memory that can be transferred to another thread. */
 export interface ScannedRows {
   /** One row after the other, up to `end`. */
   words: Int32Array<ArrayBuffer>;
   end: number;
   /** Size of the pages that were read for them. */
   pageBytes: number;
-  /** Where a scan continues behind them; undefined before the first row. */
+  /** The row key at which the scan continues after this batch; undefined before the first row. */
   nextKey: Uint8Array | undefined;
 }
 
@@ -41,7 +41,10 @@ export function scannedMain(words: Int32Array, at: number): number {
   return words[at + MAIN_HIGH]! * WORD + (words[at + MAIN_LOW]! >>> 0);
 }
 
-/** Reads the rows of a database in order. A file that has more rows behind the same ones can continue the scan of another. */
+/**
+ * Reads the rows of a database in order, and packs them into batches for the key index. A scan can continue in a second file that has the
+ * same rows followed by more.
+ */
 export class RowScanner {
   /** The memory of a batch that is no longer used, for the next one. */
   spare: Int32Array<ArrayBuffer> | undefined;

@@ -12,8 +12,8 @@ const CACHE_BYTES = 256 * 1024;
 const AHEAD_MAX = 32;
 
 /**
- * The thread of `ScanBeside`: sends the rows of the full, if it has one, then those of the database behind them, and then null. Its first
- * message names the database; the later ones return the memory of batches.
+ * Runs the worker thread of `ScanBeside`. It sends the rows of the full snapshot, if one is given, then the remaining rows of the database,
+ * and then null. The first message that it receives names the database; later ones return the memory of used batches.
  */
 async function sendRows(full: ScanJob | undefined, port: NonNullable<typeof parentPort>): Promise<void> {
   const messages = on(port, 'message');

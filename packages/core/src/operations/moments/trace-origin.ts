@@ -14,7 +14,7 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { chainTo } from './history-plan.ts';
 import { historyOfFile, keyHistory, type KeyHistoryOptions, type StoredHistoryEntry } from './key-history.ts';
 
-/** A restore of an older timeline than these passes for another cluster. */
+/** Maximum number of timelines to search. A cluster that was restored from an older one is taken for a different cluster. */
 const SOURCES_MAX = 3;
 /** Revisions that are searched for a shared row, from the newest possible one down. Mostly the first row is shared. */
 const SEARCHED_REVISIONS = [16, 1_024, 65_536];

@@ -4,7 +4,7 @@ import { freeBuffer } from '../../base/free-buffer.ts';
 import { KEY_BYTES, KEY_LENGTH, KEY_WORDS } from './index-format.ts';
 import { PACKED_BYTES, PACKED_HASH, PACKED_LENGTH, packKey, wordsFor } from './packed-key.ts';
 
-/** In the place of the offset, which a record only has in the index. */
+/** In memory, a record holds the key's hash in the field that has the key's offset in the index file. */
 const HASH = 0;
 const SLOTS_MIN = 2_048;
 const WORDS_MIN = 2 ** 12;
@@ -226,7 +226,7 @@ export class UserKeys {
   }
 }
 
-/** The least one that is not below the number. */
+/** Returns the smallest power of two that is not below the number. */
 function powerOfTwo(number: number): number {
   return 2 ** Math.ceil(Math.log2(number));
 }

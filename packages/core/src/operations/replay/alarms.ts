@@ -10,13 +10,13 @@ const ACTIVATE = 1;
 const DEACTIVATE = 2;
 
 /**
- * The alarms of a store, and which of them etcd enforces. Before 3.6, the first alarm of a type replaces all other checks, also those of
- * permissions before 3.5.36, and the end of its last one lifts all alarms. A restart brings every check back, and the log does not show one.
- * Source: applierV3backend.Alarm in etcdserver/apply.go of release-3.5.
+ * Tracks the alarms of a store while its raft log is replayed, and which of them etcd enforces. Before 3.6, the first alarm of a type
+ * replaces all other checks, also those of permissions before 3.5.36, and the end of its last one lifts all alarms. A restart brings every
+ * check back, and the log does not show one. Source: applierV3backend.Alarm in etcdserver/apply.go of release-3.5.
  */
 export class Alarms {
   active: { memberId: bigint; alarm: number }[];
-  /** Undefined while all are enforced. */
+  /** The only alarm type that is enforced, or undefined while all are. */
   #onlyEnforced: number | undefined;
 
   constructor(stored: readonly StoredAlarm[]) {

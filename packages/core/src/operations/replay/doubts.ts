@@ -1,4 +1,4 @@
-/** Counts the requests of which a log cannot tell what etcd did, by the reason. */
+/** Counts, by reason, the requests in a replay of the raft log whose outcome in etcd cannot be determined from the log. */
 export interface Doubts {
   /** Transactions that only earlier patch releases accept. They are applied, because they may have been acknowledged. */
   patchRelease?: number;

@@ -23,7 +23,9 @@ export interface LiveKey {
   sub: number;
 }
 
-/** The part of a store that the requests of its log touch: first as stored, then as the requests change it. */
+/**
+ * An in-memory model of the keys that a replay of the raft log touches. It is loaded from the database, and the requests then change it.
+ */
 export class Keyspace {
   readonly #file: BoltFile;
   readonly #live: Map<string, LiveKey>;

@@ -21,7 +21,7 @@ const TTL_SECONDS = { min: 2, max: 9_000_000_000 };
 export interface ApplierOptions {
   info: StoreInfo;
   keyspace: Keyspace;
-  /** It is changed by the requests. */
+  /** The users and roles, which the applied requests change. */
   auth: AuthStore;
   leases: Iterable<bigint>;
   onRow: RowSink;
@@ -45,7 +45,7 @@ export class RequestApplier {
   compactRevision: Revision;
   /** Number of rows in the revision being written. */
   #changes = 0;
-  /** Of the request being applied. They count as doubts only if it changes something. */
+  /** The reasons why the outcome of the current request is uncertain. They count as doubts only if it changes something. */
   readonly #reasons: Reasons = new Set();
   readonly #leases: Set<bigint>;
   readonly #keyspace: Keyspace;

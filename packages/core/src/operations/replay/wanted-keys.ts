@@ -2,7 +2,7 @@ import { KeyHash, KeyTable } from '../../formats/mvcc/key-table.ts';
 import { mergeSpans, spanOf, type KeySpan } from './key-span.ts';
 import type { RaftRequest, RequestOp } from './raft-request.ts';
 
-/** The keys that requests name: a single pass over a store finds exactly these and holds nothing else. */
+/** Collects the keys that the requests of a raft log name, so that a replay loads only those from the database, in one pass. */
 export class WantedKeys {
   /** Keys that a request may create: they need an entry even if the store has none of them. */
   readonly written = new Set<string>();

@@ -73,7 +73,10 @@ export async function appendDeltas(options: AppendDeltasOptions): Promise<Append
   return appended;
 }
 
-/** @throws DamagedObjectError */
+/**
+ * Checks that a delta belongs to the cluster and the timeline of the chain.
+ * @throws DamagedObjectError
+ */
 export function requireOfChain({ entry, reader }: FetchedDelta, chain: { clusterId: bigint; timeline: number }): void {
   if (reader.facts.clusterId === chain.clusterId && reader.facts.timeline === chain.timeline) return;
   throw new DamagedObjectError('DELTA_DAMAGED', entry.key, { rule: 'it belongs to another cluster or timeline' });

@@ -11,9 +11,9 @@ export interface BeginFullOptions extends FetchFullOptions {
   onWhole: () => void;
 }
 
-/** Disposing of it ends the copy; no thread uses the file afterwards. */
+/** A full snapshot whose copy may still be running. Disposing of it ends the copy; no thread uses the file afterwards. */
 export interface BegunFull extends FetchedFull, AsyncDisposable {
-  /** Has the pages that may not be in the file yet. */
+  /** The stored full, from which pages are read that may not have been copied yet. */
   pages: LowerFile | undefined;
   /**
    * Waits for the copy. The meta pages of the file must not be written before.
@@ -23,8 +23,8 @@ export interface BegunFull extends FetchedFull, AsyncDisposable {
 }
 
 /**
- * As `fetchFull`, but returns as soon as pages can be appended. A writer never changes existing pages, so threads can copy those of a large
- * local full meanwhile.
+ * Creates the database file of a full snapshot as `fetchFull` does, but returns as soon as pages can be appended. A writer never changes
+ * existing pages, so threads can copy those of a large local full meanwhile.
  */
 export async function beginFull(options: BeginFullOptions): Promise<BegunFull> {
   const { full, signal, onWhole } = options;

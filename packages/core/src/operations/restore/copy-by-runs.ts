@@ -15,7 +15,10 @@ export function isCopiedByRuns(check: FullCheck, bytes: number): check is FullCh
   return check.runs?.pieceBytes !== undefined && bytes >= BESIDE_BYTES_MIN;
 }
 
-/** Copies a large file on other threads, and checks it by its CRCs, except the last one. Returns the number of bytes read. */
+/**
+ * Copies a large file on worker threads, and checks each run (a block of fixed size) against its CRC. The caller checks the last run with
+ * `runs.finish()`. Returns the number of bytes read.
+ */
 export async function copyByRuns(
   source: FileHandle,
   target: FileHandle,

@@ -12,8 +12,8 @@ interface Progress {
 }
 
 /**
- * Reports the current phase to the caller, and measures each phase. Phases may overlap, but the caller sees one after the other, each from
- * the end of the one before it: their times add up to that of the restore.
+ * Reports the current phase of a restore to the caller, and measures each phase. Phases may overlap, but the caller sees one after the
+ * other, each from the end of the one before it: their times add up to that of the restore.
  */
 export class Phases {
   readonly elapsedMs: Record<RestorePhase, number> = { full: 0, rows: 0, leases: 0, finish: 0, members: 0, publish: 0 };

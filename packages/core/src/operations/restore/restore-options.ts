@@ -31,7 +31,7 @@ export interface RestoreMember {
 
 /** What is known of a restored store before its last keys are written. */
 export interface RestoredStore {
-  /** Of the new cluster. */
+  /** The id of the new cluster. */
   clusterId: bigint;
   /** TTL in seconds by lease; undefined: leases were dropped. */
   leases: ReadonlyMap<bigint, number> | undefined;
@@ -95,7 +95,7 @@ export interface RestoreOptions {
   isDurable?: boolean | undefined;
   /** For scratch work: the database may lack pages that a local full has; see `lower` of the report. Such a directory is of no use to etcd. */
   isLayered?: boolean | undefined;
-  /** Gets that full before rows are appended, if the database keeps all of its rows. */
+  /** Called with the local full of a layered restore before rows are appended, if the database keeps all of its rows. */
   onLower?: ((lower: LowerFile) => void) | undefined;
   /** Its id identifies this restore for `isBeingRestored` and `finishKilledRestore`. */
   receipt?: WantedReceipt<BuiltReport> | undefined;
@@ -118,7 +118,7 @@ export interface RestoreReport {
   clusterId: bigint;
   members: { name: string; id: bigint; dataDir: string; walDir: string }[];
   full: { key: string; method: FetchMethod; cut: boolean };
-  /** Has the pages that the database lacks. */
+  /** In a layered restore, the local full that holds the pages which the database lacks. */
   lower?: LowerFile | undefined;
   deltas: number;
   /** Rows of the deltas that the database holds. */
@@ -163,7 +163,10 @@ export function directoriesOf(members: readonly { dataDir: string; walDir?: stri
   return members.flatMap(({ dataDir, walDir }) => (walDir === undefined ? [dataDir] : [dataDir, walDir]));
 }
 
-/** @throws EtcdOpsError USAGE naming what is wrong. Resolves links, and changes no file. */
+/**
+ * Validates the options of a restore and fills in the defaults.
+ * @throws EtcdOpsError USAGE naming what is wrong. Resolves links, and changes no file.
+ */
 export function settleOptions(options: RestoreOptions): RestoreSettings {
   const membership = options.membership ?? computeMembership(options.initialCluster, options.token);
   if (options.dataDirs.length === 0) throw usage({ en: 'No data directory is named', zh: '没有指定数据目录' });

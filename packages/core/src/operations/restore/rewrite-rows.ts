@@ -10,8 +10,8 @@ import { scanChain } from './history/scan-chain.ts';
 import { bytesOfDeltas, finishRows, settling, syncBehind, type RowsJob, type WrittenRows } from './written-rows.ts';
 
 /**
- * The way of a long chain: one pass chooses a compaction and finds the rows that survive it, and a second one writes only these and the later
- * rows into a new file. That is what etcd has after the same compaction and a defragmentation.
+ * Restores a long chain into a compacted database. One pass chooses a compaction and finds the rows that survive it, and a second one
+ * writes only these and the later rows into a new file. That is what etcd has after the same compaction and a defragmentation.
  */
 export async function rewriteRows(job: RowsJob): Promise<WrittenRows> {
   const { options, settings, history, phases, path, spoolDir, opened } = job;

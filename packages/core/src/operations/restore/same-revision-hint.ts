@@ -1,9 +1,9 @@
 import { Warning } from '../../base/warnings.ts';
 
 /**
- * Hint for members that are restored separately: backups grow meanwhile, and members that start with different revisions are never equal
- * again. Empty when all members are restored at once, or when the request named the restore point in a way that also works for the other
- * members.
+ * Returns a warning to restore the remaining members at the same revision. Backups grow meanwhile, and members that start with different
+ * revisions are never equal again. The list is empty when all members are restored at once, or when the request named the restore point in
+ * a way that also works for the other members.
  */
 export function sameRevisionHint(options: {
   restored: number;

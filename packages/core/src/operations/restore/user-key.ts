@@ -1,11 +1,14 @@
 const KEY_TAG = 0x0a;
 
-/** Position of the user key in a stored KeyValue: etcd writes field 1 first. Bytes that are no KeyValue give an empty key. */
+/**
+ * Locates the user key in a stored mvccpb.KeyValue without decoding or copying it; etcd writes field 1 first. Bytes that are no KeyValue
+ * give an empty key.
+ */
 export class UserKey {
   start = 0;
   end = 0;
 
-  /** The KeyValue is at [start, end). */
+  /** Sets this object's `start` and `end` to the key of the KeyValue at [start, end) of `bytes`. */
   find(bytes: Uint8Array, start: number, end: number): void {
     this.start = start;
     this.end = start;

@@ -11,7 +11,7 @@ import type { HistoryPlan } from './history/plan-history.ts';
 import type { Phases } from './phases.ts';
 import type { RestoreOptions, RestoreSettings } from './restore-options.ts';
 
-/** What both ways to the rows of a database need: `appendToFull` and `rewriteRows`. */
+/** The input of `appendToFull` and `rewriteRows`, the two strategies for writing the rows of a restored database. */
 export interface RowsJob {
   options: RestoreOptions;
   settings: RestoreSettings;
@@ -31,7 +31,7 @@ export interface WrittenRows {
   fetched: Pick<FetchedFull, 'method' | 'lower'>;
   facts: FullFacts;
   appended: AppendedDeltas;
-  /** Absent: the database has all rows of its backups. */
+  /** The compaction that was applied. It is absent if the database has all rows of its backups. */
   compaction?: Compaction;
 }
 
@@ -49,7 +49,7 @@ export function settling(writer: BoltWriter, syncing: SyncBehind | undefined): (
   };
 }
 
-/** Ends the rows, with that of a bump. */
+/** Checks that the rows reach the planned revision, appends the row of a revision bump if there is one, and completes the bucket. */
 export function finishRows(edge: RightEdge, { lastRevision }: AppendedDeltas, { options, settings }: RowsJob): void {
   if (lastRevision !== options.plan.revision) throw endsEarly(lastRevision, options.plan.revision);
   // Source: etcdutl/snapshot/v3_snapshot.go, modifyLatestRevision: a row without a value.

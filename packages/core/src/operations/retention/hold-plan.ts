@@ -21,8 +21,8 @@ export interface HoldPlanOptions {
 }
 
 /**
- * Holds what a plan reads. Plans the same revision again if some of it was marked for removal since the inventory was read. Dispose the
- * result after reading.
+ * Protects the objects of a restore plan from garbage collection, with a hold in the store. Plans the same revision again if some of them
+ * were marked for removal since the inventory was read. Dispose the result after reading.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function holdPlan(

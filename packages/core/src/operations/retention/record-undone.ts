@@ -8,8 +8,8 @@ import type { ObjectStore } from '../../storage/common/object-store.ts';
 const ALARM_MS = 86_400_000;
 
 /**
- * Records that the keys of deletions are back, for readers that have only the repository. Each gets a second, short pin of the same state.
- * Its first pin is not rewritten, because `copy` and `check` take a changed pin for the work of an intruder.
+ * Records that deletions of keys were undone, for readers that have only the repository. Each deletion gets a second, short pin of the same
+ * state. Its first pin is not rewritten, because `copy` and `check` take a changed pin for the work of an intruder.
  * @throws EtcdOpsError STORE_..., CANCELLED.
  */
 export async function recordUndone(

@@ -31,7 +31,7 @@ export interface RemovalStage {
   remove: RetentionDecision[];
 }
 
-/** Sorts the removals of a plan by their progress. Pure. */
+/** Groups the removals of a retention plan by their stage: to be marked, in the grace period, held, refused, or due. Pure. */
 export function stageRemoval(plan: RetentionPlan, records: RetentionRecords, options: StageOptions): RemovalStage {
   const dueMs = dueTimes(records, options);
   const retryMs = retryTimes(records);

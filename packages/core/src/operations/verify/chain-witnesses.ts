@@ -11,7 +11,10 @@ export interface WitnessOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** The witnesses of a repository, listed once and read on demand. */
+/**
+ * Finds witnesses to verify a chain against. A witness is a stored HashKV result of a running member. They are listed once and read on
+ * demand.
+ */
 export class ChainWitnesses {
   readonly #store: ObjectStore;
   readonly #entries: readonly WitnessEntry[];
@@ -26,7 +29,7 @@ export class ChainWitnesses {
     return new ChainWitnesses(store, await listWitnesses(store, cluster, { signal }));
   }
 
-  /** The newest witnesses that the chain reaches, at most one per revision, whichever member it came from. */
+  /** Returns the newest witnesses that the chain reaches, at most one per revision, whichever member it came from. */
   async of({ full, to }: ChainTarget, { witnessesMax, signal }: WitnessOptions): Promise<ExpectedHash[]> {
     const candidates = this.#entries.filter(({ timeline, revision }) => {
       return timeline === full.timeline && revision <= to && revision >= full.manifest.compactRevision;

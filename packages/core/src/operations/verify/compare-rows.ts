@@ -18,7 +18,7 @@ export interface RowRange {
   after: Revision;
   /** ... up to this one. */
   upTo: Revision;
-  /** C of the file: at and below it, compaction may have removed rows, but never changed one. */
+  /** The file's compact revision: at and below it, compaction may have removed rows, but never changed one. */
   compactRevision: Revision;
 }
 
@@ -104,7 +104,7 @@ export class RowComparison {
       this.difference = { revision, rule: `the full has row ${this.#sub()}, and the deltas do not` };
       return row;
     }
-    // Above C no row may be missing; below it, compaction may have removed the row.
+    // Above the compact revision no row may be missing; below it, compaction may have removed the row.
     if (!this.#isCompacted(block, row)) {
       this.difference = { revision: block.main(row), rule: `the full does not have row ${sub} of the deltas` };
     }

@@ -17,8 +17,9 @@ export interface EdgeTimeline {
 }
 
 /**
- * Returns the spans that the edge proof of a full compares: everything that deltas contain up to its S and that no earlier edge settled.
- * This includes revisions that no delta contained yet when the previous full was proved. Between two spans there is a gap.
+ * Returns the revision spans for an edge proof, which compares a full snapshot with the deltas before it. They cover everything that deltas
+ * contain up to the full's revision and that no earlier edge proof settled. This includes revisions that no delta contained yet when the
+ * previous full was proved. Between two spans there is a gap.
  *
  * If no edge was settled, the spans begin after the last full that came from the cluster: a full made from these deltas is not compared
  * with them. `settledTo`: end of the revisions settled by earlier edges, 0 for none.

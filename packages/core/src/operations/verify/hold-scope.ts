@@ -5,8 +5,9 @@ import { holdObjects } from '../retention/hold.ts';
 import { scopeOf, type VerifyScope } from './verify-scope.ts';
 
 /**
- * Lists a repository, and keeps retention from what a verification of this scope reads, until the result is disposed. For the newest
- * state, only its chains stay held: scheduled proofs that follow each other closely would otherwise stop retention.
+ * Lists a repository, and protects the objects that a verification of this scope reads from garbage collection until the result is
+ * disposed. For the newest state, only its chains stay held: scheduled proofs that follow each other closely would otherwise stop
+ * retention.
  * @throws EtcdOpsError NO_BACKUP, STORE_..., CANCELLED.
  */
 export async function holdScope(

@@ -4,7 +4,7 @@ import { describeGap } from '../../repository/not-restorable.ts';
 import { groupDoubts } from '../../repository/proof-doubts.ts';
 import type { Finding } from './verify-report.ts';
 
-/** Findings from the listing and the manifests alone. `timeline`: only for this one. */
+/** Returns the problems that `verify` can find from the listing and the manifests alone. `timeline` limits them to one timeline. */
 export function listingFindings(inventory: Inventory, timeline?: number): Finding[] {
   const seen: Inventory = {
     ...inventory,

@@ -8,9 +8,9 @@ import type { ProofEntry, WitnessEntry } from '../../repository/evidence-key.ts'
 import { outermostSummaries, summariesOfRestorable, type SummaryEntry } from '../../repository/summary-key.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 
-/** Per timeline; with one every five minutes, this covers the last month. */
+/** Maximum number of witnesses per timeline. With one every five minutes, this covers the last month. */
 const WITNESSES_MAX = 10_000;
-/** Per full and kind, counted separately for proofs with and without a decision. Kept for later investigation. */
+/** Proofs kept per full and kind for later investigation. Those with and without a decision are counted separately. */
 const PROOFS_MAX = 5;
 
 /**
@@ -76,7 +76,7 @@ function obsoleteFacts(inventory: Inventory): FactsEntry[] {
 }
 
 /**
- * Removes them, except those that are still locked; returns their number.
+ * Removes the obsolete records, except those that are still locked; returns their number.
  * @throws EtcdOpsError STORE_FAILED, CANCELLED.
  */
 export async function removeObsoleteEvidence(

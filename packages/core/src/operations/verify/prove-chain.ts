@@ -27,7 +27,7 @@ export interface ProveChainOptions {
   identities?: Identities | undefined;
   /** Start of the chain. */
   full: FullEntry;
-  /** The last revision to rebuild: S of the full, or one that its deltas reach. */
+  /** The last revision to rebuild: that of the full, or one that its deltas reach. */
   to: number;
   /** Later fulls of the cluster: each provides its own HashKV. Those that do not apply are reported as unusable. */
   fulls?: readonly FullEntry[];

@@ -42,9 +42,9 @@ const EVERY_BYTE = { crc: false } as const;
 const DELTA_KEYS_MAX = 1_000;
 
 /**
- * The edge proof of a full: the preceding deltas and the full must have the same rows, byte for byte; at or below its C, the rows left in
- * the full must be among those of the deltas. Reads those deltas once. A difference is the record's verdict, not an error. A delta that
- * cannot be read here is no error either: the record is then `open`.
+ * Compares a full snapshot with the deltas before it (the edge proof). They must have the same rows, byte for byte; at or below the full's
+ * compact revision, the rows left in it must be among those of the deltas. Reads those deltas once. A difference is the record's verdict,
+ * not an error. A delta that cannot be read here is no error either: the record is then `open`.
  *
  * @throws EtcdOpsError STORE_FAILED, CANCELLED, and damage of the full itself.
  */

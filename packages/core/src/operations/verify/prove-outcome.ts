@@ -23,7 +23,7 @@ export type Rehearsal = (
   restore: RehearsedRestore,
 ) => Promise<{ database: DatabaseOutcome } & Pick<ProofOutcome, 'recovery' | 'failure'>>;
 
-/** Plans the restore whose outcome is proved: of the last state in the scope. `target`: the chain whose record gets the outcome. */
+/** Plans the restore of the last state in the scope, for `proveOutcome`. `target` is the chain whose proof record gets the outcome. */
 export function planOutcome(
   inventory: Inventory,
   scope: VerifyScope,
@@ -33,15 +33,15 @@ export function planOutcome(
   const own = targets.filter(({ full }) => full.timeline === timeline);
   const revision = scope.kind === 'revision' ? scope.revision : Math.max(...own.map(({ to }) => to));
   const restoreTo: RestoreTarget = { kind: 'revision', revision, timeline };
-  // Of a snapshot's chain, even if a later full is nearer.
+  // If the scope names a snapshot, the plan starts from it even if a later full is nearer.
   const timelines = scope.kind === 'snapshot' ? [{ ...own[0]!.timeline, fulls: [own[0]!.full] }] : inventory.timelines;
   const plan = planRestore({ ...inventory, timelines }, restoreTo);
   return { plan, target: own.find(({ full }) => full.key === plan.full.key) ?? own.at(-1)! };
 }
 
 /**
- * Judges the database that a restore with default options gives: equal rows are of no use in a cluster that refuses writes. Without a
- * rehearsal, only its size is computed, and nothing is written.
+ * Checks that a restore with default options gives a usable database: correct rows are of no use in a cluster that refuses writes. Without
+ * a rehearsal, only its size is computed, and nothing is written.
  */
 export async function proveOutcome(restore: RehearsedRestore, rehearse: Rehearsal | undefined): Promise<ProofOutcome> {
   const { onProgress: _, scratchDir, ...forecast } = restore;

@@ -27,8 +27,8 @@ export interface ProveStoredEdgeOptions {
 const EDGES_READ_MAX = 200;
 
 /**
- * The edge proof of a full that was just stored, and its record. Writes nothing when there was nothing to compare: for a first full, or a
- * cluster whose changes are not captured.
+ * Compares a newly stored full with the deltas before it (the edge proof), and stores the result. Writes nothing when there was nothing to
+ * compare: for a first full, or a cluster whose changes are not captured.
  * @throws EtcdOpsError as `proveEdge`.
  */
 export async function proveStoredEdge(options: ProveStoredEdgeOptions): Promise<ProofRecord> {

@@ -3,7 +3,7 @@ import type { Finding } from './verify-report.ts';
 
 export const UNREADABLE_REMEDY = 'Give an identity that opens it.';
 
-/** Whether an object is intact but encrypted for other recipients: that is neither damage nor a proof. */
+/** Returns whether an error means that no available key decrypts an object. Such an object counts as neither damaged nor verified. */
 export function isUnreadableHere(error: unknown): boolean {
   for (let at = error; at instanceof Error; at = at.cause) {
     if (isEtcdOpsError(at, 'IDENTITY_MISSING')) return true;
@@ -21,7 +21,7 @@ export function unreadableFinding(key: string, error: unknown): Finding {
   };
 }
 
-/** Formats a statement about an object for a line that begins with its name. */
+/** Replaces the object's key in a message by "it", for a finding that names the object already. */
 export function asIt(key: string, said: string): string {
   return said.replaceAll(key, 'it');
 }

@@ -31,7 +31,10 @@ export interface Scoped {
   timeline: number | undefined;
 }
 
-/** @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, STORE_NOT_FOUND for an unknown snapshot. */
+/**
+ * Resolves the scope of a verification to the fulls and deltas to read, and the chains to prove.
+ * @throws EtcdOpsError NO_BACKUP, REVISION_NOT_RESTORABLE, STORE_NOT_FOUND for an unknown snapshot.
+ */
 export function scopeOf(inventory: Inventory, scope: VerifyScope): Scoped {
   switch (scope.kind) {
     case 'all':

@@ -20,8 +20,8 @@ const RECORD_VERSIONS_READ_MAX = 50;
 type Signal = AbortSignal | undefined;
 
 /**
- * Returns whether a later version is the same object again: after a retry, from a second service, or put back by a copy. Equal tags settle
- * it. With a key service or other part sizes, equal bytes have different tags, so the bytes decide then.
+ * Returns whether a later version in a versioned bucket is the same object again: after a retry, from a second service, or put back by a
+ * copy. Equal tags settle it. With a key service or other part sizes, equal bytes have different tags, so the bytes decide then.
  */
 export async function isSameObject(
   versions: StoreVersions,
@@ -53,7 +53,7 @@ const DECODERS: Partial<Record<ParsedKey['kind'], (bytes: Uint8Array) => unknown
   mark: decodeMark,
 };
 
-/** Returns the first of the versions at the end of a record's history that are no such record. */
+/** Returns the version from which on a record's key has held no valid record. */
 export async function firstUnreadableRecord(
   versions: StoreVersions,
   { key, kind, contents }: { key: string; kind: ParsedKey['kind']; contents: readonly ObjectVersion[] },
@@ -67,7 +67,7 @@ export async function firstUnreadableRecord(
   return first;
 }
 
-/** Reads one version of a record; undefined when it is none. */
+/** Reads one version of a record; undefined if it cannot be decoded. */
 export async function readRecord<Record>(
   versions: StoreVersions,
   { key, version, decode }: { key: string; version: ObjectVersion; decode: (bytes: Uint8Array) => Record },

@@ -35,9 +35,9 @@ export interface LockPlan {
 
 export interface LockPlanOptions {
   nowMs: number;
-  /** Protects exactly this point until this time. Absent: every point gets the protection that it is meant to have. */
+  /** Protects exactly this point until this time. Without it, every point gets the protection that it is meant to have. */
   point?: { plan: RestorePlan; untilMs: number | undefined } | undefined;
-  /** For objects without a lock. Default: that of the bucket, else that of the other objects. */
+  /** The lock mode for objects that have no lock yet. Default: that of the bucket, else that of the other objects. */
   mode?: LockExtension['mode'] | undefined;
   signal?: AbortSignal | undefined;
 }

@@ -9,7 +9,7 @@ import { currentVersion, versionAt, type KeyHistory } from '../../storage/common
 import type { ForeignChanges } from './find-foreign-changes.ts';
 import { readVersionsView } from './read-versions-view.ts';
 
-/** One for the deltas, one for the fulls, one for newer timelines, and one for a start that was too early. */
+/** Maximum pages to list: one each for deltas, fulls and newer timelines, and one for a start that was too early. */
 const PAGES_MAX = 4;
 /** A server that keeps failing only this request must not hold up a restore for all of its retries. */
 const LISTING_MS_MAX = 30_000;
@@ -41,7 +41,7 @@ interface Search extends HiddenNewerOptions {
 
 /**
  * Looks in the versions of a bucket for deleted backups beyond a plan of the newest state. Their loss leaves no gap, so the listing of
- * objects cannot show it. Merges and retention delete only below that state, so a sound bucket costs one listing that begins there. Only
+ * objects cannot show it. Merges and retention delete only below that state, so an intact bucket costs one listing that begins there. Only
  * if it finds something are all versions read, to learn whose deletion it was.
  * @throws EtcdOpsError CANCELLED.
  */

@@ -9,14 +9,14 @@ import { readRecord } from './compare-versions.ts';
 const READS_PARALLEL = 16;
 const DAY_MS = 86_400_000;
 
-/** Tells the deletions of retention from those of others. */
+/** Distinguishes the objects that retention deleted from those that a person or another program deleted. */
 export interface OwnDeletions {
-  /** `atMs` is undefined where the provider does not record it. */
+  /** Returns whether a deletion is attributed to retention. `atMs` is its time, or undefined if the provider does not record it. */
   has(key: string, atMs: number | undefined): boolean;
 }
 
 interface Mark {
-  /** The time in which it was stored and said this, by the store's clock. */
+  /** The period in which this version of the mark explains a deletion, by the store's clock. */
   fromMs: number;
   untilMs: number;
 }
@@ -24,8 +24,8 @@ interface Mark {
 type History = KeyHistory & { parsed: ParsedKey };
 
 /**
- * Retention names each object in a mark before it deletes it, and removes the mark afterwards. In a versioned bucket the mark stays as an old
- * version, so it shows whose deletion it was.
+ * Finds out which deletions in a versioned bucket were made by retention. Retention names each object in a mark before it deletes it, and
+ * removes the mark afterwards. The mark remains readable as an old version.
  */
 export async function readOwnDeletions(
   versions: StoreVersions,
@@ -35,7 +35,7 @@ export async function readOwnDeletions(
   const marks = await readMarks(versions, histories, options);
   const manifests = histories.filter(({ parsed }) => parsed.kind === 'manifest');
   const isWiped = manifests.length > 0 && manifests.every((history) => currentVersion(history.versions) === undefined);
-  // Retention never removes the newest full, but whoever has the key can write a mark. From the one that names it on, none counts.
+  // Retention never removes the newest full, so a mark that names it was forged. That mark and all later ones are ignored.
   const forged = isWiped ? (marks.get(manifests.at(-1)!.key) ?? []) : [];
   const forgedFromMs = forged.length === 0 ? Infinity : Math.max(...forged.map(({ fromMs }) => fromMs));
   const isTrusted = ({ fromMs }: Mark): boolean => fromMs < forgedFromMs;

@@ -2,26 +2,27 @@ import { DeltaCoverage } from '../../repository/coverage.ts';
 import { manifestKey, type ParsedKey } from '../../repository/object-key.ts';
 import { versionAt, type KeyHistory } from '../../storage/common/object-versions.ts';
 
-/** A moment of the store, and the newest state of the cluster that its objects held then, by their names. */
+/** A past time of a versioned bucket, and the newest revision that was restorable then, judged by object names. */
 export interface PastState {
-  /** For `--store-as-of`. */
+  /** The value to pass to `--store-as-of`. */
   asOfMs: number;
-  /** Absent: no full is left of that moment. */
+  /** The newest restorable revision. It is absent if no full of that time is left. */
   head?: { timeline: number; revision: number };
 }
 
 export interface SoundObject extends KeyHistory {
   parsed: ParsedKey;
-  /** From this time on it has a foreign content. */
+  /** When the object was overwritten with content that etcd-ops did not write. */
   spoiledAtMs: number | undefined;
 }
 
-/** Each moment costs a pass over all names. */
+/** Maximum number of candidate times. Each costs a pass over all names. */
 const MOMENTS_MAX = 64;
 
 /**
- * Returns the moment before the first change, and a moment before a later change if that one reaches further: a script that deleted one
- * old delta last week must not make a rescue give up the week.
+ * Chooses the times as of which to read a bucket whose backups were deleted or overwritten. `whole` is just before the first change.
+ * `newest` is just before a later change, if that reaches a newer revision: a script that deleted one old delta last week must not cost the
+ * backups of the whole week.
  * @param changeTimes Ascending, at least one.
  */
 export function newestStateBefore(

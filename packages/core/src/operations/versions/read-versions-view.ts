@@ -2,14 +2,14 @@ import { isEtcdOpsError, type EtcdOpsError } from '../../base/errors.ts';
 import type { BucketFacts, ObjectStore, StoreVersions } from '../../storage/common/object-store.ts';
 import { findForeignChanges, type ForeignChangeOptions, type ForeignChanges } from './find-foreign-changes.ts';
 
-/** What the versions of a bucket show of a repository. */
+/** The result of checking a bucket's object versions for changes that etcd-ops did not make. */
 export type VersionsView =
   | { kind: 'unversioned' }
   | { kind: 'unreadable'; error: EtcdOpsError; versioning: BucketFacts['versioning'] }
   | ({ kind: 'read' } & ForeignChanges);
 
 /**
- * Looks for deletions and replacements by others, if the bucket has versions.
+ * Finds the objects of a repository that were deleted or overwritten from outside etcd-ops, if the bucket is versioned.
  * @throws EtcdOpsError CANCELLED.
  */
 export async function readVersionsView(store: ObjectStore, options: ForeignChangeOptions): Promise<VersionsView> {

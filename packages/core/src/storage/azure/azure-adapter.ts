@@ -13,7 +13,10 @@ export const azureAdapter: Adapter<AzureSpec> = {
   },
 };
 
-/** @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID. */
+/**
+ * Opens the Azure Blob container of a spec. The SDK is loaded only now.
+ * @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID.
+ */
 export async function openAzureBucket(spec: AzureSpec, environment: Environment): Promise<RemoteBucket> {
   const source = new AzureSettingsSource(spec, environment);
   const [settings, options] = [await source.read(), await httpOptionsOf(spec, environment)];

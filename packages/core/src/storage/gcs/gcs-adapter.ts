@@ -14,7 +14,10 @@ export const gcsAdapter: Adapter<GcsSpec> = {
   },
 };
 
-/** @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID. */
+/**
+ * Opens the Google Cloud Storage bucket of a spec.
+ * @throws EtcdOpsError STORE_CREDENTIALS, CONFIG_INVALID.
+ */
 export async function openGcsBucket(spec: GcsSpec, environment: Environment): Promise<RemoteBucket> {
   const source = new GcsSettingsSource(spec, environment);
   const [settings, options] = [await source.read(), await httpOptionsOf(spec, environment)];

@@ -69,7 +69,10 @@ export function resourceOf<Kind extends keyof Resources>(answer: WireAnswer, kin
   throw new WrongAnswer(`${resource === undefined ? describeAnswer(answer) : 'other JSON'} instead of storage#${kind}`);
 }
 
-/** The time is that of the content: `updated` also changes with a lock. The generation serves as the tag. */
+/**
+ * Converts an object resource to a `RemoteObject`. The time is that of the content: `updated` also changes with a lock. The generation
+ * serves as the tag.
+ */
 export function objectOf({ name, size = '0', timeCreated, generation }: GcsObject): RemoteObject {
   const [bytes, createdAtMs] = [Number(size), Date.parse(timeCreated)];
   if (
@@ -103,6 +106,7 @@ export function versionsOf(items: readonly GcsObject[]): RemoteVersion[] {
   });
 }
 
+/** Returns the lock that an object's holds, its own retention or the bucket's policy give it, if any. */
 export function lockOf(object: GcsObject): ObjectLock | undefined {
   const legalHold = object.temporaryHold === true || object.eventBasedHold === true;
   const ownMs = Date.parse(object.retention?.retainUntilTime ?? '') || 0;

@@ -17,6 +17,7 @@ export interface TokenSource {
   getRequestHeaders(url: string): Promise<Headers>;
 }
 
+/** Creates the client of Google's auth library that matches the type of the credential. */
 export function tokenSource(identity: Exclude<GcsIdentity, 'anonymous'>): TokenSource {
   // `noProxy` switches off the rules of the library, and `proxiedFetch` applies ours.
   const clientOptions = {

@@ -8,7 +8,7 @@ import type { OssCalls } from './oss-calls.ts';
 // ali-oss has no calls for ObjectWorm, so these use its general request. The requests follow Alibaba's pages PutObjectRetention and
 // ListObjectVersions, and api_op_object_worm.go and api_op_bucket_objectwormconfiguration.go of its SDK for Go.
 
-/** Needs the permission oss:ListObjectVersions. */
+/** Lists one page of object versions. Needs the permission oss:ListObjectVersions. */
 export async function listOssVersions(
   calls: OssCalls,
   { bucket, prefix }: { bucket: string; prefix: string },
@@ -53,7 +53,7 @@ export async function readObjectWorm(
   return mode === undefined ? { enabled: true } : { enabled: true, defaultMode: modeOf(mode), defaultDays };
 }
 
-/** Needs the permission oss:GetObjectRetention. */
+/** Reads the lock of an object, if it has one. Needs the permission oss:GetObjectRetention. */
 export async function readOssRetention(
   calls: OssCalls,
   { bucket, key }: { bucket: string; key: string },
@@ -67,7 +67,7 @@ export async function readOssRetention(
     : { retainUntilMs, mode: modeOf(element(text!, 'Mode')), legalHold: false };
 }
 
-/** Needs the permission oss:PutObjectRetention. The SDK adds the Content-MD5 that OSS requires. */
+/** Extends the lock of an object. Needs the permission oss:PutObjectRetention. The SDK adds the Content-MD5 that OSS requires. */
 export async function extendOssRetention(
   calls: OssCalls,
   { bucket, key }: { bucket: string; key: string },

@@ -11,7 +11,7 @@ export interface StoredChecksum {
   running: { update(chunk: Uint8Array): unknown; digest(): Buffer };
 }
 
-/** Returns the read of a download with the status 200 or 206. `checksum` is checked if the whole object comes. */
+/** Converts a response with the status 200 or 206 to a `RemoteRead`. `checksum` is verified if the response has the whole object. */
 export function downloadOf(
   answer: HttpAnswer,
   { key, etag, checksum }: { key: string; etag: string; checksum: StoredChecksum | undefined },
@@ -26,7 +26,7 @@ export function downloadOf(
   return { object, start, end, body, discard: () => void stream.destroy() };
 }
 
-/** Returns the read of a range that contains no byte of the object. */
+/** Returns a `RemoteRead` for a range that contains no byte of the object. */
 export function emptyRead(object: RemoteObject, range: RemoteRange): RemoteRead {
   const start = 'last' in range ? object.bytes : Math.min(range.from, object.bytes);
   return { object, start, end: start, body: nothing(), discard: () => {} };

@@ -6,7 +6,7 @@ import type { KeyHistory, ObjectVersion } from '../common/object-versions.ts';
 import type { RemoteBucket, RemoteVersion } from './remote-bucket.ts';
 import { readRange } from './remote-read.ts';
 
-/** Builds the versions of a store, whose keys lie below `above`, from the pages of its bucket. */
+/** Implements `StoreVersions` on a bucket's paginated listing of versions. `above` is the store's key prefix in the bucket. */
 export function remoteVersions(bucket: RemoteBucket, above: string): StoreVersions {
   return {
     async *list(prefix, { signal } = {}) {

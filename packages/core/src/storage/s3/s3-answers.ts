@@ -46,6 +46,7 @@ export function checksumsOf(answer: UploadPartCommandOutput): Record<string, str
 /** Error codes after which a later attempt may succeed; for all others a retry is useless. */
 const PASSING = ['InternalError', 'SlowDown', 'ServiceUnavailable', 'OperationAborted'];
 
+/** Returns the keys that DeleteObjects failed to delete. A key that did not exist counts as deleted. */
 export function deleteFailuresOf({ Errors = [] }: DeleteObjectsCommandOutput): DeleteFailure[] {
   return Errors.filter(({ Code }) => Code !== 'NoSuchKey').map(({ Key, Code, Message }) => ({
     key: Key ?? '',
@@ -54,7 +55,7 @@ export function deleteFailuresOf({ Errors = [] }: DeleteObjectsCommandOutput): D
   }));
 }
 
-/** `next` is passed back unchanged to request the next page. */
+/** Converts a page of unfinished multipart uploads. `next` is passed back unchanged to request the next page. */
 export function uploadsOf(page: ListMultipartUploadsCommandOutput): {
   uploads: UnfinishedUpload[];
   next?: string | undefined;

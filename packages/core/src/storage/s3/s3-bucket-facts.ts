@@ -21,7 +21,10 @@ const NOT_SET = [
   'MethodNotAllowed',
 ];
 
-/** Reads each setting separately, because permission to read all of them is rarely granted. */
+/**
+ * Reads a bucket's versioning, object lock and lifecycle rules. Each may fail separately, because permission to read all of them is rarely
+ * granted.
+ */
 export async function readBucketFacts(ask: Ask): Promise<BucketFacts> {
   const unreadable: string[] = [];
   async function part<Value>(what: string, work: Work<Value>): Promise<Value | undefined> {

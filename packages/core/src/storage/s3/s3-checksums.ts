@@ -7,6 +7,7 @@ export type UploadChecksums = 'crc32' | 'md5' | 'md5-of-small' | 'none';
 const MD5_COMMANDS_SMALL = ['PutObjectCommand', 'DeleteObjectsCommand', 'PutObjectRetentionCommand'];
 const MD5_COMMANDS = [...MD5_COMMANDS_SMALL, 'UploadPartCommand'];
 
+/** Adds the middleware that makes an S3 client send the chosen kind of checksum. */
 export function useChecksums(client: S3Client, checksums: UploadChecksums): void {
   if (checksums === 'crc32') announceCrc32(client);
   if (checksums === 'md5' || checksums === 'none') dropCrc32(client);

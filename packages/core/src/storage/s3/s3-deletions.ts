@@ -4,6 +4,7 @@ import { deleteFailuresOf } from './s3-answers.ts';
 import type { S3Connection } from './s3-connection.ts';
 import { readS3Failure } from './s3-errors.ts';
 
+/** Deletes keys with one DeleteObjects request, and returns those that failed. */
 export async function deleteMany(
   connection: S3Connection,
   { Bucket, keys }: { Bucket: string; keys: readonly string[] },

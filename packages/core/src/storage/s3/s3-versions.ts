@@ -8,7 +8,7 @@ import { readWhole, type WireResponse } from './s3-defined-answers.ts';
 /** Empty list that the SDK parses instead of the real one. */
 const EMPTY = Buffer.from('<?xml version="1.0" encoding="UTF-8"?><ListVersionsResult></ListVersionsResult>');
 
-/** Needs the permission s3:ListBucketVersions. Directory buckets have no versions. */
+/** Lists one page of object versions. Needs the permission s3:ListBucketVersions. Directory buckets have no versions. */
 export async function listS3Versions(
   connection: S3Connection,
   { bucket, prefix }: { bucket: string; prefix: string },
@@ -36,7 +36,10 @@ export async function listS3Versions(
   });
 }
 
-/** Needs the permission s3:PutObjectRetention. The request never asks to bypass a governance lock, so it cannot shorten one. */
+/**
+ * Extends the lock of an object. Needs the permission s3:PutObjectRetention. The request never asks to bypass a governance lock, so it
+ * cannot shorten one.
+ */
 export async function extendS3Lock(
   connection: S3Connection,
   object: { Bucket: string; Key: string; VersionId?: string },
@@ -52,7 +55,10 @@ export async function extendS3Lock(
   );
 }
 
-/** The answer 404 has the header x-amz-delete-marker (S3 User Guide, "Working with delete markers"). */
+/**
+ * Returns whether a delete marker hides an object. The 404 response to HEAD then has the header x-amz-delete-marker (S3 User Guide,
+ * "Working with delete markers").
+ */
 export async function hasS3DeleteMarker(
   connection: S3Connection,
   object: { Bucket: string; Key: string },

@@ -8,7 +8,7 @@ const CHINESE = /(?<!\d)(\d\d?) ?[点时][钟整]?(?: ?(\d\d?|半)(?!\d) ?分?(?
 const HOUR_ALONE = /(?<![\d:.])(\d\d?)(?= ?(?:[ap]\.?m\b|o'clock|in the ))/;
 
 /**
- * Takes the time of day, in milliseconds since midnight.
+ * Consumes the time of day in a typed phrase, and returns it in milliseconds since midnight.
  * @throws TimeError for one that no clock shows.
  */
 export function takeClock(phrase: Phrase): number | undefined {

@@ -35,7 +35,7 @@ const DAYS_FROM_TODAY: readonly (readonly [RegExp, number])[] = [
 ];
 
 /**
- * Takes a date whose parts are joined by signs. It goes before the clock, which would match some of its digits.
+ * Consumes a date with separators, such as `2026-11-20`. Call it before `takeClock`, which would match some of its digits.
  * @throws TimeError where day and month could be swapped.
  */
 export function takeJoinedDate(phrase: Phrase): CalendarDate | undefined {
@@ -60,14 +60,14 @@ export function takeJoinedDate(phrase: Phrase): CalendarDate | undefined {
   });
 }
 
-/** Takes a date with the name of its month. `date` prints the year last, after the clock and the zone. */
+/** Consumes a date with the name of its month. `date` prints the year last, after the clock and the zone. */
 export function takeNamedDate(phrase: Phrase): CalendarDate | undefined {
   const [month, day] = phrase.take(MONTH_DAY) ?? phrase.take(DAY_MONTH)?.toReversed() ?? [];
   if (month === undefined) return undefined;
   return dateOf(phrase.take(/(?<!\d)(\d{4})(?!\d)/)?.[0], monthNumber(month), day);
 }
 
-/** Takes `yesterday`, `2 days ago` and the like. */
+/** Consumes `yesterday`, `2 days ago` and the like. */
 export function takeDaysFromToday(phrase: Phrase): number | undefined {
   const [count] = phrase.take(/(?<![\d:.])(\d{1,4}) ?(?:d(?:ays?)? ago\b|天[以之]?前)/) ?? [];
   if (count !== undefined) return -Number(count);

@@ -35,7 +35,7 @@ export function parseMomentWord(typed: string, context: TimeContext): MomentWord
   return unixTime === undefined ? { kind: 'revision', revision } : { kind: 'revision', revision, unixTime };
 }
 
-/** A number that can be both is a revision if the cluster has reached it, and a Unix time otherwise. */
+/** Resolves an ambiguous number: it is a revision if the cluster has reached it, and a Unix time otherwise. */
 export function withNewestRevision(word: MomentWord, newestRevision: number): MomentWord {
   if (word.kind !== 'revision' || word.unixTime === undefined) return word;
   const { revision, unixTime } = word;

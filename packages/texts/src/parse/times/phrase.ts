@@ -2,7 +2,7 @@ import { notATime } from './time-error.ts';
 
 const FILLERS = /\b(?:at|on|the|of|o'clock)\b|[\s,的]/g;
 
-/** A text from which parsers remove what they understand. What is left at the end was not understood, and is refused. */
+/** A typed time, such as `yesterday at 14:00`, from which each parser removes the part that it understands. Any remainder is refused. */
 export class Phrase {
   #rest: string;
 

@@ -20,7 +20,7 @@ const TRADITIONAL: Readonly<Record<string, string>> = {
 
 export const WEEKDAYS = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'] as const;
 
-/** Reduces the ways to write a time: lower case, ordinary width, digits for numerals, and English names for Chinese weekdays. */
+/** Normalises a typed time before it is parsed: lower case, ordinary width, digits for numerals, and English names for Chinese weekdays. */
 export function plainWords(typed: string): string {
   return typed
     .normalize('NFKC')

@@ -108,14 +108,14 @@ export function namedZone(name: string): Zone {
   };
 }
 
-/** Takes an IANA name. It goes before the date, because it has slashes, too. */
+/** Consumes an IANA zone name. Call it before parsing the date, which may have slashes, too. */
 export function takeZoneName(phrase: Phrase): Zone | undefined {
   if (phrase.take(/北京时间|中国标准时间/) !== undefined) return namedZone('Asia/Shanghai');
   const [name] = phrase.take(IANA_NAME) ?? [];
   return name === undefined ? undefined : namedZone(name);
 }
 
-/** Takes an offset. It goes after the date and the clock, whose hyphens and colons it would match. */
+/** Consumes a UTC offset. Call it after parsing the date and the time of day, whose hyphens and colons it would match. */
 export function takeOffset(phrase: Phrase): Zone | undefined {
   const [sign, hours, minutes = '0'] = phrase.take(OFFSET) ?? [];
   if (hours === undefined) return undefined;
@@ -131,7 +131,7 @@ export function takeOffset(phrase: Phrase): Zone | undefined {
 }
 
 /**
- * Takes an abbreviation such as `CET`. A zone that is named as well settles what it means.
+ * Consumes an abbreviation such as `CET`. A zone that is named as well settles what it means.
  * @throws TimeError for one that several zones use.
  */
 export function takeAbbreviation(phrase: Phrase, named: Zone | undefined, local: Zone): Zone | undefined {

@@ -15,6 +15,7 @@ export interface ChainLink {
   to: Revision;
 }
 
+/** Returns the deltas of a plan, each with the range of revisions that it adds to those before it. */
 export function linksOf({ full, deltas, revision }: RestorePlan): ChainLink[] {
   let reached = full.revision;
   return deltas.map((entry) => {
@@ -33,7 +34,7 @@ export interface ChainBlock {
   objectKey: string;
 }
 
-/** A delta or a block: the positions [first, end), and the last revision among them. */
+/** Decides whether to read a delta or block, given the positions [first, end) of its rows and its last revision. */
 export type IsWanted = (first: number, end: number, lastRevision: Revision) => boolean;
 
 type Fetching = Omit<FetchDeltasOptions, 'deltas' | 'onBytes'>;

@@ -4,7 +4,7 @@ import type { RunChecker } from '../../../base/run-checksums.ts';
 import type { FullEntry } from '../../../repository/inventory.ts';
 import { copyByRuns } from '../copy-by-runs.ts';
 
-/** Disposing of it ends the check. */
+/** A checksum verification that runs in the background. Disposing of it cancels it. */
 export interface CheckBeside extends AsyncDisposable {
   /** @throws DamagedObjectError naming the full. */
   finish(): Promise<void>;

@@ -15,7 +15,7 @@ export interface Compaction {
   keepsTombstones: boolean;
   /** Size of all entries of the database. */
   entryBytes: number;
-  /** The same without any history; only if all rows were read. */
+  /** Size of the entries without any history. It is known only if all rows were read. */
   liveEntryBytes?: number;
   dropped: { rows: number; bytes: number };
 }

@@ -5,7 +5,7 @@ const TREE_SHARE = 0.014;
 /** Meta pages, the root, the last pages of each level, and the membership. */
 const FIXED_BYTES = 64 * 1024;
 
-/** The most that a dense tree takes for entries of this size, which includes their elements. */
+/** Returns an upper bound for the size of a densely packed bbolt file. `entryBytes` counts keys, values and their element headers. */
 export function fileBytesMax(entryBytes: number): number {
   return Math.ceil((entryBytes / (1 - DENSE_SLACK_SHARE)) * (1 + TREE_SHARE)) + FIXED_BYTES;
 }

@@ -4,10 +4,13 @@ import { Page, type LeafView } from '../../../formats/bolt/page.ts';
 import { ROW_BUCKET } from '../../../formats/mvcc/store-info.ts';
 import { encodeRevisionKey, type Revision } from '../../../formats/rows/revision.ts';
 
-/** Each leaf has a range of positions, whatever the number of its rows. */
+/** A row's position is the ordinal of its leaf times this number, plus its index in the leaf. */
 const LEAF_POSITIONS = PAGE_COUNT_MAX + 1;
 
-/** The leaves of a full's rows, for two passes. The first one notes their pages, so that the second one reads only those that it needs. */
+/**
+ * Iterates over the bbolt leaves that hold the rows of a full snapshot, for the two passes of a restore that drops history. The first pass
+ * records their page numbers, so that the second reads only the leaves that it needs.
+ */
 export class FullLeaves {
   /** Position of the first row of the leaf that was yielded last. */
   first = 0;
@@ -21,7 +24,7 @@ export class FullLeaves {
     this.end = file.meta.highWaterMark * LEAF_POSITIONS;
   }
 
-  /** The first pass, which may stop early, or be repeated. */
+  /** Yields all leaves for the first pass, which may stop early or be repeated. */
   *all(): Generator<LeafView, void, undefined> {
     this.#pages.length = 0;
     for (const leaf of this.file.bucket(ROW_BUCKET)!.leaves()) {
@@ -30,7 +33,10 @@ export class FullLeaves {
     }
   }
 
-  /** The second pass: the leaves with one of these ascending positions, and those with rows from `revision` on, which `all` has reached. */
+  /**
+   * Yields the leaves for the second pass: those with one of these ascending positions, and those with rows from `revision` on. `all` must
+   * have reached that revision.
+   */
   *some(positions: Float64Array, revision: Revision): Generator<LeafView, void, undefined> {
     const bucket = this.file.bucket(ROW_BUCKET)!;
     const fromKey = encodeRevisionKey(Math.max(revision, 0));

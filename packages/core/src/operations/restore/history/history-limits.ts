@@ -75,6 +75,7 @@ export function targetBytes(clusterBytes: number): number {
   return Math.max(clusterBytes, SLACK_BYTES);
 }
 
+/** Returns how many bytes of the quota a restored database may take. */
 export function roomOf({ quotaBytes = Infinity }: Quota): number {
   return quotaBytes * QUOTA_SHARE;
 }

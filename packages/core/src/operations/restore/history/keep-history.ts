@@ -19,7 +19,7 @@ export type KeepHistory =
 export const DEFAULT_QUOTA_BYTES = 2 * 1024 ** 3;
 
 export interface Quota {
-  /** Undefined: switched off. */
+  /** The backend quota, or undefined if it is switched off. */
   quotaBytes: number | undefined;
   quotaSource: 'given' | 'recorded' | 'default';
 }

@@ -2,7 +2,7 @@ import { fileBytesExpected, fileBytesMax } from './file-size.ts';
 import { readHistoryLimits, type HistoryLimits, type HistoryOptions } from './history-limits.ts';
 import { DeltaSizes } from './measure-deltas.ts';
 
-/** Which way a restore takes. */
+/** How a restore builds its database, and the limits on the history that it keeps. */
 export interface HistoryPlan {
   limits: HistoryLimits;
   sizes: DeltaSizes;
@@ -10,7 +10,10 @@ export interface HistoryPlan {
   isAppended: boolean;
 }
 
-/** @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED. */
+/**
+ * Decides whether a restore appends the deltas to the full or writes a compacted file. It appends if the result fits the size limit.
+ * @throws EtcdOpsError USAGE, STORE_FAILED, CANCELLED.
+ */
 export async function planHistory(options: HistoryOptions): Promise<HistoryPlan> {
   const limits = await readHistoryLimits(options);
   const sizes = new DeltaSizes(options);
