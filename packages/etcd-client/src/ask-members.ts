@@ -2,7 +2,7 @@ import { EtcdOpsError, isEtcdOpsError, ResponseTimer, type ErrorCode } from '@et
 import type { CallOptions } from './grpc/connection.ts';
 
 /** Decides which failure to report when the endpoints failed in different ways: the first of these codes that occurred. */
-const MOST_TELLING: readonly ErrorCode[] = [
+const CODES_BY_PRIORITY: readonly ErrorCode[] = [
   'CANCELLED',
   'ETCD_WRONG_CLUSTER',
   'ETCD_AUTH',
@@ -55,14 +55,14 @@ export async function askAll<Member extends { readonly endpoint: string }, Answe
 /** Combines the failures of all endpoints into one error, with the most specific of their codes. */
 export function noMember(what: string, failures: readonly unknown[]): EtcdOpsError {
   const known = failures.filter((failure) => isEtcdOpsError(failure));
-  const telling = MOST_TELLING.map((code) => known.find((failure) => failure.code === code)).find(
+  const mostSpecific = CODES_BY_PRIORITY.map((code) => known.find((failure) => failure.code === code)).find(
     (failure) => failure !== undefined,
   );
-  const code = telling?.code ?? known[0]?.code ?? 'ETCD_UNREACHABLE';
+  const code = mostSpecific?.code ?? known[0]?.code ?? 'ETCD_UNREACHABLE';
   const details = known.map((failure) => failure.message).join('; ');
   return EtcdOpsError.relayed(code, {
     message: `etcd: ${what}${details === '' ? '' : ` (${details})`}`,
-    facts: telling?.facts ?? known[0]?.facts ?? {},
-    cause: telling ?? failures[0],
+    facts: mostSpecific?.facts ?? known[0]?.facts ?? {},
+    cause: mostSpecific ?? failures[0],
   });
 }

@@ -64,7 +64,7 @@ export class EtcdCluster implements AsyncDisposable {
     try {
       const files = openTlsFiles(endpoints, access);
       for (const endpoint of new Set(endpoints)) members.push(new EtcdMember(endpoint, access, files));
-      const answers = await askAll(members, { ...options, timeoutMs: connectTimeoutMs }, greet);
+      const answers = await askAll(members, { ...options, timeoutMs: connectTimeoutMs }, identifyCluster);
       const { clusterId, endpoint } = oneCluster(members, answers);
       for (const member of members) member.expectCluster(clusterId, endpoint);
       return new EtcdCluster(clusterId, members, access);
@@ -239,7 +239,7 @@ export class EtcdCluster implements AsyncDisposable {
  * Status needs no quorum, but newer versions require rights for it. A read needs a quorum and different rights. Either one identifies the
  * cluster.
  */
-async function greet(member: EtcdMember, options: CallOptions): Promise<Pick<ResponseHeader, 'clusterId'>> {
+async function identifyCluster(member: EtcdMember, options: CallOptions): Promise<Pick<ResponseHeader, 'clusterId'>> {
   try {
     return await member.status(options);
   } catch (error) {

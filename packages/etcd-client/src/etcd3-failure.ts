@@ -8,10 +8,10 @@ const GRPC_MESSAGE = /^(?:\w+: )?\d+ ([A-Z_]+): (.*)$/s;
 /** Translates an error of the `etcd3` client into the project's error codes. */
 export function etcd3Failure(place: CallPlace, error: unknown): EtcdOpsError {
   if (isEtcdOpsError(error)) return error;
-  const said = error instanceof Error ? error.message : String(error);
-  const [, name = 'UNKNOWN', details = said] = GRPC_MESSAGE.exec(said) ?? [];
+  const errorText = error instanceof Error ? error.message : String(error);
+  const [, name = 'UNKNOWN', details = errorText] = GRPC_MESSAGE.exec(errorText) ?? [];
   // After three failures the client waits some seconds before it tries an address again.
-  const isWaiting = said.includes('circuit breaker is open');
+  const isWaiting = errorText.includes('circuit breaker is open');
   if (isWaiting) return etcdFailure(place, { code: status.UNAVAILABLE, details: 'no answer to the last three calls' });
   return etcdFailure(place, { code: status[name as keyof typeof status], details });
 }

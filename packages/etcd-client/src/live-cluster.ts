@@ -15,17 +15,17 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
   return {
     read: async (wanted) => {
       const found: FoundKey[] = [];
-      for await (const page of rested(keys.readPages(wanted), clock)) found.push(...page);
+      for await (const page of throttled(keys.readPages(wanted), clock)) found.push(...page);
       return byName(found);
     },
     scan: async function* (prefix, { keysOnly = false } = {}) {
       const pages = keys.scan(prefix, { keysOnly, valuesMax: PAGE_VALUES_MAX });
-      for await (const page of rested(pages, clock)) yield byName(page);
+      for await (const page of throttled(pages, clock)) yield byName(page);
     },
     // Unlike `scan`, this builds no map of each page, because a plan may list hundreds of thousands of names.
     names: async (prefix) => {
       const names: Buffer[] = [];
-      for await (const page of rested(keys.scan(prefix, { keysOnly: true }), clock)) {
+      for await (const page of throttled(keys.scan(prefix, { keysOnly: true }), clock)) {
         names.push(...page.map(({ key }) => key));
       }
       return names;
@@ -36,7 +36,7 @@ export function liveCluster(keys: EtcdKeys, clock: Clock = systemClock): TargetS
 }
 
 /** Leaves at least as much time between two requests as the first one took, so that other clients keep most of etcd. */
-async function* rested<Page>(pages: AsyncIterable<Page>, clock: Clock): AsyncGenerator<Page, void, undefined> {
+async function* throttled<Page>(pages: AsyncIterable<Page>, clock: Clock): AsyncGenerator<Page, void, undefined> {
   let asked = clock.now();
   for await (const page of pages) {
     const answered = clock.now();

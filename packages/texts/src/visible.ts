@@ -1,5 +1,5 @@
 /** Control characters other than tabs and line feeds, and marks that change the direction of text. */
-const EXECUTED = /(?![\n\t])[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu;
+const TERMINAL_CONTROLS = /(?![\n\t])[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu;
 const KEPT_AT_EACH_END = 120;
 
 /**
@@ -7,7 +7,7 @@ const KEPT_AT_EACH_END = 120;
  * character below U+007F that is replaced.
  */
 export function visible(text: string): string {
-  return text.replaceAll(EXECUTED, (found) => {
+  return text.replaceAll(TERMINAL_CONTROLS, (found) => {
     const hex = found.codePointAt(0)!.toString(16);
     return found < '\u007F' ? `\\x${hex.padStart(2, '0')}` : `\\u${hex.padStart(4, '0')}`;
   });

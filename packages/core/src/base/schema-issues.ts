@@ -47,8 +47,8 @@ export function issueText(issue: z.core.$ZodIssue): LocalizedText {
   if (issue.code === 'invalid_union' && 'options' in issue && issue.options !== undefined) {
     return { en, zh: `只能是 ${issue.options.map(String).join('、')} 之一` };
   }
-  const said = zhCN().localeError(issue as z.core.$ZodRawIssue);
-  return { en, zh: (typeof said === 'string' ? said : said?.message) ?? en };
+  const translated = zhCN().localeError(issue as z.core.$ZodRawIssue);
+  return { en, zh: (typeof translated === 'string' ? translated : translated?.message) ?? en };
 }
 
 function limitText(issue: z.core.$ZodIssueTooSmall | z.core.$ZodIssueTooBig): LocalizedText {

@@ -17,36 +17,36 @@ export function chooseDeltas(deltas: readonly DeltaEntry[], from: number, to: nu
   if (from >= to) return [];
   const useful = latestOfEachRange(deltas.filter(({ first, last }) => last > from && first <= to).toSorted(byLast));
   // Paths that no later one can improve: the farther one reaches, the more it costs. Ends and costs both ascend.
-  const ways: Way[] = [{ end: from, cost: 0, delta: undefined, before: undefined }];
+  const paths: DeltaPath[] = [{ end: from, cost: 0, delta: undefined, before: undefined }];
   for (const delta of useful) {
     // The delta may begin anywhere up to the end of the path that it extends.
-    const before = firstReaching(ways, delta.first - 1);
+    const before = firstReaching(paths, delta.first - 1);
     if (before === undefined) continue;
-    const way = { end: Math.min(delta.last, to), cost: before.cost + delta.bytes + OBJECT_COST_BYTES, delta, before };
-    if (ways.at(-1)!.end >= way.end && ways.at(-1)!.cost <= way.cost) continue;
-    while (ways.length > 0 && ways.at(-1)!.end <= way.end && ways.at(-1)!.cost >= way.cost) ways.pop();
-    ways.push(way);
+    const path = { end: Math.min(delta.last, to), cost: before.cost + delta.bytes + OBJECT_COST_BYTES, delta, before };
+    if (paths.at(-1)!.end >= path.end && paths.at(-1)!.cost <= path.cost) continue;
+    while (paths.length > 0 && paths.at(-1)!.end <= path.end && paths.at(-1)!.cost >= path.cost) paths.pop();
+    paths.push(path);
   }
-  const best = ways.at(-1)!;
+  const best = paths.at(-1)!;
   return best.end >= to ? deltasOf(best) : undefined;
 }
 
-interface Way {
+interface DeltaPath {
   /** Every revision up to here is covered. */
   end: number;
   cost: number;
   delta: DeltaEntry | undefined;
-  before: Way | undefined;
+  before: DeltaPath | undefined;
 }
 
 /** The cheapest path that reaches `revision`: the first one that does, because costs ascend with ends. */
-function firstReaching(ways: readonly Way[], revision: number): Way | undefined {
-  return ways[firstIndex(ways.length, (index) => ways[index]!.end >= revision)];
+function firstReaching(paths: readonly DeltaPath[], revision: number): DeltaPath | undefined {
+  return paths[firstIndex(paths.length, (index) => paths[index]!.end >= revision)];
 }
 
-function deltasOf(way: Way): DeltaEntry[] {
+function deltasOf(path: DeltaPath): DeltaEntry[] {
   const chosen: DeltaEntry[] = [];
-  for (let at: Way | undefined = way; at?.delta !== undefined; at = at.before) chosen.push(at.delta);
+  for (let at: DeltaPath | undefined = path; at?.delta !== undefined; at = at.before) chosen.push(at.delta);
   return chosen.toReversed();
 }
 

@@ -158,8 +158,8 @@ function parseDeltaKey(key: string): ({ kind: 'delta' } & DeltaKeyFacts) | undef
   if (found === null) return undefined;
   const cluster = decodeClusterName(found[1]!);
   const [timeline, first, last] = [Number(found[2]), Number(found[3]), Number(found[4])];
-  const isSound = timeline > 0 && isRevision(first) && isRevision(last) && first <= last;
-  if (cluster === undefined || !isSound) return undefined;
+  const isValid = timeline > 0 && isRevision(first) && isRevision(last) && first <= last;
+  if (cluster === undefined || !isValid) return undefined;
   return {
     kind: 'delta',
     cluster,

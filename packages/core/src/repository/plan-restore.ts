@@ -66,15 +66,15 @@ export interface PlanOptions {
 export function planRestore(inventory: Inventory, target: RestoreTarget, options: PlanOptions = {}): RestorePlan {
   const usable = without(inventory, options.exclude ?? new Set());
   const isFixed = target.kind === 'snapshot';
-  const plan = roundDoubts(usable, planOf(usable, target, { inventory, ...options }), { isFixed });
-  return roundMarks(usable, plan, { isFixed });
+  const plan = avoidDoubtedObjects(usable, planOf(usable, target, { inventory, ...options }), { isFixed });
+  return avoidMarkedObjects(usable, plan, { isFixed });
 }
 
 /**
  * Replaces a plan that needs objects marked for removal, if other objects that are neither marked nor in doubt give the same revision of
  * the same timeline. Otherwise keeps the plan: a hold protects the objects while they are read.
  */
-function roundMarks(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
+function avoidMarkedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
   const marked = new Set(inventory.retention?.marks.flatMap(markedKeys));
   const hit = [plan.full, ...plan.deltas].filter(({ key }) => marked.has(key));
   if (hit.length === 0) return plan;
@@ -94,19 +94,19 @@ function roundMarks(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFi
  * Replaces a plan that needs objects in doubt, if other objects give the same revision of the same timeline. Otherwise keeps the plan, with
  * a warning for each: the operator decides whether to use them.
  */
-function roundDoubts(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
+function avoidDoubtedObjects(inventory: Inventory, plan: RestorePlan, { isFixed }: { isFixed: boolean }): RestorePlan {
   const doubts = inventory.doubts ?? [];
   const used = new Set([plan.full.key, ...plan.deltas.map(({ key }) => key)]);
   const hit = doubts.filter(({ key }) => used.has(key));
   if (hit.length === 0) return plan;
-  const sound = without(inventory, new Set(doubts.map(({ key }) => key)));
-  const timeline = sound.timelines.find((found) => found.timeline === plan.timeline);
+  const trusted = without(inventory, new Set(doubts.map(({ key }) => key)));
+  const timeline = trusted.timelines.find((found) => found.timeline === plan.timeline);
   const { revision } = plan;
   const isPossible = rangesOf(timeline ?? NOTHING).some(({ from, to }) => from <= revision && revision <= to);
   if (timeline !== undefined && isPossible && !isFixed) {
-    const round = doubtsByReason(hit).map((facts) => new Warning('doubtedNotUsed', facts));
+    const avoidedWarnings = doubtsByReason(hit).map((facts) => new Warning('doubtedNotUsed', facts));
     const others = plan.warnings.filter(({ id }) => id !== 'fullCut');
-    return planAt(sound, [timeline], timeline, revision, [...others, ...round]);
+    return planAt(trusted, [timeline], timeline, revision, [...others, ...avoidedWarnings]);
   }
   const warnings = doubtsByReason(hit).map((facts) => new Warning('doubtedNeeded', facts));
   return { ...plan, warnings: [...plan.warnings, ...warnings] };
@@ -260,7 +260,7 @@ function buildPlan(
   const endMs = lastDelta === undefined ? reachedMsOf(full) : lastDelta.lastObservedMs;
   const leases = plannedLeases(timeline, { from: full.revision, to: revision, deltas });
   const isExact = revision === (lastDelta?.last ?? full.revision) && endMs > 0;
-  const observedMs = isExact ? endMs : earliestBehind(timeline, revision);
+  const observedMs = isExact ? endMs : earliestTimeReached(timeline, revision);
   return {
     cluster: inventory.cluster,
     timeline: timeline.timeline,
@@ -277,7 +277,7 @@ function buildPlan(
 }
 
 /** The earliest known time at which a revision or a later one had been reached. */
-function earliestBehind({ fulls, deltas }: TimelineInventory, revision: number): number | undefined {
+function earliestTimeReached({ fulls, deltas }: TimelineInventory, revision: number): number | undefined {
   const behind = [
     ...fulls.filter((full) => full.revision >= revision).map(reachedMsOf),
     ...deltas

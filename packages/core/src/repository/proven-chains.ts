@@ -8,7 +8,7 @@ export interface ProvenChain extends StoredProof {
 }
 
 /** Returns whether a full exists whose manifest shows that it came from a member of the cluster. */
-type AsksOrigin = (fullKey: string) => Promise<boolean>;
+type IsClusterFull = (fullKey: string) => Promise<boolean>;
 
 /** Maximum number of proofs to read per full, newest first. */
 const PROOFS_READ_MAX = 5;
@@ -25,7 +25,7 @@ export async function findProvenChains(
   {
     readOne,
     isOfClusterFull,
-  }: { readOne: (key: string) => Promise<ProofRecord | undefined>; isOfClusterFull: AsksOrigin },
+  }: { readOne: (key: string) => Promise<ProofRecord | undefined>; isOfClusterFull: IsClusterFull },
 ): Promise<ProvenChain[]> {
   const found: ProvenChain[] = [];
   for (const full of fulls) {
@@ -43,7 +43,10 @@ export async function findProvenChains(
 }
 
 /** Returns the record; changes it to `open` if it says `ok` without a comparison with anything from the cluster. */
-export async function vouched(record: ProofRecord, isOfClusterFull: AsksOrigin): Promise<ProofRecord> {
+export async function downgradeIfUnconfirmed(
+  record: ProofRecord,
+  isOfClusterFull: IsClusterFull,
+): Promise<ProofRecord> {
   if (record.verdict !== 'ok' || (await findProvenEnd(record, isOfClusterFull)) !== undefined) return record;
   const problem = 'It was compared only with a state computed from backups, which proves nothing about them';
   return { ...record, verdict: 'open', problem };
@@ -55,7 +58,7 @@ export async function vouched(record: ProofRecord, isOfClusterFull: AsksOrigin):
  */
 async function findProvenEnd(
   { verdict, provenTo, comparisons = [] }: ProofRecord,
-  isOfClusterFull: AsksOrigin,
+  isOfClusterFull: IsClusterFull,
 ): Promise<number | undefined> {
   if (verdict !== 'ok') return undefined;
   if (provenTo !== undefined) return provenTo;

@@ -16,7 +16,7 @@ import type { DeltaEntry, Doubt } from './inventory.ts';
 import { manifestKey, parseObjectKey } from './object-key.ts';
 import { doubtsOf } from './proof-doubts.ts';
 import { decodeProofRecord, encodeProofRecord, type ProofRecord, type StoredProof } from './proof-record.ts';
-import { findProvenChains, vouched, type ProvenChain } from './proven-chains.ts';
+import { findProvenChains, downgradeIfUnconfirmed, type ProvenChain } from './proven-chains.ts';
 import { decodeWitness, encodeWitness, type WitnessRecord } from './witness-record.ts';
 
 /** A record that exists but cannot be read. */
@@ -90,12 +90,12 @@ export async function readProofs(store: ObjectStore, cluster: string, options: R
   };
   const isOfClusterFull = fullsOfCluster(store, options);
   const wanted = newestOfEachFull(entries, 'chain').slice(0, CHAINS_READ_MAX);
-  const all = await read(wanted, async (record) => await vouched(record, isOfClusterFull));
+  const all = await read(wanted, async (record) => await downgradeIfUnconfirmed(record, isOfClusterFull));
   const outcomes = all.filter(({ record }) => record.outcome !== undefined);
   // An outcome is about the cluster, not about one full: a newer one replaces its failure.
   const chains = all.filter((proof) => proof.record.outcome?.failure === undefined || proof === outcomes[0]);
   const recovery = newestRecovery(outcomes);
-  const edges = await read(bearingOnDoubts(entries).toSorted(byTimeOfProof));
+  const edges = await read(edgesRelevantToDoubts(entries).toSorted(byTimeOfProof));
   const provenChains = await findProvenChains(entries, wanted, { readOne, isOfClusterFull });
   const restoreMs = chains.find(({ record }) => record.restoreMs !== undefined)?.record.restoreMs;
   return {
@@ -162,7 +162,7 @@ export async function readDoubts(
     return parsed?.kind === 'proof' ? [{ ...parsed, key }] : [];
   });
   const records = await Promise.all(
-    bearingOnDoubts(entries).map(async ({ key }) => await readProof(store, key, options.damaged, options)),
+    edgesRelevantToDoubts(entries).map(async ({ key }) => await readProof(store, key, options.damaged, options)),
   );
   return doubtsOf(
     records.filter((record) => record !== undefined),
@@ -174,7 +174,7 @@ export async function readDoubts(
  * Selects the edges that matter for doubts: the failed ones, however old, because later good ones do not resolve a doubt; and of the others
  * in the same timeline, those of the fulls nearest to a failed one, which were compared with the same revisions.
  */
-function bearingOnDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
+function edgesRelevantToDoubts(entries: readonly ProofEntry[]): ProofEntry[] {
   const edges = entries.filter(({ proof }) => proof === 'edge');
   const failed = edges.filter(isFailedEdge).toSorted(byTimeOfProof).slice(0, EDGES_READ_MAX);
   const distance = ({ timeline, revision }: ProofEntry): number =>

@@ -25,7 +25,7 @@ export function callBeside(
   return new Promise((resolve) => {
     const stream = session.request(headersOf(head));
     const chunks: Buffer[] = [];
-    let said: CallStatus | undefined;
+    let serverStatus: CallStatus | undefined;
     const end = (outcome: UnaryOutcome | undefined): void => {
       timer.clear();
       signal?.removeEventListener('abort', abort);
@@ -40,18 +40,18 @@ export function callBeside(
       breakOff(unanswered(`no answer within ${timeoutMs / 1_000} s`));
     }, timeoutMs);
     stream.on('response', (headers) => {
-      said = outcomeOfHeaders(headers) ?? outcomeOfResponse(headers);
+      serverStatus = outcomeOfHeaders(headers) ?? outcomeOfResponse(headers);
     });
     stream.on('trailers', (trailers) => {
-      said ??= outcomeOfHeaders(trailers);
+      serverStatus ??= outcomeOfHeaders(trailers);
     });
     // Copied, because the long call frees the socket's read buffer as soon as it has read on.
     stream.on('data', (chunk: Buffer) => void chunks.push(Buffer.from(chunk)));
     // `close` follows.
     stream.on('error', () => undefined);
     stream.once('close', () => {
-      if (said?.code === status.OK) end(answerIn(Buffer.concat(chunks)));
-      else if (said !== undefined) end({ ok: false, failure: said });
+      if (serverStatus?.code === status.OK) end(answerIn(Buffer.concat(chunks)));
+      else if (serverStatus !== undefined) end({ ok: false, failure: serverStatus });
       else if (session.closed || session.destroyed) end(undefined);
       else end({ ok: false, failure: outcomeOfReset(stream.rstCode ?? constants.NGHTTP2_NO_ERROR) });
     });

@@ -58,15 +58,15 @@ const TOKEN_TEXT = /invalid auth token|revision (in header|of auth store) is old
 /** Translates a failed call into the project's error codes; the message names the endpoint and the call. */
 export function etcdFailure(place: CallPlace, failure: CallStatus): EtcdOpsError {
   const code = codeOf(failure);
-  const said = withoutJargon(failure.details) || 'no reason given';
-  const explanation = code === 'ETCD_AUTH' ? refusal(place, said) : undefined;
+  const serverText = withoutJargon(failure.details) || 'no reason given';
+  const explanation = code === 'ETCD_AUTH' ? refusal(place, serverText) : undefined;
   return new EtcdOpsError(code, {
-    message: `${place.call} at ${place.endpoint}: ${explanation === undefined ? said : `${explanation} (etcd: ${said})`}`,
+    message: `${place.call} at ${place.endpoint}: ${explanation === undefined ? serverText : `${explanation} (etcd: ${serverText})`}`,
     facts: {
       endpoint: place.endpoint,
       user: place.user,
       needs: place.needs,
-      ...(explanation === undefined ? {} : { etcdSaid: said }),
+      ...(explanation === undefined ? {} : { etcdSaid: serverText }),
     },
     isFinal: code === 'ETCD_FAILED' && failure.code === status.INVALID_ARGUMENT,
   });
@@ -78,17 +78,17 @@ function withoutJargon(details: string): string {
 }
 
 /** Explains a refusal: etcd's texts for one cause differ by call and version. */
-function refusal({ user, needs }: CallPlace, said: string): string | undefined {
-  if (/user name is empty/.test(said) && user === undefined) {
+function refusal({ user, needs }: CallPlace, serverText: string): string | undefined {
+  if (/user name is empty/.test(serverText) && user === undefined) {
     return 'etcd asks for a login, and no credentials are given';
   }
-  if (/authentication failed|user name not found/.test(said)) {
+  if (/authentication failed|user name not found/.test(serverText)) {
     return `etcd does not know the user ${user ?? ''} with this password`;
   }
-  if (/permission denied/.test(said) && user !== undefined) {
+  if (/permission denied/.test(serverText) && user !== undefined) {
     return `the user ${user} may not do this: it needs ${needs ?? 'another right'}`;
   }
-  if (/invalid auth token|revision (in header|of auth store) is old/.test(said)) {
+  if (/invalid auth token|revision (in header|of auth store) is old/.test(serverText)) {
     return 'the login was refused again right after it was made';
   }
   return undefined;

@@ -43,7 +43,7 @@ export class SecureChannel implements Disposable {
   #nextTryMs = 0;
   /** Fingerprints of new TLS files: those that failed a test, and those whose failure was reported. */
   #tried = '';
-  #told = '';
+  #reportedFingerprint = '';
   #diagnosedMs = -Infinity;
   #diagnosis: Promise<EtcdOpsError | undefined> | undefined;
   #closed = false;
@@ -140,8 +140,8 @@ export class SecureChannel implements Disposable {
       await probeTls(address, { material, verify: tls?.insecureSkipVerify !== true });
     } catch (error) {
       // An unreachable server has not refused the files.
-      if (isTlsText(error) && this.#told !== material.fingerprint) {
-        this.#told = material.fingerprint;
+      if (isTlsText(error) && this.#reportedFingerprint !== material.fingerprint) {
+        this.#reportedFingerprint = material.fingerprint;
         const { message } = tlsFailure(address.endpoint, error, tls);
         onWarning(
           new EtcdOpsError('ETCD_TLS', { message: `The new TLS files are not used: ${message}`, cause: error }),

@@ -2,12 +2,12 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import type { EtcdTlsAccess } from '../access.ts';
 
 /** Explanations of handshake failures, by the codes and texts of OpenSSL and Node.js. A refusal by the server arrives as a TLS alert. */
-type Say = (tls: EtcdTlsAccess) => string;
+type Explain = (tls: EtcdTlsAccess) => string;
 
 const ownCertificate = ({ certFile }: EtcdTlsAccess): string =>
   certFile === undefined ? 'no client certificate is given' : `the client certificate ${certFile}`;
 
-const SENTENCES: readonly (readonly [RegExp, Say])[] = [
+const SENTENCES: readonly (readonly [RegExp, Explain])[] = [
   [
     /alert (certificate required|number 116)|ALERT_CERTIFICATE_REQUIRED/i,
     () => 'the server asks for a client certificate, and none that it accepts was sent',

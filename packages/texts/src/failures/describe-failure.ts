@@ -4,7 +4,7 @@ import type { Language, LocalizedText } from '../language.ts';
 import { MIRROR_ZH } from './mirror-sentences-zh.ts';
 import { oneLine } from '../one-line.ts';
 import { quotedSystemErrorText, systemErrorText } from '../system-errors.ts';
-import { say } from './sentence.ts';
+import { renderSentence } from './sentence.ts';
 
 /** What happened, why, and what to do, in one language. */
 export interface FailureDescription {
@@ -35,20 +35,20 @@ export function failureTexts(error: EtcdOpsError): FailureTexts {
   return {
     message: {
       en: oneLine(error.message),
-      zh: `${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? say(what, error.facts)}`,
+      zh: `${ofCluster === undefined ? '' : `${ofCluster}：`}${messageZh ?? renderSentence(what, error.facts)}`,
     },
     why: {
       en: oneLine(reasonOf(error) ?? ERROR_CODES[error.code].cause),
       zh: system === undefined ? String(whyZh ?? why) : `${why.replace(/。$/, '')}：${system.zh}。`,
     },
-    remedy: { en: sentence(oneLine(error.remedy)), zh: String(remedyZh ?? say(remedy, error.facts)) },
+    remedy: { en: sentence(oneLine(error.remedy)), zh: String(remedyZh ?? renderSentence(remedy, error.facts)) },
   };
 }
 
 /** The cause and the remedy that all failures of a code share. */
 export function generalTexts(code: ErrorCode): Omit<FailureTexts, 'message'> {
   const [{ cause, remedy }, translated] = [ERROR_CODES[code], FAILURES_ZH[code]];
-  return { why: { en: cause, zh: translated.why }, remedy: { en: remedy, zh: say(translated.remedy, {}) } };
+  return { why: { en: cause, zh: translated.why }, remedy: { en: remedy, zh: renderSentence(translated.remedy, {}) } };
 }
 
 /** The message in both languages, for a line of a report. Details that have no translation follow in English. */
@@ -64,12 +64,12 @@ export function failureLine(error: EtcdOpsError): LocalizedText {
 
 /** Returns the innermost cause that the message does not contain yet. */
 function reasonOf(error: EtcdOpsError): string | undefined {
-  const told = oneLine(error.message);
+  const mainMessage = oneLine(error.message);
   const reasons: string[] = [];
   for (let cause = error.cause; cause !== undefined; cause = cause instanceof Error ? cause.cause : undefined) {
     reasons.push(oneLine(cause instanceof Error ? cause.message : describeError(cause)));
   }
-  return reasons.findLast((reason) => reason !== '' && !told.includes(reason) && !OPENSSL_LINE.test(reason));
+  return reasons.findLast((reason) => reason !== '' && !mainMessage.includes(reason) && !OPENSSL_LINE.test(reason));
 }
 
 /** `40CDC992F17F0000:error:0A00045C:SSL routines:...`: the message already explains it in plain words. */

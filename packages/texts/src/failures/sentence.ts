@@ -16,6 +16,6 @@ export function at(...values: FailureFacts[string][]): string {
   return known === undefined ? '' : `：${known}`;
 }
 
-export function say(sentence: Sentence, facts: FailureFacts): string {
+export function renderSentence(sentence: Sentence, facts: FailureFacts): string {
   return typeof sentence === 'string' ? sentence : sentence(facts);
 }

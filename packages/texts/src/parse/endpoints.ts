@@ -25,11 +25,11 @@ function endpointOf(written: string): string {
   const [prefix = '', scheme] = SCHEME.exec(written) ?? [];
   const protocol = scheme?.toLowerCase();
   if (written.includes('@')) {
-    const said = {
+    const explanation = {
       en: 'An endpoint holds no user and no password; give them with --etcd-username and --etcd-password-file.',
       zh: 'endpoint 中不能包含用户名和密码；请用 --etcd-username 与 --etcd-password-file 给出。',
     };
-    throw new ValueError(said, { isSecret: true });
+    throw new ValueError(explanation, { isSecret: true });
   }
   if (protocol?.startsWith('unix') === true) {
     throw new ValueError({

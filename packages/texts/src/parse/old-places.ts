@@ -41,7 +41,7 @@ export function oldBucket(written: string, now: string | undefined, directory = 
       en: `${shown(written)} does not mean the folder ${visibleShellWord(old)} any more, and that folder holds backups`,
       zh: `${shown(written)} 不再表示目录 ${visibleShellWord(old)}，而该目录中存有备份`,
     },
-    remedy: wayTo(old, isPlain(typed) ? `--bucket ${visibleShellWord(typed)}` : undefined),
+    remedy: remedyForOldBucket(old, isPlain(typed) ? `--bucket ${visibleShellWord(typed)}` : undefined),
   };
 }
 
@@ -63,7 +63,7 @@ export function oldRepository(old: string, now: string): OldPlace | undefined {
   };
 }
 
-function wayTo(old: string, flag: string | undefined): LocalizedText {
+function remedyForOldBucket(old: string, flag: string | undefined): LocalizedText {
   const aside = `mv ${visibleShellWord(old)} ${visibleShellWord(`${old.replace(/(?<![\p{Cc}\s"'])[\p{Cc}\s"']+$/u, '')}-old`)}`;
   if (flag === undefined) {
     return { en: `Give it a plain name, and use that: ${aside}.`, zh: `请改为普通名称后使用：${aside}。` };

@@ -167,11 +167,11 @@ function bucketOf(provider: RemoteProviderName, path: string): Place {
 }
 
 function holdsCredentials(): ValueError {
-  const said = {
+  const explanation = {
     en: 'A location holds no query (?...), fragment or credentials: write only the bucket and a folder. Give a SAS token in AZURE_STORAGE_SAS_TOKEN, and keys in the variables of the cloud or in a file of credentials.',
     zh: '存储位置不能包含查询参数（?...）、片段或凭证：请只写 bucket 与目录。SAS 令牌请通过 AZURE_STORAGE_SAS_TOKEN 给出，密钥请通过该云的环境变量或凭证文件给出。',
   };
-  return new ValueError(said, { isSecret: true });
+  return new ValueError(explanation, { isSecret: true });
 }
 
 /** Builds the error for a server address in place of a bucket. `folder` is the text as written, if it could name a local folder. */

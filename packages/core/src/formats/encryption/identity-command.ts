@@ -161,13 +161,13 @@ function notStarted(program: string, code: string | undefined): EtcdOpsError {
 
 /** A program that fails with its debug output on may print the key, or a token: long runs of letters and digits are left out. */
 function failed(program: string, how: string, complaint: string): EtcdOpsError {
-  const said = complaint
+  const stderrText = complaint
     .replaceAll(/AGE-SECRET-KEY-\S*|[\w+/=]{40,}/gi, '***')
     .replaceAll(/[\s\p{Cc}]+/gu, ' ')
     .trim()
     .slice(-COMPLAINT_CHARACTERS_MAX);
   return new EtcdOpsError('IDENTITY_COMMAND_FAILED', {
-    message: `${program} (--identity-command) ${how}${said === '' ? '' : `: ${said}`}`,
+    message: `${program} (--identity-command) ${how}${stderrText === '' ? '' : `: ${stderrText}`}`,
     facts: { program },
   });
 }

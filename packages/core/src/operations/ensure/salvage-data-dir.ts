@@ -168,11 +168,11 @@ class BaseSearch {
     const { scratchDir, signal } = this.#options;
     for (const [position, path] of paths.entries()) {
       if ((this.best?.end.index ?? -1) >= this.#knownIndex) return;
-      const isSound = await this.#passes(async () => {
+      const isIntact = await this.#passes(async () => {
         this.claimedIndex = Math.max(this.claimedIndex, Number(readInfo(path).consistentIndex));
         await this.#offer(path, { kind: 'database', name: path });
       }, this.problems);
-      if (isSound) continue;
+      if (isIntact) continue;
       const previous = join(scratchDir, `previous-${position}`);
       await this.#passes(async () => {
         if (!(await copyPreviousCommit(path, previous, signal))) return;

@@ -214,8 +214,8 @@ class Tree {
   }
 }
 
-function refused(way: Buffer, place: Buffer): EtcdOpsError {
-  const [from, to] = [way, place].map((path) => shownPath(path.subarray(1)));
+function refused(requested: Buffer, place: Buffer): EtcdOpsError {
+  const [from, to] = [requested, place].map((path) => shownPath(path.subarray(1)));
   return new EtcdOpsError('TARGET_REFUSED', {
     message: from === to ? `${from} is not a folder` : `${from} leads to ${to}, which is no folder below the directory`,
     remedy: { en: 'Restore to an empty directory.', zh: '请恢复到空目录。' },

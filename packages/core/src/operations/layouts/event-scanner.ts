@@ -117,7 +117,7 @@ function readEvent(cursor: JsonCursor): KeyEvent {
   if (kv === undefined) throw cursor.damaged('an event has no kv');
   if (type !== 0n && type !== DELETE) throw cursor.damaged(`an event has the type ${type}`);
   const isDelete = type === DELETE;
-  requireSound(cursor, kv, isDelete);
+  requireValidEvent(cursor, kv, isDelete);
   return { isDelete, kv, observedMs: readTime(cursor, time) };
 }
 
@@ -136,7 +136,7 @@ function readKeyValue(cursor: JsonCursor): KeyValue {
 }
 
 /** Rejects what etcd would never have sent, so that it does not get into a database file. */
-function requireSound(cursor: JsonCursor, kv: KeyValue, isDelete: boolean): void {
+function requireValidEvent(cursor: JsonCursor, kv: KeyValue, isDelete: boolean): void {
   const { key, modRevision, createRevision, version } = kv;
   if (key.length === 0) throw cursor.damaged('an event has no key');
   if (modRevision === 0) throw cursor.damaged('an event has no mod_revision');

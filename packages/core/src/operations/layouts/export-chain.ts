@@ -130,8 +130,8 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
   const decompress = decompressStream(manifest.codec, { plainBytesMax: manifest.plainBytes });
   const plain: AsyncIterable<Buffer> =
     manifest.encryption === undefined
-      ? pipeline(stored, decompress, told)
-      : pipeline(stored, decryptStage(full.key, identities), decompress, told);
+      ? pipeline(stored, decompress, ignoreError)
+      : pipeline(stored, decryptStage(full.key, identities), decompress, ignoreError);
   async function* checked(): AsyncGenerator<Buffer> {
     const hash = createHash('sha256');
     for await (const chunk of plain) {
@@ -142,7 +142,7 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
     throw new DamagedObjectError('OBJECT_DAMAGED', full.key, { rule: 'its SHA-256 is not that of its manifest' });
   }
   const key = `${folder}/${path}`;
-  const packed: AsyncIterable<Buffer> = pipeline(checked, compressStream(codec, 6), told);
+  const packed: AsyncIterable<Buffer> = pipeline(checked, compressStream(codec, 6), ignoreError);
   report.bytes += await blaming(full.key, async () => {
     return await target.putStream(key, packed, signal === undefined ? {} : { signal });
   });
@@ -150,7 +150,7 @@ async function exportFull(full: FullEntry, options: ExportOptions, report: Expor
 }
 
 /** The callback is empty, because the reader at the end of the pipeline gets the error. */
-function told(): void {}
+function ignoreError(): void {}
 
 async function exportDeltas(link: ExportLink, options: ExportOptions, report: ExportReport): Promise<void> {
   const { full, to, reached } = link;

@@ -110,7 +110,7 @@ async function mergeIn(scratch: string, job: MergeJob, options: MergeOptions): P
   const sum = { key, inputs: job.inputs.length, inputBytes: job.bytes, rows: facts.rowCount, first, last };
   const spoolDir = scratch;
   const there = await entryOf(store, { ...name, key });
-  if (there !== undefined && (await isSound(there, { spoolDir, writtenSha256: facts.sha256 }, options))) {
+  if (there !== undefined && (await isIntact(there, { spoolDir, writtenSha256: facts.sha256 }, options))) {
     return { ...sum, outcome: 'exists', bytes: there.bytes };
   }
   const aborting = signal === undefined ? {} : { signal };
@@ -162,7 +162,7 @@ async function entryOf(
 }
 
 /** An object that is already there may come from a killed merger, or be damaged by a bad disk. */
-async function isSound(
+async function isIntact(
   entry: DeltaEntry,
   known: { spoolDir: string; writtenSha256: string },
   { store, identities, signal }: MergeOptions,

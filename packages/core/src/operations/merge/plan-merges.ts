@@ -60,9 +60,9 @@ export function planMerges(
     const { cluster } = inventory;
     const isLeft = ({ first, last }: Span): boolean =>
       windows.has(windowName({ timeline: timeline.timeline, first, last }));
-    const sound = timeline.deltas.filter(({ key }) => !keys.has(key));
+    const mergeable = timeline.deltas.filter(({ key }) => !keys.has(key));
     const leases = (timeline.leases ?? []).filter(({ key }) => !keys.has(key));
-    const jobs = runsOf(sound).flatMap((run) => planRun({ cluster, ...timeline, isLeft }, run, policy, nowMs));
+    const jobs = runsOf(mergeable).flatMap((run) => planRun({ cluster, ...timeline, isLeft }, run, policy, nowMs));
     return jobs.map((job) => ({ ...job, leases: leases.filter((entry) => foldsIn(job, entry)) }));
   });
 }

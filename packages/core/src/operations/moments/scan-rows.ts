@@ -67,13 +67,13 @@ export class RowScanner {
       this.#pageBytes += leaf.byteLength;
       for (let entry = leaf.first; entry < leaf.count; entry++) {
         this.#add(leaf, entry);
-        if (this.#end >= BATCH_WORDS || this.#pageBytes >= PAGE_BYTES_MAX) yield* this.#hand();
+        if (this.#end >= BATCH_WORDS || this.#pageBytes >= PAGE_BYTES_MAX) yield* this.#flushBatch();
       }
     }
-    yield* this.#hand();
+    yield* this.#flushBatch();
   }
 
-  *#hand(): Generator<ScannedRows, void, undefined> {
+  *#flushBatch(): Generator<ScannedRows, void, undefined> {
     const words = this.#words;
     if (this.#end > 0) {
       this.#nextKey = encodeRevisionKey(scannedMain(words, this.#last), (words[this.#last + SCANNED_SUB]! >>> 0) + 1);

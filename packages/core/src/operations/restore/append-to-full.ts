@@ -7,7 +7,14 @@ import { appendDeltas, type AppendedDeltas } from './append-deltas.ts';
 import { beginFull } from './begin-full.ts';
 import { readFullFacts, type FullFacts } from './build-database.ts';
 import { fetchDeltas } from './fetch-deltas.ts';
-import { bytesOfDeltas, finishRows, settling, syncBehind, type RowsJob, type WrittenRows } from './written-rows.ts';
+import {
+  bytesOfDeltas,
+  finishRows,
+  createWriteThrottle,
+  syncBehind,
+  type RowsJob,
+  type WrittenRows,
+} from './written-rows.ts';
 
 /**
  * Restores a short chain by using the full as the database file. Rows above the plan's revision are removed, or those of the deltas are
@@ -35,7 +42,7 @@ export async function appendToFull(job: RowsJob): Promise<WrittenRows> {
     await blaming(full.key, async () => BoltWriter.open(path, { writeBehind: true, lower: pages })),
   );
   const appended = await phases.run('rows', bytesOfDeltas(options), (onBytes) =>
-    appendRows(writer, facts, job, { onBytes, settle: settling(writer, syncing) }),
+    appendRows(writer, facts, job, { onBytes, settle: createWriteThrottle(writer, syncing) }),
   );
   await fetched.finish();
   return { writer, syncing, fetched, facts, appended };

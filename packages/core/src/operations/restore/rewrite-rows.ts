@@ -7,7 +7,14 @@ import { readFullFacts } from './build-database.ts';
 import { copyKeptRows } from './history/copy-kept-rows.ts';
 import { openChain } from './history/open-chain.ts';
 import { scanChain } from './history/scan-chain.ts';
-import { bytesOfDeltas, finishRows, settling, syncBehind, type RowsJob, type WrittenRows } from './written-rows.ts';
+import {
+  bytesOfDeltas,
+  finishRows,
+  createWriteThrottle,
+  syncBehind,
+  type RowsJob,
+  type WrittenRows,
+} from './written-rows.ts';
 
 /**
  * Restores a long chain into a compacted database. One pass chooses a compaction and finds the rows that survive it, and a second one
@@ -28,7 +35,7 @@ export async function rewriteRows(job: RowsJob): Promise<WrittenRows> {
 
   const writer = opened.use(BoltWriter.create(path, { pageSize: chain.full.pageSize, writeBehind: true }));
   const syncing = await syncBehind(job);
-  const settle = settling(writer, syncing);
+  const settle = createWriteThrottle(writer, syncing);
   const edge = writer.rightEdge(ROW_BUCKET, { isDense: true });
   const appended = await copyKeptRows(chain, compaction, { edge, settle }, options);
   for (const [id, revision] of facts.referencedLeases) appended.referencedLeases.set(id, revision);

@@ -42,7 +42,7 @@ export async function syncBehind({ options, path, opened }: RowsJob): Promise<Sy
 }
 
 /** The function to await after each block of rows: it limits the amount of unwritten data. */
-export function settling(writer: BoltWriter, syncing: SyncBehind | undefined): () => Promise<void> {
+export function createWriteThrottle(writer: BoltWriter, syncing: SyncBehind | undefined): () => Promise<void> {
   return async () => {
     await writer.settle(1);
     syncing?.reached(writer.fileBytes);

@@ -18,7 +18,7 @@ import type { RetentionRecords, StoredRecord } from '../../repository/read-reten
 import type { PinRecord } from '../../repository/retention-records.ts';
 import type { ObjectStore } from '../../storage/common/object-store.ts';
 import { lossesOf, type RetentionLosses } from './losses.ts';
-import { heedLocks, planRetention } from './plan-retention.ts';
+import { keepLockedObjects, planRetention } from './plan-retention.ts';
 import type { RetentionPlan } from './retention-decision.ts';
 import type { RetentionPolicy } from './policy.ts';
 import { readLocks } from './read-locks.ts';
@@ -65,7 +65,7 @@ export async function planCollection(options: CollectionOptions): Promise<Collec
     provenFullKeys: provenChains.map(({ record }) => record.full),
     pins: livePins(records, nowMs).map(({ record }) => record),
   });
-  const plan = heedLocks(planned, await readLocks(store, planned.remove, { nowMs, signal }));
+  const plan = keepLockedObjects(planned, await readLocks(store, planned.remove, { nowMs, signal }));
   const stage = stageRemoval(plan, records, { nowMs, graceMs });
   const releasedPins = supersededPins(inventory);
   return { inventory, plan, stage, losses: lossesOf(inventory, plan.remove), releasedPins };

@@ -42,7 +42,7 @@ export function planRetention(inventory: Inventory, policy: RetentionPolicy, opt
     (remove ? plan.remove : plan.keep).push(decision);
   }
   decideRest(inventory, options, plan);
-  return heedLocks(plan, options.locked);
+  return keepLockedObjects(plan, options.locked);
 }
 
 /** Leaves out what the store protects. */
@@ -115,7 +115,7 @@ function decideRest(inventory: Inventory, options: RetentionOptions, plan: Reten
 }
 
 /** Keeps what the store protects: a removal would be refused, or would only hide the object. */
-export function heedLocks(plan: RetentionPlan, locked: ReadonlyMap<string, string> | undefined): RetentionPlan {
+export function keepLockedObjects(plan: RetentionPlan, locked: ReadonlyMap<string, string> | undefined): RetentionPlan {
   if (locked === undefined || locked.size === 0) return plan;
   const lockOf = ({ keys }: RetentionDecision): string | undefined =>
     keys.map((key) => locked.get(key)).find((lock) => lock !== undefined);

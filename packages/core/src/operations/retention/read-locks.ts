@@ -28,8 +28,8 @@ export async function readLocks(
         next = keys.length;
         return;
       }
-      const said = lock === undefined ? undefined : describeLock(lock, nowMs);
-      if (said !== undefined) locked.set(key, said);
+      const lockText = lock === undefined ? undefined : describeLock(lock, nowMs);
+      if (lockText !== undefined) locked.set(key, lockText);
     }
   };
   await Promise.all(Array.from({ length: Math.min(PARALLEL, keys.length) }, worker));

@@ -16,12 +16,12 @@ export function unreadableFinding(key: string, error: unknown): Finding {
     id: 'unreadable',
     kind: 'partial',
     what: key,
-    why: asIt(key, describeError(error)),
+    why: withoutObjectKey(key, describeError(error)),
     remedy: UNREADABLE_REMEDY,
   };
 }
 
 /** Replaces the object's key in a message by "it", for a finding that names the object already. */
-export function asIt(key: string, said: string): string {
-  return said.replaceAll(key, 'it');
+export function withoutObjectKey(key: string, message: string): string {
+  return message.replaceAll(key, 'it');
 }

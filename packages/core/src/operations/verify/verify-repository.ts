@@ -21,7 +21,7 @@ import { proveChain } from './prove-chain.ts';
 import { outcomeFindings, planOutcome, proveOutcome, withOutcome, type Rehearsal } from './prove-outcome.ts';
 import { wasRemovedMeanwhile } from './removed-meanwhile.ts';
 import { SharedRevisions, type Disagreement } from './shared-revisions.ts';
-import { asIt, isUnreadableHere, UNREADABLE_REMEDY, unreadableFinding } from './unreadable.ts';
+import { withoutObjectKey, isUnreadableHere, UNREADABLE_REMEDY, unreadableFinding } from './unreadable.ts';
 import { verdictOf, type Finding, type VerifyDepth, type VerifyReport } from './verify-report.ts';
 import { leasesOf, scopeOf, type Scoped, type VerifyScope } from './verify-scope.ts';
 
@@ -395,7 +395,7 @@ function proofFindings(record: ProofRecord): Finding[] {
   const { verdict, full, to, problem, comparisons = [], isUnreadable: isLocked = false } = record;
   const findings: Finding[] = [];
   const what = `the chain ${full} to ${to}`;
-  const why = problem === undefined ? verdict : asIt(full, problem);
+  const why = problem === undefined ? verdict : withoutObjectKey(full, problem);
   if (verdict === 'failed') findings.push({ id: 'differs', kind: 'failed', what, why, remedy: PROOF_REMEDY });
   else if (verdict === 'open') {
     const remedy = isLocked ? UNREADABLE_REMEDY : 'The next full of the cluster, or the next witness, proves it.';

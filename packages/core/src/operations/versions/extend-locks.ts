@@ -43,7 +43,7 @@ export interface LockPlanOptions {
 }
 
 /** The time until which an object must be locked, and the time to set if it is not. */
-type Wants = Map<string, { neededMs: number; setMs: number }>;
+type RequiredLocks = Map<string, { neededMs: number; setMs: number }>;
 
 /**
  * Plans which locks to extend. A lock counts from the upload, so a full is released before the deltas that need it. Without a point:
@@ -64,57 +64,65 @@ export async function planLocks(store: ObjectStore, inventory: Inventory, option
   const isDefaultUnknown = isDefaultWanted && observed === undefined;
   const parts = point === undefined ? chainParts(inventory) : [];
   const locks = await readObjectLocks(store, parts.flatMap(keysOfPart), signal);
-  const wants: Wants = new Map();
+  const requiredLocks: RequiredLocks = new Map();
   const defaultMs = bucket?.defaultDays === undefined ? undefined : nowMs + bucket.defaultDays * DAY_MS;
   if (point === undefined) {
     const ends = { of: (key: string) => endOf(locks.get(key), nowMs), days: bucket?.defaultDays, nowMs };
-    for (const part of parts) wantAsDeltas(wants, inventory, part, ends);
-    if (defaultMs !== undefined) wantKeptPoints(wants, inventory, { nowMs, defaultMs });
+    for (const part of parts) requireChainLocks(requiredLocks, inventory, part, ends);
+    if (defaultMs !== undefined) requireKeptPointLocks(requiredLocks, inventory, { nowMs, defaultMs });
   } else {
     const untilMs = point.untilMs ?? defaultMs;
     if (untilMs === undefined) throw noTime(store, isDefaultUnknown);
     const setMs = Math.ceil(untilMs / 1000) * 1000;
-    for (const key of keysOfPlan(inventory, point.plan)) wants.set(key, { neededMs: untilMs, setMs });
+    for (const key of keysOfPlan(inventory, point.plan)) requiredLocks.set(key, { neededMs: untilMs, setMs });
   }
   // A repository that was imported or copied in part may lack the record.
   const record = clusterRecordKey(inventory.cluster);
-  if (wants.has(record) && (await store.stat(record)) === undefined) wants.delete(record);
-  const unread = [...wants.keys()].filter((key) => !locks.has(key));
+  if (requiredLocks.has(record) && (await store.stat(record)) === undefined) requiredLocks.delete(record);
+  const unread = [...requiredLocks.keys()].filter((key) => !locks.has(key));
   for (const [key, lock] of await readObjectLocks(store, unread, signal)) locks.set(key, lock);
-  const plan = changesOf(wants, locks, { ...options, store, bucket });
+  const plan = changesOf(requiredLocks, locks, { ...options, store, bucket });
   return isDefaultUnknown ? { ...plan, incomplete: unknownPeriod(store) } : plan;
 }
 
-function want(wants: Wants, keys: readonly string[], neededMs: number): void {
+function requireLock(requiredLocks: RequiredLocks, keys: readonly string[], neededMs: number): void {
   for (const key of keys) {
-    if (neededMs <= (wants.get(key)?.neededMs ?? 0)) continue;
-    wants.set(key, { neededMs, setMs: Math.ceil(neededMs / DAY_MS) * DAY_MS });
+    if (neededMs <= (requiredLocks.get(key)?.neededMs ?? 0)) continue;
+    requiredLocks.set(key, { neededMs, setMs: Math.ceil(neededMs / DAY_MS) * DAY_MS });
   }
 }
 
-function wantAsDeltas(wants: Wants, inventory: Inventory, part: ChainPart, ends: LockEnds): void {
+function requireChainLocks(requiredLocks: RequiredLocks, inventory: Inventory, part: ChainPart, ends: LockEnds): void {
   const { timeline, full, deltas, to } = part;
   let neededMs = 0;
   for (const delta of deltas.toReversed()) {
     neededMs = Math.max(neededMs, meantUntilMs(part, delta, ends));
-    want(wants, [delta.key], neededMs);
+    requireLock(requiredLocks, [delta.key], neededMs);
   }
   const leases = plannedLeases(timeline, { from: full.revision, to, deltas });
-  want(wants, keysOfPlan(inventory, { full, deltas: [], leases }), Math.max(neededMs, ends.of(full.key)));
+  requireLock(
+    requiredLocks,
+    keysOfPlan(inventory, { full, deltas: [], leases }),
+    Math.max(neededMs, ends.of(full.key)),
+  );
 }
 
-function wantKeptPoints(
-  wants: Wants,
+function requireKeptPointLocks(
+  requiredLocks: RequiredLocks,
   inventory: Inventory,
   { nowMs, defaultMs }: { nowMs: number; defaultMs: number },
 ): void {
-  want(wants, keysOfPlan(inventory, planRestore(inventory, { kind: 'latest' }, { allowOlder: true })), defaultMs);
+  requireLock(
+    requiredLocks,
+    keysOfPlan(inventory, planRestore(inventory, { kind: 'latest' }, { allowOlder: true })),
+    defaultMs,
+  );
   for (const { key, record } of inventory.retention?.pins ?? []) {
     const neededMs = Math.min(defaultMs, record.until === undefined ? Infinity : Date.parse(record.until));
     if (neededMs <= nowMs) continue;
     try {
       const plan = planRestore(inventory, { kind: 'revision', revision: record.revision, timeline: record.timeline });
-      want(wants, [key, ...keysOfPlan(inventory, plan)], neededMs);
+      requireLock(requiredLocks, [key, ...keysOfPlan(inventory, plan)], neededMs);
     } catch (error) {
       // A pin whose revision is lost must not cost the other points their protection. `verify` reports it.
       if (!isEtcdOpsError(error)) throw error;
@@ -135,14 +143,14 @@ function keysOfPlan(inventory: Inventory, plan: Pick<RestorePlan, 'full' | 'delt
 }
 
 function changesOf(
-  wants: Wants,
+  requiredLocks: RequiredLocks,
   locks: ReadonlyMap<string, ObjectLock | undefined>,
   context: LockPlanOptions & { store: ObjectStore; bucket: BucketFacts['objectLock'] },
 ): LockPlan {
   const { nowMs, store, bucket } = context;
   const usual =
     context.mode ?? bucket?.defaultMode ?? [...locks.values()].find((lock) => lock?.mode !== undefined)?.mode;
-  const changes = [...wants].flatMap(([key, { neededMs, setMs }]): LockChange[] => {
+  const changes = [...requiredLocks].flatMap(([key, { neededMs, setMs }]): LockChange[] => {
     const lock = locks.get(key);
     const beforeMs = endOf(lock, nowMs);
     if (beforeMs >= neededMs) return [];
@@ -152,7 +160,10 @@ function changesOf(
     if (mode === undefined) throw noMode(store);
     return [{ key, retainUntilMs: setMs, mode, ...(beforeMs === 0 ? {} : { beforeMs }) }];
   });
-  return { changes: changes.toSorted((a, b) => (a.key < b.key ? -1 : 1)), sufficient: wants.size - changes.length };
+  return {
+    changes: changes.toSorted((a, b) => (a.key < b.key ? -1 : 1)),
+    sufficient: requiredLocks.size - changes.length,
+  };
 }
 
 export interface LockReport {

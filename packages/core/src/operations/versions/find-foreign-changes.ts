@@ -11,7 +11,7 @@ import {
 } from '../../storage/common/object-versions.ts';
 import { firstUnreadableRecord, isSameObject } from './compare-versions.ts';
 import { readOwnDeletions, type OwnDeletions } from './own-deletions.ts';
-import { newestStateBefore, type PastState, type SoundObject } from './past-states.ts';
+import { newestStateBefore, type PastState, type ObjectHistory } from './past-states.ts';
 
 /** A deletion or replacement that etcd-ops did not make, and that was not undone. */
 export interface ForeignChange {
@@ -96,7 +96,7 @@ export async function findForeignChanges(
   const hadBackups = all.some(({ parsed }) => parsed.kind === 'manifest');
   if (changes.length === 0) return { changes, hadBackups };
   const spoiled = new Map(found.filter(({ kind }) => kind === 'replaced').map(({ key, atMs }) => [key, atMs]));
-  const objects = all.map((history): SoundObject => ({ ...history, spoiledAtMs: spoiled.get(history.key) }));
+  const objects = all.map((history): ObjectHistory => ({ ...history, spoiledAtMs: spoiled.get(history.key) }));
   const times = changes.map(({ atMs = nowMs }) => atMs);
   return { changes, hadBackups, ...newestStateBefore(objects, times) };
 }

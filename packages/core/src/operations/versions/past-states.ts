@@ -10,7 +10,7 @@ export interface PastState {
   head?: { timeline: number; revision: number };
 }
 
-export interface SoundObject extends KeyHistory {
+export interface ObjectHistory extends KeyHistory {
   parsed: ParsedKey;
   /** When the object was overwritten with content that etcd-ops did not write. */
   spoiledAtMs: number | undefined;
@@ -26,7 +26,7 @@ const MOMENTS_MAX = 64;
  * @param changeTimes Ascending, at least one.
  */
 export function newestStateBefore(
-  objects: readonly SoundObject[],
+  objects: readonly ObjectHistory[],
   changeTimes: readonly number[],
 ): { whole: PastState; newest?: PastState } {
   const backups = objects.filter(({ parsed }) => ['full', 'manifest', 'delta'].includes(parsed.kind));
@@ -51,7 +51,7 @@ function reachesFurther({ head }: PastState, { head: other }: PastState): boolea
   return (head.timeline - other.timeline || head.revision - other.revision) > 0;
 }
 
-function stateBefore(objects: readonly SoundObject[], timeMs: number): PastState {
+function stateBefore(objects: readonly ObjectHistory[], timeMs: number): PastState {
   const asOfMs = Math.ceil(timeMs) - 1;
   const there = objects.filter(
     ({ versions, spoiledAtMs = Infinity }) => spoiledAtMs > asOfMs && versionAt(versions, asOfMs) !== undefined,

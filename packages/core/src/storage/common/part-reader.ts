@@ -94,9 +94,9 @@ export async function withStreamParts<Result>(
   try {
     return await work(streamParts(iterator, bytesMax), bytesMax);
   } finally {
-    const told = iterator.return?.().catch(() => undefined);
+    const closing = iterator.return?.().catch(() => undefined);
     // After an abort, do not wait: a source that is silent may take long to close.
-    if (signal?.aborted !== true) await told;
+    if (signal?.aborted !== true) await closing;
   }
 }
 

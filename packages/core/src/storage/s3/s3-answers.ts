@@ -44,14 +44,14 @@ export function checksumsOf(answer: UploadPartCommandOutput): Record<string, str
 }
 
 /** Error codes after which a later attempt may succeed; for all others a retry is useless. */
-const PASSING = ['InternalError', 'SlowDown', 'ServiceUnavailable', 'OperationAborted'];
+const TRANSIENT_CODES = ['InternalError', 'SlowDown', 'ServiceUnavailable', 'OperationAborted'];
 
 /** Returns the keys that DeleteObjects failed to delete. A key that did not exist counts as deleted. */
 export function deleteFailuresOf({ Errors = [] }: DeleteObjectsCommandOutput): DeleteFailure[] {
   return Errors.filter(({ Code }) => Code !== 'NoSuchKey').map(({ Key, Code, Message }) => ({
     key: Key ?? '',
     reason: Code ?? Message ?? 'no reason given',
-    denied: !PASSING.includes(Code ?? ''),
+    denied: !TRANSIENT_CODES.includes(Code ?? ''),
   }));
 }
 

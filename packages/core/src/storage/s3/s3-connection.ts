@@ -197,7 +197,7 @@ interface Opened {
 }
 
 function sameWay(left: S3Settings, right: S3Settings): boolean {
-  const way = ({ identity, ...rest }: S3Settings): string =>
+  const connectionKey = ({ identity, ...rest }: S3Settings): string =>
     JSON.stringify([rest, identity.kind === 'keys' ? 'keys' : identity]);
-  return way(left) === way(right);
+  return connectionKey(left) === connectionKey(right);
 }

@@ -6,16 +6,16 @@ export class TimeError extends ValueError {
   /** False: the text resembles no time at all, so a caller that also takes other words explains those. */
   readonly isTimeLike: boolean;
 
-  constructor(said: LocalizedText, { isTimeLike = true }: { isTimeLike?: boolean } = {}) {
-    super(said);
+  constructor(explanation: LocalizedText, { isTimeLike = true }: { isTimeLike?: boolean } = {}) {
+    super(explanation);
     this.isTimeLike = isTimeLike;
   }
 }
 
 export function notATime(): TimeError {
-  const said = {
+  const explanation = {
     en: 'A time looks like 10m, 14:03, "yesterday 14:00", "2026-11-20 14:00 Asia/Shanghai" or 2026-11-20T06:00:00Z.',
     zh: '时间可写作 10分钟前、14:03、“昨天 14:00”、“2026-11-20 14:00 Asia/Shanghai” 或 2026-11-20T06:00:00Z。',
   };
-  return new TimeError(said, { isTimeLike: false });
+  return new TimeError(explanation, { isTimeLike: false });
 }
