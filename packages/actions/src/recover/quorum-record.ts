@@ -14,7 +14,7 @@ const recordSchema = z.object({
   /** The state that is restored. */
   timeline: z.number(),
   revision: z.number(),
-  /** The directories are made by the restorers on the hosts, not here. */
+  /** True if a restorer service on each member's host writes the data directory. False if this process writes all of them. */
   isOnHosts: z.boolean(),
   /** The state is that of an old data directory, which was newer than the backups. */
   isFromDataDir: z.boolean().optional(),
@@ -25,10 +25,10 @@ const recordSchema = z.object({
   /** Requests to the restorers. */
   requested: z
     .object({
-      /** The members of a cluster must begin with equal data, also those that are asked for again. */
+      /** The revision bump. It is stored so that a repeated request uses the same one, because all members must begin with equal data. */
       bump: z.object({ by: z.number(), revision: z.number() }).optional(),
       attempt: z.number(),
-      /** In the order of the members; absent until all are accepted. */
+      /** The ids of the restore jobs, in the order of the members. Absent until all requests are accepted. */
       ids: z.array(z.string()).optional(),
     })
     .optional(),

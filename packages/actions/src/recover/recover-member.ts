@@ -55,7 +55,9 @@ export async function planMemberRecovery(
   // Wrong URLs and assumed paths show before a member is removed.
   const starts: MemberStart[] = [];
   for (const rejoin of planned.rejoins.filter(({ steps }) => steps.includes('start'))) {
-    starts.push(startOf(rejoin, cluster, request, await learnSettings(cluster.members, context.access, rejoin)));
+    starts.push(
+      startSettingsOf(rejoin, cluster, request, await learnSettings(cluster.members, context.access, rejoin)),
+    );
   }
   return { ...planned, request, cluster, starts, order: recoverySteps(planned), result: describePlan(planned) };
 }
@@ -76,12 +78,12 @@ export async function applyMemberRecovery(
 
 function describePlan(plan: MemberSteps): MemberRecoveryResult {
   const members = plan.rejoins.map(({ name }) => name);
-  const alsoRemoved = plan.alsoRemoved.map((one) => ({ name: one.name, command: rejoinWords([one]) }));
+  const alsoRemoved = plan.alsoRemoved.map((one) => ({ name: one.name, command: rejoinCommand([one]) }));
   return { isPlan: true, member: members[0]!, members, why: plan.why.en, steps: plan.steps, alsoRemoved };
 }
 
 /** The command that lets members join whose addresses the cluster no longer lists. */
-function rejoinWords(rejoins: readonly Rejoin[]): string[] {
+function rejoinCommand(rejoins: readonly Rejoin[]): string[] {
   const list = (pick: (one: Rejoin) => readonly string[] | undefined): string =>
     rejoins
       .flatMap((one) => pick(one)?.map((url) => (rejoins.length > 1 ? `${one.name}=${url}` : url)) ?? [])
@@ -97,7 +99,7 @@ function rejoinWords(rejoins: readonly Rejoin[]): string[] {
   ];
 }
 
-function startOf(
+function startSettingsOf(
   { name, peerUrls, clientUrls, member }: Rejoin,
   cluster: Assessment,
   request: SettledMemberRequest,
@@ -112,7 +114,10 @@ function startOf(
   );
 }
 
-/** The steps of one call. Each reads the state of the cluster again. */
+/**
+ * Runs the stages of a member replacement, and reads the cluster's state again after each step. A `Rejoin` describes one member to replace,
+ * and the steps that remain for it. A member is `sound` if its data is intact, and its `word` is how commands name it.
+ */
 class MemberRun {
   readonly #plan: MemberRecoveryPlan;
   readonly #session: ClusterSession;
@@ -158,10 +163,11 @@ class MemberRun {
     }
   }
 
+  /** Adds a removed member back as a learner that is not started, so that the member list still shows it as missing. */
   async #addPlaceholder({ name, peerUrls }: Rejoin): Promise<void> {
     await this.#perform({ kind: 'add-learner', name, peerUrls });
     const text = { en: 'still to be replaced', zh: '仍需更换' };
-    await this.#context.onProgress({ kind: 'command', text, words: rejoinWords(this.#plan.alsoRemoved) });
+    await this.#context.onProgress({ kind: 'command', text, words: rejoinCommand(this.#plan.alsoRemoved) });
   }
 
   async #removeLost(lost: readonly Rejoin[]): Promise<void> {
@@ -182,7 +188,7 @@ class MemberRun {
       });
     }
     const text = { en: 'if this call is interrupted from here on', zh: '若此后中断，请执行' };
-    await this.#context.onProgress({ kind: 'command', text, words: rejoinWords([...rejoins, ...alsoRemoved]) });
+    await this.#context.onProgress({ kind: 'command', text, words: rejoinCommand([...rejoins, ...alsoRemoved]) });
     for (const rejoin of lost) await this.#remove(rejoin);
   }
 
@@ -208,7 +214,7 @@ class MemberRun {
     }
     if (steps.includes('start')) {
       const learned = await learnSettings(this.#cluster.members, this.#context.access, rejoin);
-      await onProgress({ kind: 'start', start: startOf(rejoin, this.#cluster, request, learned) });
+      await onProgress({ kind: 'start', start: startSettingsOf(rejoin, this.#cluster, request, learned) });
     }
     let isSourceSound = steps.includes('add') && this.#majorityIds !== undefined;
     const id = await until(request.timeoutMs, signal, async () => {
@@ -326,6 +332,6 @@ function notStarted(rejoin: Rejoin, timeoutMs: number): EtcdOpsError {
   };
   return new AdvisedError('ETCD_UNREACHABLE', {
     message: { en: `${name} did not join within ${seconds} s`, zh: `${name} 未在 ${seconds} 秒内加入` },
-    wayOut: { command: runCommand(rejoinWords([rejoin]), lead) },
+    wayOut: { command: runCommand(rejoinCommand([rejoin]), lead) },
   });
 }

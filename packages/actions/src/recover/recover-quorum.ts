@@ -31,12 +31,14 @@ import type { NewClusterResult, OnHostsResult } from './recover-result.ts';
 
 type PlanOf<Kind> = Extract<QuorumPlan, { kind: Kind }>;
 
-/** The data of the new cluster. At most one of the other fields says how it was made. */
+/** The restored data of the new cluster. At most one of `onHosts`, `report` and `finished` is set. */
 export interface MadeCluster {
   record: QuorumRecord;
+  /** Set if the restorer services on the members' hosts wrote the data directories. */
   onHosts?: OnHostsResult;
+  /** Set if this call wrote the data directories on this machine. */
   report?: RestoreAroundReport;
-  /** The result of an interrupted call that had made it here. */
+  /** The stored result of an earlier, interrupted call that had already written the directories on this machine. */
   finished?: Readonly<Record<string, unknown>>;
 }
 
@@ -63,6 +65,10 @@ export async function applyQuorumRecovery(
   return { ...made, compared: await awaitNewCluster(made.record, request, context) };
 }
 
+/**
+ * Restores the data as the kind of the plan says: `here` on this machine, and `on-hosts` through the restorers. With `compare`, an earlier
+ * call has restored it already. With `stop-first`, an old member may still run, so this only takes a last backup and throws.
+ */
 async function makeData(plan: QuorumPlan, context: QuorumContext): Promise<MadeCluster> {
   switch (plan.kind) {
     case 'compare':

@@ -8,12 +8,14 @@ const stopped = z
   .default([])
   .describe('members that give no answer, and are off for certain; URLs at which something else listens');
 
+/** Options of `recover space`, which frees space in a cluster at its quota. */
 export const spaceRequestSchema = z.object({
   defragTimeoutMs: z.number().min(0).default(DEFRAG_TIMEOUT_MS),
   hash: hashField,
 });
 export type SpaceRequest = z.input<typeof spaceRequestSchema>;
 
+/** Options of `recover member`, which replaces lost or damaged members. */
 export const memberRecoveryRequestSchema = z.object({
   members: z.array(z.string().min(1)).min(1).describe('names, ids or peer URLs'),
   peerUrls: z.array(z.string()).optional().describe('URL, or name=URL; default: the previous ones'),
@@ -27,8 +29,10 @@ export const memberRecoveryRequestSchema = z.object({
   ...joinShape,
 });
 export type MemberRecoveryRequest = z.input<typeof memberRecoveryRequestSchema>;
+/** The request after parsing, with its defaults filled in. */
 export type SettledMemberRequest = z.output<typeof memberRecoveryRequestSchema>;
 
+/** Options of `recover quorum`, which builds a new cluster after the majority of the members is lost. */
 export const quorumRequestSchema = z.object({
   initialCluster: z.string().optional().describe('default: the voting members, as a live one lists them'),
   stopped,

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { backupResultSchema } from '../members/members-result.ts';
 
+/** The steps of `recover space`, in order. `disarm` clears the NOSPACE alarm, and `prove` tests that etcd accepts a write. */
 export const SPACE_STEPS = ['backup', 'compact', 'defragment', 'disarm', 'prove'] as const;
 
 export const spaceResultSchema = z.object({
@@ -17,7 +18,10 @@ export const spaceResultSchema = z.object({
 });
 export type SpaceResult = z.infer<typeof spaceResultSchema>;
 
-/** In the order of execution. `start` is done on the member's host; `compare`: with the backups; `disarm`: the alarm CORRUPT. */
+/**
+ * The steps of `recover member`, in order. `start` starts etcd on the member's host, `compare` checks the member's data against the
+ * backups, and `disarm` clears the CORRUPT alarm.
+ */
 export const MEMBER_STEPS = ['backup', 'remove', 'add', 'start', 'promote', 'compare', 'disarm'] as const;
 
 export const memberRecoveryResultSchema = z.object({
@@ -32,6 +36,7 @@ export const memberRecoveryResultSchema = z.object({
 });
 export type MemberRecoveryResult = z.infer<typeof memberRecoveryResultSchema>;
 
+/** The result of `recover quorum` when a restorer service on each member's host writes the data. `pool` addresses that restorer. */
 export const onHostsResultSchema = z.object({
   isPlan: z.boolean(),
   cluster: z.string(),
@@ -43,6 +48,7 @@ export const onHostsResultSchema = z.object({
 });
 export type OnHostsResult = z.infer<typeof onHostsResultSchema>;
 
+/** The result of comparing the members of the recovered cluster once all of them run. */
 export const newClusterResultSchema = z.object({
   token: z.string(),
   hashes: z.enum(['equal', 'unknown']).describe('equal, or unknown: not compared'),

@@ -156,8 +156,8 @@ async function finish(session: ClusterSession): Promise<void> {
   }
 }
 
-function isFull({ quotaShare = 0, quotaBytes = 0 }: AssessedMember, roomBytesMin: number): boolean {
-  return quotaShare >= QUOTA_SHARE_HIGH && (1 - quotaShare) * quotaBytes <= roomBytesMin;
+function isFull({ quotaShare = 0, quotaBytes = 0 }: AssessedMember, freeBytesMin: number): boolean {
+  return quotaShare >= QUOTA_SHARE_HIGH && (1 - quotaShare) * quotaBytes <= freeBytesMin;
 }
 
 const DELETE_KEYS = manual('choose-data', {

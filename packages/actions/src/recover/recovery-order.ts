@@ -1,5 +1,9 @@
 import type { MemberStep, MemberSteps, Rejoin } from './plan-member.ts';
 
+/**
+ * One part of `recover member`. `remove-lost` removes all lost members, and `rejoin` runs the remaining steps that replace one member.
+ * `compare` checks a single member against the backups, and `disarm` clears the CORRUPT alarm.
+ */
 export type RecoveryStage =
   | { kind: 'backup' | 'compare' | 'disarm' }
   | { kind: 'remove-lost'; lost: Rejoin[] }
@@ -9,7 +13,10 @@ export type RecoveryStage =
 
 type Planned = Omit<MemberSteps, 'why'>;
 
-/** The order of a recovery, as it is shown and as it is done. Lost members are removed first; a damaged one still votes, and waits for its turn. */
+/**
+ * Returns the stages in the order in which they are shown and run. Lost members are removed first. A member with damaged data (`sound` is
+ * `no`) still votes, so it is removed only in its own `rejoin` stage.
+ */
 export function recoveryStages({ steps, rejoins, alsoRemoved }: Planned): RecoveryStage[] {
   const ifPlanned = (kind: 'backup' | 'compare' | 'disarm'): RecoveryStage[] =>
     steps.includes(kind) ? [{ kind }] : [];

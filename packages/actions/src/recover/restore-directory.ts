@@ -12,7 +12,10 @@ export interface DirectoryRestoreContext extends Pick<RestoreContext, 'signal' |
   settings?: MemberSettings | undefined;
 }
 
-/** Plans the restore of the state of a data directory. A salvaged file is temporary, so the plan and the report name the directory. */
+/**
+ * Plans a restore from the data directory of a stopped member instead of from the backups. `salvage` is set if its database was damaged,
+ * and was rebuilt into a temporary file. The plan and the report then name the directory, not that file.
+ */
 export async function planDirectoryRestore(
   { dataDir, database, revision, salvage }: DirectoryState,
   { safeBump, ...wanted }: WantedRestore,

@@ -3,11 +3,14 @@ import { applyRestoreToFile } from '../restore/apply-restore.ts';
 import { planClusterRestore } from '../restore/plan-restore.ts';
 import type { RestoreBackups } from '../restore/restore-request.ts';
 
-const UNUSABLE: readonly number[] = [ERROR_CODES.OBJECT_DAMAGED.exit, ERROR_CODES.REVISION_NOT_RESTORABLE.exit];
+const UNUSABLE_BACKUP_EXIT_CODES: readonly number[] = [
+  ERROR_CODES.OBJECT_DAMAGED.exit,
+  ERROR_CODES.REVISION_NOT_RESTORABLE.exit,
+];
 
 /**
- * Lets the salvage of a damaged data directory restore revisions of the newest timeline. Returns undefined if the repository has no
- * backups of that cluster.
+ * Gives the repair of a damaged data directory access to the backups. The returned `restore` writes a revision of the newest timeline as a
+ * snapshot file, and returns false if that revision is damaged or missing. Returns undefined if the cluster has no backups here.
  */
 export function storedHistory(
   backups: RestoreBackups | undefined,
@@ -33,7 +36,7 @@ export function storedHistory(
         await applyRestoreToFile(planned, path, { signal });
         return true;
       } catch (error) {
-        if (isEtcdOpsError(error) && UNUSABLE.includes(error.exitCode)) return false;
+        if (isEtcdOpsError(error) && UNUSABLE_BACKUP_EXIT_CODES.includes(error.exitCode)) return false;
         throw error;
       }
     },

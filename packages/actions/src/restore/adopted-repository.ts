@@ -17,7 +17,10 @@ export interface AdoptedRepository extends Adopted, AsyncDisposable {
   store: ObjectStore;
 }
 
-/** Converts the needed part of a foreign repository to a native one in scratch space. */
+/**
+ * Converts backups that another tool wrote into a temporary repository in our format, so that the usual restore can read them. `scope`
+ * selects the part to convert. The id of their cluster is unknown, which is recorded as 0.
+ */
 export async function adoptRepository(
   source: ObjectStore,
   repository: ForeignRepository,

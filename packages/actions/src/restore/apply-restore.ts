@@ -35,7 +35,7 @@ export async function applyClusterRestore(
 ): Promise<RestoreAroundReport> {
   const { safeBump: _, ...changes } = planned.changes;
   const { target, skipHashCheck = false, maxFetchers, passwordHashes } = planned.wanted;
-  const withPlan = <Report extends Pick<RestoreAroundReport, 'warnings'>>(report: Report): Report => ({
+  const withPlanWarnings = <Report extends Pick<RestoreAroundReport, 'warnings'>>(report: Report): Report => ({
     ...report,
     warnings: distinctWarnings(planned.plan.warnings, report.warnings),
   });
@@ -47,7 +47,7 @@ export async function applyClusterRestore(
     skipHashCheck,
     passwordHashes,
     ...(maxFetchers === undefined ? {} : { fetchersMax: maxFetchers }),
-    receipt: receipt && { id: receipt.id, resultOf: (built) => receipt.resultOf(withPlan(built)) },
+    receipt: receipt && { id: receipt.id, resultOf: (built) => receipt.resultOf(withPlanWarnings(built)) },
     signal,
     onProgress: (phase, done, total) => onProgress?.(phase, done, total),
   });
@@ -55,7 +55,7 @@ export async function applyClusterRestore(
   const names = await terminatingNamespaces(database, signal);
   const terminating = names.length === 0 ? [] : [new Warning('namespacesTerminating', { names })];
   await giveMembersTo(owner, report.members, parents);
-  return withPlan({ ...report, warnings: [...report.warnings, ...terminating] });
+  return withPlanWarnings({ ...report, warnings: [...report.warnings, ...terminating] });
 }
 
 /** Writes a planned restore as a file like that of `etcdctl snapshot save`. */

@@ -20,7 +20,10 @@ export interface BackupOrigin {
   lastSeen?: string;
 }
 
-/** Returns the writer records of a repository. Returns none if they cannot be read, because a restore does not need them. */
+/**
+ * Reads the writer records, in which each backup daemon notes its host and the cluster that it backs up. Returns none if they cannot be
+ * read, because a restore does not need them.
+ */
 export async function readBackupWriters(
   store: ObjectStore,
   { cluster, writers = [] }: Inventory,

@@ -7,7 +7,10 @@ export interface RestoreChecks {
   directories: boolean;
   /** Checks that a key decrypts the backups. A plan that is only shown needs no key. */
   identity: boolean;
-  /** A plan that is only shown may compute a safe bump for one member, which all members then get as a number. */
+  /**
+   * Refuses `--safe-bump` unless all members are restored together, because separate runs would choose different revisions. A plan that is
+   * only shown skips this check, so that the user can pass its number to every member.
+   */
   bump: boolean;
 }
 

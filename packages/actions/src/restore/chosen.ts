@@ -2,7 +2,10 @@ import type { RestoreChosen } from '@etcd-ops/bus';
 import type { DatabaseOutcome, SafeBump } from '@etcd-ops/core';
 import type { BeforeDelete } from '@etcd-ops/undo/deletions';
 
-/** Returns the result fields that report what the plan has chosen where the request left it open. */
+/**
+ * Returns the fields of a restore's result that the planner decided, not the request. Examples are the revision that `--before-delete`
+ * resolved to, and the size of a `--safe-bump`.
+ */
 export function describeChosen({
   latestObservedMs,
   beforeDelete,

@@ -2,7 +2,10 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { readDiskRoom, Warning, type DatabaseOutcome } from '@etcd-ops/core';
 
-/** Warns about each disk that is too small for its members. An unpacked full lies beside the first one, and is gone before that is copied. */
+/**
+ * Warns of each disk that lacks space for the data directories to be restored on it. Each directory needs `bytes`. The disk of the first
+ * one also holds the decompressed snapshot (`unpackedBytes`), which is deleted before the other directories are written.
+ */
 export async function diskWarnings(
   { bytes, unpackedBytes = 0 }: Pick<DatabaseOutcome, 'bytes' | 'unpackedBytes'>,
   dataDirs: readonly string[],

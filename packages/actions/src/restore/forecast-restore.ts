@@ -19,8 +19,9 @@ interface ForecastRestoreOptions {
 }
 
 /**
- * Adds the expected database, beside its quota, to a plan that is shown. `isExact` reads a long chain as the restore would, so that the
- * size of the live keys is known. A plan needs neither a key nor sound objects, so a forecast that fails is only a warning.
+ * Estimates the size of the restored database for `--plan`, and warns if it exceeds the quota or a disk. With `isExact`, it reads the
+ * backups as the restore would, and falls back to the estimate if that fails. A plan must work without a decryption key and with damaged
+ * objects, so a failed forecast is only a warning.
  */
 export async function forecastRestore(
   planned: PlannedRestore,

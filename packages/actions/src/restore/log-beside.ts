@@ -11,7 +11,7 @@ import {
   Warning,
 } from '@etcd-ops/core';
 
-/** Writes that are in the log of a database, but not yet in the database. */
+/** The writes that are in a member's write-ahead log (WAL) but not yet in its database, encoded as a delta. */
 export interface LogBeside {
   walDir: string;
   delta: ReplayedLog['delta'];

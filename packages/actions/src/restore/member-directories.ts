@@ -104,7 +104,7 @@ function memberAt(
   };
 }
 
-/** Returns the directory of a member: {name} in the path is replaced; without it, several members get the path with their names behind. */
+/** Returns the directory of a member by replacing `{name}` in the path. Without it, each of `several` members gets `<path>-<name>`. */
 export function placeFor(path: string, name: string, several: boolean): string {
   const file = fileName(name);
   if (path.includes(NAME_PLACE)) return path.replaceAll(NAME_PLACE, file);

@@ -30,7 +30,10 @@ export function otherMembersWarnings(
   return [new Warning('otherMembers', { restored, recorded: recorded.map((member) => member.name).join(', '), flags })];
 }
 
-/** Says what the members that are restored elsewhere must be given. All must begin with equal data, so they need every change, too. */
+/**
+ * Warns, when only some members are restored here, that the others need the same options. The warning lists the revision, the timeline and
+ * every option that changes the data, because all members must begin with equal data.
+ */
 export function sameRevisionWarnings(
   { plan: { revision, timeline }, wanted }: Pick<PlannedRestore, 'plan' | 'wanted'>,
   { members, initialCluster }: MemberPlan,

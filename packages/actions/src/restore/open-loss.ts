@@ -2,8 +2,9 @@ import { EtcdOpsError, openLosses, type Inventory, type LostState } from '@etcd-
 import { formatCount, formatTime, type LocalizedText } from '@etcd-ops/texts';
 
 /**
- * Refuses to choose "the newest state" while a loss is open. A supervisor restarts an etcd that has lost its disk, and that empty etcd is
- * backed up. Neither state is a safe default: the newest lacks the old data, and the earlier one lacks all that was written since.
+ * Refuses to restore "the newest state" after a data loss that is not resolved yet (an open loss). For example, a supervisor restarts an
+ * etcd that has lost its disk, and the empty etcd is backed up as a new timeline. Neither timeline is a safe default: the new one lacks the
+ * old data, and the old one lacks all that was written since.
  * @throws EtcdOpsError LOSS_OPEN
  */
 export function refuseOpenLoss(inventory: Inventory): void {

@@ -42,8 +42,8 @@ import { fileAsRepository, planSnapshotFile, unpackIfPacked } from './snapshot-f
 /** Options of the engine that the plan leaves open. */
 export type RunOptions = Omit<RestoreOptions, 'store' | 'plan' | 'receipt'> & Pick<RestoreAroundOptions, 'receipt'>;
 
-/** The backups with the objects that give the wanted state. */
-interface Found extends AsyncDisposable {
+/** The snapshot and deltas that a restore will read, from our repository, from another tool's (`foreign`), or from a file. */
+interface RestoreSource extends AsyncDisposable {
   plan: RestorePlan;
   beforeDelete: BeforeDelete | undefined;
   /** Origin of the data; absent for a file and for backups of other tools. */
@@ -54,7 +54,7 @@ interface Found extends AsyncDisposable {
   captured?: Inventory;
   /** Reads the settings that the cluster had; absent for a file and for backups of other tools. */
   readSettings?: () => Promise<MemberSettings>;
-  /** Absent for a plan by the names of objects alone. */
+  /** Estimates the size of the restored database. Absent for a preview of another tool's backups, which reads only their names. */
   forecast?(options: Omit<ForecastOptions, 'store' | 'plan'>): Promise<DatabaseForecast>;
   /** Reads which Kubernetes namespaces are being deleted in that state; absent where `forecast` is. */
   readTerminating?: () => Promise<string[]>;
@@ -66,7 +66,7 @@ interface Found extends AsyncDisposable {
 }
 
 /** A restore that is ready to be applied. Disposing of it removes converted backups. */
-export interface PlannedRestore extends Found {
+export interface PlannedRestore extends RestoreSource {
   wanted: WantedRestore;
   changes: StateChanges;
   /** The bump that would be chosen now. */
@@ -82,10 +82,10 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
   const changes = settleChanges(wanted);
   const { backups, nowMs = Date.now() } = context;
   const found = await (backups.kind === 'repository'
-    ? inRepository(wanted, backups, context)
+    ? planFromRepository(wanted, backups, context)
     : backups.kind === 'foreign'
-      ? inForeign(wanted, backups, context)
-      : inFile(wanted, backups, context));
+      ? planFromForeign(wanted, backups, context)
+      : planFromFile(wanted, backups, context));
   const { captured } = found;
   const { revision } = found.plan;
   const safeBump = changes.safeBump && captured !== undefined ? planSafeBump(captured, { revision, nowMs }) : undefined;
@@ -104,11 +104,11 @@ export async function planClusterRestore(wanted: WantedRestore, context: Restore
 
 type Backups<Kind> = Extract<RestoreBackups, { kind: Kind }>;
 
-async function inRepository(
+async function planFromRepository(
   { to, allowOlder, safeBump }: WantedRestore,
   { store, inventory, identities }: Backups<'repository'>,
   { signal }: RestoreContext,
-): Promise<Found> {
+): Promise<RestoreSource> {
   if (to.kind === 'latest' && to.timeline === undefined) refuseOpenLoss(inventory);
   const { restoreTo, beforeDelete } = await settleMoment(store, inventory, to, { identities, signal });
   const found = await planRestoreFrom(store, inventory, restoreTo, { identities, signal, allowOlder });
@@ -146,11 +146,11 @@ function fixedTarget(target: RestoreTarget, { revision, timeline }: RestorePlan)
 }
 
 /** Converts the needed part first, so that revisions, times and deletions inside its deltas can be selected as in ours. */
-async function inForeign(
+async function planFromForeign(
   { to, allowOlder, safeBump = false }: WantedRestore,
   { store: source, repository, tempDir }: Backups<'foreign'>,
   { signal, onProgress, isPreview }: RestoreContext,
-): Promise<Found> {
+): Promise<RestoreSource> {
   // The names of all backups show what was captured, not only the converted ones.
   const captured = repository.inventory;
   if (isPreview === true && !isBeforeDelete(to) && !safeBump) {
@@ -199,11 +199,11 @@ async function inForeign(
   }
 }
 
-async function inFile(
+async function planFromFile(
   wanted: WantedRestore,
   { etcdVersion, settings, ...file }: Backups<'file'>,
   { signal, onProgress }: RestoreContext,
-): Promise<Found> {
+): Promise<RestoreSource> {
   const { to, skipHashCheck = false } = wanted;
   if (to.kind === 'time' || to.kind === 'snapshot' || to.timeline !== undefined) {
     throw new EtcdOpsError('USAGE', {

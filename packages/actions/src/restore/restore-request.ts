@@ -5,7 +5,7 @@ import type { WantedChanges } from './restore-changes.ts';
 
 type Options = Pick<RestoreTask, 'target' | 'allowOlder' | 'skipHashCheck' | 'maxFetchers' | 'passwordHashes'>;
 
-/** The moments of a task, and the deletion of selected objects, which no task names. */
+/** The point in history to restore: any target of a restore task, or the revision before the selected Kubernetes objects were deleted. */
 export type WantedMoment =
   | RestoreTask['to']
   | { kind: 'before-delete-objects'; objects: Partial<SelectionWords>; timeline?: number };

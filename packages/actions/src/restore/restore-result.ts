@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { databaseOutcomeSchema } from '@etcd-ops/bus';
 
+/** The cluster from which the backup was taken. */
 const origin = z.object({
   clusterId: z.string(),
   members: z.array(z.string()).optional(),
@@ -25,6 +26,7 @@ const beforeDelete = z.object({
   keysAfter: z.int().optional(),
 });
 
+/** How `--safe-bump` chose a revision above any that clients of the old cluster can have seen. */
 const safeBump = z.object({
   by: z.int(),
   revision: z.int(),
@@ -59,6 +61,7 @@ const stateShape = {
   warnings: z.array(z.string()),
 };
 
+/** The JSON output of `restore --plan`. `full` and `deltas` are the object keys of the snapshot and of the changes applied to it. */
 export const restorePlanSchema = z.object({
   ...stateShape,
   full: z.string(),
@@ -70,6 +73,7 @@ export const restorePlanSchema = z.object({
 });
 export type RestorePlanDocument = z.infer<typeof restorePlanSchema>;
 
+/** The JSON output of a finished restore. */
 export const restoreResultSchema = z.object({
   ...stateShape,
   compactRevision: z.int(),

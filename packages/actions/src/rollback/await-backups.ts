@@ -6,6 +6,7 @@ const POLL_MS = 500;
 /** If there are no deltas yet, a daemon may have just started. This wait is a little longer than its default delta period. */
 const FIRST_DELTA_MS = 25_000;
 
+/** How far the backups of the newest timeline reach. */
 export interface BackupsEnd {
   timeline: number;
   /** The newest restorable one. */
@@ -27,7 +28,7 @@ export function endOfBackups({ inventory }: BackupRepository): BackupsEnd {
   };
 }
 
-/** Waits until the newest timeline has a revision, and returns its end. That is lower than the revision if the wait was in vain. */
+/** Polls the repository until the backups include `revision`, and returns how far they reach. After a timeout, that is below `revision`. */
 export async function awaitBackups(
   revision: number,
   request: RollbackRequest,

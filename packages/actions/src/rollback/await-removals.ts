@@ -22,14 +22,17 @@ export function begunRemovals(removals: readonly RollbackRemoval[], unwritten: r
   );
 }
 
-/** Reads the deleted keys until Kubernetes has run their finalizers and removed them, or the time is up. */
+/**
+ * Reads the deleted keys until Kubernetes has run their finalizers and removed them, or the time is up. A key that now holds another object
+ * (another uid) is reported as `createdAgain`, unless controllers generate it.
+ */
 export async function awaitRemovals(
   removals: readonly RollbackRemoval[],
   { waitMs, store }: { waitMs: number; store: Pick<ReadableStore, 'read'> },
   context: LocalRollbackContext,
 ): Promise<RemovalsOutcome> {
   const { encryption, signal, onProgress } = context;
-  const isSameLife = ({ key, object, today: planned }: RollbackRemoval, current: LiveKey): boolean => {
+  const isSameObject = ({ key, object, today: planned }: RollbackRemoval, current: LiveKey): boolean => {
     if (object === undefined) return false;
     const [then, now] = [planned, current].map(
       ({ value }) => readLifecycle(encryption?.open(key, value) ?? value)?.uid,
@@ -45,7 +48,7 @@ export async function awaitRemovals(
     const findLive = ({ key }: RollbackRemoval): LiveKey | undefined => live.get(key.toString('latin1'));
     waiting = waiting.filter((one) => {
       const current = findLive(one);
-      if (current === undefined || isSameLife(one, current)) return current !== undefined;
+      if (current === undefined || isSameObject(one, current)) return current !== undefined;
       if (one.isGenerated !== true) createdAgain.push({ key: keyText(one.key) });
       return false;
     });

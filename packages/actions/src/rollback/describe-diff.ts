@@ -12,8 +12,8 @@ const LINE_LENGTH_MAX = 240;
 const UNSAFE = /(?!\t)[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 /**
- * Returns what a revert changes, from now to afterwards, with a few lines around each change. Of a Secret it tells only which entries
- * change. Undefined: the values cannot or must not be shown.
+ * Returns the diff from a key's live value (`today`) to the value that the rollback writes, with a few lines of context. For a Secret it
+ * shows only which entries change. Returns undefined if the values cannot or must not be shown.
  */
 export async function diffOfStep(
   step: RollbackStep,

@@ -4,10 +4,13 @@ import type { LocalRollbackContext } from './rollback-request.ts';
 
 /** The live values are limited because all are held in memory, like those of the moment. */
 const LIVE_BYTES_MAX = 1024 ** 3;
-const KEY_MEMORY = 300;
-const NAMES_A_PART = 1_000;
+const KEY_OVERHEAD_BYTES = 300;
+const KEYS_PER_READ = 1_000;
 
-/** The keys of a rollback, in a form that both a moment and the running cluster can be asked for. Names are latin1 text. */
+/**
+ * The keys that a rollback covers. The same scope is read from a moment (the backed-up state at one revision) and from the running cluster.
+ * A key's `name` is its bytes as a latin1 string.
+ */
 export interface KeyScope {
   prefixes: readonly Buffer[];
   /** Filters the keys below the prefixes; absent: all of them. */
@@ -74,7 +77,7 @@ export async function readLive(
   let bytes = 0;
   const add = (page: ReadonlyMap<string, LiveKey>): void => {
     for (const [name, current] of page) {
-      memory?.take(KEY_MEMORY + name.length + current.value.length);
+      memory?.take(KEY_OVERHEAD_BYTES + name.length + current.value.length);
       if ((bytes += name.length + current.value.length) > LIVE_BYTES_MAX) throw tooMuch();
       live.set(name, current);
     }
@@ -91,8 +94,8 @@ export async function* readNamed(
   names: readonly string[],
   { store }: LocalRollbackContext['cluster'],
 ): AsyncGenerator<Map<string, LiveKey>, void, undefined> {
-  for (let start = 0; start < names.length; start += NAMES_A_PART) {
-    yield await store.read(names.slice(start, start + NAMES_A_PART).map((name) => Buffer.from(name, 'latin1')));
+  for (let start = 0; start < names.length; start += KEYS_PER_READ) {
+    yield await store.read(names.slice(start, start + KEYS_PER_READ).map((name) => Buffer.from(name, 'latin1')));
   }
 }
 

@@ -8,7 +8,7 @@ import { awaitBackups } from './await-backups.ts';
 import { liveVersions, type KeyScope } from './key-scope.ts';
 import type { LocalRollbackContext, RollbackRequest } from './rollback-request.ts';
 
-/** Writes of a status that are passed over before the search gives up. */
+/** Maximum number of status-only writes to skip in search of a real change. */
 const WRITES_MAX = 20_000;
 
 interface Version {
@@ -31,7 +31,7 @@ export async function beforeLastChange(
   const [name] = names;
   if (name === undefined) return undefined;
   const key = Buffer.from(name, 'latin1');
-  const isSame = await samenessOf(key, scope, context);
+  const isSame = await contentComparerFor(key, scope, context);
   const versionAt = versionReader(key, request, context);
   let version = await versionAt(0);
   for (let writes = 0; version !== undefined && writes < WRITES_MAX; writes++) {
@@ -55,7 +55,7 @@ function namesOneKey({ keys, kind, objectName }: RollbackRequest): boolean {
   return objectName === undefined ? kind?.length === 1 && kind[0]!.includes('/') : objectName.length === 1;
 }
 
-async function samenessOf(
+async function contentComparerFor(
   key: Buffer,
   { registryPrefixes }: KeyScope,
   { encryption }: LocalRollbackContext,

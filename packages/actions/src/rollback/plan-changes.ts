@@ -43,7 +43,9 @@ export interface PlannedChanges extends PlannedScope, Pick<RollbackSides, 'saved
 }
 
 /**
- * Compares a moment with the cluster; writes nothing.
+ * Plans a rollback by comparing the selected keys in the backup (`saved`) with those in the cluster (`live`). It writes nothing. `steps`
+ * are the writes, each with the key's live value as `today`. `removals` are all keys that will disappear, including those that Kubernetes
+ * deletes along with another (`goesWith`). A cluster with `served` is reached through its API server.
  * @throws SelectionError; what opening a moment throws; ETCD_...
  */
 export async function planChanges(request: RollbackRequest, context: LocalRollbackContext): Promise<PlannedChanges> {
@@ -73,7 +75,7 @@ export async function planChanges(request: RollbackRequest, context: LocalRollba
       : await planSteps(input);
 
   const scopeKeysMax = live.size + plan.steps.filter(({ today }) => today === undefined).length;
-  // The writer keeps up with the status of an object, but to revert a heartbeat would be in vain.
+  // Plain keys that keep changing, such as heartbeats, are left out. Objects stay in, because the writer handles updates of their status.
   const busy = await keysThatChange(
     plan.steps.filter(({ object, today }) => object === undefined && today !== undefined),
     { store: plannedKeys({ scope, scopeKeysMax }, cluster.store, { keysOnly: true }), signal, since: head },

@@ -1,12 +1,12 @@
 import type { TargetStore } from '@etcd-ops/undo/undelete';
 import type { KeyScope } from './key-scope.ts';
 
-/** Fewer keys are read by their names as quickly. */
+/** Below this number of keys, reading them one by one is as fast as a range scan. */
 const SCANNED_KEYS_MIN = 1_000;
-/** A key that is asked for by name costs both sides about as much as this many keys of a range. */
+/** Reading one key by name costs the client and etcd about as much as reading this many keys in a range scan. */
 const NAME_COST = 4;
 
-/** The keys of a plan among those of the cluster. */
+/** The selection of keys that a rollback covers, with its size. */
 export interface PlannedScope {
   scope: KeyScope;
   /** The most keys that the scope has before, during or after the rollback. */

@@ -23,12 +23,16 @@ export interface RollbackSides {
   head: { clusterId: string } & SeenRevision;
   /** The backups follow this cluster, so its current state can be pinned for an undo. */
   isPinnable: boolean;
+  /** The pins (holds against retention) that an interrupted run of the same request left. This run resumes with their revision. */
   unfinished: RollbackPins | undefined;
-  /** Objects of which it is unknown whether they are selected. */
+  /** Encrypted objects that may or may not belong to a selected Helm release. */
   unknown: LeftOutKey[];
 }
 
-/** Reads the selected keys at the moment and in the running cluster. */
+/**
+ * Reads the selected keys from the backups at the target revision (the moment), and from the running cluster. In this file, `followed` says
+ * how far the backups reach. It is undefined if they are a file or belong to another cluster.
+ */
 export async function readRollback(request: RollbackRequest, context: LocalRollbackContext): Promise<RollbackSides> {
   const { backups, cluster } = context;
   const head = { ...(await cluster.head()), seenMs: performance.now() };

@@ -4,6 +4,7 @@ import { IRREGULAR_FLAGS, wordsOfFields, type IrregularFlags } from '../undelete
 import { selectionFieldsOf, type RollbackRequest } from './rollback-request.ts';
 import type { RollbackResult } from './rollback-result.ts';
 
+/** The request fields whose flag cannot be derived from the field's name and value. */
 const IRREGULAR: IrregularFlags<RollbackRequest> = {
   ...IRREGULAR_FLAGS,
   withoutPin: (isOn) => (isOn ? ['--no-pin'] : []),

@@ -21,11 +21,11 @@ const PIN_SECONDS = 7 * 86_400;
 const UNFINISHED_MS = 3_600_000;
 
 /**
- * The two pins of a rollback under way. They have the same time in their ids, and tags that only the same request gives. They name no
- * key, because pins are not encrypted.
+ * The two pins of a running rollback. A pin is a record in the repository that keeps retention from deleting a revision. Both ids hold the
+ * same time and end in a hash of the request, so a repeated request finds them. They name no etcd key, because pins are not encrypted.
  */
 export interface RollbackPins {
-  /** Keeps the moment, and is removed at the end: while it exists, the rollback is unfinished. */
+  /** Pins the revision to roll back to. It is removed at the end, so the rollback is unfinished while it exists. */
   target: PinRecord;
   /** Keeps the state before the first write. */
   present: PinRecord;
@@ -79,8 +79,8 @@ export interface Pinning {
 }
 
 /**
- * Pins the present, after reading from the backups that they have the selected keys as the cluster has them. A continued rollback keeps
- * the pins of its first run, and also pins what it overwrites now.
+ * Pins the cluster's current state, so that the rollback can be undone. It first verifies that the backups hold the current version of
+ * every selected key. A resumed rollback keeps the pins of its first run, and also pins what it overwrites now.
  * @throws EtcdOpsError ROLLBACK_INCOMPLETE when the backups do not reach the present; errors of the store.
  */
 export async function pinPresent(

@@ -17,7 +17,7 @@ export type RollbackRequest = Omit<RollbackMessage, 'cluster' | 'write' | 'user'
 export interface LocalRollbackContext extends UndoContext<RollbackResult> {
   backups: UndeleteBackups;
   cluster: TargetCluster | ServedTarget;
-  /** The keys of the API server. */
+  /** The API server's keys for encryption at rest. */
   encryption?: UndeleteOptions['encryption'];
   /** A process that also serves other requests limits the memory of all plans with this. */
   memory?: { take: (bytes: number) => void } | undefined;

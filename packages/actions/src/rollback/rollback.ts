@@ -20,13 +20,14 @@ import {
 import type { RollbackResult } from './rollback-result.ts';
 import { assertAllowed, writeChanges } from './write-changes.ts';
 
-type HereContext = (LocalRollbackContext & { cluster: TargetCluster }) | ApiRollbackContext;
-export type RollbackContext = HereContext | RemoteUndoContext<RollbackResult>;
+type InProcessContext = (LocalRollbackContext & { cluster: TargetCluster }) | ApiRollbackContext;
+/** A rollback runs in this process, against etcd or an API server, or else remotely in a restorer service that is reached over NATS. */
+export type RollbackContext = InProcessContext | RemoteUndoContext<RollbackResult>;
 export type RollbackPlan = UndoPlan<RollbackRequest, RollbackResult>;
 
-const SEQUENCE = /* @__PURE__ */ new UndoSequence<RollbackRequest, RollbackResult, HereContext>({
+const SEQUENCE = /* @__PURE__ */ new UndoSequence<RollbackRequest, RollbackResult, InProcessContext>({
   check: checkRollbackRequest,
-  plan: (request, context) => (context.skipsWait === true ? planAtOnce : planHere)(request, context),
+  plan: (request, context) => (context.skipsWait === true ? planWithoutWaiting : planInProcess)(request, context),
   volumes: (context) =>
     'api' in context ? volumesThroughApi(context.api) : volumesInEtcd(context.cluster.store, context),
   askRestorers: rollbackOverNats,
@@ -51,7 +52,8 @@ export async function prepareRollback(
 }
 
 /**
- * Pins the present, writes a plan, and reads the keys back. `rollbackFailure` tells whether the result is all that was asked for.
+ * Protects the current state from retention so that it can be restored, writes the plan, and reads the keys back. `rollbackFailure` tells
+ * whether the result is all that was asked for.
  * @throws EtcdOpsError ROLLBACK_INCOMPLETE, USAGE or ETCD_WRONG_CLUSTER before anything is written; errors of etcd with some keys written.
  */
 export async function applyRollback(
@@ -65,18 +67,18 @@ export async function applyRollback(
  * Plans against the newest backup while the requested moment is not stored yet. That backup is seconds older, and has the same volume
  * claims.
  */
-async function planAtOnce(
+async function planWithoutWaiting(
   request: RollbackRequest,
-  context: HereContext,
+  context: InProcessContext,
 ): Promise<HeldPlan<RollbackRequest, RollbackResult>> {
   const { revision, timeline } = endOfBackups((await context.backups.repository(true))!);
   const options = requestFields(request, ['registryPrefix', 'cancelDeletion', 'orphans', 'allowOtherCluster']);
-  return await planHere({ ...selectionFieldsOf(request), ...options, revision, timeline }, context);
+  return await planInProcess({ ...selectionFieldsOf(request), ...options, revision, timeline }, context);
 }
 
-async function planHere(
+async function planInProcess(
   request: RollbackRequest,
-  context: HereContext,
+  context: InProcessContext,
 ): Promise<HeldPlan<RollbackRequest, RollbackResult>> {
   // An option that an API server cannot serve is refused before anything is read.
   if ('api' in context) rollbackApiOptions(request);
@@ -88,7 +90,7 @@ async function planHere(
     confirmation: plan.confirmation,
     moment: describeMoment(plan.saved.moment.facts),
     asApproved: async (approved) => hold(await withoutBusyChanges(plan, approved, local)),
-    refresh: () => planHere(request, context),
+    refresh: () => planInProcess(request, context),
     write: () => writeChanges(plan, local),
   });
   return hold(await planChanges(request, local));

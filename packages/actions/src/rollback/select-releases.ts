@@ -18,18 +18,20 @@ interface Search extends LocalRollbackContext {
 }
 
 /**
- * Narrows the scope of a namespace to one Helm release, with its parts outside of the namespace. For whole namespaces, it adds the
- * cluster-wide parts of their releases, so that no release is left half at each version. A part is what has Helm's annotations then or now.
+ * Adjusts the keys of a rollback to Helm releases. With `--release`, it selects only that release's objects, also those outside its
+ * namespace. For whole namespaces, it adds the cluster-scoped objects of their releases, so that no release is rolled back by half. An
+ * object is a part of a release if it has Helm's annotations in the backup (`then`) or in the cluster (`now`).
  */
 export async function withReleases(scope: KeyScope, request: RollbackRequest, search: Search): Promise<ReleaseScope> {
   const { namespace: namespaces, release, kind, objectName, selector } = request;
   if (namespaces === undefined || (kind ?? objectName ?? selector) !== undefined) return { scope, unknown: [] };
   const { moment, cluster, encryption, isSameHistory } = search;
   const locate = (name: string): ObjectLocation | undefined => locateIn(name, scope.registryPrefixes);
-  const isHome = ({ namespace }: ObjectLocation): boolean => namespace !== undefined && namespaces.includes(namespace);
+  const isInSelectedNamespace = ({ namespace }: ObjectLocation): boolean =>
+    namespace !== undefined && namespaces.includes(namespace);
   const isCandidate = (object: ObjectLocation | undefined): boolean => {
     if (object === undefined || isVolatile(object)) return false;
-    if (isHome(object) || object.namespace === undefined) return true;
+    if (isInSelectedNamespace(object) || object.namespace === undefined) return true;
     return release !== undefined && object.kind !== 'Pod' && object.kind !== 'EndpointSlice';
   };
   const candidates = { ...scope, isSelected: (name: string) => isCandidate(locate(name)) };
@@ -41,8 +43,11 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
     const object = locate(name)!;
     const record = releaseRecordOf(object);
     if (record === undefined) {
-      if (isHome(object) ? release !== undefined : isChanged(name)) toRead.push(name);
-    } else if (isHome(object) && (release === undefined || record.release === `${object.namespace}/${release}`)) {
+      if (isInSelectedNamespace(object) ? release !== undefined : isChanged(name)) toRead.push(name);
+    } else if (
+      isInSelectedNamespace(object) &&
+      (release === undefined || record.release === `${object.namespace}/${release}`)
+    ) {
       releases.add(record.release);
       parts.add(name);
     }
@@ -51,24 +56,24 @@ export async function withReleases(scope: KeyScope, request: RollbackRequest, se
   if (releases.size === 0) return { scope, unknown: [] };
 
   const hidden = new Set<string>();
-  const judge = (name: string, value: Uint8Array): void => {
+  const classify = (name: string, value: Uint8Array): void => {
     const { stored } = openValue(name, Buffer.from(value), encryption);
     if ('object' in stored && releases.has(releaseOf(stored.object) ?? '')) parts.add(name);
     if (stored.form === 'encrypted' && isChanged(name)) hidden.add(name);
   };
   for (const name of toRead.filter((one) => then.has(one))) {
-    judge(name, (await moment.get(Buffer.from(name, 'latin1')))!.value);
+    classify(name, (await moment.get(Buffer.from(name, 'latin1')))!.value);
   }
   for await (const page of readNamed(
     toRead.filter((name) => now.has(name) && isChanged(name)),
     cluster,
   )) {
-    for (const [name, { value }] of page) judge(name, value);
+    for (const [name, { value }] of page) classify(name, value);
   }
   const unknown = [...hidden].flatMap((name): LeftOutKey[] => {
     const object = locate(name)!;
     // The Secrets of all other namespaces would bury the rest.
-    const isNear = isHome(object) || object.namespace === undefined;
+    const isNear = isInSelectedNamespace(object) || object.namespace === undefined;
     return isNear && !parts.has(name) ? [{ key: Buffer.from(name, 'latin1'), object, reason: 'encrypted' }] : [];
   });
   if (release === undefined) {

@@ -8,7 +8,9 @@ export function isObjectDeletion({ action, object }: RollbackStep): boolean {
 }
 
 /**
- * Returns the deletions that must not be written, because the garbage collector would take an object along that still has its new owner.
+ * Returns the deletions that a rollback must skip after it failed to restore an object's old ownerReferences. Deleting that object's
+ * current owner would make the garbage collector delete it, too. So all deletions of Kubernetes objects are skipped, and reported as
+ * `kept`.
  * @param endangered An object that was to get its old owners, and was not written.
  */
 export function withheldDeletions(

@@ -45,6 +45,11 @@ function shownPart(scope: KeyScope, served: ServedCluster): KeyScope {
   return { ...scope, isSelected: (name) => scope.isSelected?.(name) !== false && served.shows(name) };
 }
 
+/**
+ * Writes the steps directly to etcd, one stage (group of the write order) after another. A step's `today` is the live value that the plan
+ * saw. If an object did not get its old owners back, it is `endangered` by garbage collection, and writing stops before objects are
+ * deleted.
+ */
 async function writeToEtcd(
   plan: PlannedChanges,
   cluster: TargetCluster,

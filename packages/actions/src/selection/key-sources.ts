@@ -20,8 +20,11 @@ export interface FoundKey {
 /** Yields the selected keys. A history yields a key once for each value that it had, oldest first. */
 export type KeySource = (selection: KeySelection) => AsyncIterable<FoundKey>;
 
-/** Where the words of a selection are looked up. Each is opened only when it is needed, and closed by the caller. */
+/**
+ * The data in which the names, kinds and labels of a selection are looked up. Each source is opened on first use, and closed by the caller.
+ */
 export interface KeySources {
+  /** States of the keyspace at single revisions, from a backup or from the live cluster. */
   moments: readonly KeySource[];
   /** All that the backups have ever held. It is read only for what no moment has. */
   history?: KeySource | undefined;

@@ -5,7 +5,7 @@ import { isFailedSearch, NamedKeys } from './named-keys.ts';
 import { didYouMean, SelectionError } from './selection-error.ts';
 
 /**
- * Explains why a selection found no key in the backups.
+ * Looks for a mistake in a selection that matched no key in the backups, such as a misspelt name. Returns normally if it finds none.
  * @throws SelectionError for a key, object or namespace that the source does not have, with the nearest one, and for a pattern as a prefix.
  */
 export async function requireNamed(selected: ResolvedSelection, source: KeySource): Promise<void> {

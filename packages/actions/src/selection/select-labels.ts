@@ -5,7 +5,7 @@ import { SelectionError } from './selection-error.ts';
 
 export interface LabelContext {
   sources: readonly KeySource[];
-  /** Which value of a key counts where the sources have several. */
+  /** For a key with several versions, whether the labels of `any` version may match, or only those of the `last` one. */
   counts: 'any' | 'last';
   /** Opens a value that is encrypted at rest. */
   decrypt?: ((key: Buffer, value: Uint8Array) => Uint8Array) | undefined;

@@ -4,14 +4,16 @@ import { isUnresolved, MEMBER_FLAGS, type MemberConfig } from './member-config.t
 import type { MemberStart, PlannedStart, SettingSources } from './member-start.ts';
 
 export interface CarryOptions {
+  /** The settings that the running members or the backup report. */
   learned: LearnedSettings;
+  /** The etcd configuration that was passed with `--member-config`. */
   config: (MemberConfig & { path: string }) | undefined;
-  /** What the operator has named, which no file overrides. */
+  /** Which values the user has set with flags. The configuration does not override those. */
   given: { dataDir: boolean; clientUrls: boolean; certificates: boolean };
 }
 
 /** A member that differs from the others in these stops their writes, causes elections, or refuses their clients. */
-const SHARED = [
+const CLUSTER_WIDE_SETTINGS = [
   'quota-backend-bytes',
   'auto-compaction-mode',
   'auto-compaction-retention',
@@ -24,17 +26,20 @@ const SHARED = [
   'cipher-suites',
 ];
 
-/** How the old member once found its cluster: with these, the new one would found another. */
+/** Bootstrap flags of the old member. They are dropped, because the new member would start a separate cluster with them. */
 const BOOTSTRAP = /^(?:force-new-cluster|discovery.*|proxy.*)$/;
 const OWN_ADDRESSES = ['listen-metrics-urls', 'listen-client-http-urls'];
 const ANY_HOST = /^\w+:\/\/(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\]):/;
 
-/** Adds the settings of the cluster to a planned start, and then the others of a member's configuration. */
+/**
+ * Completes the etcd flags of a restored or joining member, so that it runs like the rest of its cluster. The cluster's own settings win
+ * over those of the configuration file. `sources` records where each came from, and what was left out.
+ */
 export function carrySettings(planned: PlannedStart, { learned, config, given }: CarryOptions): MemberStart {
   const quota = learned.isQuotaOff === true ? -1 : learned.quotaBytes;
   const known = { ...learned.settings, ...(quota === undefined ? {} : { 'quota-backend-bytes': String(quota) }) };
   const ofCluster = spellSettings(Object.entries(known).filter(isValid), planned.etcdVersion);
-  const { start, offered, leftOut } = offerOf(planned, config?.flags ?? learned.tls, given);
+  const { start, offered, leftOut } = applyMemberConfig(planned, config?.flags ?? learned.tls, given);
   const ofFile = spellSettings(offered, planned.etcdVersion);
   const settings = new Map([...ofFile.spelled, ...ofCluster.spelled]);
   const taken = [...ofFile.spelled.keys()].filter((name) => !ofCluster.spelled.has(name));
@@ -54,13 +59,13 @@ export function carrySettings(planned: PlannedStart, { learned, config, given }:
     ...(config === undefined && taken.length > 0 ? { likeOthers: taken } : {}),
     differing,
     leftOut: [...new Set([...ofCluster.refused, ...ofFile.refused, ...leftOut])],
-    unknown: isComplete ? [] : SHARED.filter((name) => !settings.has(name)),
+    unknown: isComplete ? [] : CLUSTER_WIDE_SETTINGS.filter((name) => !settings.has(name)),
   };
   return { ...start, settings: Object.fromEntries(settings), sources };
 }
 
 /** Takes places and certificates from the configuration, as far as they fit this member, and returns its other settings. */
-function offerOf(
+function applyMemberConfig(
   planned: PlannedStart,
   config: ReadonlyMap<string, string> | undefined,
   given: CarryOptions['given'],

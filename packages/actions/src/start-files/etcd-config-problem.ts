@@ -2,8 +2,8 @@ import { UsageError, type UsageProblem } from '@etcd-ops/texts';
 import { isSetting, parseMemberConfig } from './member-config.ts';
 
 /** Settings that only an etcd server has. Many others, such as `name` and `data-dir`, are also flags of etcd-ops. */
-const OF_A_SERVER = ['listen-peer-urls', 'listen-client-urls', 'advertise-client-urls'];
-/** A line or two may be mistakes in settings of ours. */
+const SERVER_ONLY_SETTINGS = ['listen-peer-urls', 'listen-client-urls', 'advertise-client-urls'];
+/** A file without a server-only setting needs this many etcd settings to count as etcd's. Fewer may be mistakes in a file for etcd-ops. */
 const SETTINGS_MIN = 3;
 
 const FORMS = {
@@ -12,7 +12,10 @@ const FORMS = {
   pod: { en: "the manifest of etcd's static pod", zh: ' etcd 静态 Pod 的清单' },
 };
 
-/** Reads a `--config`. If it is refused and is a file of etcd itself, one sentence replaces the error for each line. */
+/**
+ * Runs `read` on a `--config` file. If it fails because the user passed etcd's own configuration, one error says so instead of one for each
+ * line.
+ */
 export function withEtcdConfigRefused<Settings>(name: string, text: string, read: () => Settings): Settings {
   try {
     return read();
@@ -34,7 +37,7 @@ export function etcdConfigProblem(name: string, text: string): UsageProblem | un
   if (config === undefined) return undefined;
   const names = [...config.flags.keys()];
   const isOfServer =
-    names.some((one) => OF_A_SERVER.includes(one)) || (names.length >= SETTINGS_MIN && names.every(isSetting));
+    names.some((one) => SERVER_ONLY_SETTINGS.includes(one)) || (names.length >= SETTINGS_MIN && names.every(isSetting));
   if (config.form === 'configuration' && !isOfServer) return undefined;
   const { en, zh } = FORMS[config.form];
   return {

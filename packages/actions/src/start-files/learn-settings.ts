@@ -61,6 +61,7 @@ export function tlsLikeOthers(
   return tls;
 }
 
+/** Replaces one member's name and host in a path with another's: `/pki/m1.crt` becomes `/pki/m4.crt`. */
 function renamed(value: string | undefined, from: Named, to: Named): string | undefined {
   const hostOf = ({ peerUrls: [url = ''] }: Named): string => URL.parse(url)?.hostname ?? '';
   // `etcd` is a common name of a lone member, and part of nearly every path.

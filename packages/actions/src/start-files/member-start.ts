@@ -20,7 +20,7 @@ export interface MemberStart {
   /** Further flags of etcd, without dashes, with their values as on a command line. */
   settings: Record<string, string>;
   sources: SettingSources;
-  /** What no source has revealed, so that it is a guess. `certificates` is their folder. */
+  /** The values that had to be guessed. `certificates` is the guessed folder of the certificate files. */
   assumptions?: { certificates: string | undefined; dataDir: boolean; clientUrls: boolean };
 }
 

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { EtcdOpsError } from '@etcd-ops/core';
 
 /**
- * Checks that a directory can be made or written to, for a plan whose run needs it only after the cluster was changed.
+ * Checks that a directory can be created or written to. Call it while planning, so that a bad path fails before the cluster is changed.
  * @throws EtcdOpsError USAGE naming the flag.
  */
 export function requireCreatable(directory: string, flag: string): void {

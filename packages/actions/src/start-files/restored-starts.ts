@@ -11,6 +11,7 @@ import { planStart, type StartOptions } from './start-plan.ts';
 interface RestoredStartOptions extends StartOptions {
   /** The data directory on the hosts; `{name}` stands for each member. */
   startDataDir?: string | undefined;
+  /** The etcd version that will run the restored data. It defaults to the version of the backup. */
   target?: string | undefined;
   quotaBackendBytes?: number | undefined;
 }

@@ -35,7 +35,7 @@ export function planStart(
     state?: MemberStart['state'];
     /** What the cluster or its backup reveals. */
     learned?: LearnedSettings | undefined;
-    /** Places that are only defaults: those of the member's own configuration replace them. */
+    /** Which values are only defaults, so that the member's own configuration may replace them. */
     assumed?: { dataDir: boolean; clientUrls: boolean };
   },
   options: StartOptions,

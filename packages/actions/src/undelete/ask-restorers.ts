@@ -53,7 +53,11 @@ interface Asking extends Pick<RemoteUndoContext<never>, 'restorers' | 'signal' |
   write: string | undefined;
 }
 
-/** Sends a request that is answered with a plan. In `fields`, what undelete and rollback share has the form of their results. */
+/**
+ * Sends an undelete or a rollback to the restorer service over NATS, and joins the pages of its answer. `write` is the confirmation of an
+ * approved plan; without it, the restorer only plans. `fields` is the answer in the form of a local result, and `withObject` adds the
+ * Kubernetes kind, namespace and name to an entry.
+ */
 export async function askRestorers<Page extends SharedPage>(
   endpoint: 'undelete' | 'rollback',
   schema: z.ZodType<Page>,

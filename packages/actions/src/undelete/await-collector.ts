@@ -19,9 +19,9 @@ interface Context {
 }
 
 /**
- * Returns what the writer must await before each stage. Until the garbage collector watches a restored kind, it learns of a resource only
- * from that resource's dependents. It then checks the resource's own owners against its memory of deleted uids, and deletes it. So the
- * dependents of a resource that has owners wait until the collector can know the kind.
+ * Returns a hook that runs before each stage (a group of writes; owners come before dependents), and pauses once if a CRD was restored.
+ * Until Kubernetes' garbage collector watches the restored kind, it discovers a custom resource only through its dependents. It then finds
+ * the resource's owners in its cache of deleted uids, and deletes the resource again. So those dependents are written after the pause.
  */
 export async function collectorPause(
   steps: readonly Step[],

@@ -4,13 +4,14 @@ import type { UndeleteBackups } from './undelete-backups.ts';
 
 interface StoredBackups {
   cluster: string;
-  /** Called once, when the backups are first needed. */
+  /** Opens the object store and loads the decryption keys. It is called once, when the backups are first needed. */
   reach: () => Promise<Pick<BackupRepository, 'store' | 'identities'>>;
   cache: MomentCacheOptions;
 }
 
 /**
- * Returns the backups of a repository in our own format, for requests that name their moment by a revision.
+ * Gives an undelete or a rollback access to a repository in our own format. Its `open` returns a moment, which is a read-only view of the
+ * keys at one revision. It accepts only a revision, not a time.
  * @param opened Closes the moments when the request has ended.
  */
 export function backupsInStore(

@@ -8,10 +8,10 @@ const LISTED_MAX = 20;
 const MESSAGE_LENGTH_MAX = 400;
 /** Events have whole seconds, by the clock of another host. */
 const CLOCK_SLACK_MS = 5_000;
-/** Other refusals pass by themselves, such as that for a service account which the API server has not seen yet. */
+/** Rejections that need a fix. Others are transient, such as that of a service account which the API server has not seen yet. */
 const LASTING_REFUSAL = /webhook|exceeded quota|PodSecurity|AdmissionPolicy/;
 
-/** Returns the written workloads whose controllers have reported since a time that admission refuses their pods. */
+/** Finds restored workloads whose pods are rejected by admission, by reading the `FailedCreate` events since `sinceMs`. */
 export async function blockedWorkloads(
   written: readonly { key: Buffer; object: ObjectLocation | undefined }[],
   live: LiveObjects,

@@ -4,7 +4,7 @@ import type { TargetCluster } from './target-cluster.ts';
 
 /** How long keys are observed before they are overwritten. */
 const OBSERVED_MS = 1_000;
-/** A key that was written this often since the moment is assumed to have an active writer. */
+/** A key with this many writes since the revision being restored is assumed to have an active writer. */
 const HEARTBEAT_WRITES = 3;
 
 export type GuardedKey = Pick<UndeleteStep, 'key' | 'expectedModRevision'>;
@@ -18,11 +18,14 @@ export interface SeenRevision {
 interface Observing {
   store: Pick<TargetStore, 'read'>;
   signal: AbortSignal | undefined;
-  /** Keys that were not written after it have been observed since then, while the plan was made. */
+  /** If no key was written after this revision, the time since it was seen counts as observation, which shortens the wait. */
   since?: SeenRevision;
 }
 
-/** Returns the steps whose keys change while they are observed: to revert them would be in vain. */
+/**
+ * Observes the keys of planned writes for a second, and returns the steps whose keys changed meanwhile. Such a key has an active writer,
+ * such as a heartbeat, which would overwrite the restored value at once.
+ */
 export async function keysThatChange<Step extends GuardedKey>(
   steps: readonly Step[],
   { store, signal, since }: Observing,

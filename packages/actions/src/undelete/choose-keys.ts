@@ -21,8 +21,9 @@ interface ChoosingContext extends ReadKeysContext {
 }
 
 /**
- * Reads the keys of an undelete. A snapshot is usually older than the accident, so a deletion in its history is another one. That history
- * is searched only if the cluster has lost nothing since, as with a snapshot that was taken after the accident.
+ * Chooses the revision that an undelete restores from, and reads the selected keys at it. Unless the request names one, that is normally
+ * the revision before their newest deletion. If there are only snapshots and no deltas, the deletion usually came after the last snapshot.
+ * So its final state (`end`) is used if it has keys that the cluster has lost. Otherwise the history inside the snapshot is searched.
  * @throws EtcdOpsError as `readSavedKeys`.
  */
 export async function chooseKeys(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys> {
@@ -31,7 +32,7 @@ export async function chooseKeys(request: UndeleteRequest, context: ChoosingCont
   if (!(await hasOnlySnapshots(context))) {
     return (await awaitLoss(request, context)) ?? (await readSavedKeys(request, context));
   }
-  const end = await readEnd(request, context);
+  const end = await readNewestState(request, context);
   if (end !== undefined && (await predatesLoss(end, request, context))) return end;
   try {
     return await readSavedKeys(request, context);
@@ -51,7 +52,7 @@ async function awaitLoss(request: UndeleteRequest, context: ChoosingContext): Pr
   const { api, backups, encryption, isCopy = false, skipsWait = false } = context;
   if (api === undefined || isCopy || request.timeline !== undefined) return undefined;
   for (let waits = 0; waits < WAITS_MAX; waits++) {
-    const end = await readEnd({ ...request, allowOlder: true }, context);
+    const end = await readNewestState({ ...request, allowOlder: true }, context);
     if (end === undefined) return undefined;
     const { moment, registryPrefixes } = end;
     const uids = await clusterUidsAt(api, { moment, root: registryPrefixes[0]!, encryption });
@@ -75,7 +76,7 @@ async function hasOnlySnapshots({ backups, api }: ChoosingContext): Promise<bool
 }
 
 /** Returns undefined if the snapshot ends without any of the selected keys. */
-async function readEnd(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
+async function readNewestState(request: UndeleteRequest, context: ChoosingContext): Promise<SavedKeys | undefined> {
   try {
     const saved = await readNamedMoment(request, context);
     return askedKeys(saved, request).length === 0 ? undefined : { ...saved, isSnapshotEnd: true };
@@ -112,7 +113,7 @@ async function predatesLoss(
   );
 }
 
-/** Returns the keys that do not go by themselves; none if the backups end with the namespace half emptied. */
+/** Returns the selected keys without those that are removed automatically. Returns none if their namespace was already being deleted. */
 async function lastingKeys(end: SavedKeys, request: UndeleteRequest): Promise<DecodedKey[]> {
   const lasting: DecodedKey[] = [];
   for (const one of askedKeys(end, request)) {

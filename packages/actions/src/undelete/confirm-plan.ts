@@ -10,8 +10,9 @@ const HASH_DIGITS = 48;
 const REVISION_DIGITS = 16;
 
 /**
- * Hashes a plan for its confirmation. The present values of the keys to overwrite are not hashed, because one key that is renewed every few
- * seconds would outdate every plan. The revision in the confirmation tells which of them have changed since.
+ * Returns the token that a client sends back to approve exactly this plan. It hashes the saved keys, but not the live values that they
+ * overwrite, because one key that is renewed every few seconds would outdate every plan. Instead, the token includes the cluster's
+ * revision, which shows the keys that have changed since.
  */
 export function confirmationOf(
   { request, saved, steps }: Pick<EtcdPlan, 'request' | 'saved' | 'steps'>,

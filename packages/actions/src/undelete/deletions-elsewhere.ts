@@ -5,7 +5,11 @@ import type { SavedKeys } from './read-saved-keys.ts';
 import type { SearchContext } from './search-deletions.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 
-/** Notes which other API servers have lost a selected namespace after the moment. The request then probably means one of them. */
+/**
+ * Handles an etcd that several Kubernetes API servers share, each below its own key prefix (registry). If a selected namespace was deleted
+ * below another prefix but not below `/registry`, the user probably means that API server. Such namespaces are added to `otherRegistries`
+ * as `deleted`. Only deletions after the revision being restored count.
+ */
 export async function withDeletionsElsewhere(
   saved: SavedKeys,
   { namespace: namespaces = [] }: UndeleteRequest,

@@ -19,8 +19,9 @@ const PARTIAL = [
 ] as const;
 
 /**
- * Records in the repository that a whole accident was undone. The daemon that raised its alarm notices that by itself, but one that has taken
- * over since does not know the keys. A user who may only read the store ends no alarm, which is no failure of the undelete.
+ * Ends the mass-deletion alarm after an undelete has restored a whole accident (a group of related deletions), by recording that in the
+ * repository. The daemon that raised the alarm sees the keys return, but one that has taken over since needs this record. Errors are
+ * ignored, because the user may have read-only access to the store.
  */
 export async function endAlarm(
   { request, result }: { request: UndeleteRequest; result: UndeleteResult },
@@ -31,6 +32,7 @@ export async function endAlarm(
   if (deletion === undefined || !isWhole) return;
   await orError(async () => {
     const repository = await backups.repository(false);
+    // An imitated repository is only a temporary view of a file or of another tool's backups.
     if (repository === undefined || repository.isImitated === true) return;
     await recordUndone(repository.store, { cluster: repository.inventory.cluster, deletions: [deletion] });
   });

@@ -7,7 +7,7 @@ import { clusterIdsOf } from './undelete-backups.ts';
 interface ChangeReader {
   /** The keys are latin1 text. `onChange` is also called for keys between them. */
   keys: readonly string[];
-  /** This may also be called for changes before the moment. */
+  /** This may also be called for changes before the revision at which the keys were saved. */
   onChange: Parameters<HistorySegment['changes']>[1];
   isDone?: () => boolean;
 }

@@ -7,8 +7,8 @@ import type { SearchContext } from './search-deletions.ts';
 import type { UndeleteRequest } from './undelete-request.ts';
 
 /**
- * Adds to the saved keys what happened after their moment: Jobs that finished, disks that were erased, and namespaces that were
- * deleted below other registry prefixes.
+ * Adds to the keys of an undelete what happened after the revision they were read at. `withEndings` notes Jobs that finished and disks that
+ * were erased. If other API servers share this etcd, their key prefixes (registries) are added, with the namespaces deleted there.
  */
 export async function withLaterFacts(
   saved: SavedKeys,

@@ -24,7 +24,7 @@ export function isHarmless({ reason }: { reason: string }): boolean {
   return HARMLESS.has(reason);
 }
 
-/** Returns the keys and names that were asked for and are not back as they were. */
+/** Returns the requested keys and names that an undelete did not fully restore. `returns` lists the keys that it planned to write. */
 export function missingKeys({
   returns,
   leftOut,
@@ -75,6 +75,7 @@ export function undoFailure(
   );
 }
 
+/** The part of a result about terminating namespaces. `heldNamespaces` lists the objects whose finalizers block them. */
 export type Awaiting = Pick<UndeleteResult, 'terminating' | 'skipsTerminating' | 'heldNamespaces' | 'registryPrefixes'>;
 
 /** Returns the failure for namespaces that are still being deleted, which names the first object that holds one. */

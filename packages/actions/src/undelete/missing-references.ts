@@ -18,7 +18,10 @@ interface Target extends Pick<UndeleteOptions, 'encryption'> {
   existing: (keys: string[]) => Promise<Iterable<string>>;
 }
 
-/** Returns what the objects of a plan need, and the cluster will not have afterwards. */
+/**
+ * Finds references that will dangle after a plan is written, such as a restored Deployment that mounts a Secret which no longer exists.
+ * Optional references are ignored.
+ */
 export async function missingReferences(
   steps: readonly Written[],
   { existing, encryption }: Target,

@@ -2,14 +2,15 @@ import type { ListedDeletionFacts } from '@etcd-ops/bus';
 import { EtcdOpsError, isEtcdOpsError } from '@etcd-ops/core';
 import { ACCIDENT_GAP_MS, partOfAccidentId } from '@etcd-ops/undo/deletions';
 
-/** A list has only the beginning of each deletion, and one of several revisions may have gone on for this long. */
+/** Assumed maximum duration of a deletion that spans several revisions. The list reports only when each deletion began. */
 const SERIES_MS_MAX = 600_000;
 
 type Listed = Pick<ListedDeletionFacts, 'id' | 'time' | 'revision' | 'lastRevision'>;
 
 /**
- * Restorers of 0.3 know deletions but no accidents, whose ids the alarms of later versions print. After such a refusal, returns the id that
- * means the same to them. `list` returns the recent deletions.
+ * Translates an accident id for a restorer service of version 0.3, which has refused it. An accident is a group of deletions that are close
+ * in time, and 0.3 knows only single deletions. If the accident has just one, this returns that deletion's id. `list` fetches the recent
+ * deletions.
  * @throws `refusal` if it has another cause; EtcdOpsError USAGE, with what to type, if the accident may have further parts.
  */
 export async function idForOlderRestorer(

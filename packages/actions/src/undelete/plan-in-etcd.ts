@@ -20,13 +20,16 @@ import type { EtcdPlan } from './etcd-plan.ts';
 import { describeVolumes } from './volumes/describe-volumes.ts';
 
 interface PlanContext {
-  /** The live cluster, or for a plan that is only shown a later moment. */
+  /** The live cluster. For a plan that is only shown, a later backup may stand in for it. */
   cluster: TargetCluster | { store: ReadableStore };
   encryption?: UndeleteOptions['encryption'];
   signal?: AbortSignal | undefined;
 }
 
-/** Compares the saved keys with the cluster; writes nothing. */
+/**
+ * Plans an undelete that writes directly to etcd, by comparing the keys from the backup (`saved`) with the cluster. It writes nothing. In
+ * the result, `returns` lists the keys to write, and `leftOut` those that are skipped, such as `busy` keys that a client keeps changing.
+ */
 export async function planInEtcd(
   request: UndeleteRequest,
   saved: SavedKeys,

@@ -51,24 +51,28 @@ export async function readBack(
     }
     if (!hasObjects || Date.now() >= endsMs) break;
   }
-  const vanished = await explain([...gone], { cluster, saved, encryption });
+  const vanished = await explainVanished([...gone], { cluster, saved, encryption });
   return { verified: steps.length - gone.size - changedAgain.length, vanished, changedAgain };
 }
 
-async function explain(
+/**
+ * Gives the likely reason why each written key is gone again. `container` means that its Namespace or CRD is being deleted, `owner` that it
+ * was garbage-collected, and `lease` that its lease ended. `deleted` is any other cause.
+ */
+async function explainVanished(
   gone: readonly UndeleteStep[],
   { cluster, saved, encryption }: Omit<ReadBackContext, 'signal'>,
 ): Promise<VanishedKey[]> {
-  const containersOf = ({ object }: UndeleteStep): string[] =>
+  const namespaceAndCrdKeysOf = ({ object }: UndeleteStep): string[] =>
     object === undefined ? [] : containerKeys(object, saved.registryPrefixes);
   const live = await cluster.store.read(
-    [...new Set(gone.flatMap(containersOf))].map((key) => Buffer.from(key, 'latin1')),
+    [...new Set(gone.flatMap(namespaceAndCrdKeysOf))].map((key) => Buffer.from(key, 'latin1')),
   );
   const written = new Set(gone.map(({ key }) => key.toString('latin1')));
   const isGoing = (key: string): boolean =>
     written.has(key) || (live.has(key) && hasDeletionTimestamp(live.get(key)!.value));
   return gone.map((step) => {
-    const container = containersOf(step).find(isGoing);
+    const container = namespaceAndCrdKeysOf(step).find(isGoing);
     const owners = step.object === undefined ? [] : ownersOf(encryption?.open(step.key, step.value) ?? step.value);
     const why =
       container !== undefined

@@ -5,8 +5,9 @@ import type { SearchContext } from './search-deletions.ts';
 import { namesEach, type UndeleteRequest } from './undelete-request.ts';
 
 /**
- * Notes what became of Jobs, pods and volumes between their saved version and their removal. Neither the moment nor the present shows that a
- * Job has finished since, or that a provisioner has erased a disk. The history is read only if such an object is missing, or was created anew.
+ * Sets `ending` on saved Jobs, pods and volumes: what happened to each between its saved version and its deletion. For example, a Job
+ * finished and must not run again, or a provisioner erased the disk. Only the history shows this. It is read only if such an object is
+ * missing from the cluster, or was recreated.
  */
 export async function withEndings(
   saved: SavedKeys,

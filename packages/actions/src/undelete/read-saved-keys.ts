@@ -41,7 +41,10 @@ import { namesMoment, wantsGenerated, type UndeleteRequest } from './undelete-re
 import type { ReportedDeletion, UndeleteResult } from './undelete-result.ts';
 import { deletionIds } from '../deleted/deletion-ids.ts';
 
-/** The selected keys as they were, with all that a plan needs to know of the backups. */
+/**
+ * The selected keys as the backups have them, with all else that a plan needs from the backups. A moment is a read-only view of the
+ * keyspace at one revision. An accident is a group of related deletions.
+ */
 export interface SavedKeys {
   /** If the keys come from several moments, this is the newest one. */
   moment: Pick<Moment, 'get' | 'facts'> & Partial<Pick<Moment, 'range'>>;
@@ -101,7 +104,11 @@ export async function readSavedKeys(request: UndeleteRequest, context: ReadKeysC
 
 type DeletedKeys = SavedKeys & { located: readonly LocatedDeletion[] };
 
-/** The reasons for reading a key, from the weakest to the strongest. Without a role, the key was selected. */
+/**
+ * Why a key was read, from the weakest reason to the strongest. `context` only describes a selected object. `suspected` and `doubtful` keys
+ * are encrypted, and are reported if missing. `outside` and `implied` keys are restored with a selected object. A key without a role was
+ * itself selected.
+ */
 const ROLES = ['context', 'suspected', 'doubtful', 'outside', 'implied', undefined] as const;
 
 /**

@@ -49,7 +49,7 @@ export function assertNoKubeTarget({ kubeTarget }: UndeleteRequest): void {
   );
 }
 
-/** Returns the saved keys under the names that the request gives them. */
+/** Renames the keys from the backup for `--to-namespace` or `--to-prefix`, which restore a copy. Without either, they keep their names. */
 export async function relocate(
   request: UndeleteRequest,
   saved: SavedKeys,

@@ -38,7 +38,7 @@ export interface SearchContext extends BackupsWait {
   backups: UndeleteBackups;
   /** Without it, only the backups are searched. */
   cluster?: TargetCluster | undefined;
-  /** The keys of the API server. */
+  /** The API server's keys for encryption at rest. */
   encryption?: UndeleteOptions['encryption'];
   signal?: AbortSignal | undefined;
   onProgress?: OnUndeleteProgress | undefined;
@@ -51,6 +51,7 @@ export interface FoundDeletions {
   history: BackupHistory;
   selected: Selected;
   scope: DeletionScope;
+  /** The deletions of each target, such as a selected prefix or namespace. */
   byTarget: Map<string, TargetDeletions>;
   /** Only a deletion that was named by its id has this. */
   located?: LocatedDeletion;

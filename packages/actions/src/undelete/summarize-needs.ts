@@ -5,7 +5,11 @@ import { keyNamer, type UndeleteResult } from './undelete-result.ts';
 const HOLDERS_MAX = 5;
 const REFERENCES_MAX = 12;
 
-/** Sums up the namespaces that a plan waits for and the objects that it lacks, with the names that kubectl takes. */
+/**
+ * Returns a short summary of what stands in the way of an undelete or a rollback. `holders` are the objects whose finalizers block a
+ * terminating namespace. `missingReferences` are objects that the restored ones refer to, and that do not exist. Both are named as for
+ * kubectl, such as `secrets/db -n shop`.
+ */
 export function summarizeNeeds(result: Awaiting & Pick<UndeleteResult, 'missingReferences'>) {
   const { terminating, skipsTerminating, heldNamespaces = [], missingReferences } = result;
   const nameOf = (key: string): string => {

@@ -23,13 +23,16 @@ export class TargetCluster implements Disposable {
     this.#signal = signal;
   }
 
-  /** Needs no right to any key. */
+  /** Returns the cluster's id and current revision. This needs no permission on any key. */
   async head(): Promise<{ clusterId: string; revision: number }> {
     const { clusterId, revision } = await this.keys.readTogether([]);
     return { clusterId: clusterId.toString(16), revision };
   }
 
-  /** @param timeline The one that the cluster continues. */
+  /**
+   * Returns a view of the live keys at a revision, with the same interface as a backed-up state.
+   * @param timeline The one that the cluster continues.
+   */
   async moment(revision: number, timeline: number): Promise<Moment> {
     this.#client ??= await openEtcd3(this.#access);
     const source = this.#access.endpoints.join(', ');

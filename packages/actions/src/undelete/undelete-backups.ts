@@ -5,9 +5,10 @@ import type { BackupRepository, MomentPoint } from '../reads/read-context.ts';
 export interface UndeleteBackups {
   /** It is true if the backups are a single snapshot file or data directory. */
   readonly isFile?: boolean;
+  /** Opens a read-only view of the keys at a point in history, such as a revision or a time. */
   open(point: MomentPoint): Promise<Moment>;
   /**
-   * Lists the backups again with each call.
+   * Lists the backups again with each call. A file or another tool's backups must first be presented as a repository (`isImitated`).
    * @param isForSearch false: returns undefined rather than imitate a repository, which is costly.
    */
   repository(isForSearch: boolean): Promise<BackupRepository | undefined>;

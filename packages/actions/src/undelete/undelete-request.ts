@@ -8,6 +8,7 @@ export type UndeleteRequest = Omit<UndeleteMessage, 'cluster' | 'write' | 'user'
 
 export const LEASE_UNKNOWN_TTL_SECONDS = 60;
 
+/** Returns whether the request says which point in history to restore from. */
 export function namesMoment({
   revision,
   time,
@@ -19,6 +20,7 @@ export function namesMoment({
   return (revision ?? time ?? snapshot ?? beforeDelete ?? beforeDeletePrefix ?? beforeDeleteNamespace) !== undefined;
 }
 
+/** Returns the fields of the request that select keys. */
 export function wordsOf({
   keys,
   prefix,
@@ -47,6 +49,7 @@ export function plannerOptions(request: UndeleteRequest, registryPrefixes: reado
   return { ...options, namesEach: namesEach(request), registryPrefixes };
 }
 
+/** Returns whether the request names individual keys or objects, such as `deploy/web`, rather than a whole prefix, kind or namespace. */
 export function namesEach({ keys, objectName, kind }: UndeleteRequest): boolean {
   return (keys ?? objectName) !== undefined || kind?.every((word) => word.includes('/')) === true;
 }

@@ -10,7 +10,10 @@ export const objectShape = {
 
 const { returns, leftOut, changedMeanwhile: _, ...rest } = undeleteReportShape;
 
-/** A plan, and after writing its outcome. It has the fields of the answer over NATS, with the names of objects added. */
+/**
+ * The result of an undelete: its plan and, after writing, its outcome. It extends the restorer's NATS answer with the kind, namespace and
+ * name of each object. The "moment" is the revision from which the keys are restored.
+ */
 export const undeleteResultSchema = z.object({
   revision: z.int().describe('the moment; the newest one if keys come from several'),
   timeline: z.int().optional(),

@@ -39,11 +39,12 @@ interface LocalContext extends UndoContext<UndeleteResult>, Pick<ReadKeysContext
 
 export type UndeleteContext = LocalContext | RemoteUndoContext<UndeleteResult>;
 export type UndeletePlan = UndoPlan<UndeleteRequest, UndeleteResult>;
+/** A plan whose values are in this process's memory, so that it can be refreshed or written. */
 type Held = HeldPlan<UndeleteRequest, UndeleteResult>;
 
 const SEQUENCE = /* @__PURE__ */ new UndoSequence<UndeleteRequest, UndeleteResult, LocalContext>({
   check: checkDestination,
-  plan: planHere,
+  plan: planInProcess,
   volumes: volumesOf,
   askRestorers: undeleteOverNats,
   assertAllowed: assertWritable,
@@ -82,7 +83,7 @@ export async function applyUndelete(
   return applied;
 }
 
-async function planHere(request: UndeleteRequest, context: LocalContext): Promise<Held> {
+async function planInProcess(request: UndeleteRequest, context: LocalContext): Promise<Held> {
   if (context.target.kind !== 'api-server') assertNoKubeTarget(request);
   return await compare(request, await readKeys(request, context), context);
 }
@@ -96,7 +97,7 @@ async function compareAgain(
 ): Promise<Held> {
   const plan = await compare(request, saved, context);
   if ((plan.result.terminating?.length ?? 0) >= (earlier.terminating?.length ?? 0)) return plan;
-  if (predatesNamespace(earlier)) return await planHere(request, context);
+  if (predatesNamespace(earlier)) return await planInProcess(request, context);
   return await compare(request, await readLaterFacts(saved, request, context), context);
 }
 

@@ -16,8 +16,9 @@ export interface ApprovedRequest<Request> {
 /** The plan of an undelete or a rollback. After `apply`, its result also says what was written and read back. */
 export interface UndoPlan<Request, Result> extends ApprovedRequest<Request> {
   result: Result;
+  /** The point in the backups from which the keys are restored. */
   moment: MomentDescription;
-  /** The restorers that made the plan have kubeconfigs of these names. */
+  /** The names of the kubeconfigs that the restorer service has. A request can choose one with `--kube-target`. */
   kubeTargets?: string[] | undefined;
 }
 
@@ -37,7 +38,7 @@ export interface HeldPlan<Request, Result> extends UndoPlan<Request, Result> {
 export interface BackupsWait {
   /** Is awaited before each such wait. */
   beforeWait?: (() => Promise<unknown>) | undefined;
-  /** Plans with what the backups have now, which is enough to find endangered volumes. */
+  /** Plans with what the backups have now. That is enough to find the volumes whose disks Kubernetes is about to erase. */
   skipsWait?: boolean | undefined;
 }
 

@@ -6,9 +6,12 @@ import { isRemote, type UndoSequence } from './undo-sequence.ts';
 
 /** Claims and namespaces that are being deleted are checked this often. */
 const POLL_MS = 2_000;
-/** Other namespaces wait until its deletion is this old. Pods have 30 seconds to stop by default, so most namespaces are gone by then. */
+/**
+ * A namespace that has been terminating for this long counts as stuck, and no longer delays the others. Pods have 30 seconds to stop by
+ * default, so most namespaces are gone by then.
+ */
 const STUCK_AFTER_MS = 60_000;
-/** A longer wait than this default replaces that minute, because its user expects slow finalizers. */
+/** The default wait. A longer one also replaces `STUCK_AFTER_MS`, because the user then expects slow finalizers. */
 const USUAL_WAIT_MS = 300_000;
 
 /** The user's side of a preparation. Each function may throw to end the work. */

@@ -15,7 +15,11 @@ import { assertOwnCluster } from './write-to-etcd.ts';
 
 type Approved<Request, Result> = ApprovedRequest<Request> | HeldPlan<Request, Result>;
 
-/** The steps that undelete and rollback share. Each runs in this process, or on a restorer if the context has `restorers`. */
+/**
+ * Runs the sequence that undelete and rollback share: plan, protect volumes, write, and restore the volumes' reclaim policies. To "keep" a
+ * volume is to set its policy to Retain, so that Kubernetes does not erase its disk. Each step runs in this process, or in a restorer
+ * service over NATS if the context has `restorers`.
+ */
 export class UndoSequence<Request extends UndoRequest, Result extends UndoResult, Local extends UndoContext<Result>> {
   readonly #steps: UndoSteps<Request, Result, Local>;
 
@@ -52,8 +56,9 @@ export class UndoSequence<Request extends UndoRequest, Result extends UndoResult
   ): Promise<UndoPlan<Request, Result>> {
     const { request, confirmation } = approved;
     this.#steps.check(request);
-    // The messages of NATS and HTTP have one field for both kinds of writing.
+    // Requests over NATS and HTTP send this special confirmation to ask only for the protection of volumes.
     if (confirmation === ONLY_VOLUMES) return await this.keepVolumesOnly(approved, context);
+    // An `atOnce` plan did not wait for the backups to catch up. It serves only to protect volumes, and its keys must not be written.
     if (request.atOnce === true) throw planOutdated();
     if (isRemote(context)) return await this.#steps.askRestorers(request, context, confirmation);
     const current = 'write' in approved ? approved : await this.#planHere(request, context);

@@ -9,7 +9,7 @@ import { awaitRead } from './rehearse-recovery.ts';
 import { reserveAddress, SCRATCH_MEMBER, spawnScratchEtcd, type ScratchAddress } from './scratch-etcd.ts';
 
 export interface BootOptions {
-  /** The list must not be empty. */
+  /** The installed etcd binaries, at least one. The one nearest to the backup's version is started. */
   etcds: readonly Binary[];
   /** A private directory for the data. The caller removes it. */
   directory: string;

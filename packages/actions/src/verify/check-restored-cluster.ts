@@ -8,7 +8,7 @@ export interface RestoredCluster {
   /** The revision with which it starts. */
   revision: number;
   members: number;
-  /** For endpoints that may lead to another cluster: nothing is written unless a member has one of these. */
+  /** The peer URLs of the restored members. If no member has one of them, the endpoints lead to another cluster, and nothing is written. */
   peerUrls?: readonly string[];
   /** Members that cannot be reached from here no longer hold the check up. */
   acceptsUnreached: boolean;
@@ -16,7 +16,7 @@ export interface RestoredCluster {
 }
 
 export interface RestoredOutcome {
-  /** `waits` means that the check has not passed yet, but may pass later. */
+  /** `serves` means that the check passed, `waits` that it may still pass later, and `wrong` that it has failed for good. */
   state: 'serves' | 'waits' | 'wrong';
   /** What was observed, as a sentence. */
   why: string;

@@ -2,7 +2,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { askVersion, findBinaries, type Binary } from '@etcd-ops/local-servers';
 
 /**
- * Returns the programs that a rehearsal may start: the named one, or all that are installed, which may be none.
+ * Returns the etcd binaries that a test restore may start: the one at the path `named`, or else all installed ones, which may be none.
  * @throws EtcdOpsError BINARY_MISSING when the named one does not run.
  */
 export function findEtcds(named: string | undefined): Binary[] {

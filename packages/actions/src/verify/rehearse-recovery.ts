@@ -27,9 +27,9 @@ const REQUEST_TIMEOUT_MS = 60_000;
 const PROBLEM_LENGTH_MAX = 1_000;
 
 export interface RehearsalOptions {
-  /** The list must not be empty. */
+  /** The installed etcd binaries, at least one. The one nearest to the backup's version is started. */
   etcds: readonly Binary[];
-  /** The backed-up cluster serves all without TLS or password, so the restored one may, too. */
+  /** True if the backed-up cluster needs neither TLS nor a password. The test etcd then runs without a certificate, too. */
   isOpen: boolean;
   check?: Check | undefined;
 }

@@ -5,7 +5,7 @@ import { makeThrowawayCertificate, writeCertificate } from './throwaway-certific
 
 export const SCRATCH_MEMBER = 'rehearsal';
 
-/** Where the etcd of a rehearsal listens, and how it is reached. */
+/** The address and credentials of a temporary local etcd that runs on restored data, for example to rehearse a recovery. */
 export interface ScratchAddress {
   access: EtcdAccess;
   peerUrl: string;

@@ -11,7 +11,11 @@ export interface DescribedChanges {
   asOf: string;
 }
 
-/** Describes deletions and replacements by others; undefined when there are none. */
+/**
+ * Describes backup objects that something other than etcd-ops deleted or replaced in a versioned bucket, and how to read their old
+ * versions. `whole` is the repository's last state before the first such change. `newest` is a later state that reaches a higher revision,
+ * if there is one. Returns undefined without such changes.
+ */
 export function describeChanges({ changes, whole, newest }: ForeignChanges): DescribedChanges | undefined {
   const [first] = changes;
   if (first === undefined || whole === undefined) return undefined;

@@ -31,7 +31,10 @@ export interface VersionsContext {
   signal?: AbortSignal | undefined;
 }
 
-/** Adds to a failure about missing or damaged backups what the bucket's versions show. The code of the failure stays. */
+/**
+ * Extends an error about missing or damaged backups if a versioned bucket still has older versions of the objects. The new message says
+ * what was deleted or replaced, and which `--store-as-of` time reads it. The error code stays the same.
+ */
 export async function explainByVersions(error: unknown, { store, cluster, signal }: VersionsContext): Promise<unknown> {
   if (!mayBeExplainedByVersions(error)) return error;
   const view = await readVersionsView(store, { cluster, nowMs: Date.now(), signal });

@@ -1,7 +1,7 @@
 import type { Protection } from '@etcd-ops/core';
 import { z } from 'zod';
 
-/** Until when the store protects which revisions, for programs. */
+/** The JSON form of a repository's object locks (such as S3 Object Lock): until when each range of revisions cannot be deleted. */
 export const protectionSchema = z.object({
   state: z.string().describe('unlocked: the store has no locks; unknown: they could not be read; read'),
   reason: z.string().describe('why they could not be read').optional(),

@@ -54,7 +54,9 @@ export interface Protected {
 }
 
 /**
- * Finds the locks that end too early. It only reads, except for a hold where the bucket does not show its default period.
+ * Plans `etcd-ops protect`, which extends the object locks (such as S3 Object Lock) on the backups that a restore point needs. It finds the
+ * locks that expire too early. It only reads, unless the bucket does not show its default lock period: then it writes a hold record to
+ * learn it.
  * @throws EtcdOpsError USAGE, NO_BACKUP; those of planning a restore to the point, and of the store.
  */
 export async function planProtect(request: ProtectRequest, context: ProtectContext): Promise<ProtectPlan> {

@@ -11,14 +11,14 @@ import { describeChanges } from './describe-changes.ts';
 import { ALLOW_VERSIONS } from './explain-by-versions.ts';
 
 interface Options {
-  /** The timeline was asked for by its number. */
+  /** True if the user named a timeline, so that only backups of that timeline count. */
   only: boolean;
   allowOlder: boolean | undefined;
   signal: AbortSignal | undefined;
 }
 
 /**
- * Makes sure that a plan of the newest state is not the newest only because later backups were deleted.
+ * Refuses to restore "the newest state" if newer backups were deleted, and still exist as old object versions in a versioned bucket.
  * @returns a warning where an older state is allowed, or where the versions of the bucket cannot be listed.
  * @throws EtcdOpsError NEWEST_NOT_RESTORABLE, CANCELLED.
  */

@@ -9,8 +9,8 @@ const NEW_NAME = {
 };
 
 /**
- * Makes sure that a repository without backups never had any: a new, empty etcd in place of a lost one tells its clients that everything
- * was deleted.
+ * Checks, before a new and empty etcd is started, that a repository without backups never had any. In a versioned bucket, deleted backups
+ * are only hidden behind delete markers. An empty etcd in place of a lost one would tell its clients that everything was deleted.
  * @returns a warning where that could not be settled for certain.
  * @throws EtcdOpsError NO_BACKUP when the bucket's versions hold backups; the store's error when they may, and cannot be listed.
  */

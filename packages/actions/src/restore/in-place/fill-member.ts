@@ -5,13 +5,14 @@ import { makeDirectories, writeFileAtomic } from '@etcd-ops/core';
 import { giveTo, missingParents, type Owner } from '../owner.ts';
 import { CONTENT, FILLED, type InPlace, STAGED, stagedName } from './folder-names.ts';
 
+/** Returns whether the staging folder of this restore holds the complete new data. */
 export function isFilled({ id, dataDir }: InPlace): boolean {
   return existsSync(join(dataDir, stagedName(id), FILLED));
 }
 
 /**
- * Lets `write` restore one member beside its old data, which is not touched. The new files get the owner of the old ones, unless the
- * place names another.
+ * Runs the first step of an in-place restore: `write` restores the member into a staging folder inside its data directory. The old data
+ * stays untouched until `swapMember` exchanges the two. The new files get `place.owner`, or else the owner of the old ones.
  */
 export async function fillMember<Result>(
   place: InPlace & { owner?: Owner | undefined },
@@ -37,14 +38,14 @@ export async function fillMember<Result>(
   }
 }
 
-/** Removes the restored data before a swap, because the old etcd starts again and needs the room. */
+/** Removes the staged data when a restore is abandoned before the swap, because the old etcd needs the disk space. */
 export async function discardFill({ id, dataDir, walDir = dataDir }: InPlace): Promise<void> {
   for (const directory of new Set([dataDir, walDir])) {
     await rm(join(directory, stagedName(id)), { recursive: true, force: true });
   }
 }
 
-/** Removes what restores that were given up have staged. */
+/** Creates the staging folder, and removes those of abandoned restores. */
 async function prepare(directory: string, staged: string): Promise<void> {
   await makeDirectories(directory, 0o700);
   for (const name of await readdir(directory)) {

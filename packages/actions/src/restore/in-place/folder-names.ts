@@ -11,12 +11,12 @@ export interface InPlace {
 export const STAGED = /^restore-([0-9a-f]{8})$/;
 export const ASIDE = /^before-restore-[0-9a-f]{8}(?:\.part)?$/;
 
-/** Holds the new data until it is moved into place. */
+/** Names the folder that holds the new data until it is moved into place. */
 export function stagedName(id: string): string {
   return `restore-${id}`;
 }
 
-/** Holds the old data for ever. */
+/** Names the folder to which the old data is moved. It is never deleted automatically. */
 export function asideName(id: string): string {
   return `before-restore-${id}`;
 }

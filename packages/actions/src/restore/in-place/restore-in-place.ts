@@ -37,7 +37,7 @@ export interface InPlacePlan {
   restore: PlannedRestore;
   old: StoppedMember;
   directories: MemberPlan;
-  /** Absent where neither the old data nor the backups name the member, so that the given one counts. */
+  /** The member and cluster ids to keep. Absent if neither the old data nor the backups name the member, in which case the flags apply. */
   membership: Membership | undefined;
 }
 

@@ -5,15 +5,15 @@ import { EtcdOpsError, findLockHolder, makeDirectories, renameDurably } from '@e
 import { asideName, CONTENT, FILLED, type InPlace, stagedName } from './folder-names.ts';
 
 /** What etcd keeps in a data directory; `member_id` is from the scripts of Bitnami's image. */
-const OF_DATA = /^(?:member|member_id)$/;
+const DATA_ENTRIES = /^(?:member|member_id)$/;
 /** Beside the data directory. Where its preStop hook has left this file, Bitnami's image empties that directory at the next start. */
 const REMOVAL_LOG = 'member_removal.log';
 /** Segments of the log, and what etcd makes beside them. */
-const OF_WAL = /\.(?:wal|tmp|broken)$/;
+const WAL_FILES = /\.(?:wal|tmp|broken)$/;
 
 /**
- * Moves the old data of a member aside, and the restored data into its place. Only renames, after each of which it can be run again; when
- * all is done, it does nothing.
+ * Runs the last step of an in-place restore. It moves the old data to `before-restore-<id>`, and the restored data from `restore-<id>` into
+ * its place. It can be run again after a crash at any point, and does nothing once the swap is complete.
  * @throws EtcdOpsError DATA_DIR_IN_USE, DATA_DIR_BROKEN
  */
 export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void> {
@@ -28,20 +28,20 @@ export async function swapMember({ id, dataDir, walDir }: InPlace): Promise<void
     throw new EtcdOpsError('DATA_DIR_IN_USE', { message: `An etcd is running on ${dataDir}` });
   }
   // The WAL is swapped first, because the staged data folder is what marks a swap as unfinished.
-  if (walDir !== undefined) await swap(walDir, id, OF_WAL);
-  await swap(dataDir, id, OF_DATA);
+  if (walDir !== undefined) await swap(walDir, id, WAL_FILES);
+  await swap(dataDir, id, DATA_ENTRIES);
   const beside = dirname(dataDir);
   if (existsSync(join(beside, REMOVAL_LOG))) await move([REMOVAL_LOG], beside, join(dataDir, asideName(id)));
 }
 
-async function swap(directory: string, id: string, isEtcds: RegExp): Promise<void> {
+async function swap(directory: string, id: string, etcdEntries: RegExp): Promise<void> {
   const [staged, aside] = [join(directory, stagedName(id)), join(directory, asideName(id))];
   // The folder gets its name when all old files are in it. From then on, etcd's files in the directory are new ones.
   if (!existsSync(aside)) {
     const part = `${aside}.part`;
     await makeDirectories(part, 0o700);
     await move(
-      (await readdir(directory)).filter((name) => isEtcds.test(name)),
+      (await readdir(directory)).filter((name) => etcdEntries.test(name)),
       directory,
       part,
     );

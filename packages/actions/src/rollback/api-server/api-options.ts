@@ -3,11 +3,12 @@ import { apiOptions, type ApiOptions, type IdleOption } from '../../undelete/api
 import { requestFields } from '../../undelete/undelete-request.ts';
 import type { RollbackRequest } from '../rollback-request.ts';
 
-/** These guard and pin a rollback in the same way for both targets. */
+/** Options that the rollback handles itself, whether it writes to etcd or to an API server. */
 type CommonOption = 'allowDelete' | 'keep' | 'withoutPin' | 'pinSeconds' | 'waitSeconds' | 'allowOtherCluster';
 
 /**
- * Returns the options of a plan for an API server. A new option of rollback compiles only when it is passed on or accounted for here.
+ * Converts a rollback request to the options for planning its writes through a Kubernetes API server. The `satisfies` clause fails to
+ * compile if a new option is not passed on, and is neither a `CommonOption` nor an `IdleOption` (one without effect on an API server).
  * @throws SelectionError as `apiOptions`.
  */
 export function rollbackApiOptions(request: RollbackRequest): ApiOptions {

@@ -14,7 +14,7 @@ import type { PortableObject } from '@etcd-ops/undo/undelete';
 import type { ServedComparison } from '../../undelete/api-server/api-planner.ts';
 import { isAsManifest } from '../../undelete/api-server/same-manifest.ts';
 
-interface Circumstances {
+interface CompareOptions {
   orphans: boolean;
   /** These are the uids of the objects that the rollback deletes. */
   removedUids: ReadonlySet<string>;
@@ -22,11 +22,15 @@ interface Circumstances {
   withStatus: boolean;
 }
 
-/** Applies the rules of `compareVersions` to an object that an API server has. The API server itself refuses what may not change back. */
+/**
+ * Compares an object from the backup with its `current` version on the API server, by the rules of `compareVersions`. Returns `present` if
+ * nothing needs to be reverted, the manifest to write, or a reason to leave the object out. `takesOwners` says that the old ownerReferences
+ * are restored, too. Immutable fields are not checked here, because the API server refuses such changes itself.
+ */
 export function compareServed(
   one: PortableObject,
   current: JsonObject,
-  circumstances: Circumstances,
+  circumstances: CompareOptions,
 ): ServedComparison {
   const { source, location } = one;
   const old = source.stored.object;
@@ -50,7 +54,7 @@ function compareVolume(old: JsonObject, current: JsonObject, takesOwners: boolea
   const manifest = cleanManifest(old);
   if (!takesOwners && isAsManifest(own, manifest)) return 'present';
   const hasSameSpec = isAsManifest({ ...own, metadata: manifest['metadata']! }, manifest);
-  // A kept volume notes its own policy in an annotation, which a revert would remove.
+  // While an undo protects a volume with Retain, an annotation holds its former reclaim policy. A revert would remove that annotation.
   return hasSameSpec && former === undefined
     ? { manifest: { ...manifest, spec: current['spec']! }, takesOwners }
     : { reason: 'volume' };

@@ -26,7 +26,9 @@ export interface ServedSteps extends RollbackSteps {
 
 interface Sides {
   request: RollbackRequest;
+  /** The selected keys as the backup has them. */
   saved: SavedKeys;
+  /** The live cluster, read through its API server. */
   served: ServedCluster;
 }
 
@@ -106,7 +108,7 @@ function unlisted(
     }));
 }
 
-/** Describes a request for the guards and the diff of a rollback. */
+/** Converts a planned API request to a rollback step, for the safety checks and the diff. `today` is the live object, if it exists. */
 function rollbackStepOf({
   key,
   location,

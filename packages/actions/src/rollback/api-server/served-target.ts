@@ -13,7 +13,10 @@ interface Sides extends Pick<UndeleteOptions, 'encryption'> {
   backups: UndeleteBackups;
 }
 
-/** Answers the reads that a rollback makes of etcd, from an API server. */
+/**
+ * The target of a rollback that goes through a Kubernetes API server. It offers the same read methods as an etcd target, so one planner
+ * serves both. The server's URL stands in for the cluster id.
+ */
 export class ServedTarget {
   readonly served: ServedCluster;
   readonly store: ReadableStore;

@@ -2,7 +2,10 @@ import type { UndeleteRequestOptions } from '@etcd-ops/bus';
 import { SelectionError } from '../../selection/selection-error.ts';
 import { wantsGenerated, type UndeleteRequest } from '../undelete-request.ts';
 
-/** Options that do not work through an API server. `apiOptions` refuses the first, and `checkDestination` and the flags the second. */
+/**
+ * Options that do not work through an API server. `apiOptions` refuses `cancelDeletion`. `checkDestination` and the flag parser refuse
+ * `toPrefix`.
+ */
 type RefusedOption = 'cancelDeletion' | 'toPrefix';
 /**
  * Options that have no effect on a plan for an API server. The caller has chosen the API server, which may be of any cluster, and
@@ -11,14 +14,17 @@ type RefusedOption = 'cancelDeletion' | 'toPrefix';
 export type IdleOption = 'kubeTarget' | 'allowOtherCluster' | 'accept' | 'leasedKeys' | 'leaseUnknownTtlSeconds';
 
 export interface ApiOptions {
+  /** Also restores objects that controllers generate, such as the pods of a Deployment. */
   generated: boolean;
+  /** Also restores objects whose owners are gone, without their ownerReferences. */
   orphans: boolean;
   overwrite: boolean;
   toNamespace: string | undefined;
 }
 
 /**
- * Returns the options of a plan for an API server. A new option of undelete compiles only when it is passed on, refused or called idle.
+ * Converts an undelete request to the options for planning its writes through a Kubernetes API server. The `satisfies` clause fails to
+ * compile if a new option is neither passed on nor listed in one of the two types above.
  * @throws SelectionError
  */
 export function apiOptions(request: UndeleteRequest): ApiOptions {

@@ -61,7 +61,7 @@ export interface ApiStep extends PortableObject {
   isOrphaned: boolean;
   /** The replaced object gets its old owners. */
   takesOwners?: boolean;
-  /** Owners have lower stages than what they own. */
+  /** The position in the write order. Lower stages are written first, so that owners exist before their dependents. */
   stage: number;
   /** For a claim, this is the released volume that still names the deleted claim's uid. */
   volume?: ServedObject | undefined;
@@ -104,6 +104,10 @@ export async function planObjects(
   }
 }
 
+/**
+ * Decides for each object from the backup whether to create it, replace it, or leave it out. `today` is always the live object of the same
+ * name. An `implied` object was not selected but comes along with one that was, such as the CRD of a custom resource.
+ */
 class ApiPlanner {
   readonly #options: PlannerOptions;
   readonly #saved: SavedKeys;
@@ -217,8 +221,8 @@ class ApiPlanner {
     } catch (error) {
       const { status, message } = refusalInPlan(error);
       // The administrator of a namespace may read neither namespaces nor definitions. If one is missing, its objects are refused.
-      const isContainer = location.kind === 'Namespace' || location.kind === 'CustomResourceDefinition';
-      return status === 403 && isContainer && (isImplied || location.kind === 'Namespace')
+      const isNamespaceOrCrd = location.kind === 'Namespace' || location.kind === 'CustomResourceDefinition';
+      return status === 403 && isNamespaceOrCrd && (isImplied || location.kind === 'Namespace')
         ? []
         : this.#leaveOut(one, { reason: 'refused', detail: message });
     }
@@ -233,7 +237,7 @@ class ApiPlanner {
     }
     const isSame = today?.metadata.uid === oldUidOf(one);
     if (!isSame && needsItsIdentity(source)) return this.#leaveOut(one, { reason: 'snapshot' });
-    if (today === undefined) return [{ ...one, today, volume: await this.#settleClaim(one) }];
+    if (today === undefined) return [{ ...one, today, volume: await this.#chooseVolume(one) }];
     this.#uids.set(oldUidOf(one), today.metadata.uid);
     if (!isSame && location.kind === 'Node') return this.#considerNewNode(one, today);
     const compared = await this.#compare(one, today, isImplied);
@@ -247,7 +251,7 @@ class ApiPlanner {
     const { overwrite, compare } = this.#options;
     const { location, manifest, source } = one;
     const isClaim = location.kind === 'PersistentVolumeClaim';
-    if (isClaim && (await this.#lacksItsDisk(one, today))) return { reason: 'volume' };
+    if (isClaim && (await this.#hasOtherVolume(one, today))) return { reason: 'volume' };
     if (isClaim && overwrite && isCondemnedSince(source.stored.object, today)) {
       return { manifest: cleanManifest(today), takesOwners: true };
     }
@@ -293,7 +297,7 @@ class ApiPlanner {
   }
 
   /** True for an existing claim that should have its old volume, and has another one. */
-  async #lacksItsDisk(one: PortableObject, today: ServedObject): Promise<boolean> {
+  async #hasOtherVolume(one: PortableObject, today: ServedObject): Promise<boolean> {
     const volume = oldVolumeOf(one);
     return volume !== undefined && fieldAt(today, 'spec', 'volumeName') !== volume && !(await this.#isCopy());
   }
@@ -310,7 +314,7 @@ class ApiPlanner {
    * disk may still be in use in the cluster of the backups.
    * @returns the volume, if it must be freed first.
    */
-  async #settleClaim(claim: PortableObject): Promise<ServedObject | undefined> {
+  async #chooseVolume(claim: PortableObject): Promise<ServedObject | undefined> {
     const name = oldVolumeOf(claim);
     if (name === undefined) return undefined;
     const { key, location: object, manifest } = claim;

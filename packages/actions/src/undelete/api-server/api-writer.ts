@@ -21,7 +21,7 @@ import { collectionPath, eachOf, objectPath, refusalIn, type ServedObject } from
 import { asStored, isAsManifest, isSameButForStatus } from './same-manifest.ts';
 
 /** An API server serves a kind a moment after its definition was created, and sheds load with 429. */
-const PATIENCE_MS = 30_000;
+const RETRY_DEADLINE_MS = 30_000;
 const RETRY_MS = 500;
 /** This delay gives Kubernetes' garbage collector time to act on the watch event of a write. */
 const SETTLED_MS = 3_000;
@@ -37,8 +37,9 @@ type ApiOutcome = Required<
   Pick<UndeleteResult, 'withoutManagers' | 'blockedWorkloads'>;
 
 /**
- * Writes objects through an API server. One that admission refuses is reported, and the others go on. Its methods throw EtcdOpsError
- * KUBERNETES_FAILED with some objects written.
+ * Applies the steps of an undelete or a rollback through an API server. A step replaces the live object in its `today`, or creates the
+ * object if there is none. An object that admission refuses is reported, and the others are still written. The methods may throw
+ * EtcdOpsError KUBERNETES_FAILED after some objects were written.
  */
 export class ApiWriter {
   /** Holds the written objects as the API server has returned them. */
@@ -49,6 +50,7 @@ export class ApiWriter {
   readonly #ownerless: LeftOutKey[] = [];
   readonly #steps: readonly ApiStep[];
   readonly #context: ApiContext & { orphans: boolean };
+  /** Maps each uid in the backup to the object's current uid, for rewriting ownerReferences. */
   readonly #uids: Map<string, string>;
   /** Groups whose definitions were created just now. */
   readonly #newGroups = new Set<string>();
@@ -248,12 +250,12 @@ export class ApiWriter {
   }
 
   async #withRetries<Result>({ location }: ApiStep, send: () => Promise<Result>): Promise<Result> {
-    const passing = this.#newGroups.has(location.group) ? [404, 429] : [429];
-    for (const endsMs = Date.now() + PATIENCE_MS; ; await systemClock.sleep(RETRY_MS, this.#context.signal)) {
+    const transientStatuses = this.#newGroups.has(location.group) ? [404, 429] : [429];
+    for (const endsMs = Date.now() + RETRY_DEADLINE_MS; ; await systemClock.sleep(RETRY_MS, this.#context.signal)) {
       try {
         return await send();
       } catch (error) {
-        if (!isKubernetesError(error, ...passing) || Date.now() >= endsMs) throw error;
+        if (!isKubernetesError(error, ...transientStatuses) || Date.now() >= endsMs) throw error;
       }
     }
   }

@@ -6,7 +6,9 @@ import type { UndeleteResult } from '../undelete-result.ts';
 import { refusalInPlan, type ServedObject } from './object-paths.ts';
 
 interface Backup extends Pick<UndeleteOptions, 'encryption'> {
+  /** The backed-up keys at one revision. */
   moment: Pick<Moment, 'get'>;
+  /** The API server's key prefix in etcd, such as `/registry`. */
   root: string;
 }
 

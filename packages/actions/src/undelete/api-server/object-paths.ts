@@ -2,7 +2,7 @@ import { EtcdOpsError } from '@etcd-ops/core';
 import { isKubernetesError, type ObjectApi, type KubernetesError } from '@etcd-ops/kubernetes/api';
 import type { JsonObject, ObjectLocation } from '@etcd-ops/kubernetes/objects';
 
-const AT_ONCE = 8;
+const CONCURRENCY = 8;
 
 /** An object as an API server answers. */
 export type ServedObject = JsonObject & { metadata: JsonObject & { uid: string; resourceVersion: string } };
@@ -48,7 +48,7 @@ export async function findOwner(
 }
 
 /**
- * Returns the API server's refusal of one object.
+ * Returns the error if it concerns only one request, such as a 403, so that the caller can go on with other objects.
  * @throws EtcdOpsError KUBERNETES_FAILED when it would refuse all: no answer, or no valid credential.
  */
 export function refusalIn(error: unknown): KubernetesError {
@@ -93,6 +93,6 @@ export async function eachOf<Item>(items: readonly Item[], work: (item: Item) =>
       queue.length = 0;
     }
   };
-  const ended = await Promise.allSettled(Array.from({ length: AT_ONCE }, worker));
+  const ended = await Promise.allSettled(Array.from({ length: CONCURRENCY }, worker));
   for (const one of ended) if (one.status === 'rejected') throw one.reason;
 }

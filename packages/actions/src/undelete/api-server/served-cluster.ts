@@ -30,7 +30,7 @@ interface Refused {
   message: string;
 }
 
-interface Reach {
+interface ReadScope {
   /** Other namespaces are listed only with `triesAll`, and only if the user may. */
   namespaces?: readonly string[] | undefined;
   triesAll?: boolean;
@@ -46,7 +46,7 @@ export class ServedCluster {
   readonly api: ObjectApi;
   readonly root: string;
   readonly #discovery: Discovery;
-  readonly #reach: Reach;
+  readonly #reach: ReadScope;
   /** Maps each key or prefix that the API server refused to show to its message. */
   readonly #refusals: Map<string, string>;
   /** Caches the listings by revision and prefix. */
@@ -59,13 +59,13 @@ export class ServedCluster {
   static async open(
     api: ObjectApi,
     backup: Pick<Moment, 'get' | 'keys'>,
-    { registryPrefix, ...reach }: Reach & { registryPrefix?: readonly string[] | undefined },
+    { registryPrefix, ...reach }: ReadScope & { registryPrefix?: readonly string[] | undefined },
   ): Promise<ServedCluster> {
     const root = await findRegistryRoot(backup, registryPrefix);
     return new ServedCluster(api, root, await discoverKinds(api, { root, backup }), reach);
   }
 
-  private constructor(api: ObjectApi, root: string, discovery: Discovery, reach: Reach) {
+  private constructor(api: ObjectApi, root: string, discovery: Discovery, reach: ReadScope) {
     this.api = api;
     this.root = root;
     this.#discovery = discovery;
@@ -73,7 +73,7 @@ export class ServedCluster {
     this.#refusals = new Map(discovery.refusals);
   }
 
-  /** Returns a view that reads anew, in all namespaces, and fails where the API server refuses. */
+  /** Returns a view with an empty cache that reads all namespaces, and throws if the API server refuses a read. */
   strict(): ServedCluster {
     return new ServedCluster(this.api, this.root, this.#discovery, { isStrict: true });
   }
@@ -196,7 +196,10 @@ export class ServedCluster {
     };
   }
 
-  /** @param valueOf Replaces the value of an object. */
+  /**
+   * Presents the live objects through the interface of a backed-up state (`Moment`). `valueOf` can replace the value of an object.
+   * @param valueOf Replaces the value of an object.
+   */
   moment(revision: number, valueOf = async ({ value }: ServedPair): Promise<Uint8Array> => value): Moment {
     const range = (keys: KeyRange = {}) => this.range(keys);
     const unused = (): never => {

@@ -9,13 +9,14 @@ export interface ServedKind {
   kind: string;
   plural: string;
   isNamespaced: boolean;
+  /** The prefix of its keys in etcd, such as `/registry/deployments/`. */
   kindPrefix: string;
 }
 
 export interface Discovery {
   /** In the order of their keys. */
   kinds: ServedKind[];
-  /** By the prefix of their keys: custom kinds of which the API server does not say who stores them. */
+  /** The API server's error for each custom kind whose CRD could not be read, by key prefix. Such a kind may not be stored in this etcd. */
   refusals: Map<string, string>;
   /** The prefixes of the custom kinds that the backups define. */
   defined: ReadonlySet<string>;

@@ -30,7 +30,7 @@ export async function planThroughApi(
   const { api, encryption } = context;
   const planned = await planObjects(saved, apiOptions(request), context);
   const { steps, facts } = planned;
-  const nothing = { read: async () => new Map(), names: async () => [] };
+  const emptyStore = { read: async () => new Map(), names: async () => [] };
   const result: UndeleteResult = {
     ...describeChosenMoment(saved),
     ...(await missingReferences(
@@ -46,7 +46,7 @@ export async function planThroughApi(
       action: today === undefined ? 'create' : 'revert',
       orphaned: isOrphaned,
     })),
-    ...describeGuards(facts, { saved, head: undefined, notFound: await namesNotFound(request, saved, nothing) }),
+    ...describeGuards(facts, { saved, head: undefined, notFound: await namesNotFound(request, saved, emptyStore) }),
     ...(await describeVolumes({ ...facts, steps }, saved, encryption)),
     ...(await heldNamespaces(facts.terminatingNamespaces, saved, objectsThroughApi(api))),
   };

@@ -14,7 +14,11 @@ interface Planned extends Pick<UndeletePlan, 'volumes' | 'pendingDeletions' | 'r
 
 const textOf = (name: string): string => keyText(Buffer.from(name, 'latin1'));
 
-/** Returns the fields of a result that say what happens to volumes before and after the other writes, and who may undo those. */
+/**
+ * Builds the part of an undelete or rollback result that concerns storage. `volumes` are set to Retain to protect their disks,
+ * `pendingDeletions` are still terminating, and `replacedClaims` were recreated without their old disk. `gitOps` lists the controllers,
+ * such as Argo CD, whose next sync could undo the writes.
+ */
 export async function describeVolumes(
   { steps, volumes = [], pendingDeletions = [], replacedClaims = [] }: Planned,
   saved: SavedKeys,

@@ -43,7 +43,10 @@ export function hasVolumeWork({ volumes = [], pendingDeletions = [] }: VolumeRep
   return volumes.length > 0 || pendingDeletions.some(({ action }) => action === 'cancel');
 }
 
-/** Gives the endangered volumes of a plan the policy Retain, and then cancels the pending deletions if the request allows it. */
+/**
+ * Gives the endangered volumes of a plan the policy Retain, and then cancels the pending deletions if the request allows it. A volume is
+ * `endangered` if its claim is deleted and its reclaim policy would erase the disk. It becomes `kept`, or `lost` if it is already gone.
+ */
 export async function keepVolumes<Report extends VolumeReport>(
   report: Report,
   request: { cancelDeletion?: boolean; orphans?: boolean },
@@ -102,7 +105,7 @@ export async function returnVolumes<Report extends VolumeReport>(
   for (let waiting = volumes.filter(({ state }) => state === 'kept'); ;) {
     const unbound: Volume[] = [];
     await eachOf(waiting, async (one) => {
-      const outcome = await giveBack(one, report, access);
+      const outcome = await restorePolicy(one, report, access);
       if (outcome === 'unbound') unbound.push(one);
       else if (outcome === 'bound-and-kept') one.isBound = true;
       else one.state = outcome;
@@ -121,7 +124,11 @@ export async function returnVolumes<Report extends VolumeReport>(
   return { ...report, volumes, ...(claims && { claims }) };
 }
 
-async function giveBack(
+/**
+ * Restores a volume's original reclaim policy once it is bound to its claim, and then returns `bound`. `unbound` means to try again later.
+ * With `kept` (its claim is not safely back) and `bound-and-kept`, the policy stays Retain.
+ */
+async function restorePolicy(
   { key, keptFrom, wasReleased }: Volume,
   report: VolumeReport,
   access: VolumeAccess,

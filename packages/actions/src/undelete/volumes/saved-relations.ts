@@ -3,7 +3,7 @@ import { claimKeysOf, factsOf, gitOpsOwnerOf, type GitOpsOwner, type JsonObject 
 import { decodeKey, type DecodedKey, type UndeleteOptions } from '@etcd-ops/undo/undelete';
 import type { SavedKeys } from '../read-saved-keys.ts';
 
-const USER_FOLDERS = ['statefulsets', 'deployments', 'daemonsets'];
+const WORKLOAD_RESOURCES = ['statefulsets', 'deployments', 'daemonsets'];
 
 /** Looks up in the backup which workloads mounted a claim, and which GitOps controller applied an object. Keys are latin1 text. */
 export class SavedRelations {
@@ -23,7 +23,7 @@ export class SavedRelations {
   /** Returns the workloads that use a volume claim, including those that were not selected. */
   async usersOf(claim: string): Promise<string[]> {
     const { moment, registryPrefixes } = this.#saved;
-    for (const plural of USER_FOLDERS) {
+    for (const plural of WORKLOAD_RESOURCES) {
       const folder = claim.replace(/(?<=\/)[^/]+\/([^/]+)\/[^/]+$/, `${plural}/$1/`);
       if (this.#readFolders.has(folder)) continue;
       this.#readFolders.add(folder);
@@ -59,7 +59,7 @@ export class SavedRelations {
     if (this.#objects.has(key)) return;
     this.#objects.set(key, stored.object);
     this.#keysByUid.set(uid, key);
-    const isUser = USER_FOLDERS.includes(location.plural) || (location.kind === 'Pod' && owners.length === 0);
+    const isUser = WORKLOAD_RESOURCES.includes(location.plural) || (location.kind === 'Pod' && owners.length === 0);
     for (const claim of isUser ? claimKeysOf(location, stored.object) : []) {
       this.#usersByClaim.set(claim, (this.#usersByClaim.get(claim) ?? new Set<string>()).add(key));
     }

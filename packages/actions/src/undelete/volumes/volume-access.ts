@@ -17,6 +17,7 @@ const RETRY_DEADLINE_MS = 60_000;
 /** An object as it was read. Its writes return false if it has changed since, or if they are refused. */
 export interface ReadObject {
   object: JsonObject;
+  /** Sets a volume's reclaim policy, and the annotation that records its original one. */
   setPolicies: (policies: Policies) => Promise<boolean>;
   cancelDeletion: (options: { orphans: boolean }) => Promise<boolean>;
 }
@@ -28,18 +29,18 @@ export function volumesInEtcd(
   store: TargetStore,
   { encryption, signal }: Pick<UndeleteOptions, 'encryption'> & { signal?: AbortSignal | undefined },
 ): VolumeAccess {
-  const patiently = <Result>(call: () => Promise<Result>) => retry(call, { signal, deadlineMs: RETRY_DEADLINE_MS });
+  const withRetries = <Result>(call: () => Promise<Result>) => retry(call, { signal, deadlineMs: RETRY_DEADLINE_MS });
   return async ({ kindPrefix, namespace, name }) => {
     const path = kindPrefix + (namespace === undefined ? name : `${namespace}/${name}`);
     const key = Buffer.from(path, 'latin1');
-    const current = (await patiently(() => store.read([key]))).get(path);
+    const current = (await withRetries(() => store.read([key]))).get(path);
     if (current === undefined) return undefined;
     const { stored } = openValue(key, current.value, encryption);
     if (!('object' in stored)) return 'unreadable';
     const write = async (edit: (plain: Buffer) => Buffer): Promise<boolean> => {
       const value = editValue({ key, value: current.value }, encryption, edit);
       const put = { key, value, expectedModRevision: current.modRevision, lease: current.lease };
-      return (await patiently(() => store.putAll([put]))) === 'done';
+      return (await withRetries(() => store.putAll([put]))) === 'done';
     };
     return {
       object: stored.object,
@@ -51,7 +52,7 @@ export function volumesInEtcd(
 }
 
 export function volumesThroughApi(api: ObjectApi): VolumeAccess {
-  const unless =
+  const onRefusal =
     <const Value>(value: Value) =>
     (error: unknown): Value => {
       refusalIn(error);
@@ -59,14 +60,14 @@ export function volumesThroughApi(api: ObjectApi): VolumeAccess {
     };
   return async (location) => {
     const path = stablePath(location);
-    const object = await api.get<ServedObject>(path).catch(unless('unreadable'));
+    const object = await api.get<ServedObject>(path).catch(onRefusal('unreadable'));
     if (object === undefined || object === 'unreadable') return object;
     return {
       object,
       setPolicies: async (policies) => {
         const { metadata, spec } = policyPatch(policies, object);
         const patch = { metadata: { ...metadata, resourceVersion: object.metadata.resourceVersion }, spec };
-        return await api.patch(path, patch).then(() => true, unless(false));
+        return await api.patch(path, patch).then(() => true, onRefusal(false));
       },
       // The Kubernetes API cannot remove a deletionTimestamp.
       cancelDeletion: () => Promise.resolve(false),
